@@ -114,40 +114,41 @@ int address_select(struct cloud *cloud, struct fault *fault)
 	return address_find(cloud, fault);
 }
 
-static int address_expected(const struct cloud *cloud, struct buf *text, struct fault *fault)
+/* Whether {owner} names this server, another one or none. */
+static int address_classify(const struct cloud *cloud, struct fault *fault,
+			    enum address_owner *ret_owner)
 {
-	const char *missing = NULL;
-	int r = variables_fill(&cloud->variables, cloud->address->owner_is, VARIABLES_PLAIN, text,
+	const char *owner = cloud->variables.owner, *missing = NULL;
+	AUTO_BUF struct buf us = BUF_INIT;
+	int r = variables_fill(&cloud->variables, cloud->address->owner_is, VARIABLES_PLAIN, &us,
 			       &missing);
 
 	if (r == -ENODATA)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "%s must be given: the metadata service does not have it",
 				 missing);
-	return r;
+	if (r)
+		return r;
+	*ret_owner = !*owner ? ADDRESS_FREE : strcmp(owner, us.data) ? ADDRESS_OTHER : ADDRESS_OURS;
+	return 0;
 }
 
 static int address_read(struct cloud *cloud, const json_t *answer, struct fault *fault,
 			enum address_owner *ret_owner, bool *ret_locked)
 {
 	const struct cloud_address_api *api = cloud->address;
-	AUTO_BUF struct buf us = BUF_INIT;
 	char text[VARIABLE_MAX], locked[VARIABLE_MAX];
 	const char *owner = cloud_text_at(cloud, answer, api->owner, text), *after;
-	int r = address_expected(cloud, &us, fault);
+	int r;
 
-	if (r)
-		return r;
 	*ret_locked = cloud_text_at(cloud, answer, api->locked, locked) && !strcmp(locked, "true");
 	if (!cloud_text_at(cloud, answer, api->detach_id, cloud->variables.action))
 		cloud->variables.action[0] = '\0';
 	after = owner && api->owner_after ? strstr(owner, api->owner_after) : NULL;
 	if (after)
 		owner = after + strlen(api->owner_after);
-	*ret_owner = !owner || !*owner	     ? ADDRESS_FREE :
-		     !strcmp(owner, us.data) ? ADDRESS_OURS :
-					       ADDRESS_OTHER;
-	return variables_set(cloud->variables.owner, owner ? owner : "");
+	r = variables_set(cloud->variables.owner, owner ? owner : "");
+	return r ? r : address_classify(cloud, fault, ret_owner);
 }
 
 /* The answer is about our address; the provider may write it in another way, or name its net. */
@@ -297,14 +298,18 @@ static int address_detach(struct cloud *cloud, struct address_asking *asking, st
 	return address_change(cloud, &api->unassign, asking, fault);
 }
 
+/* Whether the change may still take effect. */
+static bool address_is_pending(const struct address_asking *asking)
+{
+	return asking->at && deadline_now() - asking->at < ADDRESS_ASK_AGAIN_MS * 1000000LL;
+}
+
 /* Whether to send the change (again): no action is under way, and the last request is some time ago. */
 static bool address_is_due(struct address_asking *asking, bool locked)
 {
-	const long long now = deadline_now();
-
-	if (locked || (asking->at && now - asking->at < ADDRESS_ASK_AGAIN_MS * 1000000LL))
+	if (locked || address_is_pending(asking))
 		return false;
-	asking->at = now;
+	asking->at = deadline_now();
 	return true;
 }
 
@@ -382,23 +387,22 @@ static const struct cloud_request *address_assign(const struct cloud *cloud,
 								       &api->assign;
 }
 
-/* Who has it, where another holder than us is looked for apart. */
+/* Finds the holder where show covers this server alone. That may be this server: an assign ends at any moment. */
 static int address_seek(struct cloud *cloud, struct fault *fault, enum address_owner *owner)
 {
-	int r = 0;
+	int r;
 
-	if (*owner == ADDRESS_FREE && cloud->address->seek)
-		r = cloud->address->seek(cloud, fault);
-	if (!r && *owner == ADDRESS_FREE && *cloud->variables.owner)
-		*owner = ADDRESS_OTHER;
-	return r;
+	if (*owner != ADDRESS_FREE || !cloud->address->seek)
+		return 0;
+	r = cloud->address->seek(cloud, fault);
+	return r ? r : address_classify(cloud, fault, owner);
 }
 
 static int address_take_one(struct cloud *cloud, struct fault *fault)
 {
 	enum address_owner owner = ADDRESS_OTHER;
 	struct address_asking assign = {.at = 0}, unassign = {.at = 0}, *asking;
-	bool locked = false, detach;
+	bool locked = false, detach, leaving;
 
 	for (unsigned int looks = 0;; looks++) {
 		struct fault said = FAULT_INIT;
@@ -408,11 +412,13 @@ static int address_take_one(struct cloud *cloud, struct fault *fault)
 			r = address_make_sure(cloud, fault);
 		if (!r)
 			r = address_seek(cloud, fault, &owner);
-		if (r || owner == ADDRESS_OURS)
+		/* An unassign that followed a stale answer takes the address from this server. */
+		leaving = unassign.at > assign.at && address_is_pending(&unassign);
+		if (r || (owner == ADDRESS_OURS && !leaving))
 			return r;
 		detach = owner == ADDRESS_OTHER && cloud->address->move == CLOUD_MOVE_DETACH_FIRST;
 		asking = detach ? &unassign : &assign;
-		if (!address_is_due(asking, locked))
+		if (owner == ADDRESS_OURS || !address_is_due(asking, locked))
 			r = cloud_pause(cloud, cloud_poll_ms(cloud, looks), &said);
 		else if (detach)
 			r = address_detach(cloud, asking, &said);

@@ -36,6 +36,7 @@ class Request:
         self.kind = "other"
         self.route = None
         self.params = {}
+        self.stale_owner = None  # the fault, which holds for all addresses of one answer
 
     @property
     def origin(self):

@@ -53,6 +53,7 @@ KINDS = {
     "ignored-off": Kind("act", ("off",), "reports success while the server stays on"),
     "wrong-owner": Kind("act", ("assign",), "reports success while another server got it"),
     "stale": Kind("view", ("find", "show", "status", "list"), "reads what was before"),
+    "stale-owner": Kind("view", ("show", "status"), "reads that SERVER still has the address", "n2"),
     "unknown-status": Kind("view", ("poll", "status", "list"), "a status WORD of no document",
                            "wobbling"),
     "lost-action": Kind("view", ("poll",), "no such action, although the change happened"),

@@ -186,6 +186,10 @@ class Provider:
         return str(fault.argument) if fault else None
 
     def owner(self, address, request):
+        request.stale_owner = request.stale_owner or self.faults.take(
+            "view", self.name, request.kind, request.path, "stale-owner")
+        if request.stale_owner:
+            return self.account.servers[request.stale_owner.argument]
         return address.former if self.sees_stale(request) else address.owner
 
     def power(self, server, request):

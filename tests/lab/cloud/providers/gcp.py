@@ -271,10 +271,13 @@ class Gcp(Provider):
 
     # Routes.
 
+    def route_name(self, address):
+        return self.named.get(address.ip, f"by-hand-{address.number}")
+
     def described_route(self, pair, request):
         address, owner = pair
         return {"kind": "compute#route", "priority": 1000, "destRange": f"{address.ip}/32",
-                "name": self.named.get(address.ip, "by-hand"),
+                "name": self.route_name(address),
                 "network": self.url("global", "networks", "default"),
                 "nextHopInstance": self.instance_url(owner)}
 
@@ -308,7 +311,7 @@ class Gcp(Provider):
     def delete_route(self, request, project, name):
         self.inside(project)
         for address in self.account.addresses.values():
-            if address.internal and address.owner and self.named.get(address.ip, "by-hand") == name:
+            if address.internal and address.owner and self.route_name(address) == name:
                 return json_answer(200, self.operation(self.change(request, "unassign", address),
                                                        "PENDING"))
         raise Refusal("no-route-name")
