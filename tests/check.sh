@@ -13,6 +13,8 @@
 #	check_root                   the end of a test, with a skip, for who is not root
 #	check_inside "$@"            first command of a test that goes on in network, mount and process
 #	                             namespaces of its own, the loopback interface up
+#	check_own_home DIR           in a test's own mounts: pcs and crm keep their settings and caches in DIR,
+#	                             and their logs and locks end with the test
 #	left_to PID                  the privileges that a process has left: the capabilities that it
 #	                             and its programs may ever have, no_new_privs, a filter of calls
 #	of_ours CAPABILITIES         what this machine has of them, in the same form
@@ -109,6 +111,12 @@ check_inside() {
 	fi
 	unset CHECK_INSIDE
 	ip link set lo up
+}
+
+check_own_home() {
+	export HOME=$1
+	mkdir "$HOME" && mount -t tmpfs -o mode=755 tmpfs /run && mount -t tmpfs -o mode=755 tmpfs /var/log &&
+		mkdir /var/log/{crmsh,pacemaker}
 }
 
 check_done() {

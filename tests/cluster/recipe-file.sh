@@ -26,7 +26,8 @@ installed()
 		exec "$(command -v pcs)" "\$@"
 	END
 	chmod 755 "$work/bin/pcs"
-	mount -t overlay -o "ro,lowerdir=$work/ocf:/usr/lib/ocf" ocf /usr/lib/ocf &&
+	check_own_home "$work/home" &&
+		mount -t overlay -o "ro,lowerdir=$work/ocf:/usr/lib/ocf" ocf /usr/lib/ocf &&
 		mount -t overlay -o "ro,lowerdir=$BUILD/fence:/usr/sbin" fences /usr/sbin
 }
 

@@ -36,10 +36,6 @@ is_first_scene() {
 	[[ ${SCENE:-} == $(every_scene='' sandbox_scenes "$SANDBOX") ]]
 }
 
-sandbox_tmpfs() {
-	mount -t tmpfs -o mode=755 tmpfs "$1"
-}
-
 # What is installed and what is kept for long stay visible, and what is written there ends with the
 # sandbox.
 sandbox_overlay() {
@@ -76,13 +72,8 @@ sandbox_network() {
 
 sandbox_prepare() {
 	WORK=$(mktemp -d)
-	HOME=$WORK/home
-	export HOME
-	mkdir "$HOME"
 	sandbox_install
-	sandbox_tmpfs /run
-	sandbox_tmpfs /var/log
-	mkdir /var/log/crmsh /var/log/pacemaker
+	check_own_home "$WORK/home"
 	sandbox_network
 	cd "$WORK" || exit 1
 	trap 'cd / && rm -rf --one-file-system "$WORK"' EXIT
