@@ -14,7 +14,8 @@ pcs -f new.cib resource defaults update resource-stickiness=100 migration-thresh
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="${address%/*}" port="$port" \
 	realservers="${servers//=/ masq }" balance=bytraffic check=http ip_forward=1 \
 	op start timeout=60s stop timeout=30s promote timeout=60s demote timeout=30s \
-	monitor interval=10s timeout=20s monitor interval=11s timeout=20s role=Promoted promotable
+	monitor interval=10s timeout=20s monitor interval=11s timeout=20s role=Promoted
+pcs -f new.cib resource promotable balancer meta interleave=true
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$address $gateway" \
 	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s meta priority=10
 pcs -f new.cib constraint colocation add addresses with Promoted balancer-clone

@@ -17,7 +17,7 @@ primitive site ocf:quorate:rsync params directory=$site secrets_file=$secrets_fi
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' \
 	op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s \
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
-clone site-clone site meta promotable=true
+clone site-clone site meta promotable=true interleave=true
 
 primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10

@@ -16,11 +16,12 @@ pcs -f new.cib resource defaults update resource-stickiness=100 migration-thresh
 pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_file="$secrets_file" \
 	hooks="/site.conf => $join_conf \"nginx -t\" \"nginx -s reload\" site.conf" \
 	op start timeout=60s stop timeout=60s promote timeout=60s demote timeout=60s \
-	monitor interval=10s timeout=20s monitor interval=9s timeout=20s role=Promoted promotable
+	monitor interval=10s timeout=20s monitor interval=9s timeout=20s role=Promoted
+pcs -f new.cib resource promotable site meta interleave=true
 
 pcs -f new.cib resource create nginx ocf:heartbeat:nginx status10url=http://localhost/ status10regex=. \
-	op start timeout=40s stop timeout=60s monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10 \
-	clone interleave=true
+	op start timeout=40s stop timeout=60s monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+pcs -f new.cib resource clone nginx meta interleave=true
 
 pcs -f new.cib resource create address ocf:quorate:vip ip="$address" \
 	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s meta priority=10

@@ -17,7 +17,7 @@ primitive db ocf:quorate:mysql params node_list="$servers" \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
 	op notify timeout=60s op monitor interval=10s timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
-clone db-clone db meta promotable=true notify=true
+clone db-clone db meta promotable=true notify=true interleave=true
 
 primitive writer ocf:quorate:vip params ip=$writer \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s meta priority=10

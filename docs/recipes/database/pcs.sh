@@ -15,8 +15,8 @@ pcs -f new.cib resource defaults update resource-stickiness=100 migration-thresh
 pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \
 	replication_user="$account" replication_passwd_file="$password_file" rejoin=auto resync=backup \
 	op start timeout=120s stop timeout=120s promote timeout=120s demote timeout=120s notify timeout=60s \
-	monitor interval=10s timeout=30s monitor interval=9s timeout=30s role=Promoted \
-	promotable notify=true
+	monitor interval=10s timeout=30s monitor interval=9s timeout=30s role=Promoted
+pcs -f new.cib resource promotable db meta notify=true interleave=true
 
 pcs -f new.cib resource create writer ocf:quorate:vip ip="$writer" \
 	op start timeout=20s stop timeout=20s monitor interval=10s timeout=20s meta priority=10

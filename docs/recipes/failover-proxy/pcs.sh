@@ -13,9 +13,10 @@ pcs -f new.cib resource defaults update \
 	resource-stickiness="$stickiness" migration-threshold=3 failure-timeout=10min
 
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$outer $inner" \
-	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s --group proxy
+	op start timeout=20s stop timeout=20s monitor interval=1s timeout=20s
 pcs -f new.cib resource create nginx ocf:heartbeat:nginx status10url=http://localhost/ status10regex=. \
-	op start timeout=40s stop timeout=60s monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10 --group proxy
+	op start timeout=40s stop timeout=60s monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
+pcs -f new.cib resource group add proxy addresses nginx
 pcs -f new.cib resource meta proxy priority=10
 pcs -f new.cib constraint location proxy prefers "$home=50"
 pcs cluster cib-push new.cib --config

@@ -14,7 +14,7 @@ rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 primitive balancer ocf:quorate:ipvs params config=$config ip_forward=1 \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \
 	op monitor interval=10s timeout=20s op monitor interval=11s timeout=20s role=Promoted
-clone balancer-clone balancer meta promotable=true
+clone balancer-clone balancer meta promotable=true interleave=true
 primitive addresses ocf:quorate:vip params ip="$address $gateway" \
 	op start timeout=20s op stop timeout=20s op monitor interval=1s timeout=20s meta priority=10
 colocation addresses-with-balancer inf: addresses balancer-clone:Promoted

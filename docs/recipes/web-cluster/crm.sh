@@ -17,7 +17,7 @@ primitive site ocf:quorate:rsync params directory=$site secrets_file=$secrets_fi
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' \
 	op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s \
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
-clone site-clone site meta promotable=true
+clone site-clone site meta promotable=true interleave=true
 primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
 clone nginx-clone nginx meta interleave=true
@@ -47,7 +47,7 @@ primitive db ocf:quorate:mysql params node_list="$servers" \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
 	op notify timeout=60s op monitor interval=10s timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
-clone db-clone db meta promotable=true notify=true
+clone db-clone db meta promotable=true notify=true interleave=true
 primitive database ocf:quorate:vip params ip=$database \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
 colocation database-with-db inf: database db-clone:Promoted
