@@ -133,8 +133,8 @@ int recovery_start_server(struct context *ctx)
 {
 	const enum process_role role = recovery_choose_role(ctx);
 
-	log_line(&ctx->call->log, LOG_INFO, "starting the server in the role of a %s",
-		 role == PROCESS_AS_REPLICA ? "replica" : "writer that was not replaced");
+	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
+		 role == PROCESS_AS_REPLICA ? " in the role of a replica" : "");
 	return process_start(ctx->config, role, ctx->self, &ctx->deadline, ctx->fault);
 }
 
