@@ -139,6 +139,19 @@ int context_look(struct context *ctx)
 	return r;
 }
 
+int context_look_within(struct context *ctx, pid_t server, long long ms)
+{
+	const struct deadline whole = ctx->deadline;
+	int r;
+
+	ctx->deadline = deadline_within(&whole, ms);
+	r = context_connect(ctx, server);
+	if (!r)
+		r = context_look(ctx);
+	ctx->deadline = whole;
+	return r;
+}
+
 int context_execute(struct context *ctx, const char *format, ...)
 {
 	AUTO_FREE char *statement = NULL;

@@ -69,6 +69,9 @@ int context_connect(struct context *ctx, pid_t server);
 /* Reads the state of the own server into ctx->view. */
 int context_look(struct context *ctx);
 
+/* Connects and looks, in so many milliseconds of the deadline at the most. */
+int context_look_within(struct context *ctx, pid_t server, long long ms);
+
 /* One statement to the own server, without a result. */
 int context_execute(struct context *ctx, const char *format, ...) PRINTF_LIKE(2, 3);
 

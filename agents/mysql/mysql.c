@@ -288,7 +288,6 @@ static int mysql_begin(struct context *ctx, struct call *call, const struct mysq
 {
 	const pid_t server = process_find(config);
 	struct context *left = call->view;
-	struct deadline whole;
 	int r;
 
 	if (left && server && sql_owner(left->sql) == server) {
@@ -303,15 +302,10 @@ static int mysql_begin(struct context *ctx, struct call *call, const struct mysq
 	(void)signal(SIGPIPE, SIG_IGN);
 	if (r || !server)
 		return r;
-	whole = ctx->deadline;
 	/* For a server that hangs, the action needs time to kill it; a promote would not. */
-	if (strcmp(call->action, "promote") != 0)
-		ctx->deadline = deadline_within(&whole, config->retire_timeout);
-	r = context_connect(ctx, server);
-	if (!r)
-		r = context_look(ctx);
-	ctx->deadline = whole;
-	return r;
+	if (!strcmp(call->action, "promote"))
+		return context_look_within(ctx, server, deadline_left(&ctx->deadline));
+	return context_look_within(ctx, server, config->retire_timeout);
 }
 
 /* The action succeeds without a watcher, and the next monitor reports its absence. */

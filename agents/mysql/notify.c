@@ -156,7 +156,37 @@ static bool notify_is_up(const struct context *ctx)
 	       recovery_await(ctx->call, &wait);
 }
 
-/* A writer that is about to be demoted is not frozen: it has no source. */
+/* False for both roles where the record is lost: the server's answer decides then. */
+static bool notify_has_role(const struct call *call, const char *role)
+{
+	const char *recorded = record_get(&call->record, "role");
+
+	return recorded && !strcmp(recorded, role);
+}
+
+/* Whether notify_act() may have work here. It is decided without the server, which may hang. */
+static bool notify_has_work(const struct call *call)
+{
+	const bool pre = !strcmp(notify_value("type"), "pre");
+	const char *operation = notify_value("operation");
+
+	if (!strcmp(operation, "demote"))
+		return pre && !notify_has_role(call, "active");
+	return !strcmp(operation, "promote") || !notify_has_role(call, "standby");
+}
+
+/*
+ * A replica's next monitor makes up for a notification. A writer gets the whole timeout: one that
+ * misses a stop goes on waiting for that node's acknowledgements.
+ */
+static int notify_look(struct context *ctx, pid_t server)
+{
+	const bool replica = notify_has_role(ctx->call, "standby");
+
+	return context_look_within(ctx, server,
+				   replica ? NOTIFY_WAIT_MS : deadline_left(&ctx->deadline));
+}
+
 int notify_run(struct call *call)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
@@ -165,6 +195,8 @@ int notify_run(struct call *call)
 
 	if (!call->config)
 		return -EINVAL;
+	if (!notify_has_work(call))
+		return 0;
 	r = context_open(&ctx, call, call->config);
 	if (r || !context_is_clustered(&ctx) || !notify_is_up(&ctx))
 		return r;
@@ -172,9 +204,7 @@ int notify_run(struct call *call)
 	server = process_find(call->config);
 	if (!server)
 		return 0;
-	r = context_connect(&ctx, server);
-	if (!r)
-		r = context_look(&ctx);
+	r = notify_look(&ctx, server);
 	if (!r)
 		r = notify_act(&ctx);
 	if (r)
