@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 #
 # On a machine with nothing but a minimal Debian: what an administrator does with the packages in the current
-# directory, from their installation over the first address of the README (the file first-address) to their removal.
-# test-install runs it in a root directory whose changes are lost.
+# directory, from their installation over the first address of the README (the file first-address) and the demo of an
+# address to their removal. test-install runs it in a root directory whose changes are lost.
 set -uo pipefail
 here=$PWD
 # shellcheck source-path=SCRIPTDIR source=../check.sh
@@ -11,13 +11,6 @@ here=$PWD
 
 export DEBIAN_FRONTEND=noninteractive
 node=(ip netns exec node)
-
-# The root directory has the machine's network, in which no service may start.
-forbid_starts()
-{
-	printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
-	chmod 755 /usr/sbin/policy-rc.d
-}
 
 install_packages()
 {
@@ -109,6 +102,18 @@ remove_address()
 	"${node[@]}" crm resource stop web-ip && eventually 20 has_no_address && "${node[@]}" crm configure delete web-ip
 }
 
+# Three nodes of the laboratory, with the agents of the packages.
+demo()
+{
+	LAB_AGENTS=/usr/lib/ocf/resource.d/quorate LAB_FENCES=$here/fences tests/lab/demo --address
+}
+
+install_others()
+{
+	apt-get install -qy ./quorate-fence-agents_*.deb ./quorate-doc_*.deb && mkdir fences &&
+		dpkg --listfiles quorate-fence-agents | grep ^/usr/sbin/ | xargs cp -P -t fences
+}
+
 # By name; what is in the temporary directory with $here is this test's.
 ours()
 {
@@ -117,7 +122,6 @@ ours()
 	find / \( -path /proc -o -path /sys -o -path /dev -o -path "/tmp/${tests%%/*}" \) -prune -o -name '*quorate*' -print -prune | sort
 }
 
-forbid_starts
 check_is "nothing of Quorate is there" "$(ours)" ""
 check "apt installs the package, and Pacemaker with it" install_packages
 check "and a shell for the cluster" install_shell
@@ -125,11 +129,15 @@ check "a cluster of one node starts" eval 'plug_in && start_cluster'
 check "the README's first command" "${node[@]}" bash -e "$here/first-address"
 check "makes the address" eventually 20 has_address
 check_is "and nothing fails" "$("${node[@]}" crm_mon -1 | grep -A 9 'Failed')" ""
+check_is "Pacemaker has read the metadata without an error" "$(grep -ci 'fatal assertion' /var/log/pacemaker/pacemaker.log)" 0
 check "the package is installed over itself" apt-get install -qy --reinstall ./quorate_*.deb
 check "the address stays" has_address
 install -D -m 600 /dev/null /etc/quorate/cloud.token
 check "the address is removed" remove_address
 stop_cluster
-check "apt removes the package" apt-get purge -qy quorate
+check "apt installs the fence agents and the manual" install_others
+check "addresses outlive their nodes in the demo, with and without fencing" demo
+rm -rf /run/quorate-lab
+check "apt removes the packages" apt-get purge -qy quorate quorate-fence-agents quorate-doc
 check_is "what people wrote is left, and nothing else" "$(ours)" /etc/quorate
 check_done
