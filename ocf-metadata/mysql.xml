@@ -11,9 +11,9 @@ promoted only when all nodes that may have a commit have answered, and
 everything received is applied.
 
 Which nodes hold every commit is kept in the CIB (the cluster option
-RESOURCE-quorate-ledger). A node leaves that set only when Pacemaker has
-stopped or fenced it, and comes back when it has caught up; a writer that is
-alone in it waits for no replica.
+RESOURCE-quorate-ledger). A node leaves that set when Pacemaker has stopped or
+fenced it, and comes back when it has caught up; a writer that is alone in it
+waits for no replica.
 
 The server is started read-only and without replication, always: there is no
 moment in which it accepts writes before promote. demote is bounded in time.

@@ -20,6 +20,7 @@
 #include "mysql/notify.h"
 #include "mysql/roles/demote.h"
 #include "mysql/roles/in_sync.h"
+#include "mysql/roles/lost_acks.h"
 #include "mysql/roles/origin.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/recovery.h"
@@ -182,15 +183,21 @@ static int mysql_maintain(struct context *ctx, enum role_state *state)
 	const bool active = *state == ROLE_ACTIVE || *state == ROLE_DEGRADED;
 	const bool readable = active || (standby && !health_lags(ctx) && ctx->view.applying);
 	const bool outdated = ctx->view.outdated;
+	bool stalled;
 	int r = 0;
 
 	mysql_set_reader(ctx, readable ? "1" : "0");
-	if (!context_is_clustered(ctx) || (!active && !standby) || mysql_is_well(ctx, *state))
+	if (!context_is_clustered(ctx) || (!active && !standby))
+		return 0;
+	stalled = active && lost_acks_suspected(ctx);
+	if (!stalled && mysql_is_well(ctx, *state))
 		return 0;
 	if (!ctx->sql)
 		r = context_connect(ctx, process_find(ctx->config));
 	if (!r)
 		r = context_look(ctx);
+	if (!r && stalled)
+		r = lost_acks_release(ctx);
 	if (r)
 		return r;
 	ctx->view.outdated = outdated;
@@ -456,7 +463,7 @@ const struct agent agent = {
 		"timeout), and a node is promoted only when all nodes that may have a commit have "
 		"answered, and everything received is applied.\n\n"
 		"Which nodes hold every commit is kept in the CIB (the cluster option "
-		"RESOURCE-quorate-ledger). A node leaves that set only when Pacemaker has stopped or "
+		"RESOURCE-quorate-ledger). A node leaves that set when Pacemaker has stopped or "
 		"fenced it, and comes back when it has caught up; a writer that is alone in it waits "
 		"for no replica.\n\n"
 		"The server is started read-only and without replication, always: there is no moment "

@@ -69,12 +69,6 @@ static int notify_promoted(struct context *ctx)
 	return notify_follow(ctx, writer);
 }
 
-static int notify_writer_of(struct context *ctx, const char *what,
-			    int (*act)(struct context *ctx, const char *nodes))
-{
-	return ctx->view.read_only ? 0 : act(ctx, notify_value(what));
-}
-
 /*
  * Whether the node runs no instance any more. Pacemaker drops the notification of a stop when
  * something else changes after it, but each later one lists the nodes with an instance. That list
@@ -107,6 +101,34 @@ static int notify_stopped(struct context *ctx, bool post)
 	return r || !gone.length ? r : in_sync_remove(ctx, gone.data);
 }
 
+/*
+ * A node that starts and is still in sync was stopped without a notification that took effect.
+ * Commits may wait for it, and their clients take the connections that it needs to come back.
+ * Otherwise nothing is removed here: each change of the ledger repeats the notification.
+ */
+static int notify_starting(struct context *ctx)
+{
+	const char *starting = notify_value("start_uname");
+	AUTO_BUF struct buf gone = BUF_INIT;
+	bool missed = false;
+
+	if (ctx->view.read_only)
+		return 0;
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const char *node = ctx->nodes.nodes[i].name;
+		const bool starts = config_names(starting, node);
+
+		missed |= starts && node_names_has(&ctx->state.ledger.sync, node);
+		if (starts || notify_is_gone(ctx, node, false))
+			buf_addf(&gone, "%s ", node);
+	}
+	if (missed && ctx->view.semi_waiting > 0 && in_sync_remove(ctx, gone.data)) {
+		log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
+		*ctx->fault = FAULT_INIT;
+	}
+	return in_sync_admit(ctx, starting);
+}
+
 static int notify_act(struct context *ctx)
 {
 	const bool pre = !strcmp(notify_value("type"), "pre");
@@ -120,7 +142,7 @@ static int notify_act(struct context *ctx)
 	if (!pre && !strcmp(operation, "promote"))
 		return notify_promoted(ctx);
 	if (pre && !strcmp(operation, "start"))
-		return notify_writer_of(ctx, "start_uname", in_sync_admit);
+		return notify_starting(ctx);
 	if (!strcmp(operation, "stop"))
 		return notify_stopped(ctx, !pre);
 	return 0;
