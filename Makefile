@@ -147,15 +147,23 @@ lab-programs: $(call programs,lab)
 test-programs: $(call programs,unit host conformance cluster kernel lab bench)
 objects: $(patsubst %.c,$(O)/%.o,$(filter %.c,$(C_FILES)))
 
-.PHONY: check check-built
-SUITES := kernel unit conformance host fuzz cluster
-check: deps-present ## whether this build works here (root; under 15 minutes)
+.PHONY: check-quick check check-built check-full check-full-built check-programs
+REPLAYERS := $(FUZZ:%=$(B)/tests/fuzz/%)
+check-programs: all test-programs $(RENDERERS) $(REPLAYERS)
+check-quick: all $(call programs,unit) $(RENDERERS) $(REPLAYERS) ## tests that need no root, network or cluster (1 minute)
+	$(Q)tests/run --tier quick
+check: deps-present ## check-quick, and every agent under real Pacemaker (root; under 10 minutes)
 	$(Q)$(MAKE) --no-print-directory check-built
-check-built: all test-programs $(RENDERERS) $(FUZZ:%=$(B)/tests/fuzz/%)
-	$(Q)MORE=no ONE_SCENE=yes tests/run $(SUITES)
+check-built: check-programs
+	$(Q)tests/run --tier quick,check $(SUITES)
+check-full: deps-present ## every test; resumes an interrupted or failed run (root, network; hours)
+	$(Q)$(MAKE) --no-print-directory check-full-built
+check-full-built: check-programs objects
+	+$(Q)$(make_fuzzers)
+	$(Q)tests/run --resume
 MORE_SUITES := kernel conformance host cluster
-check-more: all objects test-programs $(RENDERERS) ## the tests that say `more:` in their heads: source, peers, rounds, rare faults (root)
-	$(Q)MORE=only tests/run lint $(MORE_SUITES)
+check-more: check-programs objects ## the tests that neither check nor check-long runs (root)
+	$(Q)tests/run --tier ci,full lint $(MORE_SUITES)
 
 .PHONY: check-metadata check-unit check-conformance check-host check-kernel check-fuzz check-cluster check-san check-more check-long
 check-metadata: all $(RENDERERS) ## the checked-in metadata and man pages are what the agents' tables say

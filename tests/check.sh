@@ -6,8 +6,7 @@
 #	. "$(dirname "$0")/../check.sh"
 #	check "name" CMD...          ok when CMD exits 0; its output is shown when it does not
 #	check_is "name" GOT WANT     ok when the two strings are equal
-#	eventually SECONDS CMD...    CMD succeeds within that time, or three times as long on a busy machine;
-#	                             its last output is shown when it does not
+#	eventually SECONDS CMD...    CMD succeeds within SECONDS; its last output is shown when it does not
 #	skip "name" "why"            could not be tested here; the continuous integration fails on it
 #	excuse "name" "why"          the same, where no machine could test it today; integration passes
 #	check_root                   the end of a test, with a skip, for who is not root
@@ -75,7 +74,7 @@ check_try() {
 
 eventually() {
 	local status=0
-	until_true "$((3 * $1))" check_try "${@:2}" || status=$?
+	until_true "$1" check_try "${@:2}" || status=$?
 	[[ $status == 0 ]] || cat "$check_tried"
 	return "$status"
 }

@@ -152,7 +152,7 @@ packaged_servers()
 			setsid -f mariadbd --user=mysql --skip-networking </dev/null >/dev/null 2>&1" || return
 	done
 	for node in n1 n2 n3; do
-		eventually 60 on "$node" mariadb-admin ping || return
+		eventually 180 on "$node" mariadb-admin ping || return
 	done
 }
 

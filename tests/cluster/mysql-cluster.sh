@@ -180,7 +180,7 @@ acked_more()
 # At the present writer, which the cluster may not have reported before.
 missing()
 {
-	eventually 30 writer_is || echo "nobody is the writer: asked is $writer" >&2
+	eventually 90 writer_is || echo "nobody is the writer: asked is $writer" >&2
 	missing_at "$writer"
 }
 
@@ -197,7 +197,7 @@ same_everywhere()
 {
 	local status=0
 	kill -STOP "$writing"
-	eventually 30 same_now || status=1
+	eventually 90 same_now || status=1
 	kill -CONT "$writing"
 	return "$status"
 }
@@ -296,11 +296,11 @@ set_up_databases()
 	check "the nodes get databases" databases
 	[[ $fenced != yes ]] || check "a cloud is at their switch" lab cloud serve digitalocean
 	check "pcs makes a promotable clone" add_database
-	check "one node is promoted" eventually 60 writer_is
-	check "all are in sync" eventually 40 all_in_sync
+	check "one node is promoted" eventually 180 writer_is
+	check "all are in sync" eventually 120 all_in_sync
 	[[ $fenced != yes ]] || check "they are fenced" fences
 	start_writing
-	check "writes are accepted" eventually 20 acked_more 100
+	check "writes are accepted" eventually 60 acked_more 100
 	acked_more 100
 }
 

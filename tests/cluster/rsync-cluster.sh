@@ -77,8 +77,8 @@ cluster_start() {
 	on n1 sh -c "mkdir -p $tree/sub; for i in \$(seq 0 199); do echo 0 >$tree/f\$i; done; echo deep >$tree/sub/deep"
 	check "the resource is made" on n1 cibadmin --create --scope resources \
 		--xml-text "$(resource "$@")"
-	check "the node with the content is promoted" eventually 40 promoted n1
-	check "the others have it" eventually 40 level "${nodes[@]}"
+	check "the node with the content is promoted" eventually 120 promoted n1
+	check "the others have it" eventually 120 level "${nodes[@]}"
 	((check_failed == 0)) || {
 		on n1 crm_mon -1
 		check_done
@@ -188,7 +188,7 @@ failover_round() {
 		[[ $node == "$old" ]] || left+=("$node")
 	done
 	writer_start "$old"
-	check "$old writes, and it arrives" eventually 30 writing "${left[0]}" 400
+	check "$old writes, and it arrives" eventually 90 writing "${left[0]}" 400
 	copy_of "$old"
 	generation=${REPLY%% *}
 	lab poweroff "$old"
@@ -200,7 +200,7 @@ failover_round() {
 		copy_of "$node"
 		copies[$node]=$REPLY
 	done
-	check "another is promoted" eventually 60 find_promoted "$old"
+	check "another is promoted" eventually 180 find_promoted "$old"
 	find_promoted "$old"
 	new=$REPLY
 	# On a slow machine there was another source before they could be asked.
@@ -210,7 +210,7 @@ failover_round() {
 		[[ $node != "$new" ]] || { copy_before "$node" && copies[$node]=$REPLY; }
 	done
 	check "$new had the newest complete copy" newest "${copies[$new]}" "${copies[@]}"
-	check "the survivors are level" eventually 60 level "${left[@]}"
+	check "the survivors are level" eventually 180 level "${left[@]}"
 	for node in "${left[@]}"; do
 		all_numbers "$node" "$work/has.$node"
 	done
@@ -218,7 +218,7 @@ failover_round() {
 	check "nothing is lost that a survivor had" nothing_lost "$work/had0" "$work/had1" "$work/has"
 	disk_numbers "$old" "$work/had.old"
 	check "$old comes back" lab boot "$old"
-	check "it follows: all are level" eventually 60 level n1 n2 n3
+	check "it follows: all are level" eventually 180 level n1 n2 n3
 	all_numbers "$old" "$work/kept"
 	check "nothing is lost that $old alone had" nothing_lost "$work/had.old" "$work/kept"
 }

@@ -62,7 +62,7 @@ site_up()
 	edit database "$database/24"
 	recipe_runs
 	need "programs have an account" accounts
-	need "the site and its database serve" eventually 60 works 0
+	need "the site and its database serve" eventually 180 works 0
 }
 
 node_of()

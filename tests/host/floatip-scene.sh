@@ -70,7 +70,7 @@ scene_net() {
 		unshare --net sleep infinity &
 		emulators+=($!)
 		echo "$!" >"$state/net-n$node"
-		eventually 20 is_apart "$!" || return
+		eventually 60 is_apart "$!" || return
 		ip link add "node$number-$node" master nodes type veth peer name eth0 netns "$!"
 		ip link set "node$number-$node" up
 		nsenter "--net=/proc/$!/ns/net" sh -c "ip link set lo up && ip link set eth0 up &&

@@ -282,7 +282,7 @@ has() {
 }
 
 crash() {
-	kill -KILL "$(server "$1")" && eventually 20 gone "$1"
+	kill -KILL "$(server "$1")" && eventually 60 gone "$1"
 }
 
 fail_over() {
@@ -297,7 +297,7 @@ rejoin() {
 	local node=$1 writer=$2
 	notify "$writer" pre start start_uname="db$node"
 	agent "$node" start || return 1
-	eventually 20 caught_up "$node" "$writer" && notify "$writer" post promote
+	eventually 60 caught_up "$node" "$writer" && notify "$writer" post promote
 }
 
 caught_up() {

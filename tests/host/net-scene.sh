@@ -70,8 +70,8 @@ set_up() {
 		netns "$prefix-s"
 	ip -n "$prefix-s" link set a-eth1 master bridge up
 	ip -n "$prefix-a" link set eth1 up
-	eventually 5 ns a grep -q up /sys/class/net/eth0/operstate
-	eventually 5 call a probe eth0 100 any 192.0.2.2
+	eventually 15 ns a grep -q up /sys/class/net/eth0/operstate
+	eventually 15 call a probe eth0 100 any 192.0.2.2
 }
 
 says() {
@@ -95,7 +95,7 @@ hears() {
 	shift
 	listener=$(ns b "$tools/hear" "$file" eth0)
 	"$@"
-	eventually 5 heard "$file"
+	eventually 15 heard "$file"
 	kill "$listener" 2>/dev/null
 }
 

@@ -70,10 +70,10 @@ start_cluster()
 	configure_corosync
 	"${node[@]}" corosync -f >"$here/corosync.log" 2>&1 &
 	corosync=$!
-	eventually 20 "${node[@]}" corosync-quorumtool -s || return
+	eventually 60 "${node[@]}" corosync-quorumtool -s || return
 	"${node[@]}" pacemakerd >"$here/pacemakerd.log" 2>&1 &
 	pacemaker=$!
-	eventually 60 has_controller && "${node[@]}" crm configure property stonith-enabled=false
+	eventually 180 has_controller && "${node[@]}" crm configure property stonith-enabled=false
 }
 
 has_controller()
@@ -99,7 +99,7 @@ has_no_address()
 
 remove_address()
 {
-	"${node[@]}" crm resource stop web-ip && eventually 20 has_no_address && "${node[@]}" crm configure delete web-ip
+	"${node[@]}" crm resource stop web-ip && eventually 60 has_no_address && "${node[@]}" crm configure delete web-ip
 }
 
 # Three nodes of the laboratory, with the agents of the packages.
@@ -127,7 +127,7 @@ check "apt installs the package, and Pacemaker with it" install_packages
 check "and a shell for the cluster" install_shell
 check "a cluster of one node starts" eval 'plug_in && start_cluster'
 check "the README's first command" "${node[@]}" bash -e "$here/first-address"
-check "makes the address" eventually 20 has_address
+check "makes the address" eventually 60 has_address
 check_is "and nothing fails" "$("${node[@]}" crm_mon -1 | grep -A 9 'Failed')" ""
 check_is "Pacemaker has read the metadata without an error" "$(grep -ci 'fatal assertion' /var/log/pacemaker/pacemaker.log)" 0
 check "the package is installed over itself" apt-get install -qy --reinstall ./quorate_*.deb

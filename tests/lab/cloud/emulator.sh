@@ -115,7 +115,7 @@ power() {
 # until_has PROVIDER METHOD PATH TEXT [BODY]: asks until TEXT is in the answer. TEXT has what stands
 # around a word, too: completed is also in "completed_at", and "On" in the values that are allowed.
 until_has() {
-	eventually 20 answer_has "$@"
+	eventually 60 answer_has "$@"
 }
 
 answer_has() {
