@@ -52,21 +52,20 @@ static void names_are_beside_the_index(void **state)
 static void another_users_file_is_no_log(void **state)
 {
 	struct scratch *scratch = *state;
-	AUTO_LOGFILE struct logfile file = LOGFILE_INIT;
+	AUTO_CLOSE int file = -1, secret = -1;
 	struct logfile_set logs;
 
 	make_index(scratch, "relay.1\n", &logs);
 	scratch_write(scratch, "relay.1", LOG);
 	assert_int_equal(chmod(scratch_path(scratch, "relay.1"), 0644), 0);
 	assert_int_equal(logfile_open(&logs, "relay.1", &file), 0);
-	assert_int_equal(file.length, 4);
-	logfile_close(&file);
+	assert_int_equal(lseek(file, 0, SEEK_END), 4);
 
 	scratch_write(scratch, "secret", "secret");
 	assert_int_equal(unlink(scratch_path(scratch, "relay.1")), 0);
 	assert_int_equal(symlink("secret", scratch_path(scratch, "relay.1")), 0);
-	assert_int_equal(logfile_open(&logs, "relay.1", &file), -EPERM);
-	assert_null(file.bytes);
+	assert_int_equal(logfile_open(&logs, "relay.1", &secret), -EPERM);
+	assert_int_equal(secret, -1);
 }
 
 static void reading_relay_logs_ends(void **state)

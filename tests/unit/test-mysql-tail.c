@@ -10,48 +10,18 @@
 
 #include <cmocka.h>
 
+#include "binlog-file.h"
 #include "mysql/server/mysql_tail.h"
 
 #define UUID "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 
 enum {
-	QUERY = 2,
-	FORMAT = 15,
 	XID = 16,
 	GTID = 33,
 	ANONYMOUS = 34,
 	COMPRESSED = 40,
 	TAGGED = 42,
 };
-
-static void add_event(struct buf *log, unsigned type, const void *body, size_t length)
-{
-	const uint32_t size = (uint32_t)(19 + length);
-	uint8_t header[19] = {0};
-
-	header[4] = (uint8_t)type;
-	memcpy(header + 9, &size, 4);
-	buf_add(log, (const char *)header, sizeof(header));
-	buf_add(log, body, length);
-}
-
-static void begin(struct buf *log)
-{
-	buf_clear(log);
-	buf_add(log,
-		"\xfe"
-		"bin",
-		4);
-	add_event(log, FORMAT, "", 0);
-}
-
-static void add_query(struct buf *log, const char *statement)
-{
-	uint8_t body[64] = {0};
-
-	memcpy(body + 14, statement, strlen(statement));
-	add_event(log, QUERY, body, 14 + strlen(statement) + 4); /* a checksum */
-}
 
 static void add_gtid(struct buf *log, uint64_t number)
 {
@@ -61,7 +31,7 @@ static void add_gtid(struct buf *log, uint64_t number)
 
 	memcpy(body + 1, uuid, sizeof(uuid));
 	memcpy(body + 17, &number, sizeof(number));
-	add_event(log, GTID, body, sizeof(body));
+	binlog_file_add(log, GTID, body, sizeof(body));
 }
 
 /* A change of rows; returns where it begins. */
@@ -70,17 +40,18 @@ static size_t add_commit(struct buf *log, uint64_t number)
 	const size_t at = log->length;
 
 	add_gtid(log, number);
-	add_query(log, "BEGIN");
-	add_event(log, XID, "12345678", 8);
+	binlog_file_add_query(log, "", "BEGIN");
+	binlog_file_add(log, XID, "12345678", 8);
 	return at;
 }
 
 static int find(const struct buf *log, const char *known, struct mysql_tail *tail)
 {
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MYSQL);
+	AUTO_CLOSE int fd = binlog_file_open(log);
 
 	assert_int_equal(gtid_parse(&set, known), 0);
-	return mysql_tail_find((const uint8_t *)log->data, log->length, &set, tail);
+	return mysql_tail_find(fd, &set, tail);
 }
 
 static void the_tail_begins_behind_what_the_other_has(void **state)
@@ -89,7 +60,7 @@ static void the_tail_begins_behind_what_the_other_has(void **state)
 	struct mysql_tail tail;
 	size_t head, third;
 
-	begin(&log);
+	binlog_file_start(&log);
 	head = add_commit(&log, 1);
 	(void)add_commit(&log, 2);
 	third = add_commit(&log, 3);
@@ -115,21 +86,21 @@ static void what_recovery_cannot_roll_back_is_told(void **state)
 	AUTO_BUF struct buf log = BUF_INIT;
 	struct mysql_tail tail;
 
-	begin(&log);
+	binlog_file_start(&log);
 	(void)add_commit(&log, 1);
 	add_gtid(&log, 2);
-	add_event(&log, COMPRESSED, "", 0);
+	binlog_file_add(&log, COMPRESSED, "", 0);
 	add_gtid(&log, 3); /* incomplete at the end */
-	add_query(&log, "BEGIN");
+	binlog_file_add_query(&log, "", "BEGIN");
 	assert_int_equal(find(&log, UUID ":1", &tail), 0);
 	assert_false(tail.lasting);
-	add_query(&log, "COMMIT"); /* as a MyISAM table has it */
+	binlog_file_add_query(&log, "", "COMMIT"); /* as a MyISAM table has it */
 	assert_int_equal(find(&log, UUID ":1", &tail), 0);
 	assert_true(tail.lasting);
 	assert_int_equal(find(&log, UUID ":1-3", &tail), 0);
 	assert_false(tail.lasting);
 	add_gtid(&log, 4);
-	add_query(&log, "DROP TABLE t");
+	binlog_file_add_query(&log, "", "DROP TABLE t");
 	(void)add_commit(&log, 5);
 	assert_int_equal(find(&log, UUID ":1-3", &tail), 0);
 	assert_true(tail.lasting);
@@ -141,18 +112,18 @@ static void damaged_and_foreign_logs_are_refused(void **state)
 	AUTO_BUF struct buf log = BUF_INIT;
 	struct mysql_tail tail;
 
-	begin(&log);
+	binlog_file_start(&log);
 	(void)add_commit(&log, 1);
 	log.length -= 5; /* cut in an event */
 	assert_int_equal(find(&log, "", &tail), 0);
 	assert_int_equal(tail.count, 1);
 	for (size_t i = 0; i < 2; i++) {
-		begin(&log);
-		add_event(&log, other[i], "", 0);
+		binlog_file_start(&log);
+		binlog_file_add(&log, other[i], "", 0);
 		assert_int_equal(find(&log, "", &tail), -EOPNOTSUPP);
 	}
-	begin(&log);
-	add_event(&log, GTID, "short", 5);
+	binlog_file_start(&log);
+	binlog_file_add(&log, GTID, "short", 5);
 	assert_int_equal(find(&log, "", &tail), -EINVAL);
 	log.data[0] = '\xfd';
 	assert_int_equal(find(&log, "", &tail), -EOPNOTSUPP);

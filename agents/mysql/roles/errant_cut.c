@@ -7,10 +7,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/fault.h"
+#include "base/file.h"
 #include "base/owned_dir.h"
 #include "mysql/context.h"
 #include "mysql/roles/errant_file.h"
@@ -32,22 +34,28 @@ static const char *errant_cut_last(struct buf *index)
 	return last ? last + 1 : index->data;
 }
 
-static int errant_cut_write(int fd, const uint8_t *bytes, size_t length)
+/* Appends a byte range of the log to fd. Returns 0, -EIO if the log has shrunk, or -errno. */
+static int errant_cut_copy(int fd, int log, uint64_t from, uint64_t to)
 {
-	while (length) {
-		const ssize_t n = write(fd, bytes, length);
+	while (from < to) {
+		char chunk[16384];
+		const ssize_t n =
+			pread(log, chunk, (size_t)MIN(to - from, sizeof(chunk)), (off_t)from);
+		int r;
 
-		if (n < 0 && errno != EINTR)
-			return -errno;
-		bytes += n < 0 ? 0 : n;
-		length -= n < 0 ? 0 : (size_t)n;
+		if (n <= 0)
+			return n ? -errno : -EIO;
+		r = file_write_open(fd, chunk, (size_t)n);
+		if (r)
+			return r;
+		from += (uint64_t)n;
 	}
 	return 0;
 }
 
 /* As a binary log of its own: what each one begins with, and the tail. */
-static int errant_cut_keep(struct context *ctx, const struct errant_home *home,
-			   const struct logfile *log, const struct mysql_tail *tail)
+static int errant_cut_keep(struct context *ctx, const struct errant_home *home, int log,
+			   const struct mysql_tail *tail)
 {
 	AUTO_FREE char *path = NULL;
 	AUTO_CLOSE int fd = -1;
@@ -55,9 +63,9 @@ static int errant_cut_keep(struct context *ctx, const struct errant_home *home,
 
 	if (r)
 		return r;
-	r = errant_cut_write(fd, log->bytes, tail->head);
+	r = errant_cut_copy(fd, log, 0, tail->head);
 	if (!r)
-		r = errant_cut_write(fd, log->bytes + tail->begin, log->length - tail->begin);
+		r = errant_cut_copy(fd, log, tail->begin, tail->end);
 	if (!r && fsync(fd) < 0)
 		r = -errno;
 	if (r) {
@@ -71,7 +79,7 @@ static int errant_cut_keep(struct context *ctx, const struct errant_home *home,
 }
 
 /* Only a file of the server's own: its user may have put another one in its place. */
-static int errant_cut_shorten(const struct errant_home *home, const char *path, size_t length)
+static int errant_cut_shorten(const struct errant_home *home, const char *path, uint64_t length)
 {
 	AUTO_CLOSE int found = -1, fd = -1;
 	char opened[40];
@@ -118,7 +126,7 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 {
 	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
 	AUTO_BUF struct buf index = BUF_INIT, names = BUF_INIT;
-	AUTO_LOGFILE struct logfile log = LOGFILE_INIT;
+	AUTO_CLOSE int log = -1;
 	struct mysql_tail tail = {.count = 0};
 	const char *name;
 	int r = errant_open(ctx, &home);
@@ -133,8 +141,8 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 		return r == -ENOENT ? 0 : r;
 	name = errant_cut_last(&names);
 	r = logfile_open(&home.logs, name, &log);
-	if (!r && log.length)
-		r = mysql_tail_find(log.bytes, log.length, known, &tail);
+	if (!r)
+		r = mysql_tail_find(log, known, &tail);
 	if (r)
 		return errant_cut_explain(ctx, name, r);
 	if (!tail.count)
@@ -144,6 +152,6 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 				 "%" PRIu64 " transactions that only this server has, %s to %s, "
 				 "are more than changes of rows in InnoDB: recovery commits them",
 				 tail.count, tail.from, tail.to);
-	r = errant_cut_keep(ctx, &home, &log, &tail);
+	r = errant_cut_keep(ctx, &home, log, &tail);
 	return r ? r : errant_cut_off(ctx, &home, name, &tail);
 }

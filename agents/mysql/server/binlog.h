@@ -30,7 +30,7 @@ struct binlog_search {
 };
 
 /* Reads one file's bytes. 0, or -EINVAL for what is no binary log. */
-int binlog_scan(struct binlog_search *search, const uint8_t *bytes, size_t length);
+int binlog_scan(struct binlog_search *search, int fd);
 
 /*
  * Reads the files of the index until all databases are found. 0 or -errno with the fault set. An

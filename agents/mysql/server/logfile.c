@@ -5,8 +5,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
 
 #include "base/fault.h"
 #include "base/file.h"
@@ -35,31 +33,9 @@ char *logfile_path(const struct logfile_set *set, const char *name)
 	return path;
 }
 
-int logfile_open(const struct logfile_set *set, const char *name, struct logfile *file)
+int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
 {
 	AUTO_FREE char *path = logfile_path(set, name);
-	AUTO_CLOSE int fd = -1;
-	struct stat st;
-	void *bytes;
-	int r = path ? owned_file_open(path, set->user, &fd) : -ENOMEM;
 
-	*file = LOGFILE_INIT;
-	if (r)
-		return r;
-	if (fstat(fd, &st) < 0)
-		return -errno;
-	if (!st.st_size)
-		return 0;
-	bytes = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
-	if (bytes == MAP_FAILED)
-		return -errno;
-	*file = (struct logfile){.bytes = bytes, .length = (size_t)st.st_size};
-	return 0;
-}
-
-void logfile_close(struct logfile *file)
-{
-	if (file->bytes)
-		(void)munmap(file->bytes, file->length);
-	*file = LOGFILE_INIT;
+	return path ? owned_file_open(path, set->user, ret_fd) : -ENOMEM;
 }

@@ -6,11 +6,7 @@
  */
 #pragma once
 
-#include <stddef.h>
-#include <stdint.h>
 #include <sys/types.h>
-
-#include "base/attr.h"
 
 struct buf;
 struct fault;
@@ -29,15 +25,5 @@ int logfile_read_index(const struct logfile_set *set, struct buf *text, struct f
  */
 char *logfile_path(const struct logfile_set *set, const char *name);
 
-struct logfile {
-	uint8_t *bytes; /* mapped; NULL: it is empty */
-	size_t length;
-};
-
-#define LOGFILE_INIT ((struct logfile){.bytes = NULL})
-
-/* Maps the file by its name in the index. 0 or -errno. */
-int logfile_open(const struct logfile_set *set, const char *name, struct logfile *file);
-void logfile_close(struct logfile *file);
-
-#define AUTO_LOGFILE CLEANUP(logfile_close)
+/* Opens a file listed in the index for reading; the caller closes it. Returns 0 or -errno. */
+int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd);

@@ -2,34 +2,15 @@
 
 #include "mysql/server/mysql_tail.h"
 
-#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#define TAIL_MAGIC                                                                                 \
-	"\xfe"                                                                                     \
-	"bin"
-#define TAIL_MAGIC_ENCRYPTED                                                                       \
-	"\xfd"                                                                                     \
-	"bin"
-#define TAIL_MAGIC_LENGTH 4
-#define TAIL_HEADER 19
-#define TAIL_TYPE 4 /* in the header */
-#define TAIL_SIZE 9
-#define TAIL_QUERY_BODY 13 /* before the status variables */
-#define TAIL_GTID_BODY 25  /* flags, UUID, number */
-#define TAIL_UUID 16
+#include "mysql/server/binlog_reader.h"
 
-enum tail_event {
-	TAIL_QUERY = 2,
-	TAIL_XID = 16, /* the storage engine commits */
-	TAIL_GTID = 33,
-	TAIL_ANONYMOUS = 34,
-	TAIL_COMPRESSED = 40, /* a whole transaction of the storage engine's */
-	TAIL_GTID_TAGGED = 42,
-};
+#define TAIL_GTID_BODY 25 /* flags, UUID, number */
+#define TAIL_UUID 16
 
 /* The transaction that is being read. */
 struct tail_group {
@@ -72,16 +53,14 @@ static void tail_end_group(struct mysql_tail *tail, struct tail_group *group, bo
 
 /* A transaction that the other server has ends what looked like a tail. */
 static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, const uint8_t *body,
-			     size_t at, const struct gtid_set *known)
+			     uint64_t at, const struct gtid_set *known)
 {
 	char source[GTID_SOURCE_MAX];
-	uint64_t number;
+	const uint64_t number = binlog_u64(body + 1 + TAIL_UUID);
 
 	tail_end_group(tail, group, false);
 	if (!tail->head)
 		tail->head = at;
-	memcpy(&number, body + 1 + TAIL_UUID, sizeof(number));
-	number = le64toh(number);
 	tail_print_uuid(body + 1, source);
 	if (tail_has(known, source, number)) {
 		tail->count = 0;
@@ -96,65 +75,45 @@ static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, 
 	memcpy(tail->from, tail->to, sizeof(tail->from));
 }
 
-/* Whether a query event is something else than a BEGIN; a checksum may follow the text. */
-static bool tail_is_statement(const uint8_t *body, size_t length)
-{
-	static const char begin[] = "BEGIN";
-	size_t text;
-
-	if (length < TAIL_QUERY_BODY)
-		return true;
-	text = TAIL_QUERY_BODY + body[8] + 1U + (size_t)(body[11] | body[12] << 8);
-	return text + strlen(begin) > length || memcmp(body + text, begin, strlen(begin)) != 0;
-}
-
 /* 0, or -errno for an event that does not let the tail be found. */
-static int tail_read(struct mysql_tail *tail, struct tail_group *group, const uint8_t *bytes,
-		     size_t at, size_t size, const struct gtid_set *known)
+static int tail_read(struct mysql_tail *tail, struct tail_group *group,
+		     const struct binlog_event *event, const struct gtid_set *known)
 {
-	const uint8_t *body = bytes + at + TAIL_HEADER;
-
-	switch (bytes[at + TAIL_TYPE]) {
-	case TAIL_ANONYMOUS:
-	case TAIL_GTID_TAGGED:
+	switch (event->type) {
+	case BINLOG_MYSQL_ANONYMOUS_GTID:
+	case BINLOG_MYSQL_TAGGED_GTID:
 		return -EOPNOTSUPP;
-	case TAIL_GTID:
-		if (size < TAIL_HEADER + TAIL_GTID_BODY)
+	case BINLOG_MYSQL_GTID:
+		if (event->length < TAIL_GTID_BODY)
 			return -EINVAL;
-		tail_begin_group(tail, group, body, at, known);
+		tail_begin_group(tail, group, event->body, event->position, known);
 		return 0;
-	case TAIL_XID:
-	case TAIL_COMPRESSED:
+	case BINLOG_XID:
+	case BINLOG_MYSQL_PAYLOAD:
 		group->committed = true;
 		return 0;
-	case TAIL_QUERY:
-		group->statement |= tail_is_statement(body, size - TAIL_HEADER);
+	case BINLOG_QUERY:
+		group->statement |= !binlog_query_starts_with(event, "BEGIN");
 		return 0;
 	default:
 		return 0;
 	}
 }
 
-int mysql_tail_find(const uint8_t *bytes, size_t length, const struct gtid_set *known,
-		    struct mysql_tail *ret_tail)
+int mysql_tail_find(int fd, const struct gtid_set *known, struct mysql_tail *ret_tail)
 {
 	struct tail_group group = {.errant = false};
-	size_t at = TAIL_MAGIC_LENGTH;
-	uint32_t size;
-	int r = 0;
+	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
+	struct binlog_event event;
+	int r;
 
 	*ret_tail = (struct mysql_tail){.count = 0};
-	if (length >= at && !memcmp(bytes, TAIL_MAGIC_ENCRYPTED, at))
-		return -EOPNOTSUPP;
-	if (length < at || memcmp(bytes, TAIL_MAGIC, at) != 0)
-		return -EINVAL;
-	for (; !r && length - at >= TAIL_HEADER; at += size) {
-		memcpy(&size, bytes + at + TAIL_SIZE, sizeof(size));
-		size = le32toh(size);
-		if (size < TAIL_HEADER || size > length - at)
-			break; /* the end of a file that was being written */
-		r = tail_read(ret_tail, &group, bytes, at, size, known);
+	while ((r = binlog_reader_next(&reader, &event)) > 0) {
+		r = tail_read(ret_tail, &group, &event, known);
+		if (r)
+			break;
 	}
+	ret_tail->end = reader.size;
 	tail_end_group(ret_tail, &group, true);
 	return r;
 }

@@ -21,8 +21,9 @@
 #define MYSQL_TAIL_GTID_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_tail {
-	size_t head;	/* bytes in front of the first transaction, which each file needs */
-	size_t begin;	/* where the tail begins */
+	uint64_t head;	/* bytes in front of the first transaction, which each file needs */
+	uint64_t begin; /* where the tail begins */
+	uint64_t end;	/* size of the file */
 	uint64_t count; /* transactions in it; 0: there is none */
 	bool lasting;	/* recovery would not roll all of it back */
 	char from[MYSQL_TAIL_GTID_MAX], to[MYSQL_TAIL_GTID_MAX];
@@ -32,5 +33,4 @@ struct mysql_tail {
  * 0 with the tail behind the last transaction of the set known. -EINVAL for what is no binary log of
  * MySQL; -EOPNOTSUPP for an encrypted one, and for transactions without a GTID or with a tag.
  */
-int mysql_tail_find(const uint8_t *bytes, size_t length, const struct gtid_set *known,
-		    struct mysql_tail *ret_tail);
+int mysql_tail_find(int fd, const struct gtid_set *known, struct mysql_tail *ret_tail);

@@ -2,107 +2,62 @@
 
 #include "mysql/server/relay.h"
 
-#include <endian.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/fault.h"
+#include "mysql/server/binlog_reader.h"
 #include "mysql/server/binlog_state.h"
 #include "mysql/server/logfile.h"
 
-#define RELAY_MAGIC                                                                                \
-	"\xfe"                                                                                     \
-	"bin"
-#define RELAY_MAGIC_LENGTH 4
-#define RELAY_HEADER 19
 #define RELAY_GTID_BODY 13 /* sequence, domain, flags */
 #define RELAY_MAP_HEADER 8 /* of a table map: its number and flags */
-
-enum relay_event {
-	RELAY_QUERY = 2,
-	RELAY_XID = 16,
-	RELAY_TABLE_MAP = 19,
-	RELAY_XA_PREPARE = 38,
-	RELAY_QUERY_COMPRESSED = 165,
-	RELAY_GTID = 162,
-	RELAY_ENCRYPTED = 164,
-};
 
 /* Flags of a GTID event. */
 #define RELAY_STANDALONE 1 /* one event follows, and no commit */
 #define RELAY_DDL 32
-
-struct relay_event_view {
-	const uint8_t *body;
-	size_t length; /* of the body */
-	unsigned type;
-	uint32_t server;
-};
 
 void relay_release(struct relay *relay)
 {
 	gtid_release(&relay->received);
 }
 
-static uint32_t relay_u32(const uint8_t *bytes)
-{
-	uint32_t number;
-
-	memcpy(&number, bytes, sizeof(number));
-	return le32toh(number);
-}
-
-static uint64_t relay_u64(const uint8_t *bytes)
-{
-	uint64_t number;
-
-	memcpy(&number, bytes, sizeof(number));
-	return le64toh(number);
-}
-
 /* Whether a query event is a COMMIT or ROLLBACK; a checksum may follow the text. */
-static bool relay_ends(const struct relay_event_view *event)
+static bool relay_ends(const struct binlog_event *event)
 {
 	static const char *const ends[] = {"COMMIT", "ROLLBACK", "XA COMMIT", "XA ROLLBACK"};
-	size_t text;
 
-	if (event->length < 13)
-		return false;
-	text = 13U + event->body[8] + 1U + (size_t)(event->body[11] | event->body[12] << 8);
-	for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
-		const size_t length = strlen(ends[i]);
-
-		if (text + length <= event->length && !memcmp(event->body + text, ends[i], length))
+	for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
+		if (binlog_query_starts_with(event, ends[i]))
 			return true;
-	}
 	return false;
 }
 
-static bool relay_closes(const struct relay_group *group, const struct relay_event_view *event)
+static bool relay_closes(const struct relay_group *group, const struct binlog_event *event)
 {
 	switch (event->type) {
-	case RELAY_XID:
-	case RELAY_XA_PREPARE:
-	case RELAY_QUERY_COMPRESSED:
-		return event->type != RELAY_QUERY_COMPRESSED || group->standalone;
-	case RELAY_QUERY:
+	case BINLOG_XID:
+	case BINLOG_XA_PREPARE:
+	case BINLOG_MARIADB_QUERY_COMPRESSED:
+		return event->type != BINLOG_MARIADB_QUERY_COMPRESSED || group->standalone;
+	case BINLOG_QUERY:
 		return group->standalone || relay_ends(event);
 	default:
 		return false;
 	}
 }
 
-static void relay_open_group(struct relay_group *group, const struct relay_event_view *event,
-			     const char *name, uint64_t position)
+static void relay_open_group(struct relay_group *group, const struct binlog_event *event,
+			     const char *name)
 {
-	*group = (struct relay_group){.position = position, .server = event->server};
+	*group = (struct relay_group){.position = event->position, .server = event->server};
 	(void)snprintf(group->file, sizeof(group->file), "%s", name);
 	if (event->length < RELAY_GTID_BODY)
 		return;
 	group->open = true;
-	group->sequence = relay_u64(event->body);
-	group->domain = relay_u32(event->body + 8);
+	group->sequence = binlog_u64(event->body);
+	group->domain = binlog_u32(event->body + 8);
 	group->standalone = event->body[12] & RELAY_STANDALONE;
 	group->statement = event->body[12] & (RELAY_STANDALONE | RELAY_DDL);
 }
@@ -155,7 +110,7 @@ static int relay_take(struct relay *relay)
 }
 
 /* The names of database and table, each after its length. mariadb-binlog prints them unquoted. */
-static bool relay_is_unprintable(const struct relay_event_view *map)
+static bool relay_is_unprintable(const struct binlog_event *map)
 {
 	size_t at = RELAY_MAP_HEADER;
 
@@ -171,7 +126,7 @@ static bool relay_is_unprintable(const struct relay_event_view *map)
 }
 
 /* Handles an event after a GTID event, up to the end of the transaction. */
-static int relay_go_on(struct relay *relay, const struct relay_event_view *event)
+static int relay_go_on(struct relay *relay, const struct binlog_event *event)
 {
 	struct relay_group *group = &relay->group;
 
@@ -179,35 +134,25 @@ static int relay_go_on(struct relay *relay, const struct relay_event_view *event
 		return 0;
 	if (relay_closes(group, event))
 		return relay_take(relay);
-	group->unprintable |= event->type == RELAY_TABLE_MAP && relay_is_unprintable(event);
-	group->statement |= event->type == RELAY_QUERY || event->type == RELAY_QUERY_COMPRESSED;
+	group->unprintable |= event->type == BINLOG_TABLE_MAP && relay_is_unprintable(event);
+	group->statement |= event->type == BINLOG_QUERY ||
+			    event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
 }
 
-int relay_scan(struct relay *relay, const char *name, const uint8_t *bytes, size_t length)
+int relay_scan(struct relay *relay, const char *name, int fd)
 {
-	size_t at = RELAY_MAGIC_LENGTH;
-	int r = 0;
+	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
+	struct binlog_event event;
+	int r;
 
-	if (length < RELAY_MAGIC_LENGTH || memcmp(bytes, RELAY_MAGIC, RELAY_MAGIC_LENGTH))
-		return length ? -EINVAL : 0;
-	while (!r && length - at >= RELAY_HEADER) {
-		const uint8_t *header = bytes + at;
-		const uint32_t size = relay_u32(header + 9);
-		struct relay_event_view event = {.body = header + RELAY_HEADER,
-						 .type = header[4],
-						 .server = relay_u32(header + 5)};
-
-		if (size < RELAY_HEADER || size > length - at)
-			break; /* the end of a file that is being written */
-		event.length = size - RELAY_HEADER;
-		if (event.type == RELAY_ENCRYPTED)
-			return -EOPNOTSUPP;
-		if (event.type == RELAY_GTID)
-			relay_open_group(&relay->group, &event, name, at);
+	while ((r = binlog_reader_next(&reader, &event)) > 0) {
+		if (event.type == BINLOG_MARIADB_GTID)
+			relay_open_group(&relay->group, &event, name);
 		else
 			r = relay_go_on(relay, &event);
-		at += size;
+		if (r < 0)
+			break;
 	}
 	return r;
 }
@@ -215,11 +160,11 @@ int relay_scan(struct relay *relay, const char *name, const uint8_t *bytes, size
 static int relay_read_named(struct relay *relay, const struct logfile_set *logs, const char *name,
 			    struct fault *fault)
 {
-	AUTO_LOGFILE struct logfile file = LOGFILE_INIT;
-	int r = logfile_open(logs, name, &file);
+	AUTO_CLOSE int fd = -1;
+	int r = logfile_open(logs, name, &fd);
 
 	if (!r)
-		r = relay_scan(relay, name, file.bytes, file.length);
+		r = relay_scan(relay, name, fd);
 	if (r == -EOPNOTSUPP)
 		return fault_set(fault, FAULT_ARGS, r,
 				 "log %s is encrypted, so the agent can't read what it holds: "

@@ -55,11 +55,11 @@ struct relay {
 void relay_release(struct relay *relay);
 
 /*
- * Reads one file's bytes; name is its name in the index. received must begin as a copy of executed.
+ * Reads one open file; name is its name in the index. received must begin as a copy of executed.
  * 0, -EINVAL for what is no log, -EOPNOTSUPP for an encrypted one, -ENOMEM. A damaged tail ends the
  * file without an error.
  */
-int relay_scan(struct relay *relay, const char *name, const uint8_t *bytes, size_t length);
+int relay_scan(struct relay *relay, const char *name, int fd);
 
 /*
  * Reads all files of the index, in its order. 0 (also without an index: nothing was received), or

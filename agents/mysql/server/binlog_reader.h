@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Reads the events of one binary or relay log file of MariaDB or MySQL.
+ *
+ * The server's user can modify the file at any time. It is therefore read with pread(2) into a
+ * fixed buffer: truncating a mapped file would kill the agent with SIGBUS. Checksums are not
+ * verified.
+ *
+ * Sources: mariadb.com/kb/en/replication-protocol; dev.mysql.com/doc/dev/mysql-server, "Binary log
+ * event structure".
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/attr.h"
+
+/* Longer bodies are cut off. A query event's statement always starts within the first 65 KiB. */
+#define BINLOG_BODY_MAX ((size_t)128 * 1024)
+
+enum binlog_event_type {
+	BINLOG_QUERY = 2,
+	BINLOG_XID = 16, /* commit in the storage engine */
+	BINLOG_TABLE_MAP = 19,
+	BINLOG_MYSQL_GTID = 33,
+	BINLOG_MYSQL_ANONYMOUS_GTID = 34,
+	BINLOG_XA_PREPARE = 38,
+	BINLOG_MYSQL_PAYLOAD = 40, /* a complete, compressed transaction */
+	BINLOG_MYSQL_TAGGED_GTID = 42,
+	BINLOG_MARIADB_GTID = 162,
+	BINLOG_MARIADB_GTID_LIST = 163,
+	BINLOG_MARIADB_START_ENCRYPTION = 164,
+	BINLOG_MARIADB_QUERY_COMPRESSED = 165,
+};
+
+struct binlog_event {
+	uint64_t position; /* offset of the event's header in the file */
+	uint32_t time;	   /* seconds since 1970 */
+	uint32_t server;   /* server_id of its origin */
+	unsigned type;
+	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
+	size_t length;	     /* of body, at most BINLOG_BODY_MAX */
+};
+
+struct binlog_reader {
+	int fd;		   /* borrowed; its file offset is not used */
+	uint64_t size;	   /* of the file at the first read; later additions are ignored */
+	uint64_t position; /* of the next event; 0 before the first read */
+	uint8_t *buffer;
+	uint64_t buffer_start, buffer_end; /* the range of the file that is in the buffer */
+};
+
+#define BINLOG_READER_INIT(file) ((struct binlog_reader){.fd = (file)})
+
+/*
+ * Reads the next event. Returns 1, or 0 at the end of the file. An incomplete event also ends the
+ * file, because the server is still writing it or crashed while doing so. Returns -EINVAL if a
+ * non-empty file is not a binary log, -EOPNOTSUPP if it is encrypted, -EIO if it shrank while being
+ * read, or another -errno.
+ */
+int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event);
+void binlog_reader_release(struct binlog_reader *reader);
+
+#define AUTO_BINLOG_READER CLEANUP(binlog_reader_release)
+
+/* Points into an event's body; the strings are not NUL-terminated. */
+struct binlog_query {
+	const char *database, *text; /* text may end in the event's checksum */
+	size_t database_length, text_length;
+};
+
+/* Decodes a query event. Returns false for a malformed one and for any other type. */
+bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *ret_query);
+
+/* Returns whether this is a query event whose statement starts with exactly these bytes. */
+bool binlog_query_starts_with(const struct binlog_event *event, const char *prefix);
+
+/* Decode unaligned little-endian integers. */
+uint32_t binlog_u32(const uint8_t *bytes);
+uint64_t binlog_u64(const uint8_t *bytes);

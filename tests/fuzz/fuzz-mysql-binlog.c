@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* A binary or relay log file, through the event reader and each of its users. */
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include "base/file.h"
+#include "mysql/server/binlog.h"
+#include "mysql/server/binlog_reader.h"
+#include "mysql/server/mysql_tail.h"
+#include "mysql/server/relay.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void demand(bool holds)
+{
+	if (!holds)
+		abort();
+}
+
+/* The sanitizers cannot see an overrun inside the reader's buffer, so bounds are checked here. */
+static void read_events(int fd, const uint8_t *data, size_t size)
+{
+	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
+	struct binlog_event event;
+	struct binlog_query query;
+
+	while (binlog_reader_next(&reader, &event) > 0) {
+		demand(event.position + 19 + event.length <= size);
+		demand(!memcmp(event.body, data + event.position + 19, event.length));
+		if (binlog_query_parse(&event, &query))
+			demand(query.text_length < event.length &&
+			       query.database + query.database_length < query.text);
+	}
+}
+
+/* Reads the file twice, because a transaction can continue in the next relay log. */
+static void read_as_relay_log(int fd)
+{
+	AUTO_RELAY struct relay relay = {.received = GTID_SET_INIT(GTID_MARIADB)};
+
+	demand(!gtid_parse(&relay.received, "0-1-3"));
+	if (relay_scan(&relay, "relay.000001", fd))
+		return;
+	(void)relay_scan(&relay, "relay.000002", fd);
+	demand(gtid_size(&relay.received) >= 3);
+	demand(!relay.undrained || (*relay.file && relay.position >= 4));
+}
+
+static void read_as_binary_log(int fd, size_t size)
+{
+	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
+	struct binlog_search search = {.names = {"app"}, .count = 1};
+	struct mysql_tail tail;
+
+	(void)binlog_scan(&search, fd);
+	demand(!gtid_parse(&known, "00000000-0000-0000-0000-000000000001:1"));
+	if (!mysql_tail_find(fd, &known, &tail) && tail.count)
+		demand(tail.head >= 4 && tail.head <= tail.begin && tail.begin < size &&
+		       tail.end == size);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	AUTO_CLOSE int fd = memfd_create("binlog", MFD_CLOEXEC);
+
+	demand(fd >= 0 && !file_write_open(fd, (const char *)data, size));
+	read_events(fd, data, size);
+	read_as_relay_log(fd);
+	read_as_binary_log(fd, size);
+	return 0;
+}
