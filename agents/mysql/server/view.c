@@ -12,6 +12,10 @@
 #include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 
+/* The source cannot send the requested events. MySQL 8 reports this under its own number. */
+#define VIEW_SOURCE_FATAL 1236
+#define VIEW_SOURCE_FATAL_MYSQL 13114
+
 void view_release(struct view *view)
 {
 	gtid_release(&view->executed);
@@ -60,6 +64,8 @@ static void view_read_channel(struct view *view, const struct dialect *d, const 
 	view->applying = rows_true(rows, 0, d->sql_running);
 	view->lag = rows_number(rows, 0, d->lag, VIEW_LAG_UNKNOWN);
 	view->io_error = rows_number(rows, 0, "Last_IO_Errno", 0);
+	if (view->io_error == VIEW_SOURCE_FATAL_MYSQL)
+		view->io_error = VIEW_SOURCE_FATAL;
 	view->sql_error = rows_number(rows, 0, "Last_SQL_Errno", 0);
 	view->source_port = (int)(rows_number(rows, 0, d->source_port, 0) & 0xffff);
 	(void)snprintf(view->source_host, sizeof(view->source_host), "%s", host ? host : "");
