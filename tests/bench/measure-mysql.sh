@@ -168,7 +168,7 @@ mysql_end() {
 	until_true 60 mysql_is_gone || :
 	for node in n1 n2 n3; do
 		# shellcheck disable=SC2016 # expands on the node
-		on "$node" bash -c 'pkill -KILL -x mariadbd; rm -rf /var/log/db /var/log/db.log
+		on "$node" bash -c 'kill -KILL $(pgrep -x mariadbd) 2>/dev/null; rm -rf /var/log/db /var/log/db.log
 			for name in gtid waiting-for-first-master; do
 				attrd_updater -p -D -n "db-$name"
 			done' >>"$WORK/complaints" || :
@@ -259,7 +259,7 @@ start_writers() {
 stop_writers() {
 	local pid
 	for pid in "${writers[@]}"; do
-		pkill -KILL -P "$pid" || :
+		pgrep -P "$pid" | xargs -r kill -KILL || :
 		kill -KILL "$pid" || :
 		wait "$pid" || :
 	done 2>/dev/null
@@ -277,7 +277,7 @@ server_is_gone() {
 }
 
 kill_server() {
-	on "$1" pkill -KILL -x mariadbd
+	lab signal "$1" KILL mariadbd
 	until_true 10 server_is_gone "$1"
 	since=${EPOCHREALTIME/./}
 }

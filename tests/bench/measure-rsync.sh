@@ -211,7 +211,7 @@ measure_rsync_stock() {
 	wait "$stock" || return
 	cat "$WORK/stock"
 	read -r stock _ <"/run/quorate-lab/$LAB/n1/init.pid"
-	pkill -n -x lsyncd --ns "$stock" --nslist pid
+	kill "$(pgrep -n -x lsyncd --ns "$stock" --nslist pid)"
 	on n1 crm_resource --resource web --set-parameter debounce --parameter-value 0 >/dev/null &&
 		within 30 quiet
 }
@@ -347,8 +347,7 @@ watches() {
 # One after the other: a user has watches for one of them.
 measure_rsync_memory() {
 	local who process many=99000
-	read -r process _ <"/run/quorate-lab/$LAB/n1/init.pid"
-	pkill -x lsyncd --ns "$process" --nslist pid
+	kill "$(process_of n1 lsyncd)"
 	on n1 sh -c "cd $rsync_disk/us; seq -f m%.0f $many | xargs mkdir"
 	for who in us peer; do
 		process=$(process_of n1 quorate-rsync)

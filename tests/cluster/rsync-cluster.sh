@@ -129,7 +129,8 @@ all_numbers() {
 }
 
 writer_start() {
-	on "$1" setsid -f bash -c "i=0; exec 9>/dev/null; while :; do i=\$((i + 1)); echo \$i >$tree/f\$((i % 200)); done" \
+	on "$1" setsid -f bash -c "echo \$\$ >/run/writer.pid; i=0; exec 9>/dev/null
+		while :; do i=\$((i + 1)); echo \$i >$tree/f\$((i % 200)); done" \
 		</dev/null >/dev/null 2>&1
 }
 

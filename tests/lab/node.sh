@@ -172,10 +172,6 @@ processes_of()
 	local node=$1 what=$2 pid proc name
 	local found=()
 
-	case $what in
-	corosync | pacemaker | pacemaker-* | all) ;;
-	*) fail "freeze, thaw: \"$what\" is none of corosync, pacemaker, pacemaker-DAEMON, all" ;;
-	esac
 	need_power "$node"
 	proc=/proc/$REPLY/root/proc
 	for pid in "$proc"/[0-9]*; do
@@ -183,8 +179,8 @@ processes_of()
 		# The kernel keeps 15 characters of a name.
 		case $what:$name in
 		all:*) entered "$pid" || found+=("${pid##*/}") ;;
-		corosync:corosync | pacemaker:pacemaker*) found+=("${pid##*/}") ;;
-		pacemaker-*:*) [[ $name != "${what:0:15}" ]] || found+=("${pid##*/}") ;;
+		pacemaker:pacemaker*) found+=("${pid##*/}") ;;
+		*) [[ $name != "${what:0:15}" ]] || found+=("${pid##*/}") ;;
 		esac
 	done
 	REPLY="${found[*]}"
