@@ -273,8 +273,9 @@ static void floatip_end_session(const struct call *call)
 	session_forget(&f.cloud);
 }
 
-static int floatip_look(struct call *call, const void *config, enum role_state *ret_state)
+static int floatip_observe(struct call *call, const void *config, void *observation)
 {
+	enum role_state *ret_state = observation;
 	const struct floatip_config *c = config;
 	const char *interface = floatip_interface(c);
 	char ip[INET_TEXT_MAX];
@@ -388,7 +389,7 @@ static int floatip_check_host(struct call *call, const void *config)
 }
 
 static const struct role_ops floatip_role = {
-	.look = floatip_look,
+	.observe = floatip_observe,
 	.activate = floatip_activate,
 	.stand_by = floatip_stand_by,
 	.halt = floatip_halt,

@@ -17,7 +17,18 @@ static bool health_was_restarted(const struct health_view *v)
 
 bool health_restarts_daemon(const struct health_view *v)
 {
-	return v->daemon != KEEPER_ANSWERS && v->present && !health_was_restarted(v);
+	return v->daemon != KEEPER_ANSWERS && v->present && v->started && !v->probe &&
+	       !health_was_restarted(v);
+}
+
+bool health_restarts_sync(const struct health_view *v)
+{
+	return v->sync_reason && !v->probe && !v->cut;
+}
+
+bool health_needs_repair(const struct health_view *v)
+{
+	return health_restarts_daemon(v) || v->differences || health_restarts_sync(v);
 }
 
 static enum role_state health_without_daemon(const struct health_view *v, struct fault *fault)
@@ -26,8 +37,9 @@ static enum role_state health_without_daemon(const struct health_view *v, struct
 
 	if (v->daemon != KEEPER_SILENT && !v->present)
 		return ROLE_ABSENT;
-	if (fault->kind) {
-		fault_prefix(fault, "%s, and can't be started again: ", v->daemon_reason);
+	if (v->restart_failure) {
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s, and can't be started again: %s",
+				v->daemon_reason, v->restart_failure);
 		return ROLE_BROKEN;
 	}
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s%s; %s", v->daemon_reason, again,
@@ -44,7 +56,7 @@ enum role_state health_decide(const struct health_view *v, struct fault *fault)
 				"cut off from quorum, the services are withdrawn: %s", v->cut);
 		return v->active ? ROLE_BROKEN : ROLE_LAGGING;
 	}
-	if (v->differences && !v->repaired)
+	if (v->differences && v->repair_failed)
 		return health_broken(fault, v->first_difference);
 	/* A standby needs no living servers. */
 	if (v->below && v->active) {
@@ -76,8 +88,8 @@ enum role_state health_decide(const struct health_view *v, struct fault *fault)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: fewer servers than quorum are alive",
 				v->few);
 	else if (v->differences)
-		(void)fault_set(fault, FAULT_GENERIC, 0, "repaired: %s%s", v->first_difference,
-				v->differences > 1 ? ", and more" : "");
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s%s%s", v->repaired ? "repaired: " : "",
+				v->first_difference, v->differences > 1 ? ", and more" : "");
 	else if (v->setting_reason)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", v->setting_reason);
 	else if (v->unresolved)

@@ -19,12 +19,14 @@ struct health_view {
 	enum keeper_state daemon;
 	const char
 		*daemon_reason; /* why it is not KEEPER_ANSWERS, or was not before it was revived */
-	bool restarted;		/* by this monitor */
+	const char *restart_failure;  /* why this monitor could not restart it, or NULL */
+	bool restarted;		      /* by this monitor */
 	long long restarted_ago;      /* seconds since an earlier one did it; HEALTH_NEVER */
 	size_t present;		      /* services of this resource in the kernel */
 	size_t differences;	      /* between the kernel's table and the one that is wanted */
 	const char *first_difference; /* a sentence about the first of them */
 	bool repaired;		      /* the daemon has removed them since */
+	bool repair_failed;	      /* it was asked to, and failed */
 	const char *sync_reason;      /* why connection sync is not as configured, or NULL */
 	bool sync_restarted;	      /* this monitor has started it again */
 	const char *sync_failure;     /* why it could not, or NULL */
@@ -37,7 +39,9 @@ struct health_view {
 		*unanswered; /* a service that does not answer a request from this host, or NULL */
 	const char *unresolved; /* the name of a server for which there is no address, or NULL */
 	long dead, servers;
-	bool active; /* active or standby, if nothing is wrong */
+	bool probe;   /* a probe starts no daemon */
+	bool started; /* the record shows that the instance was started */
+	bool active;  /* active or standby, if nothing is wrong */
 };
 
 /*
@@ -45,6 +49,12 @@ struct health_view {
  * kernel.
  */
 bool health_restarts_daemon(const struct health_view *view);
+
+/* Returns whether a monitor has to restart the kernel's connection sync daemon. */
+bool health_restarts_sync(const struct health_view *view);
+
+/* Returns whether either daemon or the kernel's table needs a repair. */
+bool health_needs_repair(const struct health_view *view);
 
 /* The state, with the fault set for DEGRADED and BROKEN. */
 enum role_state health_decide(const struct health_view *view, struct fault *fault);

@@ -20,7 +20,6 @@
 #include "cluster/quorum_ask.h"
 #include "daemon/control.h"
 #include "daemon/keeper.h"
-#include "host/lockfile.h"
 #include "ipvs/config.h"
 #include "ipvs/config/intent.h"
 #include "ipvs/config/source.h"
@@ -53,16 +52,27 @@ struct ipvs_paths {
 	char table[IPVS_PATH_MAX]; /* the services that the daemon has made */
 };
 
-/* What a monitor has found, with the memory of its texts. */
+/* The repairs of this monitor. It reports them although the next observation no longer shows the cause. */
+struct ipvs_repairs {
+	bool attempted, daemon, table, sync;
+	size_t differences;
+	char difference[IPVS_CHANGE_TEXT_MAX], sync_reason[IPVS_CHANGE_TEXT_MAX];
+	struct fault daemon_failure, sync_failure;
+};
+
+/* The observation: the view, and the storage of its strings. */
 struct ipvs_findings {
 	struct health_view view;
 	char difference[IPVS_CHANGE_TEXT_MAX], sync[IPVS_CHANGE_TEXT_MAX];
-	struct fault setting, sync_fault;
+	struct fault daemon, setting;
 	struct buf servers, unanswered;
+	struct ipvs_repairs repairs;
 };
 
-static void ipvs_findings_release(struct ipvs_findings *findings)
+static void ipvs_release(void *observation)
 {
+	struct ipvs_findings *findings = observation;
+
 	buf_release(&findings->servers);
 	buf_release(&findings->unanswered);
 }
@@ -148,26 +158,27 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 	return 0;
 }
 
-/*
- * Compares the kernel's table with the wanted one. The daemon repairs a difference at once; the
- * monitor reports it.
- */
+/* Compares the kernel's table with the one that the daemon wants. */
 static int ipvs_check_table(struct call *call, struct kernel_table *kernel,
 			    const struct ipvs_paths *paths, struct health_view *view,
 			    char text[IPVS_CHANGE_TEXT_MAX])
 {
-	AUTO_BUF struct buf want = BUF_INIT, answer = BUF_INIT;
-	struct fault fault = FAULT_INIT;
+	AUTO_BUF struct buf want = BUF_INIT;
 	int r = ipvs_ask(call, paths, "table", &want);
 
 	if (!r)
 		r = kernel_table_compare(kernel, call, want.data, &view->differences, text);
-	if (r || !view->differences)
-		return r;
 	view->first_difference = text;
-	view->repaired =
-		!control_ask(paths->keeper.socket, "repair", &call->deadline, &answer, &fault);
-	return 0;
+	return r;
+}
+
+/* Asks the daemon to correct the kernel's table. Returns whether it did. */
+static bool ipvs_repair_table(const struct call *call, const struct ipvs_paths *paths)
+{
+	AUTO_BUF struct buf answer = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+
+	return !control_ask(paths->keeper.socket, "repair", &call->deadline, &answer, &fault);
 }
 
 /* Its interface may come later: ipvs_restart_sync() starts the sync then. */
@@ -181,26 +192,6 @@ static void ipvs_start_sync(struct call *call, struct kernel_table *kernel,
 			 fault.reason);
 }
 
-/*
- * A monitor starts the kernel's sync daemon again. Pacemaker's way, a restart of the resource, would
- * end the connections that the sync is there to save.
- */
-static void ipvs_restart_sync(struct call *call, const struct ipvs_config *config,
-			      struct kernel_table *kernel, struct ipvs_findings *findings)
-{
-	const struct deadline at_once = deadline_in(0);
-	struct health_view *view = &findings->view;
-
-	view->sync_reason = findings->sync;
-	if (call->probe || view->cut || strcmp(call->action, "monitor") != 0 ||
-	    (call->lock < 0 && lockfile_take(call->lock_path, &at_once, &call->lock)))
-		return;
-	if (sync_start(&kernel->ipvs, config, view->active, &findings->sync_fault))
-		view->sync_failure = findings->sync_fault.reason;
-	else
-		view->sync_restarted = true;
-}
-
 /* Everything that can only be checked while the daemon answers. */
 static int ipvs_check_work(struct call *call, const void *config, struct kernel_table *kernel,
 			   const struct ipvs_paths *paths, struct ipvs_findings *findings)
@@ -212,81 +203,149 @@ static int ipvs_check_work(struct call *call, const void *config, struct kernel_
 		r = ipvs_ask_servers(call, paths, view, &findings->servers);
 	if (!r)
 		r = sync_check(&kernel->ipvs, config, view->active, findings->sync, &call->fault);
-	if (!r && view->active && call->check_level >= IPVS_PROBE_LEVEL)
+	if (!r && findings->sync[0])
+		view->sync_reason = findings->sync;
+	/* Requests are sent after the repair: they may fail only because of what it corrects. */
+	if (!r && view->active && call->check_level >= IPVS_PROBE_LEVEL &&
+	    (findings->repairs.attempted || !health_needs_repair(view)))
 		r = ipvs_probe_services(call, paths, view, &findings->unanswered);
 	if (!r && kernel_settings_check(config, &findings->setting))
 		view->setting_reason = findings->setting.reason;
-	if (!r && findings->sync[0])
-		ipvs_restart_sync(call, config, kernel, findings);
 	return r;
 }
 
-/*
- * Starts the daemon again, in a monitor and while no other action runs. Pacemaker would stop and
- * start the resource: that removes the services, and with them all connections that are in use.
- */
-static void ipvs_restart_daemon(struct call *call, const struct ipvs_paths *paths,
-				struct health_view *view)
+static long long ipvs_restarted_ago(const struct call *call)
 {
-	const struct deadline at_once = deadline_in(0);
 	const long long now = deadline_now() / IPVS_SECOND_NS;
-	const char *last;
-	char text[24];
+	const char *last = record_get(&call->record, IPVS_RESTARTED);
 	long long at;
 
-	if (call->probe || strcmp(call->action, "monitor") != 0 ||
-	    lockfile_take(call->lock_path, &at_once, &call->lock))
-		return;
-	call_load_record(call);
-	last = record_get(&call->record, IPVS_RESTARTED);
-	view->restarted_ago = last && !num_parse(last, 0, now, &at) ? now - at : HEALTH_NEVER;
-	if (!record_get(&call->record, "role") || !health_restarts_daemon(view) ||
-	    keeper_ensure(&paths->keeper, IPVS_DAEMON, paths->base, &call->deadline, &call->fault))
-		return;
-	(void)snprintf(text, sizeof(text), "%lld", now);
-	call_keep(call, IPVS_RESTARTED, text);
-	log_line(&call->log, LOG_WARNING, "%s; it was started again", view->daemon_reason);
-	view->daemon = KEEPER_ANSWERS;
-	view->restarted = true;
+	return last && !num_parse(last, 0, now, &at) ? now - at : HEALTH_NEVER;
 }
 
-static int ipvs_look(struct call *call, const void *config, enum role_state *ret_state)
+static void ipvs_add_repairs(struct health_view *view, const struct ipvs_repairs *repairs)
+{
+	view->restarted = repairs->daemon;
+	if (repairs->daemon_failure.kind)
+		view->restart_failure = repairs->daemon_failure.reason;
+	if (repairs->differences) {
+		view->differences = repairs->differences;
+		view->first_difference = repairs->difference;
+		view->repaired = repairs->table;
+		view->repair_failed = !repairs->table;
+	}
+	if (repairs->sync_reason[0]) {
+		view->sync_reason = repairs->sync_reason;
+		view->sync_restarted = repairs->sync;
+		view->sync_failure = repairs->sync ? NULL : repairs->sync_failure.reason;
+	}
+}
+
+static int ipvs_observe(struct call *call, const void *config, void *observation)
 {
 	AUTO_KERNEL_TABLE struct kernel_table kernel = KERNEL_TABLE_INIT;
+	struct ipvs_findings *findings = observation;
+	struct health_view *view = &findings->view;
+	/* A daemon that has already been silent for a quarter of the time gets a shorter second wait. */
+	const int share = view->daemon == KEEPER_SILENT && !findings->repairs.daemon ? 16 : 4;
 	const struct deadline patience =
-		deadline_within(&call->deadline, deadline_left(&call->deadline) / 4);
-	CLEANUP(ipvs_findings_release)
-	struct ipvs_findings findings = {.view = {.active = ipvs_is_active(call),
-						  .restarted_ago = HEALTH_NEVER},
-					 .servers = BUF_INIT,
-					 .unanswered = BUF_INIT};
-	struct health_view *view = &findings.view;
+		deadline_within(&call->deadline, deadline_left(&call->deadline) / share);
 	struct fault fault = FAULT_INIT;
 	struct ipvs_paths paths;
 	int r = ipvs_paths(call, &paths);
 
 	if (r)
 		return r;
-	view->daemon = keeper_look(&paths.keeper, &patience, &fault);
-	view->daemon_reason = fault.reason;
+	ipvs_release(findings);
+	findings->sync[0] = '\0';
+	*view = (struct health_view){.daemon = keeper_look(&paths.keeper, &patience, &fault),
+				     .daemon_reason = findings->daemon.reason,
+				     .restarted_ago = ipvs_restarted_ago(call),
+				     .probe = call->probe,
+				     .started = record_get(&call->record, "role"),
+				     .active = ipvs_is_active(call)};
+	if (!findings->daemon.kind)
+		findings->daemon = fault;
 	r = kernel_table_open(&kernel, call);
 	if (r && view->daemon == KEEPER_GONE) {
 		/* A kernel without IPVS has no services. */
 		call->fault = FAULT_INIT;
-		*ret_state = ROLE_ABSENT;
 		return 0;
 	}
 	if (!r && view->daemon != KEEPER_ANSWERS) {
 		r = kernel_table_load_owned(&kernel, call, config, paths.table);
 		if (!r)
 			r = kernel_table_count(&kernel, call, &view->present);
-		if (!r)
-			ipvs_restart_daemon(call, &paths, view);
+	} else if (!r) {
+		r = ipvs_check_work(call, config, &kernel, &paths, findings);
 	}
-	if (!r && view->daemon == KEEPER_ANSWERS)
-		r = ipvs_check_work(call, config, &kernel, &paths, &findings);
-	if (!r)
-		*ret_state = health_decide(view, &call->fault);
+	ipvs_add_repairs(view, &findings->repairs);
+	return r;
+}
+
+static struct role_decision ipvs_decide(const void *config, const void *observation,
+					struct fault *fault)
+{
+	const struct health_view *view = &((const struct ipvs_findings *)observation)->view;
+
+	return (struct role_decision){.state = health_decide(view, fault),
+				      .repair = health_needs_repair(view)};
+}
+
+/* Restarts the daemon and observes again: the table can only be checked while the daemon answers. */
+static int ipvs_restart_daemon(struct call *call, const void *config,
+			       const struct ipvs_paths *paths, struct ipvs_findings *findings)
+{
+	struct fault fault = FAULT_INIT;
+	char now[24];
+
+	if (keeper_ensure(&paths->keeper, IPVS_DAEMON, paths->base, &call->deadline, &fault)) {
+		findings->repairs.daemon_failure = fault;
+		return 0;
+	}
+	(void)snprintf(now, sizeof(now), "%lld", deadline_now() / IPVS_SECOND_NS);
+	call_keep(call, IPVS_RESTARTED, now);
+	log_line(&call->log, LOG_WARNING, "%s; it was started again", findings->daemon.reason);
+	findings->repairs.daemon = true;
+	return ipvs_observe(call, config, findings);
+}
+
+static int ipvs_restart_sync(struct call *call, const void *config, struct ipvs_findings *findings)
+{
+	AUTO_KERNEL_TABLE struct kernel_table kernel = KERNEL_TABLE_INIT;
+	struct ipvs_repairs *repairs = &findings->repairs;
+	const int r = kernel_table_open(&kernel, call);
+
+	if (r)
+		return r;
+	memcpy(repairs->sync_reason, findings->sync, sizeof(repairs->sync_reason));
+	repairs->sync =
+		!sync_start(&kernel.ipvs, config, findings->view.active, &repairs->sync_failure);
+	return 0;
+}
+
+/*
+ * Repairs in place. Pacemaker would restart the resource instead, which removes the services and
+ * drops every connection.
+ */
+static int ipvs_reconcile(struct call *call, const void *config, void *observation)
+{
+	struct ipvs_findings *findings = observation;
+	struct ipvs_repairs *repairs = &findings->repairs;
+	const struct health_view *view = &findings->view;
+	struct ipvs_paths paths;
+	int r = ipvs_paths(call, &paths);
+
+	if (!r && health_restarts_daemon(view))
+		r = ipvs_restart_daemon(call, config, &paths, findings);
+	if (!r && view->differences) {
+		repairs->differences = view->differences;
+		memcpy(repairs->difference, findings->difference, sizeof(repairs->difference));
+		repairs->table = ipvs_repair_table(call, &paths);
+	}
+	if (!r && health_restarts_sync(view))
+		r = ipvs_restart_sync(call, config, findings);
+	repairs->attempted = true;
 	return r;
 }
 
@@ -331,6 +390,8 @@ static int ipvs_take_role(struct call *call, const struct ipvs_config *config, b
 				  &call->fault);
 	if (r)
 		return r;
+	if (!strcmp(call->action, "promote")) /* the next monitor reports a failure */
+		(void)ipvs_repair_table(call, &paths);
 	ipvs_start_sync(call, &kernel, config, active);
 	call_keep(call, IPVS_SYNC_ROLE, active ? "active" : "standby");
 	return 0;
@@ -433,7 +494,11 @@ static int ipvs_check_host(struct call *call, const void *config)
 }
 
 static const struct role_ops ipvs_role = {
-	.look = ipvs_look,
+	.observation_size = sizeof(struct ipvs_findings),
+	.release = ipvs_release,
+	.observe = ipvs_observe,
+	.decide = ipvs_decide,
+	.reconcile = ipvs_reconcile,
 	.activate = ipvs_activate,
 	.stand_by = ipvs_stand_by,
 	.halt = ipvs_halt,

@@ -12,7 +12,6 @@
 
 #include "base/fault.h"
 #include "base/num.h"
-#include "cluster/node_attribute.h"
 #include "mysql/check_host.h"
 #include "mysql/config.h"
 #include "mysql/context.h"
@@ -32,32 +31,34 @@
 #include "mysql/watcher_client.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
+#include "ocf/published.h"
 #include "ocf/role.h"
 
 #define MYSQL_SCORE_REPLICA 50
 #define MYSQL_SCORE_LAGS 10
 #define MYSQL_SCORE_PARTIAL 5
 #define MYSQL_SCORE_UNELECTABLE (-1000000)
-#define MYSQL_READER "reader" /* in the record: the last value of the reader attribute */
-#define MYSQL_READER_MS 10000 /* for Pacemaker to take the value */
+#define MYSQL_READER "reader" /* record key of earlier releases: the reader attribute is set */
 #define MYSQL_LAG "lag"	      /* in the record: "yes" while the replica lags too much */
 
-/* Sets the reader attribute when its value has changed, and never in a probe. */
 static void mysql_set_reader(struct context *ctx, const char *value)
 {
-	struct call *call = ctx->call;
-	const char *last = record_get(&call->record, MYSQL_READER);
-	const struct deadline wait = deadline_within(&ctx->deadline, MYSQL_READER_MS);
-	struct fault fault = FAULT_INIT;
+	if (ctx->call->promotable && ctx->config->reader_attribute)
+		(void)published_set(ctx->call, ctx->config->reader_attribute, value);
+}
 
-	if (!call->promotable || !ctx->config->reader_attribute || (last && !strcmp(last, value)))
-		return;
-	call_hide_secrets(call);
-	if (node_attribute_set(ctx->config->reader_attribute, value, &wait, &fault))
-		log_line(&call->log, LOG_WARNING, "%s: %s", ctx->config->reader_attribute,
-			 fault.reason);
-	else
-		call_keep(call, MYSQL_READER, value);
+static bool mysql_reader_is_set(const struct call *call, const struct mysql_config *config)
+{
+	return record_get(&call->record, MYSQL_READER) ||
+	       (config->reader_attribute && published_is_set(call, config->reader_attribute));
+}
+
+static void mysql_publish_reader(struct context *ctx, enum role_state state)
+{
+	const bool readable = state == ROLE_ACTIVE || state == ROLE_DEGRADED ||
+			      (state == ROLE_STANDBY && !health_lags(ctx) && ctx->view.applying);
+
+	mysql_set_reader(ctx, readable ? "1" : "0");
 }
 
 /*
@@ -181,12 +182,11 @@ static int mysql_maintain(struct context *ctx, enum role_state *state)
 {
 	const bool standby = *state == ROLE_STANDBY;
 	const bool active = *state == ROLE_ACTIVE || *state == ROLE_DEGRADED;
-	const bool readable = active || (standby && !health_lags(ctx) && ctx->view.applying);
 	const bool outdated = ctx->view.outdated;
 	bool stalled;
 	int r = 0;
 
-	mysql_set_reader(ctx, readable ? "1" : "0");
+	mysql_publish_reader(ctx, *state);
 	if (!context_is_clustered(ctx) || (!active && !standby))
 		return 0;
 	stalled = active && lost_acks_suspected(ctx);
@@ -239,8 +239,9 @@ static void mysql_leave_context(struct call *call, struct context *ctx)
 	call->release_view = mysql_drop_context;
 }
 
-static int mysql_look(struct call *call, const void *config, enum role_state *ret_state)
+static int mysql_observe(struct call *call, const void *config, void *observation)
 {
+	enum role_state *ret_state = observation;
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	const bool promote = !strcmp(call->action, "promote");
 	const bool recurring = !strcmp(call->action, "monitor") && !call->probe;
@@ -270,6 +271,8 @@ static int mysql_look(struct call *call, const void *config, enum role_state *re
 	(void)health_of_server(&ctx, ret_state);
 	if (promote)
 		mysql_leave_context(call, &ctx);
+	if (call->probe && mysql_reader_is_set(call, config))
+		mysql_publish_reader(&ctx, *ret_state);
 	if (!recurring)
 		return 0;
 	r = mysql_read_test_table(&ctx);
@@ -394,7 +397,7 @@ static int mysql_halt(struct call *call, const void *config)
 	if (call->promotable && role && !strcmp(role, "active") && process_find(config) &&
 	    !mysql_begin(&ctx, call, config) && !ctx.view.read_only)
 		(void)demote_server(&ctx);
-	if (record_get(&call->record, MYSQL_READER))
+	if (mysql_reader_is_set(call, config))
 		mysql_set_reader(&ctx, "0");
 	context_close(&ctx);
 	call->fault = FAULT_INIT;
@@ -428,7 +431,7 @@ static int mysql_score(struct call *call, const void *config, enum role_state st
 }
 
 static const struct role_ops mysql_role = {
-	.look = mysql_look,
+	.observe = mysql_observe,
 	.activate = mysql_activate,
 	.stand_by = mysql_stand_by,
 	.halt = mysql_halt,

@@ -102,8 +102,9 @@ static bool rsync_is_surprised(const struct call *call, enum role_state state)
 		(!strcmp(role, "active") && (state == ROLE_STANDBY || state == ROLE_LAGGING)));
 }
 
-static int rsync_look(struct call *call, const void *config, enum role_state *ret_state)
+static int rsync_observe(struct call *call, const void *config, void *observation)
 {
+	enum role_state *ret_state = observation;
 	struct keeper keeper;
 	int r = rsync_keeper(call, &keeper);
 
@@ -259,7 +260,7 @@ static int rsync_check_host(struct call *call, const void *config)
 }
 
 static const struct role_ops rsync_role = {
-	.look = rsync_look,
+	.observe = rsync_observe,
 	.activate = rsync_activate,
 	.stand_by = rsync_stand_by,
 	.halt = rsync_halt,

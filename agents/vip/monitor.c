@@ -124,17 +124,18 @@ static int monitor_ask_network(struct call *call, const struct vip_config *confi
 	return 0;
 }
 
-/* arp_count_refresh: refreshes the neighbours' caches. */
-static int monitor_announce(struct call *call, const struct vip_config *config,
-			    struct snapshot *snapshot)
+int monitor_announce(struct call *call, const struct vip_config *config)
 {
+	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
 	AUTO_ANNOUNCER struct announcer announcer = ANNOUNCER_INIT;
-	int r = announcer_open(&announcer, &call->fault);
+	int r = snapshot_take(&snapshot, call, config);
 
+	if (!r)
+		r = announcer_open(&announcer, &call->fault);
 	for (size_t i = 0; r >= 0 && i < config->ip.count; i++) {
 		const struct addr *a =
-			addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, NULL);
-		const struct link *link = a ? snapshot_link(snapshot, a->index) : NULL;
+			addr_list_next(&snapshot.addrs, &config->ip.items[i], 0, NULL);
+		const struct link *link = a ? snapshot_link(&snapshot, a->index) : NULL;
 
 		for (long n = 0; r >= 0 && link && n < config->arp_count_refresh; n++)
 			r = announce_send(&announcer, link, &config->ip.items[i], 1,
@@ -176,7 +177,7 @@ static bool monitor_finds_no_placement(const struct vip_config *config,
 	return false;
 }
 
-int monitor_look(struct call *call, const struct vip_config *config, enum role_state *ret_state)
+int monitor_observe(struct call *call, const struct vip_config *config, enum role_state *ret_state)
 {
 	AUTO_SNAPSHOT struct snapshot own = SNAPSHOT_INIT;
 	struct snapshot *const kept = snapshot_kept(call), *const snapshot = kept ? kept : &own;
@@ -208,13 +209,9 @@ int monitor_look(struct call *call, const struct vip_config *config, enum role_s
 		if (r == ROUTING_MISSING)
 			state = ROLE_BROKEN;
 	}
-	if (r >= 0 && state == ROLE_ACTIVE && !strcmp(call->action, "monitor")) {
-		r = 0;
-		if (call->check_level >= MONITOR_NETWORK_LEVEL && config->conflict_wait)
-			r = monitor_ask_network(call, config, snapshot, &state);
-		if (!r && config->arp_count_refresh && !call->probe)
-			r = monitor_announce(call, config, snapshot);
-	}
+	if (r >= 0 && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
+	    call->check_level >= MONITOR_NETWORK_LEVEL && config->conflict_wait)
+		r = monitor_ask_network(call, config, snapshot, &state);
 	*ret_state = state;
 	return r < 0 ? r : 0;
 }

@@ -10,7 +10,10 @@ struct call;
 struct vip_config;
 
 /* 0 or -errno with the call's fault set. */
-int monitor_look(struct call *call, const struct vip_config *config, enum role_state *ret_state);
+int monitor_observe(struct call *call, const struct vip_config *config, enum role_state *ret_state);
+
+/* Refreshes the neighbours' caches (arp_count_refresh). Returns 0, or -errno with the fault set. */
+int monitor_announce(struct call *call, const struct vip_config *config);
 
 /*
  * The promotion score: an active instance stays (10); one whose interface has no carrier should be

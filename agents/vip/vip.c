@@ -40,10 +40,11 @@ static int vip_enter(struct call *call, const void *config)
 	return r;
 }
 
-static int vip_look(struct call *call, const void *config, enum role_state *ret_state)
+static int vip_observe(struct call *call, const void *config, void *observation)
 {
+	enum role_state *ret_state = observation;
 	char name[OTHER_RESOURCE_NAME_MAX];
-	int r = monitor_look(call, config, ret_state);
+	int r = monitor_observe(call, config, ret_state);
 
 	if (!r && *ret_state != ROLE_ABSENT && other_resource_holds(call, config, name)) {
 		call->fault = FAULT_INIT;
@@ -52,12 +53,22 @@ static int vip_look(struct call *call, const void *config, enum role_state *ret_
 	return r;
 }
 
+static int vip_publish(struct call *call, const void *config, const void *observation,
+		       enum role_state state)
+{
+	const struct vip_config *c = config;
+
+	if (state != ROLE_ACTIVE || call->probe || !c->arp_count_refresh)
+		return 0;
+	return monitor_announce(call, c);
+}
+
 /* Whether another resource, whose name is then in name, holds an address that is here. */
 static bool vip_taken(struct call *call, const void *config, char name[OTHER_RESOURCE_NAME_MAX])
 {
 	enum role_state state = ROLE_ABSENT;
 	bool taken = other_resource_holds(call, config, name) &&
-		     !monitor_look(call, config, &state) && state != ROLE_ABSENT;
+		     !monitor_observe(call, config, &state) && state != ROLE_ABSENT;
 
 	call->fault = FAULT_INIT;
 	return taken;
@@ -118,7 +129,8 @@ static int vip_score(struct call *call, const void *config, enum role_state stat
 }
 
 static const struct role_ops vip_role = {
-	.look = vip_look,
+	.observe = vip_observe,
+	.publish = vip_publish,
 	.activate = vip_activate,
 	.stand_by = vip_stand_by,
 	.halt = vip_halt,

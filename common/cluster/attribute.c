@@ -42,11 +42,16 @@ static void attribute_step(struct attribute *attribute)
 	const char *argv[NODE_ATTRIBUTE_ARGV];
 	const struct child_plan plan = {
 		.argv = argv, .milliseconds = ATTRIBUTE_TIME_MS, .ops = &ops, .data = attribute};
+	pid_t server;
 
 	if (attribute->child || attribute->retry.timer.set)
 		return;
-	if (attribute->known && !strcmp(attribute->told, attribute->wanted))
+	server = node_attribute_server();
+	if (attribute->known && server == attribute->server &&
+	    !strcmp(attribute->told, attribute->wanted))
 		return;
+	attribute->known = false; /* an update that fails may still take effect */
+	attribute->server = server;
 	memcpy(attribute->telling, attribute->wanted, sizeof(attribute->telling));
 	node_attribute_command(attribute->name, attribute->telling, argv);
 	if (child_start(attribute->loop, &plan, &attribute->child, NULL))

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include "daemon/retry.h"
 
@@ -26,17 +27,21 @@ struct attribute {
 	struct loop *loop;
 	char name[ATTRIBUTE_NAME_MAX];
 	char wanted[ATTRIBUTE_VALUE_MAX], told[ATTRIBUTE_VALUE_MAX], telling[ATTRIBUTE_VALUE_MAX];
-	bool known; /* Pacemaker has the value `told` */
+	bool known;   /* Pacemaker has the value `told` */
+	pid_t server; /* the pacemaker-attrd that the last value was sent to */
 	struct child *child;
 	struct retry retry;
 };
 
 void attribute_init(struct attribute *attribute, struct loop *loop, const char *name);
 
-/* NULL takes the attribute away. */
+/*
+ * Sets the value; NULL deletes the attribute. Call it periodically, also with an unchanged value: it
+ * restores the attribute if pacemaker-attrd has restarted since the value was sent.
+ */
 void attribute_set(struct attribute *attribute, const char *value);
 
-/* Pacemaker was restarted and may have lost it: sets it again. */
+/* Sends the value again, because something else may have changed or deleted it. */
 void attribute_again(struct attribute *attribute);
 
 /* Ends a child that runs. The attribute stays as it is in Pacemaker. */

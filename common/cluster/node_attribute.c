@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 
 #include "base/fault.h"
@@ -47,4 +49,21 @@ int node_attribute_set(const char *name, const char *value, const struct deadlin
 			 NODE_ATTRIBUTE_PROGRAM " ended with status %d: %s",
 			 WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status),
 			 output.data);
+}
+
+/* The kernel reports who listens on the socket, so Pacemaker's private protocol is not needed. */
+pid_t node_attribute_server(void)
+{
+	/* libqb pads an abstract name with zeros, and uses a file with force-filesystem-sockets. */
+	static const struct sockaddr_un addresses[] = {{AF_UNIX, "\0attrd"},
+						       {AF_UNIX, "/var/run/attrd"}};
+	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	struct ucred peer;
+	socklen_t size = sizeof(peer);
+
+	for (size_t i = 0; fd >= 0 && i < ARRAY_SIZE(addresses); i++)
+		if (!connect(fd, (const struct sockaddr *)&addresses[i], sizeof(addresses[i])) &&
+		    !getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size))
+			return peer.pid;
+	return 0;
 }

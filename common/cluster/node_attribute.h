@@ -2,10 +2,12 @@
 /*
  * A transient node attribute of this node, set by Pacemaker's own attrd_updater: its libraries bind a
  * program to one release. The child gets the environment untouched, since the tool takes the node's
- * name from it. About 30 ms: call it when the value changes, not in every monitor. A daemon has
- * cluster/attribute.h, which does not wait.
+ * name from it. It takes about 30 ms, so agents use the cache in ocf/published.h and daemons use
+ * cluster/attribute.h, which does not block.
  */
 #pragma once
+
+#include <sys/types.h>
 
 struct deadline;
 struct fault;
@@ -18,3 +20,10 @@ void node_attribute_command(const char *name, const char *value,
 /* Runs it. 0, or -errno with the fault set: a warning to the caller, never a failed action. */
 int node_attribute_set(const char *name, const char *value, const struct deadline *deadline,
 		       struct fault *fault);
+
+/*
+ * Returns the process ID of the local pacemaker-attrd, or 0 if there is none, as on a Pacemaker Remote
+ * node. Attributes do not outlive that process. Call it before setting a value; a different result
+ * later means that the value must be set again. Neither forks nor blocks.
+ */
+pid_t node_attribute_server(void);

@@ -159,6 +159,7 @@ static int call_set_paths(struct call *call, const char *instance)
 
 	call_file_name(instance, name);
 	(void)LINE_JOIN(call->lock_path, directory, "/", agent, "-", name, ".lock");
+	(void)LINE_JOIN(call->attributes_path, directory, "/", agent, "-", name, ".attrs");
 	if (LINE_JOIN(call->record_path, directory, "/", agent, "-", name, ".state") <
 	    sizeof(call->record_path))
 		return 0;

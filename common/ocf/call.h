@@ -34,10 +34,11 @@ struct call {
 	void *started; /* the same from the record; NULL if there is none, or in a good monitor */
 	struct record record;
 	char record_path[512], lock_path[512]; /* by the whole name of the instance */
+	char attributes_path[512];	       /* the cache of ocf/published.h */
 	int lock;	/* the instance's lock, -1 without; closed with the call */
 	int home_netns; /* what an agent's enter() left, -1 before; closed with the call */
 
-	void *view; /* what the agent's check_host has seen, for the look and activate of this start */
+	void *view; /* what the agent's check_host has seen, for observe and activate of this start */
 	void (*release_view)(void *view);
 };
 

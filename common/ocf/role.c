@@ -3,38 +3,52 @@
 #include "ocf/role.h"
 
 #include <errno.h>
-#include <sched.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/file.h"
-#include "base/num.h"
-#include "cluster/node_attribute.h"
-#include "cluster/score.h"
 #include "host/lockfile.h"
-#include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
 #include "ocf/exit.h"
 #include "ocf/params.h"
+#include "ocf/published.h"
 
 #define ROLE_SCORE_ACTIVE 10
 #define ROLE_SCORE_STANDBY 5
-#define ROLE_TELL_WAIT_MS 5000
-#define ROLE_NOTICE "notice" /* in the record: the value of RESOURCE-degraded */
+#define ROLE_ATTRIBUTE_MAX 300
+#define ROLE_OLD_WARNING "notice" /* record key of earlier releases: RESOURCE-degraded is set */
 
-/* The actions that change something take turns. The record counts as it is from then on. */
-static int role_lock(struct call *call)
+/* An agent's observation and the decision made from it. */
+struct role_check {
+	const struct role_ops *ops;
+	void *observation;
+	struct role_decision decision;
+	struct record
+		unlocked; /* the record as read before the lock; call->started points into it */
+};
+
+static void role_check_release(struct role_check *check)
 {
-	int r = lockfile_take(call->lock_path, &call->deadline, &call->lock);
+	if (check->observation && check->ops->release)
+		check->ops->release(check->observation);
+	free(check->observation);
+	record_release(&check->unlocked);
+}
+
+#define AUTO_ROLE_CHECK CLEANUP(role_check_release)
+
+static int role_take_lock(struct call *call, const struct deadline *deadline)
+{
+	int r = lockfile_take(call->lock_path, deadline, &call->lock);
 
 	if (r == -ENOENT) {
 		r = file_directory(call_run_directory());
 		if (r)
 			return fault_set(&call->fault, FAULT_GENERIC, r, "cannot make %s: %s",
 					 call_run_directory(), strerror(-r));
-		r = lockfile_take(call->lock_path, &call->deadline, &call->lock);
+		r = lockfile_take(call->lock_path, deadline, &call->lock);
 	}
 	if (r == -ETIMEDOUT)
 		return fault_set(&call->fault, FAULT_TIMEOUT, r,
@@ -43,8 +57,17 @@ static int role_lock(struct call *call)
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "%s: %s", call->lock_path,
 				 strerror(-r));
-	call_load_record(call);
 	return 0;
+}
+
+/* Serializes the actions that change something, and rereads the record under the lock. */
+static int role_lock(struct call *call)
+{
+	const int r = role_take_lock(call, &call->deadline);
+
+	if (!r)
+		call_load_record(call);
+	return r;
 }
 
 static int role_enter(struct call *call, const void *config)
@@ -52,10 +75,57 @@ static int role_enter(struct call *call, const void *config)
 	return call->agent->enter ? call->agent->enter(call, config) : 0;
 }
 
-static int role_look(struct call *call, const void *config, enum role_state *ret_state)
+static int role_observe(struct call *call, const void *config, struct role_check *check)
 {
+	const struct role_ops *ops = check->ops;
+	int r;
+
 	call->fault = FAULT_INIT;
-	return call->agent->role->look(call, config, ret_state);
+	if (!ops->decide)
+		return ops->observe(call, config, &check->decision.state);
+	if (!check->observation)
+		check->observation = calloc(1, ops->observation_size);
+	if (!check->observation)
+		return fault_set(&call->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	r = ops->observe(call, config, check->observation);
+	if (!r)
+		check->decision = ops->decide(config, check->observation, &call->fault);
+	return r;
+}
+
+static int role_get_state(struct call *call, const void *config, enum role_state *ret_state)
+{
+	AUTO_ROLE_CHECK struct role_check check = {.ops = call->agent->role};
+	const int r = role_observe(call, config, &check);
+
+	*ret_state = check.decision.state;
+	return r;
+}
+
+/* Runs the repair that a monitor has found necessary, unless another operation holds the lock. */
+static int role_reconcile(struct call *call, const void *config, struct role_check *check)
+{
+	const struct deadline no_wait = deadline_in(0);
+	const struct fault observed = call->fault;
+	int r = role_take_lock(call, &no_wait);
+
+	if (r) {
+		if (r != -ETIMEDOUT)
+			log_line(&call->log, LOG_WARNING, "repair skipped: %s", call->fault.reason);
+		call->fault = observed;
+		return 0;
+	}
+	check->unlocked = call->record;
+	call->record = RECORD_INIT;
+	(void)record_load(&call->record, call->record_path);
+	r = role_observe(call, config, check);
+	if (r || !check->decision.repair)
+		return r;
+	call->fault = FAULT_INIT;
+	if (!check->ops->reconcile(call, config, check->observation))
+		return role_observe(call, config, check);
+	check->decision = (struct role_decision){.state = ROLE_BROKEN};
+	return 0;
 }
 
 /* The recorded role: ROLE_ACTIVE, ROLE_STANDBY, or ROLE_ABSENT without a record. */
@@ -98,71 +168,40 @@ static int role_wanted_score(struct call *call, const void *config, enum role_st
 								ROLE_SCORE_STANDBY;
 }
 
-/*
- * Pacemaker's tools need the cluster's network namespace, so an action leaves the agent's before it runs one,
- * as its last step. Returns the deadline of the tool.
- */
-static struct deadline role_leave(struct call *call)
+/* Sets RESOURCE-degraded to the reason, or deletes it (NULL). Returns whether that was a change. */
+static bool role_publish_warning(struct call *call, const char *reason)
 {
-	const struct deadline end = {.at = call->deadline.at - SPAWN_TERM_GRACE_MS * 1000000LL};
+	char name[ROLE_ATTRIBUTE_MAX];
 
-	if (call->home_netns >= 0)
-		(void)setns(call->home_netns, CLONE_NEWNET);
-	call_hide_secrets(call);
-	return deadline_within(&end, ROLE_TELL_WAIT_MS);
-}
-
-/*
- * What a standby has to report (NULL: nothing) becomes the node attribute RESOURCE-degraded, and its recurring
- * monitor ends with 0. Pacemaker ends that monitor before it promotes the instance, and a new controller waits
- * for the time-out of one whose last result was another: more than a minute without the service.
- */
-static void role_notice(struct call *call, const char *reason)
-{
-	const char *last = record_get(&call->record, ROLE_NOTICE);
-	struct fault fault = FAULT_INIT;
-	struct deadline wait;
-	char name[300];
-
-	if (!strcmp(last ? last : "", reason ? reason : ""))
-		return;
-	if (reason)
-		log_line(&call->log, LOG_WARNING, "%s", reason);
-	wait = role_leave(call);
 	(void)snprintf(name, sizeof(name), "%s-degraded", call->instance);
-	if (node_attribute_set(name, reason, &wait, &fault))
-		log_line(&call->log, LOG_WARNING, "%s is not set: %s", name, fault.reason);
-	else
-		call_keep(call, ROLE_NOTICE, reason);
+	if (record_get(&call->record, ROLE_OLD_WARNING)) {
+		published_invalidate(call, name);
+		call_keep(call, ROLE_OLD_WARNING, NULL);
+	}
+	return published_set(call, name, reason) != 0;
 }
 
 /*
- * Sets the promotion score in Pacemaker, if it has changed or if the cluster may have lost it (always).
- * A failure is a warning: the service itself is as it was.
+ * Publishes the promotion score, or deletes it for ROLE_ABSENT. The score is also kept in the record,
+ * where a daemon that overrides it leaves its own value.
  */
-static void role_score(struct call *call, const void *config, enum role_state state, bool always)
+static void role_score(struct call *call, const void *config, enum role_state state)
 {
-	const char *last = record_get(&call->record, "score");
-	struct fault fault = FAULT_INIT;
-	struct deadline wait;
-	char text[16] = "";
-	int score = 0, r;
+	char name[ROLE_ATTRIBUTE_MAX], text[16] = "";
+	const char *last;
+	int r;
 
-	if (state == ROLE_ABSENT ? !last : !call->promotable)
+	if (state != ROLE_ABSENT && !call->promotable)
 		return;
-	if (state != ROLE_ABSENT) {
-		score = role_wanted_score(call, config, state);
-		(void)snprintf(text, sizeof(text), "%d", score);
-		if (last && !strcmp(last, text) && !always)
-			return;
-	}
-	wait = role_leave(call);
-	r = state == ROLE_ABSENT ? score_delete(call->instance, &wait, &fault) :
-				   score_set(call->instance, score, &wait, &fault);
-	if (r)
-		log_line(&call->log, LOG_WARNING, "promotion score not told: %s", fault.reason);
 	if (state != ROLE_ABSENT)
-		call_keep(call, "score", r ? NULL : text);
+		(void)snprintf(text, sizeof(text), "%d", role_wanted_score(call, config, state));
+	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
+	last = record_get(&call->record, "score");
+	if (last && strcmp(last, text) != 0)
+		published_invalidate(call, name);
+	r = published_set(call, name, text);
+	if (r && state != ROLE_ABSENT)
+		call_keep(call, "score", r < 0 ? NULL : text);
 }
 
 /*
@@ -183,7 +222,7 @@ static int role_take_down(struct call *call, const void *config)
 	if (!r)
 		r = call->agent->role->halt(call, config);
 	if (!r)
-		r = role_look(call, config, &state);
+		r = role_get_state(call, config, &state);
 	if (r)
 		return r;
 	if (state == ROLE_ABSENT) {
@@ -244,7 +283,7 @@ static int role_activate(struct call *call, enum role_state before)
 {
 	enum role_state state = ROLE_ABSENT;
 	struct fault fault;
-	int r = role_look(call, call->config, &state);
+	int r = role_get_state(call, call->config, &state);
 
 	if (r)
 		return r;
@@ -290,7 +329,7 @@ int role_start(struct call *call)
 	if (r)
 		role_undo(call);
 	else
-		role_score(call, call->config, ROLE_STANDBY, true);
+		role_score(call, call->config, ROLE_STANDBY);
 	return r;
 }
 
@@ -305,7 +344,7 @@ int role_promote(struct call *call)
 	if (!r)
 		r = role_activate(call, ROLE_STANDBY);
 	if (!r && !call->agent->role->scores_later)
-		role_score(call, call->config, ROLE_ACTIVE, false);
+		role_score(call, call->config, ROLE_ACTIVE);
 	return r;
 }
 
@@ -335,7 +374,7 @@ int role_demote(struct call *call)
 	if (!r)
 		r = role_enter(call, config);
 	if (!r)
-		r = role_look(call, config, &state);
+		r = role_get_state(call, config, &state);
 	if (r)
 		return r;
 	if (state == ROLE_ABSENT && role_recorded(call) == ROLE_ABSENT)
@@ -348,7 +387,7 @@ int role_demote(struct call *call)
 	if (!r)
 		r = call->agent->role->stand_by(call, config);
 	if (!r)
-		r = role_look(call, config, &state);
+		r = role_get_state(call, config, &state);
 	if (!r && state != ROLE_ABSENT && state != ROLE_STANDBY && state != ROLE_LAGGING) {
 		if (call->fault.kind == FAULT_NONE)
 			return fault_set(&call->fault, FAULT_GENERIC, -EBUSY,
@@ -362,7 +401,7 @@ int role_demote(struct call *call)
 	(void)record_set(&call->record, "role", "standby");
 	r = role_save(call);
 	if (!r)
-		role_score(call, config, ROLE_STANDBY, false);
+		role_score(call, config, ROLE_STANDBY);
 	return r;
 }
 
@@ -414,8 +453,9 @@ int role_stop(struct call *call)
 	if (r || other)
 		return r ? r : other;
 	call->fault = FAULT_INIT;
-	role_notice(call, NULL);
-	role_score(call, NULL, ROLE_ABSENT, false);
+	(void)role_publish_warning(call, NULL);
+	role_score(call, NULL, ROLE_ABSENT);
+	published_forget(call);
 	call_forget_record(call);
 	return 0;
 }
@@ -433,10 +473,7 @@ static int role_verdict(struct call *call, enum role_state state)
 		call->fault = FAULT_INIT;
 		return OCF_SUCCESS;
 	case ROLE_LAGGING:
-		if (!call->promotable || call->probe)
-			return OCF_DEGRADED;
-		call->fault = FAULT_INIT;
-		return OCF_SUCCESS;
+		return OCF_DEGRADED;
 	case ROLE_ACTIVE:
 		call->fault = FAULT_INIT;
 		return call->promotable ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
@@ -462,10 +499,39 @@ static const void *role_monitored(struct call *call)
 	return call->started ? call->started : call->config;
 }
 
+/*
+ * Publishes a monitor's result and returns its exit code.
+ *
+ * The recurring monitor of an unpromoted instance never exits with 190. Pacemaker cancels that monitor
+ * before a promotion, and a new controller waits for its timeout if the last result was not 0.
+ */
+static int role_report(struct call *call, const void *config, const struct role_check *check)
+{
+	const enum role_state state = check->decision.state;
+	const bool problem = state == ROLE_DEGRADED || state == ROLE_LAGGING;
+	const bool warning_only = problem &&
+				  (check->decision.warning_only ||
+				   (state == ROLE_LAGGING && call->promotable && !call->probe));
+	const bool published = warning_only || (problem && call->promotable);
+	const int r = check->ops->publish ?
+			      check->ops->publish(call, config, check->observation, state) :
+			      0;
+
+	if (r)
+		return r;
+	if (state != ROLE_ABSENT)
+		role_score(call, config, state);
+	if (role_publish_warning(call, published ? call->fault.reason : NULL) && warning_only)
+		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+	if (warning_only)
+		return role_verdict(call, state == ROLE_DEGRADED ? ROLE_ACTIVE : ROLE_STANDBY);
+	return role_verdict(call, state);
+}
+
 int role_monitor(struct call *call)
 {
+	AUTO_ROLE_CHECK struct role_check check = {.ops = call->agent->role};
 	const void *config = role_monitored(call);
-	enum role_state state = ROLE_ABSENT;
 	int r;
 
 	if (!config) /* the fault names the wrong parameter */
@@ -477,19 +543,15 @@ int role_monitor(struct call *call)
 		return OCF_NOT_RUNNING;
 	}
 	if (!r)
-		r = role_look(call, config, &state);
+		r = role_observe(call, config, &check);
+	if (!r && check.decision.repair && check.ops->reconcile)
+		r = role_reconcile(call, config, &check);
 	if (r)
 		return r;
-	if (state == ROLE_ABSENT && role_recorded(call) == ROLE_STANDBY &&
-	    !call->agent->role->traced)
-		state = ROLE_STANDBY;
-	if (call->probe && record_get(&call->record, ROLE_NOTICE))
-		call_keep(call, ROLE_NOTICE, NULL); /* the cluster may have lost it */
-	if (call->promotable && !call->probe)
-		role_notice(call, state == ROLE_LAGGING ? call->fault.reason : NULL);
-	if (state != ROLE_ABSENT)
-		role_score(call, config, state, call->probe);
-	return role_verdict(call, state);
+	if (check.decision.state == ROLE_ABSENT && role_recorded(call) == ROLE_STANDBY &&
+	    !check.ops->traced)
+		check.decision.state = ROLE_STANDBY;
+	return role_report(call, config, &check);
 }
 
 int role_reload(struct call *call)
@@ -505,7 +567,7 @@ int role_reload(struct call *call)
 	if (!r)
 		r = role_enter(call, call->config);
 	if (!r)
-		r = role_look(call, call->config, &state);
+		r = role_get_state(call, call->config, &state);
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;

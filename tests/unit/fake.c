@@ -19,6 +19,7 @@
 #include "ocf/exit.h"
 
 #define FAKE_AWAY "QUORATE_FAKE_CLUSTER_AWAY"
+#define FAKE_RESTARTED "QUORATE_FAKE_ATTRD_RESTARTED"
 
 static struct fake *fake_of(const struct call *call)
 {
@@ -67,18 +68,37 @@ static int fake_check_host(struct call *call, const void *config)
 	return r;
 }
 
-static int fake_look(struct call *call, const void *config, enum role_state *ret_state)
+static int fake_observe(struct call *call, const void *config, void *observation)
 {
+	struct role_decision *seen = observation;
 	static const char *const words[] = {"is not here", "", "", "is worn", "is broken", "lags"};
 	const char *name = fake_name(config);
 	int r = fake_fail(call, "look", config, &fake_of(call)->look);
 
 	if (r)
 		return r;
-	*ret_state = fake_state(fake_of(call), name);
-	if (*words[*ret_state])
-		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s %s", name, words[*ret_state]);
+	seen->state = fake_state(fake_of(call), name);
+	seen->repair = fake_of(call)->damaged-- > 0;
+	seen->warning_only = fake_of(call)->warning_only;
+	if (*words[seen->state])
+		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s %s", name, words[seen->state]);
 	return 0;
+}
+
+static struct role_decision fake_decide(const void *config, const void *observation,
+					struct fault *fault)
+{
+	return *(const struct role_decision *)observation;
+}
+
+static int fake_reconcile(struct call *call, const void *config, void *observation)
+{
+	struct fake *fake = fake_of(call);
+
+	assert_true(call->lock >= 0);
+	fake->damaged = 0;
+	fake_put(fake, fake_name(config), ROLE_ACTIVE);
+	return fake_fail(call, "reconcile", config, &fake->reconcile);
 }
 
 static int fake_activate(struct call *call, const void *config)
@@ -160,7 +180,10 @@ int fake_setup(void **state)
 	assert_int_equal(scratch_setup(&scratch), 0);
 	fake->scratch = scratch;
 	fake->role = (struct role_ops){
-		.look = fake_look,
+		.observation_size = sizeof(struct role_decision),
+		.observe = fake_observe,
+		.decide = fake_decide,
+		.reconcile = fake_reconcile,
 		.activate = fake_activate,
 		.stand_by = fake_stand_by,
 		.halt = fake_halt,
@@ -285,11 +308,25 @@ void fake_cluster_away(bool away)
 	assert_int_equal(away ? setenv(FAKE_AWAY, "1", 1) : unsetenv(FAKE_AWAY), 0);
 }
 
+pid_t fake_attrd(void)
+{
+	return getenv(FAKE_RESTARTED) ? 200 : 100;
+}
+
+void fake_restart_attrd(void)
+{
+	assert_int_equal(getenv(FAKE_RESTARTED) ? unsetenv(FAKE_RESTARTED) :
+						  setenv(FAKE_RESTARTED, "1", 1),
+			 0);
+}
+
 int fake_tell(const char *resource, const char *score, struct fault *fault)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 
+	if (!strncmp(resource, "master-", strlen("master-")))
+		resource += strlen("master-");
 	buf_addf(&path, "%s/scores", call_run_directory());
 	(void)file_read(path.data, 255, &text);
 	buf_addf(&text, "%s=%s ", resource, score);

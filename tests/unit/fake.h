@@ -2,7 +2,7 @@
 /*
  * A fake agent, whose world is a few things in memory: each has a name (the parameter name) and a
  * state. Its actions are those of ocf/role.h. FAKE_CLUSTER puts a fake cluster in the place of
- * cluster/score.h, which writes the scores it is told into the file "scores" of the run directory.
+ * cluster/node_attribute.h, which appends every update to the file "scores" of the run directory.
  */
 #pragma once
 
@@ -11,7 +11,6 @@
 
 #include "base/fault.h"
 #include "cluster/node_attribute.h"
-#include "cluster/score.h"
 #include "ocf/agent.h"
 #include "ocf/role.h"
 #include "scratch.h"
@@ -45,7 +44,7 @@ struct fake {
 	struct fake_thing things[FAKE_THINGS];
 
 	/* How it behaves. */
-	struct fake_failure enter, check_host, look, activate, stand_by, halt, reload;
+	struct fake_failure enter, check_host, look, reconcile, activate, stand_by, halt, reload;
 	const char *stays;	/* the thing of this name survives a halt or a stand_by */
 	const char *unhaltable; /* only a halt of this one fails as halt says; NULL: each */
 	enum role_state half;	/* what a failed activate leaves */
@@ -53,7 +52,9 @@ struct fake {
 	bool chatty;		/* leaves a fault behind in spite of success */
 	bool viewing;		/* check_host leaves a view: who has it is told as "look(a)+" */
 	bool breaks_record;	/* score() removes the record, as a stop meanwhile does */
-	int score;		/* of fake_score_itself() */
+	int damaged;	   /* so many further observations need a repair; reconcile resets it */
+	bool warning_only; /* of every decision */
+	int score;	   /* of fake_score_itself() */
 
 	/* What came of it. */
 	char doings[512]; /* "look(a) halt(a) " of everything that was called */
@@ -85,21 +86,17 @@ const char *fake_scores(struct fake *fake, char text[256]);
 /* From now on the cluster does not take scores, or does again. */
 void fake_cluster_away(bool away);
 
+/* The process ID of the fake pacemaker-attrd, and a restart that changes it. */
+pid_t fake_attrd(void);
+void fake_restart_attrd(void);
+
 /* What is told instead of the real tool; "-" is no score. */
 int fake_tell(const char *resource, const char *score, struct fault *fault);
 
 #define FAKE_CLUSTER                                                                               \
-	int score_set(const char *resource, int score, const struct deadline *deadline,            \
-		      struct fault *fault)                                                         \
+	pid_t node_attribute_server(void)                                                          \
 	{                                                                                          \
-		char text[16];                                                                     \
-		(void)snprintf(text, sizeof(text), "%d", score);                                   \
-		return fake_tell(resource, text, fault);                                           \
-	}                                                                                          \
-	int score_delete(const char *resource, const struct deadline *deadline,                    \
-			 struct fault *fault)                                                      \
-	{                                                                                          \
-		return fake_tell(resource, "-", fault);                                            \
+		return fake_attrd();                                                               \
 	}                                                                                          \
 	int node_attribute_set(const char *name, const char *value,                                \
 			       const struct deadline *deadline, struct fault *fault)               \

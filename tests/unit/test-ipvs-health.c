@@ -40,7 +40,10 @@ static const struct {
 	 "it died; it was started again, the table had stayed"},
 	{{ANSWERS, .active = true}, ROLE_ACTIVE, ""},
 	{{ANSWERS}, ROLE_STANDBY, ""},
-	{{ANSWERS, .active = true, .differences = 1, .first_difference = "x"}, ROLE_BROKEN, "x"},
+	{{ANSWERS, .active = true, .differences = 1, .first_difference = "x"}, ROLE_DEGRADED, "x"},
+	{{ANSWERS, .differences = 1, .first_difference = "x", .repair_failed = true},
+	 ROLE_BROKEN,
+	 "x"},
 	{{ANSWERS, .active = true, .differences = 1, .first_difference = "x", .repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x"},
@@ -114,13 +117,20 @@ static void test_restarts_daemon(void **state)
 	};
 	struct fault fault = FAULT_INIT;
 
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		assert_int_equal(health_restarts_daemon(&rows[i].view), rows[i].revives);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct health_view view = rows[i].view;
+
+		assert_false(health_needs_repair(&view));
+		view.started = true;
+		assert_int_equal(health_needs_repair(&view), rows[i].revives);
+		view.probe = true;
+		assert_false(health_needs_repair(&view));
+	}
 
 	/* The monitor has tried to start the daemon, without success. */
-	(void)fault_set(&fault, FAULT_GENERIC, 0, "no memory");
 	assert_int_equal(health_decide(&(struct health_view){.daemon = KEEPER_GONE,
 							     .daemon_reason = "it died",
+							     .restart_failure = "no memory",
 							     .present = 1,
 							     NEVER},
 				       &fault),

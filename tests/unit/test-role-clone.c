@@ -173,9 +173,7 @@ static void test_standby_that_lags(void **state)
 	fake_let("CRM_meta_interval", "0");
 	expect(fake, "monitor", OCF_DEGRADED, "a lags");
 	fake_let("CRM_meta_interval", "10000");
-	(void)fake_scores(fake, (char[256]){""});
-	assert_int_equal(fake_act(fake, "monitor"), OCF_SUCCESS);
-	expect_told(fake, "web-degraded=a lags ");
+	expect_told(fake, "web=5 web-degraded=a lags ");
 	fake_put(fake, "a", ROLE_STANDBY);
 	expect(fake, "monitor", OCF_SUCCESS, NULL);
 	expect_told(fake, "web-degraded=- ");
@@ -183,6 +181,85 @@ static void test_standby_that_lags(void **state)
 	assert_int_equal(fake_act(fake, "monitor"), OCF_SUCCESS);
 	expect(fake, "stop", OCF_SUCCESS, NULL);
 	expect_told(fake, "web-degraded=a lags web-degraded=- web=- ");
+}
+
+static void test_promoted_warning(void **state)
+{
+	struct fake *fake = *state;
+
+	bring(fake, true);
+	fake_put(fake, "a", ROLE_DEGRADED);
+	expect(fake, "monitor", OCF_DEGRADED_PROMOTED, "a is worn");
+	expect_told(fake, "web-degraded=a is worn ");
+	fake->warning_only = true;
+	expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
+	expect_told(fake, "");
+	fake_restart_attrd();
+	expect(fake, "monitor", OCF_RUNNING_PROMOTED, "a is worn");
+	expect_told(fake, "web=10 web-degraded=a is worn ");
+	fake_put(fake, "a", ROLE_ACTIVE);
+	expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
+	expect_told(fake, "web-degraded=- ");
+}
+
+static void test_attributes_of_an_earlier_release(void **state)
+{
+	static const char record[] =
+		"param.name=a\nparam.size=1\nrole=standby\nscore=5\nnotice=a lags\n";
+	struct fake *fake = *state;
+
+	scratch_write(fake->scratch, "fake-web.state", record);
+	expect(fake, "stop", OCF_SUCCESS, NULL);
+	expect_told(fake, "web-degraded=- web=- ");
+	assert_int_equal(scratch_count(fake->scratch, ".attrs"), 0);
+	scratch_write(fake->scratch, "fake-web.state", record);
+	expect(fake, "monitor", OCF_SUCCESS, NULL);
+	expect(fake, "monitor", OCF_SUCCESS, NULL);
+	expect_told(fake, "web=5 web-degraded=- ");
+}
+
+static void test_reconcile(void **state)
+{
+	static const char *const intervals[] = {"10000", "0"};
+	struct fake *fake = *state;
+
+	bring(fake, true);
+	for (size_t i = 0; i < ARRAY_SIZE(intervals); i++) {
+		fake_let("CRM_meta_interval", intervals[i]);
+		fake_put(fake, "a", ROLE_BROKEN);
+		fake->damaged = 9;
+		expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
+		assert_string_equal(fake->doings, "enter(a) look(a) look(a) reconcile(a) look(a) ");
+	}
+	fake->damaged = 1; /* resolved before the monitor has the lock */
+	expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
+	assert_string_equal(fake->doings, "enter(a) look(a) look(a) ");
+	fake->damaged = 9;
+	fake->reconcile = generic;
+	fake_let("size", "invalid"); /* the monitor uses the recorded parameters */
+	expect(fake, "monitor", OCF_FAILED_PROMOTED, "reconcile of a fails");
+	fake->damaged = 9;
+	assert_int_equal(fake_act(fake, "stop"), OCF_SUCCESS);
+	assert_null(strstr(fake->doings, "reconcile"));
+}
+
+/* The repair is skipped, but the warning is published, and deleted later. */
+static void test_reconcile_while_locked(void **state)
+{
+	const struct deadline soon = deadline_in(1000);
+	struct fake *fake = *state;
+	int lock = -1;
+
+	bring(fake, true);
+	fake_put(fake, "a", ROLE_DEGRADED);
+	fake->damaged = 9;
+	assert_int_equal(lockfile_take(scratch_path(fake->scratch, "fake-web.lock"), &soon, &lock),
+			 0);
+	expect(fake, "monitor", OCF_DEGRADED_PROMOTED, "a is worn");
+	assert_string_equal(fake->doings, "enter(a) look(a) ");
+	(void)close(lock);
+	expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
+	expect_told(fake, "web-degraded=a is worn web-degraded=- ");
 }
 
 /* From anything, a start ends unpromoted. */
@@ -239,18 +316,18 @@ static void test_score_is_not_taken(void **state)
 
 	fake_cluster_away(true);
 	expect(fake, "start", OCF_SUCCESS,
-	       "WARNING: promotion score not told: the cluster is away");
+	       "WARNING: cannot update node attribute master-web: the cluster is away");
 	expect_recorded(fake, "score", "");
-	expect(fake, "monitor", OCF_SUCCESS, "not told");
+	expect(fake, "monitor", OCF_SUCCESS, "cannot update");
 	expect_told(fake, "web=5 web=5 ");
 	fake_cluster_away(false);
 	expect(fake, "monitor", OCF_SUCCESS, NULL);
 	expect(fake, "monitor", OCF_SUCCESS, NULL);
 	expect_told(fake, "web=5 ");
 	fake_cluster_away(true);
-	expect(fake, "promote", OCF_SUCCESS, "not told");
-	expect(fake, "demote", OCF_SUCCESS, "not told");
-	expect(fake, "stop", OCF_SUCCESS, NULL);
+	expect(fake, "promote", OCF_SUCCESS, "cannot update");
+	expect(fake, "demote", OCF_SUCCESS, "cannot update");
+	expect(fake, "stop", OCF_SUCCESS, "cannot update");
 }
 
 /* A monitor without the lock does not write over what another action does meanwhile. */
@@ -341,7 +418,7 @@ static void test_demote_of_nothing(void **state)
 	expect(fake, "monitor", OCF_SUCCESS, NULL);
 }
 
-/* The stop of an orphan is not told that it was a clone: its score goes all the same. */
+/* The stop of an orphan is cannot update that it was a clone: its score goes all the same. */
 static void test_stop_of_an_orphan(void **state)
 {
 	struct fake *fake = *state;
@@ -371,6 +448,10 @@ int main(void)
 		TEST(test_life_without_trace),
 		TEST(test_monitor_of_every_state),
 		TEST(test_standby_that_lags),
+		TEST(test_promoted_warning),
+		TEST(test_attributes_of_an_earlier_release),
+		TEST(test_reconcile),
+		TEST(test_reconcile_while_locked),
 		TEST(test_start_from_every_state),
 		TEST(test_score_on_change_only),
 		TEST(test_score_is_not_taken),

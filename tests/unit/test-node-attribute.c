@@ -14,7 +14,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cluster/score.h"
+#include "cluster/node_attribute.h"
 
 static void expect_fault(int r, const struct fault *fault)
 {
@@ -29,12 +29,12 @@ static void test_fails(void **state)
 	struct deadline deadline = deadline_in(10000);
 	struct fault fault = FAULT_INIT;
 
-	expect_fault(score_set("no-such-resource", 5, &deadline, &fault), &fault);
+	expect_fault(node_attribute_set("no-such-name", "5", &deadline, &fault), &fault);
 	fault = FAULT_INIT;
-	expect_fault(score_delete("no-such-resource", &deadline, &fault), &fault);
+	expect_fault(node_attribute_set("no-such-name", NULL, &deadline, &fault), &fault);
 	deadline = deadline_in(0);
 	fault = FAULT_INIT;
-	expect_fault(score_set("no-such-resource", 5, &deadline, &fault), &fault);
+	expect_fault(node_attribute_set("no-such-name", "5", &deadline, &fault), &fault);
 }
 
 int main(void)

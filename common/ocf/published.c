@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * The cache is a record (ocf/record.h) with one entry for each attribute that may be set:
+ * HASH-OF-NAME=ATTRD-PID VALUE, or HASH-OF-NAME=unknown.
+ */
+
+#include "ocf/published.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/hash.h"
+#include "cluster/node_attribute.h"
+#include "host/lockfile.h"
+#include "host/spawn.h"
+#include "ocf/call.h"
+
+#define PUBLISHED_WAIT_MS 5000
+#define PUBLISHED_UNKNOWN "unknown"
+
+struct published_cache {
+	const char *path;
+	char key[17];
+	struct record entries;
+	int lock;
+};
+
+static void published_close(struct published_cache *cache)
+{
+	record_release(&cache->entries);
+	if (cache->lock >= 0)
+		(void)close(cache->lock);
+}
+
+#define AUTO_CACHE CLEANUP(published_close)
+
+static struct published_cache published_open(const struct call *call, const char *name)
+{
+	struct published_cache cache = {.path = call->attributes_path, .lock = -1};
+
+	(void)snprintf(cache.key, sizeof(cache.key), "%016" PRIx64, hash_text(name));
+	(void)record_load(&cache.entries, cache.path);
+	return cache;
+}
+
+static int published_lock(struct published_cache *cache, const struct deadline *deadline)
+{
+	const int r = lockfile_take(cache->path, deadline, &cache->lock);
+
+	record_release(&cache->entries);
+	(void)record_load(&cache->entries, cache->path);
+	return r;
+}
+
+/* Writes in place, because the file is its own lock. A cache that cannot be written is removed. */
+static void published_store(struct published_cache *cache, const char *entry)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_CLOSE int fd = open(cache->path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+
+	if (fd < 0 || record_set(&cache->entries, cache->key, entry) ||
+	    record_print(&cache->entries, &text) || file_write_open(fd, text.data, text.length) ||
+	    ftruncate(fd, (off_t)text.length) < 0)
+		(void)unlink(cache->path);
+}
+
+static struct deadline published_deadline(const struct call *call)
+{
+	const struct deadline end = {.at = call->deadline.at - SPAWN_TERM_GRACE_MS * 1000000LL};
+
+	return deadline_within(&end, PUBLISHED_WAIT_MS);
+}
+
+/* The entry is "unknown" while the tool runs: an update that is interrupted may still take effect. */
+static int published_send(struct call *call, struct published_cache *cache, const char *name,
+			  const char *value, const char *entry)
+{
+	const struct deadline deadline = published_deadline(call);
+	struct fault fault = FAULT_INIT;
+	int r = published_lock(cache, &deadline);
+	const bool was_set = record_get(&cache->entries, cache->key);
+
+	if (r == -ETIMEDOUT) {
+		(void)fault_set(&fault, FAULT_GENERIC, r, "another update is still running");
+	} else {
+		published_store(cache, PUBLISHED_UNKNOWN);
+		call_hide_secrets(call);
+		r = node_attribute_set(name, value, &deadline, &fault);
+		if (!r || (!was_set && r != -ETIMEDOUT))
+			published_store(cache, r ? NULL : entry);
+	}
+	if (r)
+		log_line(&call->log, LOG_WARNING, "cannot update node attribute %s: %s", name,
+			 fault.reason);
+	return r ? r : PUBLISHED_SENT;
+}
+
+int published_set(struct call *call, const char *name, const char *value)
+{
+	AUTO_CACHE struct published_cache cache = published_open(call, name);
+	AUTO_BUF struct buf entry = BUF_INIT;
+	const char *cached = record_get(&cache.entries, cache.key);
+
+	if (call->home_netns >= 0)
+		(void)setns(call->home_netns, CLONE_NEWNET);
+	if (!value || !*value)
+		return cached ? published_send(call, &cache, name, NULL, NULL) : 0;
+	buf_addf(&entry, "%d %s", (int)node_attribute_server(), value);
+	if (buf_error(&entry))
+		return published_send(call, &cache, name, value, PUBLISHED_UNKNOWN);
+	if (cached && !strcmp(cached, entry.data) && !call->probe &&
+	    strcmp(call->action, "start") != 0)
+		return 0;
+	return published_send(call, &cache, name, value, entry.data);
+}
+
+void published_invalidate(struct call *call, const char *name)
+{
+	AUTO_CACHE struct published_cache cache = published_open(call, name);
+	const struct deadline deadline = published_deadline(call);
+
+	if (published_lock(&cache, &deadline))
+		published_forget(call);
+	else
+		published_store(&cache, PUBLISHED_UNKNOWN);
+}
+
+bool published_is_set(const struct call *call, const char *name)
+{
+	AUTO_CACHE struct published_cache cache = published_open(call, name);
+
+	return record_get(&cache.entries, cache.key);
+}
+
+void published_forget(const struct call *call)
+{
+	(void)unlink(call->attributes_path);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Transient node attributes that an agent publishes.
+ *
+ * Setting an attribute runs attrd_updater, so the last value is cached in a file next to the record.
+ * A cached value counts only while the pacemaker-attrd process that accepted it is still running,
+ * and never in a start or a probe. Publish the wanted value in every monitor: that forks nothing
+ * while Pacemaker holds the value, and restores it when Pacemaker has lost it.
+ *
+ * The cache has its own lock, so it stays correct while another process holds the instance lock.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+struct call;
+
+enum published_outcome {
+	PUBLISHED_SENT = 1, /* attrd_updater ran and succeeded */
+};
+
+/*
+ * Sets the attribute, or deletes it if the value is NULL or empty. Returns to the cluster's network
+ * namespace, and removes secrets from the environment before it forks. Leaves the call's fault alone.
+ *
+ * Returns 0 if there was nothing to do, PUBLISHED_SENT, or -errno. A failure is logged as a warning,
+ * is retried by the next call, and should not fail the operation.
+ */
+int published_set(struct call *call, const char *name, const char *value);
+
+/* Declares that something else may have set the attribute: the next value is sent in any case. */
+void published_invalidate(struct call *call, const char *name);
+
+/* Returns whether Pacemaker may hold a value that this instance has published since it started. */
+bool published_is_set(const struct call *call, const char *name);
+
+/* Removes the cache of a stopped instance. The attributes keep their values. */
+void published_forget(const struct call *call);
