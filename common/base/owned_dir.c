@@ -14,6 +14,7 @@
 
 #include "base/attr.h"
 #include "base/file.h"
+#include "base/open_as.h"
 
 #define OWNED_DIR_DEPTH 100 /* one descriptor each */
 
@@ -41,16 +42,14 @@ int owned_dir_make(int dir, const char *name, int *ret_dir)
 }
 
 /* O_NONBLOCK: a pipe without a writer would hold the caller for ever. */
-static int owned_dir_open_regular(int dir, const char *name, int flags, struct stat *st,
-				  int *ret_fd)
-{
-	AUTO_CLOSE int fd = openat(dir, name, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC | flags);
+#define OWNED_DIR_READ (O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
 
-	if (fd < 0 || fstat(fd, st) < 0)
+static int owned_dir_check_regular(int fd, struct stat *st)
+{
+	if (fstat(fd, st) < 0)
 		return -errno;
 	if (!S_ISREG(st->st_mode))
 		return S_ISDIR(st->st_mode) ? -EISDIR : -EINVAL;
-	*ret_fd = TAKE_FD(fd);
 	return 0;
 }
 
@@ -58,10 +57,12 @@ int owned_file_open(const char *path, uid_t user, int *ret_fd)
 {
 	AUTO_CLOSE int fd = -1;
 	struct stat st = {.st_mode = 0};
-	int r = owned_dir_open_regular(AT_FDCWD, path, 0, &st, &fd);
+	int r = open_as(user, path, OWNED_DIR_READ, &fd);
 
+	if (!r)
+		r = owned_dir_check_regular(fd, &st);
 	if (r)
-		return r;
+		return r == -EACCES ? -EPERM : r;
 	if (user && st.st_uid != user && !(st.st_mode & S_IROTH))
 		return -EPERM;
 	*ret_fd = TAKE_FD(fd);
@@ -70,9 +71,9 @@ int owned_file_open(const char *path, uid_t user, int *ret_fd)
 
 int owned_dir_read(int dir, const char *name, size_t limit, struct buf *buf)
 {
-	AUTO_CLOSE int fd = -1;
+	AUTO_CLOSE int fd = openat(dir, name, OWNED_DIR_READ | O_NOFOLLOW);
 	struct stat st;
-	int r = owned_dir_open_regular(dir, name, O_NOFOLLOW, &st, &fd);
+	int r = fd < 0 ? -errno : owned_dir_check_regular(fd, &st);
 
 	return r ? r : file_read_open(fd, limit, buf);
 }

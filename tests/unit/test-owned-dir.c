@@ -3,11 +3,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -144,6 +146,7 @@ static void test_file_of_another(void **state)
 
 	scratch_write(*state, "secret", "text");
 	(void)snprintf(path, sizeof(path), "%s", scratch_path(*state, "secret"));
+	assert_int_equal(chmod(scratch_path(*state, "."), 0755), 0);
 	assert_int_equal(chmod(path, 0600), 0);
 	assert_int_equal(owned_file_open(path, STRANGER, &fd), -EPERM);
 	assert_int_equal(owned_file_open(path, getuid(), &fd), 0);
@@ -153,9 +156,35 @@ static void test_file_of_another(void **state)
 	(void)close(fd);
 }
 
+static void test_link_into_closed_directory(void **state)
+{
+	int fd = -1, death_signal = 0;
+
+	if (geteuid())
+		skip();
+	assert_int_equal(chmod(scratch_path(*state, "."), 0755), 0);
+	assert_int_equal(mkdir(scratch_path(*state, "closed"), 0750), 0);
+	scratch_write(*state, "closed/file", "text");
+	assert_int_equal(chmod(scratch_path(*state, "closed/file"), 0644), 0);
+	assert_int_equal(symlink("closed/file", scratch_path(*state, "link")), 0);
+	assert_int_equal(prctl(PR_SET_PDEATHSIG, SIGTERM), 0);
+	assert_int_equal(owned_file_open(scratch_path(*state, "link"), STRANGER, &fd), -EPERM);
+	assert_int_equal(owned_file_open(scratch_path(*state, "closed/file"), STRANGER, &fd),
+			 -EPERM);
+
+	/* The caller has its own permissions and settings back. */
+	assert_int_equal(prctl(PR_GET_PDEATHSIG, &death_signal), 0);
+	assert_int_equal(death_signal, SIGTERM);
+	assert_int_equal(chmod(scratch_path(*state, "closed"), 0755), 0);
+	assert_int_equal(owned_file_open(scratch_path(*state, "link"), STRANGER, &fd), 0);
+	(void)close(fd);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_link_into_closed_directory, scratch_setup,
+						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_read, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_write, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_enter, scratch_setup, scratch_teardown),
