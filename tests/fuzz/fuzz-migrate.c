@@ -61,6 +61,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	buf_add(&text, data, size);
 	demand(!plan_init(&plan));
+	if (files_is_authkeys(text.data))
+		return 0;
 	if (!files_is_balancer(text.data))
 		files_read_heartbeat(&plan, "file", text.data);
 	else if (!file_blocks_parse("file", text.data, &file))

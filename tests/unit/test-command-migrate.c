@@ -16,7 +16,7 @@
 
 #include "base/file.h"
 #include "command/cluster/advice.h"
-#include "command/migrate/argument.h"
+#include "base/shell.h"
 #include "command/migrate/commands.h"
 #include "command/migrate/files.h"
 #include "command/migrate/plan.h"
@@ -160,7 +160,7 @@ static void expect_word(const char *word, const char *quoted)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	argument_add(&text, word);
+	shell_quote(&text, word);
 	assert_string_equal(text.data, quoted);
 }
 

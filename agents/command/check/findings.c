@@ -2,10 +2,14 @@
 
 #include "command/check/findings.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/shell.h"
+
+/* A line break in a name must not start a line that looks like a suggested command. */
 static void findings_put(struct buf *to, const char *format, va_list arguments)
 {
 	AUTO_FREE char *text = NULL;
@@ -13,7 +17,8 @@ static void findings_put(struct buf *to, const char *format, va_list arguments)
 	if (vasprintf(&text, format, arguments) < 0)
 		to->error = -ENOMEM;
 	else
-		buf_adds(to, text);
+		for (const char *c = text; *c; c++)
+			buf_add(to, iscntrl((unsigned char)*c) ? " " : c, 1);
 }
 
 static struct finding *findings_last(struct findings *findings)
@@ -49,7 +54,7 @@ void findings_more(struct findings *findings, const char *format, ...)
 	va_end(arguments);
 }
 
-static void findings_command(struct findings *findings, const char *format, va_list arguments)
+void findings_add_commands(struct findings *findings, const struct buf *commands)
 {
 	struct finding *last = findings_last(findings);
 
@@ -57,7 +62,16 @@ static void findings_command(struct findings *findings, const char *format, va_l
 		return;
 	if (last->remedy.length)
 		buf_adds(&last->remedy, "\n");
-	findings_put(&last->remedy, format, arguments);
+	buf_adds(&last->remedy, commands->data);
+	findings->error = buf_error(commands);
+}
+
+static void findings_command(struct findings *findings, const char *format, va_list arguments)
+{
+	AUTO_BUF struct buf command = BUF_INIT;
+
+	shell_vformat(&command, format, arguments);
+	findings_add_commands(findings, &command);
 }
 
 void findings_mend(struct findings *findings, const char *format, ...)

@@ -30,8 +30,13 @@ struct findings {
 
 void findings_add(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Appends to the last one's text, and a line to its remedy: with both tools, with pcs, with crm. */
+/* Appends to the text of the last finding. */
 void findings_more(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* Appends commands that shell_format() has built to the remedy of the last finding. */
+void findings_add_commands(struct findings *findings, const struct buf *commands);
+
+/* Append one command, quoted by shell_format(): for both tools, only for pcs, only for crm. */
 void findings_mend(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 void findings_pcs(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 void findings_crm(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "command/check/rules.h"
 
@@ -69,6 +70,32 @@ static void host_module(const struct seen *seen, struct findings *findings)
 	findings_add(findings, "%s: the kernel that runs has no module ip_vs: %s can't start",
 		     host_name(seen), balancer->id);
 	findings_mend(findings, "modprobe ip_vs || reboot   # after an upgrade of the kernel");
+}
+
+static void host_backup_programs(const struct seen *seen, struct findings *findings)
+{
+	AUTO_BUF struct buf missing = BUF_INIT;
+
+	for (size_t i = 0; i < seen->host.count; i++) {
+		const struct record_entry *fact = &seen->host.entries[i];
+
+		if (!strncmp(fact->key, "program.", strlen("program.")) &&
+		    !strcmp(fact->value, "missing"))
+			buf_addf(&missing, "%s%s", missing.length ? " and " : "",
+				 fact->key + strlen("program."));
+	}
+	for (size_t i = 0; missing.length && i < seen->cib.count; i++) {
+		const struct cib_resource *database = &seen->cib.resources[i];
+		const char *resync = cib_parameter(&seen->cib, database, "resync");
+
+		if (!cib_is(database, "ocf:quorate:mysql") || !resync ||
+		    strcasecmp(resync, "backup"))
+			continue;
+		findings_add(findings,
+			     "%s: %s uses resync=backup, but cannot make a full copy without %s",
+			     host_name(seen), database->id, missing.data);
+		findings_mend(findings, "apt-get install mariadb-backup   # or dnf install");
+	}
 }
 
 static void host_set(struct findings *findings, const char *name, const char *value)
@@ -213,6 +240,7 @@ static void host_daemons(const struct seen *seen, struct findings *findings)
 const struct rule host_rules[] = {
 	{"secret-not-private", host_secrets},
 	{"module-missing", host_module},
+	{"program-missing", host_backup_programs},
 	{"forwarding-off", host_forward},
 	{"ipv6-off", host_six},
 	{"clock-unsynchronised", host_clock},

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/num.h"
+#include "base/shell.h"
 #include "command/check/rules.h"
 
 #define OPERATION_TIMEOUT "20s" /* Pacemaker's default */
@@ -72,15 +73,18 @@ static void operation_add_monitor(const struct operations *of, const char *role)
 
 	if (device)
 		interval = "60s";
-	findings_pcs(of->findings, "pcs %s update %s op monitor interval=%s timeout=%s%s",
-		     device ? "stonith" : "resource", id, interval, timeout,
-		     role ? " role=Promoted" : "");
+	findings_pcs(of->findings,
+		     role ? "pcs %s update %s op monitor interval=%s timeout=%s role=Promoted" :
+			    "pcs %s update %s op monitor interval=%s timeout=%s",
+		     device ? "stonith" : "resource", id, interval, timeout);
 	if (disabled)
 		findings_crm(of->findings, "crm configure set %s.monitor.%s.enabled true", id,
 			     tree_get(disabled, "interval"));
 	else
-		findings_crm(of->findings, "crm configure monitor %s%s %s:%s", id,
-			     role ? ":Promoted" : "", interval, timeout);
+		findings_crm(of->findings,
+			     role ? "crm configure monitor %s:Promoted %s:%s" :
+				    "crm configure monitor %s %s:%s",
+			     id, interval, timeout);
 }
 
 static void operation_no_monitor(const struct operations *of)
@@ -201,8 +205,10 @@ static void operation_mend(const struct operations *of, const xmlNode *advised, 
 	const char *role = operation_role(advised);
 	const char *timeout = tree_get_or(advised, "timeout", "");
 
-	buf_addf(pcs, " op %s interval=%s timeout=%s%s", name, interval, timeout,
-		 role ? " role=Promoted" : "");
+	if (!pcs->length)
+		shell_format(pcs, "pcs resource update %s", of->resource->id);
+	shell_format(pcs, " op %s interval=%s timeout=%s", name, interval, timeout);
+	buf_adds(pcs, role ? " role=Promoted" : "");
 	buf_adds(crm, "<op id=\"");
 	if (op)
 		buf_adds(crm, tree_get_or(op, "id", ""));
@@ -236,7 +242,8 @@ static void operation_short(const struct operations *of)
 	}
 	if (!pcs.length)
 		return;
-	findings_pcs(of->findings, "pcs resource update %s%s", id, pcs.data);
+	if (!of->findings->crm)
+		findings_add_commands(of->findings, &pcs);
 	findings_crm(of->findings,
 		     "cibadmin --modify --allow-create --scope resources --xml-text '<primitive "
 		     "id=\"%s\"><operations>%s</operations></primitive>'",

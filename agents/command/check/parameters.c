@@ -222,12 +222,28 @@ static void parameter_checksums(const struct seen *seen, struct findings *findin
 			tree_get_or(node, "id", ""));
 		findings_mend(
 			findings,
-			"cibadmin --query --xpath \"//nvpair[@id='%s']\"   # write it without",
+			"cibadmin --query --xpath '//nvpair[@id=\"%s\"]'   # write it without",
 			tree_get_or(node, "id", ""));
 	}
 }
 
+static void parameter_agent_name(const struct seen *seen, struct findings *findings)
+{
+	for (size_t i = 0; i < seen->cib.count; i++) {
+		const struct cib_resource *resource = &seen->cib.resources[i];
+		AUTO_BUF struct buf agent = BUF_INIT;
+
+		buf_addf(&agent, "ocf:%s:%s", resource->provider, resource->type);
+		if (strcmp(resource->class, "ocf") || advice_is_agent_name(agent.data))
+			continue;
+		findings_add(findings, "cannot check %s: %s is not a valid agent name",
+			     resource->id, agent.data);
+		findings_mend(findings, "crm_resource --list-agents ocf");
+	}
+}
+
 const struct rule parameter_rules[] = {
+	{"agent-name-invalid", parameter_agent_name},
 	{"parameter-unknown", parameter_unknown},
 	{"parameter-missing", parameter_missing},
 	{"parameter-not-unique", parameter_twice},

@@ -2,6 +2,7 @@
 
 #include "command/cluster/advice.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -36,20 +37,39 @@ static const struct advice *advice_find(const struct advices *advices,
 	return NULL;
 }
 
+bool advice_is_agent_name(const char *agent)
+{
+	int parts = 0;
+
+	do {
+		if (!isalnum((unsigned char)*agent) && *agent != '_')
+			return false;
+		while (*agent && (isalnum((unsigned char)*agent) || strchr("._+@-", *agent)))
+			agent++;
+		parts++;
+	} while (*agent++ == ':');
+	return !agent[-1] && (parts == 2 || parts == 3);
+}
+
+void advices_load(struct advices *advices, const char *agent, const struct deadline *deadline)
+{
+	const char *const argv[] = {"crm_resource", "--show-metadata", agent, NULL};
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (advice_is_agent_name(agent) && !program_read(argv, deadline, NULL, &text))
+		(void)advices_add(advices, agent, text.data, text.length);
+}
+
 void advices_read(struct advices *advices, const struct cib *cib, const struct deadline *deadline)
 {
 	for (size_t i = 0; i < cib->count; i++) {
 		const struct cib_resource *resource = &cib->resources[i];
-		AUTO_BUF struct buf text = BUF_INIT;
-		char agent[128];
-		const char *const argv[] = {"crm_resource", "--show-metadata", agent, NULL};
+		AUTO_BUF struct buf agent = BUF_INIT;
 
 		if (strcmp(resource->class, "ocf") || advice_find(advices, resource))
 			continue;
-		(void)snprintf(agent, sizeof(agent), "ocf:%s:%s", resource->provider,
-			       resource->type);
-		if (!program_read(argv, deadline, NULL, &text))
-			(void)advices_add(advices, agent, text.data, text.length);
+		buf_addf(&agent, "ocf:%s:%s", resource->provider, resource->type);
+		advices_load(advices, agent.data, deadline);
 	}
 }
 

@@ -36,3 +36,12 @@ const xmlNode *advice_of(const struct advices *advices, const struct cib_resourc
 
 /* Its action of that name, for a monitor of that role (NULL: the one without), or NULL. */
 const xmlNode *advice_action(const xmlNode *advice, const char *name, const char *role);
+
+/*
+ * Returns whether the text is CLASS:TYPE or CLASS:PROVIDER:TYPE and no part of it is a path. Pacemaker
+ * joins the parts into the name of the program that it runs.
+ */
+bool advice_is_agent_name(const char *agent);
+
+/* Runs an installed agent to add its metadata. Does nothing if that fails or the name is invalid. */
+void advices_load(struct advices *advices, const char *agent, const struct deadline *deadline);

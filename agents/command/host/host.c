@@ -119,6 +119,19 @@ static int host_read_settings(struct record *facts)
 	return r;
 }
 
+static int host_read_programs(struct record *facts)
+{
+	static const char *const programs[] = {"/usr/bin/mariadb-backup", "/usr/bin/mbstream"};
+	char name[64];
+	int r = 0;
+
+	for (size_t i = 0; !r && i < ARRAY_SIZE(programs); i++) {
+		(void)LINE_JOIN(name, "program.", programs[i]);
+		r = record_set(facts, name, access(programs[i], X_OK) ? "missing" : "there");
+	}
+	return r;
+}
+
 /* The base name of a daemon of the cluster, whose program is no longer in its place; or NULL. */
 static const char *host_old_daemon(const char *pid, char program[512])
 {
@@ -190,6 +203,8 @@ int host_read(const struct cib *cib, struct record *facts)
 		r = host_read_files(cib, facts);
 	if (!r)
 		r = host_read_settings(facts);
+	if (!r)
+		r = host_read_programs(facts);
 	if (!r)
 		r = host_read_daemons(facts);
 	return r ? r : host_read_clock(facts);

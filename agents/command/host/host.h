@@ -9,6 +9,7 @@
  *	file.N        MODE OWNER PATH of a file that holds a secret: "600 0 /etc/quorate/www.secret"; or
  *	              "missing 0 PATH"
  *	module.NAME   there or missing
+ *	program.PATH  there or missing: a program that mysql needs for resync=backup
  *	setting.NAME  what /proc/sys has, by the name that sysctl has for it
  *	old.PID       the name of a daemon whose program was replaced while it runs
  */

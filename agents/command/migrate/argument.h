@@ -7,9 +7,6 @@
 struct buf;
 struct plan_resource;
 
-/* Appends the text as one word of a shell's, which crm reads the same way. */
-void argument_add(struct buf *text, const char *word);
-
 /* " name=value" for each of the resource's parameters. */
 void argument_values(struct buf *text, const struct plan_resource *resource);
 

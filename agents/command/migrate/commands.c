@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "command/migrate/argument.h"
+#include "base/shell.h"
 #include "command/migrate/plan.h"
 
 static void commands_list(struct buf *text, const char *before, const char *const *list,
@@ -13,7 +13,7 @@ static void commands_list(struct buf *text, const char *before, const char *cons
 {
 	for (size_t i = 0; i < count; i++) {
 		buf_adds(text, before);
-		argument_add(text, list[i]);
+		shell_quote(text, list[i]);
 	}
 }
 
@@ -49,7 +49,7 @@ static void commands_before(const struct plan *plan, bool crm, struct buf *text)
 		if (strcmp(resource->agent, "ocf:quorate:ipvs"))
 			continue;
 		buf_adds(text, "# Every node needs this file: ");
-		argument_add(text, resource->values[0].value);
+		shell_quote(text, resource->values[0].value);
 		buf_adds(text, "\n");
 	}
 }

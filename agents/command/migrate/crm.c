@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/buf.h"
+#include "base/shell.h"
 #include "command/cluster/advice.h"
 #include "command/migrate/argument.h"
 #include "command/migrate/commands.h"
@@ -45,7 +46,7 @@ static void crm_resource(const struct plan *plan, const struct plan_resource *re
 	const bool promotable = resource->form == PLAN_PROMOTABLE;
 
 	buf_addf(text, "primitive %s ", resource->id);
-	argument_add(text, resource->agent);
+	shell_quote(text, resource->agent);
 	if (resource->count)
 		buf_adds(text, " params");
 	argument_values(text, resource);
@@ -126,7 +127,7 @@ static void crm_link(const struct plan *plan, const struct plan_link *link, size
 	case PLAN_PREFERS:
 		buf_addf(text, "location %s-place-%zu %s %d: ", link->holder, number, link->holder,
 			 link->score);
-		argument_add(text, link->with);
+		shell_quote(text, link->with);
 		buf_adds(text, "\n");
 		break;
 	case PLAN_PRIORITY:

@@ -3,6 +3,7 @@
 #include "command/migrate/files.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "command/migrate/balancer.h"
 #include "command/migrate/block.h"
@@ -25,6 +26,30 @@ static const struct {
 /* What has an effect on the balancer, which reads it in the file. */
 static const char *const files_balancer_settings[] = {"lvs_sync_daemon", "lvs_timeouts",
 						      "script_user"};
+
+static bool files_is_number(const char *word)
+{
+	return !word[strspn(word, "0123456789")];
+}
+
+/* Its lines are "auth NUMBER" and "NUMBER METHOD KEY"; either one identifies it. */
+bool files_is_authkeys(const char *text)
+{
+	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+
+	while (text_lines_next(&lines)) {
+		const char *first = lines.words[0], *second = lines.words[1];
+
+		if (!second)
+			continue;
+		if (!strcasecmp(first, "auth") && files_is_number(second))
+			return true;
+		if (files_is_number(first) &&
+		    (!strcasecmp(second, "sha1") || !strcasecmp(second, "md5")))
+			return true;
+	}
+	return false;
+}
 
 bool files_is_balancer(const char *text)
 {

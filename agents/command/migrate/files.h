@@ -23,3 +23,6 @@ void files_read_balancer(struct plan *plan, const json_t *file, const char *path
 
 /* After the last file. */
 void files_finish(struct plan *plan);
+
+/* Returns whether the text is Heartbeat's authkeys file, no part of which may be printed. */
+bool files_is_authkeys(const char *text);

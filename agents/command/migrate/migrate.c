@@ -11,6 +11,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "base/shell.h"
 #include "command/cluster/advice.h"
 #include "command/cluster/program.h"
 #include "command/migrate/commands.h"
@@ -39,6 +40,10 @@ static int migrate_read_balancer(struct plan *plan, const char *file, const char
 	char program[READY_PATH_MAX];
 	int r = path ? ready_find("ipvs-file", program, fault) : -errno;
 
+	if (!r && path && !shell_can_quote(node ? node : path))
+		r = fault_set(fault, FAULT_ARGS, -EINVAL,
+			      "cannot use a name with control characters in a command: %s",
+			      node ? node : path);
 	if (!r)
 		r = program_read((const char *const[]){program, file, NULL}, deadline, fault,
 				 &text);
@@ -59,6 +64,13 @@ static int migrate_read(struct plan *plan, const char *file, const char *node,
 	if (r)
 		return fault_set(fault, FAULT_ARGS, r, "%s: %s", file,
 				 file_reason(r, MIGRATE_FILE_MAX, reason));
+	if (files_is_authkeys(text.data)) {
+		plan_remark(
+			plan, NULL,
+			"%s: skipped: Heartbeat's authentication keys are not needed, because Corosync uses its own key",
+			file);
+		return plan->error;
+	}
 	if (files_is_balancer(text.data))
 		return migrate_read_balancer(plan, file, node, deadline, fault);
 	files_read_heartbeat(plan, file, text.data);
@@ -71,12 +83,9 @@ static void migrate_advices(const struct plan *plan, const struct deadline *dead
 {
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *agent = plan->resources[i].agent;
-		const char *const argv[] = {"crm_resource", "--show-metadata", agent, NULL};
-		AUTO_BUF struct buf text = BUF_INIT;
 
-		if (plan_find(plan, agent, NULL) == plan->resources[i].id &&
-		    !program_read(argv, deadline, NULL, &text))
-			(void)advices_add(advices, agent, text.data, text.length);
+		if (plan_find(plan, agent, NULL) == plan->resources[i].id)
+			advices_load(advices, agent, deadline);
 	}
 }
 

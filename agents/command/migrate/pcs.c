@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include "base/buf.h"
+#include "base/shell.h"
 #include "command/migrate/argument.h"
 #include "command/migrate/commands.h"
 #include "command/migrate/plan.h"
@@ -11,7 +12,7 @@ static void pcs_resource(const struct plan_resource *resource, struct buf *text)
 	static const char *const forms[] = {"", " clone", " promotable"};
 
 	buf_addf(text, "pcs resource create %s ", resource->id);
-	argument_add(text, resource->agent);
+	shell_quote(text, resource->agent);
 	argument_values(text, resource);
 	if (resource->options)
 		buf_addf(text,
@@ -59,7 +60,7 @@ static void pcs_link(const struct plan *plan, const struct plan_link *link, stru
 		break;
 	case PLAN_PREFERS:
 		buf_addf(text, "pcs constraint location %s prefers ", link->holder);
-		argument_add(text, link->with);
+		shell_quote(text, link->with);
 		buf_addf(text, "=%d\n", link->score);
 		break;
 	case PLAN_PRIORITY:

@@ -184,7 +184,7 @@ static bool screen_failure(const json_t *item, struct buf *text)
 {
 	buf_addf(text, "%s on %s: %s", screen_get(item, "task"), screen_get(item, "node"),
 		 screen_get(item, "reason"));
-	return json_is_true(json_object_get(item, "degraded"));
+	return json_is_true(json_object_get(item, "well"));
 }
 
 static const struct {

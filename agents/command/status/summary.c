@@ -86,40 +86,47 @@ static json_t *summary_failed(const char *operation)
 	return json_stringn(operation, length);
 }
 
-static void summary_add_failure(json_t *list, json_t *resource, const char *node, const char *task,
-				const char *reason, bool degraded)
+/* well: the entry does not affect the exit status. */
+static json_t *summary_failure(json_t *resource, const char *node, const char *task,
+			       const char *reason, bool degraded, bool well)
 {
 	AUTO_BUF struct buf plain = BUF_INIT;
 
 	summary_unescape(reason, &plain);
-	(void)json_array_append_new(list, json_pack("{s:o, s:s, s:s, s:o, s:b}", "resource",
-						    resource, "node", node, "task", task, "reason",
-						    json_line(plain.data), "degraded", degraded));
+	return json_pack("{s:o, s:s, s:s, s:o, s:b, s:b}", "resource", resource, "node", node,
+			 "task", task, "reason", json_line(plain.data), "degraded", degraded,
+			 "well", well);
 }
 
-/* What a standby has to report is in an attribute of its node: RESOURCE-degraded. */
-static void summary_notices(const struct seen_status *seen, json_t *list)
+/* Lists the node attributes RESOURCE-degraded, which are current problems. Returns true if none is set. */
+static bool summary_notices(const struct seen_status *seen, json_t *list)
 {
 	static const char suffix[] = "-degraded";
+	bool well = true;
 
 	TREE_EACH(node, tree_first(seen->monitor, "node_attributes"), "node")
 	{
 		TREE_EACH(attribute, node, "attribute")
 		{
 			const char *name = tree_get_or(attribute, "name", "");
+			const char *reason = tree_get_or(attribute, "value", "");
 			const size_t length = strlen(name);
 
-			if (length < sizeof(suffix) ||
+			if (!*reason || length < sizeof(suffix) ||
 			    strcmp(name + length - (sizeof(suffix) - 1), suffix) != 0)
 				continue;
-			summary_add_failure(list, json_stringn(name, length - (sizeof(suffix) - 1)),
-					    tree_get_or(node, "name", ""), "monitor",
-					    tree_get_or(attribute, "value", ""), true);
+			well = false;
+			(void)json_array_append_new(
+				list,
+				summary_failure(json_stringn(name, length - (sizeof(suffix) - 1)),
+						tree_get_or(node, "name", ""), "monitor", reason,
+						true, false));
 		}
 	}
+	return well;
 }
 
-/* A degraded resource serves; it is in the list until a cleanup. */
+/* A result of 190 or 191 stays listed until a cleanup, so it does not prove a current problem. */
 static bool summary_failures(const struct seen_status *seen, json_t *summary)
 {
 	json_t *list = json_array();
@@ -132,13 +139,16 @@ static bool summary_failures(const struct seen_status *seen, json_t *summary)
 		const char *reason = tree_get(failure, "exitreason");
 
 		well &= degraded;
-		summary_add_failure(
-			list, summary_failed(tree_get_or(failure, "op_key", "")),
-			tree_get_or(failure, "node", ""), tree_get_or(failure, "task", ""),
-			reason && *reason ? reason : tree_get_or(failure, "exitstatus", "failed"),
-			degraded);
+		(void)json_array_append_new(
+			list, summary_failure(summary_failed(tree_get_or(failure, "op_key", "")),
+					      tree_get_or(failure, "node", ""),
+					      tree_get_or(failure, "task", ""),
+					      reason && *reason ?
+						      reason :
+						      tree_get_or(failure, "exitstatus", "failed"),
+					      degraded, degraded));
 	}
-	summary_notices(seen, list);
+	well &= summary_notices(seen, list);
 	(void)json_object_set_new(summary, "failures", list);
 	return well;
 }

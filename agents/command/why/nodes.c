@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/shell.h"
 #include "command/why/plight.h"
 
 /* Exit codes of an agent that only a person can mend. */
@@ -154,19 +155,20 @@ static bool cause_banned(const struct plight *plight, const xmlNode *node, struc
 		if (expression) {
 			buf_addf(why, "its attribute %s doesn't suit %s",
 				 tree_get(expression, "attribute"), id);
-			buf_addf(remedy, "attrd_updater --query --all --name %s",
-				 tree_get(expression, "attribute"));
+			shell_format(remedy, "attrd_updater --query --all --name %s",
+				     tree_get(expression, "attribute"));
 			return true;
 		}
 		if (!tree_has(location, "node", name) ||
 		    strcmp(tree_get_or(location, "score", ""), "-INFINITY"))
 			continue;
 		buf_addf(why, "%s bans it", id);
-		buf_addf(remedy,
-			 strncmp(id, "cli-ban-", strlen("cli-ban-")) ?
-				 "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'" :
-				 "crm_resource --clear --resource %s",
-			 strncmp(id, "cli-ban-", strlen("cli-ban-")) ? id : plight->resource->id);
+		shell_format(remedy,
+			     strncmp(id, "cli-ban-", strlen("cli-ban-")) ?
+				     "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'" :
+				     "crm_resource --clear --resource %s",
+			     strncmp(id, "cli-ban-", strlen("cli-ban-")) ? id :
+									   plight->resource->id);
 		return true;
 	}
 	return false;
@@ -181,14 +183,15 @@ static bool cause_node(const struct plight *plight, const xmlNode *node, struct 
 
 	if (!state || tree_has(state, "crmd", "offline") || tree_has(state, "crmd", "0")) {
 		buf_adds(why, "it is not in the cluster");
-		buf_addf(remedy,
-			 plight->findings->crm ? "crm cluster start %s" : "pcs cluster start %s",
-			 name);
+		shell_format(remedy,
+			     plight->findings->crm ? "crm cluster start %s" :
+						     "pcs cluster start %s",
+			     name);
 		return true;
 	}
 	if (cib_true(cause_attribute(plight, node, "standby"), false)) {
 		buf_adds(why, "it is in standby");
-		buf_addf(remedy, "crm_attribute --node %s --name standby --delete", name);
+		shell_format(remedy, "crm_attribute --node %s --name standby --delete", name);
 		return true;
 	}
 	return cause_banned(plight, node, why, remedy);
@@ -215,31 +218,54 @@ static bool cause_no_node(const struct plight *plight)
 	if (!reasons.length)
 		return false;
 	findings_add(plight->findings, "no node may run %s.%s", plight->resource->id, reasons.data);
-	findings_mend(plight->findings, "%s", remedies.data);
+	findings_add_commands(plight->findings, &remedies);
 	return true;
 }
 
 /* What the instances report themselves: their nodes' attributes RESOURCE-degraded. */
 static void cause_add_notices(const struct plight *plight, struct buf *why)
 {
-	char name[300];
+	const char *id = plight->resource->id;
 
-	(void)snprintf(name, sizeof(name), "%s-degraded", plight->resource->id);
-	TREE_EACH(node, cib_section(plight->cib, "nodes"), "node")
+	TREE_EACH(node, plight->cib->status, "node_state")
 	{
-		const char *notice = cause_attribute(plight, node, name);
+		TREE_ALL(pair, tree_first(node, "transient_attributes"))
+		{
+			const char *name = tree_get_or(pair, "name", "");
+			const char *reason = tree_get_or(pair, "value", "");
 
-		if (notice)
-			buf_addf(why, "%s %s: %s", why->length ? ";" : "",
-				 tree_get_or(node, "uname", ""), notice);
+			if (!*reason || strncmp(name, id, strlen(id)))
+				continue;
+			name += strlen(id);
+			if (*name == ':') /* an instance of a globally unique clone */
+				name += strspn(name, ":0123456789");
+			if (!strcmp(name, "-degraded"))
+				buf_addf(why, "%s %s: %s", why->length ? ";" : "",
+					 tree_get_or(node, "uname", ""), reason);
+		}
 	}
+}
+
+/* Suggests the status command of the resource's agent. Returns false if it has none. */
+static bool cause_suggest_status(const struct plight *plight)
+{
+	const struct cib_resource *resource = plight->resource;
+
+	if (cib_is(resource, "ocf:quorate:ipvs"))
+		findings_mend(plight->findings, "quorate-ipvs -r %s status", resource->id);
+	else if (cib_is(resource, "ocf:quorate:mysql") || cib_is(resource, "ocf:quorate:rsync"))
+		findings_mend(plight->findings, "quorate-%s status %s", resource->type,
+			      resource->id);
+	else
+		return false;
+	return true;
 }
 
 static bool cause_no_score(const struct plight *plight)
 {
 	const struct cib_resource *resource = plight->resource;
 	AUTO_BUF struct buf why = BUF_INIT;
-	char name[256], command[300];
+	char name[256];
 
 	(void)snprintf(name, sizeof(name), "master-%s", resource->id);
 	if (!resource->promotable || !plight->history.up || plight->history.promoted)
@@ -257,15 +283,22 @@ static bool cause_no_score(const struct plight *plight)
 				  ": its agent has given no node a promotion score, so none is fit "
 				  "for it",
 		     why.length ? why.data : "");
-	(void)snprintf(command, sizeof(command), "quorate-%s %s%s%s", resource->type,
-		       strcmp(resource->type, "ipvs") ? "status " : "-r ", resource->id,
-		       strcmp(resource->type, "ipvs") ? "" : " status");
-	findings_mend(plight->findings, "%s",
-		      !strcmp(resource->provider, "quorate") && strcmp(resource->type, "vip") &&
-				      strcmp(resource->type, "floatip") ?
-			      command :
-			      "crm_simulate --live-check --show-scores");
+	if (!cause_suggest_status(plight))
+		findings_mend(plight->findings, "crm_simulate --live-check --show-scores");
 	return true;
+}
+
+void cause_report_degraded(const struct plight *plight)
+{
+	AUTO_BUF struct buf reasons = BUF_INIT;
+
+	cause_add_notices(plight, &reasons);
+	if (!reasons.length)
+		return;
+	plight->findings->rule = "degraded";
+	findings_add(plight->findings, "%s is degraded on%s", plight->resource->id, reasons.data);
+	if (!cause_suggest_status(plight))
+		findings_mend(plight->findings, "quorate status");
 }
 
 const struct cause node_causes[] = {

@@ -22,3 +22,6 @@ struct cause {
 
 /* In the order in which Pacemaker would give up: for all resources, for this one, on each node. */
 extern const struct cause cluster_causes[], resource_causes[], node_causes[];
+
+/* Adds a finding if any node reports RESOURCE-degraded, whether or not the resource is running. */
+void cause_report_degraded(const struct plight *plight);

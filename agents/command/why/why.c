@@ -62,6 +62,8 @@ static int why_judge(const struct cib *cib, const char *name, struct findings *f
 		found++;
 		if (!why_is_well(cib, resource))
 			why_explain(cib, resource, findings);
+		cause_report_degraded(
+			&(struct plight){.cib = cib, .resource = resource, .findings = findings});
 	}
 	return found || !name ? findings->error : -ENOENT;
 }

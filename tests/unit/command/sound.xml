@@ -29,6 +29,7 @@
         <primitive id="db" class="ocf" provider="quorate" type="mysql">
           <instance_attributes id="db-params">
             <nvpair id="db-node_list" name="node_list" value="n1=192.0.2.1 n2=192.0.2.2 n3=192.0.2.3"/>
+            <nvpair id="db-resync" name="resync" value="backup"/>
             <nvpair id="db-replication_user" name="replication_user" value="repl"/>
             <nvpair id="db-replication_passwd_file" name="replication_passwd_file" value="/etc/quorate/repl.secret"/>
           </instance_attributes>
