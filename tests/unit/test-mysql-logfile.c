@@ -25,6 +25,14 @@
 
 static const uid_t user = 65534; /* another one than that of the test */
 
+/* The server's user can enter its log directory. */
+static int setup(void **state)
+{
+	const int r = scratch_setup(state);
+
+	return r ? r : chmod(scratch_path(*state, "."), 0755);
+}
+
 static void make_index(struct scratch *scratch, const char *lines, struct logfile_set *logs)
 {
 	static char path[SCRATCH_PATH_MAX];
@@ -99,11 +107,10 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(names_are_beside_the_index),
-		cmocka_unit_test_setup_teardown(another_users_file_is_no_log, scratch_setup,
+		cmocka_unit_test_setup_teardown(another_users_file_is_no_log, setup,
 						scratch_teardown),
-		cmocka_unit_test_setup_teardown(reading_relay_logs_ends, scratch_setup,
-						scratch_teardown),
-		cmocka_unit_test_setup_teardown(no_index_is_nothing_received, scratch_setup,
+		cmocka_unit_test_setup_teardown(reading_relay_logs_ends, setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(no_index_is_nothing_received, setup,
 						scratch_teardown),
 	};
 
