@@ -131,6 +131,7 @@ static struct settings_scope check_host_scope(const struct context *ctx,
 	return (struct settings_scope){
 		.flavour = dialect->gtid,
 		.replicates = ctx->call->promotable && ctx->nodes.count > 1,
+		.clones = ctx->config->resync == RESYNC_CLONE,
 		.remote = self && strncmp(self->address, "127.", 4) != 0,
 	};
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 #
-# Servers of a real MySQL (tests/host/mysql-image) in the clusters of mysql-cluster.sh. Source it behind that, and call
+# Servers of a real MySQL (tests/host/mysql-image) in the clusters of mysql-cluster.sh. Source it after that, and call
 # before database_up:
 #
 #	real_mysql_cluster	ends the test where there is no such server
@@ -12,7 +12,8 @@
 real_mysql_cluster()
 {
 	real_mysql
-	server=ld-linux-x86-64 # the loader that comes with it
+	server=mysqld
+	[[ $REAL_MYSQL != */unstable ]] || server=ld-linux-x86-64 # its own loader
 }
 
 # Where the server's user can read it, whatever the rights on the way to the source tree.
@@ -30,14 +31,11 @@ first_database()
 
 settings_of()
 {
-	local root=$work/mysql/root/usr
-
 	printf '%s\n' '[mysqld]' server-id="${1#n}" log-bin=binlog relay-log=relay tmpdir=/var/log/tmp \
-		bind-address=0.0.0.0 skip-name-resolve replica-net-timeout=4 mysqlx=0 \
+		bind-address=0.0.0.0 skip-name-resolve replica-net-timeout=4 \
 		'plugin-load-add=semisync_source.so;semisync_replica.so' \
-		innodb-buffer-pool-size=32M innodb-redo-log-capacity=16M performance-schema=0 \
-		basedir="$root" plugin-dir="$root/lib/mysql/plugin" lc-messages-dir="$root/share/mysql" \
-		character-sets-dir="$root/share/mysql/charsets" secure-file-priv=
+		innodb-buffer-pool-size=32M innodb-redo-log-capacity=16M performance-schema=0
+	mysql_image_options "$work/mysql"
 }
 
 followed_by()

@@ -15,6 +15,7 @@
 
 #define CLONE_MOST_MS (7LL * 24 * 3600 * 1000)
 #define CLONE_ASK_MS 5000
+#define CLONE_UNKNOWN_VARIABLE 1193 /* ER_UNKNOWN_SYSTEM_VARIABLE */
 
 struct clone {
 	struct context *ctx;
@@ -99,6 +100,12 @@ int clone_into(struct copy_process *process, const struct config_node *donor, co
 	ctx->deadline = deadline_in(CLONE_MOST_MS);
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL clone_valid_donor_list=%s", quoted.data);
+	if (r && ctx->sql && sql_error(ctx->sql) == CLONE_UNKNOWN_VARIABLE) {
+		*ctx->fault = FAULT_INIT;
+		r = fault_set(
+			ctx->fault, FAULT_ARGS, r,
+			"cannot clone: the clone plugin is not loaded; set plugin_load_add=mysql_clone.so on every node");
+	}
 	if (!r)
 		r = clone_run(process, &clone, donor->name);
 	explicit_bzero(clone.statement.data, clone.statement.length);

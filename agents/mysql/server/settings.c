@@ -135,6 +135,14 @@ static const struct setting_rule setting_rules[] = {
 	 SETTING_MYSQL,
 	 true,
 	 "replicas can't acknowledge; set plugin_load_add=semisync_replica.so"},
+	{"clone_ddl_timeout",
+	 NULL,
+	 {NULL, NULL},
+	 setting_there,
+	 NULL,
+	 SETTING_CLONE,
+	 false,
+	 "resync=clone requires the clone plugin on every node; set plugin_load_add=mysql_clone.so"},
 	{"innodb_force_recovery",
 	 NULL,
 	 {"0", "0"},
@@ -374,7 +382,8 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 
 static bool settings_applies(const struct setting_rule *rule, const struct settings_scope *scope)
 {
-	if (scope->needed && !rule->needed)
+	/* The option file cannot show a missing plugin, so that warning is not a repetition. */
+	if (scope->needed && !rule->needed && rule->of != SETTING_CLONE)
 		return false;
 	switch (rule->of) {
 	case SETTING_SERVER:
@@ -384,6 +393,8 @@ static bool settings_applies(const struct setting_rule *rule, const struct setti
 		return scope->replicates;
 	case SETTING_MYSQL:
 		return scope->replicates && scope->running && scope->flavour == GTID_MYSQL;
+	case SETTING_CLONE:
+		return scope->clones && scope->running && scope->flavour == GTID_MYSQL;
 	case SETTING_REMOTE:
 		return scope->replicates && scope->remote;
 	}

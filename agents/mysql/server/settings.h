@@ -23,6 +23,7 @@ struct settings_scope {
 	bool running;	 /* variables of a server; else options, whose defaults count */
 	bool needed;	 /* only the rules without which nothing works */
 	bool replicates; /* with other nodes */
+	bool clones;	 /* resync=clone */
 	int release;	 /* of MySQL options: the first number of the version */
 	bool remote;	 /* the other nodes reach it at an address that is no loopback's */
 };
@@ -38,6 +39,7 @@ struct setting_rule {
 		SETTING_REPLICA, /* for those that replicate */
 		SETTING_GTID,	 /* the same; only a running server of today shows the default */
 		SETTING_MYSQL,	 /* for running MySQL servers that replicate */
+		SETTING_CLONE,	 /* running MySQL servers with resync=clone */
 		SETTING_REMOTE,
 	} of;
 	bool needed; /* the server can't do its work without it; else it may cost commits */
