@@ -27,14 +27,19 @@ inside_mysql() {
 	:
 }
 
-outside_mysql() {
-	local who
+# Starts the cluster; mysql_down removes it.
+mysql_open() {
 	WORK=$(mktemp -d)
 	export LAB=mb-$((BASHPID % 100000)) LAB_OWNER=$$ LAB_AGENTS=$BUILD/agents
 	trap mysql_down EXIT
 	# shellcheck source-path=SCRIPTDIR source=../lab/state.sh
 	. "$TOP/tests/lab/state.sh"
 	measure 'a cluster and its databases' mysql_up
+}
+
+outside_mysql() {
+	local who
+	mysql_open
 	for who in "${mysql_agents[@]}"; do
 		agent_is "$who"
 		measure "$title: a promoted one, and replicas" mysql_begin
@@ -45,10 +50,10 @@ outside_mysql() {
 		mysql_end
 	done
 	mysql_down
-	trap - EXIT
 }
 
 mysql_down() {
+	trap - EXIT
 	lab down >/dev/null 2>&1 || :
 	rm -rf "$WORK"
 }
