@@ -27,11 +27,11 @@
 
 static int check_host_error(struct call *call, int error)
 {
-	return fault_set(&call->fault, FAULT_GENERIC, error, "the server's settings: %s",
-			 strerror(-error));
+	return fault_set(&call->fault, FAULT_GENERIC, error,
+			 "cannot read the server's settings: %s", strerror(-error));
 }
 
-/* The options as the server itself reads them from its file, followed by additional_parameters. */
+/* Reads the options that the server finds in its option file, then additional_parameters. */
 static int check_host_read_options(struct call *call, const struct mysql_config *c,
 				   struct rows *options)
 {
@@ -52,8 +52,8 @@ static int check_host_read_options(struct call *call, const struct mysql_config 
 }
 
 /*
- * Logs every setting that breaks a rule. The first one without which the server can't do its work
- * is the fault.
+ * Reports every setting that violates a rule. The first violation of a required rule becomes the
+ * fault; the others are logged.
  */
 static int check_host_report(struct call *call, const struct rows *settings,
 			     const struct settings_scope *scope)
@@ -90,18 +90,19 @@ static int check_host_server_id(struct context *ctx, const struct config_node *n
 
 	theirs = r ? NULL : rows_get(&rows, 0, "number");
 	if (r) {
-		log_line(&ctx->call->log, LOG_INFO, "its server_id could not be compared: %s",
+		log_line(&ctx->call->log, LOG_INFO, "cannot verify that server_id is unique: %s",
 			 ctx->fault->reason);
 		*ctx->fault = FAULT_INIT;
 	}
 	if (!theirs || !own || strcmp(theirs, own) != 0)
 		return 0;
-	return fault_set(ctx->fault, FAULT_ARGS, -EINVAL,
-			 "server_id is %s here and at %s: each server needs a number of its own",
-			 own, node->name);
+	return fault_set(
+		ctx->fault, FAULT_ARGS, -EINVAL,
+		"server_id is %s on both this node and %s: set a unique server_id on each node",
+		own, node->name);
 }
 
-/* Accounts besides root that can write to a replica. */
+/* Warns about non-system accounts that can write to a read-only replica. */
 static int check_host_accounts(struct context *ctx)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
@@ -115,10 +116,10 @@ static int check_host_accounts(struct context *ctx)
 	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
 		const char *account = rows_get(&rows, i, "account");
 
-		log_line(&ctx->call->log, LOG_WARNING,
-			 "%s may write past read_only (READ_ONLY ADMIN): what it writes to a "
-			 "replica is there alone",
-			 account ? account : "an account");
+		log_line(
+			&ctx->call->log, LOG_WARNING,
+			"%s can bypass read_only (READ_ONLY ADMIN): its writes to a replica become errant transactions",
+			account ? account : "an account");
 	}
 	return r;
 }
@@ -136,7 +137,7 @@ static struct settings_scope check_host_scope(const struct context *ctx,
 	};
 }
 
-/* Reads the variables of the own server, and reports those that break a rule, or a needed one. */
+/* Reads and checks the local server's variables. For needed, see struct settings_scope. */
 static int check_host_variables(struct context *ctx, bool needed, struct rows *variables)
 {
 	struct settings_scope scope = check_host_scope(ctx, ctx->dialect);
@@ -174,8 +175,8 @@ static int check_host_server(struct context *ctx, pid_t server)
 }
 
 /*
- * Pacemaker and node_list often name one node differently, one of them in the short form. A node
- * that replicates without being in the list goes on doing so.
+ * Checks that node_list contains this node; mixing short and fully qualified names is a common
+ * mistake. An unlisted node that already replicates without acknowledging only gets a warning.
  */
 static int check_host_node_name(struct context *ctx)
 {
@@ -185,13 +186,13 @@ static int check_host_node_name(struct context *ctx)
 		return 0;
 	if (known->epoch && !node_names_has(&known->acks, ctx->self)) {
 		log_line(&ctx->call->log, LOG_WARNING,
-			 "node_list does not name this node, '%s': it is never promoted",
+			 "node_list does not include this node, '%s': it will never be promoted",
 			 ctx->self);
 		return 0;
 	}
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -ENOENT,
-		"node_list does not name this node, which is '%s' in the cluster: '%.100s'",
+		"node_list does not include this node, whose cluster name is '%s': '%.100s'",
 		ctx->self, ctx->config->node_list);
 }
 
@@ -206,9 +207,9 @@ static int check_host_secrets(struct context *ctx)
 }
 
 /*
- * A setting that may cost commits is a warning in the log. One without which the server can't do
- * its work is -EINVAL with the fault set. validate-all also reads the variables of a running server
- * and the server_id of the other nodes.
+ * Logs a warning for each setting that risks data loss. validate-all also checks the variables of a
+ * running server and the server_id of the other nodes. Returns -EINVAL with the fault set if a
+ * required setting is wrong.
  */
 static int check_host_settings(struct call *call, const struct mysql_config *config)
 {
@@ -238,7 +239,7 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 	return r || !server ? r : check_host_server(&ctx, server);
 }
 
-/* What the parameters alone make impossible, on every node. */
+/* Rejects parameter combinations that cannot work on any node. */
 static int check_host_parameters(struct call *call, const struct mysql_config *c)
 {
 	const char *max = getenv("OCF_RESKEY_CRM_meta_promoted_max");
@@ -257,8 +258,7 @@ static int check_host_parameters(struct call *call, const struct mysql_config *c
 	if (!c->node_list)
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
-			"node_list must be given for a promotable clone: the nodes that hold "
-			"the data");
+			"node_list is required for a promotable clone: list the nodes that hold the data");
 	return 0;
 }
 
@@ -290,18 +290,18 @@ static int check_host_datadir(struct call *call, const struct mysql_config *c)
 	struct stat st;
 
 	if (other)
-		return fault_set(&call->fault, FAULT_GENERIC, -EBUSY,
-				 "datadir: %s is in use by process %d, the server of the resource "
-				 "%s",
-				 c->datadir, other, resource);
+		return fault_set(
+			&call->fault, FAULT_GENERIC, -EBUSY,
+			"datadir: %s is in use by process %d, the server of the resource %s",
+			c->datadir, other, resource);
 	(void)snprintf(tables, sizeof(tables), "%s/mysql", c->datadir);
 	if (!stat(tables, &st) && S_ISDIR(st.st_mode))
 		return 0;
 	if (check_host_is_empty(c->datadir)) /* a file system may be mounted later */
-		return fault_set(&call->fault, FAULT_GENERIC, -ENOENT,
-				 "datadir: %s is empty: mount what belongs there, or run "
-				 "mariadb-install-db",
-				 c->datadir);
+		return fault_set(
+			&call->fault, FAULT_GENERIC, -ENOENT,
+			"datadir: %s is empty: mount its file system, or run mariadb-install-db",
+			c->datadir);
 	return fault_set(&call->fault, FAULT_INSTALLED, -ENOENT,
 			 "datadir: %s holds no database; run mariadb-install-db", c->datadir);
 }
@@ -318,7 +318,7 @@ int check_host(struct call *call, const void *config)
 		r = check_host_file(call, "config", c->config, R_OK);
 	if (!r && !user)
 		r = fault_set(&call->fault, FAULT_INSTALLED, -ENOENT,
-			      "user: there is no user '%.60s'", c->user);
+			      "user: user '%.60s' does not exist", c->user);
 	if (!r)
 		r = check_host_datadir(call, c);
 	if (!r)

@@ -19,7 +19,7 @@ struct progress progress_begin(enum progress_unit unit, long long total)
 	return (struct progress){.unit = unit, .begun = now, .total = total, .told = now};
 }
 
-/* 0 to 100; -1 while the total is unknown. */
+/* Returns 0 to 100, or -1 while the total is unknown. */
 static int progress_percent(const struct progress *p)
 {
 	if (p->total <= 0)
@@ -27,7 +27,7 @@ static int progress_percent(const struct progress *p)
 	return p->done >= p->total ? 100 : (int)((double)p->done * 100 / (double)p->total);
 }
 
-/* The unit for the number, and its size in bytes. */
+/* Returns the unit in which to display a byte count; *ret_one is that unit's size in bytes. */
 static const char *progress_scale(double number, double *ret_one)
 {
 	size_t i = 0;

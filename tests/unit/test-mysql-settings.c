@@ -68,7 +68,7 @@ static void the_release_decides_what_gtids_are_by_default(void **state)
 	expect(&later,
 	       "--gtid_mode=OFF --log_bin=ON --log_replica_updates=ON --server_id=2 "
 	       "--rpl_semi_sync_source_enabled=OFF --innodb_doublewrite=ON --sync_binlog=0",
-	       "gtid_mode is OFF|rpl_semi_sync_replica_enabled is not there|sync_binlog is 0");
+	       "gtid_mode is OFF|rpl_semi_sync_replica_enabled is missing|sync_binlog is 0");
 	later.needed = true;
 	expect(&later,
 	       "--log_bin=ON --log_replica_updates=ON --server_id=2 --sync_binlog=0 "
@@ -91,7 +91,7 @@ static void a_running_server_has_no_defaults(void **state)
 	expect(&running,
 	       "--log_bin=ON --log_replica_updates=ON --server_id=2 --gtid_mode=ON "
 	       "--rpl_semi_sync_master_enabled=OFF --innodb_doublewrite=ON",
-	       "rpl_semi_sync_replica_enabled is not there");
+	       "rpl_semi_sync_replica_enabled is missing");
 }
 
 static void an_address_that_nobody_reaches(void **state)

@@ -31,9 +31,9 @@ static void *clone_work(void *data)
 	return NULL;
 }
 
-/* The statement holds the password, so it goes to the own server's socket and to no other place. */
-static int clone_say(const struct context *ctx, const struct config_node *donor, const char *path,
-		     struct buf *text)
+/* Builds the CLONE statement. It contains the password: send it only to the local socket. */
+static int clone_build_statement(const struct context *ctx, const struct config_node *donor,
+				 const char *path, struct buf *text)
 {
 	buf_adds(text, "CLONE INSTANCE FROM ");
 	sql_quote(text, ctx->config->replication_user);
@@ -49,15 +49,16 @@ static int clone_say(const struct context *ctx, const struct config_node *donor,
 }
 
 /* The statement blocks its connection, so a second one reads the progress. */
-static void clone_look(struct copy_process *process, struct context *beside, const char *donor)
+static void clone_report_progress(struct copy_process *process, struct context *observer,
+				  const char *donor)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	long long counts[2] = {0, 0};
 
-	beside->deadline = deadline_in(CLONE_ASK_MS);
-	if (!beside->sql && context_connect(beside, process_find(beside->config)))
+	observer->deadline = deadline_in(CLONE_ASK_MS);
+	if (!observer->sql && context_connect(observer, process_find(observer->config)))
 		return;
-	if (!sql_ask(beside->sql, &beside->deadline, beside->fault, &rows,
+	if (!sql_ask(observer->sql, &observer->deadline, observer->fault, &rows,
 		     "SELECT SUM(DATA) AS done, SUM(ESTIMATE) AS total "
 		     "FROM performance_schema.clone_progress")) {
 		counts[0] = rows_number(&rows, 0, "done", 0);
@@ -69,21 +70,21 @@ static void clone_look(struct copy_process *process, struct context *beside, con
 static int clone_run(struct copy_process *process, struct clone *clone, const char *donor)
 {
 	struct fault ignored = FAULT_INIT;
-	struct context beside = {
+	struct context observer = {
 		.config = process->config, .call = &process->call, .fault = &ignored};
 	struct timespec until;
 	pthread_t thread;
 	int r = pthread_create(&thread, NULL, clone_work, clone);
 
 	if (r)
-		return fault_set(clone->ctx->fault, FAULT_GENERIC, -r, "no thread: %s",
-				 strerror(r));
+		return fault_set(clone->ctx->fault, FAULT_GENERIC, -r,
+				 "cannot create the clone thread: %s", strerror(r));
 	do {
-		clone_look(process, &beside, donor);
+		clone_report_progress(process, &observer, donor);
 		(void)clock_gettime(CLOCK_REALTIME, &until);
 		until.tv_sec++;
 	} while (pthread_timedjoin_np(thread, NULL, &until) == ETIMEDOUT);
-	sql_close(&beside.sql);
+	sql_close(&observer.sql);
 	return clone->result;
 }
 
@@ -96,7 +97,8 @@ int clone_into(struct copy_process *process, const struct config_node *donor, co
 
 	buf_addf(&list, "%s:%d", donor->address, donor->port);
 	sql_quote(&quoted, list.data);
-	r = buf_error(&quoted) ? -ENOMEM : clone_say(ctx, donor, path, &clone.statement);
+	r = buf_error(&quoted) ? -ENOMEM :
+				 clone_build_statement(ctx, donor, path, &clone.statement);
 	ctx->deadline = deadline_in(CLONE_MOST_MS);
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL clone_valid_donor_list=%s", quoted.data);

@@ -14,10 +14,10 @@
 #include "mysql/server/process.h"
 #include "ocf/agent.h"
 
-#define COPY_PROCESS_STEP_MS 20000 /* for one step with a server */
+#define COPY_PROCESS_STEP_MS 20000 /* timeout of one exchange with a server */
 #define COPY_PROCESS_REPORT_NS 1000000000LL
 
-/* All of stdin, without its line end. */
+/* Reads the replication password from the first line of stdin. */
 static int copy_process_read_secret(struct context *ctx)
 {
 	size_t length = 0;
@@ -66,7 +66,7 @@ int copy_process_connect(struct copy_process *process)
 	ctx->deadline = deadline_in(COPY_PROCESS_STEP_MS);
 	if (!server)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESRCH,
-				 "no server runs on the data directory");
+				 "cannot make a full copy: the database server is not running");
 	r = context_connect(ctx, server);
 	return r ? r : context_look(ctx);
 }

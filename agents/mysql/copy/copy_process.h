@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Full copies of a database from node to node, by child processes of the watcher: a process that
- * talks with the network for hours is not the one that guards the writer.
+ * The processes that transfer a full copy. They are children of the watcher, so that hours of
+ * network I/O cannot delay its supervision of the primary.
  *
- *	quorate-mysql donate    listens at resync_port and sends this server's data to a node
- *	                        that knows the replication password, one at a time
- *	quorate-mysql receive   gets another node's data into the staging directory
+ *	quorate-mysql donate    listens on resync_port and sends the local data to nodes
+ *	                        that know the replication password, one at a time
+ *	quorate-mysql receive   fetches another node's data into the staging directory
  *
- * They inherit the watcher's environment and read the replication password from stdin. On stdout
- * they write lines: "at PEER PHASE DONE TOTAL" (bytes), "idle", and at last "failed SENTENCE".
+ * They inherit the watcher's environment and read the replication password from stdin. They report
+ * on stdout: "at PEER PHASE DONE TOTAL" (bytes), "idle", and on error "failed MESSAGE".
  */
 #pragma once
 
@@ -20,21 +20,21 @@
 
 #define COPY_PROCESS_BACKUP "/usr/bin/mariadb-backup"
 #define COPY_PROCESS_UNPACK "/usr/bin/mbstream"
-#define COPY_PROCESS_HANDSHAKE_MS 10000 /* for a handshake */
-#define COPY_PROCESS_SILENCE_MS 30000L	/* without a message from the other end */
-#define COPY_PROCESS_KEEPALIVE_MS 5000	/* between the messages of an end that has no data yet */
+#define COPY_PROCESS_HANDSHAKE_MS 10000 /* timeout of the TLS handshake */
+#define COPY_PROCESS_SILENCE_MS 30000L	/* timeout of each message from the peer */
+#define COPY_PROCESS_KEEPALIVE_MS 5000	/* keepalive interval while there is no data */
 
 struct copy_process {
 	struct call call;
 	struct context ctx;
 	const struct mysql_config *config;
-	long long reported; /* when the last line was written */
+	long long reported; /* time of the last progress line */
 };
 
-/* 0, or -errno with the call's fault set. */
+/* Loads the parameters and the password. Returns 0, or -errno with the call's fault set. */
 int copy_process_open(struct copy_process *process);
 
-/* Connects to the own server and reads its state. 0 or -errno. */
+/* Connects to the local server and reads its state. Returns 0 or -errno. */
 int copy_process_connect(struct copy_process *process);
 
 /* Writes a line of progress, at most one a second unless now is set. */
@@ -47,7 +47,7 @@ int copy_process_end(struct copy_process *process, int r);
 int donor_run(void);
 int joiner_run(void);
 
-/* Parses a line of progress. 0, or -EINVAL for another line. */
+/* A progress line. Its parser returns 0, or -EINVAL for any other line. */
 struct copy_status {
 	char peer[NODE_NAME_MAX], phase[32];
 	long long done, total;
@@ -55,7 +55,7 @@ struct copy_status {
 
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
-/* Parses the request of a joiner, "backup RESOURCE NODE", names without blanks. 0 or -EINVAL. */
+/* A joiner's request, "backup RESOURCE NODE". Its parser returns 0 or -EINVAL. */
 struct copy_request {
 	char resource[200], node[NODE_NAME_MAX];
 };

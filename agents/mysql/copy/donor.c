@@ -21,8 +21,8 @@
 #define DONOR_QUEUE 64
 
 /*
- * Listens at this node's address of node_list; at all addresses where this host does not have that
- * one.
+ * Listens on this node's address in node_list, or on all addresses if it cannot bind to that one.
+ * Returns the socket, or -1 with errno set.
  */
 static int donor_bind(const struct config_node *self, int port)
 {
@@ -51,10 +51,7 @@ static int donor_bind(const struct config_node *self, int port)
 	return fd;
 }
 
-/*
- * A backup has the files of the databases, and of the top directory little more than these: no
- * logs.
- */
+/* Returns whether a file counts toward the backup size: databases and tablespaces, but no logs. */
 static bool donor_copies(const FTSENT *entry)
 {
 	return entry->fts_info == FTS_F &&
@@ -74,7 +71,7 @@ static bool donor_is_foreign(const FTSENT *entry, uid_t user)
 	       !(st.st_mode & S_IROTH);
 }
 
-/* The approximate size of a backup. 0, or -EPERM with the fault set. */
+/* Estimates the size of a backup. Returns 0, or -EPERM with the fault set for an unsafe link. */
 static int donor_estimate(const struct mysql_config *config, struct fault *fault,
 			  long long *ret_size)
 {
@@ -89,16 +86,17 @@ static int donor_estimate(const struct mysql_config *config, struct fault *fault
 		if (donor_copies(entry))
 			*ret_size += (long long)entry->fts_statp->st_blocks * 512;
 		if (user && donor_is_foreign(entry, user))
-			r = fault_set(fault, FAULT_GENERIC, -EPERM,
-				      "%s is a link to a file that is not the server's",
-				      entry->fts_path);
+			r = fault_set(
+				fault, FAULT_GENERIC, -EPERM,
+				"cannot send a full copy: %s links to a file that the server's user does not own",
+				entry->fts_path);
 	}
 	if (tree)
 		(void)fts_close(tree);
 	return r;
 }
 
-/* Passes on what the program writes, for as long as it takes. */
+/* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
 static int donor_send(struct copy_process *p, struct tls_psk *tls, struct worker *backup,
 		      const char *peer, long long counts[2])
 {
@@ -139,7 +137,7 @@ static int donor_prepare(const char *spare, const struct passwd *user, struct bu
 		       0;
 }
 
-/* The copy is consistent with the moment at which the stream ends. user: NULL for root. */
+/* Streams a backup as user (NULL: root). It is consistent as of the end of the stream. */
 static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const char *peer,
 			   const char *spare, const struct passwd *user, long long counts[2])
 {
@@ -179,10 +177,9 @@ static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const ch
 }
 
 /*
- * Runs the backup as the server's own user, for whom MariaDB's installation makes an account
- * without a password: a link that appears in the data directory then leads to no file that the
- * server can't read itself. Where that account can't log in, no data were sent yet, and the backup
- * runs as root.
+ * Runs the backup as the server's user, so that a link planted in the data directory cannot expose
+ * files that the server cannot read. MariaDB's installation creates a passwordless account for that
+ * user. If this fails before any data was sent, the backup is retried as root.
  */
 static int donor_backup(struct copy_process *p, struct tls_psk *tls, const char *peer,
 			const char *spare)
@@ -206,7 +203,7 @@ static int donor_backup(struct copy_process *p, struct tls_psk *tls, const char 
 	return r ? r : tls_psk_send(tls, TLS_PSK_END, NULL, 0, &p->call.fault);
 }
 
-/* Reads the request, and checks that this server has the data. */
+/* Reads the request, and checks that it comes from a listed node and names this resource. */
 static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 			      struct copy_request *request)
 {
@@ -219,12 +216,14 @@ static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 		return r;
 	if (kind != TLS_PSK_ASK || copy_process_parse_request(piece, request) ||
 	    !config_find_node(&p->ctx.nodes, request->node))
-		return fault_set(&p->call.fault, FAULT_GENERIC, -EPROTO,
-				 "the request is not understood");
+		return fault_set(
+			&p->call.fault, FAULT_GENERIC, -EPROTO,
+			"invalid copy request, or the requesting node is not in the donor's node_list");
 	if (strlen(request->resource) != strcspn(p->call.instance, ":") ||
 	    strncmp(request->resource, p->call.instance, strlen(request->resource)) != 0)
 		return fault_set(&p->call.fault, FAULT_GENERIC, -ENOENT,
-				 "this node has no data of %.80s", request->resource);
+				 "the donor does not serve resource %.80s on this resync_port",
+				 request->resource);
 	return copy_process_connect(p);
 }
 
@@ -252,7 +251,7 @@ static void donor_serve_one(struct copy_process *p, struct tls_psk *tls, const c
 	p->call.fault = FAULT_INIT;
 	r = donor_serve(p, tls, spare);
 	if (r)
-		log_line(&p->call.log, LOG_WARNING, "the copy for another node broke off: %s",
+		log_line(&p->call.log, LOG_WARNING, "sending a full copy failed: %s",
 			 p->call.fault.reason);
 	(void)puts("idle");
 }
@@ -271,8 +270,8 @@ static int donor_listen(struct copy_process *p, const char *spare)
 
 	if (listener.fd < 0)
 		return fault_set(&p->call.fault, FAULT_ARGS, -errno,
-				 "resync_port: can't listen at port %d: %s", p->config->resync_port,
-				 strerror(errno));
+				 "resync_port: cannot listen on port %d: %s",
+				 p->config->resync_port, strerror(errno));
 	while (!r) {
 		AUTO_TLS_PSK struct tls_psk *tls = NULL;
 		AUTO_CLOSE int fd = -1;

@@ -27,7 +27,7 @@
 #include "mysql/server/sql.h"
 
 #define JOINER_CONNECT_MS 5000
-#define JOINER_DONOR_MS 60000 /* for a donor to apply what the writer had */
+#define JOINER_DONOR_MS 60000 /* for a donor to catch up with the primary */
 #define JOINER_SPARE (64LL << 20)
 #define JOINER_SPARE_PART 20 /* 1/20 of the size, for recovery and for a low estimate */
 #define JOINER_INFO_LIMIT 65536
@@ -36,10 +36,10 @@ struct joiner {
 	struct copy_process process;
 	struct staging staging;
 	const struct config_node *donor;
-	struct binlog_state binlog_state; /* the donor's, before its copy began */
+	struct binlog_state binlog_state; /* the donor's, before the copy started */
 	struct gtid_set had;		  /* the donor's position at that time */
-	struct gtid_set written; /* the writer's position after this node had stopped to receive */
-	long long counts[2];	 /* bytes that have come, and that will come */
+	struct gtid_set written; /* the primary's position after local replication stopped */
+	long long counts[2];	 /* bytes received, and the estimated total */
 };
 
 /* A full copy replaces one directory, so all of the server's files must be in it. */
@@ -66,17 +66,17 @@ static int joiner_check_places(struct joiner *c)
 		place = slash ? realpath(slash, NULL) : NULL;
 		if (!place || strncmp(place, c->staging.datadir, length) != 0 ||
 		    (place[length] && place[length] != '/'))
-			r = fault_set(ctx->fault, FAULT_ARGS, -EXDEV,
-				      "%s is %.80s: a full copy takes the place of datadir, and "
-				      "nothing of the server may be elsewhere",
-				      name, value);
+			r = fault_set(
+				ctx->fault, FAULT_ARGS, -EXDEV,
+				"%s is %.80s: a full copy requires all of the server's files to be inside datadir",
+				name, value);
 	}
 	return r;
 }
 
 /*
- * The writer has every commit that is acknowledged by now, and this node acknowledges none any
- * more.
+ * Reads the position that the copy must reach. The primary holds every commit acknowledged so far,
+ * and this node has stopped acknowledging.
  */
 static int joiner_read_writer(struct joiner *c)
 {
@@ -87,14 +87,13 @@ static int joiner_read_writer(struct joiner *c)
 
 	writer = config_find_node(&ctx->nodes, ctx->ledger.writer);
 	if (!r && (!writer || !strcmp(writer->name, ctx->self)))
-		r = fault_set(
-			ctx->fault, FAULT_GENERIC, -ENOENT,
-			"no other node is the writer: it is unknown which transactions a copy needs");
+		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOENT,
+			      "cannot make a full copy: no other node is the primary");
 	if (!r)
 		r = context_view_peer(ctx, writer, &ctx->deadline, &theirs);
 	if (!r && theirs.read_only)
-		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s is read-only now",
-			      writer->name);
+		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+			      "cannot make a full copy: primary %s is read-only", writer->name);
 	return r ? r : gtid_unite(&c->written, &theirs.executed);
 }
 
@@ -107,7 +106,7 @@ static int joiner_prepare(struct joiner *c)
 		r = copy_process_connect(&c->process);
 	if (!r && (!ctx->view.read_only || ctx->view.receiving || ctx->view.connecting))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -ECANCELED,
-			      "this server follows another one: no copy is needed");
+			      "full copy canceled: the local server is replicating or writable");
 	if (!r)
 		r = joiner_check_places(c);
 	c->written = GTID_SET_INIT(ctx->dialect ? ctx->dialect->gtid : GTID_MARIADB);
@@ -142,7 +141,7 @@ static int joiner_connect(const struct config_node *node, int port)
 	return error ? -error : polled.fd;
 }
 
-/* Waits until the node has all that the writer had. */
+/* Waits for a candidate donor to reach the primary's position, and records its state. */
 static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 {
 	struct context *ctx = &c->process.ctx;
@@ -158,8 +157,8 @@ static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 			r = context_view_peer(ctx, node, &ctx->deadline, &view);
 	}
 	if (!r && !writer && (!view.receiving || !view.applying || view.conflict))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s does not replicate",
-			      node->name);
+		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+			      "replication is not working on %s", node->name);
 	if (r)
 		return r;
 	binlog_state_release(&c->binlog_state);
@@ -172,8 +171,8 @@ static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 }
 
 /*
- * Finds a donor: a replica, or the writer where there is none. Returns a socket to it; 0 for CLONE,
- * whose servers connect by themselves.
+ * Selects a donor, preferring a replica to the primary. Returns a connected socket, 0 for CLONE
+ * (the servers connect directly), or -ENOENT.
  */
 static int joiner_find_donor(struct joiner *c)
 {
@@ -196,10 +195,10 @@ static int joiner_find_donor(struct joiner *c)
 				return fd;
 			}
 			if (!ctx->fault->kind)
-				(void)fault_set(ctx->fault, FAULT_GENERIC, fd, "%s, port %d: %s",
-						node->name, c->process.config->resync_port,
-						strerror(-fd));
-			log_line(&c->process.call.log, LOG_INFO, "no copy from there: %s",
+				(void)fault_set(ctx->fault, FAULT_GENERIC, fd,
+						"cannot connect to %s, port %d: %s", node->name,
+						c->process.config->resync_port, strerror(-fd));
+			log_line(&c->process.call.log, LOG_INFO, "skipping a donor: %s",
 				 ctx->fault->reason);
 			if (!writer)
 				*ctx->fault = FAULT_INIT;
@@ -208,7 +207,7 @@ static int joiner_find_donor(struct joiner *c)
 	return -ENOENT;
 }
 
-/* From here on the process needs no root: the server's user unpacks the data. */
+/* Switches to the server's user: unpacking the data does not require root. */
 static int joiner_drop_privileges(struct joiner *c)
 {
 	const struct passwd *user = getpwnam(c->process.config->user);
@@ -219,7 +218,7 @@ static int joiner_drop_privileges(struct joiner *c)
 	    setuid(user->pw_uid) < 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 ||
 	    prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) < 0)
 		return fault_set(&c->process.call.fault, FAULT_PERM, -EPERM,
-				 "user: can't become %s", c->process.config->user);
+				 "user: cannot switch to user %s", c->process.config->user);
 	return 0;
 }
 
@@ -233,12 +232,13 @@ static int joiner_check_room(struct joiner *c, const char *text)
 	needed = c->counts[1] + c->counts[1] / JOINER_SPARE_PART + JOINER_SPARE;
 	if (room >= needed)
 		return 0;
-	return fault_set(&c->process.call.fault, FAULT_GENERIC, -ENOSPC,
-			 "a copy needs %lld MB beside %s, and %lld MB are free", needed >> 20,
-			 c->staging.datadir, room >> 20);
+	return fault_set(
+		&c->process.call.fault, FAULT_GENERIC, -ENOSPC,
+		"a full copy needs %lld MB on the file system of %s, but only %lld MB are free",
+		needed >> 20, c->staging.datadir, room >> 20);
 }
 
-/* Writes all bytes to the unpacking program. When that has ended, its error is the fault. */
+/* Writes the bytes to mbstream. If it has exited, its error message becomes the fault. */
 static int joiner_unpack(struct worker *unpack, const char *bytes, size_t length,
 			 struct fault *fault)
 {
@@ -260,7 +260,7 @@ static int joiner_unpack(struct worker *unpack, const char *bytes, size_t length
 	return 0;
 }
 
-/* Handles one message: 0, 1 at the end of a whole stream, or -errno with the fault set. */
+/* Handles one message. Returns 0, 1 when the stream is complete, or -errno. */
 static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *unpack)
 {
 	struct fault *fault = &c->process.call.fault;
@@ -289,7 +289,7 @@ static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *
 	case TLS_PSK_ASK:
 		break;
 	}
-	return fault_set(fault, FAULT_GENERIC, -EPROTO, "%s sends an unknown message",
+	return fault_set(fault, FAULT_GENERIC, -EPROTO, "unexpected message from donor %s",
 			 c->donor->name);
 }
 
@@ -337,7 +337,7 @@ static int joiner_recover(struct joiner *c)
 	return r ? r : worker_finish(&prepare, &c->process.call.fault);
 }
 
-/* "FILE POSITION GTID", between tabs. */
+/* Reads and verifies the backup's position, stored as tab-separated "FILE POSITION GTID". */
 static int joiner_read_position(struct joiner *c, struct buf *text)
 {
 	static const char *const names[] = {"mariadb_backup_binlog_info", "xtrabackup_binlog_info"};
@@ -354,13 +354,14 @@ static int joiner_read_position(struct joiner *c, struct buf *text)
 	gtid = gtid ? strchr(gtid + 1, '\t') : NULL;
 	if (!gtid)
 		return fault_set(&c->process.call.fault, FAULT_GENERIC, -EINVAL,
-				 "the copy has no position: %s", path);
+				 "cannot read the GTID position of the copy from %s", path);
 	gtid++;
 	gtid[strcspn(gtid, "\n")] = '\0';
 	if (gtid_parse(&set, gtid) || gtid_unite(&set, &c->had) || !gtid_covers(&set, &c->written))
-		return fault_set(&c->process.call.fault, FAULT_GENERIC, -EINVAL,
-				 "the copy's position %.80s lacks transactions of the writer",
-				 gtid);
+		return fault_set(
+			&c->process.call.fault, FAULT_GENERIC, -EINVAL,
+			"the copy is outdated: its position %.80s lacks transactions of the primary",
+			gtid);
 	buf_clear(text);
 	gtid_print(&set, text);
 	return buf_error(text);
@@ -411,7 +412,7 @@ static int joiner_clone(struct joiner *c)
 	AUTO_CLOSE int root = -1, data = -1;
 	int r = staging_enter(&c->staging, &root, &data);
 
-	if (!r && unlinkat(root, "data", AT_REMOVEDIR) < 0) /* the server makes it */
+	if (!r && unlinkat(root, "data", AT_REMOVEDIR) < 0) /* CLONE creates it */
 		r = -errno;
 	if (r)
 		return fault_set(c->process.ctx.fault, FAULT_GENERIC, r, "%s: %s", c->staging.data,

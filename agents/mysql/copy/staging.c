@@ -24,11 +24,11 @@
 #define STAGING_KEPT "quorate.errant-"
 
 /*
- * The directories by descriptor. The server's user owns the copy and what is in it, and may own the
- * directory above as well.
+ * Descriptors of the directories. Paths are unsafe, because the server's user owns the copy and
+ * possibly its parent directory.
  */
 struct staging_place {
-	int above, root;	  /* root: -1 where it does not exist */
+	int above, root;	  /* root is -1 if it does not exist */
 	const char *name;	  /* name of the data directory in above */
 	char copy[NAME_MAX + 16]; /* name of root in above */
 };
@@ -77,8 +77,8 @@ bool staging_is_complete(const struct staging *s)
 }
 
 /*
- * A power failure in the middle of an exchange leaves the old data in the staging directory: they
- * must not be removed as a remainder.
+ * Returns whether an exchange was interrupted, for example by a power failure. The staging
+ * directory then holds the previous data and must not be removed.
  */
 static bool staging_is_cut(const struct staging *s)
 {
@@ -105,14 +105,14 @@ static int staging_check(const struct staging *s, struct stat *own, struct fault
 	if (stat(s->datadir, own) < 0 || stat(above, &parent) < 0)
 		return staging_failed(fault, s->datadir);
 	if (own->st_dev != parent.st_dev)
-		return fault_set(fault, FAULT_ARGS, -EXDEV,
-				 "datadir: %s is a mount point, which nothing can take the place "
-				 "of: a full copy needs a directory below it",
-				 s->datadir);
+		return fault_set(
+			fault, FAULT_ARGS, -EXDEV,
+			"datadir: %s is a mount point, which a full copy cannot replace: move the data to a subdirectory",
+			s->datadir);
 	return 0;
 }
 
-/* Tries the exchange with two empty directories, before a copy takes hours. */
+/* Tests RENAME_EXCHANGE on two empty directories before spending hours on a copy. */
 static int staging_try_exchange(const struct staging *s, const struct staging_place *place,
 				struct fault *fault)
 {
@@ -122,9 +122,10 @@ static int staging_try_exchange(const struct staging *s, const struct staging_pl
 		return staging_failed(fault, s->root);
 	r = renameat2(place->root, "try", place->root, "data", RENAME_EXCHANGE) < 0 ? -errno : 0;
 	(void)unlinkat(place->root, "try", AT_REMOVEDIR);
-	return r ? fault_set(fault, FAULT_ARGS, r,
-			     "datadir: the file system of %s can't exchange two directories: %s",
-			     s->datadir, strerror(-r)) :
+	return r ? fault_set(
+			   fault, FAULT_ARGS, r,
+			   "datadir: the file system of %s cannot exchange directories atomically, which a full copy requires: %s",
+			   s->datadir, strerror(-r)) :
 		   0;
 }
 
@@ -149,7 +150,7 @@ static int staging_make(struct staging_place *place)
 	return r || !mkdirat(place->root, "data", 0700) ? r : -errno;
 }
 
-/* The directory itself changes its owner last: until then only root can change the names in it. */
+/* Changes the owner of the top directory last, so that only root can modify it until then. */
 static int staging_hand_over(const struct staging_place *place, const struct stat *like)
 {
 	AUTO_CLOSE int wanted = -1, data = -1;
@@ -173,8 +174,10 @@ int staging_begin(const struct staging *s, struct fault *fault)
 	if (r)
 		return r;
 	if (staging_is_cut(s))
-		return fault_set(fault, FAULT_GENERIC, -EEXIST,
-				 "%s holds what the next start puts aside", s->root);
+		return fault_set(
+			fault, FAULT_GENERIC, -EEXIST,
+			"cannot start a full copy: %s holds the previous data from an interrupted exchange; restart the resource on this node",
+			s->root);
 	r = staging_open(s, &place);
 	if (!r)
 		r = staging_make(&place);
@@ -201,7 +204,7 @@ int staging_enter(const struct staging *s, int *ret_root, int *ret_data)
 	return *ret_root < 0 ? -errno : owned_dir_enter(*ret_root, "data", ret_data);
 }
 
-/* The server's user may have put another file in its place. */
+/* Opens the marker file, which the server's user may have replaced with a link or a pipe. */
 static int staging_open_wanted(int root)
 {
 	AUTO_CLOSE int fd =
@@ -230,7 +233,7 @@ int staging_finish(const struct staging *s, const struct record *copied, struct 
 		r = -errno;
 	if (r == -ENOENT)
 		return fault_set(fault, FAULT_GENERIC, -ECANCELED,
-				 "this node follows a writer again: no copy is needed any more");
+				 "full copy canceled: this node has resumed replication");
 	return r ? fault_set(fault, FAULT_GENERIC, r, "%s: %s", s->copied, strerror(-r)) : 0;
 }
 
@@ -278,7 +281,7 @@ static void staging_carry(const char *name, void *data)
 	(void)!linkat(carried->from, name, carried->to, name, 0);
 }
 
-/* Errant transactions that were kept for the administrator stay with the new data. */
+/* Links the files of saved errant transactions into the new data directory. */
 static void staging_carry_over(const struct staging_place *place)
 {
 	AUTO_CLOSE int from = -1, to = -1;
@@ -301,13 +304,14 @@ static void staging_remove_older(const char *name, void *data)
 
 	if (!strcmp(name, older->but))
 		return;
-	log_line(older->log, LOG_WARNING, "removing the data kept before: %s", name);
+	log_line(older->log, LOG_WARNING,
+		 "removing the data directory saved by an earlier full copy: %s", name);
 	(void)owned_dir_remove(older->place->above, name);
 }
 
 /*
- * Keeps the old data, which are in the copy's place now, and removes those that were kept before
- * them.
+ * Renames the previous data to DATADIR.before-TIME after the exchange, and removes older
+ * directories of that kind. Returns 1, or -errno with the fault set.
  */
 static int staging_set_aside(const struct staging *s, const struct staging_place *place,
 			     const struct log *log, struct fault *fault)
@@ -322,7 +326,7 @@ static int staging_set_aside(const struct staging *s, const struct staging_place
 	if (renameat(place->root, "data", place->above, kept) < 0)
 		return staging_failed(fault, kept);
 	log_line(log, LOG_WARNING,
-		 "the data are another node's copy now; the former ones are kept in %s.before-%s",
+		 "installed a full copy; the previous data directory is saved as %s.before-%s",
 		 s->datadir, moment);
 	staging_each(place->above, prefix, staging_remove_older,
 		     &(struct staging_older){place, log, kept});

@@ -17,7 +17,7 @@ static void tls_listener_remove(struct tls_listener *listener, size_t place)
 		(listener->count - place) * sizeof(listener->clients[0]));
 }
 
-/* Logged as information only: any host that reaches the port can connect without the secret. */
+/* Logs at info level only, because any host that reaches the port can cause this message. */
 static void tls_listener_close_client(struct tls_listener *listener, size_t place, const char *why)
 {
 	struct tls_listener_client *client = &listener->clients[place];
@@ -38,7 +38,8 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 	if (client.fd < 0)
 		return errno == EAGAIN || errno == EINTR || errno == ECONNABORTED ?
 			       0 :
-			       fault_set(fault, FAULT_GENERIC, -errno, "accept: %s",
+			       fault_set(fault, FAULT_GENERIC, -errno,
+					 "cannot accept a connection on resync_port: %s",
 					 strerror(errno));
 	r = tls_psk_begin(client.fd, &listener->plan, fault, &client.tls);
 	if (r) {
@@ -47,14 +48,12 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 	}
 	if (listener->count == TLS_LISTENER_CLIENTS)
 		tls_listener_close_client(listener, 0,
-					  "handshake: closed, since too many clients wait");
+					  "TLS handshake aborted: too many pending connections");
 	listener->clients[listener->count++] = client;
 	return 0;
 }
 
-/*
- * Whether the handshake has proved the secret. A connection whose handshake has failed is closed.
- */
+/* Advances a handshake, closing the connection on failure. Returns true once authenticated. */
 static bool tls_listener_handshake(struct tls_listener *listener, size_t place, bool came)
 {
 	struct tls_listener_client *client = &listener->clients[place];
@@ -66,7 +65,7 @@ static bool tls_listener_handshake(struct tls_listener *listener, size_t place, 
 	if (r < 0)
 		tls_listener_close_client(listener, place, fault.reason);
 	else if (deadline_passed(&client->deadline))
-		tls_listener_close_client(listener, place, "handshake: it did not end in time");
+		tls_listener_close_client(listener, place, "TLS handshake timed out");
 	else
 		client->wanted = (short)r;
 	return false;

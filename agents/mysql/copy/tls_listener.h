@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The listening end of TLS connections with a pre-shared key. The handshakes of all clients run
- * side by side with one deadline each, so that a client that is silent, or sends a byte now and
- * then, delays no other.
+ * Accepts TLS connections with a pre-shared key. Handshakes run concurrently, each with its own
+ * deadline, so that a silent or slow client cannot delay the others.
  */
 #pragma once
 
@@ -12,7 +11,7 @@
 struct fault;
 struct log;
 
-#define TLS_LISTENER_CLIENTS 64 /* one more closes the oldest connection */
+#define TLS_LISTENER_CLIENTS 64 /* when exceeded, the oldest connection is closed */
 
 struct tls_listener_client {
 	int fd;
@@ -25,14 +24,13 @@ struct tls_listener {
 	int fd; /* listening and non-blocking; owned */
 	struct tls_psk_plan plan;
 	const struct log *log;
-	struct tls_listener_client
-		clients[TLS_LISTENER_CLIENTS]; /* in the order in which they have connected */
+	struct tls_listener_client clients[TLS_LISTENER_CLIENTS]; /* oldest first */
 	size_t count;
 };
 
 /*
- * Waits for a client with the right secret. 0 with the socket and the connection, which are the
- * caller's; -errno with the fault set.
+ * Waits for an authenticated client. Returns 0 and passes ownership of the socket and the
+ * connection to the caller, or -errno with the fault set.
  */
 int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int *ret_fd,
 			struct tls_psk **ret_tls);

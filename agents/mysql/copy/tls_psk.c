@@ -15,14 +15,13 @@
 #include "base/openssl.h"
 
 #define TLS_PSK_IDENTITY "quorate-mysql"
-#define TLS_PSK_HANDSHAKE "handshake"
 
 struct tls_psk {
 	struct openssl_tls lib;
 	struct openssl_crypto crypto;
 	SSL_CTX *context;
 	SSL *ssl;
-	int fd; /* the caller's */
+	int fd; /* borrowed */
 	struct tls_psk_plan plan;
 };
 
@@ -59,7 +58,7 @@ static unsigned tls_psk_serves(SSL *ssl, const char *identity, unsigned char *ke
 	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_key(ssl, key, room);
 }
 
-/* result is the return value of a call of the library. */
+/* Converts the result of a failed OpenSSL call into a fault. Returns -errno. */
 static int tls_psk_failed(struct tls_psk *t, int result, const char *what, struct fault *fault)
 {
 	const int saved = errno;
@@ -67,19 +66,18 @@ static int tls_psk_failed(struct tls_psk *t, int result, const char *what, struc
 	switch (t->lib.SSL_get_error(t->ssl, result)) {
 	case SSL_ERROR_WANT_READ:
 	case SSL_ERROR_WANT_WRITE:
-		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s: nothing came for too long",
-				 what);
+		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s timed out", what);
 	case SSL_ERROR_ZERO_RETURN:
-		return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s: the stream broke off",
+		return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s: connection closed by peer",
 				 what);
 	case SSL_ERROR_SYSCALL:
 		return fault_set(fault, FAULT_GENERIC, saved ? -saved : -ECONNRESET, "%s: %s", what,
-				 saved ? strerror(saved) : "the stream broke off");
+				 saved ? strerror(saved) : "connection closed by peer");
 	default:
-		return fault_set(fault, FAULT_ARGS, -EACCES,
-				 "%s: the other end is no quorate-mysql with the same replication "
-				 "password",
-				 what);
+		return fault_set(
+			fault, FAULT_ARGS, -EACCES,
+			"%s: TLS error; check that the peer is quorate-mysql and uses the same replication password",
+			what);
 	}
 }
 
@@ -95,7 +93,7 @@ void tls_psk_close(struct tls_psk **tls)
 	*tls = NULL;
 }
 
-/* Accepts no certificate: the secret alone authenticates both ends. */
+/* Configures TLS without certificates: only the secret authenticates the peers. */
 static int tls_psk_prepare(struct tls_psk *t, int fd, const struct tls_psk_plan *plan)
 {
 	t->context = t->lib.SSL_CTX_new(t->lib.TLS_method());
@@ -104,7 +102,7 @@ static int tls_psk_prepare(struct tls_psk *t, int fd, const struct tls_psk_plan 
 		return -ENOMEM;
 	(void)t->lib.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
 				  NULL);
-	if (!plan->serves) /* a server without the secret might offer one */
+	if (!plan->serves) /* reject a server that offers a certificate instead */
 		t->lib.SSL_CTX_set_verify(t->context, SSL_VERIFY_PEER, NULL);
 	t->lib.SSL_CTX_set_psk_client_callback(t->context, tls_psk_asks);
 	t->lib.SSL_CTX_set_psk_server_callback(t->context, tls_psk_serves);
@@ -124,19 +122,21 @@ int tls_psk_begin(int fd, const struct tls_psk_plan *plan, struct fault *fault,
 	if (!r)
 		r = openssl_load_crypto(fault, &t->crypto);
 	if (!r && !*plan->secret)
-		return fault_set(fault, FAULT_ARGS, -EACCES,
-				 "there is no replication password, which the connection needs");
+		return fault_set(
+			fault, FAULT_ARGS, -EACCES,
+			"cannot authenticate a full copy: the replication password is empty");
 	if (!r)
 		r = tls_psk_prepare(t, fd, plan);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "TLS can't begin: %s", strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r, "cannot initialize TLS: %s",
+				 strerror(-r));
 	t->fd = fd;
 	t->plan = *plan;
 	*ret_tls = TAKE(t);
 	return 0;
 }
 
-/* From here on reads and writes block, each for at most plan.timeout. */
+/* Makes reads and writes blocking, each limited to plan.timeout. */
 static int tls_psk_set_timeouts(const struct tls_psk *t)
 {
 	const struct timeval timeout = {t->plan.timeout / 1000, t->plan.timeout % 1000 * 1000};
@@ -162,16 +162,16 @@ int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 		case SSL_ERROR_WANT_WRITE:
 			return POLLOUT;
 		default:
-			return tls_psk_failed(t, r, TLS_PSK_HANDSHAKE, fault);
+			return tls_psk_failed(t, r, "TLS handshake", fault);
 		}
 	}
 	if (t->lib.SSL_session_reused(t->ssl) != 1)
-		return fault_set(fault, FAULT_ARGS, -EACCES,
-				 TLS_PSK_HANDSHAKE
-				 ": the other end did not prove that it knows the secret");
+		return fault_set(
+			fault, FAULT_ARGS, -EACCES,
+			"TLS handshake: the peer did not authenticate with the replication password");
 	(void)t->lib.SSL_set_ex_data(t->ssl, 0, NULL);
 	r = tls_psk_set_timeouts(t);
-	return r ? fault_set(fault, FAULT_GENERIC, r, TLS_PSK_HANDSHAKE ": %s", strerror(-r)) : 0;
+	return r ? fault_set(fault, FAULT_GENERIC, r, "TLS handshake: %s", strerror(-r)) : 0;
 }
 
 int tls_psk_open(int fd, const struct tls_psk_plan *plan, struct fault *fault,
@@ -189,7 +189,7 @@ int tls_psk_open(int fd, const struct tls_psk_plan *plan, struct fault *fault,
 		r = poll(&polled, 1, deadline_left(&deadline));
 		if (!r || deadline_passed(&deadline))
 			return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
-					 TLS_PSK_HANDSHAKE ": it did not end in time");
+					 "TLS handshake timed out");
 		r = r < 0 && errno != EINTR ? -errno : 0;
 	}
 	if (!r)
@@ -204,7 +204,7 @@ static int tls_psk_put(struct tls_psk *t, const void *bytes, size_t length, stru
 	errno = 0;
 	n = length ? t->lib.SSL_write(t->ssl, bytes, (int)length) :
 		     1; /* SSL_write() writes all or fails */
-	return n > 0 ? 0 : tls_psk_failed(t, n, "sending", fault);
+	return n > 0 ? 0 : tls_psk_failed(t, n, "TLS write", fault);
 }
 
 int tls_psk_send(struct tls_psk *tls, enum tls_psk_kind kind, const void *bytes, size_t length,
@@ -239,7 +239,7 @@ static int tls_psk_get(struct tls_psk *t, void *bytes, size_t length, struct fau
 		errno = 0;
 		n = t->lib.SSL_read(t->ssl, (char *)bytes + got, (int)(length - got));
 		if (n <= 0)
-			return tls_psk_failed(t, n, "receiving", fault);
+			return tls_psk_failed(t, n, "TLS read", fault);
 		got += (size_t)n;
 	}
 	return 0;
@@ -254,7 +254,7 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_kind *ret_kind,
 	if (r)
 		return r;
 	if (tls_psk_read_head(head, ret_kind, ret_length))
-		return fault_set(fault, FAULT_GENERIC, -EPROTO, "receiving: an unknown message");
+		return fault_set(fault, FAULT_GENERIC, -EPROTO, "TLS read: invalid message header");
 	bytes[*ret_length] = '\0';
 	return tls_psk_get(tls, bytes, *ret_length, fault);
 }

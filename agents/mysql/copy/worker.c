@@ -50,10 +50,10 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_st
 
 	*worker = WORKER_INIT;
 	worker->name = argv[0];
-	worker->words = memfd_create("words", MFD_CLOEXEC);
-	r = worker->words < 0 ? -errno : worker_pipe(stream, worker, &launch);
+	worker->errors = memfd_create("errors", MFD_CLOEXEC);
+	r = worker->errors < 0 ? -errno : worker_pipe(stream, worker, &launch);
 	launch.argv = argv;
-	launch.errors = worker->words;
+	launch.errors = worker->errors;
 	launch.mortal = true;
 	if (user) {
 		launch.user = user->pw_uid;
@@ -68,24 +68,24 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_st
 		   0;
 }
 
-/* The last line that names an error; without one, the last line. */
-static const char *worker_words(const struct worker *w, char tail[WORKER_TAIL + 1])
+/* Returns the last line of stderr that mentions an error, or else the last line. */
+static const char *worker_error_line(const struct worker *w, char tail[WORKER_TAIL + 1])
 {
-	const char *found = "it printed no error";
+	const char *found = "failed without an error message";
 	struct stat st;
 	ssize_t n = 0;
 	char *rest = tail, *line;
 
-	if (!fstat(w->words, &st))
-		n = pread(w->words, tail, WORKER_TAIL,
+	if (!fstat(w->errors, &st))
+		n = pread(w->errors, tail, WORKER_TAIL,
 			  st.st_size > WORKER_TAIL ? st.st_size - WORKER_TAIL : 0);
 	tail[n < 0 ? 0 : n] = '\0';
 	for (bool error = false; (line = strsep(&rest, "\n"));) {
-		const bool tells = strcasestr(line, "error") || strstr(line, "No space");
+		const bool is_error = strcasestr(line, "error") || strstr(line, "No space");
 
-		if (*line && (tells || !error))
+		if (*line && (is_error || !error))
 			found = line;
-		error |= tells;
+		error |= is_error;
 	}
 	return found;
 }
@@ -105,10 +105,10 @@ int worker_finish(struct worker *worker, struct fault *fault)
 	if (ended > 0 && WIFEXITED(status) && !WEXITSTATUS(status))
 		return 0;
 	if (WIFSIGNALED(status))
-		return fault_set(fault, FAULT_GENERIC, -EIO, "%s: it was killed by signal %d",
+		return fault_set(fault, FAULT_GENERIC, -EIO, "%s was killed by signal %d",
 				 worker->name, WTERMSIG(status));
 	return fault_set(fault, FAULT_GENERIC, -EIO, "%s: %.180s", worker->name,
-			 worker_words(worker, tail));
+			 worker_error_line(worker, tail));
 }
 
 void worker_release(struct worker *worker)
@@ -121,5 +121,5 @@ void worker_release(struct worker *worker)
 	worker_close(&worker->process);
 	worker_close(&worker->input);
 	worker_close(&worker->output);
-	worker_close(&worker->words);
+	worker_close(&worker->errors);
 }

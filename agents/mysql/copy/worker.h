@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A program that reads or writes a stream of data. The end of its error output explains a failure.
- * The kernel kills it when the process that started it ends.
+ * A child process that reads or writes a data stream. Its stderr is captured to explain a failure.
+ * The kernel kills it when its parent exits.
  */
 #pragma once
 
@@ -16,11 +16,11 @@ struct passwd;
 struct worker {
 	const char *name;
 	pid_t pid;
-	int process, input, output; /* pidfd, and this process's ends of the streams; -1 without */
-	int words;		    /* the error output, a file in memory */
+	int process, input, output; /* pidfd and the parent's pipe ends; -1 if unused */
+	int errors;		    /* memfd that captures stderr */
 };
 
-#define WORKER_INIT ((struct worker){.process = -1, .input = -1, .output = -1, .words = -1})
+#define WORKER_INIT ((struct worker){.process = -1, .input = -1, .output = -1, .errors = -1})
 
 enum worker_stream {
 	WORKER_NONE,
@@ -29,13 +29,13 @@ enum worker_stream {
 };
 
 /*
- * 0, or -errno with the fault set. argv[0] is absolute and must outlive the worker. user: the
- * account for the program, NULL: that of this process.
+ * Starts the program as user (NULL: the current user). argv[0] must be absolute and outlive the
+ * worker. Returns 0, or -errno with the fault set.
  */
 int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
 		 const struct passwd *user, struct fault *fault);
 
-/* Closes the stream and waits for the program's end. 0, or -EIO with its error in the fault. */
+/* Closes the stream and waits for the program to exit. Returns 0, or -EIO with the fault set. */
 int worker_finish(struct worker *worker, struct fault *fault);
 
 /* Kills the program if it still runs. */

@@ -19,9 +19,9 @@
 #include "mysql/server/mysql_tail.h"
 #include "ocf/call.h"
 
-#define ERRANT_CUT_UUID "auto.cnf" /* the server's UUID; without it the server makes a new one */
+#define ERRANT_CUT_UUID "auto.cnf" /* holds the server UUID; regenerated if missing */
 
-/* The last name in the index, whose text it changes; "" for an empty one. */
+/* Returns the last entry of the index, or "" if it is empty. Strips trailing newlines in place. */
 static const char *errant_cut_last(struct buf *index)
 {
 	const char *last;
@@ -53,7 +53,7 @@ static int errant_cut_copy(int fd, int log, uint64_t from, uint64_t to)
 	return 0;
 }
 
-/* As a binary log of its own: what each one begins with, and the tail. */
+/* Saves the file header and the tail as a self-contained binary log. */
 static int errant_cut_keep(struct context *ctx, const struct errant_home *home, int log,
 			   const struct mysql_tail *tail)
 {
@@ -73,12 +73,12 @@ static int errant_cut_keep(struct context *ctx, const struct errant_home *home, 
 		return errant_failed(ctx, path, r);
 	}
 	log_line(&ctx->call->log, LOG_WARNING,
-		 "%" PRIu64 " transactions that only this server has, %s to %s, are kept in %s",
-		 tail->count, tail->from, tail->to, path);
+		 "%" PRIu64 " errant transactions (%s to %s) saved in %s", tail->count, tail->from,
+		 tail->to, path);
 	return 0;
 }
 
-/* Only a file of the server's own: its user may have put another one in its place. */
+/* Truncates the log, unless the server's user has replaced it with a link to another file. */
 static int errant_cut_shorten(const struct errant_home *home, const char *path, uint64_t length)
 {
 	AUTO_CLOSE int found = -1, fd = -1;
@@ -98,8 +98,8 @@ static int errant_cut_shorten(const struct errant_home *home, const char *path, 
 }
 
 /*
- * The server would give the numbers of the transactions that are gone to new ones, and a node that
- * has received the old ones could not tell them apart. So it gets a new UUID.
+ * Truncates the tail and discards the server UUID. Otherwise the server would reuse the removed
+ * GTIDs, and a node that received the originals could not tell them apart.
  */
 static int errant_cut_off(struct context *ctx, const struct errant_home *home, const char *name,
 			  const struct mysql_tail *tail)
@@ -115,11 +115,10 @@ static int errant_cut_off(struct context *ctx, const struct errant_home *home, c
 static int errant_cut_explain(struct context *ctx, const char *name, int error)
 {
 	return fault_set(ctx->fault, FAULT_GENERIC, error,
-			 "what only this server has is not looked for in the binary log %s: %s",
-			 name,
-			 error == -EOPNOTSUPP ? "it is encrypted, or has transactions without a "
-						"GTID or with a tagged one" :
-						strerror(-error));
+			 "cannot scan binary log %s for errant transactions: %s", name,
+			 error == -EOPNOTSUPP ?
+				 "it is encrypted, or contains anonymous or tagged GTIDs" :
+				 strerror(-error));
 }
 
 int errant_cut(struct context *ctx, const struct gtid_set *known)
@@ -135,7 +134,7 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 		r = errant_find_logs(ctx, &home, &index);
 	if (!r)
 		r = logfile_read_index(&home.logs, &names, ctx->fault);
-	if (r == -ENOENT) /* it was never a writer, or has no binary log any more */
+	if (r == -ENOENT) /* never a primary, or the binary log was removed */
 		*ctx->fault = FAULT_INIT;
 	if (r)
 		return r == -ENOENT ? 0 : r;
@@ -148,10 +147,11 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 	if (!tail.count)
 		return 0;
 	if (tail.lasting)
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-				 "%" PRIu64 " transactions that only this server has, %s to %s, "
-				 "are more than changes of rows in InnoDB: recovery commits them",
-				 tail.count, tail.from, tail.to);
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -ESTALE,
+			"%" PRIu64
+			" errant transactions (%s to %s) cannot be rolled back: they include DDL or changes to non-InnoDB tables",
+			tail.count, tail.from, tail.to);
 	r = errant_cut_keep(ctx, &home, log, &tail);
 	return r ? r : errant_cut_off(ctx, &home, name, &tail);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Errant transactions of a MySQL server that is down: cut off before its recovery would commit them.
+ * Removes errant transactions from a stopped MySQL server before crash recovery commits them.
  *
- * MariaDB's recovery does that by itself in the role of a replica (errant.h).
+ * MariaDB does this automatically when it recovers as a replica (errant.h).
  */
 #pragma once
 
@@ -10,8 +10,8 @@ struct context;
 struct gtid_set;
 
 /*
- * Keeps the end of the last binary log, which the writer lacks (known: what it has), in
- * quorate.errant-TIME.binlog, and cuts it off. 0, also when there was nothing; -errno with the fault
- * set, and the log as it was.
+ * Saves the trailing transactions of the last binary log that are not in known (the primary's GTID
+ * set) to quorate.errant-TIME.binlog, then truncates the log. Returns 0, also if there are none, or
+ * -errno with the fault set. The log is not modified unless they were saved.
  */
 int errant_cut(struct context *ctx, const struct gtid_set *known);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The files that keep errant transactions, quorate.errant-TIME.* in the data directory (root's, mode
- * 0600), and the binary log that these are read from.
+ * Creates the files that preserve errant transactions (DATADIR/quorate.errant-TIME.*, owned by
+ * root, mode 0600), and locates the binary log that they are extracted from.
+ *
+ * Unless noted otherwise, functions return 0, or -errno with the fault set.
  */
 #pragma once
 
@@ -15,29 +17,29 @@ struct context;
 struct errant_home {
 	int dir; /* the data directory */
 	gid_t group;
-	struct logfile_set logs; /* the binary log's */
+	struct logfile_set logs; /* the binary logs */
 };
 
 #define ERRANT_HOME_INIT ((struct errant_home){.dir = -1})
 
-/*
- * The data directory. Its owner can replace any file in it, so files are opened by its descriptor. 0
- * or -errno with the fault set, as of all functions here.
- */
+/* Opens the data directory. Its owner can replace any file, so all access is by descriptor. */
 int errant_open(struct context *ctx, struct errant_home *home);
 void errant_close(struct errant_home *home);
 
-/* Makes a new file; the caller frees the path and closes the descriptor. */
+/* Creates a new file; the caller frees the path and closes the descriptor. */
 int errant_create(struct context *ctx, const struct errant_home *home, const char *suffix,
 		  char **ret_path, int *ret_fd);
 
-/* Keeps the path of the binary log's index, for a time when no server runs. */
+/* Stores the path of the binary log index for use while the server is stopped. */
 int errant_prepare(struct context *ctx);
 
-/* Reads that path into index, which home->logs refers to. -ENOENT: this node was never a writer. */
+/*
+ * Reads the stored path into index, which home->logs then points to. Returns -ENOENT without a
+ * fault if this node was never the primary.
+ */
 int errant_find_logs(struct context *ctx, struct errant_home *home, struct buf *index);
 
-/* Sets the fault: an error of a file; memory. */
+/* Set the fault for a file error or a failed allocation, and return the error. */
 int errant_failed(struct context *ctx, const char *path, int error);
 int errant_no_memory(struct context *ctx);
 

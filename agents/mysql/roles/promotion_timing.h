@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * How long each phase of a promotion took. As text "7@1763790000:ledger=11,freeze=2,...": the
- * epoch, the time (seconds since 1970), milliseconds.
+ * Measures the phases of a promotion. The text form, "7@1763790000:ledger=11,freeze=2,...", gives
+ * the epoch, the time in seconds since 1970, and each phase in milliseconds.
  */
 #pragma once
 
 #include "base/buf.h"
 
 enum promotion_phase {
-	PHASE_LOOK,   /* from the start of the action: configuration, record, own server */
-	PHASE_LEDGER, /* the ledger is read, and quorum confirmed */
-	PHASE_FREEZE, /* the own receiver is stopped */
+	PHASE_LOOK,   /* load the configuration and run record, query the local server */
+	PHASE_LEDGER, /* read the replication state, confirm quorum */
+	PHASE_FREEZE, /* stop the local receiver */
 	PHASE_VOTES,
-	PHASE_DRAIN, /* everything is applied, with what the best voter had more */
-	PHASE_EPOCH, /* the epoch is written, and semi-synchronous replication is set */
-	PHASE_OPEN,  /* the server accepts writes */
+	PHASE_DRAIN, /* apply the relay log, catch up with the most advanced voter */
+	PHASE_EPOCH, /* write the epoch, configure semi-synchronous replication */
+	PHASE_OPEN,  /* make the server writable */
 	PHASE_COUNT,
 };
 

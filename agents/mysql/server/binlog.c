@@ -21,7 +21,7 @@ bool binlog_has_all(const struct binlog_search *search)
 	return true;
 }
 
-/* Steps over a word in any case, and the blanks after it. */
+/* Skips a keyword (case-insensitive) and trailing white space. Returns whether it matched. */
 static bool binlog_word(const char **text, const char *end, const char *word)
 {
 	const size_t length = strlen(word);
@@ -93,7 +93,8 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 		if (*line)
 			r = binlog_scan_file(search, logs, line);
 		if (r)
-			(void)fault_set(fault, FAULT_GENERIC, r, "%s: %s", line, strerror(-r));
+			(void)fault_set(fault, FAULT_GENERIC, r, "cannot read binary log %s: %s",
+					line, strerror(-r));
 	}
 	return r;
 }

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * server/: the database server itself: its process, SQL, settings, logs and positions.
+ * server/: the database server's process, SQL, settings, logs and positions.
  *
- * Whether a MariaDB server's binary log contains its databases from the beginning, read from the
- * files.
+ * Determines whether a MariaDB binary log covers the databases since their creation.
  *
- * A log that was switched on later has only what came since. A replica that begins empty gets that
- * and misses the rest, without an error until a statement changes a table that it lacks. Source:
- * mariadb.com/kb/en/query_event and gtid_list_event.
+ * If logging was enabled later, an empty replica silently misses the earlier data until a statement
+ * touches a missing table. Source: mariadb.com/kb/en/query_event and gtid_list_event.
  */
 #pragma once
 
@@ -21,23 +19,23 @@ struct logfile_set;
 #define BINLOG_NAMES_MAX 1024
 
 struct binlog_search {
-	const char *names[BINLOG_NAMES_MAX]; /* databases; the caller's */
-	bool created[BINLOG_NAMES_MAX];	     /* the log has its CREATE DATABASE */
+	const char *names[BINLOG_NAMES_MAX]; /* database names, borrowed */
+	bool created[BINLOG_NAMES_MAX];	     /* the log contains its CREATE DATABASE */
 	size_t count;
-	size_t files;	/* that were read */
-	uint32_t begun; /* when the first file was begun, in seconds */
+	size_t files;	/* number of files read */
+	uint32_t begun; /* creation time of the first file, in seconds since 1970 */
 	bool cut;	/* earlier files were purged: the server refuses replicas that need them */
 };
 
-/* Reads one file's bytes. 0, or -EINVAL for what is no binary log. */
+/* Scans one open file. Returns 0, -EINVAL if it is not a binary log, or another -errno. */
 int binlog_scan(struct binlog_search *search, int fd);
 
 /*
- * Reads the files of the index until all databases are found. 0 or -errno with the fault set. An
- * encrypted file counts as one without any.
+ * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
+ * or -errno with the fault set.
  */
 int binlog_search(struct binlog_search *search, const struct logfile_set *logs,
 		  struct fault *fault);
 
-/* Whether each of them was created in the log. */
+/* Returns whether the log contains the creation of every database. */
 bool binlog_has_all(const struct binlog_search *search);

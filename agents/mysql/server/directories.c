@@ -19,8 +19,9 @@
 #define DIRECTORIES_GROUPS 256
 
 /*
- * Enters the next directory of a path, and makes it where it is missing: 1 then. A link is followed
- * only if root has made it: the user of another directory could lead root anywhere.
+ * Enters the next path component, creating it if necessary. Symbolic links are followed only in
+ * directories owned by root or the current user, because another owner could redirect root
+ * anywhere. Returns 1 if it created the directory, 0 if it existed, or -errno.
  */
 static int directories_step(int *dir, const char *name)
 {
@@ -42,7 +43,8 @@ static int directories_step(int *dir, const char *name)
 }
 
 /*
- * The last directory gets the user as its owner. On an error path names the one that can't be made.
+ * Creates a directory owned by user, and its parents. On error, path is truncated after the
+ * component that failed.
  */
 static int directories_make_one(char *path, const struct passwd *user)
 {
@@ -92,13 +94,13 @@ int directories_make(const struct mysql_config *config, const struct passwd *use
 		r = directories_make_one(path, user);
 		if (r)
 			return fault_set(fault, FAULT_GENERIC, r,
-					 "%s: its directory is missing, and %s can't be made: %s",
-					 files[i].parameter, path, strerror(-r));
+					 "%s: cannot create directory %s: %s", files[i].parameter,
+					 path, strerror(-r));
 	}
 	return 0;
 }
 
-/* access(2) with the rights of that user, the groups included. Only root can do that. */
+/* Like access(2), as that user and its groups. Without root, checks the current user. */
 static int directories_access(const char *path, int mode, const struct passwd *user)
 {
 	gid_t groups[DIRECTORIES_GROUPS];
@@ -137,8 +139,8 @@ int directories_check(const struct mysql_config *config, const struct passwd *us
 		r = directories_access(path, files[i].mode, user);
 		if (r && r != -ENOENT)
 			return fault_set(fault, FAULT_PERM, r,
-					 "datadir: user '%.60s' can't write %s: %s", user->pw_name,
-					 i ? path : config->datadir, strerror(-r));
+					 "datadir: user '%.60s' cannot write to %s: %s",
+					 user->pw_name, i ? path : config->datadir, strerror(-r));
 	}
 	return 0;
 }

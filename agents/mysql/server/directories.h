@@ -1,22 +1,21 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The directories that the server writes into. Those of its socket, pid file and log are made where
- * they are missing, as after a boot or in a fresh installation; the data directory must belong to
- * its user.
- */
+/* Prepares and checks the directories that the server writes to. */
 #pragma once
 
 struct fault;
 struct mysql_config;
 struct passwd;
 
-/* 0 or -errno with the fault set, which names the parameter. */
+/*
+ * Creates the directories of the socket, pid file and log, which can be missing after a reboot or a
+ * fresh installation. Returns 0, or -errno with a fault that names the parameter.
+ */
 int directories_make(const struct mysql_config *config, const struct passwd *user,
 		     struct fault *fault);
 
 /*
- * Whether the server's user may write the data directory and the files of an earlier start in it.
- * 0, or -errno with the fault set (FAULT_PERM).
+ * Checks that the server's user can write to the data directory and its system files. Returns 0, or
+ * -errno with the fault set (FAULT_PERM).
  */
 int directories_check(const struct mysql_config *config, const struct passwd *user,
 		      struct fault *fault);

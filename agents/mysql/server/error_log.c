@@ -15,7 +15,7 @@
 #include "base/fault.h"
 
 #define ERROR_LOG_MARK "[ERROR]"
-#define ERROR_LOG_TAIL 65536 /* at most, from the end */
+#define ERROR_LOG_TAIL 65536 /* bytes to search at the end of the log */
 
 static int error_log_failed(const char *path, struct fault *fault)
 {
@@ -49,7 +49,8 @@ static int error_log_open_old(const char *path, const struct passwd *user, struc
 		return error_log_failed(path, fault);
 	if ((linked || st->st_nlink > 1) && geteuid() == 0 && st->st_uid != user->pw_uid)
 		return fault_set(fault, FAULT_ARGS, -EPERM,
-				 "log: %s is a link to a file that is not the server's", path);
+				 "log: %s links to a file that the server's user does not own",
+				 path);
 	return fcntl(fd, F_SETFL, O_APPEND) < 0 ? error_log_failed(path, fault) : TAKE_FD(fd);
 }
 
@@ -70,7 +71,7 @@ int error_log_open(const char *option, const struct passwd *user, struct fault *
 	return fd < 0 ? fd : TAKE_FD(fd);
 }
 
-/* Lines that report the end itself, or a consequence of an earlier error. */
+/* Returns whether a line only reports the shutdown or a consequence of an earlier error. */
 static bool error_log_is_echo(const char *line, size_t length)
 {
 	static const char *const echoes[] = {

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The server's error log: opened for the server, and read for the reason when the server ends
- * during its start.
- */
+/* Opens the server's error log, and extracts the cause of a failed start from it. */
 #pragma once
 
 #include <limits.h>
@@ -11,12 +8,12 @@
 struct fault;
 struct passwd;
 
-/* The file name that the server makes of the option: one without a dot gets ".err". */
+/* Derives the file name as the server does: ".err" is appended if there is no extension. */
 void error_log_name(const char *option, char path[PATH_MAX]);
 
 /*
- * Opens the log for appending; a new one gets the user as its owner. *ret_begin is where the lines
- * of this start begin. A descriptor, or -errno with the fault set.
+ * Opens the log for appending; a new file is owned by user. *ret_begin is its current size. Returns
+ * a descriptor, or -errno with the fault set.
  */
 int error_log_open(const char *option, const struct passwd *user, struct fault *fault,
 		   off_t *ret_begin);
@@ -24,10 +21,10 @@ int error_log_open(const char *option, const struct passwd *user, struct fault *
 #define ERROR_LOG_REASON_MAX 256
 
 /*
- * Finds the [ERROR] line that explains why the server has ended: the last one that is neither a
- * consequence of another error nor the report of the end. "" when there is none.
+ * Finds the [ERROR] line that explains why the server exited: the last one that is neither a
+ * follow-up error nor the shutdown notice. reason is empty if no error was logged.
  */
 void error_log_reason(const char *text, char reason[ERROR_LOG_REASON_MAX]);
 
-/* The same for the lines from begin on, in the log that error_log_open() has opened. */
+/* Like error_log_reason(), for a log from error_log_open(), starting at offset begin. */
 void error_log_read_reason(int log, off_t begin, char reason[ERROR_LOG_REASON_MAX]);

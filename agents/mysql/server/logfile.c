@@ -19,7 +19,9 @@ int logfile_read_index(const struct logfile_set *set, struct buf *text, struct f
 
 	if (!r)
 		r = file_read_open(fd, LOGFILE_INDEX_LIMIT, text);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "%s: %s", set->index, strerror(-r)) : 0;
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read log index %s: %s", set->index,
+			     strerror(-r)) :
+		   0;
 }
 
 char *logfile_path(const struct logfile_set *set, const char *name)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A server's binary and relay logs, found by their index. The server's user can replace these files
- * at any moment, so each is opened once, and only if that user could read it, too
+ * Locates a server's binary and relay logs through their index. The server's user can replace these
+ * files at any time, so each is opened only once, and only if that user could read it too
  * (base/owned_dir.h).
  */
 #pragma once
@@ -12,16 +12,16 @@ struct buf;
 struct fault;
 
 struct logfile_set {
-	const char *index; /* the path of the index, which names one file a line */
-	uid_t user;	   /* the server's */
+	const char *index; /* path of the index, which lists one file per line */
+	uid_t user;	   /* the user that runs the server */
 };
 
-/* 0, or -errno with the fault set. */
+/* Appends the contents of the index to text. Returns 0, or -errno with the fault set. */
 int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault);
 
 /*
- * The path of a file by its name in the index, absolute or beside the index; to be freed, NULL
- * without memory.
+ * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
+ * that the caller frees, or NULL if out of memory.
  */
 char *logfile_path(const struct logfile_set *set, const char *name);
 

@@ -42,8 +42,8 @@ static bool tail_has(const struct gtid_set *set, const char *source, uint64_t nu
 }
 
 /*
- * Handles the end of a transaction. The last one of the file may be incomplete: recovery cuts that
- * off by itself.
+ * Ends the current transaction. The last one in the file may be incomplete, in which case crash
+ * recovery truncates it.
  */
 static void tail_end_group(struct mysql_tail *tail, struct tail_group *group, bool last)
 {
@@ -51,7 +51,7 @@ static void tail_end_group(struct mysql_tail *tail, struct tail_group *group, bo
 	*group = (struct tail_group){.errant = false};
 }
 
-/* A transaction that the other server has ends what looked like a tail. */
+/* Starts a transaction. A known one resets the tail, because it must not be truncated. */
 static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, const uint8_t *body,
 			     uint64_t at, const struct gtid_set *known)
 {
@@ -75,7 +75,7 @@ static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, 
 	memcpy(tail->from, tail->to, sizeof(tail->from));
 }
 
-/* 0, or -errno for an event that does not let the tail be found. */
+/* Processes one event. Returns 0, or -errno if it is malformed or unsupported. */
 static int tail_read(struct mysql_tail *tail, struct tail_group *group,
 		     const struct binlog_event *event, const struct gtid_set *known)
 {

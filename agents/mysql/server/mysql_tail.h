@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The end of a MySQL server's binary log that another server lacks, read from the file's bytes.
+ * Finds the errant transactions at the end of a MySQL binary log (the tail).
  *
- * The server writes a transaction into the log before it waits for an acknowledgement, and commits
- * it in the storage engine behind that. After a crash recovery commits what the last file has, and
- * rolls back the rest. Earlier files hold nothing that waits: a new one is begun when all of the
- * last is committed. So a last file without its tail makes recovery roll that back, if the storage
- * engine can: a statement of DDL and a change of a MyISAM table have no end that the engine marks.
+ * The server logs a transaction, waits for the acknowledgement, and only then commits it in the
+ * storage engine. Crash recovery commits the prepared transactions found in the last log file and
+ * rolls back the others. Earlier files contain no prepared transactions, because rotation waits for
+ * them. Truncating the tail therefore makes recovery roll it back, except for DDL and changes to
+ * MyISAM tables, which have no XID event.
  *
  * Source: dev.mysql.com/doc/dev/mysql-server, "Gtid_event" and "Binary log event structure".
  */
@@ -21,16 +21,17 @@
 #define MYSQL_TAIL_GTID_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_tail {
-	uint64_t head;	/* bytes in front of the first transaction, which each file needs */
-	uint64_t begin; /* where the tail begins */
+	uint64_t head;	/* length of the file header, up to the first transaction */
+	uint64_t begin; /* offset of the tail */
 	uint64_t end;	/* size of the file */
-	uint64_t count; /* transactions in it; 0: there is none */
+	uint64_t count; /* number of transactions in the tail */
 	bool lasting;	/* recovery would not roll all of it back */
 	char from[MYSQL_TAIL_GTID_MAX], to[MYSQL_TAIL_GTID_MAX];
 };
 
 /*
- * 0 with the tail behind the last transaction of the set known. -EINVAL for what is no binary log of
- * MySQL; -EOPNOTSUPP for an encrypted one, and for transactions without a GTID or with a tag.
+ * Finds the transactions after the last one that is in known. Returns 0, -EINVAL if the file is not
+ * a binary log, -EOPNOTSUPP if it is encrypted or contains anonymous or tagged GTIDs, or another
+ * -errno.
  */
 int mysql_tail_find(int fd, const struct gtid_set *known, struct mysql_tail *ret_tail);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The rows of a result: texts by row and column name, copied out of the client library.
+ * A result set copied from the client library, accessed by row number and column name.
  *
- * A cell is NULL where the server sent NULL. A text ends at its first NUL byte; the values that the
- * agent reads have none.
+ * SQL NULL is a NULL pointer. Values are truncated at the first NUL byte, which does not occur in
+ * those that the agent reads.
  */
 #pragma once
 
@@ -16,28 +16,28 @@
 #define ROWS_BYTES_MAX (16U << 20)
 
 struct rows {
-	char **cells; /* owned, with their texts; the first row is the names */
+	char **cells; /* owned, including the strings; the first row holds the column names */
 	size_t columns, filled, bytes;
 };
 
 #define ROWS_INIT ((struct rows){.cells = NULL})
 
-/* Empties it. The names of the columns follow, then the cells row by row. 0 or -EINVAL. */
+/* Resets the result. Add the column names next, then the cells by row. Returns 0 or -EINVAL. */
 int rows_begin(struct rows *rows, size_t columns);
 
-/* 0, -ENOMEM, or -E2BIG. */
+/* Appends a copy of one cell. Returns 0, -ENOMEM or -E2BIG. */
 int rows_add(struct rows *rows, const char *text, size_t length);
 void rows_release(struct rows *rows);
 
-size_t rows_count(const struct rows *rows); /* without the names */
+size_t rows_count(const struct rows *rows); /* excluding the column names */
 
-/* NULL when there is no such row or column, or the cell is NULL. Names match in any case. */
+/* Returns a cell, or NULL if it is SQL NULL or missing. Column names are case-insensitive. */
 const char *rows_get(const struct rows *rows, size_t row, const char *column);
 
-/* The same as a number; fallback for another text. */
+/* Returns a cell as an integer, or fallback if it is missing or not an integer. */
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback);
 
-/* "Yes", "ON", "1": true; anything else or nothing: false. */
+/* Returns whether a cell is "Yes", "ON" or "1". */
 bool rows_true(const struct rows *rows, size_t row, const char *column);
 
 #define AUTO_ROWS CLEANUP(rows_release)

@@ -10,7 +10,7 @@
 #include "base/num.h"
 
 #define SETTING_DAY_S 86400
-#define SETTING_GTID_RELEASE 9 /* of MySQL: GTIDs are on by default in later ones of it */
+#define SETTING_GTID_RELEASE 9 /* later MySQL 9 releases enable GTIDs by default */
 
 static bool setting_is_off(const char *value)
 {
@@ -43,7 +43,7 @@ static int setting_there(const char *value, const char *wanted)
 	return value != NULL;
 }
 
-/* 0 keeps the logs forever. A node that is away for a night needs those of a day. */
+/* 0 keeps the logs forever. A day of logs lets a node catch up after an overnight outage. */
 static int setting_keeps(const char *value, const char *wanted)
 {
 	long long number = 0;
@@ -59,8 +59,8 @@ static int setting_reachable(const char *value, const char *wanted)
 			  strcasecmp(value, "localhost") != 0);
 }
 
-#define LEAVES_OUT                                                                                 \
-	"a replica that leaves something out lacks acknowledged commits when it is promoted"
+#define SETTING_FILTERED                                                                           \
+	"filtered or skipped transactions are lost when a replica is promoted; remove this option"
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin",
@@ -70,7 +70,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 "nothing replicates without a binary log; set log_bin=binlog"},
+	 "replication requires the binary log; set log_bin=binlog"},
 	{"log_slave_updates",
 	 "log_replica_updates",
 	 {"OFF", "ON"},
@@ -78,7 +78,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 "once promoted, a replica has nothing for the others; set it to ON"},
+	 "other nodes cannot catch up from a promoted replica; set it to ON"},
 	{"server_id",
 	 NULL,
 	 {"1", "1"},
@@ -86,7 +86,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 "a server without a number of its own does not replicate"},
+	 "replication requires a unique, non-zero server_id"},
 	{"skip_networking",
 	 NULL,
 	 {"OFF", "OFF"},
@@ -94,7 +94,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 "the other nodes can't replicate from it, nor ask it; remove it"},
+	 "the other nodes cannot connect to this server; remove this option"},
 	{"bind_address",
 	 NULL,
 	 {NULL, NULL},
@@ -102,7 +102,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REMOTE,
 	 true,
-	 "the other nodes can't reach it under its address of node_list"},
+	 "the other nodes cannot connect to this server; bind to its address in node_list"},
 	{"gtid_mode",
 	 NULL,
 	 {NULL, "OFF"},
@@ -118,7 +118,7 @@ static const struct setting_rule setting_rules[] = {
 	 "ON",
 	 SETTING_GTID,
 	 true,
-	 "gtid_mode=ON wants it; set it to ON"},
+	 "gtid_mode=ON requires it; set it to ON"},
 	{"rpl_semi_sync_source_enabled",
 	 "rpl_semi_sync_master_enabled",
 	 {NULL, NULL},
@@ -126,7 +126,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_MYSQL,
 	 true,
-	 "the writer can't wait for replicas; set plugin_load_add=semisync_source.so"},
+	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so"},
 	{"rpl_semi_sync_replica_enabled",
 	 "rpl_semi_sync_slave_enabled",
 	 {NULL, NULL},
@@ -134,7 +134,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_MYSQL,
 	 true,
-	 "replicas can't acknowledge; set plugin_load_add=semisync_replica.so"},
+	 "the semi-synchronous replica plugin is required; set plugin_load_add=semisync_replica.so"},
 	{"clone_ddl_timeout",
 	 NULL,
 	 {NULL, NULL},
@@ -150,7 +150,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_SERVER,
 	 true,
-	 "it is for rescuing data, and takes no writes; remove it"},
+	 "this mode is for data recovery and can block writes; remove this option"},
 	{"replicate_do_db",
 	 NULL,
 	 {NULL, NULL},
@@ -158,7 +158,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"replicate_do_table",
 	 NULL,
 	 {NULL, NULL},
@@ -166,7 +166,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"replicate_ignore_db",
 	 NULL,
 	 {NULL, NULL},
@@ -174,7 +174,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"replicate_ignore_table",
 	 NULL,
 	 {NULL, NULL},
@@ -182,7 +182,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"replicate_wild_do_table",
 	 NULL,
 	 {NULL, NULL},
@@ -190,7 +190,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"replicate_wild_ignore_table",
 	 NULL,
 	 {NULL, NULL},
@@ -198,8 +198,15 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
-	{"binlog_do_db", NULL, {NULL, NULL}, setting_off, NULL, SETTING_REPLICA, true, LEAVES_OUT},
+	 SETTING_FILTERED},
+	{"binlog_do_db",
+	 NULL,
+	 {NULL, NULL},
+	 setting_off,
+	 NULL,
+	 SETTING_REPLICA,
+	 true,
+	 SETTING_FILTERED},
 	{"binlog_ignore_db",
 	 NULL,
 	 {NULL, NULL},
@@ -207,7 +214,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"slave_skip_errors",
 	 "replica_skip_errors",
 	 {"OFF", "OFF"},
@@ -215,7 +222,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 true,
-	 LEAVES_OUT},
+	 SETTING_FILTERED},
 	{"slave_exec_mode",
 	 "replica_exec_mode",
 	 {"STRICT", "STRICT"},
@@ -223,7 +230,7 @@ static const struct setting_rule setting_rules[] = {
 	 "IDEMPOTENT",
 	 SETTING_REPLICA,
 	 false,
-	 "a replica that differs goes on, unnoticed; set it to STRICT"},
+	 "a replica can diverge without an error; set it to STRICT"},
 	{"sync_binlog",
 	 NULL,
 	 {"0", "1"},
@@ -231,7 +238,7 @@ static const struct setting_rule setting_rules[] = {
 	 "1",
 	 SETTING_SERVER,
 	 false,
-	 "a power failure loses acknowledged commits of this server's; set it to 1"},
+	 "this server can lose acknowledged commits in a power failure; set it to 1"},
 	{"innodb_flush_log_at_trx_commit",
 	 NULL,
 	 {"1", "1"},
@@ -239,7 +246,7 @@ static const struct setting_rule setting_rules[] = {
 	 "1",
 	 SETTING_SERVER,
 	 false,
-	 "a power failure loses acknowledged commits of this server's; set it to 1"},
+	 "this server can lose acknowledged commits in a power failure; set it to 1"},
 	{"innodb_doublewrite",
 	 NULL,
 	 {"ON", "ON"},
@@ -247,7 +254,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_SERVER,
 	 false,
-	 "a power failure may leave half a page, and no server; set it to ON"},
+	 "a power failure can leave torn pages that prevent recovery; set it to ON"},
 	{"binlog_format",
 	 NULL,
 	 {"MIXED", "ROW"},
@@ -255,7 +262,7 @@ static const struct setting_rule setting_rules[] = {
 	 "ROW",
 	 SETTING_REPLICA,
 	 false,
-	 "a statement may do something else on a replica; set it to ROW"},
+	 "statements can produce different results on a replica; set it to ROW"},
 	{"binlog_row_image",
 	 NULL,
 	 {"FULL", "FULL"},
@@ -263,7 +270,7 @@ static const struct setting_rule setting_rules[] = {
 	 "MINIMAL",
 	 SETTING_REPLICA,
 	 false,
-	 "what a former writer has too much can't be undone; set it to FULL"},
+	 "errant transactions cannot be rolled back; set it to FULL"},
 	{"binlog_expire_logs_seconds",
 	 NULL,
 	 {"0", "2592000"},
@@ -271,7 +278,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 false,
-	 "a node that was away for longer can't catch up; a day (86400) at least"},
+	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)"},
 	{"init_slave",
 	 "init_replica",
 	 {NULL, NULL},
@@ -279,7 +286,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 false,
-	 "what it writes is on this server alone; remove it"},
+	 "its writes become errant transactions; remove this option"},
 	{"init_file",
 	 NULL,
 	 {NULL, NULL},
@@ -287,7 +294,7 @@ static const struct setting_rule setting_rules[] = {
 	 NULL,
 	 SETTING_REPLICA,
 	 false,
-	 "it runs at every start, past read_only: what it writes is on this server alone"},
+	 "it runs at every start and bypasses read_only, so its writes become errant transactions"},
 	{"default_storage_engine",
 	 NULL,
 	 {"InnoDB", "InnoDB"},
@@ -295,7 +302,7 @@ static const struct setting_rule setting_rules[] = {
 	 "MyISAM",
 	 SETTING_SERVER,
 	 false,
-	 "a crash loses commits of such tables; set it to InnoDB"},
+	 "tables of this engine can lose commits in a crash; set it to InnoDB"},
 	{"default_storage_engine",
 	 NULL,
 	 {"InnoDB", "InnoDB"},
@@ -303,7 +310,7 @@ static const struct setting_rule setting_rules[] = {
 	 "Aria",
 	 SETTING_SERVER,
 	 false,
-	 "a crash loses commits of such tables; set it to InnoDB"},
+	 "tables of this engine can lose commits in a crash; set it to InnoDB"},
 };
 
 int settings_begin(struct rows *settings)
@@ -315,7 +322,7 @@ int settings_begin(struct rows *settings)
 	return r ? r : rows_add(settings, "Value", 5);
 }
 
-/* "--name=value", "--name", "--skip-name". */
+/* Adds one option of the form "--name=value", "--name" or "--skip-name". */
 static int settings_add_option(struct rows *settings, const char *word, size_t length)
 {
 	const char *equals = memchr(word, '=', length), *value = equals ? equals + 1 : "1";
@@ -364,7 +371,7 @@ static bool settings_is_name(const char *name, const char *wanted)
 	return *name == *wanted;
 }
 
-/* The last one counts, as in the server. */
+/* Returns the effective value or NULL. As in the server, the last occurrence wins. */
 static const char *settings_find(const struct setting_rule *rule, const struct rows *settings,
 				 const struct settings_scope *scope)
 {
@@ -418,5 +425,5 @@ void settings_explain(const struct setting_rule *rule, const struct rows *settin
 {
 	const char *value = settings_find(rule, settings, scope);
 
-	buf_addf(text, "%s is %.40s: %s", rule->name, value ? value : "not there", rule->sentence);
+	buf_addf(text, "%s is %.40s: %s", rule->name, value ? value : "missing", rule->sentence);
 }

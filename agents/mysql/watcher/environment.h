@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * What all parts of the watcher work with: the loop, the log, and the agent's call with its
- * parameters and record.
- */
+/* State shared by the watcher's modules: event loop, log, resource parameters and run record. */
 #pragma once
 
 #include <stdbool.h>
@@ -21,5 +18,5 @@ struct environment {
 	bool clustered; /* a promotable instance with a node_list */
 };
 
-/* Milliseconds of deadline_now(). */
+/* Returns deadline_now() in milliseconds. */
 long long environment_now(void);

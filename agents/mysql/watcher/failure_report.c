@@ -23,9 +23,10 @@ static void failure_report_done(int status, bool late, void *data)
 
 	report->child = NULL;
 	if (late || status)
-		log_line(&report->env->log, LOG_WARNING,
-			 "%s has failed: the next monitor reports the failure",
-			 FAILURE_REPORT_TOOL);
+		log_line(
+			&report->env->log, LOG_WARNING,
+			"cannot report the failure with %s; the next monitor operation will report it",
+			FAILURE_REPORT_TOOL);
 }
 
 void failure_report_send(struct failure_report *report, const char *why)
@@ -45,12 +46,9 @@ void failure_report_send(struct failure_report *report, const char *why)
 	if (report->child || !record_get(&env->call.record, "role") ||
 	    lockfile_take(env->call.lock_path, &now, &lock))
 		return;
-	/*
-	 * crm_mon shows the words of Pacemaker, since no tool can pass others: this line explains
-	 * them.
-	 */
+	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
 	log_line(&env->log, LOG_WARNING,
-		 "%s: telling Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
+		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
 		 why, env->resource);
 	if (child_start(env->loop, &plan, &report->child, &fault))
 		log_line(&env->log, LOG_WARNING, "%s", fault.reason);

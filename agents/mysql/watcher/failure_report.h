@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Reports a failure of the resource to Pacemaker at the moment at which it happens, as a failed
- * monitor would.
- */
+/* Reports a resource failure to Pacemaker immediately, without waiting for the next monitor. */
 #pragma once
 
 struct child;
@@ -16,8 +13,8 @@ struct failure_report {
 void failure_report_init(struct failure_report *report, struct environment *env);
 
 /*
- * Does nothing while an action of the agent runs, which has ended the server or notices its death
- * itself, or when Pacemaker does not run the resource here.
+ * Sends the report, unless the resource is not started on this node or an agent action is running.
+ * That action either stopped the server or will detect the failure.
  */
 void failure_report_send(struct failure_report *report, const char *why);
 void failure_report_close(struct failure_report *report);
