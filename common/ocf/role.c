@@ -60,8 +60,7 @@ static int role_take_lock(struct call *call, const struct deadline *deadline)
 	return 0;
 }
 
-/* Serializes the actions that change something, and rereads the record under the lock. */
-static int role_lock(struct call *call)
+int role_lock(struct call *call)
 {
 	const int r = role_take_lock(call, &call->deadline);
 
@@ -398,8 +397,13 @@ int role_demote(struct call *call)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	(void)record_set(&call->record, "role", "standby");
-	r = role_save(call);
+	if (role_recorded(call) ==
+	    ROLE_ABSENT) { /* found by a probe: its parameters are unrecorded */
+		r = role_record(call, ROLE_STANDBY);
+	} else {
+		(void)record_set(&call->record, "role", "standby");
+		r = role_save(call);
+	}
 	if (!r)
 		role_score(call, config, ROLE_STANDBY);
 	return r;

@@ -112,3 +112,9 @@ int role_monitor(struct call *call);
 int role_promote(struct call *call);
 int role_demote(struct call *call);
 int role_reload(struct call *call);
+
+/*
+ * Takes the instance lock and rereads the record, for an agent's own action that changes something.
+ * Returns 0, or -errno with the call's fault set.
+ */
+int role_lock(struct call *call);
