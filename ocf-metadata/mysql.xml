@@ -3,34 +3,29 @@
 <resource-agent name="mysql" version="@VERSION@">
   <version>1.1</version>
   <longdesc lang="en">Runs a MariaDB (10.5 or later) or MySQL (8.0.26 or later) server. As a
-promotable clone with notify=true, one node's server accepts writes, the
-others replicate from it by GTID, and no commit that a client was told of is
-ever lost by a failover: the writer waits for a replica to have it
-(semi-synchronous replication, AFTER_SYNC, without a timeout), and a node is
-promoted only when all nodes that may have a commit have answered, and
-everything received is applied.
+promotable clone with notify=true, one node is the primary and the others
+replicate from it by GTID. A failover loses no acknowledged commit: the
+primary waits until a replica has received each commit, and a node is promoted
+only after every node that may hold a commit has answered and its own data
+directory has been verified.
 
-Which nodes hold every commit is kept in the CIB (the cluster option
-RESOURCE-quorate-ledger). A node leaves that set when Pacemaker has stopped or
-fenced it, and comes back when it has caught up; a writer that is alone in it
-waits for no replica.
+Only members of the in-sync set can be promoted. The primary removes a replica
+that is stopped, stops acknowledging (see ack_timeout) or has errant
+transactions, and adds it again when it has caught up. The cluster option
+RESOURCE-quorate-ledger shows the set, and the node attribute
+RESOURCE-degraded names any problem.
 
-The server is started read-only and without replication, always: there is no
-moment in which it accepts writes before promote. demote is bounded in time.
-As a plain primitive the agent runs one server without replication.
+The server always starts read-only and accepts no writes before its promotion.
+As a plain primitive, the agent runs one server without replication.
 
-With promoted-max=2 and two nodes both accept writes (notify=true is needed
-then): each waits for the other, writes into a GTID domain of its own, and has
-auto-increment numbers of its own. A row that both write is a conflict, at
-which the applier stops.
+With promoted-max=2, notify=true and two nodes, both are primaries. Each waits
+for the other and uses its own GTID domain and auto-increment offset. Writing
+the same row on both is a conflict that stops replication.
 
-Beside each server of a clone runs a watcher, quorate-mysql: it reports the
-server's death to Pacemaker when it happens, answers the monitors, and ends
-the writing of a node that has lost its quorum, also while Pacemaker or
-corosync hang (write_fence). "quorate-mysql status" on any node is a table of
-all of them: role, epoch, in-sync set, lag, errant transactions, position, and
-how long each phase of the last promotion took; "--json" is the same for
-programs.</longdesc>
+Each instance of a clone runs a watcher daemon. It reports a server crash
+immediately, detects stalled commits, and stops writes when the node loses
+quorum (see write_fence). "quorate-mysql status" shows the role, position and
+replication lag of every node.</longdesc>
   <shortdesc lang="en">replicated MariaDB and MySQL servers</shortdesc>
   <parameters>
     <parameter name="binary" unique="0" required="0" reloadable="0">
@@ -109,7 +104,7 @@ most 64 KiB.</longdesc>
       <shortdesc lang="en">a table that monitor reads</shortdesc>
       <content type="string"/>
     </parameter>
-    <parameter name="node_list" unique="0" required="0" reloadable="0">
+    <parameter name="node_list" unique="0" required="0" reloadable="1">
       <longdesc lang="en">Their names in the cluster, each with the address under which the others reach
 its server, where that is not the name: 'db1=192.0.2.1 db2=192.0.2.2', with an
 optional :port. Needed as a promotable clone: only these nodes can hold every
@@ -119,19 +114,19 @@ are empty, too.</longdesc>
       <shortdesc lang="en">the nodes that hold the data</shortdesc>
       <content type="string"/>
     </parameter>
-    <parameter name="replication_user" unique="0" required="0" reloadable="0">
+    <parameter name="replication_user" unique="0" required="0" reloadable="1">
       <longdesc lang="en">The same on all nodes, with REPLICATION SLAVE and SLAVE MONITOR (MySQL:
 REPLICATION CLIENT), by which a candidate asks the others what they have
 received.</longdesc>
       <shortdesc lang="en">the database user that replicates</shortdesc>
       <content type="string"/>
     </parameter>
-    <parameter name="replication_passwd" unique="0" required="0" reloadable="0">
+    <parameter name="replication_passwd" unique="0" required="0" reloadable="1">
       <longdesc lang="en">For a value that Pacemaker keeps out of the CIB (cibsecret). A file is better.</longdesc>
       <shortdesc lang="en">its password</shortdesc>
       <content type="string"/>
     </parameter>
-    <parameter name="replication_passwd_file" unique="0" required="0" reloadable="0">
+    <parameter name="replication_passwd_file" unique="0" required="0" reloadable="1">
       <longdesc lang="en">A file of root with mode 0600; its first line is the password. Quotes and
 blanks belong to it; line ends and a byte-order mark don't. The absolute path
 of a regular file that belongs to root and that group and others cannot read
@@ -239,6 +234,16 @@ started again as a replica: a client gets an error, and nothing is committed
 here that the new writer lacks. A number with a unit (ms, s, min, h); without
 one it means seconds. Range: 0 to 1h.</longdesc>
       <shortdesc lang="en">how long demote may wait</shortdesc>
+      <content type="string" default="10s"/>
+    </parameter>
+    <parameter name="ack_timeout" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">If no replica acknowledges commits, the primary removes the replicas from the
+in-sync set and resumes committing within this time. Failover is then
+impossible until a replica has caught up. Detection takes about 5 s, so lower
+values have little effect. With 0, commits wait until the replica recovers or
+is stopped. A number with a unit (ms, s, min, h); without one it means
+seconds. Range: 0 to 1h.</longdesc>
+      <shortdesc lang="en">longest wait for a replica</shortdesc>
       <content type="string" default="10s"/>
     </parameter>
     <parameter name="write_fence" unique="0" required="0" reloadable="1">

@@ -325,3 +325,11 @@ int check_host(struct call *call, const void *config)
 		r = directories_check(c, user, &call->fault);
 	return r ? r : check_host_settings(call, c);
 }
+
+bool check_host_runs_events(struct context *ctx)
+{
+	AUTO_ROWS struct rows options = ROWS_INIT;
+
+	return !check_host_read_options(ctx->call, ctx->config, &options) &&
+	       settings_run_events(&options);
+}

@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 struct call;
 struct context;
 
@@ -19,3 +21,6 @@ int check_host(struct call *call, const void *config);
  * defaults of its version, and whether the plugins are loaded. Without them no promotion succeeds.
  */
 int check_host_started(struct context *ctx);
+
+/* Returns whether the option file or additional_parameters turns the event scheduler on. */
+bool check_host_runs_events(struct context *ctx);

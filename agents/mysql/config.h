@@ -45,6 +45,7 @@ struct mysql_config {
 	int resync; /* enum config_resync */
 	int resync_port;
 	long long retire_timeout; /* milliseconds */
+	long long ack_timeout;	  /* milliseconds; 0: no limit */
 	bool write_fence;
 };
 

@@ -10,10 +10,10 @@
 #include "base/fault.h"
 #include "base/owned_dir.h"
 #include "base/secret.h"
-#include "mysql/ledger/cib.h"
+#include "mysql/ledger/store.h"
+#include "mysql/ledger/tools.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"
-#include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
 static int context_read_password(struct context *ctx)
@@ -49,6 +49,56 @@ void context_load_state(struct context *ctx)
 			 ctx->config->datadir, strerror(-r));
 	if (r)
 		ctx->state = (struct node_state){.ledger = ledger_first(&none)};
+	if (!context_is_clustered(ctx))
+		return;
+	watermark_load(&ctx->mark, ctx->call->instance);
+	if (ledger_store_load(ctx->call->instance, &ctx->ledger) ||
+	    ctx->ledger.epoch < ctx->state.ledger.epoch)
+		ctx->ledger = ctx->state.ledger;
+}
+
+bool context_is_action(const struct context *ctx, const char *action)
+{
+	return !strcmp(ctx->call->action, action);
+}
+
+bool context_has_role(const struct context *ctx, const char *role)
+{
+	const char *recorded = record_get(&ctx->call->record, "role");
+
+	return recorded && !strcmp(recorded, role);
+}
+
+void context_set_flag(struct context *ctx, const char *key, bool set)
+{
+	if (set != !!record_get(&ctx->call->record, key))
+		call_keep(ctx->call, key, set ? "yes" : NULL);
+}
+
+void context_log_fault(struct context *ctx, int priority)
+{
+	if (ctx->fault->kind != FAULT_NONE)
+		log_line(&ctx->call->log, priority, "%s", ctx->fault->reason);
+	*ctx->fault = FAULT_INIT;
+}
+
+const struct config_node *context_other_primary(const struct context *ctx)
+{
+	return strcmp(ctx->ledger.writer, ctx->self) ?
+		       config_find_node(&ctx->nodes, ctx->ledger.writer) :
+		       NULL;
+}
+
+bool context_is_primary(const struct context *ctx)
+{
+	return ctx->state.state == STATE_WRITER && ctx->state.ledger.epoch == ctx->ledger.epoch &&
+	       (context_is_dual_primary(ctx) || !strcmp(ctx->ledger.writer, ctx->self));
+}
+
+bool context_has_source(const struct view *view, const struct config_node *node)
+{
+	return node && view->has_source && view->source_port == node->port &&
+	       !strcmp(view->source_host, node->address);
 }
 
 /*
@@ -86,16 +136,9 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 
 void context_close(struct context *ctx)
 {
-	const struct deadline now = {.at = 0};
-	struct fault ignored = FAULT_INIT;
-	struct ledger ledger;
-
-	if (ctx->query.begun)
-		(void)cib_end_query(&ctx->query, &(struct node_names){.count = 0}, &now, &ignored,
-				    &ledger);
-	cib_drop_write(&ctx->write);
 	sql_close(&ctx->sql);
 	view_release(&ctx->view);
+	watermark_release(&ctx->mark);
 	explicit_bzero(ctx->password, sizeof(ctx->password));
 }
 
@@ -130,9 +173,23 @@ int context_connect(struct context *ctx, pid_t server)
 	return r;
 }
 
+/* Local transactions are legitimate before the first promotion, and in dual-primary mode. */
+static int context_take_view(const struct context *ctx, struct view *view,
+			     const struct dialect *dialect, struct sql *sql,
+			     const struct deadline *deadline)
+{
+	const int r = view_take(view, dialect, sql, deadline, ctx->fault);
+
+	if (r || !ctx->ledger.epoch || context_is_dual_primary(ctx) || !view->read_only)
+		return r;
+	return view_separate_errant(view) ?
+		       fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
+		       0;
+}
+
 int context_look(struct context *ctx)
 {
-	int r = view_take(&ctx->view, ctx->dialect, ctx->sql, &ctx->deadline, ctx->fault);
+	const int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
 
 	if (!r)
 		ctx->dialect = dialect_with_plugins(ctx->dialect, ctx->view.semi_old);
@@ -177,53 +234,65 @@ static struct node_names context_configured_nodes(const struct context *ctx)
 	return configured;
 }
 
+static struct ledger_store context_store(struct context *ctx)
+{
+	return (struct ledger_store){ctx->call->instance, ctx->self, &ctx->deadline, ctx->fault};
+}
+
+/* A full system disk must not stall the database: the announced copy is still correct. */
+static bool context_store_ledger(struct context *ctx)
+{
+	const int r = ledger_store_save(ctx->call->instance, &ctx->ledger);
+
+	if (r < 0)
+		log_line(&ctx->call->log, LOG_ERR,
+			 "cannot store the replication state in /var/lib/quorate: %s",
+			 strerror(-r));
+	return r > 0;
+}
+
 int context_read_ledger(struct context *ctx)
 {
+	const struct ledger_store store = context_store(ctx);
+	const bool writes = ctx->view.settled && !ctx->view.read_only && context_is_primary(ctx);
+	struct ledger_copies copies = {.datadir = ctx->state.ledger,
+				       .configured = context_configured_nodes(ctx),
+				       .primary = writes ? ctx->self : NULL};
+	const int r = ledger_store_read(&store, &copies);
+
+	if (r)
+		return r;
+	ctx->ledger = ledger_resolve(&copies);
+	ctx->option_stale = !ledger_same(&ctx->ledger, &copies.option);
+	ctx->holders = copies.holders;
+	if (ledger_is_newer(&ctx->ledger, &copies.announced))
+		ctx->holders.count = 0;
+	if (ctx->call->lock < 0)
+		return 0;
+	if (!ledger_is_storable(&ctx->ledger))
+		return copies.stored.epoch ? ledger_store_offer(&store, &copies.stored) : 0;
+	if (context_store_ledger(ctx) || !ctx->holders.count || ctx->call->probe ||
+	    context_is_action(ctx, "start"))
+		return ledger_store_offer(&store, &ctx->ledger);
+	return 0;
+}
+
+int context_require_quorum(struct context *ctx)
+{
 	const struct node_names configured = context_configured_nodes(ctx);
 
-	return cib_read_ledger(ctx->call->instance, &configured, &ctx->deadline, ctx->fault,
-			       &ctx->ledger);
+	return tools_read_members(&configured, &ctx->deadline, ctx->fault, &ctx->members);
 }
 
-static int context_begin_query(struct context *ctx)
+void context_withdraw_ledger(struct context *ctx, bool superseded)
 {
-	return cib_begin_query(ctx->call->instance,
-			       watcher_client_is_quorate(ctx->call, &ctx->deadline), &ctx->query,
-			       ctx->fault);
-}
+	const struct ledger_store store = context_store(ctx);
 
-int context_read_ledger_if_quorate(struct context *ctx)
-{
-	const struct node_names configured = context_configured_nodes(ctx);
-	int r = ctx->guessed || ctx->query.begun ? 0 : context_begin_query(ctx);
-
-	return r || ctx->guessed ? r :
-				   cib_end_query(&ctx->query, &configured, &ctx->deadline,
-						 ctx->fault, &ctx->ledger);
-}
-
-void context_prefetch_ledger(struct context *ctx)
-{
-	if (!context_is_dual_primary(ctx) && watcher_client_is_quorate(ctx->call, &ctx->deadline) &&
-	    cib_read_disk(ctx->call->instance, &ctx->ledger))
-		cib_prepare_write(&ctx->write, ctx->call->instance, &ctx->ledger);
-	ctx->guessed = ctx->write.ready;
-	if (!ctx->guessed && context_begin_query(ctx))
-		*ctx->fault = FAULT_INIT; /* the query is repeated when its answer is needed */
-}
-
-int context_confirm_ledger(struct context *ctx)
-{
-	const struct ledger guess = ctx->ledger;
-	int r = ctx->guessed ? context_read_ledger(ctx) : 0;
-
-	return r ? r : ledger_same(&guess, &ctx->ledger) ? 0 : -ESTALE;
-}
-
-void context_drop_guess(struct context *ctx)
-{
-	cib_drop_write(&ctx->write);
-	ctx->guessed = false;
+	ctx->ledger.superseded |= superseded;
+	if (ctx->ledger.revision)
+		(void)context_store_ledger(ctx);
+	if (ledger_store_offer(&store, NULL))
+		context_log_fault(ctx, LOG_INFO);
 }
 
 int context_save_state(struct context *ctx, enum server_state state)
@@ -240,14 +309,39 @@ int context_save_state(struct context *ctx, enum server_state state)
 		   0;
 }
 
-int context_write_ledger(struct context *ctx, const struct ledger *ledger)
+static int context_announce(struct context *ctx, const struct ledger *next)
 {
-	int r = cib_write_ledger(ctx->call->instance, ledger, &ctx->deadline, ctx->fault);
+	const struct ledger_store store = context_store(ctx);
+	const bool first = !ctx->ledger.revision;
+	struct ledger announced = *next;
+	const int r = ledger_store_announce(&store, &ctx->members, &announced);
 
 	if (r)
 		return r;
-	ctx->ledger = *ledger;
-	return context_save_state(ctx, ctx->state.state);
+	ctx->option_stale |= !ledger_same(&announced, &ctx->ledger);
+	ctx->ledger = announced;
+	ctx->holders = ctx->members;
+	(void)context_store_ledger(ctx);
+	return first ? ledger_store_offer(&store, &ctx->ledger) : 0;
+}
+
+int context_write_ledger(struct context *ctx, const struct ledger *next)
+{
+	const struct ledger_store store = context_store(ctx);
+	int r = 0;
+
+	if (!ledger_same(next, &ctx->ledger) || strcmp(next->floor, ctx->ledger.floor) ||
+	    strcmp(next->events, ctx->ledger.events) ||
+	    !node_names_include(&ctx->holders, &ctx->members))
+		r = context_announce(ctx, next);
+	if (!r && ctx->option_stale)
+		r = ledger_store_write_option(&store, &ctx->ledger);
+	if (r)
+		return r;
+	ctx->option_stale = false;
+	return ledger_same(&ctx->ledger, &ctx->state.ledger) ?
+		       0 :
+		       context_save_state(ctx, STATE_WRITER);
 }
 
 /* The other node's server may have another password. */
@@ -293,7 +387,7 @@ int context_view_peer(struct context *ctx, const struct config_node *node,
 
 	*ret_view = (struct view){.lag = VIEW_LAG_UNKNOWN};
 	if (!r)
-		r = view_take(ret_view, dialect, sql, deadline, ctx->fault);
+		r = context_take_view(ctx, ret_view, dialect, sql, deadline);
 	if (r)
 		fault_prefix(ctx->fault, "%s: ", node->name);
 	return r;

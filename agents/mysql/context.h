@@ -10,8 +10,8 @@
 
 #include "base/deadline.h"
 #include "mysql/config.h"
-#include "mysql/ledger/cib.h"
 #include "mysql/ledger/node_state.h"
+#include "mysql/ledger/watermark.h"
 #include "mysql/server/view.h"
 
 struct call;
@@ -30,17 +30,22 @@ struct context {
 	char password[256]; /* of the replication user */
 	struct sql *sql;    /* to the own server; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct view view;	 /* of the own server, by the last context_look() */
-	struct node_state state; /* read from the state file */
-	struct ledger ledger;	 /* by the last context_read_ledger() */
-	bool guessed; /* the ledger is this node's copy on disk; ctx->write replaces no other one */
-	struct cib_query query; /* begun by context_prefetch_ledger() */
-	struct cib_write write; /* prepared by a promote */
+	struct view view;	   /* of the own server, by the last context_look() */
+	struct node_state state;   /* read from the state file */
+	struct watermark mark;	   /* loaded before the view, so it is never newer than that */
+	struct ledger ledger;	   /* this node's stored copy, until context_read_ledger() */
+	struct node_names holders; /* nodes for which ledger is announced */
+	bool option_stale;	   /* the CIB option differs from ledger */
+	struct node_names members; /* from the last context_require_quorum() */
 };
 
-/* Keys of the resource's record (ocf/record.h) that more than one action reads. */
-#define RECORD_UNELECTABLE "unelectable" /* "yes" while a promotion would fail */
-#define RECORD_RESYNC "resync"		 /* "yes" while nothing but a full copy helps */
+/* Keys of the resource's record (ocf/record.h) that more than one file uses. */
+#define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
+#define RECORD_RESYNC "resync"		 /* the node waits for a full copy */
+#define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
+#define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
+#define RECORD_PROBLEM "problem"	 /* why the last repair failed */
+#define RECORD_SILENT "silent_since"	 /* timer: the replica does not answer */
 
 #define CONTEXT_MARGIN_MS 300
 
@@ -51,8 +56,24 @@ struct context {
 int context_open(struct context *ctx, struct call *call, const struct mysql_config *config);
 void context_close(struct context *ctx);
 
-/* Reads the state file again. */
+/* Reloads quorate.state, the watermark and this node's copy of the replication state. */
 void context_load_state(struct context *ctx);
+
+/* Return whether this is that action, and whether the record names that role. */
+bool context_is_action(const struct context *ctx, const char *action);
+bool context_has_role(const struct context *ctx, const char *role);
+
+/* Sets or clears a flag in the record. */
+void context_set_flag(struct context *ctx, const char *key, bool set);
+
+/* Logs the fault and clears it, for a failure that does not end the action. */
+void context_log_fault(struct context *ctx, int priority);
+
+/* Returns the node that ctx->ledger names as primary; NULL if that is this node or none. */
+const struct config_node *context_other_primary(const struct context *ctx);
+
+/* Returns whether the replication state allows this node to accept writes. */
+bool context_is_primary(const struct context *ctx);
 
 /* Whether it replicates: a promotable instance with a node_list. */
 bool context_is_clustered(const struct context *ctx);
@@ -75,27 +96,20 @@ int context_look_within(struct context *ctx, pid_t server, long long ms);
 /* One statement to the own server, without a result. */
 int context_execute(struct context *ctx, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Reads the ledger from the CIB into ctx->ledger. */
+/*
+ * Resolves the cluster's replication state into ctx->ledger. Under the instance lock, it also updates
+ * this node's stored copy.
+ */
 int context_read_ledger(struct context *ctx);
 
-/* The same, and -EPERM when this node's partition has no quorum. */
-int context_read_ledger_if_quorate(struct context *ctx);
+/* Reads ctx->members. Returns -EPERM if this partition has no quorum. */
+int context_require_quorum(struct context *ctx);
 
-/*
- * Saves a promote the time in which Pacemaker's programs answer. Where the watcher confirms quorum,
- * the ledger is read from this node's disk, as a guess. Elsewhere the query of
- * context_read_ledger_if_quorate() begins here.
- */
-void context_prefetch_ledger(struct context *ctx);
+/* Withdraws this node's stored copy at a stop. superseded: the primary keeps running. */
+void context_withdraw_ledger(struct context *ctx, bool superseded);
 
-/* 0 when ctx->ledger is the cluster's, -ESTALE after a wrong guess, -errno with the fault set. */
-int context_confirm_ledger(struct context *ctx);
-
-/* Drops a guessed ledger: the next read asks the cluster. */
-void context_drop_guess(struct context *ctx);
-
-/* Writes the ledger into the CIB, and then into the state file. */
-int context_write_ledger(struct context *ctx, const struct ledger *ledger);
+/* Makes next the cluster's state, and repairs stale copies. Call context_require_quorum() first. */
+int context_write_ledger(struct context *ctx, const struct ledger *next);
 
 /* Writes the state file: this state, with ctx->ledger. */
 int context_save_state(struct context *ctx, enum server_state state);
@@ -120,6 +134,9 @@ int context_await_peer(struct context *ctx, const struct config_node *node,
 
 /* The same of the own server. */
 int context_await_own(struct context *ctx, const struct gtid_set *position);
+
+/* Returns whether the server in the view replicates from that node, which may be NULL. */
+bool context_has_source(const struct view *view, const struct config_node *node);
 
 #define CONTEXT_PEER_MS 2000 /* for one answer of another node's server */
 #define AUTO_CONTEXT CLEANUP(context_close)

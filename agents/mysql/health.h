@@ -1,25 +1,42 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Whether the server is healthy, in the role that it has. */
+/* Decides an instance's state, promotion score and fitness for readers from an observation. No I/O. */
 #pragma once
 
 #include <stdbool.h>
 
 #include "ocf/role.h"
 
-struct call;
-struct context;
+struct observation;
 
-/* Whether a replica is behind its source by more than max_slave_lag. */
-bool health_lags(const struct context *ctx);
+/* Promotion scores. Among replicas, the one that can accept writes soonest wins. */
+enum health_score {
+	SCORE_PRIMARY = 100,
+	SCORE_REPLICA = 50,
+	SCORE_BACKLOG = 40,
+	SCORE_LONG_BACKLOG = 30,
+	SCORE_BLOCKED = 20,
+	SCORE_LAGS = 10,
+	SCORE_LAST_RESORT = 5,
+	SCORE_UNELECTABLE = -1000000,
+};
 
-/*
- * The role by ctx->view. 0, also with the context's fault set, which explains ROLE_BROKEN and
- * ROLE_DEGRADED.
- */
-int health_of_server(struct context *ctx, enum role_state *ret_state);
+enum health_readers {
+	READERS_NO,
+	READERS_YES,
+	READERS_GRACE, /* complete, but not replicating: keep the readers through a failover */
+};
 
-/*
- * The role of a server that runs and can't be queried, by the errno of sql_open(), the record, and
- * whether the watcher is recovering it.
- */
-int health_without_answer(struct call *call, int error, enum role_state *ret_state);
+/* role_ops.decide. */
+struct role_decision health_decide(const void *config, const void *observation,
+				   struct fault *fault);
+
+/* The part of that decision that concerns the role of a server that has answered. */
+struct role_decision health_of_role(const struct observation *observation, struct fault *fault);
+
+/* Returns the score of an unpromoted instance. */
+enum health_score health_replica_score(const struct observation *observation);
+
+enum health_readers health_readers(const struct observation *observation, enum role_state state);
+
+/* Returns whether a server accepts writes although the cluster has not made it the primary. */
+bool health_is_stray_primary(const struct observation *observation);

@@ -4,20 +4,27 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/in_sync.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
+#include "mysql/roles/sessions.h"
 #include "mysql/roles/standby.h"
 #include "mysql/server/process.h"
+#include "mysql/timer.h"
 #include "ocf/call.h"
+#include "ocf/role.h"
 
 #define NOTIFY_WAIT_MS 5000
 #define NOTIFY_BRIEF_WAIT_MS 1000 /* while another replica waits for its notification */
+#define NOTIFY_REPLICA_MS 3000	  /* for a replica's server to answer, */
+#define NOTIFY_SILENT_MS 300	  /* and for one that is known to hang */
 
 static const char *notify_value(const char *name)
 {
@@ -29,204 +36,186 @@ static const char *notify_value(const char *name)
 	return value ? value : "";
 }
 
-/*
- * Stops the receivers of all replicas. The writer that is demoted in order has none, and waits
- * until the others have applied. Of two writers, the one that is promoted freezes itself.
- */
-static int notify_freeze(struct context *ctx)
+static bool notify_is(const char *type, const char *operation)
 {
-	return ctx->view.read_only && !context_is_dual_primary(ctx) ? replica_freeze(ctx) : 0;
+	return !strcmp(notify_value("type"), type) && !strcmp(notify_value("operation"), operation);
 }
 
-/* What is too early here is done by the next monitor. */
-static int notify_follow(struct context *ctx, const struct config_node *writer)
+static bool notify_lists(const char *list, const char *node)
 {
-	int r = standby_join_writer(ctx, writer);
+	return config_names(notify_value(list), node);
+}
 
-	if (r != -EAGAIN)
-		return r;
-	log_line(&ctx->call->log, LOG_INFO, "%s", ctx->fault->reason);
+/* The candidate can fetch only what this replica has applied. */
+static int notify_serve_candidate(struct context *ctx)
+{
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+	bool needed = notify_lists("promote_uname", ctx->self);
+
+	if (gtid_covers(&ctx->view.executed, &ctx->view.received))
+		return 0;
+	for (size_t i = 0; !needed && i < ctx->nodes.count; i++) {
+		const struct config_node *node = &ctx->nodes.nodes[i];
+		AUTO_VIEW struct view theirs = {.lag = 0};
+
+		needed = notify_lists("promote_uname", node->name) &&
+			 !context_view_peer(ctx, node, &visit, &theirs) &&
+			 !gtid_covers(&theirs.received, &ctx->view.received);
+	}
 	*ctx->fault = FAULT_INIT;
+	return needed ? sessions_unblock_applier(ctx) : 0;
+}
+
+/* Stops the receiver before an election. In dual-primary mode the candidate does that itself. */
+static int notify_freeze(struct context *ctx)
+{
+	int r;
+
+	/* A running primary needs its replicas to acknowledge its last commits. */
+	if (context_is_dual_primary(ctx) || (notify_is("pre", "demote") && ctx->view.receiving))
+		return 0;
+	r = replica_freeze(ctx);
+	if (!r && ctx->view.applying)
+		r = proof_publish(ctx);
+	return r || !notify_is("pre", "promote") ? r : notify_serve_candidate(ctx);
+}
+
+/* The next monitor repeats what is too early here. */
+static int notify_follow(struct context *ctx)
+{
+	int r = context_read_ledger(ctx);
+	const struct config_node *primary = context_other_primary(ctx);
+
+	if (r || !primary || standby_waits_for_copy(ctx))
+		return r;
+	r = standby_join_writer(ctx, primary);
+	if (r && r != -EAGAIN)
+		return r;
+	context_log_fault(ctx, LOG_INFO);
+	context_set_flag(ctx, RECORD_PROBLEM, false);
 	return 0;
 }
 
-/* The new writer adds nodes that have caught up; the replicas follow it. */
-static int notify_promoted(struct context *ctx)
-{
-	const struct config_node *writer;
-	int r;
-
-	if (!ctx->view.read_only && context_is_dual_primary(ctx)) {
-		r = dual_primary_follow(ctx);
-		return r ? r : in_sync_add(ctx);
-	}
-	if (!ctx->view.read_only)
-		return in_sync_add(ctx);
-	r = context_read_ledger(ctx);
-	writer = config_find_node(&ctx->nodes, ctx->ledger.writer);
-	if (r || !writer || !strcmp(writer->name, ctx->self))
-		return r;
-	return notify_follow(ctx, writer);
-}
-
 /*
- * Whether the node runs no instance any more. Pacemaker drops the notification of a stop when
- * something else changes after it, but each later one lists the nodes with an instance. That list
- * counts where this node is in it.
+ * Returns whether the node no longer runs an instance. Pacemaker drops the notification of a stop when
+ * the transition is aborted, but every later notification lists the active instances.
  */
-static bool notify_is_gone(const struct context *ctx, const char *node, bool post)
+static bool notify_is_stopped(const struct context *ctx, const char *node)
 {
-	const bool stops = config_names(notify_value("stop_uname"), node);
-
-	if (stops || !strcmp(node, ctx->self))
-		return stops && post;
-	return config_names(notify_value("master_uname"), ctx->self) &&
-	       !config_names(notify_value("master_uname"), node) &&
-	       !config_names(notify_value("slave_uname"), node) &&
-	       !config_names(notify_value("start_uname"), node);
+	if (notify_lists("stop_uname", node))
+		return notify_is("post", "stop");
+	return notify_lists("master_uname", ctx->self) && !notify_lists("master_uname", node) &&
+	       !notify_lists("slave_uname", node) && !notify_lists("start_uname", node);
 }
 
-static int notify_stopped(struct context *ctx, bool post)
+static int notify_primary(struct context *ctx)
 {
-	AUTO_BUF struct buf gone = BUF_INIT;
+	struct sync_facts facts = {.stalled = false};
 	int r = 0;
 
-	if (ctx->view.read_only)
-		return 0;
-	if (post && context_is_dual_primary(ctx))
-		r = dual_primary_lead(ctx, notify_value("stop_uname"));
-	for (size_t i = 0; i < ctx->nodes.count; i++)
-		if (notify_is_gone(ctx, ctx->nodes.nodes[i].name, post))
-			buf_addf(&gone, "%s ", ctx->nodes.nodes[i].name);
-	return r || !gone.length ? r : in_sync_remove(ctx, gone.data);
-}
-
-/*
- * A node that starts and is still in sync was stopped without a notification that took effect.
- * Commits may wait for it, and their clients take the connections that it needs to come back.
- * Otherwise nothing is removed here: each change of the ledger repeats the notification.
- */
-static int notify_starting(struct context *ctx)
-{
-	const char *starting = notify_value("start_uname");
-	AUTO_BUF struct buf gone = BUF_INIT;
-	bool missed = false;
-
-	if (ctx->view.read_only)
-		return 0;
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
-		const bool starts = config_names(starting, node);
 
-		missed |= starts && node_names_has(&ctx->state.ledger.sync, node);
-		if (starts || notify_is_gone(ctx, node, false))
-			buf_addf(&gone, "%s ", node);
+		if (!strcmp(node, ctx->self))
+			continue;
+		if (notify_is("pre", "start") && notify_lists("start_uname", node))
+			(void)node_names_add(&facts.starting, node);
+		else if (notify_is_stopped(ctx, node))
+			(void)node_names_add(&facts.stopped, node);
 	}
-	if (missed && ctx->view.semi_waiting > 0 && in_sync_remove(ctx, gone.data)) {
-		log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
-		*ctx->fault = FAULT_INIT;
-	}
-	return in_sync_admit(ctx, starting);
+	if (!facts.starting.count && !facts.stopped.count && !notify_is("post", "promote"))
+		return 0;
+	if (context_is_dual_primary(ctx))
+		r = facts.starting.count || facts.stopped.count ? dual_primary_lead(ctx, true) :
+								  dual_primary_follow(ctx);
+	return r ? r :
+		   in_sync_reconcile(ctx, &facts,
+				     facts.stopped.count ? IN_SYNC_NOTIFY_MS : IN_SYNC_MONITOR_MS);
+}
+
+static bool notify_concerns_primary(void)
+{
+	return notify_is("post", "promote") || notify_is("pre", "start") ||
+	       notify_is("pre", "stop") || notify_is("post", "stop");
+}
+
+static bool notify_concerns_replica(void)
+{
+	return notify_is("pre", "demote") || notify_is("pre", "promote") ||
+	       notify_is("post", "promote");
 }
 
 static int notify_act(struct context *ctx)
 {
-	const bool pre = !strcmp(notify_value("type"), "pre");
-	const char *operation = notify_value("operation");
-
-	/* A writer that lives is demoted in order: its last commits wait for the replicas. */
-	if (pre && !strcmp(operation, "demote") && ctx->view.receiving)
+	if (!ctx->view.read_only)
+		return notify_concerns_primary() ? notify_primary(ctx) : 0;
+	if (!notify_concerns_replica())
 		return 0;
-	if (pre && (!strcmp(operation, "demote") || !strcmp(operation, "promote")))
-		return notify_freeze(ctx);
-	if (!pre && !strcmp(operation, "promote"))
-		return notify_promoted(ctx);
-	if (pre && !strcmp(operation, "start"))
-		return notify_starting(ctx);
-	if (!strcmp(operation, "stop"))
-		return notify_stopped(ctx, !pre);
-	return 0;
+	return notify_is("post", "promote") ? notify_follow(ctx) : notify_freeze(ctx);
 }
 
-/* Whether Pacemaker may notify another replica of the promotion after this node. */
+/* Returns whether Pacemaker may notify another replica of the promotion after this node. */
 static bool notify_has_other_replicas(const struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
 
-		if (strcmp(node, ctx->self) != 0 &&
-		    config_names(notify_value("slave_uname"), node) &&
-		    !config_names(notify_value("promote_uname"), node))
+		if (strcmp(node, ctx->self) != 0 && notify_lists("slave_uname", node) &&
+		    !notify_lists("promote_uname", node))
 			return true;
 	}
 	return false;
 }
 
 /*
- * The watcher restarts a former writer after the promotion. The node follows at once if that takes
- * no longer than the notification can wait, else in its next monitor. The wait is brief where
- * another replica is notified after this node, since the new writer may have none until then.
+ * The watcher restarts a crashed primary after the promotion. Waits for that briefly, so that the node
+ * replicates before its next monitor. Returns whether the server is up.
  */
-static bool notify_is_up(const struct context *ctx)
+static bool notify_await_recovery(const struct context *ctx)
 {
-	const bool promoted = !strcmp(notify_value("type"), "post") &&
-			      !strcmp(notify_value("operation"), "promote");
 	const int patience = notify_has_other_replicas(ctx) ? NOTIFY_BRIEF_WAIT_MS : NOTIFY_WAIT_MS;
-	const struct deadline wait = deadline_within(&ctx->call->deadline, promoted ? patience : 0);
+	const struct deadline wait =
+		deadline_within(&ctx->call->deadline, notify_is("post", "promote") ? patience : 0);
 
 	return !record_get(&ctx->call->record, RECORD_UNELECTABLE) ||
 	       recovery_await(ctx->call, &wait);
 }
 
-/* False for both roles where the record is lost: the server's answer decides then. */
-static bool notify_has_role(const struct call *call, const char *role)
+/* The whole cluster waits for a notification, and a replica's next monitor makes up for a missed one. */
+static int notify_connect(struct context *ctx, pid_t server)
 {
-	const char *recorded = record_get(&call->record, "role");
+	const bool silent = record_get(&ctx->call->record, RECORD_SILENT);
+	int r;
 
-	return recorded && !strcmp(recorded, role);
-}
-
-/* Whether notify_act() may have work here. It is decided without the server, which may hang. */
-static bool notify_has_work(const struct call *call)
-{
-	const bool pre = !strcmp(notify_value("type"), "pre");
-	const char *operation = notify_value("operation");
-
-	if (!strcmp(operation, "demote"))
-		return pre && !notify_has_role(call, "active");
-	return !strcmp(operation, "promote") || !notify_has_role(call, "standby");
-}
-
-/*
- * A replica's next monitor makes up for a notification. A writer gets the whole timeout: one that
- * misses a stop goes on waiting for that node's acknowledgements.
- */
-static int notify_look(struct context *ctx, pid_t server)
-{
-	const bool replica = notify_has_role(ctx->call, "standby");
-
-	return context_look_within(ctx, server,
-				   replica ? NOTIFY_WAIT_MS : deadline_left(&ctx->deadline));
+	if (!context_has_role(ctx, "standby"))
+		return context_look_within(ctx, server, deadline_left(&ctx->deadline));
+	r = context_look_within(ctx, server, silent ? NOTIFY_SILENT_MS : NOTIFY_REPLICA_MS);
+	(void)timer_track(ctx->call, RECORD_SILENT, r == -ETIMEDOUT);
+	return r;
 }
 
 int notify_run(struct call *call)
 {
-	AUTO_CONTEXT struct context ctx = {.sql = NULL};
+	AUTO_CONTEXT struct context ctx = {.call = call};
 	pid_t server;
 	int r;
 
 	if (!call->config)
 		return -EINVAL;
-	if (!notify_has_work(call))
+	/* Decided without the server, which may hang. Without a record, both roles are possible. */
+	if ((context_has_role(&ctx, "standby") || !notify_concerns_primary()) &&
+	    (context_has_role(&ctx, "active") || !notify_concerns_replica()))
 		return 0;
 	r = context_open(&ctx, call, call->config);
-	if (r || !context_is_clustered(&ctx) || !notify_is_up(&ctx))
+	if (r || !context_is_clustered(&ctx) || !notify_await_recovery(&ctx))
 		return r;
-	context_load_state(&ctx); /* the recovery has changed it */
 	server = process_find(call->config);
 	if (!server)
 		return 0;
-	r = notify_look(&ctx, server);
+	r = role_lock(call);
+	context_load_state(&ctx);
+	if (!r)
+		r = notify_connect(&ctx, server);
 	if (!r)
 		r = notify_act(&ctx);
 	if (r)

@@ -123,6 +123,7 @@ const struct param mysql_params[] = {
 	{
 		.name = "node_list",
 		IN(PARAM_STRING, node_list),
+		.reloadable = true,
 		.brief = "the nodes that hold the data",
 		.text = "Their names in the cluster, each with the address under which the others reach "
 			"its server, where that is not the name: 'db1=192.0.2.1 db2=192.0.2.2', with an "
@@ -135,6 +136,7 @@ const struct param mysql_params[] = {
 	{
 		.name = "replication_user",
 		IN(PARAM_STRING, replication_user),
+		.reloadable = true,
 		.brief = "the database user that replicates",
 		.text = "The same on all nodes, with REPLICATION SLAVE and SLAVE MONITOR (MySQL: "
 			"REPLICATION CLIENT), by which a candidate asks the others what they have "
@@ -143,6 +145,7 @@ const struct param mysql_params[] = {
 	{
 		.name = "replication_passwd",
 		IN(PARAM_STRING, replication_passwd),
+		.reloadable = true,
 		.secret = true,
 		.brief = "its password",
 		.text = "For a value that Pacemaker keeps out of the CIB (cibsecret). A file is better.",
@@ -150,6 +153,7 @@ const struct param mysql_params[] = {
 	{
 		.name = "replication_passwd_file",
 		IN(PARAM_SECRET_FILE, replication_passwd_file),
+		.reloadable = true,
 		.brief = "file of its password",
 		.text = "A file of root with mode 0600; its first line is the password. Quotes and "
 			"blanks belong to it; line ends and a byte-order mark don't.",
@@ -273,6 +277,18 @@ const struct param mysql_params[] = {
 		.text = "For writes to end and a replica to have them. Then the server is killed and "
 			"started again as a replica: a client gets an error, and nothing is committed here "
 			"that the new writer lacks.",
+	},
+	{
+		.name = "ack_timeout",
+		IN(PARAM_DURATION, ack_timeout),
+		.fallback = "10s",
+		.max = ONE_HOUR_MS,
+		.reloadable = true,
+		.brief = "longest wait for a replica",
+		.text = "If no replica acknowledges commits, the primary removes the replicas from the "
+			"in-sync set and resumes committing within this time. Failover is then impossible "
+			"until a replica has caught up. Detection takes about 5 s, so lower values have "
+			"little effect. With 0, commits wait until the replica recovers or is stopped.",
 	},
 	{
 		.name = "write_fence",

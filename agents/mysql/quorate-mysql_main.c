@@ -8,6 +8,7 @@
 
 #include "mysql/copy/copy_process.h"
 #include "mysql/watcher/cli.h"
+#include "mysql/watcher/refresh.h"
 #include "mysql/watcher/watcher.h"
 
 int main(int argc, char **argv)
@@ -18,5 +19,7 @@ int main(int argc, char **argv)
 		return donor_run();
 	if (argc == 2 && !strcmp(argv[1], "receive"))
 		return joiner_run();
+	if (argc == 2 && !strcmp(argv[1], "refresh"))
+		return refresh_run();
 	return cli_run(argc, argv);
 }

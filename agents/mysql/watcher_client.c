@@ -3,6 +3,7 @@
 #include "mysql/watcher_client.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/fault.h"
@@ -11,6 +12,7 @@
 #include "daemon/control.h"
 #include "daemon/keeper.h"
 #include "daemon/ready.h"
+#include "mysql/config.h"
 #include "mysql/ledger/peer_report.h"
 #include "mysql/server/view_text.h"
 #include "ocf/call.h"
@@ -25,6 +27,7 @@ static int watcher_client_start(struct call *call,
 				int (*start)(const struct keeper *, const char *, const char *,
 					     const struct deadline *, struct fault *))
 {
+	const struct mysql_config *config = call->config;
 	char program[READY_PATH_MAX];
 	struct keeper keeper;
 	int r;
@@ -35,8 +38,12 @@ static int watcher_client_start(struct call *call,
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "%s: %s", call->record_path,
 				 strerror(-r));
+	/* The watcher is the only child that needs the password, which is hidden by now. */
+	if (config && config->replication_passwd)
+		(void)setenv("OCF_RESKEY_replication_passwd", config->replication_passwd, 1);
 	r = start(&keeper, WATCHER_CLIENT_PROGRAM, call->record_path, &call->deadline,
 		  &call->fault);
+	call_hide_secrets(call);
 	fault_prefix(&call->fault, "no watcher: ");
 	return r;
 }
@@ -87,6 +94,9 @@ int watcher_client_look(struct call *call, const struct deadline *deadline, pid_
 		return -ESRCH;
 	(void)LINE_JOIN(request, "look ", num_text((unsigned)left, number));
 	r = control_ask(keeper.socket, request, deadline, &answer, &call->fault);
+	if (r == -ETIMEDOUT) /* the watcher has just answered a ping */
+		return fault_set(&call->fault, FAULT_TIMEOUT, r,
+				 "the server did not answer in time");
 	if (r)
 		return r == -EPROTO || r == -EPERM || r == -EBUSY ? -ESRCH : r;
 	view_release(view);
@@ -117,6 +127,18 @@ int watcher_client_recover(struct call *call, const struct deadline *deadline)
 	return watcher_client_find(call, deadline, &keeper) ?
 		       -ESRCH :
 		       control_ask(keeper.socket, "recover", &wait, &answer, &call->fault);
+}
+
+int watcher_client_release(struct call *call, const struct deadline *deadline)
+{
+	AUTO_BUF struct buf answer = BUF_INIT;
+	struct keeper keeper;
+
+	if (watcher_client_find(call, deadline, &keeper))
+		return fault_set(
+			&call->fault, FAULT_GENERIC, -ESRCH,
+			"cannot release stalled commits: neither the server nor the watcher answers");
+	return control_ask(keeper.socket, "release", deadline, &answer, &call->fault);
 }
 
 bool watcher_client_is_recovering(const struct call *call)

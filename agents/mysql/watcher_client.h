@@ -44,6 +44,12 @@ int watcher_client_look(struct call *call, const struct deadline *deadline, pid_
  */
 int watcher_client_copy(const struct call *call, const struct deadline *deadline, bool wanted);
 
+/*
+ * Turns semi-synchronous replication off over the watcher's connection, when no new one can be opened.
+ * Returns 0, or -errno with the call's fault set.
+ */
+int watcher_client_release(struct call *call, const struct deadline *deadline);
+
 /* The daemon starts the own server again (roles/recovery.h). 0, or -errno. */
 int watcher_client_recover(struct call *call, const struct deadline *deadline);
 

@@ -56,6 +56,7 @@ scene_tools() {
 	local tool
 	mkdir -p "$WORK/bin" "$WORK/cib" "$WORK/attributes"
 	echo 1 >"$WORK/quorate"
+	echo db1 db2 db3 >"$WORK/members"
 	cat >"$WORK/bin/crm_attribute" <<-END
 		#!/bin/bash
 		while ((\$#)); do
@@ -72,22 +73,28 @@ scene_tools() {
 	END
 	cat >"$WORK/bin/cibadmin" <<-END
 		#!/bin/bash
-		read -r -d '' xml
-		name=\${xml#*name=\\"} value=\${xml#*value=\\"}
-		name=\${name%%\\"*} value=\${value%%\\"*}
-		[[ \$xml ]] || exit 78
-		[[ -f $WORK/cib/\$name ]] || exit 105
-		echo "\$value" >>"$WORK/pens"
-		echo "\$value" >"$WORK/cib/\$name"
-		echo "\$value" >>"$WORK/ledgers"
+		exit 105 # no node is known to be fenced, and earlier releases fall back to crm_attribute
 	END
 	cat >"$WORK/bin/crm_node" <<-END
 		#!/bin/bash
-		cat "$WORK/quorate"
+		if [[ \$1 == -p ]]; then echo "\$(<"$WORK/members")"; else echo "\$(<"$WORK/quorate")"; fi
 	END
 	cat >"$WORK/bin/attrd_updater" <<-END
 		#!/bin/bash
-		echo "\$*" >>"$WORK/attributes/\${OCF_RESKEY_CRM_meta_on_node:-none}"
+		node=\${OCF_RESKEY_CRM_meta_on_node:-none} name=\$2 value=
+		[[ \$3 == -[pQ] ]] || { echo "\$*" >>"$WORK/attributes/\$node"; exit; }
+		if [[ \$3 == -Q ]]; then
+			for file in "$WORK/cib/\$name"@*; do
+				[[ -f \$file ]] || exit 105
+				echo "name=\"\$name\" host=\"\${file##*@}\" value=\"\$(<"\$file")\""
+			done
+			exit
+		fi
+		while ((\$#)); do
+			case \$1 in -N) node=\$2 ;; -U) value=\$2 ;; esac
+			shift
+		done
+		echo "\$value" >"$WORK/cib/.\$\$" && exec mv "$WORK/cib/.\$\$" "$WORK/cib/\$name@\$node"
 	END
 	chmod 755 "$WORK"/bin/*
 	for tool in crm_attribute cibadmin crm_node attrd_updater; do
@@ -136,12 +143,14 @@ node_make() {
 	local n
 	(umask 077 && echo secret-of-replication >"$WORK/secret")
 	for n in "$@"; do
+		rm -rf "$WORK/lib$n"
 		cp -a "$WORK/template" "$WORK/db$n"
 		scene_options "$n" >"$WORK/db$n.cnf"
 		mkdir -p "$WORK/run$n" "$WORK/rundir$n"
 		chown mysql:mysql "$WORK/run$n"
 	done
 	SCENE_NODES="$*"
+	echo "${*/#/db}" >"$WORK/members"
 }
 
 node_list() {
@@ -166,7 +175,7 @@ agent_environment() {
 		OCF_RESKEY_socket="$WORK/run$n/sock" OCF_RESKEY_pid="$WORK/run$n/pid"
 		OCF_RESKEY_log="$WORK/run$n/log" OCF_RESKEY_node_list="$(node_list)"
 		OCF_RESKEY_replication_user=repl OCF_RESKEY_replication_passwd_file="$WORK/secret"
-		HA_LOGFILE="$WORK/log$n" "${SCENE_PARAMETERS[@]}"
+		QUORATE_STATEDIR="$WORK/lib$n" HA_LOGFILE="$WORK/log$n" "${SCENE_PARAMETERS[@]}"
 	)
 }
 

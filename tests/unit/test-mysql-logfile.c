@@ -86,7 +86,7 @@ static void reading_relay_logs_ends(void **state)
 
 	make_index(scratch, "relay.1\n", &logs);
 	assert_int_equal(mkfifo(scratch_path(scratch, "relay.1"), 0644), 0);
-	assert_int_equal(relay_read(&relay, &logs, &none, &fault), -EINVAL);
+	assert_int_equal(relay_read(&relay, &logs, &none, NULL, &fault), -EINVAL);
 	assert_string_equal(fault.reason, "log relay.1: Invalid argument");
 }
 
@@ -98,7 +98,7 @@ static void no_index_is_nothing_received(void **state)
 	const struct logfile_set logs = {scratch_path(scratch, "relay.index"), user};
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(relay_read(&relay, &logs, &none, &fault), 0);
+	assert_int_equal(relay_read(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
 	assert_false(relay.undrained);
 }

@@ -156,9 +156,11 @@ static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 		if (!r)
 			r = context_view_peer(ctx, node, &ctx->deadline, &view);
 	}
-	if (!r && !writer && (!view.receiving || !view.applying || view.conflict))
+	if (!r && !writer &&
+	    (!view.receiving || !view.applying || view.conflict || view.errant || !view.settled ||
+	     !node_names_has(&ctx->ledger.sync, node->name)))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			      "replication is not working on %s", node->name);
+			      "%s is not a working in-sync replica", node->name);
 	if (r)
 		return r;
 	binlog_state_release(&c->binlog_state);

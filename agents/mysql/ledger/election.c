@@ -55,47 +55,89 @@ static const char *election_missing(const struct ledger *ledger, const struct el
 	return missing ? missing : synced ? NULL : ledger->writer;
 }
 
+/*
+ * Only a member of sync can have written a later state, and a running node shows its stored copy.
+ * Returns a member that must be running before the state can be trusted, or NULL.
+ */
+static const char *election_unconfirmed(const struct ledger *ledger,
+					const struct election_vote *votes, size_t count,
+					struct node_names *absent)
+{
+	*absent = ledger->sync;
+	for (size_t i = 0; i < count; i++)
+		node_names_remove(absent, votes[i].node);
+	if (ledger->trust == LEDGER_CURRENT || !absent->count ||
+	    (ledger->trust == LEDGER_AGREED && 2 * absent->count < ledger->sync.count))
+		return NULL;
+	return absent->names[0];
+}
+
+static bool election_reaches_floor(const struct ledger *ledger, const struct gtid_set *position)
+{
+	AUTO_GTID struct gtid_set floor = GTID_SET_INIT(position->flavour);
+
+	return !gtid_parse(&floor, ledger->floor) && gtid_covers(position, &floor);
+}
+
+/* Returns the vote that contains all others, preferring best; NULL with the fault set if none does. */
+static const struct election_vote *election_best(const struct ledger *ledger,
+						 const struct election_vote *best,
+						 const struct election_vote *votes, size_t count,
+						 struct fault *fault)
+{
+	for (size_t i = 0; i < count; i++) {
+		const enum gtid_order order =
+			election_counts(ledger, votes, i) ?
+				gtid_compare(&votes[i].received, &best->received) :
+				GTID_LESS;
+
+		if (order == GTID_DIVERGED) {
+			(void)fault_set(
+				fault, FAULT_GENERIC, -ESTALE,
+				"cannot elect a primary: %s and %s have diverged; stop the node whose transactions can be discarded",
+				votes[i].node, best->node);
+			return NULL;
+		}
+		if (order == GTID_MORE)
+			best = &votes[i];
+	}
+	return best;
+}
+
 enum election_outcome election_decide(const struct ledger *ledger, const char *candidate,
 				      const struct election_vote *votes, size_t count,
 				      const struct election_vote **ret_best, struct fault *fault)
 {
 	const struct election_vote *best = election_find(ledger, candidate, votes, count);
 	const char *missing = best ? election_missing(ledger, votes, count) : candidate;
+	struct node_names absent;
 
 	if (!node_names_has(&ledger->sync, candidate)) {
-		(void)fault_set(fault, FAULT_GENERIC, -EPERM,
-				"%s may lack acknowledged commits: not in the in-sync set of epoch "
-				"%lld",
-				candidate, ledger->epoch);
+		(void)fault_set(
+			fault, FAULT_GENERIC, -EPERM,
+			"cannot promote %s: it is not in the in-sync set of epoch %lld; start %s, or see quorate-mysql force-election",
+			candidate, ledger->epoch,
+			*ledger->writer ? ledger->writer : "another node");
 		return ELECTION_EXCLUDED;
 	}
+	if (!missing)
+		missing = election_unconfirmed(ledger, votes, count, &absent);
 	if (missing || !best) {
-		(void)fault_set(fault, FAULT_GENERIC, -EAGAIN,
-				"%s may have commits that no voter has, and has no vote: start or "
-				"repair it; if it is lost for good, see quorate-mysql "
-				"force-election",
-				missing ? missing : candidate);
+		(void)fault_set(
+			fault, FAULT_GENERIC, -EAGAIN,
+			"cannot elect a primary: %s has not voted and may hold newer commits; start or repair it, or see quorate-mysql force-election",
+			missing ? missing : candidate);
 		return ELECTION_INCOMPLETE;
 	}
-	for (size_t i = 0; i < count; i++) {
-		if (!election_counts(ledger, votes, i) || &votes[i] == best)
-			continue;
-		switch (gtid_compare(&votes[i].received, &best->received)) {
-		case GTID_EQUAL:
-		case GTID_LESS:
-			continue;
-		case GTID_MORE:
-			best = &votes[i];
-			continue;
-		case GTID_DIVERGED:
-			break;
-		}
-		(void)fault_set(
-			fault, FAULT_GENERIC, -ESTALE,
-			"%s and %s have transactions that exclude each other: rejoin one by "
-			"hand",
-			votes[i].node, best->node);
+	best = election_best(ledger, best, votes, count, fault);
+	if (!best)
 		return ELECTION_DIVERGED;
+	if (!election_reaches_floor(ledger, &best->received)) {
+		(void)fault_set(
+			fault, FAULT_GENERIC, -EAGAIN,
+			"cannot elect a primary: no running node has reached the last known position %.80s. Start the other nodes, or see quorate-mysql force-election",
+			ledger->floor);
+		return ELECTION_INCOMPLETE;
 	}
 	*ret_best = best;
 	return strcmp(best->node, candidate) ? ELECTION_BEHIND : ELECTION_WON;

@@ -10,6 +10,8 @@
 
 #include "base/line.h"
 #include "base/num.h"
+#include "mysql/ledger/fields.h"
+#include "mysql/server/gtid.h"
 
 /* Reads the value of "KEY=" at *text, up to a blank or the end, and steps over it. */
 static int ledger_take(const char **text, const char *key, const char **ret_value,
@@ -29,12 +31,8 @@ static int ledger_take(const char **text, const char *key, const char **ret_valu
 
 static bool ledger_is_sound(const struct ledger *ledger)
 {
-	if (ledger->epoch && !node_names_has(&ledger->sync, ledger->writer))
-		return false;
-	for (size_t i = 0; i < ledger->sync.count; i++)
-		if (!node_names_has(&ledger->acks, ledger->sync.names[i]))
-			return false;
-	return true;
+	return (!ledger->epoch || node_names_has(&ledger->sync, ledger->writer)) &&
+	       node_names_include(&ledger->acks, &ledger->sync);
 }
 
 int ledger_parse(struct ledger *ledger, const char *text)
@@ -72,13 +70,65 @@ void ledger_print(const struct ledger *ledger, struct buf *text)
 	node_names_print(&ledger->acks, text);
 }
 
+/* The values are passed to Pacemaker's tools and read back from their quoted output. */
+static int ledger_take_field(char **text, const char *key, char field[LEDGER_FIELD_MAX])
+{
+	const char *value = fields_take(text, key);
+
+	if (!value || strlen(value) >= LEDGER_FIELD_MAX || strchr(value, '"'))
+		return -EINVAL;
+	memcpy(field, value, strlen(value) + 1);
+	return 0;
+}
+
+int ledger_parse_full(struct ledger *ledger, const char *text)
+{
+	const char *version = strstr(text, " revision=");
+	AUTO_FREE char *copy = version ? strdup(version + 1) : NULL;
+	long long forced = 0, superseded = 0;
+	struct ledger read;
+	char *rest = copy;
+
+	if (!copy || ledger_parse(&read, text) ||
+	    fields_take_number(&rest, "revision=", 0, LLONG_MAX - 1, &read.revision) ||
+	    fields_take_number(&rest, "forced=", 0, 1, &forced) ||
+	    fields_take_number(&rest, "superseded=", 0, 1, &superseded) ||
+	    ledger_take_field(&rest, "floor=", read.floor) ||
+	    ledger_take_field(&rest, "events=", read.events))
+		return -EINVAL;
+	read.forced = forced;
+	read.superseded = superseded;
+	*ledger = read;
+	return 0;
+}
+
+void ledger_print_full(const struct ledger *ledger, struct buf *text)
+{
+	ledger_print(ledger, text);
+	buf_addf(text, " revision=%lld forced=%d superseded=%d floor=%s events=%s",
+		 ledger->revision, ledger->forced, ledger->superseded, ledger->floor,
+		 ledger->events);
+}
+
+bool ledger_is_newer(const struct ledger *a, const struct ledger *b)
+{
+	return a->epoch != b->epoch ? a->epoch > b->epoch : a->revision > b->revision;
+}
+
+void ledger_set_floor(struct ledger *ledger, const struct gtid_set *position)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	gtid_print(position, &text);
+	*ledger->floor = '\0';
+	if (!buf_error(&text) && text.length < sizeof(ledger->floor))
+		memcpy(ledger->floor, text.data, text.length + 1);
+}
+
 bool ledger_same(const struct ledger *a, const struct ledger *b)
 {
-	AUTO_BUF struct buf one = BUF_INIT, other = BUF_INIT;
-
-	ledger_print(a, &one);
-	ledger_print(b, &other);
-	return !buf_error(&one) && !buf_error(&other) && !strcmp(one.data, other.data);
+	return a->epoch == b->epoch && !strcmp(a->writer, b->writer) &&
+	       node_names_equal(&a->sync, &b->sync) && node_names_equal(&a->acks, &b->acks);
 }
 
 struct ledger ledger_first(const struct node_names *configured)
@@ -92,6 +142,7 @@ struct ledger ledger_elect(const struct ledger *ledger, const char *node,
 	struct ledger next = {.epoch = ledger->epoch + 1, .acks = *voters};
 
 	(void)snprintf(next.writer, sizeof(next.writer), "%s", node);
+	memcpy(next.events, ledger->events, sizeof(next.events));
 	(void)node_names_add(&next.sync, node);
 	(void)node_names_add(&next.acks, node);
 	return next;

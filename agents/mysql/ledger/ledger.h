@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The ledger: which node may write, since when, and which nodes hold every acknowledged commit.
+ * ledger/: the replication state, where it is stored, and the pure decisions based on it.
  *
- * It is one line, "epoch=7 writer=db1 sync=db1,db2 acks=db1,db2", in the CIB as a cluster option of
- * the resource. Each node keeps a copy of the line in its data directory (ledger/node_state.h). The
- * epoch counts writers. Two sets of nodes go with it:
+ * The replication state ("ledger" in identifiers) names the primary and two sets of nodes:
  *
- *	sync	has everything that was acknowledged before it came into the set, and is promotable;
- *		with the writer alone in it, the writer waits for no replica
- *	acks	may acknowledge the writer's commits; sync is a part of it
+ *	sync	nodes that may be promoted. Each held every acknowledged commit when it joined. While
+ *		the primary is the only member, its commits need no acknowledgement.
+ *	acks	nodes that may acknowledge commits; a superset of sync.
  *
- * So an acknowledged commit is on the writer, and on a node of acks unless the writer was alone. A
- * node outside of acks replicates without acknowledging. The sets change only by a decision that is
- * written here first, and never by a timeout. Without a ledger (epoch 0) every configured node is
- * in both: no commit was acknowledged yet.
+ * An acknowledged commit is therefore on the primary and, unless that was the only member of sync,
+ * on a member of acks. Every change is stored (ledger/store.h) before it takes effect. Before the
+ * first promotion (epoch 0), both sets contain every configured node.
  */
 #pragma once
 
@@ -22,50 +19,69 @@
 #include "base/buf.h"
 #include "mysql/node_names.h"
 
+struct gtid_set;
+
+#define LEDGER_FIELD_MAX 2048
+
+/* The evidence that no later version exists. Set by ledger_resolve(), never stored. */
+enum ledger_trust {
+	LEDGER_CURRENT,	 /* announced in the running cluster */
+	LEDGER_AGREED,	 /* read from disk after a cluster restart, and equal to the CIB option */
+	LEDGER_DOUBTFUL, /* a node that is down may know a later version */
+};
+
 struct ledger {
-	long long epoch;
-	char writer[NODE_NAME_MAX]; /* "" before the first */
+	long long epoch;	    /* incremented by every promotion */
+	long long revision;	    /* incremented by every write; 0: written without a version */
+	char writer[NODE_NAME_MAX]; /* the primary; "" in epoch 0 */
 	struct node_names sync, acks;
+	bool forced;	 /* the administrator accepted the data that acks now hold */
+	bool superseded; /* stored by a replica that stopped while the primary ran on */
+	char floor[LEDGER_FIELD_MAX];  /* a position that the next primary must contain, or "" */
+	char events[LEDGER_FIELD_MAX]; /* the disabled events (roles/events.h); "" if unknown */
+	enum ledger_trust trust;
 };
 
 /*
- * 0, or -EINVAL for another text, which leaves *ledger unchanged. Fields of a later release behind these
- * four are skipped, and a decision that this release writes has none.
+ * The short form, "epoch=7 writer=db1 sync=db1,db2 acks=db1,db2", which every release reads from the
+ * CIB option and from quorate.state. The parser skips further fields. It returns 0, or -EINVAL and
+ * leaves *ledger unchanged.
  */
 int ledger_parse(struct ledger *ledger, const char *text);
 void ledger_print(const struct ledger *ledger, struct buf *text);
 
-/* Whether both have the same text, the order of the names included. */
+/* The full form: the short form, then "revision=3 forced=0 superseded=0 floor=0-1-9 events=-". */
+int ledger_parse_full(struct ledger *ledger, const char *text);
+void ledger_print_full(const struct ledger *ledger, struct buf *text);
+
+/* Returns whether both agree in the fields of the short form. */
 bool ledger_same(const struct ledger *a, const struct ledger *b);
 
-/* The first ledger: all nodes in both sets, and no writer. */
+/* Returns whether a has a later version (epoch, then revision) than b. */
+bool ledger_is_newer(const struct ledger *a, const struct ledger *b);
+
+/* Sets the floor, or clears it if the position does not fit. */
+void ledger_set_floor(struct ledger *ledger, const struct gtid_set *position);
+
+/* Returns the state of epoch 0. */
 struct ledger ledger_first(const struct node_names *configured);
 
-/*
- * The next epoch: the node is the writer, alone in sync until others have caught up; the voters of
- * its election may acknowledge.
- */
+/* Returns the next epoch: node is the primary and the only member of sync, the voters are in acks. */
 struct ledger ledger_elect(const struct ledger *ledger, const char *node,
 			   const struct node_names *voters);
 
 /*
- * The writer's decisions about another node. Each returns 0, or -EPERM when writer is not the
- * writer or the node is the writer itself (or, for join, may not acknowledge).
- *
- *	admit	before the node starts to replicate: from now on its acknowledgement counts
- *	join	it has received everything, and the writer was waiting for acknowledgements
- *		already before that was checked
- *	leave	Pacemaker has fenced or stopped it, and all that stay in acks have received
- *		everything, since a commit may be on that node and the writer only
+ * Add a replica to acks, add it to sync, and remove it from both; ledger/sync_plan.h decides when.
+ * Return 0, or -EPERM if writer is not the primary, node is the primary, or a joining node is not in
+ * acks.
  */
 int ledger_admit(struct ledger *ledger, const char *writer, const char *node);
 int ledger_join(struct ledger *ledger, const char *writer, const char *node);
 int ledger_leave(struct ledger *ledger, const char *writer, const char *node);
 
 /*
- * Whether the only replica of a commit may be in the relay log of this node, which must be applied
- * then before a step that purges it. own is the ledger as this node knew it last. It may be of the
- * epoch before: the receiver of a replica goes on with a writer that was elected again, and
- * acknowledges, before the agent on its node has learned of that.
+ * Returns whether this replica's relay log may hold the only replicated copy of a commit, and must be
+ * applied before it is purged. own is the state in which the node last started replicating. That can
+ * be the previous epoch: a replica reconnects to a re-elected primary without the agent.
  */
 bool ledger_counts_on(const struct ledger *ledger, const char *node, const struct ledger *own);

@@ -37,6 +37,9 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	node_names_print(&report->sync, text);
 	buf_addf(text, " office=%s received=", *report->promotion ? report->promotion : "-");
 	gtid_print(&v->received, text);
+	/* Omitted in normal operation, because the first release rejects additional fields. */
+	if (report->errant || report->copying)
+		buf_addf(text, " errant=%lld copying=%d", report->errant, report->copying);
 }
 
 static int peer_report_parse_node(struct peer_report *report, const char *node)
@@ -117,6 +120,7 @@ static int peer_report_parse_vote(struct peer_report *report, char **text)
 
 static int peer_report_parse_words(struct peer_report *report, char *text)
 {
+	long long copying = 0;
 	const char *word;
 
 	if (peer_report_parse_vote(report, &text) ||
@@ -131,6 +135,9 @@ static int peer_report_parse_words(struct peer_report *report, char *text)
 	word = fields_take(&text, "received=");
 	if (!word || !line_is_fields(text))
 		return -EINVAL;
+	if (!fields_take_number(&text, "errant=", 0, LLONG_MAX, &report->errant) &&
+	    !fields_take_number(&text, "copying=", 0, 1, &copying))
+		report->copying = copying;
 	report->vote.received.flavour = gtid_flavour_of(word, report->vote.received.flavour);
 	return gtid_parse(&report->vote.received, word);
 }

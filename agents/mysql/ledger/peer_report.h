@@ -41,7 +41,9 @@ struct peer_report {
 	uint32_t ring_node;
 	uint64_t ring_seq;
 	struct peer_question asked;
-	long long lag; /* seconds, or PEER_REPORT_LAG_UNKNOWN */
+	long long lag;	  /* seconds, or PEER_REPORT_LAG_UNKNOWN */
+	long long errant; /* transactions that were written on this replica */
+	bool copying; /* waits for a full copy, and acknowledges nothing before its next start */
 	enum semisync_role semi;
 	long long waiting; /* commits without an acknowledgement yet */
 	struct node_names

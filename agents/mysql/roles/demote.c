@@ -8,16 +8,21 @@
 
 #include "base/fault.h"
 #include "mysql/context.h"
+#include "mysql/roles/events.h"
+#include "mysql/roles/primary.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/semisync.h"
+#include "mysql/roles/sessions.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 #define DEMOTE_GRACE_MS 1000 /* for writes to end by themselves */
-#define DEMOTE_POLL_MS 50
+#define DEMOTE_POLL_MS 20
+#define DEMOTE_PEER_MS 500
+#define DEMOTE_FINAL                                                                               \
+	"final_position" /* in the record: a replica had received this at the demotion */
 
 /*
  * A commit that waits for its acknowledgement must get it: if its client were killed, the commit
@@ -38,31 +43,11 @@ static int demote_await_acknowledgements(struct context *ctx)
 	return r;
 }
 
-/*
- * Kills all clients but this one, the server's threads and the replicas. One KILL each, since KILL
- * USER waits until each of them has ended.
- */
 static int demote_kill_clients(struct context *ctx)
 {
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = demote_await_acknowledgements(ctx);
+	const int r = demote_await_acknowledgements(ctx);
 
-	if (r)
-		return r;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT id FROM information_schema.processlist "
-		    "WHERE id <> CONNECTION_ID() AND command NOT LIKE 'Binlog Dump%%' "
-		    "AND command NOT IN ('Daemon', 'Slave_IO', 'Slave_SQL', 'Slave_worker') "
-		    "AND user NOT IN ('system user', 'event_scheduler')");
-
-	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
-		const long long id = rows_number(&rows, i, "id", -1);
-
-		/* The client may have disconnected itself. */
-		if (id > 0 && context_execute(ctx, "KILL %lld", id))
-			r = sql_error(ctx->sql) == 1094 ? 0 : -EIO;
-	}
-	return r;
+	return r ? r : sessions_kill(ctx);
 }
 
 /*
@@ -85,25 +70,61 @@ static int demote_refuse_writes(struct context *ctx, pid_t server)
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->refuse);
 }
 
-/*
- * Waits until one node that may acknowledge has applied everything. A writer alone in sync has none
- * to wait for.
- */
+static bool demote_is_replicated(struct context *ctx)
+{
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const struct deadline visit = deadline_within(&ctx->deadline, DEMOTE_PEER_MS);
+		const struct config_node *node = &ctx->nodes.nodes[i];
+		AUTO_VIEW struct view theirs = {.lag = 0};
+
+		if (strcmp(node->name, ctx->self) &&
+		    node_names_has(&ctx->ledger.acks, node->name) &&
+		    !context_view_peer(ctx, node, &visit, &theirs) &&
+		    gtid_covers(&theirs.received, &ctx->view.executed))
+			return true;
+	}
+	return false;
+}
+
+/* Waits until any replica has received every transaction, unless none is in sync. */
 static int demote_await_replica(struct context *ctx)
 {
-	const struct node_names *acks = &ctx->state.ledger.acks;
-	int r = context_look(ctx);
+	AUTO_BUF struct buf position = BUF_INIT;
 
-	if (r || ctx->state.ledger.sync.count <= 1)
-		return r;
-	r = -ENOENT;
-	for (size_t i = 0; r && i < ctx->nodes.count; i++) {
-		const struct config_node *node = &ctx->nodes.nodes[i];
-
-		if (strcmp(node->name, ctx->self) && node_names_has(acks, node->name))
-			r = context_await_peer(ctx, node, &ctx->view.executed, &ctx->deadline);
+	if (!context_is_primary(ctx))
+		return 0;
+	while (ctx->ledger.sync.count > 1 && !demote_is_replicated(ctx)) {
+		if (deadline_passed(&ctx->deadline))
+			return fault_set(
+				ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
+				"no replica confirmed the last transactions within retire_timeout");
+		(void)poll(NULL, 0, DEMOTE_POLL_MS);
 	}
-	return r;
+	*ctx->fault = FAULT_INIT;
+	gtid_print(&ctx->view.executed, &position);
+	if (!buf_error(&position) && !context_is_dual_primary(ctx))
+		call_keep(ctx->call, DEMOTE_FINAL, position.data);
+	return 0;
+}
+
+int demote_publish_position(struct context *ctx)
+{
+	const char *position = record_get(&ctx->call->record, DEMOTE_FINAL);
+	AUTO_GTID struct gtid_set final = GTID_SET_INIT(ctx->view.executed.flavour);
+	struct ledger next;
+	int r;
+
+	if (!position || !context_is_primary(ctx) || gtid_parse(&final, position) ||
+	    gtid_compare(&final, &ctx->view.executed) != GTID_EQUAL)
+		return 0;
+	r = context_read_ledger(ctx);
+	if (!r)
+		r = context_require_quorum(ctx);
+	if (r || !context_is_primary(ctx) || ctx->ledger.trust != LEDGER_CURRENT)
+		return r;
+	next = ctx->ledger;
+	ledger_set_floor(&next, &final);
+	return context_write_ledger(ctx, &next);
 }
 
 int demote_stop_writes(struct context *ctx, pid_t server)
@@ -112,6 +133,12 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 
 	if (!r)
 		r = demote_kill_clients(ctx);
+	/* read_only does not stop a privileged event, and one may have started since the kill. */
+	if (!r && ctx->ledger.epoch) {
+		r = events_disable(ctx);
+		if (!r)
+			r = demote_kill_clients(ctx);
+	}
 	if (!r)
 		r = context_look(ctx);
 	return !r && ctx->view.semi_waiting ? -EBUSY : r;
@@ -121,6 +148,11 @@ static int demote_in_order(struct context *ctx, pid_t server)
 {
 	int r = context_look(ctx);
 
+	if (!r && context_is_clustered(ctx) && context_is_primary(ctx) &&
+	    primary_publish_events(ctx)) {
+		context_log_fault(ctx, LOG_WARNING);
+		r = context_connect(ctx, server);
+	}
 	if (!r)
 		r = demote_stop_writes(ctx, server);
 	if (!r)

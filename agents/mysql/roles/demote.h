@@ -27,3 +27,9 @@ int demote_server(struct context *ctx);
  * no commit waits for an acknowledgement. 0, or -errno after the deadline of the context.
  */
 int demote_stop_writes(struct context *ctx, pid_t server);
+
+/*
+ * Stores the final position of a demoted primary that is about to stop and so cannot vote. Returns 0,
+ * or -errno with the fault set.
+ */
+int demote_publish_position(struct context *ctx);

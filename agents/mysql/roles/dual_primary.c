@@ -8,6 +8,7 @@
 
 #include "base/fault.h"
 #include "mysql/context.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/roles/source.h"
@@ -66,11 +67,8 @@ int dual_primary_join(struct context *ctx)
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = context_read_ledger_if_quorate(ctx);
+	int r = context_view_peer(ctx, dual_primary_other(ctx), &visit, &theirs);
 
-	if (r)
-		return r;
-	r = context_view_peer(ctx, dual_primary_other(ctx), &visit, &theirs);
 	if (!r && theirs.read_only && dual_primary_other_starts(ctx))
 		return fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
 				 "%s begins: this node writes when it is in sync with it",
@@ -83,7 +81,9 @@ int dual_primary_join(struct context *ctx)
 		return fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
 				 "%s accepts writes, and this node is not in sync with it yet",
 				 dual_primary_other(ctx)->name);
-	r = context_await_own(ctx, &theirs.executed);
+	r = proof_require(ctx);
+	if (!r)
+		r = context_await_own(ctx, &theirs.executed);
 	if (!r)
 		r = dual_primary_set_numbers(ctx);
 	if (!r)
@@ -100,7 +100,7 @@ int dual_primary_follow(struct context *ctx)
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r;
 
-	if (ctx->view.receiving || ctx->view.connecting || ctx->view.sql_error)
+	if (ctx->view.receiving || view_is_reconnecting(&ctx->view) || ctx->view.sql_error)
 		return 0;
 	r = context_view_peer(ctx, other, &visit, &theirs);
 	if (r || theirs.read_only) {
@@ -110,31 +110,31 @@ int dual_primary_follow(struct context *ctx)
 	r = context_read_ledger(ctx);
 	if (!r)
 		r = semisync_set_replica(ctx, node_names_has(&ctx->ledger.acks, ctx->self));
-	if (!r && ctx->view.applying) /* only the receiver has stopped: its relay log is kept */
+	if (!r && ctx->view.applying && !ctx->view.io_error) /* this keeps the relay log */
 		return context_execute(ctx, "%s", ctx->dialect->start_io);
+	if (!r && (ctx->view.applying || ctx->view.connecting)) {
+		if (!gtid_covers(&ctx->view.executed, &ctx->view.received))
+			return 0;
+		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+	}
 	return r ? r : replica_attach(ctx, other, source_position_of_writer(ctx, &theirs));
 }
 
-int dual_primary_lead(struct context *ctx, const char *nodes)
+int dual_primary_lead(struct context *ctx, bool stopped)
 {
 	const struct config_node *other = dual_primary_other(ctx);
-	struct node_names none = {.count = 0};
 	struct ledger next;
 	int r = context_read_ledger(ctx);
 
-	if (r || !config_names(nodes, other->name) || strcmp(ctx->ledger.writer, other->name) != 0)
+	if (r || context_other_primary(ctx) != other || !context_is_primary(ctx))
 		return r;
 	if (!node_names_has(&ctx->ledger.sync, ctx->self))
 		return fault_set(ctx->fault, FAULT_GENERIC, -EPERM,
-				 "%s is gone, and this node was not in sync with it", other->name);
-	r = context_read_ledger_if_quorate(ctx);
-	if (r)
+				 "cannot continue without %s: this node is not in sync with it",
+				 other->name);
+	r = context_require_quorum(ctx);
+	if (r || (!stopped && !node_names_has(&ctx->members, other->name)))
 		return r;
-	next = ledger_elect(&ctx->ledger, ctx->self, &none);
-	r = context_write_ledger(ctx, &next);
-	if (r)
-		return r;
-	log_line(&ctx->call->log, LOG_WARNING,
-		 "alone in sync from now on: commits wait for no replica");
-	return semisync_set_writer(ctx, false);
+	next = ledger_elect(&ctx->ledger, ctx->self, &ctx->ledger.acks);
+	return context_write_ledger(ctx, &next);
 }

@@ -36,7 +36,7 @@ int dual_primary_join(struct context *ctx);
 int dual_primary_follow(struct context *ctx);
 
 /*
- * Pacemaker has stopped one of these nodes (between blanks). If that was the ledger's writer, this
- * node takes its place.
+ * Makes the second primary the first, in a new epoch, because Pacemaker has stopped the other node or
+ * because that node no longer acknowledges. Returns 0, or -errno with the fault set.
  */
-int dual_primary_lead(struct context *ctx, const char *nodes);
+int dual_primary_lead(struct context *ctx, bool stopped);

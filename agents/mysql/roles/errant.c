@@ -263,45 +263,81 @@ static int errant_forget(struct context *ctx, const struct view *writer,
 static int errant_refuse(struct context *ctx, const char *why)
 {
 	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-			 "what this server has alone can't be taken back: %s", why);
+			 "cannot roll back errant transactions: %s", why);
 }
 
-int errant_take_back(struct context *ctx, const struct view *writer)
+/* Finds the last position that this server shares with the primary. */
+static int errant_find_common(struct context *ctx, const struct view *primary,
+			      struct gtid_set *common)
 {
-	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_RELAY struct relay tail = {.undrained = false};
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
-	const char *image;
+	const struct view *v = &ctx->view;
+
+	if (v->errant && view_contains(primary, &v->applied))
+		return gtid_unite(common, &v->applied) ? errant_no_memory(ctx) : 0;
+	if (binlog_state_common(&v->binlog_state, &primary->binlog_state, common))
+		return errant_refuse(ctx, "the history of the primary does not go back far enough");
+	return 0;
+}
+
+/* Returns why flashback cannot undo the tail, or NULL. */
+static const char *errant_obstacle(const struct relay *tail, const char *image)
+{
+	if (tail->interleaved)
+		return "replicated transactions were applied after them";
+	if (tail->unprintable)
+		return ERRANT_UNPRINTABLE;
+	if (tail->statements)
+		return "they contain statements other than row changes";
+	if (tail->maintenance < tail->count && (!image || strcasecmp(image, "FULL") != 0))
+		return "binlog_row_image is not FULL";
+	return NULL;
+}
+
+/* Saves the tail, and undoes it if it changed data. */
+static int errant_remove(struct context *ctx, const struct errant_home *home,
+			 const struct relay *tail, const char *image)
+{
+	const char *obstacle = errant_obstacle(tail, image);
 	int r;
 
-	if (ctx->dialect->gtid != GTID_MARIADB)
-		return errant_refuse(ctx, "MySQL has no flashback");
-	if (binlog_state_common(&ctx->view.binlog_state, &writer->binlog_state, &common))
-		return errant_refuse(ctx, "the writer's binary logs don't go back far enough");
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT @@global.log_bin_index AS path, @@global.binlog_row_image AS image");
+	if (!obstacle && tail->maintenance == tail->count)
+		return 0;
+	r = errant_save(ctx, home, tail);
+	if (r)
+		return r;
+	return obstacle ? errant_refuse(ctx, obstacle) : errant_undo(ctx, home, tail);
+}
+
+int errant_rollback(struct context *ctx, const struct view *primary, bool flashback)
+{
+	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
+	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
+	AUTO_RELAY struct relay tail = {.undrained = false};
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r = errant_find_common(ctx, primary, &common);
+
+	if (!r)
+		r = sql_ask(
+			ctx->sql, &ctx->deadline, ctx->fault, &rows,
+			"SELECT @@global.log_bin_index AS path, @@global.binlog_row_image AS image");
 	home.logs.index = rows_get(&rows, 0, "path");
-	image = rows_get(&rows, 0, "image");
-	if (!r && (!home.logs.index || !image || strcasecmp(image, "FULL") != 0))
-		r = errant_refuse(ctx, "binlog_row_image is not FULL");
+	if (r || !home.logs.index)
+		return r ? r : errant_refuse(ctx, "the binary log is off");
+	r = errant_open(ctx, &home);
 	if (!r)
-		r = errant_open(ctx, &home);
+		r = relay_read_tail(&tail, &home.logs, &primary->binlog_state, ctx->fault);
+	if (!r && (!tail.undrained || tail.count < (uint64_t)ctx->view.errant))
+		r = errant_refuse(ctx, "they were purged from the binary log");
+	if (!r && !flashback && tail.maintenance < tail.count)
+		r = errant_refuse(ctx,
+				  "they change data, which requires rejoin=auto and a restart");
 	if (!r)
-		r = relay_read_tail(&tail, &home.logs, &writer->binlog_state, ctx->fault);
-	if (!r && !tail.undrained)
-		r = errant_refuse(ctx, "it is not in the binary log any more");
+		r = errant_remove(ctx, &home, &tail, rows_get(&rows, 0, "image"));
 	if (!r)
-		r = errant_save(ctx, &home, &tail);
-	if (!r && tail.unprintable)
-		r = errant_refuse(ctx, ERRANT_UNPRINTABLE);
-	if (!r && tail.statements)
-		r = errant_refuse(ctx, "it is more than changes of rows");
+		r = errant_forget(ctx, primary, &common);
 	if (!r)
-		r = errant_undo(ctx, &home, &tail);
-	if (!r)
-		r = errant_forget(ctx, writer, &common);
-	if (!r)
-		log_line(&ctx->call->log, LOG_WARNING, "they are undone here");
+		log_line(&ctx->call->log, LOG_WARNING,
+			 "rolled back errant transactions %s to %s on this node", tail.from,
+			 tail.to);
 	return r ? r : context_look(ctx);
 }

@@ -8,6 +8,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 struct binlog_state;
 struct context;
 struct view;
@@ -20,9 +22,8 @@ struct view;
 int errant_keep(struct context *ctx, const struct binlog_state *theirs);
 
 /*
- * Of the own server, which runs and is read-only: keeps the transactions that the writer lacks, and
- * undoes them (mariadb-binlog --flashback), in the binary log and the positions too. 0 when the
- * server can follow the writer. -ESTALE with the fault set, and nothing changed, when they can't be
- * undone: they are more than changes of rows, or the binary logs do not go back far enough.
+ * Removes the transactions that the primary lacks from the history of the running, read-only server.
+ * Maintenance statements are dropped. With flashback, row changes are saved and undone too. Returns 0,
+ * or -errno with the fault set; after -ESTALE (they cannot be removed) the server is unchanged.
  */
-int errant_take_back(struct context *ctx, const struct view *writer);
+int errant_rollback(struct context *ctx, const struct view *primary, bool flashback);

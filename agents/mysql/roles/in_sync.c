@@ -8,224 +8,218 @@
 
 #include "base/fault.h"
 #include "mysql/context.h"
-#include "mysql/roles/dual_primary.h"
-#include "mysql/roles/replica.h"
+#include "mysql/ledger/tools.h"
 #include "mysql/roles/semisync.h"
-#include "mysql/server/dialect.h"
+#include "mysql/roles/votes.h"
+#include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
 #define IN_SYNC_POLL_MS 20
-#define IN_SYNC_MONITOR_MS 1000 /* that a monitor spends on nodes that are not in sync */
 
-static bool in_sync_is_other(const struct context *ctx, const struct config_node *node)
+static bool in_sync_is_connected(const struct context *ctx, const struct view *theirs)
 {
-	return strcmp(node->name, ctx->self) != 0;
+	return theirs->receiving && theirs->semi_replica &&
+	       context_has_source(theirs, config_find_node(&ctx->nodes, ctx->self));
 }
 
-int in_sync_admit(struct context *ctx, const char *nodes)
+/* ctx->view must be newer than theirs, or replicated transactions would appear errant. */
+static bool in_sync_is_unfit(const struct context *ctx, const struct view *theirs)
 {
-	struct ledger next;
-	int r = context_read_ledger(ctx);
-
-	next = ctx->ledger;
-	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
-		const struct config_node *node = &ctx->nodes.nodes[i];
-
-		if (in_sync_is_other(ctx, node) && config_names(nodes, node->name))
-			r = ledger_admit(&next, ctx->self, node->name);
-	}
-	if (r == -EPERM) /* another node is the writer by the ledger, and decides */
-		return 0;
-	return r || next.acks.count == ctx->ledger.acks.count ? r :
-								context_write_ledger(ctx, &next);
+	if (context_is_dual_primary(ctx))
+		return false;
+	return !theirs->read_only || (theirs->sql_error && !theirs->applying) ||
+	       theirs->io_error == VIEW_SOURCE_FATAL || view_has_errant(theirs, &ctx->view);
 }
 
-/*
- * Waits until the node has received all that this writer has. theirs is an earlier view of it, and
- * the last one afterwards. What is received counts, not what is applied: the relay log of a node in
- * the ledger's sets is never purged unapplied.
- */
-static int in_sync_await_receipt(struct context *ctx, const struct config_node *node,
-				 const struct deadline *deadline, struct view *theirs)
+/* A relay log is enough, except on a node that will accept writes as soon as it is in sync. */
+static bool in_sync_has(const struct context *ctx, const struct view *theirs,
+			const struct gtid_set *position)
 {
-	int r = 0;
+	const bool joins_as_primary = context_is_dual_primary(ctx) && theirs->read_only;
 
-	while (!r && !gtid_covers(&theirs->received, &ctx->view.executed)) {
-		if (deadline_passed(deadline))
-			return fault_set(ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
-					 "%s has not received everything yet", node->name);
+	return gtid_covers(joins_as_primary ? &theirs->executed : &theirs->received, position);
+}
+
+/* Queries the node until it has the position. Returns the result of the first query. */
+static int in_sync_query(struct context *ctx, const struct config_node *node,
+			 const struct gtid_set *position, long long patience_ms,
+			 struct view *theirs)
+{
+	const struct deadline patience = deadline_within(&ctx->deadline, patience_ms);
+	const int r = context_view_peer(ctx, node, &patience, theirs);
+
+	while (!r && (in_sync_is_connected(ctx, theirs) && !in_sync_has(ctx, theirs, position))) {
+		struct view later;
+
 		(void)poll(NULL, 0, IN_SYNC_POLL_MS);
+		if (deadline_passed(&patience))
+			break;
+		if (context_view_peer(ctx, node, &patience, &later)) {
+			view_release(&later);
+			break;
+		}
 		view_release(theirs);
-		r = context_view_peer(ctx, node, deadline, theirs);
+		*theirs = later;
 	}
+	*ctx->fault = FAULT_INIT;
 	return r;
 }
 
-/*
- * A commit may be on the leaving node and this writer only. The remaining nodes must receive it
- * first.
- */
-static int in_sync_check_remaining(struct context *ctx, const struct ledger *next)
+static int in_sync_observe_node(struct context *ctx, const struct config_node *node,
+				const struct gtid_set *position, long long patience_ms,
+				struct sync_facts *facts)
+{
+	const bool member = node_names_has(&ctx->members, node->name);
+	AUTO_VIEW struct view theirs = {.lag = 0};
+	int r = in_sync_query(ctx, node, position, patience_ms, &theirs);
+
+	if (!r || r == -EUSERS || r == -EACCES || (r == -ETIMEDOUT && member))
+		(void)node_names_add(&facts->running, node->name);
+	else if (!member && !node_names_has(&facts->unfenced, node->name))
+		(void)node_names_add(&facts->stopped, node->name);
+	if (r)
+		return 0;
+	r = context_look(ctx);
+	if (r)
+		return r;
+	if (in_sync_is_unfit(ctx, &theirs))
+		(void)node_names_add(&facts->unfit, node->name);
+	if (!in_sync_is_connected(ctx, &theirs))
+		return 0;
+	(void)node_names_add(&facts->connected, node->name);
+	if (in_sync_has(ctx, &theirs, position))
+		(void)node_names_add(&facts->caught_up, node->name);
+	return 0;
+}
+
+/* Fills in the facts about the replicas, and the position with which they were compared. */
+static int in_sync_observe(struct context *ctx, long long patience_ms, struct sync_facts *facts,
+			   struct gtid_set *position)
 {
 	int r = context_look(ctx);
 
+	facts->waits = ctx->view.semi_writer;
+	if (!r && gtid_unite(position, &ctx->view.executed))
+		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
-		AUTO_VIEW struct view theirs = {.lag = 0};
 
-		if (!in_sync_is_other(ctx, node) || !node_names_has(&next->acks, node->name))
-			continue;
-		r = context_view_peer(ctx, node, &ctx->deadline, &theirs);
-		if (!r)
-			r = in_sync_await_receipt(ctx, node, &ctx->deadline, &theirs);
+		if (strcmp(node->name, ctx->self) && !node_names_has(&facts->stopped, node->name) &&
+		    !node_names_has(&facts->starting, node->name) &&
+		    (node_names_has(&ctx->members, node->name) ||
+		     node_names_has(&ctx->ledger.acks, node->name)))
+			r = in_sync_observe_node(ctx, node, position, patience_ms, facts);
 	}
 	return r;
 }
 
-int in_sync_remove(struct context *ctx, const char *nodes)
+static int in_sync_observe_cluster(struct context *ctx, struct sync_facts *facts)
 {
-	struct ledger next;
-	int r = context_read_ledger(ctx);
+	const int r = context_require_quorum(ctx);
 
-	next = ctx->ledger;
-	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
-		const struct config_node *node = &ctx->nodes.nodes[i];
+	/* With two_node, both halves of a split cluster have quorum until one is fenced. */
+	facts->majority = ctx->members.count > 1;
+	facts->unfenced.count = 0;
+	for (size_t i = 0; !r && i < ctx->ledger.acks.count; i++) {
+		const char *node = ctx->ledger.acks.names[i];
 
-		if (in_sync_is_other(ctx, node) && config_names(nodes, node->name))
-			r = ledger_leave(&next, ctx->self, node->name);
-	}
-	if (r || next.acks.count == ctx->ledger.acks.count)
-		return r == -EPERM ? 0 : r;
-	r = in_sync_check_remaining(ctx, &next);
-	if (!r) /* the nodes that leave might be the majority of the cluster */
-		r = context_read_ledger_if_quorate(ctx);
-	if (!r)
-		r = context_write_ledger(ctx, &next);
-	if (!r && next.sync.count == 1) {
-		log_line(&ctx->call->log, LOG_WARNING,
-			 "alone in sync from now on: commits wait for no replica");
-		r = semisync_set_writer(ctx, false);
+		if (!node_names_has(&ctx->members, node) &&
+		    !node_names_has(&facts->stopped, node) &&
+		    !tools_node_is_down(node, &ctx->deadline))
+			(void)node_names_add(&facts->unfenced, node);
 	}
 	return r;
 }
 
 /*
- * From here on all commits wait. A node that has all earlier ones and acknowledges the new ones has
- * them all.
+ * A node that waits for a full copy, or was removed from node_list and stopped, can never vote. It
+ * would block every election if it stayed in acks.
  */
-static int in_sync_add_one(struct context *ctx, struct ledger *next, const struct config_node *node,
-			   const struct deadline *deadline)
+static void in_sync_observe_watchers(struct context *ctx, struct sync_facts *facts)
 {
-	CLEANUP(view_release) struct view theirs = {.lag = 0};
-	int r = context_view_peer(ctx, node, deadline, &theirs);
+	AUTO_VOTES struct votes votes = {.count = 0};
+	struct node_names unlisted = ctx->ledger.acks;
 
-	if (!r && (!theirs.receiving || !theirs.semi_replica || !theirs.read_only))
-		return -EAGAIN;
-	if (!r)
-		r = semisync_set_writer(ctx, true);
-	if (!r)
-		r = context_look(ctx);
-	/*
-	 * The second of two writers must have applied everything: in sync, it accepts writes at
-	 * once.
-	 */
-	if (!r && context_is_dual_primary(ctx))
-		r = context_await_peer(ctx, node, &ctx->view.executed, deadline);
-	else if (!r)
-		r = in_sync_await_receipt(ctx, node, deadline, &theirs);
-	return r ? r : ledger_join(next, ctx->self, node->name);
-}
-
-static int in_sync_add_until(struct context *ctx, const struct deadline *deadline)
-{
-	struct ledger next = ctx->ledger;
-	int r;
-
-	if (strcmp(next.writer, ctx->self))
-		return 0;
-	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		const struct config_node *node = &ctx->nodes.nodes[i];
-
-		if (!in_sync_is_other(ctx, node) || node_names_has(&next.sync, node->name))
-			continue;
-		if (!node_names_has(&next.acks, node->name))
-			(void)ledger_admit(&next, ctx->self, node->name);
-		else if (in_sync_add_one(ctx, &next, node, deadline))
-			log_line(&ctx->call->log, LOG_INFO, "%s is not in sync yet: %s", node->name,
-				 ctx->fault->reason);
-		*ctx->fault = FAULT_INIT;
+	for (size_t i = 0; i < ctx->nodes.count; i++)
+		node_names_remove(&unlisted, ctx->nodes.nodes[i].name);
+	votes_ask_watchers(ctx, &votes);
+	for (size_t i = 0; i < votes.report_count; i++) {
+		node_names_remove(&unlisted, votes.reports[i].vote.node);
+		if (votes.reports[i].copying)
+			(void)node_names_add(&facts->stopped, votes.reports[i].vote.node);
 	}
-	if (next.acks.count != ctx->ledger.acks.count ||
-	    next.sync.count != ctx->ledger.sync.count) {
-		r = context_write_ledger(ctx, &next);
-		if (r)
-			return r;
-		log_line(&ctx->call->log, LOG_INFO, "%zu nodes are in sync", next.sync.count);
-	}
-	r = context_look(ctx);
-	if (!r && next.sync.count == 1 && ctx->view.semi_writer && !ctx->view.semi_clients)
-		r = semisync_set_writer(ctx, false);
-	return r;
+	for (size_t i = 0; i < unlisted.count; i++)
+		(void)node_names_add(&facts->stopped, unlisted.names[i]);
 }
 
-int in_sync_add(struct context *ctx)
+static void in_sync_log(const struct context *ctx, const struct node_names *before)
 {
-	int r = context_read_ledger(ctx);
+	AUTO_BUF struct buf names = BUF_INIT;
 
-	return r ? r : in_sync_add_until(ctx, &ctx->deadline);
+	if (node_names_equal(before, &ctx->ledger.sync))
+		return;
+	node_names_print(&ctx->ledger.sync, &names);
+	log_line(&ctx->call->log,
+		 node_names_include(&ctx->ledger.sync, before) ? LOG_INFO : LOG_WARNING,
+		 "the in-sync set is now %s", names.data);
 }
 
-int in_sync_monitor_writer(struct context *ctx)
+/* The cluster may have split while the state was written, so membership is checked again. */
+static int in_sync_release(struct context *ctx, struct sync_facts *facts)
 {
-	const struct deadline glance = deadline_within(&ctx->deadline, IN_SYNC_MONITOR_MS);
-	int r = context_is_dual_primary(ctx) ? dual_primary_follow(ctx) : 0;
+	const int r = in_sync_observe_cluster(ctx, facts);
 
+	if (r || !sync_plan_may_commit_alone(&ctx->ledger, facts))
+		return r;
+	log_line(&ctx->call->log, LOG_WARNING,
+		 "no replica is in sync: commits no longer wait for an acknowledgement");
+	return ctx->sql ? semisync_set_writer(ctx, false) :
+			  watcher_client_release(ctx->call, &ctx->deadline);
+}
+
+/* Returns 1 if commits have just started to wait, so that another pass can add replicas. */
+static int in_sync_pass(struct context *ctx, struct sync_facts facts, long long patience_ms)
+{
+	AUTO_GTID struct gtid_set position = GTID_SET_INIT(ctx->view.executed.flavour);
+	const struct node_names before = ctx->ledger.sync;
+	struct sync_plan plan;
+	int r = 0;
+
+	facts.waits = ctx->view.semi_writer;
+	if (!facts.stalled)
+		r = in_sync_observe(ctx, patience_ms, &facts, &position);
 	if (r)
 		return r;
-	if (ctx->state.ledger.sync.count >= ctx->nodes.count)
-		return 0;
-	r = context_read_ledger(ctx);
-	return r ? r : in_sync_add_until(ctx, &glance);
+	plan = sync_plan_make(&ctx->ledger, &facts);
+	if (!node_names_include(&before, &plan.ledger.sync))
+		ledger_set_floor(&plan.ledger, &position);
+	r = context_write_ledger(ctx, &plan.ledger);
+	in_sync_log(ctx, &before);
+	if (r || plan.waits == facts.waits)
+		return r;
+	if (!plan.waits)
+		return in_sync_release(ctx, &facts);
+	r = semisync_set_writer(ctx, true);
+	return r ? r : 1;
 }
 
-/* The receiver goes on with its former source, even after that became a replica. */
-static int in_sync_follow_new_writer(struct context *ctx)
+int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long long patience_ms)
 {
-	const struct config_node *writer;
+	struct sync_facts facts = *known;
 	int r = context_read_ledger(ctx);
 
-	writer = config_find_node(&ctx->nodes, ctx->ledger.writer);
-	if (r || !writer || !in_sync_is_other(ctx, writer))
+	if (r || !context_is_primary(ctx) || strcmp(ctx->ledger.writer, ctx->self) != 0)
 		return r;
-	r = replica_follow(ctx, writer);
-	return r == -EAGAIN ? 0 : r;
-}
-
-int in_sync_monitor_replica(struct context *ctx)
-{
-	const struct view *v = &ctx->view;
-	const struct config_node *writer = config_find_node(&ctx->nodes, ctx->state.ledger.writer);
-	const struct deadline glance = deadline_within(&ctx->deadline, IN_SYNC_MONITOR_MS);
-	CLEANUP(view_release) struct view theirs = {.lag = 0};
-	int r;
-
-	if (!v->has_source || !v->applying || !writer || !in_sync_is_other(ctx, writer))
-		return 0;
-	if (v->outdated)
-		return in_sync_follow_new_writer(ctx);
-	if (v->receiving && v->semi_replica)
-		return 0;
-	if (!v->receiving && v->connecting)
-		return 0;
-	r = context_view_peer(ctx, writer, &glance, &theirs);
-	if (r || theirs.read_only) {
-		*ctx->fault = FAULT_INIT;
-		return 0; /* the writer is ending; Pacemaker decides about it */
-	}
-	r = context_read_ledger(ctx);
-	if (!r && ctx->ledger.epoch == ctx->state.ledger.epoch)
-		r = semisync_set_replica(ctx, node_names_has(&ctx->ledger.acks, ctx->self));
-	if (!r && v->receiving)
-		r = context_execute(ctx, "%s", ctx->dialect->stop_io);
-	return r ? r : context_execute(ctx, "%s", ctx->dialect->start_io);
+	if (ctx->option_stale)
+		log_line(
+			&ctx->call->log, LOG_WARNING,
+			"restoring the replication state in the CIB: the option was rolled back, edited or deleted");
+	if (!facts.stalled)
+		in_sync_observe_watchers(ctx, &facts);
+	r = in_sync_observe_cluster(ctx, &facts);
+	if (!r)
+		r = in_sync_pass(ctx, facts, patience_ms);
+	if (r > 0)
+		r = in_sync_pass(ctx, facts, patience_ms);
+	return r < 0 ? r : 0;
 }

@@ -1,25 +1,20 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The in-sync set between changes of roles.
- *
- * The writer admits nodes before they start, adds them to the set when they have received
- * everything, and removes them when Pacemaker has stopped or fenced them. A replica starts its
- * receiver again when a transition that had frozen it was given up.
+ * Maintains the in-sync set on the primary: queries the replicas, lets ledger/sync_plan.h decide,
+ * stores the result, and then turns semi-synchronous replication on or off. Needs the instance lock.
  */
 #pragma once
 
+#include "mysql/ledger/sync_plan.h"
+
 struct context;
 
-/* The nodes are between blanks, as in Pacemaker's notifications. 0 or -errno. */
-int in_sync_admit(struct context *ctx, const char *nodes);
-int in_sync_remove(struct context *ctx, const char *nodes);
+#define IN_SYNC_MONITOR_MS 1000 /* for a replica to catch up, in a monitor */
+#define IN_SYNC_NOTIFY_MS 2000	/* the same in a notification */
 
 /*
- * The writer adds the nodes that have caught up, and waits for each until the deadline of the
- * context. A node that has not caught up is no failure: 0 unless the ledger could not be written.
+ * known holds what the caller knows: stalled, overdue, on_hold, stopped and starting. Stalled commits
+ * are released even without ctx->sql, through the watcher. Does nothing unless the replication state
+ * names this node as the primary. Returns 0, or -errno with the fault set.
  */
-int in_sync_add(struct context *ctx);
-
-/* What a monitor does, with a new ctx->view; nothing in a healthy cluster. 0 or -errno. */
-int in_sync_monitor_writer(struct context *ctx);
-int in_sync_monitor_replica(struct context *ctx);
+int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long long patience_ms);

@@ -32,6 +32,7 @@
 #define ORIGIN_MARK 0x0fffffffU
 
 #define ORIGIN_KEPT "quorate.before-" /* prefix of a binary log that was put aside */
+#define ORIGIN_INFO_LIMIT 65536U
 #define ORIGIN_PURGE_TRIES 100
 #define ORIGIN_PURGE_POLL_MS 20
 
@@ -82,6 +83,33 @@ static int origin_declare_purged(struct context *ctx)
 	return r ? r : context_look(ctx);
 }
 
+/*
+ * A restored mariadb-backup has no binary log, and its gtid_slave_pos is out of date if it was taken on
+ * a primary. Adds the position from the backup's information file, if there is one.
+ */
+static void origin_add_backup_position(const struct context *ctx, struct gtid_set *position)
+{
+	static const char *const names[] = {"mariadb_backup_info", "xtrabackup_info"};
+	static const char label[] = "GTID of the last change '";
+	AUTO_CLOSE int dir = -1;
+
+	if (owned_dir_open(ctx->config->datadir, &dir))
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
+		AUTO_BUF struct buf text = BUF_INIT;
+		char *found = owned_dir_read(dir, names[i], ORIGIN_INFO_LIMIT, &text) ?
+				      NULL :
+				      strstr(text.data, label);
+
+		if (!found)
+			continue;
+		found += strlen(label);
+		if (!gtid_parse(&backup, strsep(&found, "'")))
+			(void)gtid_unite(position, &backup);
+	}
+}
+
 int origin_declare(struct context *ctx)
 {
 	AUTO_BUF struct buf state = BUF_INIT;
@@ -100,6 +128,8 @@ int origin_declare(struct context *ctx)
 	r = origin_look(ctx, &data);
 	if (r || !data.names)
 		return r;
+	if (ctx->ledger.epoch)
+		origin_add_backup_position(ctx, &ctx->view.applied);
 	gtid_print(&ctx->view.applied, &state);
 	if (!state.length)
 		buf_addf(&state, "0-%" PRIu32 "-1", ORIGIN_SERVER | (data.mark & ORIGIN_MARK));
@@ -157,7 +187,7 @@ int origin_meets(struct context *ctx, const struct config_node *writer, const st
 {
 	const bool known = ctx->dialect->gtid == GTID_MARIADB ?
 				   origin_knows(&theirs->binlog_state, &ctx->view.executed) :
-				   gtid_covers(&theirs->executed, &ctx->view.executed);
+				   !view_has_errant(&ctx->view, theirs);
 
 	return known || context_is_dual_primary(ctx) ? 0 : origin_refuse(ctx, writer->name);
 }
@@ -364,7 +394,7 @@ int origin_begin_log(struct context *ctx)
 	struct logfile_set logs;
 	int r;
 
-	if (!user || ctx->dialect->gtid != GTID_MARIADB || ctx->state.ledger.epoch || ctx->guessed)
+	if (!user || ctx->dialect->gtid != GTID_MARIADB)
 		return 0;
 	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
 		    "SELECT @@global.log_bin_index AS path");

@@ -8,13 +8,15 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "host/spawn.h"
 #include "mysql/context.h"
-#include "mysql/ledger/cib.h"
+#include "mysql/copy/staging.h"
 #include "mysql/ledger/state_machine.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant_file.h"
+#include "mysql/roles/events.h"
+#include "mysql/roles/origin.h"
 #include "mysql/roles/promotion_timing.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/roles/votes.h"
@@ -22,6 +24,7 @@
 #include "ocf/call.h"
 
 #define PROMOTE_POLL_MS 100
+#define PROMOTE_RECHECK_NS 1000000000LL /* after this long, the membership is read again */
 
 /*
  * Each of two writers may lack transactions of the other's domain. They are fetched before the
@@ -77,9 +80,6 @@ static int promote_catch_up(struct context *ctx, struct votes *votes, struct nod
 	int r = promote_vote(ctx, votes, &outcome, &best);
 
 	promotion_timing_note(timing, PHASE_VOTES);
-	/* Transactions that were fetched by a wrong ledger could not be undone. */
-	if (!r && outcome != ELECTION_WON)
-		r = context_confirm_ledger(ctx);
 	if (r)
 		return r;
 	if (outcome != ELECTION_WON && outcome != ELECTION_BEHIND)
@@ -103,7 +103,7 @@ static bool promote_is_first(struct context *ctx, struct votes *votes)
 	if (votes->count < 2)
 		return true;
 	gtid_release(&votes->list[1].received);
-	if (!strcmp(ctx->nodes.nodes[0].name, ctx->self))
+	if (!dual_primary_is_second(ctx) || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
 		return true;
 	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s begins", votes->list[1].node);
 	return false;
@@ -115,15 +115,13 @@ bool promote_is_possible(struct context *ctx)
 	const struct election_vote *best = NULL;
 	enum election_outcome outcome = ELECTION_INCOMPLETE;
 
+	if (proof_require(ctx))
+		return false;
 	votes_ask_watchers(ctx, &votes);
 	if (!votes_collect(ctx, &votes) &&
 	    (!context_is_dual_primary(ctx) || promote_is_first(ctx, &votes)))
 		outcome = election_decide(&ctx->ledger, ctx->self, votes.list, votes.count, &best,
 					  ctx->fault);
-	if (outcome != ELECTION_WON && outcome != ELECTION_BEHIND)
-		log_line(&ctx->call->log, LOG_INFO, "can't be promoted yet: %s",
-			 ctx->fault->reason);
-	*ctx->fault = FAULT_INIT;
 	return outcome == ELECTION_WON || outcome == ELECTION_BEHIND;
 }
 
@@ -136,50 +134,32 @@ static int promote_forget_source(struct context *ctx)
 				   ctx->dialect->semi_slave);
 }
 
-/* The server forgets its last source while the CIB writes. It is read-only until both are done. */
-static int promote_write_epoch(struct context *ctx, const struct ledger *next)
-{
-	const char *instance = ctx->call->instance;
-	struct fault fault;
-	int r, cleared;
-
-	cib_begin_write(&ctx->write, instance, next);
-	cleared = promote_forget_source(ctx);
-	fault = *ctx->fault;
-	r = cib_end_write(&ctx->write, instance, next, &ctx->deadline, ctx->fault);
-	if (r || !cleared)
-		return r;
-	*ctx->fault = fault;
-	return cleared;
-}
-
-/* From here on the own server can't receive or apply anything, so its position is final. */
+/* The server can no longer receive or apply anything, so its position is final. */
 static int promote_become_writer(struct context *ctx, const struct node_names *voters,
 				 struct promotion_timing *timing)
 {
-	const struct ledger next = ledger_elect(&ctx->ledger, ctx->self, voters);
-	enum server_state state = STATE_DRAINED;
-	int r = state_move(&state, STATE_ELECTED);
+	struct ledger next = ledger_elect(&ctx->ledger, ctx->self, voters);
+	int r = errant_prepare(ctx);
 
-	if (!r)
-		r = errant_prepare(ctx);
-	if (!r)
-		r = promote_write_epoch(ctx, &next);
-	if (r)
-		return r;
-	ctx->ledger = next;
+	ledger_set_floor(&next, &ctx->view.executed);
+	staging_forget(ctx->config);
 	ctx->state.partial = false;
-	r = semisync_set_writer(ctx, next.acks.count > 1);
 	if (!r)
-		r = state_move(&state, STATE_WRITER);
+		r = proof_reset(ctx, &ctx->view, &ctx->view);
 	if (!r)
-		r = context_save_state(ctx, state);
+		r = promote_forget_source(ctx);
+	if (!r)
+		r = context_write_ledger(ctx, &next);
+	if (!r)
+		r = semisync_set_writer(ctx, next.acks.count > 1);
 	promotion_timing_note(timing, PHASE_EPOCH);
 	if (!r && context_is_dual_primary(ctx))
 		r = dual_primary_set_numbers(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->allow);
 	promotion_timing_note(timing, PHASE_OPEN);
+	if (!r && events_enable(ctx))
+		context_log_fault(ctx, LOG_ERR);
 	return r;
 }
 
@@ -193,62 +173,67 @@ static void promote_keep_timing(struct context *ctx, const struct promotion_timi
 		call_keep(ctx->call, "office", text.data);
 }
 
-/* Whether a node reports a later epoch than the guessed one, or the guess excludes this node. */
-static bool promote_doubts_guess(const struct context *ctx, const struct votes *votes)
+/* The position of a replica that was stopped by hand is complete only after its relay log. */
+static int promote_verify_data(struct context *ctx)
 {
-	long long epoch = ctx->state.ledger.epoch;
+	const bool behind = proof_verdict(ctx) == DATA_BEHIND && !ctx->view.applying &&
+			    node_names_has(&ctx->ledger.sync, ctx->self);
+	const int r = behind ? replica_drain(ctx) : 0;
 
-	for (size_t i = 0; i < votes->report_count; i++)
-		if (votes->reports[i].vote.epoch > epoch)
-			epoch = votes->reports[i].vote.epoch;
-	return ctx->guessed &&
-	       (epoch != ctx->ledger.epoch || !node_names_has(&ctx->ledger.sync, ctx->self));
+	return r ? r : proof_require(ctx);
 }
 
-/* -ESTALE: the guessed ledger is wrong, or does not allow it. */
-static int promote_by_ledger(struct context *ctx, struct promotion_timing *timing)
+static int promote_elect(struct context *ctx, struct promotion_timing *timing)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 	struct node_names voters = {.count = 0};
-	int r;
+	int r = replica_freeze(ctx);
 
-	if (!ctx->guessed)
-		cib_prepare_write(&ctx->write, ctx->call->instance, NULL);
-	votes_ask_watchers(ctx, &votes); /* while Pacemaker's programs run */
-	r = promote_doubts_guess(ctx, &votes) ? -ESTALE : context_read_ledger_if_quorate(ctx);
-	promotion_timing_note(timing, PHASE_LEDGER);
 	if (!r)
-		r = replica_freeze(ctx);
+		r = promote_verify_data(ctx);
 	promotion_timing_note(timing, PHASE_FREEZE);
-	if (!r)
-		r = promote_catch_up(ctx, &votes, &voters, timing);
+	if (r)
+		return r;
+	votes_ask_watchers(ctx, &votes);
+	r = promote_catch_up(ctx, &votes, &voters, timing);
 	if (!r)
 		r = context_look(ctx);
 	promotion_timing_note(timing, PHASE_DRAIN);
-	if (!r && !gtid_covers(&ctx->view.executed, &ctx->view.received))
+	if (!r && (ctx->view.errant || !gtid_covers(&ctx->view.executed, &ctx->view.received)))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			      "not everything that was received is applied");
-	return r ? r : promote_become_writer(ctx, &voters, timing);
+			      "cannot promote %s: received transactions are not applied",
+			      ctx->self);
+	if (!r && deadline_now() - ctx->call->begun > PROMOTE_RECHECK_NS)
+		r = context_require_quorum(ctx);
+	if (!r)
+		r = promote_become_writer(ctx, &voters, timing);
+	if (!r)
+		promote_keep_timing(ctx, timing);
+	return r;
 }
 
 int promote_server(struct context *ctx)
 {
 	struct promotion_timing timing;
-	int r = context_is_dual_primary(ctx) ? dual_primary_join(ctx) : -EAGAIN;
+	int r;
 
-	if (r != -EAGAIN)
-		return r;
 	promotion_timing_begin(&timing, ctx->call->begun);
 	promotion_timing_note(&timing, PHASE_LOOK);
-	r = promote_by_ledger(ctx, &timing);
-	if (r == -ESTALE && ctx->guessed) {
-		*ctx->fault = FAULT_INIT;
-		context_drop_guess(ctx);
-		r = context_look(ctx);
-		if (!r)
-			r = promote_by_ledger(ctx, &timing);
-	}
+	r = context_require_quorum(ctx);
 	if (!r)
-		promote_keep_timing(ctx, &timing);
-	return r;
+		r = context_read_ledger(ctx);
+	if (!r && !ctx->ledger.epoch)
+		r = origin_begin_log(ctx);
+	promotion_timing_note(&timing, PHASE_LEDGER);
+	if (r)
+		return r;
+	r = context_is_dual_primary(ctx) ? dual_primary_join(ctx) : -EAGAIN;
+	if (r == -EAGAIN)
+		r = promote_elect(ctx, &timing);
+	if (r)
+		return r;
+	context_set_flag(ctx, RECORD_FENCED, false);
+	context_set_flag(ctx, RECORD_UNELECTABLE, false);
+	context_set_flag(ctx, RECORD_PROBLEM, false);
+	return 0;
 }

@@ -16,9 +16,7 @@ struct context;
 int promote_server(struct context *ctx);
 
 /*
- * Whether the votes are complete at this moment. The score of a node depends on it: while Pacemaker
- * repeats a promotion that must fail, it does not react to other failures.
+ * Returns whether a promotion would succeed now; if not, the fault says why. The promotion score
+ * depends on it: while Pacemaker retries a promotion that must fail, it handles no other failure.
  */
 bool promote_is_possible(struct context *ctx);
-
-#define PROMOTE_SCORE 100 /* of the writer; set beside the epoch, where that costs no time */

@@ -7,10 +7,12 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "mysql/check_host.h"
 #include "mysql/context.h"
-#include "mysql/ledger/cib.h"
+#include "mysql/ledger/resolve.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/errant_cut.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/votes.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
@@ -52,7 +54,7 @@ static bool recovery_was_writer(const struct context *ctx)
 /* Whether another node became the writer since, by ctx->ledger. */
 static bool recovery_is_replaced(const struct context *ctx)
 {
-	return ctx->ledger.epoch > ctx->state.ledger.epoch &&
+	return ledger_is_storable(&ctx->ledger) && ctx->ledger.epoch > ctx->state.ledger.epoch &&
 	       strcmp(ctx->ledger.writer, ctx->self) != 0;
 }
 
@@ -132,10 +134,13 @@ static enum process_role recovery_choose_role(struct context *ctx)
 int recovery_start_server(struct context *ctx)
 {
 	const enum process_role role = recovery_choose_role(ctx);
+	/* A crashed primary's events are still enabled. */
+	const bool hold_events = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
+				 check_host_runs_events(ctx);
 
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
 		 role == PROCESS_AS_REPLICA ? " in the role of a replica" : "");
-	return process_start(ctx->config, role, ctx->self, &ctx->deadline, ctx->fault);
+	return process_start(ctx->config, role, hold_events, ctx->self, &ctx->deadline, ctx->fault);
 }
 
 /* A writer has no relay logs: its binary log is all that it has received, and its vote. */
@@ -145,9 +150,9 @@ int recovery_restart_writer(struct context *ctx)
 
 	if (!r)
 		r = context_connect(ctx, process_find(ctx->config));
-	if (!r && recovery_was_writer(ctx))
-		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1");
-	return r ? r : context_look(ctx);
+	if (!r)
+		r = context_look(ctx);
+	return r || !recovery_was_writer(ctx) ? r : proof_publish(ctx);
 }
 
 /* Otherwise the server starts before the election, and votes. */
@@ -199,15 +204,12 @@ bool recovery_await(struct call *call, const struct deadline *deadline)
 	return true;
 }
 
-/* -EPERM without quorum: this partition's ledger may be out of date. */
+/* Returns -EPERM without quorum, because this partition's state may be out of date. */
 static int recovery_consult(struct context *ctx)
 {
-	struct cib_query question = {.begun = false};
-	int r = cib_begin_query(ctx->call->instance, false, &question, ctx->fault);
+	const int r = context_require_quorum(ctx);
 
-	return r ? r :
-		   cib_end_query(&question, &ctx->state.ledger.acks, &ctx->deadline, ctx->fault,
-				 &ctx->ledger);
+	return r ? r : context_read_ledger(ctx);
 }
 
 /*

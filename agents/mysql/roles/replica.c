@@ -12,10 +12,9 @@
 
 #include "base/fault.h"
 #include "base/num.h"
-#include "mysql/copy/staging.h"
 #include "mysql/progress.h"
-#include "mysql/roles/errant.h"
 #include "mysql/roles/semisync.h"
+#include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/logfile.h"
@@ -27,11 +26,8 @@
 #include "ocf/record.h"
 
 #define REPLICA_RELAX_FROM 500 /* transactions to apply, from which on durability is relaxed */
-#define REPLICA_BEGIN_MS 5000
 #define REPLICA_POLL_MS 20
 #define REPLICA_WAIT_MS 1000
-#define REPLICA_ADMIT_MS 5000
-#define REPLICA_LEARN_MS 100
 
 /*
  * Keys of the record: the server's own values while a drain uses others. They are written before
@@ -40,6 +36,28 @@
 #define REPLICA_SYNC_BINLOG "drain.sync_binlog"
 #define REPLICA_FLUSH_LOG "drain.flush_log"
 #define REPLICA_APPLIERS "drain.appliers"
+
+/*
+ * When MariaDB's semi-synchronous receiver exits, it connects to its source to end its session
+ * there. If the source is unreachable, STOP SLAVE interrupts that attempt only when it repeats its
+ * signal, after 2 s. Killing the thread first makes the first signal interrupt it.
+ */
+static int replica_kill_receiver(struct context *ctx)
+{
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r;
+
+	if (ctx->dialect->gtid != GTID_MARIADB || !ctx->view.semi_replica)
+		return 0;
+	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+		    "SELECT id FROM information_schema.processlist WHERE command = 'Slave_IO'");
+	if (r || rows_count(&rows) != 1) /* other channels are not ours */
+		return r;
+	if (context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
+		*ctx->fault = FAULT_INIT; /* it may have exited; STOP SLAVE decides */
+	(void)poll(NULL, 0, REPLICA_POLL_MS);
+	return 0;
+}
 
 int replica_freeze(struct context *ctx)
 {
@@ -50,6 +68,8 @@ int replica_freeze(struct context *ctx)
 		return 0;
 	if (!v->applying)
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
+	if (!r)
+		r = replica_kill_receiver(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->stop_io);
 	return r ? r : context_look(ctx);
@@ -95,7 +115,7 @@ static int replica_replay(struct context *ctx)
 		return fault_set(ctx->fault, FAULT_GENERIC, -errno, "%s: %s", ctx->config->datadir,
 				 strerror(errno));
 	logs.user = home.st_uid;
-	r = relay_read(&relay, &logs, &ctx->view.executed, ctx->fault);
+	r = relay_read(&relay, &logs, &ctx->view.executed, &ctx->view.binlog_state, ctx->fault);
 	if (r || !relay.undrained)
 		return r;
 	sql_quote(&file, strrchr(relay.file, '/') ? strrchr(relay.file, '/') + 1 : relay.file);
@@ -142,7 +162,7 @@ static int replica_relax(struct context *ctx)
  * Flushes everything that was applied meanwhile, before a later step depends on it. LOCAL: a FLUSH
  * in the binary log would be a transaction that no other node has.
  */
-static int replica_unrelax(struct context *ctx)
+int replica_restore_durability(struct context *ctx)
 {
 	const long long sync_binlog = replica_kept_setting(ctx, REPLICA_SYNC_BINLOG);
 	const long long flush_log = replica_kept_setting(ctx, REPLICA_FLUSH_LOG);
@@ -236,6 +256,8 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 			break;
 		*ctx->fault = FAULT_INIT;
 		r = replica_look_again(ctx);
+		if (!r && context_is_action(ctx, "promote"))
+			r = sessions_unblock_applier(ctx);
 		if (!r)
 			replica_log_progress(ctx, &position, &progress);
 		if (!r && !ctx->view.applying)
@@ -251,10 +273,15 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 int replica_drain(struct context *ctx)
 {
 	struct fault fault;
-	int r = replica_unrelax(ctx), restored; /* a drain that was killed may have relaxed it */
+	int r = replica_restore_durability(ctx),
+	    restored; /* a drain that was killed may have relaxed it */
 
 	if (r)
 		return r;
+	if (ctx->view.errant && !ctx->view.applying)
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -ESTALE,
+			"cannot apply the relay log: errant transactions were written on this replica");
 	if (ctx->view.has_source && !ctx->view.applying && ctx->dialect->gtid == GTID_MARIADB)
 		r = replica_replay(ctx);
 	else if (ctx->view.has_source && !ctx->view.applying)
@@ -267,7 +294,7 @@ int replica_drain(struct context *ctx)
 	if (!r)
 		r = replica_wait(ctx, &ctx->view.received, false);
 	fault = *ctx->fault;
-	restored = replica_unrelax(ctx);
+	restored = replica_restore_durability(ctx);
 	if (r) {
 		*ctx->fault = fault;
 		return r;
@@ -285,190 +312,6 @@ int replica_attach(struct context *ctx, const struct config_node *node,
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->start);
 }
 
-static int replica_check_divergence(struct context *ctx, const struct config_node *writer,
-				    const struct view *theirs)
-{
-	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(ctx->dialect->gtid);
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = gtid_errant(&ctx->view.executed, &theirs->executed, &errant);
-
-	if (r || (!errant.count &&
-		  !binlog_state_has_errant(&ctx->view.binlog_state, &theirs->binlog_state)))
-		return r;
-	gtid_print(errant.count ? &errant : &ctx->view.executed, &text);
-	return fault_set(
-		ctx->fault, FAULT_GENERIC, -ESTALE,
-		"this server has what the writer %s lacks (%.80s): it was never acknowledged, "
-		"or written past the cluster",
-		writer->name, text.data);
-}
-
-/* A monitor has no lock; it reports, and the start that follows repairs. */
-static bool replica_may_take_back(const struct context *ctx)
-{
-	return ctx->config->rejoin == REJOIN_AUTO && strcmp(ctx->call->action, "monitor") != 0;
-}
-
-/*
- * Errors after which the receiver tries again by itself: the source does not listen, or the
- * connection broke.
- */
-static bool replica_is_passing(long long error)
-{
-	static const long long passing[] = {0,	  1040, 1158, 1159, 1160, 1161,
-					    2002, 2003, 2005, 2006, 2013};
-
-	for (size_t i = 0; i < ARRAY_SIZE(passing); i++)
-		if (error == passing[i])
-			return true;
-	return false;
-}
-
-/*
- * Checks that the receiver begins; monitor watches it catch up. The server has no event for that,
- * so it is polled. A receiver without a connection to the writer goes on trying, which is no
- * failure of this node.
- */
-static int replica_await_receiver(struct context *ctx, const struct config_node *writer)
-{
-	const struct deadline patience = deadline_within(&ctx->deadline, REPLICA_BEGIN_MS);
-	int r = context_look(ctx);
-
-	while (!r && ctx->view.connecting && !deadline_passed(&patience)) {
-		(void)poll(NULL, 0, REPLICA_POLL_MS);
-		r = context_look(ctx);
-	}
-	if (r || ctx->view.receiving)
-		return r;
-	if (ctx->view.connecting && replica_is_passing(ctx->view.io_error)) {
-		log_line(&ctx->call->log, LOG_WARNING, "no connection to %s yet: %s", writer->name,
-			 ctx->view.error);
-		return 0;
-	}
-	/* a full copy helps where the writer's logs can't */
-	r = ctx->view.io_error == REPLICA_PURGED && ctx->config->resync != RESYNC_NONE ? -ESTALE :
-											 -EIO;
-	return fault_set(ctx->fault, FAULT_GENERIC, r, "it does not receive from %s: %s",
-			 writer->name, *ctx->view.error ? ctx->view.error : "no connection yet");
-}
-
-static int replica_visit(struct context *ctx, const struct config_node *writer,
-			 struct view *ret_view)
-{
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	int r = context_view_peer(ctx, writer, &visit, ret_view);
-
-	if (r) /* the writer may be ending or starting: a later monitor tries again */
-		return r == -EACCES || r == -EPERM ? r : -EAGAIN;
-	if (!ret_view->read_only)
-		return 0;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			 "%s is the writer by the ledger, but read-only now", writer->name);
-}
-
-/* Stops the receiver, and applies a relay log that counts. */
-static int replica_halt(struct context *ctx)
-{
-	const bool counted = ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger);
-	int r = replica_freeze(ctx);
-
-	if (!r && counted)
-		r = replica_drain(ctx);
-	else if (!r && ctx->view.has_source)
-		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
-	return r ? r : context_look(ctx);
-}
-
-/*
- * Recovery may have cut off transactions of this server that others have received. MariaDB drops
- * them when they come back, by their server_id, unless the server acknowledges. So the writer has
- * to admit this node first, which each of the writer's monitors does. Pacemaker notifies one node
- * after the other, and the writer perhaps later than this one: a notification does not wait.
- */
-static int replica_await_admission(struct context *ctx, const struct view *theirs)
-{
-	const bool waits = strcmp(ctx->call->action, "notify") != 0;
-	const struct deadline patience =
-		deadline_within(&ctx->deadline, waits ? REPLICA_ADMIT_MS : 0);
-	const long long epoch = ctx->ledger.epoch;
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r;
-
-	if (node_names_has(&ctx->ledger.acks, ctx->self) || ctx->dialect->gtid != GTID_MARIADB)
-		return 0;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT @@global.server_id AS own");
-	if (r || !binlog_state_is_behind(&ctx->view.binlog_state, &theirs->binlog_state,
-					 (uint32_t)rows_number(&rows, 0, "own", 0)))
-		return r;
-	while (!r && !node_names_has(&ctx->ledger.acks, ctx->self)) {
-		if (deadline_passed(&patience))
-			return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-					 "%s has commits of this server that it lacks: it follows "
-					 "when the writer has admitted it",
-					 ctx->ledger.writer);
-		(void)poll(NULL, 0, REPLICA_LEARN_MS);
-		r = context_read_ledger(ctx);
-	}
-	return r || ctx->ledger.epoch == epoch ? r : -EAGAIN;
-}
-
-/*
- * Reads the writer's position again after the receiver has stopped: otherwise newly received
- * transactions would look errant.
- */
-static int replica_reconcile(struct context *ctx, const struct config_node *writer)
-{
-	const bool pair = context_is_dual_primary(ctx);
-	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = replica_visit(ctx, writer, &theirs);
-
-	if (!r && !pair)
-		r = replica_check_divergence(ctx, writer, &theirs);
-	if (r == -ESTALE && replica_may_take_back(ctx))
-		r = errant_take_back(ctx, &theirs);
-	if (!r)
-		r = replica_await_admission(ctx, &theirs);
-	if (!r)
-		r = semisync_set_replica(ctx, node_names_has(&ctx->ledger.acks, ctx->self));
-	if (!r) /* an older copy may lack what this node acknowledges from here on */
-		staging_forget(ctx->config);
-	return r ? r :
-		   source_aim(ctx, writer, pair ? source_position_of_writer(ctx, &theirs) : NULL);
-}
-
-static bool replica_follows(const struct context *ctx, const struct config_node *writer)
-{
-	const struct view *v = &ctx->view;
-
-	return v->receiving && v->applying && v->source_port == writer->port &&
-	       !strcmp(v->source_host, writer->address) &&
-	       ctx->state.ledger.epoch == ctx->ledger.epoch &&
-	       v->semi_replica == node_names_has(&ctx->ledger.acks, ctx->self);
-}
-
-int replica_follow(struct context *ctx, const struct config_node *writer)
-{
-	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = replica_visit(ctx, writer, &theirs);
-
-	if (r || replica_follows(ctx, writer))
-		return r;
-	r = replica_halt(ctx);
-	if (!r)
-		r = replica_unrelax(ctx);
-	if (!r)
-		r = replica_reconcile(ctx, writer);
-	if (r)
-		return r;
-	ctx->state.partial = false;
-	/* Saved first: the relay log counts from its first event on. */
-	r = context_save_state(ctx, STATE_FOLLOWING);
-	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->start);
-	return r ? r : replica_await_receiver(ctx, writer);
-}
-
 /*
  * A voter that has received more may have applied less. It refuses to send until its binary log has
  * what this server has. If its applier has failed, it never will.
@@ -479,6 +322,11 @@ static int replica_await_voter(struct context *ctx, const struct config_node *vo
 		AUTO_VIEW struct view theirs = {.lag = 0};
 		int r = context_view_peer(ctx, voter, &ctx->deadline, &theirs);
 
+		if (!r && theirs.errant)
+			return fault_set(
+				ctx->fault, FAULT_GENERIC, -EAGAIN,
+				"cannot fetch the last commits from %s: it has errant transactions",
+				voter->name);
 		if (r || gtid_covers(&theirs.executed, &ctx->view.executed))
 			return r;
 		if (!theirs.applying && (theirs.sql_error || deadline_passed(&ctx->deadline)))

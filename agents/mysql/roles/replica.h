@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The own server as a replica: freeze, drain, follow, fetch.
+ * The own server as a replica: freeze, drain, fetch.
  *
  * MariaDB purges relay logs whenever START SLAVE finds both threads stopped. So the applier is
  * started before the receiver is stopped, and relay logs from before a restart are replayed from
@@ -10,8 +10,6 @@
 #pragma once
 
 #include "mysql/context.h"
-
-#define REPLICA_PURGED 1236 /* view.io_error: the writer's binary logs lack the next transaction */
 
 /*
  * Stops the receiver, and with it the acknowledgements, without which the old writer can't commit;
@@ -26,12 +24,8 @@ int replica_freeze(struct context *ctx);
  */
 int replica_drain(struct context *ctx);
 
-/*
- * Follows that node's server, which must be the writer of ctx->ledger. -ESTALE with the fault set
- * when this server has transactions that the writer lacks, and nothing was changed; or, with
- * resync, when the writer's binary logs do not go back far enough (REPLICA_PURGED).
- */
-int replica_follow(struct context *ctx, const struct config_node *writer);
+/* Restores the durability settings after a drain that was killed. */
+int replica_restore_durability(struct context *ctx);
 
 /*
  * Receives and applies from that node. theirs: its position, of two writers whose positions differ;

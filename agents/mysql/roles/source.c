@@ -70,7 +70,7 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=0");
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", quoted.data);
-	if (!r && theirs)
+	if (!r) /* also for a server that the agent has not started */
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 	return r;
 }
@@ -127,7 +127,5 @@ int source_aim(struct context *ctx, const struct config_node *node, const struct
 
 	if (!r)
 		r = source_point_at(ctx, node);
-	if (!r)
-		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1");
 	return r;
 }

@@ -14,10 +14,13 @@
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
 #include "mysql/roles/dual_primary.h"
+#include "mysql/roles/follow.h"
 #include "mysql/roles/origin.h"
 #include "mysql/roles/promote.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
+#include "mysql/roles/semisync.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/server/rows.h"
@@ -28,32 +31,38 @@
 #define STANDBY_EVENT_MS 5000
 #define STANDBY_POLL_MS 20
 
-/*
- * A promotion of a node that is not in sync would be refused. The score keeps Pacemaker from trying
- * it.
- */
-static void standby_update_electable(struct context *ctx)
+void standby_keep_problem(struct context *ctx)
 {
-	const bool out = !node_names_has(&ctx->ledger.sync, ctx->self);
+	const char *last = record_get(&ctx->call->record, RECORD_PROBLEM);
 
-	if (out != !!record_get(&ctx->call->record, RECORD_UNELECTABLE))
-		call_keep(ctx->call, RECORD_UNELECTABLE, out ? "yes" : NULL);
+	if (strcmp(last ? last : "", ctx->fault->reason) != 0)
+		call_keep(ctx->call, RECORD_PROBLEM,
+			  *ctx->fault->reason ? ctx->fault->reason : NULL);
+	*ctx->fault = FAULT_INIT;
+}
+
+bool standby_may_discard_data(const struct context *ctx)
+{
+	return !ctx->ledger.revision || !node_names_has(&ctx->ledger.sync, ctx->self) ||
+	       proof_verdict(ctx) != DATA_VERIFIED;
 }
 
 int standby_request_copy(struct context *ctx)
 {
+	int r;
+
 	log_line(&ctx->call->log, LOG_WARNING, "%s: a full copy of another node is needed",
 		 ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
-	call_keep(ctx->call, RECORD_UNELECTABLE, "yes");
-	call_keep(ctx->call, RECORD_RESYNC, "yes");
+	/* The primary stops counting on a node that reports a copy, so it must not acknowledge. */
+	r = replica_freeze(ctx);
+	if (!r)
+		r = semisync_set_replica(ctx, false);
+	if (r)
+		return r;
+	context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	context_set_flag(ctx, RECORD_RESYNC, true);
 	return 0;
-}
-
-/* Whether recovery has cut commits off that no later election has collected. */
-static bool standby_is_truncated(const struct context *ctx)
-{
-	return ctx->state.partial && ctx->ledger.epoch <= ctx->state.ledger.epoch;
 }
 
 /* Data from before the cluster are not given up for a writer that lacks them. */
@@ -65,7 +74,7 @@ static int standby_check_origin(struct context *ctx, const struct config_node *w
 
 	if (r) {
 		*ctx->fault = FAULT_INIT;
-		return 0; /* replica_follow() reports it */
+		return 0; /* follow_primary() reports it */
 	}
 	return origin_meets(ctx, writer, &theirs);
 }
@@ -75,7 +84,7 @@ static bool standby_is_refused(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
 
-	return v->io_error == REPLICA_PURGED && !v->executed.count && !v->receiving &&
+	return v->io_error == VIEW_SOURCE_FATAL && !v->executed.count && !v->receiving &&
 	       ctx->state.ledger.epoch == ctx->ledger.epoch;
 }
 
@@ -109,7 +118,7 @@ int standby_join_writer(struct context *ctx, const struct config_node *writer)
 	int r = ctx->state.ledger.epoch ? 0 : standby_check_origin(ctx, writer);
 
 	if (!r && !standby_is_refused(ctx)) {
-		r = replica_follow(ctx, writer);
+		r = follow_primary(ctx, writer);
 		if (!r && !ctx->view.executed.count)
 			r = standby_await_event(ctx);
 	}
@@ -123,38 +132,69 @@ bool standby_may_be_promoted(struct context *ctx)
 	return (ctx->ledger.epoch || origin_rank(ctx) == ORIGIN_FIRST) && promote_is_possible(ctx);
 }
 
-static int standby_follow_or_wait(struct context *ctx)
+/* Without a primary: applies the relay log, and finds out whether this node can be elected. */
+static int standby_prepare_election(struct context *ctx)
 {
-	const struct config_node *writer = config_find_node(&ctx->nodes, ctx->ledger.writer);
-	int r = -EAGAIN;
+	int r;
 
-	if (!ctx->ledger.epoch && origin_rank(ctx) == ORIGIN_STRANGE)
-		return -EEXIST;
-	if (writer && strcmp(writer->name, ctx->self))
-		r = standby_join_writer(ctx, writer);
-	if (r == -ESTALE && ctx->config->resync != RESYNC_NONE)
-		return standby_request_copy(ctx);
-	if (!r && context_is_dual_primary(ctx))
-		call_keep(ctx->call, RECORD_UNELECTABLE, "yes");
-	if (!r || (r != -EAGAIN && r != -ECONNREFUSED && r != -ETIMEDOUT))
-		return r;
 	*ctx->fault = FAULT_INIT;
 	r = context_look(ctx);
 	if (!r && ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger))
 		r = replica_drain(ctx);
-	if (!r && !standby_is_truncated(ctx))
-		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1");
-	/*
-	 * Of two writers, both may just have been started. The next monitor finds out whether one
-	 * is alone.
-	 */
-	if (!r && (dual_primary_is_second(ctx) || !standby_may_be_promoted(ctx)))
-		call_keep(ctx->call, RECORD_UNELECTABLE, "yes");
-	if (!r && ctx->fault->kind != FAULT_NONE) {
+	if (!r)
+		r = proof_publish(ctx);
+	if (r && r != -ESTALE) /* errant transactions can be repaired once there is a primary */
+		return r;
+	/* Both of two primaries may just have started; the second one decides in its next monitor. */
+	context_set_flag(ctx, RECORD_UNELECTABLE,
+			 r || dual_primary_is_second(ctx) || !standby_may_be_promoted(ctx));
+	if (ctx->fault->kind != FAULT_NONE)
 		log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
-		*ctx->fault = FAULT_INIT;
-	}
+	standby_keep_problem(ctx);
+	return 0;
+}
+
+static int standby_follow_or_wait(struct context *ctx)
+{
+	const struct config_node *primary = context_other_primary(ctx);
+	int r = -EAGAIN;
+
+	if (!ctx->ledger.epoch && origin_rank(ctx) == ORIGIN_STRANGE)
+		return -EEXIST;
+	if (primary)
+		r = standby_join_writer(ctx, primary);
+	if (r == -ESTALE && ctx->config->resync != RESYNC_NONE)
+		r = standby_may_discard_data(ctx) ? standby_request_copy(ctx) : -EAGAIN;
+	else if (!r)
+		context_set_flag(ctx, RECORD_UNELECTABLE,
+				 context_is_dual_primary(ctx) ||
+					 !node_names_has(&ctx->ledger.sync, ctx->self) ||
+					 proof_verdict(ctx) != DATA_VERIFIED);
+	if (r == -EAGAIN || r == -ECONNREFUSED || r == -ETIMEDOUT)
+		return standby_prepare_election(ctx);
 	return r;
+}
+
+/* Reads the replication state, and refuses data that it would be wrong to repair or replace. */
+static int standby_read_ledger(struct context *ctx)
+{
+	const int r = context_read_ledger(ctx);
+
+	if (r || ctx->state.ledger.epoch <= ctx->ledger.epoch)
+		return r;
+	return fault_set(
+		ctx->fault, FAULT_ARGS, -EEXIST,
+		"cannot start: %s is from epoch %lld, later than the epoch %lld of the cluster. If it was copied from another cluster, remove its " NODE_STATE_FILE,
+		ctx->config->datadir, ctx->state.ledger.epoch, ctx->ledger.epoch);
+}
+
+static int standby_join_cluster(struct context *ctx)
+{
+	int r = check_host_started(ctx);
+
+	if (!r && !ctx->state.ledger.epoch)
+		r = origin_declare(ctx);
+	return r ? r : standby_follow_or_wait(ctx);
 }
 
 /* The state file lies in the data directory, so it is read again. */
@@ -218,27 +258,21 @@ int standby_adopt_running(struct context *ctx)
 {
 	int r;
 
-	if (!context_is_clustered(ctx) || ctx->state.ledger.epoch)
+	if (!context_is_clustered(ctx) || standby_waits_for_copy(ctx))
 		return 0;
-	r = check_host_started(ctx);
-	if (!r)
-		r = context_read_ledger(ctx);
-	if (!r)
-		r = origin_declare(ctx);
-	return r ? r : standby_follow_or_wait(ctx);
+	r = standby_read_ledger(ctx);
+	return r ? r : standby_join_cluster(ctx);
 }
 
 int standby_start(struct context *ctx)
 {
 	const bool clustered = context_is_clustered(ctx);
-	int r = clustered ? context_read_ledger(ctx) : 0;
+	int r = clustered ? standby_install_copy(ctx) : 0;
 
 	if (!r && clustered)
-		standby_update_electable(ctx);
-	if (!r && clustered)
-		r = standby_install_copy(ctx);
+		r = standby_read_ledger(ctx);
 	if (!r && clustered && recovery_defer(ctx, true))
-		return 0; /* the watcher starts it, after the election of another node */
+		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
 		r = recovery_start_server(ctx);
 	if (!r)
@@ -247,11 +281,7 @@ int standby_start(struct context *ctx)
 		r = standby_load_copied_position(ctx);
 	if (!r)
 		r = context_look(ctx);
-	if (!r && clustered)
-		r = check_host_started(ctx);
-	if (!r && clustered && !ctx->state.ledger.epoch)
-		r = origin_declare(ctx);
-	return r || !clustered ? r : standby_follow_or_wait(ctx);
+	return r || !clustered ? r : standby_join_cluster(ctx);
 }
 
 bool standby_waits_for_copy(const struct context *ctx)

@@ -21,15 +21,24 @@ int standby_start(struct context *ctx);
  */
 int standby_adopt_running(struct context *ctx);
 
+/* Moves the fault into the record, from where monitors report it. An empty fault clears it. */
+void standby_keep_problem(struct context *ctx);
+
 /*
- * Requests a full copy, for the reason in the fault, which is cleared. The server keeps its own
- * data until the copy is complete. 0.
+ * Returns whether the data may be replaced automatically. A verified in-sync replica keeps its data
+ * until the primary removes it from the set, because it may be the primary that has lost data.
+ */
+bool standby_may_discard_data(const struct context *ctx);
+
+/*
+ * Stops replication and requests a full copy, for the reason in the fault. The server keeps its data
+ * until the copy is complete. Returns 0, or -errno with the fault set.
  */
 int standby_request_copy(struct context *ctx);
 
 /*
  * Follows the writer, for the first time only if the writer has this server's data. 0 or as
- * replica_follow(); -EEXIST for databases from before the cluster, which are never replaced.
+ * follow_primary(); -EEXIST for databases from before the cluster, which are never replaced.
  */
 int standby_join_writer(struct context *ctx, const struct config_node *writer);
 

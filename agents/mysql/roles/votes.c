@@ -63,12 +63,12 @@ static struct election_vote *votes_add(struct votes *votes, const char *node, lo
 	return vote;
 }
 
-static bool votes_has_report(const struct votes *votes, const char *node)
+static const struct peer_report *votes_report(const struct votes *votes, const char *node)
 {
 	for (size_t i = 0; i < votes->report_count; i++)
 		if (!strcmp(votes->reports[i].vote.node, node))
-			return true;
-	return false;
+			return &votes->reports[i];
+	return NULL;
 }
 
 /*
@@ -89,8 +89,7 @@ static bool votes_is_frozen(const struct votes *votes, const struct view *view)
 	if (!view->read_only || !view->settled || view->conflict)
 		return false;
 	for (size_t i = 0; view->receiving && i < votes->quiet_count; i++)
-		if (view->source_port == votes->quiet[i]->port &&
-		    !strcmp(view->source_host, votes->quiet[i]->address))
+		if (context_has_source(view, votes->quiet[i]))
 			return true;
 	return !view->receiving;
 }
@@ -105,17 +104,23 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	CLEANUP(view_release) struct view view = {.lag = 0};
+	const struct peer_report *report = votes_report(votes, node->name);
 	int r = context_view_peer(ctx, node, &visit, &view);
 	bool frozen;
 
 	if (r) {
-		votes->late |= r == -ETIMEDOUT && votes_has_report(votes, node->name);
+		votes->late |= r == -ETIMEDOUT && report;
 		log_line(&ctx->call->log, LOG_INFO, "no vote: %s", ctx->fault->reason);
 		*ctx->fault = FAULT_INIT;
 		return;
 	}
 	if (votes_is_quiet(&view))
 		votes_add_quiet(votes, node);
+	/* The watcher has just verified the data; the variable shows the agent's last result. */
+	if (report && report->state != STATE_DOWN && view.settled && !report->settled) {
+		view.settled = false;
+		votes->late = true;
+	}
 	frozen = votes_is_frozen(votes, &view);
 	if (!frozen)
 		log_line(&ctx->call->log, LOG_INFO,
@@ -171,7 +176,7 @@ static bool votes_needs(const struct context *ctx, const struct config_node *nod
 
 	return strcmp(node->name, ctx->self) && votes_is_node_up(ctx, node->name) &&
 	       (!vote || !vote->frozen) &&
-	       (!votes->report_count || votes_has_report(votes, node->name) ||
+	       (!votes->report_count || votes_report(votes, node->name) ||
 		!votes_are_complete(ctx, votes));
 }
 

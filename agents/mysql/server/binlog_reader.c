@@ -2,10 +2,12 @@
 
 #include "mysql/server/binlog_reader.h"
 
+#include <ctype.h>
 #include <endian.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -140,4 +142,47 @@ bool binlog_query_starts_with(const struct binlog_event *event, const char *pref
 
 	return binlog_query_parse(event, &query) && query.text_length >= length &&
 	       !memcmp(query.text, prefix, length);
+}
+
+/* Skips white space and plain comments. Comments that the server executes are not skipped. */
+static void binlog_query_skip_space(struct binlog_query *query)
+{
+	while (query->text_length) {
+		const char *text = query->text, *end = NULL;
+		size_t skipped = 1;
+
+		if (query->text_length > 3 && !memcmp(text, "/*", 2) && text[2] != '!' &&
+		    text[3] != '!')
+			end = memmem(text + 2, query->text_length - 2, "*/", 2);
+		if (end)
+			skipped = (size_t)(end + 2 - text);
+		else if (!isspace((unsigned char)*text))
+			return;
+		query->text += skipped;
+		query->text_length -= skipped;
+	}
+}
+
+static bool binlog_query_take(struct binlog_query *query, const char *keyword)
+{
+	const size_t length = strlen(keyword);
+
+	binlog_query_skip_space(query);
+	if (query->text_length < length || strncasecmp(query->text, keyword, length))
+		return false;
+	query->text += length;
+	query->text_length -= length;
+	return true;
+}
+
+bool binlog_query_is_maintenance(const struct binlog_event *event)
+{
+	struct binlog_query query;
+
+	if (!binlog_query_parse(event, &query))
+		return false;
+	/* MariaDB's ANALYZE UPDATE and ANALYZE DELETE execute the statement. */
+	if (binlog_query_take(&query, "ANALYZE") || binlog_query_take(&query, "OPTIMIZE"))
+		return binlog_query_take(&query, "TABLE");
+	return binlog_query_take(&query, "FLUSH");
 }

@@ -77,6 +77,9 @@ bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *r
 /* Returns whether this is a query event whose statement starts with exactly these bytes. */
 bool binlog_query_starts_with(const struct binlog_event *event, const char *prefix);
 
+/* Returns whether this is ANALYZE TABLE, OPTIMIZE TABLE or FLUSH, which are logged but change no data. */
+bool binlog_query_is_maintenance(const struct binlog_event *event);
+
 /* Decode unaligned little-endian integers. */
 uint32_t binlog_u32(const uint8_t *bytes);
 uint64_t binlog_u64(const uint8_t *bytes);

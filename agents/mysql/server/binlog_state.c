@@ -86,13 +86,29 @@ uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain
 	return end ? end->sequence : 0;
 }
 
+/* Returns whether the history was recorded only after that transaction, and so cannot list it. */
+static bool binlog_state_starts_after(const struct binlog_state *state,
+				      const struct binlog_state_end *end)
+{
+	bool has_domain = false;
+
+	for (size_t i = 0; i < state->count; i++) {
+		if (state->ends[i].domain != end->domain)
+			continue;
+		if (state->ends[i].sequence <= end->sequence)
+			return false;
+		has_domain = true;
+	}
+	return has_domain;
+}
+
 bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlog_state *theirs)
 {
 	for (size_t i = 0; i < mine->count; i++) {
 		const struct binlog_state_end *end = &mine->ends[i];
 		const uint64_t known = binlog_state_sequence(theirs, end->domain, end->server);
 
-		if (known && known < end->sequence)
+		if (known < end->sequence && !binlog_state_starts_after(theirs, end))
 			return true;
 	}
 	return false;

@@ -11,6 +11,7 @@
 static const char *const dialect_mariadb_options[] = {
 	"--skip-slave-start",
 	"--gtid-strict-mode=1",
+	"--rpl-semi-sync-slave-kill-conn-timeout=1",
 	"--rpl-semi-sync-master-enabled=0",
 	NULL,
 };
@@ -45,7 +46,9 @@ const struct dialect dialect_mariadb = {
 	.logins = DIALECT_PROOFS,
 	.positions =
 		"SELECT @@global.gtid_binlog_pos AS executed, @@global.gtid_slave_pos AS applied, "
-		"@@global.gtid_binlog_state AS lineage",
+		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity",
+	.events = "SELECT db, name, definer, status, character_set_client AS charset, "
+		  "collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
 	.channels = "SHOW ALL SLAVES STATUS",
 	.start = "START SLAVE",
 	.start_sql = "START SLAVE SQL_THREAD",
@@ -67,16 +70,20 @@ const struct dialect dialect_mariadb = {
 	.received = "Gtid_IO_Pos",
 };
 
-#define DIALECT_MYSQL                                                                              \
-	.name = "MySQL", .gtid = GTID_MYSQL, .logins = DIALECT_PROOFS DIALECT_KEYED,               \
-	.positions = "SELECT @@global.gtid_executed AS executed, '' AS applied",                   \
-	.channels = "SHOW REPLICA STATUS", .start = "START REPLICA",                               \
-	.start_sql = "START REPLICA SQL_THREAD", .start_io = "START REPLICA IO_THREAD",            \
-	.stop_io = "STOP REPLICA IO_THREAD", .stop_all = "STOP REPLICA",                           \
-	.reset = "RESET REPLICA ALL", .wait = "WAIT_FOR_EXECUTED_GTID_SET",                        \
-	.refuse = "SET GLOBAL super_read_only=1", .allow = "SET GLOBAL read_only=0",               \
-	.forever = "4294967295", .source_host = "Source_Host", .source_port = "Source_Port",       \
-	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                  \
+#define DIALECT_MYSQL                                                                                         \
+	.name = "MySQL", .gtid = GTID_MYSQL, .logins = DIALECT_PROOFS DIALECT_KEYED,                          \
+	.positions =                                                                                          \
+		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
+	.events = "SELECT event_schema AS db, event_name AS name, definer, status, "                          \
+		  "character_set_client AS charset, collation_connection AS collation_name "                  \
+		  "FROM information_schema.events ORDER BY 1, 2",                                             \
+	.channels = "SHOW REPLICA STATUS", .start = "START REPLICA",                                          \
+	.start_sql = "START REPLICA SQL_THREAD", .start_io = "START REPLICA IO_THREAD",                       \
+	.stop_io = "STOP REPLICA IO_THREAD", .stop_all = "STOP REPLICA",                                      \
+	.reset = "RESET REPLICA ALL", .wait = "WAIT_FOR_EXECUTED_GTID_SET",                                   \
+	.refuse = "SET GLOBAL super_read_only=1", .allow = "SET GLOBAL read_only=0",                          \
+	.forever = "4294967295", .source_host = "Source_Host", .source_port = "Source_Port",                  \
+	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                             \
 	.lag = "Seconds_Behind_Source", .received = "Retrieved_Gtid_Set"
 
 const struct dialect dialect_mysql = {

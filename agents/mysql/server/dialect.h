@@ -21,8 +21,9 @@ struct dialect {
 	enum gtid_flavour gtid;
 	const char *const *options; /* for every start; ends with NULL */
 	const char *logins;	    /* plugins for which another server may request the password */
-	const char *positions; /* a SELECT with the columns "executed", "applied" and "lineage" */
-	const char *channels;  /* the state of replication, one row a channel */
+	const char *positions;	    /* selects executed, applied, lineage and identity */
+	const char *events;   /* selects db, name, definer, status, charset and collation_name */
+	const char *channels; /* the state of replication, one row a channel */
 	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
 	const char *wait;	    /* a function of position and seconds; 0 when it is applied */
 	const char *refuse, *allow; /* of writes */

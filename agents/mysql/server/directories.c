@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -143,4 +144,11 @@ int directories_check(const struct mysql_config *config, const struct passwd *us
 					 user->pw_name, i ? path : config->datadir, strerror(-r));
 	}
 	return 0;
+}
+
+bool directories_disk_is_full(const struct mysql_config *config)
+{
+	struct statvfs disk;
+
+	return !statvfs(config->datadir, &disk) && disk.f_blocks && !disk.f_bavail;
 }

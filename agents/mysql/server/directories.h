@@ -2,6 +2,8 @@
 /* Prepares and checks the directories that the server writes to. */
 #pragma once
 
+#include <stdbool.h>
+
 struct fault;
 struct mysql_config;
 struct passwd;
@@ -19,3 +21,6 @@ int directories_make(const struct mysql_config *config, const struct passwd *use
  */
 int directories_check(const struct mysql_config *config, const struct passwd *user,
 		      struct fault *fault);
+
+/* Returns whether the file system of the data directory has no space left for the server. */
+bool directories_disk_is_full(const struct mysql_config *config);

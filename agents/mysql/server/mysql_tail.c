@@ -93,6 +93,7 @@ static int tail_read(struct mysql_tail *tail, struct tail_group *group,
 		group->committed = true;
 		return 0;
 	case BINLOG_QUERY:
+		tail->maintenance += group->errant && binlog_query_is_maintenance(event);
 		group->statement |= !binlog_query_starts_with(event, "BEGIN");
 		return 0;
 	default:

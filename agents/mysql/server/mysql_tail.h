@@ -21,11 +21,12 @@
 #define MYSQL_TAIL_GTID_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_tail {
-	uint64_t head;	/* length of the file header, up to the first transaction */
-	uint64_t begin; /* offset of the tail */
-	uint64_t end;	/* size of the file */
-	uint64_t count; /* number of transactions in the tail */
-	bool lasting;	/* recovery would not roll all of it back */
+	uint64_t head;	      /* length of the file header, up to the first transaction */
+	uint64_t begin;	      /* offset of the tail */
+	uint64_t end;	      /* size of the file */
+	uint64_t count;	      /* number of transactions in the tail */
+	uint64_t maintenance; /* unknown transactions anywhere in the file that change no data */
+	bool lasting;	      /* recovery would not roll all of it back */
 	char from[MYSQL_TAIL_GTID_MAX], to[MYSQL_TAIL_GTID_MAX];
 };
 

@@ -39,6 +39,8 @@
 #define PROCESS_ENVIRONMENT_LIMIT (1U << 20)
 #define PROCESS_ARGUMENTS_MAX 128
 #define PROCESS_APPLIERS 4
+#define PROCESS_UNSETTLED "--relay-log-purge=0" /* see settled in server/view.h */
+#define PROCESS_HOLD_EVENTS "--loose-event-scheduler=OFF"
 #define PROCESS_POLL_MS 500
 #define PROCESS_GREETING_MS 100
 #define PROCESS_ADDRESS_MAX 112
@@ -76,6 +78,20 @@ static bool process_has_argument(const char *process, const char *argument)
 		if (!strcmp(line.data + at, argument))
 			return true;
 	return false;
+}
+
+bool process_is_ours(pid_t server)
+{
+	char number[24];
+
+	return process_has_argument(num_text((unsigned)server, number), PROCESS_UNSETTLED);
+}
+
+bool process_holds_events(pid_t server)
+{
+	char number[24];
+
+	return process_has_argument(num_text((unsigned)server, number), PROCESS_HOLD_EVENTS);
 }
 
 /*
@@ -137,12 +153,19 @@ static bool process_is_foreign(pid_t pid, char theirs[PROCESS_RESOURCE_MAX])
 	return *theirs && strcmp(theirs, own) != 0;
 }
 
-/* The server once it holds the lock on its data, of whatever resource. */
+/*
+ * Returns the server that holds a lock on the data directory's files, of any resource. A clone donor
+ * loses its lock on every file that it has sent, because close(2) releases all of a process's
+ * locks on that file. The temporary tablespace is never sent.
+ */
 static pid_t process_find_locked(const struct mysql_config *config)
 {
-	const pid_t pid = process_lock_holder(config->datadir, "ibdata1");
+	static const char *const files[] = {"ibdata1", "aria_log_control", "ibtmp1"};
+	pid_t pid = 0;
 
-	return pid ? pid : process_lock_holder(config->datadir, "aria_log_control");
+	for (size_t i = 0; !pid && i < ARRAY_SIZE(files); i++)
+		pid = process_lock_holder(config->datadir, files[i]);
+	return pid;
 }
 
 static pid_t process_find_any(const struct mysql_config *config)
@@ -280,7 +303,7 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 	process_add_argument(a, "--report-host=%s", name);
 	process_add_argument(a, "--read-only=1");
 	process_add_argument(a, "--relay-log-recovery=0");
-	process_add_argument(a, "--relay-log-purge=0"); /* server/view.h explains settled */
+	process_add_argument(a, PROCESS_UNSETTLED);
 	for (const char *const *option = dialect->options; *option; option++)
 		process_add_argument(a, "%s", *option);
 	if (maria)
@@ -487,8 +510,8 @@ static int process_prepare(const struct mysql_config *c, struct process_launch *
 	return launch->log < 0 ? launch->log : 0;
 }
 
-int process_start(const struct mysql_config *config, enum process_role role, const char *name,
-		  const struct deadline *deadline, struct fault *fault)
+int process_start(const struct mysql_config *config, enum process_role role, bool hold_events,
+		  const char *name, const struct deadline *deadline, struct fault *fault)
 {
 	CLEANUP(process_release_arguments) struct process_arguments arguments = {.count = 0};
 	CLEANUP(process_release_start) struct process_launch launch = {.notify = -1, .log = -1};
@@ -501,6 +524,10 @@ int process_start(const struct mysql_config *config, enum process_role role, con
 	if (r)
 		return r;
 	r = process_fill_arguments(&arguments, config, dialect, role, name);
+	if (!r && hold_events) {
+		process_add_argument(&arguments, PROCESS_HOLD_EVENTS);
+		r = arguments.error;
+	}
 	if (r)
 		return fault_set(fault, r == -E2BIG ? FAULT_CONFIGURED : FAULT_GENERIC, r,
 				 "additional_parameters: %s",

@@ -31,6 +31,10 @@ pid_t process_find(const struct mysql_config *config);
  */
 pid_t process_find_foreign(const struct mysql_config *config, char resource[PROCESS_RESOURCE_MAX]);
 
+/* Return whether the agent started that server, and whether it did so with hold_events. */
+bool process_is_ours(pid_t server);
+bool process_holds_events(pid_t server);
+
 /* A pidfd of that process; -1 without one. */
 int process_open(const struct mysql_config *config);
 
@@ -55,10 +59,11 @@ enum process_role {
 /*
  * Starts the server read-only, without replication. Returns when it reports that it is ready, when
  * its process has ended (the fault has the last line of its log), or at the deadline, when it is
- * killed. name is this node's, for the other servers' lists of replicas.
+ * killed. name is this node's, for the other servers' lists of replicas. hold_events turns the
+ * event scheduler off.
  */
-int process_start(const struct mysql_config *config, enum process_role role, const char *name,
-		  const struct deadline *deadline, struct fault *fault);
+int process_start(const struct mysql_config *config, enum process_role role, bool hold_events,
+		  const char *name, const struct deadline *deadline, struct fault *fault);
 
 /*
  * Sends SIGTERM, and SIGKILL when less than PROCESS_KILL_MS are left, or with kill at once; waits

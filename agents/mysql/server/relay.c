@@ -28,6 +28,8 @@ static bool relay_ends(const struct binlog_event *event)
 {
 	static const char *const ends[] = {"COMMIT", "ROLLBACK", "XA COMMIT", "XA ROLLBACK"};
 
+	if (binlog_query_starts_with(event, "ROLLBACK TO "))
+		return false;
 	for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
 		if (binlog_query_starts_with(event, ends[i]))
 			return true;
@@ -67,7 +69,8 @@ static void relay_mark(struct relay *relay, const char *text)
 	const struct relay_group *group = &relay->group;
 
 	relay->count++;
-	relay->statements |= group->statement;
+	relay->maintenance += group->maintenance;
+	relay->statements |= group->statement && !group->maintenance;
 	relay->unprintable |= group->unprintable;
 	(void)snprintf(relay->to, sizeof(relay->to), "%s", text);
 	if (relay->undrained)
@@ -78,7 +81,34 @@ static void relay_mark(struct relay *relay, const char *text)
 	relay->position = group->position;
 }
 
-/* Takes a complete transaction: a new one, unless the set or the binlog state has it. */
+/* Counts a complete transaction of a binary log if the other server lacks it. */
+static void relay_take_tail(struct relay *relay, const char *text)
+{
+	const struct relay_group *group = &relay->group;
+
+	if (binlog_state_sequence(relay->known, group->domain, group->server) < group->sequence)
+		relay_mark(relay, text);
+	else if (relay->undrained)
+		relay->interleaved = true;
+	else
+		relay->before = true;
+}
+
+/*
+ * A transaction whose sequence number is taken may be skipped only if the server has executed that
+ * very transaction. Otherwise an errant one has taken its number.
+ */
+static int relay_skip(struct relay *relay, const char *text)
+{
+	const struct relay_group *group = &relay->group;
+
+	if (!relay->executed || relay->undrained ||
+	    binlog_state_sequence(relay->executed, group->domain, group->server) >= group->sequence)
+		return 0;
+	(void)snprintf(relay->from, sizeof(relay->from), "%s", text);
+	return -ESTALE;
+}
+
 static int relay_take(struct relay *relay)
 {
 	struct relay_group *group = &relay->group;
@@ -90,23 +120,16 @@ static int relay_take(struct relay *relay)
 	(void)snprintf(text, sizeof(text), "%u-%u-%llu", group->domain, group->server,
 		       (unsigned long long)group->sequence);
 	if (relay->known) {
-		if (binlog_state_sequence(relay->known, group->domain, group->server) <
-		    group->sequence)
-			relay_mark(relay, text);
-		else
-			relay->before |= !relay->undrained;
+		relay_take_tail(relay, text);
 		return 0;
 	}
 	r = gtid_parse(&one, text);
-	if (r == -EINVAL)
-		return 0; /* no valid number */
-	if (r || gtid_covers(&relay->received, &one))
-		return r;
-	r = gtid_unite(&relay->received, &one);
 	if (r)
-		return r == -ESTALE ? 0 : r;
-	relay_mark(relay, text);
-	return 0;
+		return r == -EINVAL ? 0 : r;
+	r = gtid_covers(&relay->received, &one) ? -ESTALE : gtid_unite(&relay->received, &one);
+	if (!r)
+		relay_mark(relay, text);
+	return r == -ESTALE ? relay_skip(relay, text) : r;
 }
 
 /* The names of database and table, each after its length. mariadb-binlog prints them unquoted. */
@@ -132,6 +155,7 @@ static int relay_go_on(struct relay *relay, const struct binlog_event *event)
 
 	if (!group->open)
 		return 0;
+	group->maintenance = group->standalone && binlog_query_is_maintenance(event);
 	if (relay_closes(group, event))
 		return relay_take(relay);
 	group->unprintable |= event->type == BINLOG_TABLE_MAP && relay_is_unprintable(event);
@@ -165,6 +189,11 @@ static int relay_read_named(struct relay *relay, const struct logfile_set *logs,
 
 	if (!r)
 		r = relay_scan(relay, name, fd);
+	if (r == -ESTALE)
+		return fault_set(
+			fault, FAULT_GENERIC, r,
+			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
+			relay->from);
 	if (r == -EOPNOTSUPP)
 		return fault_set(fault, FAULT_ARGS, r,
 				 "log %s is encrypted, so the agent can't read what it holds: "
@@ -174,13 +203,13 @@ static int relay_read_named(struct relay *relay, const struct logfile_set *logs,
 }
 
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,
-	       struct fault *fault)
+	       const struct binlog_state *history, struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = logfile_read_index(logs, &text, fault);
 	char *line = text.data, *end;
 
-	*relay = (struct relay){.received = GTID_SET_INIT(GTID_MARIADB)};
+	*relay = (struct relay){.received = GTID_SET_INIT(GTID_MARIADB), .executed = history};
 	if (r == -ENOENT)
 		*fault = FAULT_INIT;
 	if (!r || r == -ENOENT)

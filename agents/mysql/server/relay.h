@@ -28,7 +28,7 @@ struct logfile_set;
 
 /* A transaction that is being read; it may continue in the next file. */
 struct relay_group {
-	bool open, standalone, statement, unprintable;
+	bool open, standalone, statement, maintenance, unprintable;
 	uint32_t domain, server;
 	uint64_t sequence, position;
 	char file[RELAY_NAME_MAX];
@@ -40,15 +40,18 @@ struct relay {
 	char file[RELAY_NAME_MAX]; /* where that begins: the file as the index names it, */
 	uint64_t position;	   /* and the position in it, in bytes */
 	struct relay_group group;
+	const struct binlog_state *executed; /* if set, a GTID collision fails with -ESTALE */
 
 	/*
 	 * Of a binary log: transactions that this binlog state lacks are new; received stays empty.
 	 */
 	const struct binlog_state *known;
-	uint64_t count;	  /* transactions of the tail */
-	bool statements;  /* some are more than changes of rows, so flashback can't undo them */
-	bool unprintable; /* control characters in a table's name could be a command in SQL */
-	bool before;	  /* a known transaction precedes it */
+	uint64_t count;	      /* transactions of the tail */
+	uint64_t maintenance; /* those among them that change no data */
+	bool interleaved;     /* a known transaction follows one of them */
+	bool statements;      /* some are more than changes of rows, so flashback can't undo them */
+	bool unprintable;     /* control characters in a table's name could be a command in SQL */
+	bool before;	      /* a known transaction precedes it */
 	char from[64], to[64];
 };
 
@@ -66,7 +69,7 @@ int relay_scan(struct relay *relay, const char *name, int fd);
  * -errno with the fault set.
  */
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,
-	       struct fault *fault);
+	       const struct binlog_state *history, struct fault *fault);
 
 /* Reads the files of a binary log from the one in which the tail begins. As relay_read(). */
 int relay_read_tail(struct relay *relay, const struct logfile_set *logs,

@@ -427,3 +427,12 @@ void settings_explain(const struct setting_rule *rule, const struct rows *settin
 
 	buf_addf(text, "%s is %.40s: %s", rule->name, value ? value : "missing", rule->sentence);
 }
+
+bool settings_run_events(const struct rows *options)
+{
+	static const struct setting_rule rule = {.name = "event_scheduler"};
+	const char *value =
+		settings_find(&rule, options, &(struct settings_scope){.running = true});
+
+	return value && !setting_is_off(value) && strcasecmp(value, "DISABLED") != 0;
+}

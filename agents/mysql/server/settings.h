@@ -60,3 +60,6 @@ void settings_explain(const struct setting_rule *rule, const struct rows *settin
  */
 int settings_begin(struct rows *settings);
 int settings_add_options(struct rows *settings, const char *text);
+
+/* Returns whether the options turn the event scheduler on. */
+bool settings_run_events(const struct rows *options);

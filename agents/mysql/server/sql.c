@@ -319,7 +319,20 @@ static const char *sql_copy_name(struct buf *buf, const char *text)
 	return *end ? end + 1 : end;
 }
 
-/* Returns what follows the name. Names of MySQL can't end with a blank. */
+static void sql_quote_bytes(struct buf *buf, const char *name, size_t length)
+{
+	buf_adds(buf, "`");
+	for (size_t i = 0; i < length; i++)
+		buf_add(buf, name[i] == '`' ? "``" : &name[i], name[i] == '`' ? 2 : 1);
+	buf_adds(buf, "`");
+}
+
+void sql_quote_identifier(struct buf *buf, const char *name)
+{
+	sql_quote_bytes(buf, name, strlen(name));
+}
+
+/* Returns the text after the name. A name cannot end with a space. */
 static const char *sql_quote_name(struct buf *buf, const char *text, const char *end)
 {
 	const size_t length = strcspn(text, end);
@@ -327,10 +340,7 @@ static const char *sql_quote_name(struct buf *buf, const char *text, const char 
 
 	while (named && text[named - 1] == ' ')
 		named--;
-	buf_adds(buf, "`");
-	for (size_t i = 0; i < named; i++)
-		buf_add(buf, text[i] == '`' ? "``" : &text[i], text[i] == '`' ? 2 : 1);
-	buf_adds(buf, "`");
+	sql_quote_bytes(buf, text, named);
 	return text + length;
 }
 

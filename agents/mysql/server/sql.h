@@ -70,4 +70,7 @@ void sql_quote(struct buf *buf, const char *text);
 /* The same of "DATABASE.TABLE" as quoted names; they may be in backquotes already. */
 void sql_quote_table(struct buf *buf, const char *text);
 
+/* Appends the name in backquotes. */
+void sql_quote_identifier(struct buf *buf, const char *name);
+
 #define AUTO_SQL CLEANUP(sql_close)

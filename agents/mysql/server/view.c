@@ -12,8 +12,7 @@
 #include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 
-/* The source cannot send the requested events. MySQL 8 reports this under its own number. */
-#define VIEW_SOURCE_FATAL 1236
+/* MySQL 8 reports VIEW_SOURCE_FATAL under its own number. */
 #define VIEW_SOURCE_FATAL_MYSQL 13114
 
 void view_release(struct view *view)
@@ -21,6 +20,7 @@ void view_release(struct view *view)
 	gtid_release(&view->executed);
 	gtid_release(&view->received);
 	gtid_release(&view->applied);
+	gtid_release(&view->relayed);
 	binlog_state_release(&view->binlog_state);
 }
 
@@ -108,25 +108,46 @@ static void view_read_semi(struct view *view, const struct rows *rows)
 			view->semi_clients = rows_number(rows, i, "Value", 0);
 		} else if (!strcasecmp(writer, "wait_sessions")) {
 			view->semi_waiting = rows_number(rows, i, "Value", 0);
+		} else if (!strcasecmp(writer, "yes_tx")) {
+			view->semi_acked = rows_number(rows, i, "Value", 0);
 		}
 	}
 }
 
-int view_read(struct view *view, const struct dialect *dialect, const struct rows *positions,
-	      const struct rows *channels, const struct rows *semi)
+static void view_read_counters(struct view *view, const struct rows *rows)
 {
+	for (size_t i = 0; i < rows_count(rows); i++) {
+		const char *name = rows_get(rows, i, "Variable_name");
+		const long long value = rows_number(rows, i, "Value", 0);
+
+		if (name && !strcasecmp(name, "Threads_connected"))
+			view->connections = value;
+		else if (name && !strncasecmp(name, "Com_", 4))
+			view->event_changes += value & UINT32_MAX;
+	}
+}
+
+int view_read(struct view *view, const struct dialect *dialect, const struct rows *positions,
+	      const struct rows *channels, const struct rows *status)
+{
+	const char *identity = rows_get(positions, 0, "identity");
 	int r;
 
-	*view = (struct view){.lag = VIEW_LAG_UNKNOWN,
-			      .executed = GTID_SET_INIT(dialect->gtid),
-			      .received = GTID_SET_INIT(dialect->gtid),
-			      .applied = GTID_SET_INIT(dialect->gtid)};
+	*view = (struct view){.lag = VIEW_LAG_UNKNOWN};
+	view->executed = view->received = view->applied = view->relayed =
+		GTID_SET_INIT(dialect->gtid);
 	if (!rows_count(positions) || !rows_get(positions, 0, "executed"))
 		return -EINVAL;
+	(void)snprintf(view->identity, sizeof(view->identity), "%s", identity ? identity : "");
 	view->read_only = rows_true(positions, 0, "read_only");
 	view->settled = rows_true(positions, 0, "settled");
+	view->durable = rows_true(positions, 0, "durable");
+	view->max_connections = rows_number(positions, 0, "max_connections", 0);
 	view_read_channel(view, dialect, channels);
-	view_read_semi(view, semi);
+	view_read_semi(view, status);
+	view_read_counters(view, status);
+	view->saturated = view->max_connections && view->connections >= view->max_connections;
+
 	r = view_add(view, &view->executed, rows_get(positions, 0, "executed"));
 	if (!r)
 		r = view_add(view, &view->executed, rows_get(positions, 0, "applied"));
@@ -134,32 +155,143 @@ int view_read(struct view *view, const struct dialect *dialect, const struct row
 		r = view_add(view, &view->applied, rows_get(positions, 0, "applied"));
 	if (!r)
 		r = gtid_unite(&view->received, &view->executed);
+	if (!r)
+		r = gtid_unite(&view->relayed, &view->applied);
 	if (!r && dialect->gtid == GTID_MARIADB)
 		r = view_read_binlog_state(view, positions);
-	for (size_t i = 0; !r && i < rows_count(channels); i++)
+	for (size_t i = 0; !r && i < rows_count(channels); i++) {
 		r = view_add(view, &view->received, rows_get(channels, i, dialect->received));
+		if (!r)
+			r = view_add(view, &view->relayed,
+				     rows_get(channels, i, dialect->received));
+	}
+	view->own = view_count_from(view, view->identity);
 	return r;
 }
 
 int view_take(struct view *view, const struct dialect *dialect, struct sql *sql,
 	      const struct deadline *deadline, struct fault *fault)
 {
-	AUTO_ROWS struct rows positions = ROWS_INIT, channels = ROWS_INIT, semi = ROWS_INIT;
+	AUTO_ROWS struct rows positions = ROWS_INIT, channels = ROWS_INIT, status = ROWS_INIT;
 	int r = sql_ask(sql, deadline, fault, &positions,
-			"%s, @@global.read_only AS read_only, "
-			"@@global.relay_log_purge AS settled",
+			"%s, @@global.read_only AS read_only, @@global.relay_log_purge AS settled, "
+			"@@global.max_connections AS max_connections, @@global.sync_binlog = 1 AND "
+			"@@global.innodb_flush_log_at_trx_commit = 1 AS durable",
 			dialect->positions);
 
 	view_release(view);
 	if (!r)
 		r = sql_ask(sql, deadline, fault, &channels, "%s", dialect->channels);
 	if (!r)
-		r = sql_ask(sql, deadline, fault, &semi,
-			    "SHOW GLOBAL STATUS LIKE 'rpl_semi_sync%%'");
+		r = sql_ask(sql, deadline, fault, &status,
+			    "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'rpl_semi_sync%%' OR "
+			    "Variable_name IN ('Threads_connected', 'Com_create_event', "
+			    "'Com_alter_event', 'Com_drop_event')");
 	if (r)
 		return r;
-	r = view_read(view, dialect, &positions, &channels, &semi);
+	r = view_read(view, dialect, &positions, &channels, &status);
 	return r ? fault_set(fault, FAULT_GENERIC, r,
-			     "the server's replication position is not understood") :
+			     "cannot parse the replication position of the server") :
 		   0;
+}
+
+/* Returns the last transaction of a MariaDB domain; its number is 0 if the set has none. */
+static struct gtid_range view_head(const struct gtid_set *set, uint32_t domain)
+{
+	for (size_t i = 0; i < set->count; i++)
+		if (set->ranges[i].domain == domain)
+			return set->ranges[i];
+	return (struct gtid_range){.domain = domain};
+}
+
+int view_separate_errant(struct view *view)
+{
+	long long self = 0;
+
+	if (!view->has_source || num_parse(view->identity, 0, UINT32_MAX, &self))
+		return 0;
+	for (size_t i = 0; i < view->executed.count; i++) {
+		const struct gtid_range *last = &view->executed.ranges[i];
+		const uint64_t applied = view_head(&view->applied, last->domain).to;
+
+		if (last->server == self && last->to > applied)
+			view->errant += (long long)((last->to - applied) & UINT32_MAX);
+	}
+	if (!view->errant)
+		return 0;
+	view->conflict = false;
+	gtid_release(&view->received);
+	return gtid_unite(&view->received, &view->relayed);
+}
+
+bool view_contains(const struct view *view, const struct gtid_set *position)
+{
+	if (!gtid_covers(&view->received, position))
+		return false;
+	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->count; i++) {
+		const struct gtid_range *last = &position->ranges[i];
+
+		if (view_head(&view->received, last->domain).server != last->server &&
+		    binlog_state_sequence(&view->binlog_state, last->domain, last->server) <
+			    last->to)
+			return false;
+	}
+	return true;
+}
+
+bool view_contains_text(const struct view *view, const char *position)
+{
+	AUTO_GTID struct gtid_set set = GTID_SET_INIT(view->received.flavour);
+
+	return !gtid_parse(&set, position) && view_contains(view, &set);
+}
+
+int view_find_errant(const struct view *replica, const struct view *primary,
+		     struct gtid_set *errant)
+{
+	const int r = gtid_errant(&replica->executed, &primary->executed, errant);
+	size_t kept = 0;
+
+	/* MySQL sends a transaction before it lists it as executed. */
+	for (size_t i = 0; i < errant->count; i++)
+		if (strncasecmp(errant->ranges[i].source, primary->identity,
+				strlen(primary->identity)))
+			errant->ranges[kept++] = errant->ranges[i];
+	errant->count = kept;
+	return r;
+}
+
+bool view_has_errant(const struct view *replica, const struct view *primary)
+{
+	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(GTID_MYSQL);
+
+	if (replica->executed.flavour == GTID_MYSQL)
+		return view_find_errant(replica, primary, &errant) || errant.count;
+	return !view_contains(primary, &replica->executed) ||
+	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
+}
+
+long long view_count_from(const struct view *view, const char *identity)
+{
+	uint64_t count = 0;
+
+	for (size_t i = 0; view->executed.flavour == GTID_MYSQL && i < view->executed.count; i++) {
+		const struct gtid_range *range = &view->executed.ranges[i];
+
+		if (!strncasecmp(range->source, identity, strlen(identity)))
+			count += range->to - range->from + 1;
+	}
+	return (long long)(count & GTID_NUMBER_MAX);
+}
+
+bool view_is_reconnecting(const struct view *view)
+{
+	/* No error yet, too many connections, and network errors. */
+	static const long long transient[] = {0,    1040, 1158, 1159, 1160, 1161,
+					      2002, 2003, 2005, 2006, 2013};
+
+	for (size_t i = 0; view->connecting && i < ARRAY_SIZE(transient); i++)
+		if (view->io_error == transient[i])
+			return true;
+	return false;
 }

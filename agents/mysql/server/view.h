@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The state of a server, by its own answers. */
+/* A snapshot of a server's replication status. */
 #pragma once
 
 #include <stdbool.h>
@@ -14,48 +14,86 @@ struct rows;
 struct sql;
 
 #define VIEW_LAG_UNKNOWN (-1)
+#define VIEW_SOURCE_FATAL 1236 /* io_error: the source cannot send the requested transactions */
 
 /*
- * settled is relay_log_purge. The agent starts a server with that off, and switches it on when the
- * relay logs from before the start are applied or no longer count. Only the agent on that node can
- * read the files; the other nodes see by this variable whether the server's position is complete.
+ * settled is relay_log_purge. The agent starts a server with it off, and turns it on when the
+ * server's position includes every commit that the node has acknowledged (roles/proof.h). Only the
+ * local agent can establish that; the variable lets the other nodes read the result over SQL.
  */
 struct view {
+	char identity[GTID_SOURCE_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
 	bool read_only;
-	bool settled;			      /* its position is all that it has received */
-	bool has_source;		      /* a channel to another server is configured */
-	bool receiving, connecting, applying; /* the channel's threads */
+	bool settled;
+	bool saturated;			      /* max_connections is reached */
+	bool durable;			      /* commits survive a power failure */
+	bool has_source;		      /* replication is configured */
+	bool receiving, connecting, applying; /* the replication threads */
 	bool semi_old;			      /* MySQL: the plugins with the old names are loaded */
-	bool semi_writer;		      /* commits wait for acknowledgements */
-	bool semi_replica;		      /* it acknowledges */
-	long long semi_clients;		      /* replicas that acknowledge */
-	long long semi_waiting;		      /* commits that wait now */
+	bool semi_writer;		      /* commits require an acknowledgement */
+	bool semi_replica;		      /* the receiver acknowledges */
+	long long semi_clients;		      /* connected replicas that acknowledge */
+	long long semi_waiting;		      /* commits that are waiting */
+	long long semi_acked;		      /* commits acknowledged so far */
 	long long lag;			      /* seconds, or VIEW_LAG_UNKNOWN */
 	long long io_error, sql_error;
+	long long connections, max_connections;
+	long long event_changes; /* CREATE, ALTER and DROP EVENT statements so far */
+	long long own;		 /* MySQL: executed transactions that originated on this server */
+	long long errant;	 /* set by view_separate_errant() */
 	char source_host[256];
 	int source_port;
-	char error[256];	  /* of the channel */
-	struct gtid_set executed; /* applied, or written by its own clients */
-	struct gtid_set received; /* executed, and the transactions of the relay log beyond it */
-	struct gtid_set
-		applied; /* committed by the applier (MariaDB); others of executed may still wait */
-	struct binlog_state binlog_state; /* of executed (MariaDB) */
-	bool conflict;			  /* its positions exclude each other */
-	bool outdated;			  /* a later epoch exists; only the watcher can set this */
+	char error[256];		  /* the last replication error */
+	struct gtid_set executed;	  /* applied, or written by clients */
+	struct gtid_set received;	  /* executed, or in the relay log */
+	struct gtid_set applied;	  /* MariaDB: committed by the applier */
+	struct gtid_set relayed;	  /* applied, or in the relay log */
+	struct binlog_state binlog_state; /* MariaDB: the history of executed */
+	bool conflict;			  /* the server's positions contradict each other */
+
+	/* Known only to the watcher. */
+	bool outdated;	 /* another node reports a different replication state */
+	bool no_primary; /* the node that the state names as primary accepts no writes */
+	bool blocked;	 /* the applier has a backlog and makes no progress */
+	char copy[256];	 /* why the last attempt at a full copy failed */
 };
 
 /*
- * Makes the view from the rows of dialect->positions with read_only and settled, of
- * dialect->channels, and of the status of semi-synchronous replication ("Variable_name", "Value").
- * 0, -ENOMEM, or -EINVAL for a position that can't be parsed. The view must be empty before; the
- * caller releases it in any case.
+ * Fills an empty view from the results of the three statements of view_take(). The caller releases it
+ * in any case. Returns 0, -ENOMEM, or -EINVAL for an invalid position.
  */
 int view_read(struct view *view, const struct dialect *dialect, const struct rows *positions,
-	      const struct rows *channels, const struct rows *semi);
+	      const struct rows *channels, const struct rows *status);
 void view_release(struct view *view);
 
-/* Queries the server, with three statements. 0 or -errno as sql_ask(). */
+/* Queries the server. Returns 0, or -errno as sql_ask(). */
 int view_take(struct view *view, const struct dialect *dialect, struct sql *sql,
 	      const struct deadline *deadline, struct fault *fault);
+
+/*
+ * Counts the transactions that were written on a MariaDB replica, and removes them from received. They
+ * take the sequence numbers of the primary's next transactions, and must not pass for those. Returns 0
+ * or -ENOMEM.
+ */
+int view_separate_errant(struct view *view);
+
+/* Returns whether the server has received these very transactions, not just as many. */
+bool view_contains(const struct view *view, const struct gtid_set *position);
+
+/* The same for a position as text; false if that is invalid. */
+bool view_contains_text(const struct view *view, const char *position);
+
+/* Returns whether the replica has executed transactions that a later view of the primary lacks. */
+bool view_has_errant(const struct view *replica, const struct view *primary);
+
+/* MySQL: finds those transactions. Returns 0 or -ENOMEM. */
+int view_find_errant(const struct view *replica, const struct view *primary,
+		     struct gtid_set *errant);
+
+/* Returns the number of executed transactions that originated on the MySQL server with that UUID. */
+long long view_count_from(const struct view *view, const char *identity);
+
+/* Returns whether the receiver is reconnecting after an error that needs no change on this node. */
+bool view_is_reconnecting(const struct view *view);
 
 #define AUTO_VIEW CLEANUP(view_release)

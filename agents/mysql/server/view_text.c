@@ -17,7 +17,8 @@ enum view_kind {
 	VIEW_NUMBER,
 	VIEW_INT,
 	VIEW_TEXT,
-	VIEW_POSITION
+	VIEW_POSITION,
+	VIEW_HISTORY
 };
 
 #define VIEW_FIELD(kind, member)                                                                   \
@@ -40,7 +41,11 @@ static const struct {
 	VIEW_FIELD(VIEW_NUMBER, io_error),     VIEW_FIELD(VIEW_NUMBER, sql_error),
 	VIEW_FIELD(VIEW_INT, source_port),     VIEW_FIELD(VIEW_TEXT, source_host),
 	VIEW_FIELD(VIEW_TEXT, error),	       VIEW_FIELD(VIEW_POSITION, executed),
-	VIEW_FIELD(VIEW_POSITION, received),
+	VIEW_FIELD(VIEW_POSITION, received),   VIEW_FIELD(VIEW_HISTORY, binlog_state),
+	VIEW_FIELD(VIEW_BOOL, durable),	       VIEW_FIELD(VIEW_BOOL, saturated),
+	VIEW_FIELD(VIEW_BOOL, no_primary),     VIEW_FIELD(VIEW_BOOL, blocked),
+	VIEW_FIELD(VIEW_NUMBER, semi_acked),   VIEW_FIELD(VIEW_NUMBER, own),
+	VIEW_FIELD(VIEW_NUMBER, errant),       VIEW_FIELD(VIEW_TEXT, copy),
 };
 
 static int view_set(struct record *record, const char *name, long long number)
@@ -56,6 +61,15 @@ static int view_set_position(struct record *record, const char *name, const stru
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	gtid_print(set, &text);
+	return buf_error(&text) ? buf_error(&text) : record_set(record, name, text.data);
+}
+
+static int view_set_history(struct record *record, const char *name,
+			    const struct binlog_state *state)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	binlog_state_print_common(state, state, &text);
 	return buf_error(&text) ? buf_error(&text) : record_set(record, name, text.data);
 }
 
@@ -86,6 +100,9 @@ int view_print(const struct view *view, pid_t server, struct buf *text)
 		case VIEW_POSITION:
 			r = view_set_position(&record, name, at);
 			break;
+		case VIEW_HISTORY:
+			r = view_set_history(&record, name, at);
+			break;
 		}
 	}
 	return r ? r : record_print(&record, text);
@@ -104,6 +121,8 @@ static int view_take_field(size_t i, void *at, const char *value)
 		return 0;
 	case VIEW_POSITION:
 		return gtid_parse(at, value);
+	case VIEW_HISTORY:
+		return binlog_state_add(at, value);
 	case VIEW_BOOL:
 	case VIEW_NUMBER:
 	case VIEW_INT:

@@ -13,6 +13,7 @@
 #include "daemon/control.h"
 #include "daemon/renewal.h"
 #include "mysql/watcher/force_election.h"
+#include "mysql/watcher/reinit.h"
 #include "ocf/call.h"
 
 #define CLI_ANSWER_MS 10000
@@ -29,20 +30,21 @@ static const struct renewal cli_renewal = {"quorate-mysql", "quorate-mysql", "my
 
 static int cli_usage(FILE *to, int status)
 {
-	(void)fprintf(
-		to,
+	(void)fputs(
 		"usage: quorate-mysql status [--json] [INSTANCE]\n"
+		"       quorate-mysql reinit [INSTANCE]\n"
 		"       quorate-mysql force-election INSTANCE\n"
 		"       quorate-mysql renew [INSTANCE]\n"
 		"       quorate-mysql --version\n"
-		"  role, epoch, in-sync set, lag, errant transactions and position of every "
-		"node,\n"
-		"  and the last failover with its phases. INSTANCE is the resource's name;\n"
-		"  without it, all of this node.\n"
-		"  force-election gives up the commits that only missing nodes have, so that\n"
-		"  the others can elect a writer: it says what may be lost, and asks.\n"
-		"  renew puts the installed watcher in the place of the one that runs, after an\n"
-		"  upgrade; the server goes on. --version shows which watchers need it.\n");
+		"\n"
+		"  status          show role, position and replication lag of every node\n"
+		"  reinit          replace the data of this replica by a copy of another node\n"
+		"  force-election  elect a primary without the missing nodes; may lose commits\n"
+		"  renew           replace the running watcher after an upgrade\n"
+		"  --version       show the installed and the running versions\n"
+		"\n"
+		"INSTANCE is the name of the resource.\n",
+		to);
 	return status;
 }
 
@@ -65,44 +67,75 @@ static int cli_status(const char *socket, bool json)
 	return CLI_OK;
 }
 
-static int cli_force(const char *instance)
+/* Finds the sockets of that instance, or of all (NULL). Returns an exit status. */
+static int cli_find(const char *instance, glob_t *sockets)
 {
-	AUTO_BUF struct buf socket = BUF_INIT;
+	AUTO_BUF struct buf pattern = BUF_INIT;
 
-	if (strpbrk(instance, "/*[?-") == instance || strchr(instance, '/'))
+	if (instance && (*instance == '-' || strpbrk(instance, "/[?")))
 		return cli_usage(stderr, CLI_USAGE);
-	buf_addf(&socket, "%s/mysql-%s.state.sock", call_run_directory(), instance);
-	return buf_error(&socket) ? CLI_FAILED : force_election(instance, socket.data);
+	buf_addf(&pattern, "%s/mysql-%s.state.sock", call_run_directory(),
+		 instance ? instance : "*");
+	if (!buf_error(&pattern) && !glob(pattern.data, 0, NULL, sockets))
+		return CLI_OK;
+	(void)fprintf(stderr, "quorate-mysql: no such instance is running on this node\n");
+	return CLI_FAILED;
 }
 
-int cli_run(int argc, char **argv)
+/* Runs a command that changes exactly one instance. */
+static int cli_change(const char *command, const char *instance)
 {
-	const bool json = argc > 2 && !strcmp(argv[2], "--json");
-	const char *instance = argc > 2 + json ? argv[2 + json] : "*";
 	CLEANUP(globfree) glob_t sockets = {.gl_pathc = 0};
-	AUTO_BUF struct buf pattern = BUF_INIT;
-	int status = CLI_OK;
+	const int status = instance && strchr(instance, '*') ? cli_usage(stderr, CLI_USAGE) :
+							       cli_find(instance, &sockets);
 
-	if (argc > 1 && (!strcmp(argv[1], "--help") || !strcmp(argv[1], "-h")))
-		return cli_usage(stdout, CLI_OK);
-	if (argc == 2 && !strcmp(argv[1], "--version"))
-		return renewal_show(&cli_renewal, call_run_directory());
-	if ((argc == 2 || argc == 3) && !strcmp(argv[1], "renew"))
-		return renewal_run(&cli_renewal, call_run_directory(), argv[2]);
-	if (argc == 3 && !strcmp(argv[1], "force-election"))
-		return cli_force(argv[2]);
-	if (argc < 2 || strcmp(argv[1], "status") != 0 || argc > 3 + json ||
-	    strpbrk(instance, "/[?-"))
-		return cli_usage(stderr, CLI_USAGE);
-	buf_addf(&pattern, "%s/mysql-%s.state.sock", call_run_directory(), instance);
-	if (buf_error(&pattern))
-		return CLI_FAILED;
-	if (glob(pattern.data, 0, NULL, &sockets)) {
-		(void)fprintf(stderr, "quorate-mysql: no such instance is watched on this node\n");
-		return CLI_FAILED;
+	if (status)
+		return status;
+	if (sockets.gl_pathc > 1) {
+		(void)fprintf(
+			stderr,
+			"quorate-mysql: several instances are running on this node: name one\n");
+		return CLI_USAGE;
 	}
+	return strcmp(command, "reinit") ? force_election(instance, sockets.gl_pathv[0]) :
+					   reinit_run(sockets.gl_pathv[0]);
+}
+
+static int cli_status_command(char **arguments)
+{
+	CLEANUP(globfree) glob_t sockets = {.gl_pathc = 0};
+	const char *instance = NULL;
+	bool json = false;
+	int status;
+
+	for (; *arguments; arguments++) {
+		if (!strcmp(*arguments, "--json"))
+			json = true;
+		else if (instance)
+			return cli_usage(stderr, CLI_USAGE);
+		else
+			instance = *arguments;
+	}
+	status = cli_find(instance, &sockets);
 	for (size_t i = 0; i < sockets.gl_pathc; i++)
 		if (cli_status(sockets.gl_pathv[i], json))
 			status = CLI_FAILED;
 	return status;
+}
+
+int cli_run(int argc, char **argv)
+{
+	const char *command = argc > 1 ? argv[1] : "";
+
+	if (!strcmp(command, "--help") || !strcmp(command, "-h"))
+		return cli_usage(stdout, CLI_OK);
+	if (argc == 2 && !strcmp(command, "--version"))
+		return renewal_show(&cli_renewal, call_run_directory());
+	if (argc <= 3 && !strcmp(command, "renew"))
+		return renewal_run(&cli_renewal, call_run_directory(), argv[2]);
+	if ((argc <= 3 && !strcmp(command, "reinit")) ||
+	    (argc == 3 && !strcmp(command, "force-election")))
+		return cli_change(command, argv[2]);
+	return strcmp(command, "status") ? cli_usage(stderr, CLI_USAGE) :
+					   cli_status_command(argv + 2);
 }

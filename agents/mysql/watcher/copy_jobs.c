@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "base/hash.h"
 #include "daemon/child.h"
 #include "daemon/ready.h"
 #include "daemon/retry.h"
@@ -41,6 +42,7 @@ struct copy_job {
 	struct buf line; /* the part of a line that has come */
 	char error[256];
 	struct retry retry;
+	uint64_t password; /* hash of the one that the child was given */
 };
 
 struct copy_jobs {
@@ -138,6 +140,7 @@ static void copy_job_start(struct copy_job *job)
 		log_line(&env->log, LOG_WARNING, "%s: %s", job->name, call.fault.reason);
 		return;
 	}
+	job->password = hash_text(ctx.password);
 	plan.input = ctx.password;
 	plan.input_length = strlen(ctx.password);
 	job->active = false;
@@ -199,6 +202,32 @@ int copy_jobs_want(struct copy_jobs *jobs, bool wanted)
 	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.set)
 		(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
 	return 0;
+}
+
+void copy_jobs_check_password(struct copy_jobs *jobs, const char *password)
+{
+	if (!jobs || !*password || !jobs->donor.child || jobs->donor.active ||
+	    jobs->donor.password == hash_text(password))
+		return;
+	child_kill(&jobs->donor.child);
+	(void)loop_timer_set(&jobs->donor.retry.timer, 0);
+}
+
+bool copy_jobs_is_wanted(const struct copy_jobs *jobs)
+{
+	return jobs && (jobs->wanted || jobs->complete);
+}
+
+const char *copy_jobs_error(const struct copy_jobs *jobs)
+{
+	return jobs && jobs->wanted ? jobs->joiner.error : "";
+}
+
+void copy_jobs_retry(struct copy_jobs *jobs)
+{
+	*jobs->joiner.error = '\0';
+	retry_worked(&jobs->joiner.retry);
+	(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
 }
 
 static void copy_job_print(const struct copy_job *job, const char *direction, struct buf *text)

@@ -23,6 +23,18 @@ int copy_jobs_open(struct environment *env, const struct copy_jobs_ops *ops, voi
 /* Whether a copy of another node's data is wanted. 0; -ENOENT with resync=none. */
 int copy_jobs_want(struct copy_jobs *jobs, bool wanted);
 
+/* Restarts an idle donor after a change of the replication password, which is its TLS key. */
+void copy_jobs_check_password(struct copy_jobs *jobs, const char *password);
+
+/* Returns whether this node waits for a copy, or for the restart that installs it. */
+bool copy_jobs_is_wanted(const struct copy_jobs *jobs);
+
+/* Returns why the last attempt at a wanted copy failed, or "". */
+const char *copy_jobs_error(const struct copy_jobs *jobs);
+
+/* Repeats a failed attempt now. jobs must not be NULL. */
+void copy_jobs_retry(struct copy_jobs *jobs);
+
 /* Appends the progress of both, if there is any. */
 void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text);
 void copy_jobs_close(struct copy_jobs **jobs);

@@ -9,10 +9,12 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/control.h"
-#include "mysql/ledger/cib.h"
+#include "mysql/ledger/store.h"
+#include "mysql/ledger/tools.h"
 
 #define FORCE_ELECTION_WORD "lose-commits"
 #define FORCE_ELECTION_TIME_MS 30000
+#define FORCE_ELECTION_EPOCH_GAP 1000
 
 static bool force_election_is_there(const struct peer_report *reports, size_t count,
 				    const char *node)
@@ -91,6 +93,7 @@ int force_election_plan(const struct ledger *ledger, const struct peer_report *r
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "no server runs that could be elected");
 	*ret_next = ledger_elect(ledger, best->node, &living);
+	ret_next->forced = true;
 	for (size_t i = 0; i < count; i++)
 		if (node_names_has(&living, reports[i].vote.node) &&
 		    gtid_covers(&reports[i].vote.received, &best->received))
@@ -165,38 +168,54 @@ static int force_election_confirm(const char *instance, const struct ledger *led
 	return r;
 }
 
-/* Reads the ledger again after the answer, for which the administrator may have taken long. */
-static int force_election_write(const char *instance, const struct ledger *before,
-				const struct ledger *next, struct fault *fault)
+/* The command does not know node_list, so it takes the CIB option's word for it. */
+static int force_election_read(const struct ledger_store *store, struct ledger *ret_ledger)
 {
-	const struct deadline deadline = deadline_in(FORCE_ELECTION_TIME_MS);
-	struct cib_query question = {.begun = false};
+	struct ledger_copies copies = {.primary = NULL};
+	const int r = ledger_store_read(store, &copies);
+
+	copies.configured = copies.option.acks;
+	*ret_ledger = ledger_resolve(&copies);
+	return r;
+}
+
+/* Reads the state again, because the administrator may have taken a long time to confirm. */
+static int force_election_write(const struct ledger_store *store, const struct ledger *before,
+				struct ledger *next)
+{
+	struct node_names members;
 	struct ledger now;
-	int r = cib_begin_query(instance, false, &question, fault);
+	int r = tools_read_members(&next->acks, store->deadline, store->fault, &members);
 
 	if (!r)
-		r = cib_end_query(&question, &before->acks, &deadline, fault, &now);
+		r = force_election_read(store, &now);
 	if (!r && !ledger_same(before, &now))
-		r = fault_set(fault, FAULT_GENERIC, -ESTALE,
-			      "another node has become the writer meanwhile: nothing was changed");
-	return r ? r : cib_write_ledger(instance, next, &deadline, fault);
+		r = fault_set(store->fault, FAULT_GENERIC, -ESTALE,
+			      "another node was promoted in the meantime: nothing was changed");
+	/* Without the missing nodes' copies, their epoch is unknown; the new one must be later. */
+	if (before->trust != LEDGER_CURRENT)
+		next->epoch += FORCE_ELECTION_EPOCH_GAP;
+	if (!r)
+		r = ledger_store_announce(store, &members, next);
+	return r ? r : ledger_store_write_option(store, next);
 }
 
 int force_election(const char *instance, const char *socket)
 {
-	const struct deadline deadline = deadline_in(FORCE_ELECTION_TIME_MS);
-	const struct node_names none = {.count = 0};
+	struct deadline deadline = deadline_in(FORCE_ELECTION_TIME_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct fault fault = FAULT_INIT;
+	const struct ledger_store store = {instance, "", &deadline, &fault};
 	struct ledger ledger, next;
-	int r = cib_read_ledger(instance, &none, &deadline, &fault, &ledger);
+	int r = force_election_read(&store, &ledger);
 
 	if (!r)
 		r = control_ask(socket, "votes", &deadline, &answer, &fault);
 	if (!r)
 		r = force_election_confirm(instance, &ledger, answer.data, &next, &fault);
+	deadline = deadline_in(FORCE_ELECTION_TIME_MS);
 	if (!r)
-		r = force_election_write(instance, &ledger, &next, &fault);
+		r = force_election_write(&store, &ledger, &next);
 	if (r) {
 		(void)fprintf(stderr, "quorate-mysql: %s\n", fault.reason);
 		return 1;

@@ -69,7 +69,9 @@ const struct peer_entry *peer_reports_writer(const struct peer_reports *reports)
 		const struct peer_entry *v = &reports->entries[i];
 
 		if (state_traits(v->report.state)->writes &&
-		    (!writer || v->report.vote.epoch > writer->report.vote.epoch))
+		    (!writer || v->report.vote.epoch > writer->report.vote.epoch ||
+		     (v->report.vote.epoch == writer->report.vote.epoch &&
+		      writer->report.semi == SEMISYNC_REPLICA)))
 			writer = v;
 	}
 	return writer;

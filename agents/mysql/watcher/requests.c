@@ -172,6 +172,10 @@ void requests_handle(struct server_request *request, const char *line, void *dat
 		requests_look(r, request, line + 5);
 	else if (!strcmp(line, "copy yes") || !strcmp(line, "copy no"))
 		requests_copy(r, request, line[5] == 'y');
+	else if (!strcmp(line, "release"))
+		r->ops->release(request, r->data);
+	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
+		r->ops->reinit(request, !strcmp(line, "reinit"), r->data);
 	else if (!strcmp(line, "quorum"))
 		server_answer(request, cluster_link_is_quorate(r->link) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "recover"))

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The requests over the watcher's socket: of the agent ("look MS", "quorum", "votes", "copy yes",
- * "copy no", "recover", "recovering") and of the administrator ("status", "status --json").
+ * "copy no", "release", "recover", "recovering") and of the administrator ("status", "status --json",
+ * "reinit", "reinit progress").
  *
  * "votes" and "status" ask the watchers of all nodes for new reports first.
  */
@@ -22,6 +23,8 @@ struct server_request;
 struct requests_ops {
 	void (*look)(struct server_request *request, long long milliseconds, void *data);
 	int (*copy)(bool wanted, void *data);
+	void (*release)(struct server_request *request, void *data);
+	void (*reinit)(struct server_request *request, bool start, void *data);
 	int (*recover)(void *data);
 	bool (*is_recovering)(void *data);
 	/* Fills in what is not in the reports. copy lives as long as the status. */

@@ -10,6 +10,7 @@
 #include "daemon/blocking_job.h"
 #include "host/lockfile.h"
 #include "mysql/roles/demote.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/server/dialect.h"
@@ -100,7 +101,27 @@ static int server_job_connect(struct server_job *job)
 	return r ? r : context_look(ctx);
 }
 
-/* The state file is read after the server, so it is at least as new as the view. */
+static int server_job_tend(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+	const long long limit = headroom_plan(&job->headroom, &ctx->view);
+
+	job->verdict = proof_verdict(ctx);
+	job->may_vote = proof_may_vote(ctx);
+	job->errant = proof_errant(ctx);
+	if (!job->question_count) /* a vote does not wait for the disk */
+		proof_advance(ctx);
+	if (limit) {
+		log_line(&ctx->call->log, LOG_WARNING,
+			 "setting max_connections to %lld (configured: %lld)", limit,
+			 job->headroom.configured);
+		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
+			context_log_fault(ctx, LOG_WARNING);
+	}
+	return job->release && ctx->ledger.sync.count == 1 ? semisync_set_writer(ctx, false) : 0;
+}
+
+/* The state is reloaded after the query, so that it is at least as new as the view. */
 int server_job_look(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
@@ -109,6 +130,8 @@ int server_job_look(struct server_job *job)
 
 	if (job->server && job->server != known)
 		job->pidfd = process_open(ctx->config);
+	if (!r)
+		r = server_job_tend(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
@@ -121,7 +144,7 @@ int server_job_look_with_ledger(struct server_job *job)
 
 	if (r)
 		return r;
-	job->learned = !context_read_ledger(&job->ctx);
+	(void)context_read_ledger(&job->ctx);
 	job->call.fault = FAULT_INIT;
 	return 0;
 }

@@ -11,7 +11,9 @@
 #include <sys/types.h>
 
 #include "mysql/context.h"
+#include "mysql/ledger/eligibility.h"
 #include "mysql/ledger/peer_report.h"
+#include "mysql/watcher/headroom.h"
 #include "ocf/call.h"
 
 struct blocking_job;
@@ -24,7 +26,11 @@ struct server_job {
 	struct call call;   /* a copy, which owns nothing but its fault */
 	pid_t server;	    /* the server's process: known before, and found by look; 0: none */
 	int pidfd;	    /* look: of a server that was not known before; owned; -1 */
-	bool learned;	    /* look_with_ledger: ctx.ledger is the CIB's */
+	bool release;	    /* look: turn semi-synchronous replication off first */
+	struct headroom headroom;  /* look: passed in and out */
+	enum data_verdict verdict; /* look: the results of roles/proof.h */
+	bool may_vote;
+	long long errant;
 	struct peer_question questions[SERVER_JOB_QUESTIONS]; /* that this look answers */
 	size_t question_count;
 	int result;			    /* of act() */

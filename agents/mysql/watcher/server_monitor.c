@@ -17,6 +17,9 @@
 #include "mysql/server/view_text.h"
 #include "mysql/watcher/environment.h"
 
+#define SERVER_MONITOR_STALLED_MS 500
+#define SERVER_MONITOR_BLOCKED_MS 1500
+
 void server_monitor_init(struct server_monitor *m, struct environment *env,
 			 const struct server_monitor_ops *ops, void *data)
 {
@@ -58,11 +61,13 @@ int server_monitor_report(const struct server_monitor *m, bool retiring, struct 
 	report->vote.epoch = m->state.ledger.epoch;
 	report->vote.partial = m->state.partial;
 	report->vote.received.flavour = v->received.flavour;
-	report->sync = m->state.ledger.sync;
+	report->sync = m->ledger.sync;
 	if (!m->seen)
 		return 0;
-	report->settled = v->settled;
-	report->vote.frozen = v->settled && state_traits(report->state)->votes;
+	/* The last view of a server that no longer answers proves nothing. */
+	report->settled = !m->result && m->may_vote && v->settled;
+	report->errant = m->errant;
+	report->vote.frozen = report->settled && state_traits(report->state)->votes;
 	report->lag = v->has_source ? v->lag : PEER_REPORT_LAG_UNKNOWN;
 	report->semi = v->semi_writer  ? SEMISYNC_WRITER :
 		       v->semi_replica ? SEMISYNC_REPLICA :
@@ -122,7 +127,6 @@ static void server_monitor_reply(struct server_monitor *m, struct server_request
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = m->result;
 
-	m->view.outdated = m->ops->latest_epoch(m->data) > m->state.ledger.epoch;
 	if (!r)
 		r = view_print(&m->view, m->pid, &text);
 	if (r)
@@ -132,18 +136,36 @@ static void server_monitor_reply(struct server_monitor *m, struct server_request
 }
 
 /*
- * A look that began before the request may have hung for long: then the request gets another one.
+ * A request is answered only by a look that started after it, because the agent may just have changed
+ * the server. After a timeout it gets another look, until its own deadline.
  */
 static void server_monitor_reply_all(struct server_monitor *m)
 {
 	size_t kept = 0;
 
 	for (size_t i = 0; i < m->request_count; i++)
-		if (m->result == -ETIMEDOUT && !deadline_passed(&m->requests[i].deadline))
+		if ((m->result == -ETIMEDOUT || i >= m->served) &&
+		    !deadline_passed(&m->requests[i].deadline))
 			m->requests[kept++] = m->requests[i];
 		else
 			server_monitor_reply(m, m->requests[i].request);
 	m->request_count = kept;
+}
+
+/* Compares a new view with the previous one. */
+static void server_monitor_track(struct server_monitor *m, struct view *next)
+{
+	const struct view *last = &m->view;
+	const long long now = environment_now();
+
+	if (!m->seen || last->semi_waiting <= 0 || next->semi_waiting <= 0 ||
+	    next->semi_acked != last->semi_acked)
+		m->acked_at = now;
+	if (!m->seen || gtid_covers(&last->executed, &last->received) ||
+	    gtid_compare(&next->executed, &last->executed) != GTID_EQUAL)
+		m->applied_at = now;
+	m->stalled = now - m->acked_at >= SERVER_MONITOR_STALLED_MS;
+	next->blocked = now - m->applied_at >= SERVER_MONITOR_BLOCKED_MS;
 }
 
 static void server_monitor_take(struct server_monitor *m, struct server_job *job)
@@ -154,11 +176,17 @@ static void server_monitor_take(struct server_monitor *m, struct server_job *job
 	m->result = job->result;
 	m->fault = job->call.fault;
 	m->state = ctx->state;
+	m->ledger = ctx->ledger;
+	m->headroom = job->headroom;
 	if (ctx->sql) {
 		sql_close(&m->sql);
 		m->sql = TAKE(ctx->sql);
 	}
 	if (!job->result && m->pid == job->server) {
+		server_monitor_track(m, &ctx->view);
+		m->verdict = job->verdict;
+		m->may_vote = job->may_vote;
+		m->errant = job->errant;
 		view_release(&m->view);
 		m->view = ctx->view;
 		ctx->view = (struct view){.lag = VIEW_LAG_UNKNOWN};
@@ -172,6 +200,7 @@ static void server_monitor_looked(struct server_job *job, void *data)
 
 	m->job = NULL;
 	server_monitor_take(m, job);
+	m->ops->annotate(m->data);
 	(void)ready_say(NULL); /* from here on the death of the server is noticed */
 	server_monitor_reply_all(m);
 	m->ops->looked(job, m->data);
@@ -201,7 +230,10 @@ void server_monitor_look(struct server_monitor *m, long long milliseconds)
 	memcpy(job->questions, m->questions, sizeof(job->questions));
 	job->question_count = m->question_count;
 	m->question_count = 0;
-	m->with_ledger = false;
+	m->served = m->request_count;
+	job->headroom = m->headroom;
+	job->release = m->release;
+	m->with_ledger = m->release = false;
 	if (server_job_start(m->env->loop, job, &m->job))
 		log_line(&m->env->log, LOG_ERR, "no thread could be started to query the server");
 }

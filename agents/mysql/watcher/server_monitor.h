@@ -22,8 +22,8 @@ struct server_monitor_ops {
 	/* A look has ended; the job has the questions that were to be answered by it. */
 	void (*looked)(const struct server_job *job, void *data);
 	void (*died)(void *data);
-	/* The latest epoch that another node reports. */
-	long long (*latest_epoch)(void *data);
+	/* Adds to a new view what only the other parts of the watcher know. */
+	void (*annotate)(void *data);
 };
 
 /* A monitor of the agent that waits for a look. */
@@ -37,13 +37,16 @@ struct server_monitor {
 	const struct server_monitor_ops *ops;
 	void *data;
 
-	struct blocking_job *job;			      /* the look that is under way */
-	bool again;					      /* another one follows it */
+	struct blocking_job *job; /* the look that is under way */
+	bool again;		  /* another one follows it */
+	bool release;		  /* the next one releases stalled commits */
+	struct headroom headroom;
 	bool with_ledger;				      /* the next one reads the CIB, too */
 	struct peer_question questions[SERVER_JOB_QUESTIONS]; /* for the next one */
 	size_t question_count;
 	struct server_monitor_request requests[SERVER_MONITOR_REQUESTS];
 	size_t request_count;
+	size_t served; /* requests that preceded the running look */
 
 	struct sql *sql; /* kept between looks */
 	pid_t pid;	 /* 0: no server */
@@ -54,6 +57,12 @@ struct server_monitor {
 	bool seen; /* the view is that of this server */
 	struct view view;
 	struct node_state state;
+	struct ledger ledger; /* this node's stored copy */
+	enum data_verdict verdict;
+	bool may_vote;
+	long long errant;
+	bool stalled; /* commits are waiting, and none was acknowledged for a while */
+	long long acked_at, applied_at; /* environment_now() of the last progress, or of idleness */
 	int result;
 	struct fault fault;
 };

@@ -25,7 +25,7 @@ static uint64_t status_errant(const struct status *s, const struct peer_entry *e
 		if (text)
 			gtid_print(&errant, text);
 	}
-	return count;
+	return count > (uint64_t)entry->report.errant ? count : (uint64_t)entry->report.errant;
 }
 
 static const struct node_names *status_sync(const struct status *s)
@@ -113,7 +113,9 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		buf_addf(text, ", %lld commits wait for an acknowledgement", r->waiting);
 	if (r->vote.partial)
 		buf_adds(text, ", recovery may have cut commits off");
-	if (count)
+	if (r->copying)
+		buf_adds(text, ", waiting for a full copy");
+	if (errant.length)
 		buf_addf(text, ", errant: %s", errant.data);
 	buf_adds(text, "\n");
 }

@@ -19,8 +19,11 @@
 #include "mysql/watcher/copy_jobs.h"
 #include "mysql/watcher/environment.h"
 #include "mysql/watcher/failure_report.h"
+#include "mysql/watcher/refresh.h"
+#include "mysql/watcher/reinit.h"
 #include "mysql/watcher/requests.h"
 #include "mysql/watcher/server_monitor.h"
+#include "mysql/watcher/situation.h"
 #include "mysql/watcher/write_fence.h"
 #include "ocf/agent.h"
 
@@ -42,6 +45,8 @@ struct watcher {
 	struct copy_jobs *copies; /* NULL with resync=none */
 	struct failure_report failure;
 	struct requests requests;
+	struct refresh refresh;
+	bool ticked; /* the next look to finish is the one of this second */
 	char promotion[PEER_REPORT_PROMOTION_MAX]; /* how this node became the writer */
 };
 
@@ -54,11 +59,23 @@ static void watcher_looked(const struct server_job *job, void *data)
 	struct watcher *w = data;
 	const long long epoch = w->monitor.state.ledger.epoch;
 
-	w->fence.replaced = server_monitor_writes(&w->monitor) &&
-			    (peer_reports_epoch(&w->link.reports) > epoch ||
-			     (job->learned && job->ctx.ledger.epoch > epoch));
+	w->fence.replaced =
+		server_monitor_writes(&w->monitor) &&
+		(peer_reports_epoch(&w->link.reports) > epoch || job->ctx.ledger.epoch > epoch);
 	write_fence_step(&w->fence);
 	cluster_link_answer(&w->link, job->questions, job->question_count);
+	copy_jobs_check_password(w->copies, job->ctx.password);
+	if (w->ticked && w->monitor.pid && !write_fence_is_busy(&w->fence))
+		refresh_tick(&w->refresh, situation_hash(&w->monitor, &w->link.reports),
+			     situation_interval(&w->monitor));
+	w->ticked = false;
+}
+
+/* A report is dropped while the instance lock is held, which a refresh must not cause. */
+static void watcher_report_failure(struct watcher *w, const char *why)
+{
+	refresh_cancel(&w->refresh);
+	failure_report_send(&w->failure, why);
 }
 
 static void watcher_server_died(void *data)
@@ -67,12 +84,17 @@ static void watcher_server_died(void *data)
 
 	cluster_link_send(&w->link);
 	if (!write_fence_server_died(&w->fence))
-		failure_report_send(&w->failure, "the server has died");
+		watcher_report_failure(w, "the server has died");
 }
 
-static long long watcher_latest_epoch(void *data)
+static void watcher_annotate(void *data)
 {
-	return peer_reports_epoch(&((struct watcher *)data)->link.reports);
+	struct watcher *w = data;
+	struct server_monitor *m = &w->monitor;
+
+	situation_annotate(m, &w->link.reports);
+	m->headroom.wanted = situation_is_unsettled(m, &w->link.reports);
+	(void)snprintf(m->view.copy, sizeof(m->view.copy), "%s", copy_jobs_error(w->copies));
 }
 
 /*
@@ -100,6 +122,7 @@ static int watcher_report(struct peer_report *report, void *data)
 
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->env.self);
 	(void)snprintf(report->promotion, sizeof(report->promotion), "%s", watcher_promotion(w));
+	report->copying = copy_jobs_is_wanted(w->copies) && !w->monitor.view.semi_replica;
 	return server_monitor_report(&w->monitor, w->fence.retiring_since >= 0, report);
 }
 
@@ -136,7 +159,7 @@ static void watcher_quorum_changed(unsigned signs, void *data)
 	struct watcher *w = data;
 
 	if (write_fence_take_signs(&w->fence, signs))
-		failure_report_send(&w->failure, "it was the writer when quorum was lost");
+		watcher_report_failure(w, "it was the writer when quorum was lost");
 	if (signs & (QUORUM_BACK | QUORUM_LEFT) && server_monitor_writes(&w->monitor))
 		server_monitor_look_with_ledger(&w->monitor, WATCHER_LEDGER_MS);
 	write_fence_step(&w->fence);
@@ -164,7 +187,11 @@ static struct sql *watcher_take_sql(void *data)
 
 static void watcher_fence_begun(void *data)
 {
-	cluster_link_send(&((struct watcher *)data)->link);
+	struct watcher *w = data;
+
+	refresh_cancel(&w->refresh);
+	call_keep(&w->env.call, RECORD_FENCED, "yes");
+	cluster_link_send(&w->link);
 }
 
 static void watcher_writes_stopped(struct sql **sql, void *data)
@@ -187,13 +214,29 @@ static void watcher_restarted(void *data)
 
 static void watcher_copy_complete(void *data)
 {
-	failure_report_send(&((struct watcher *)data)->failure,
-			    "a full copy is complete, and a start puts it in place");
+	watcher_report_failure(data, "a full copy is complete, and a start puts it in place");
 }
 
 static void watcher_request_look(struct server_request *request, long long milliseconds, void *data)
 {
 	server_monitor_request(&((struct watcher *)data)->monitor, request, milliseconds);
+}
+
+static void watcher_request_release(struct server_request *request, void *data)
+{
+	struct watcher *w = data;
+
+	w->monitor.release = true;
+	server_monitor_request(&w->monitor, request, SERVER_MONITOR_LOOK_MS);
+}
+
+static void watcher_request_reinit(struct server_request *request, bool start, void *data)
+{
+	struct watcher *w = data;
+
+	reinit_answer(request, start, &w->monitor, w->copies);
+	if (start)
+		w->refresh.handled = 0;
 }
 
 static int watcher_request_copy(bool wanted, void *data)
@@ -236,6 +279,7 @@ static void watcher_ticked(void *data)
 	struct watcher *w = data;
 
 	(void)loop_timer_set(&w->tick, WATCHER_TICK_MS);
+	w->ticked = true;
 	write_fence_step(&w->fence);
 	if (!server_monitor_is_looking(&w->monitor))
 		server_monitor_look(&w->monitor, SERVER_MONITOR_LOOK_MS);
@@ -287,7 +331,7 @@ static void watcher_init_parts(struct watcher *w)
 {
 	static const struct server_monitor_ops monitor = {.looked = watcher_looked,
 							  .died = watcher_server_died,
-							  .latest_epoch = watcher_latest_epoch};
+							  .annotate = watcher_annotate};
 	static const struct write_fence_ops fence = {.read = watcher_facts,
 						     .take_sql = watcher_take_sql,
 						     .begun = watcher_fence_begun,
@@ -295,6 +339,8 @@ static void watcher_init_parts(struct watcher *w)
 						     .restarted = watcher_restarted};
 	static const struct requests_ops requests = {.look = watcher_request_look,
 						     .copy = watcher_request_copy,
+						     .release = watcher_request_release,
+						     .reinit = watcher_request_reinit,
 						     .recover = watcher_request_recovery,
 						     .is_recovering = watcher_is_recovering,
 						     .status = watcher_status};
@@ -302,6 +348,7 @@ static void watcher_init_parts(struct watcher *w)
 	server_monitor_init(&w->monitor, &w->env, &monitor, w);
 	write_fence_init(&w->fence, &w->env, &fence, w);
 	failure_report_init(&w->failure, &w->env);
+	w->refresh.env = &w->env;
 	requests_init(&w->requests, &w->env, &w->link, &requests, w);
 	loop_timer_init(&w->tick, w->env.loop, watcher_ticked, w);
 }
@@ -342,6 +389,7 @@ static void watcher_close(struct watcher *w)
 {
 	server_close(&w->server);
 	if (w->env.loop) {
+		refresh_cancel(&w->refresh);
 		copy_jobs_close(&w->copies);
 		requests_close(&w->requests);
 		cluster_link_close(&w->link);

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/ledger/eligibility.h"
+
+#include <string.h>
+
+#include "mysql/ledger/ledger.h"
+
+enum data_verdict eligibility_verdict(const struct data_facts *f)
+{
+	const enum data_verdict complete = f->errant ? DATA_ERRANT : DATA_VERIFIED;
+
+	if (!f->ledger->epoch || (f->ledger->forced && node_names_has(&f->ledger->acks, f->node)))
+		return complete;
+	if (!f->marked)
+		return f->datadir->epoch ? complete : DATA_UNKNOWN;
+	if (!f->same_files)
+		return DATA_REPLACED;
+	return f->contains_mark ? complete : DATA_BEHIND;
+}
+
+bool eligibility_may_vote(const struct data_facts *f)
+{
+	const enum data_verdict verdict = eligibility_verdict(f);
+
+	if (verdict == DATA_VERIFIED || verdict == DATA_ERRANT)
+		return true;
+	/* What a node held in an earlier epoch was collected by the election that ended it. */
+	return verdict == DATA_BEHIND && f->datadir->epoch == f->mark_epoch &&
+	       strcmp(f->ledger->writer, f->node) != 0 &&
+	       !ledger_counts_on(f->ledger, f->node, f->datadir);
+}
+
+const char *eligibility_explain(enum data_verdict verdict)
+{
+	static const char *const messages[] = {
+		[DATA_VERIFIED] = "the data directory is complete",
+		[DATA_UNKNOWN] = "the data directory has never replicated in this cluster",
+		[DATA_REPLACED] =
+			"the data directory was replaced and may lack acknowledged commits",
+		[DATA_BEHIND] =
+			"the data directory lacks transactions (restored, reinstalled or still catching up)",
+		[DATA_ERRANT] = "errant transactions were written on this replica",
+	};
+
+	return messages[verdict];
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Reads and writes the copies of the replication state:
+ *
+ *	announced	the private node attribute RESOURCE-quorate-current, which the primary sets for
+ *			every cluster member. pacemaker-attrd keeps it in memory, where configuration
+ *			changes cannot reach it, and drops it when that node leaves. A value that
+ *			exists has therefore missed no update.
+ *	stored		a file on each node (ledger/node_files.h), which the node shows to the others
+ *			in the private attribute RESOURCE-quorate-stored while it runs the resource
+ *	option		the cluster option RESOURCE-quorate-ledger, for administrators and for earlier
+ *			releases
+ *
+ * Functions that take a store run Pacemaker's tools, and return 0, or -errno with its fault set.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "mysql/ledger/resolve.h"
+
+struct deadline;
+struct fault;
+
+struct ledger_store {
+	const char *instance; /* OCF_RESOURCE_INSTANCE */
+	const char *self;
+	const struct deadline *deadline;
+	struct fault *fault;
+};
+
+/* Adds the announced and stored copies and the option to *copies. Changes nothing. */
+int ledger_store_read(const struct ledger_store *store, struct ledger_copies *copies);
+
+/* Increments the revision, and returns after the cluster has delivered it for all members. */
+int ledger_store_announce(const struct ledger_store *store, const struct node_names *members,
+			  struct ledger *ledger);
+
+int ledger_store_write_option(const struct ledger_store *store, const struct ledger *ledger);
+
+/* Shows this node's stored copy to the other nodes, or withdraws it if ledger is NULL. */
+int ledger_store_offer(const struct ledger_store *store, const struct ledger *ledger);
+
+/* Read and write this node's file, without tools. save returns 1 if the file changed. */
+int ledger_store_load(const char *instance, struct ledger *ret_ledger);
+int ledger_store_save(const char *instance, const struct ledger *ledger);
+
+/* Calls add for every valid value in the output of "attrd_updater -Q -A", which it modifies. */
+void ledger_store_parse(char *output, struct ledger_copies *copies,
+			void (*add)(struct ledger_copies *, const char *, const struct ledger *));

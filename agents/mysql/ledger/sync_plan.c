@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/ledger/sync_plan.h"
+
+#include <string.h>
+
+bool sync_plan_may_commit_alone(const struct ledger *ledger, const struct sync_facts *facts)
+{
+	for (size_t i = 0; !facts->majority && i < facts->unfenced.count; i++)
+		if (node_names_has(&ledger->acks, facts->unfenced.names[i]))
+			return false;
+	return true;
+}
+
+/*
+ * Every running server is admitted: it may reconnect and acknowledge without its agent. Returns
+ * whether a node has left.
+ */
+static bool sync_plan_acks(struct ledger *next, const struct sync_facts *facts)
+{
+	const struct node_names before = next->acks;
+
+	for (size_t i = 0; i < facts->running.count; i++)
+		(void)ledger_admit(next, next->writer, facts->running.names[i]);
+	for (size_t i = 0; i < facts->stopped.count; i++)
+		(void)ledger_leave(next, next->writer, facts->stopped.names[i]);
+	for (size_t i = 0; i < facts->starting.count; i++)
+		(void)ledger_admit(next, next->writer, facts->starting.names[i]);
+	return !node_names_include(&next->acks, &before);
+}
+
+static bool sync_plan_is_usable(const struct sync_facts *facts, const char *node)
+{
+	return !facts->stalled && !node_names_has(&facts->unfit, node) &&
+	       !node_names_has(&facts->starting, node);
+}
+
+struct sync_plan sync_plan_make(const struct ledger *ledger, const struct sync_facts *facts)
+{
+	struct sync_plan plan = {.ledger = *ledger};
+	struct ledger *next = &plan.ledger;
+	/* A node that leaves may be the only replica with a commit, so the others must prove theirs. */
+	const bool left = sync_plan_acks(next, facts);
+
+	for (size_t i = 0; i < next->acks.count; i++) {
+		const char *node = next->acks.names[i];
+		const bool usable = sync_plan_is_usable(facts, node);
+		const bool caught_up = node_names_has(&facts->caught_up, node);
+
+		if (!strcmp(node, next->writer))
+			continue;
+		if (!usable || !facts->waits || ((left || facts->overdue) && !caught_up))
+			node_names_remove(&next->sync, node);
+		if (!usable || facts->on_hold)
+			continue;
+		/* Joining takes two plans: commits must wait before the position is compared. */
+		if (caught_up && facts->waits)
+			(void)ledger_join(next, next->writer, node);
+		plan.waits |= caught_up ||
+			      (facts->waits && node_names_has(&facts->connected, node));
+	}
+	plan.waits |= next->sync.count > 1;
+	if (facts->waits && !plan.waits && !sync_plan_may_commit_alone(next, facts))
+		return (struct sync_plan){.ledger = *ledger, .waits = true};
+	return plan;
+}

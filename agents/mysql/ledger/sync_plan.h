@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Decides the primary's next replication state from what it has observed. No I/O.
+ *
+ * Removing a replica from sync is always safe. Removing it from acks is safe only when it can no
+ * longer acknowledge. The caller stores the planned state before it changes the server.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "mysql/ledger/ledger.h"
+
+struct sync_facts {
+	bool waits;    /* commits required an acknowledgement before the replicas were queried */
+	bool stalled;  /* commits have waited for too long */
+	bool overdue;  /* an in-sync replica has been disconnected for too long */
+	bool on_hold;  /* commits stalled repeatedly, so no replica may join yet */
+	bool majority; /* no other partition can have quorum */
+
+	struct node_names stopped;   /* cannot acknowledge before its next start */
+	struct node_names starting;  /* about to be started by Pacemaker */
+	struct node_names running;   /* its server is running, or may be */
+	struct node_names unfenced;  /* has left the cluster and is not known to be down */
+	struct node_names unfit;     /* has errant transactions, or cannot replicate */
+	struct node_names connected; /* replicates from the primary and acknowledges */
+	struct node_names caught_up; /* connected, and has received all of the primary's commits */
+};
+
+struct sync_plan {
+	struct ledger ledger;
+	bool waits; /* commits require an acknowledgement */
+};
+
+struct sync_plan sync_plan_make(const struct ledger *ledger, const struct sync_facts *facts);
+
+/* Returns whether no replica can be holding an election outside the primary's partition. */
+bool sync_plan_may_commit_alone(const struct ledger *ledger, const struct sync_facts *facts);

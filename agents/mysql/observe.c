@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/observe.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+
+#include "mysql/roles/primary.h"
+#include "mysql/roles/proof.h"
+#include "mysql/roles/recovery.h"
+#include "mysql/server/directories.h"
+#include "mysql/server/process.h"
+#include "mysql/server/sql.h"
+#include "mysql/timer.h"
+#include "mysql/watcher_client.h"
+#include "ocf/call.h"
+
+/*
+ * Pacemaker runs no other operation of the resource during a monitor, and no new transition while such
+ * an operation waits. A hung replica is therefore timed over several short monitors.
+ */
+#define OBSERVE_REPLICA_MS 3000
+#define OBSERVE_SILENT_MS 1000
+#define OBSERVE_STALLED_MS 1500
+
+void observe_release(void *observation)
+{
+	context_close(&((struct observation *)observation)->ctx);
+}
+
+static enum observe_occasion observe_occasion(const struct call *call)
+{
+	if (!strcmp(call->action, "monitor"))
+		return call->probe ? OCCASION_PROBE : OCCASION_MONITOR;
+	return strcmp(call->action, OBSERVE_REFRESH) ? OCCASION_ACTION : OCCASION_REFRESH;
+}
+
+/* Returns how long to wait for the server. An action needs the rest to deal with a hung one. */
+static long long observe_patience(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+
+	if (o->occasion == OCCASION_ACTION)
+		return deadline_left(&ctx->deadline) / 4;
+	if (o->occasion != OCCASION_REFRESH &&
+	    !(context_is_clustered(ctx) && context_has_role(ctx, "standby")))
+		return deadline_left(&ctx->deadline);
+	return record_get(&ctx->call->record, RECORD_SILENT) ? OBSERVE_SILENT_MS :
+							       OBSERVE_REPLICA_MS;
+}
+
+/* The watcher's open connection is cheaper, and works when no connection is free. */
+static int observe_server(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	const struct deadline patience = deadline_within(&ctx->deadline, observe_patience(o));
+	const int r = o->occasion != OCCASION_ACTION && context_is_clustered(ctx) ?
+			      watcher_client_look(ctx->call, &patience, o->server, &ctx->view) :
+			      -ESRCH;
+
+	o->watched = r != -ESRCH;
+	if (o->watched)
+		return r;
+	*ctx->fault = FAULT_INIT;
+	return context_look_within(ctx, o->server, deadline_left(&patience));
+}
+
+static int observe_test_table(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	AUTO_BUF struct buf table = BUF_INIT;
+	int r;
+
+	if (o->occasion != OCCASION_MONITOR || ctx->call->check_level < 10 ||
+	    !ctx->config->test_table)
+		return 0;
+	r = ctx->sql ? 0 : context_connect(ctx, o->server);
+	sql_quote_table(&table, ctx->config->test_table);
+	if (!r)
+		r = buf_error(&table);
+	return r ? r : context_execute(ctx, "SELECT 1 FROM %s LIMIT 1", table.data);
+}
+
+int observe_instance(struct call *call, const void *config, void *observation)
+{
+	struct observation *o = observation;
+	struct context *ctx = &o->ctx;
+
+	context_close(ctx);
+	*o = (struct observation){.ctx = {.config = config, .call = call},
+				  .occasion = observe_occasion(call),
+				  .server = process_find(config),
+				  .watcher_fault = o->watcher_fault};
+	if (o->server) {
+		(void)signal(SIGPIPE, SIG_IGN);
+		o->error = context_open(ctx, call, config);
+		if (!o->error)
+			o->error = observe_server(o);
+	}
+	if (!o->server || o->error) {
+		o->recovering = (!o->server || o->error == -ECONNREFUSED) && recovery_waits(call);
+		o->patient = o->error == -ETIMEDOUT && o->occasion != OCCASION_ACTION &&
+			     context_has_role(ctx, "standby") && !deadline_passed(&ctx->deadline) &&
+			     timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
+				     deadline_left(&ctx->deadline);
+		return 0;
+	}
+	o->ours = process_is_ours(o->server);
+	o->disk_full = directories_disk_is_full(config);
+	o->stalled = primary_stalled_for(ctx) >= OBSERVE_STALLED_MS;
+	o->verdict = proof_verdict(ctx);
+	o->may_vote = proof_may_vote(ctx);
+	o->table_failed = observe_test_table(o) != 0;
+	return 0;
+}

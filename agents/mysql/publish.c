@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/publish.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/num.h"
+#include "mysql/health.h"
+#include "mysql/observe.h"
+#include "mysql/roles/proof.h"
+#include "mysql/timer.h"
+#include "ocf/call.h"
+#include "ocf/published.h"
+
+/* Keys of the record. */
+#define PUBLISH_READER "reader"	    /* the last value of the reader attribute */
+#define PUBLISH_GRACE "grace_since" /* timer: READERS_GRACE */
+#define PUBLISH_SCORE "rank"	    /* passes this monitor's score to publish_score() */
+
+#define PUBLISH_GRACE_MS 20000
+
+static void publish_reader(struct call *call, const struct mysql_config *config, bool readable)
+{
+	const char *last = record_get(&call->record, PUBLISH_READER);
+	const char *value = readable ? "1" : "0";
+
+	if (!call->promotable || !config->reader_attribute)
+		return;
+	if (!last || strcmp(last, value))
+		call_keep(call, PUBLISH_READER, value);
+	(void)published_set(call, config->reader_attribute, value);
+}
+
+void publish_unreadable(struct call *call, const struct mysql_config *config)
+{
+	if (record_get(&call->record, PUBLISH_READER) ||
+	    (config->reader_attribute && published_is_set(call, config->reader_attribute)))
+		publish_reader(call, config, false);
+}
+
+static bool publish_is_readable(struct call *call, enum health_readers readers)
+{
+	const long long grace = timer_track(call, PUBLISH_GRACE, readers == READERS_GRACE);
+	const char *last = record_get(&call->record, PUBLISH_READER);
+
+	if (readers != READERS_GRACE)
+		return readers == READERS_YES;
+	return last && !strcmp(last, "1") && grace < PUBLISH_GRACE_MS;
+}
+
+/* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
+static bool publish_may_refresh(const struct observation *o, enum role_state state)
+{
+	if (o->ctx.call->lock < 0 && !o->patient)
+		return false;
+	return context_has_role(
+		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
+}
+
+int publish_result(struct call *call, const void *config, const void *observation,
+		   enum role_state state)
+{
+	const struct observation *o = observation;
+	char score[16];
+
+	if (o->occasion == OCCASION_REFRESH && !publish_may_refresh(o, state))
+		return -EBUSY;
+	if (state == ROLE_ABSENT) {
+		publish_unreadable(call, config);
+		return 0;
+	}
+	(void)timer_track(call, RECORD_SILENT, o->error == -ETIMEDOUT);
+	if (o->server && !o->error && !o->watched)
+		proof_advance(&o->ctx);
+	publish_reader(call, config, publish_is_readable(call, health_readers(o, state)));
+	(void)snprintf(score, sizeof(score), "%d", health_replica_score(o));
+	(void)record_set(&call->record, PUBLISH_SCORE, score);
+	return 0;
+}
+
+int publish_score(struct call *call, const void *config, enum role_state state)
+{
+	const char *observed = record_get(&call->record, PUBLISH_SCORE);
+	long long score = SCORE_REPLICA;
+
+	if (observed)
+		(void)num_parse(observed, INT_MIN, INT_MAX, &score);
+	(void)record_set(&call->record, PUBLISH_SCORE, NULL);
+	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+		return SCORE_PRIMARY;
+	return record_get(&call->record, RECORD_UNELECTABLE) ? SCORE_UNELECTABLE : (int)score;
+}

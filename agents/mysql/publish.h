@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Publishes the result of a monitor: the reader attribute, the promotion score and the watermark. */
+#pragma once
+
+#include "ocf/role.h"
+
+struct mysql_config;
+
+/* role_ops.publish and role_ops.score. */
+int publish_result(struct call *call, const void *config, const void *observation,
+		   enum role_state state);
+int publish_score(struct call *call, const void *config, enum role_state state);
+
+/* Sets the reader attribute to 0, if it was ever set. */
+void publish_unreadable(struct call *call, const struct mysql_config *config);

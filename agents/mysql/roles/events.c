@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/roles/events.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/fault.h"
+#include "base/hash.h"
+#include "mysql/context.h"
+#include "mysql/server/dialect.h"
+#include "mysql/server/process.h"
+#include "mysql/server/sql.h"
+#include "ocf/call.h"
+
+#define EVENTS_HASH_MAX 12
+
+static const char *events_get(const struct rows *events, size_t i, const char *column)
+{
+	const char *value = rows_get(events, i, column);
+
+	return value ? value : "";
+}
+
+static void events_add_name(struct buf *text, const struct rows *events, size_t i)
+{
+	sql_quote_identifier(text, events_get(events, i, "db"));
+	buf_adds(text, ".");
+	sql_quote_identifier(text, events_get(events, i, "name"));
+}
+
+static const char *events_hash(const struct rows *events, size_t i, char hash[EVENTS_HASH_MAX])
+{
+	const char *name = events_get(events, i, "name");
+
+	(void)snprintf(hash, EVENTS_HASH_MAX, ",%08" PRIx32,
+		       (uint32_t)hash_more(hash_text(events_get(events, i, "db")), name,
+					   strlen(name)));
+	return hash;
+}
+
+static bool events_has_status(const struct rows *events, size_t i, const char *status)
+{
+	return !strcmp(events_get(events, i, "status"), status);
+}
+
+static int events_read(struct context *ctx, struct rows *events)
+{
+	const int r = context_execute(ctx, "SET NAMES utf8mb4");
+
+	if (r || context_is_dual_primary(ctx))
+		return r;
+	return sql_ask(ctx->sql, &ctx->deadline, ctx->fault, events, "%s", ctx->dialect->events);
+}
+
+int events_list_disabled(struct context *ctx, struct ledger *next)
+{
+	AUTO_ROWS struct rows events = ROWS_INIT;
+	AUTO_BUF struct buf list = BUF_INIT;
+	char hash[EVENTS_HASH_MAX];
+	const int r = events_read(ctx, &events);
+
+	if (r)
+		return r;
+	buf_adds(&list, "-");
+	for (size_t i = 0; i < rows_count(&events); i++)
+		if (!events_has_status(&events, i, "ENABLED"))
+			buf_adds(&list, events_hash(&events, i, hash));
+	*next->events = '\0';
+	if (!buf_error(&list) && list.length < sizeof(next->events))
+		memcpy(next->events, list.data, list.length + 1);
+	return 0;
+}
+
+/* "USER@HOST"; a MariaDB role has an empty host. */
+static void events_add_definer(struct buf *text, const char *definer)
+{
+	const char *at = strrchr(definer, '@');
+	AUTO_BUF struct buf user = BUF_INIT;
+
+	buf_add(&user, definer, at ? (size_t)(at - definer) : strlen(definer));
+	sql_quote(text, user.data);
+	if (at && at[1]) {
+		buf_adds(text, "@");
+		sql_quote(text, at + 1);
+	}
+}
+
+/*
+ * ALTER EVENT replaces the event's definer and character set with the session's, so both are
+ * restated. The server converts the statement to that character set for us.
+ */
+static int events_alter(struct context *ctx, const struct rows *events, size_t i,
+			const char *status)
+{
+	AUTO_BUF struct buf alter = BUF_INIT, set = BUF_INIT;
+	AUTO_ROWS struct rows converted = ROWS_INIT;
+	int r;
+
+	buf_adds(&alter, "ALTER DEFINER=");
+	events_add_definer(&alter, events_get(events, i, "definer"));
+	buf_adds(&alter, " EVENT ");
+	events_add_name(&alter, events, i);
+	buf_addf(&alter, " %s", status);
+	buf_adds(&set, "SET sql_log_bin=0, @statement=");
+	sql_quote(&set, alter.data);
+	buf_adds(&set, ", NAMES ");
+	sql_quote(&set, events_get(events, i, "charset"));
+	buf_adds(&set, ", collation_connection=");
+	sql_quote(&set, events_get(events, i, "collation_name"));
+	if (buf_error(&alter) || buf_error(&set))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	r = context_execute(ctx, "%s", set.data);
+	if (!r)
+		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &converted,
+			    "SELECT @statement AS text");
+	if (!r)
+		r = context_execute(ctx, "%s", events_get(&converted, 0, "text"));
+	if (r == -EREMOTEIO) { /* one broken event must not hold back the others */
+		fault_prefix(ctx->fault, "cannot change the status of event %.60s: ",
+			     events_get(events, i, "name"));
+		context_log_fault(ctx, LOG_ERR);
+		r = 0;
+	}
+	return r ? r : context_execute(ctx, "SET NAMES utf8mb4, sql_log_bin=1");
+}
+
+int events_enable(struct context *ctx)
+{
+	AUTO_ROWS struct rows events = ROWS_INIT;
+	char hash[EVENTS_HASH_MAX];
+	int r = events_read(ctx, &events);
+
+	for (size_t i = 0; !r && i < rows_count(&events); i++) {
+		if (events_has_status(&events, i, "ENABLED") ||
+		    events_has_status(&events, i, "DISABLED"))
+			continue;
+		if (!*ctx->ledger.events)
+			log_line(
+				&ctx->call->log, LOG_WARNING,
+				"event %s stays disabled: its status on the previous primary is unknown; use ALTER EVENT to enable it",
+				events_get(&events, i, "name"));
+		else if (!strstr(ctx->ledger.events, events_hash(&events, i, hash)))
+			r = events_alter(ctx, &events, i, "ENABLE");
+	}
+	if (!r && process_holds_events(sql_owner(ctx->sql)))
+		r = context_execute(ctx, "SET GLOBAL event_scheduler=ON");
+	return r;
+}
+
+int events_disable(struct context *ctx)
+{
+	AUTO_ROWS struct rows events = ROWS_INIT;
+	/* MySQL runs no event under super_read_only. */
+	int r = ctx->dialect->gtid == GTID_MARIADB ? events_read(ctx, &events) : 0;
+
+	for (size_t i = 0; !r && i < rows_count(&events); i++)
+		if (events_has_status(&events, i, "ENABLED"))
+			r = events_alter(ctx, &events, i, "DISABLE ON SLAVE");
+	return r;
+}

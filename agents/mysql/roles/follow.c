@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/roles/follow.h"
+
+#include <errno.h>
+#include <poll.h>
+
+#include "base/fault.h"
+#include "base/num.h"
+#include "mysql/context.h"
+#include "mysql/copy/staging.h"
+#include "mysql/roles/errant.h"
+#include "mysql/roles/errant_mysql.h"
+#include "mysql/roles/events.h"
+#include "mysql/roles/proof.h"
+#include "mysql/roles/replica.h"
+#include "mysql/roles/semisync.h"
+#include "mysql/roles/sessions.h"
+#include "mysql/roles/source.h"
+#include "mysql/server/dialect.h"
+#include "ocf/call.h"
+
+#define FOLLOW_CONNECT_MS 5000
+#define FOLLOW_BRIEF_MS 1000 /* for the applier, while other operations wait for this one */
+#define FOLLOW_POLL_MS 10
+#define FOLLOW_ADMIT_MS 5000
+#define FOLLOW_ADMIT_POLL_MS 100
+
+bool follow_is_configured(const struct context *ctx)
+{
+	return context_has_source(&ctx->view, context_other_primary(ctx)) &&
+	       ctx->state.ledger.epoch == ctx->ledger.epoch;
+}
+
+static bool follow_may_acknowledge(const struct context *ctx)
+{
+	return node_names_has(&ctx->ledger.acks, ctx->self);
+}
+
+static int follow_view_primary(struct context *ctx, const struct config_node *primary,
+			       struct view *ret_view)
+{
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+	const int r = context_view_peer(ctx, primary, &visit, ret_view);
+
+	if (r) {
+		fault_prefix(ctx->fault, "cannot connect to primary ");
+		return r == -EACCES || r == -EPERM ? r : -EAGAIN;
+	}
+	if (ret_view->read_only)
+		return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+				 "there is no primary: %s is read-only", primary->name);
+	if (!view_contains_text(ret_view, ctx->ledger.floor))
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -EAGAIN,
+			"not replicating from %s: it has lost transactions since its promotion",
+			primary->name);
+	return 0;
+}
+
+bool follow_primary_answers(struct context *ctx)
+{
+	const struct config_node *primary = context_other_primary(ctx);
+	AUTO_VIEW struct view theirs = {.lag = 0};
+
+	return primary && follow_view_primary(ctx, primary, &theirs) != -EAGAIN;
+}
+
+/* Refreshes ctx->view until the condition holds or the time is up. */
+static int follow_await(struct context *ctx, bool (*holds)(const struct context *), long long ms)
+{
+	const struct deadline patience = deadline_within(&ctx->deadline, ms);
+	int r = context_look(ctx);
+
+	while (!r && !holds(ctx) && !deadline_passed(&patience)) {
+		(void)poll(NULL, 0, FOLLOW_POLL_MS);
+		r = context_look(ctx);
+	}
+	return r;
+}
+
+static bool follow_is_idle(const struct context *ctx)
+{
+	return !ctx->view.applying || gtid_covers(&ctx->view.executed, &ctx->view.received);
+}
+
+static bool follow_has_connected(const struct context *ctx)
+{
+	return !ctx->view.connecting;
+}
+
+static bool follow_has_caught_up(const struct context *ctx)
+{
+	return !ctx->view.receiving || proof_verdict(ctx) == DATA_VERIFIED;
+}
+
+/* A backup may hold its locks for hours, and STOP SLAVE would wait for them too. */
+static int follow_await_applier(struct context *ctx, bool drains)
+{
+	int r = follow_await(ctx, follow_is_idle, FOLLOW_BRIEF_MS);
+
+	if (r || follow_is_idle(ctx) || context_is_action(ctx, "start"))
+		return r;
+	r = sessions_block_applier(ctx);
+	if (r < 0 || (!r && !drains))
+		return r;
+	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "cannot switch to primary %s yet: %s",
+			 ctx->ledger.writer,
+			 r ? "a client lock blocks the applier" :
+			     "the relay log is still being applied");
+}
+
+/* Stops replication. A relay log that the cluster counts on is applied first, if that is possible. */
+static int follow_stop_replication(struct context *ctx)
+{
+	const bool drains = ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger);
+	int r = replica_freeze(ctx);
+
+	if (!r)
+		r = follow_await_applier(ctx, drains);
+	if (!r && drains && !ctx->view.errant) {
+		r = replica_drain(ctx);
+		if (r == -EIO && ctx->view.sql_error)
+			return -ESTALE;
+	} else if (!r && ctx->view.has_source) {
+		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+	}
+	if (!r)
+		r = replica_restore_durability(ctx);
+	return r ? r : context_look(ctx);
+}
+
+static bool follow_has_errant(const struct context *ctx, const struct view *theirs)
+{
+	return !context_is_dual_primary(ctx) && view_has_errant(&ctx->view, theirs);
+}
+
+/* A flashback must not be cut short by a monitor's timeout; the restart that follows runs it. */
+static int follow_remove_errant(struct context *ctx, const struct view *theirs)
+{
+	const bool flashback = ctx->config->rejoin == REJOIN_AUTO &&
+			       !context_is_action(ctx, "monitor");
+
+	if (ctx->config->rejoin == REJOIN_MANUAL)
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -ESTALE,
+			"cannot replicate from %s: this server has errant transactions, and rejoin=manual",
+			ctx->ledger.writer);
+	return ctx->dialect->gtid == GTID_MYSQL ? errant_mysql_forget(ctx, theirs) :
+						  errant_rollback(ctx, theirs, flashback);
+}
+
+/*
+ * Makes the watermark demand the primary's position if this server is incomplete or is about to
+ * discard anything, so that it does not vote before it has caught up.
+ */
+static int follow_verify_history(struct context *ctx, const struct view *theirs)
+{
+	const bool verified = proof_verdict(ctx) == DATA_VERIFIED;
+	const bool errant = follow_has_errant(ctx, theirs);
+	int r = 0;
+
+	if (errant && verified && ctx->state.state == STATE_FOLLOWING && ctx->view.has_source &&
+	    ctx->ledger.revision && node_names_has(&ctx->ledger.sync, ctx->self))
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -EAGAIN,
+			"not replicating from %s: it lacks transactions of this in-sync replica",
+			ctx->ledger.writer);
+	if (errant) {
+		r = context_execute(ctx, "SET GLOBAL relay_log_purge=0");
+		if (!r)
+			r = follow_remove_errant(ctx, theirs);
+	}
+	return r ? r : proof_reset(ctx, verified && !errant ? &ctx->view : theirs, theirs);
+}
+
+/*
+ * Crash recovery may have cut off transactions that other nodes received. MariaDB discards events
+ * with its own server_id unless it acknowledges, so the primary must admit this node first. A
+ * notification does not wait for that, because the primary may be notified later.
+ */
+static int follow_await_admission(struct context *ctx, const struct view *theirs)
+{
+	const struct deadline patience = deadline_within(
+		&ctx->deadline, context_is_action(ctx, "notify") ? 0 : FOLLOW_ADMIT_MS);
+	const long long epoch = ctx->ledger.epoch;
+	long long self = 0;
+	int r = 0;
+
+	if (num_parse(ctx->view.identity, 0, UINT32_MAX, &self) ||
+	    !binlog_state_is_behind(&ctx->view.binlog_state, &theirs->binlog_state, (uint32_t)self))
+		return 0;
+	while (!r && !follow_may_acknowledge(ctx)) {
+		if (deadline_passed(&patience))
+			return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+					 "waiting for primary %s to admit this node as a replica",
+					 ctx->ledger.writer);
+		(void)poll(NULL, 0, FOLLOW_ADMIT_POLL_MS);
+		r = context_read_ledger(ctx);
+	}
+	return r || ctx->ledger.epoch == epoch ? r : -EAGAIN;
+}
+
+/* The primary is queried after replication has stopped, or its newest commits would seem errant. */
+static int follow_configure(struct context *ctx, const struct config_node *primary)
+{
+	AUTO_VIEW struct view theirs = {.lag = 0};
+	int r = follow_stop_replication(ctx);
+
+	if (!r)
+		r = events_disable(ctx);
+	if (!r)
+		r = follow_view_primary(ctx, primary, &theirs);
+	if (!r)
+		r = follow_await_admission(ctx, &theirs);
+	if (!r)
+		r = follow_verify_history(ctx, &theirs);
+	if (!r) /* left on, it would make the applier wait for acknowledgements */
+		r = semisync_end_writer(ctx);
+	if (r)
+		return r;
+	staging_forget(ctx->config); /* an older copy may lack what this node acknowledges next */
+	ctx->state.partial = false;
+	r = source_aim(ctx, primary,
+		       context_is_dual_primary(ctx) ? source_position_of_writer(ctx, &theirs) :
+						      NULL);
+	/* Saved before the receiver starts: the relay log counts from its first event. */
+	if (!r)
+		r = context_save_state(ctx, STATE_FOLLOWING);
+	gtid_release(&ctx->view.received); /* the relay log is purged */
+	if (!r && gtid_unite(&ctx->view.received, &ctx->view.executed))
+		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	ctx->view.errant = 0;
+	return r ? r : proof_publish(ctx);
+}
+
+/* A receiver that cannot reach the primary keeps trying, which is not a failure of this node. */
+static int follow_start(struct context *ctx, const char *statement)
+{
+	const struct view *v = &ctx->view;
+	int r = semisync_set_replica(ctx, follow_may_acknowledge(ctx));
+
+	if (!r)
+		r = context_execute(ctx, "%s", statement);
+	if (!r)
+		r = follow_await(ctx, follow_has_connected, FOLLOW_CONNECT_MS);
+	if (!r && !v->settled)
+		r = follow_await(ctx, follow_has_caught_up, FOLLOW_BRIEF_MS);
+	if (!r && !v->settled)
+		r = proof_publish(ctx);
+	if (r || v->receiving)
+		return r;
+	r = v->io_error == VIEW_SOURCE_FATAL && ctx->config->resync != RESYNC_NONE ? -ESTALE : -EIO;
+	(void)fault_set(ctx->fault, FAULT_GENERIC, r, "cannot replicate from %s: %s",
+			ctx->ledger.writer, *v->error ? v->error : "not connected yet");
+	if (!view_is_reconnecting(v))
+		return r;
+	context_log_fault(ctx, LOG_WARNING);
+	return 0;
+}
+
+/* Returns whether replication, as it is, makes or keeps the data complete. */
+static bool follow_converges(const struct context *ctx, const struct view *theirs)
+{
+	const enum data_verdict verdict = proof_verdict(ctx);
+
+	return !follow_has_errant(ctx, theirs) &&
+	       (verdict == DATA_VERIFIED ||
+		(verdict == DATA_BEHIND && view_contains_text(theirs, ctx->mark.position)));
+}
+
+int follow_primary(struct context *ctx, const struct config_node *primary)
+{
+	AUTO_VIEW struct view theirs = {.lag = 0};
+	const struct view *v = &ctx->view;
+	int r = follow_view_primary(ctx, primary, &theirs);
+
+	if (r)
+		return r;
+	if (!follow_is_configured(ctx) || !v->applying || v->io_error || v->semi_writer ||
+	    !follow_converges(ctx, &theirs)) {
+		r = follow_configure(ctx, primary);
+		return r ? r : follow_start(ctx, ctx->dialect->start);
+	}
+	if (v->receiving && v->semi_replica == follow_may_acknowledge(ctx))
+		return 0;
+	/* Restarting only the receiver keeps the relay log. */
+	r = replica_freeze(ctx);
+	return r ? r : follow_start(ctx, ctx->dialect->start_io);
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/roles/proof.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/fault.h"
+#include "mysql/context.h"
+#include "mysql/server/directories.h"
+#include "ocf/call.h"
+
+long long proof_errant(const struct context *ctx)
+{
+	const struct view *v = &ctx->view;
+
+	if (!ctx->mark.position || !v->has_source || ctx->state.state != STATE_FOLLOWING ||
+	    context_is_dual_primary(ctx) || v->own <= ctx->mark.own)
+		return v->errant;
+	return v->own - ctx->mark.own;
+}
+
+static struct data_facts proof_facts(const struct context *ctx)
+{
+	const struct watermark *mark = &ctx->mark;
+	struct data_facts facts = {.node = ctx->self,
+				   .ledger = &ctx->ledger,
+				   .datadir = &ctx->state.ledger,
+				   .errant = proof_errant(ctx) > 0};
+	char files[WATERMARK_FILES_MAX];
+
+	if (!mark->position)
+		return facts;
+	watermark_identify(ctx->config->datadir, files);
+	facts.marked = true;
+	facts.mark_epoch = mark->epoch;
+	facts.same_files = !*mark->files || !strcmp(mark->files, files);
+	facts.contains_mark = view_contains_text(&ctx->view, mark->position);
+	return facts;
+}
+
+enum data_verdict proof_verdict(const struct context *ctx)
+{
+	const struct data_facts facts = proof_facts(ctx);
+
+	return eligibility_verdict(&facts);
+}
+
+bool proof_may_vote(const struct context *ctx)
+{
+	const struct data_facts facts = proof_facts(ctx);
+
+	/* An earlier release may have cut commits off before an election collected them. */
+	if (ctx->state.partial && ctx->ledger.epoch <= ctx->state.ledger.epoch)
+		return false;
+	return eligibility_may_vote(&facts);
+}
+
+int proof_require(struct context *ctx)
+{
+	const enum data_verdict verdict = proof_verdict(ctx);
+
+	if (verdict == DATA_VERIFIED)
+		return 0;
+	return fault_set(
+		ctx->fault, FAULT_GENERIC, -EPERM,
+		"cannot promote %s: %s. Start the other nodes, or see quorate-mysql force-election",
+		ctx->self, eligibility_explain(verdict));
+}
+
+/* Stores the mark with these positions; a NULL durable keeps the previous durable position. */
+static int proof_save(const struct context *ctx, struct watermark mark,
+		      const struct gtid_set *position, const struct gtid_set *durable,
+		      const struct watermark *previous)
+{
+	AUTO_BUF struct buf position_text = BUF_INIT, durable_text = BUF_INIT;
+	char files[WATERMARK_FILES_MAX];
+
+	gtid_print(position, &position_text);
+	if (durable)
+		gtid_print(durable, &durable_text);
+	else if (ctx->mark.position)
+		buf_adds(&durable_text, ctx->mark.durable);
+	if (buf_error(&position_text) || buf_error(&durable_text))
+		return -ENOMEM;
+	watermark_identify(ctx->config->datadir, files);
+	mark.files = mark.files ? mark.files : files;
+	mark.position = position_text.data;
+	mark.durable = durable_text.data;
+	return watermark_save(&mark, previous, ctx->call->instance, &ctx->deadline);
+}
+
+static bool proof_may_advance(const struct context *ctx, struct watermark *ret_mark)
+{
+	*ret_mark = (struct watermark){.epoch = ctx->state.ledger.epoch,
+				       .own = ctx->mark.position ? ctx->mark.own : ctx->view.own};
+	return context_is_clustered(ctx) && ctx->state.ledger.epoch && ctx->view.settled &&
+	       proof_verdict(ctx) == DATA_VERIFIED;
+}
+
+/*
+ * A stopped receiver may still show a relay log that was purged, and a primary that cannot write its
+ * binary log shows transactions that a crash would lose.
+ */
+static bool proof_position_is_reliable(const struct context *ctx)
+{
+	if (ctx->view.read_only)
+		return ctx->view.receiving;
+	return context_is_primary(ctx) && !directories_disk_is_full(ctx->config);
+}
+
+void proof_advance(const struct context *ctx)
+{
+	const struct view *v = &ctx->view;
+	struct watermark mark;
+
+	if (proof_may_advance(ctx, &mark) && proof_position_is_reliable(ctx))
+		(void)proof_save(ctx, mark, v->read_only ? &v->received : &v->executed,
+				 v->durable ? &v->executed : NULL, &ctx->mark);
+}
+
+void proof_seal(const struct context *ctx)
+{
+	struct watermark mark;
+
+	if (!proof_may_advance(ctx, &mark))
+		return;
+	mark.files = "";
+	(void)proof_save(ctx, mark, &ctx->view.received, &ctx->view.received, NULL);
+}
+
+int proof_reset(struct context *ctx, const struct view *required, const struct view *primary)
+{
+	const struct watermark mark = {.epoch = ctx->ledger.epoch,
+				       .own = view_count_from(primary, ctx->view.identity)};
+	const int r = proof_save(ctx, mark, &required->executed, &required->executed, NULL);
+
+	if (r)
+		return fault_set(ctx->fault, FAULT_GENERIC, r,
+				 "cannot store the data position in /var/lib/quorate: %s",
+				 strerror(-r));
+	watermark_load(&ctx->mark, ctx->call->instance);
+	return 0;
+}
+
+int proof_publish(struct context *ctx)
+{
+	const bool settled = proof_may_vote(ctx);
+	const int r = context_execute(ctx, "SET GLOBAL relay_log_purge=%d", settled);
+
+	if (!r)
+		ctx->view.settled = settled;
+	return r;
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Measures across actions how long a condition has held. The start time is kept in the record. */
+#pragma once
+
+#include <stdbool.h>
+
+struct call;
+
+/* Returns the milliseconds since the timer started, or -1 if it is not running. */
+long long timer_elapsed(const struct call *call, const char *key);
+
+/* Starts the timer unless it is running, or clears it. Returns as timer_elapsed(). */
+long long timer_track(struct call *call, const char *key, bool holds);

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/watcher/headroom.h"
+
+#include "mysql/server/view.h"
+
+/* Clients compete for the new connections, so the limit rises in steps. */
+#define HEADROOM_STEP 16
+#define HEADROOM_MAX 128
+
+long long headroom_plan(struct headroom *h, const struct view *view)
+{
+	if (h->raised != view->max_connections) { /* not raised, or changed by the administrator */
+		h->configured = view->max_connections;
+		h->raised = 0;
+	}
+	if (!h->wanted)
+		return h->raised ? h->configured : 0;
+	if (!view->saturated || view->connections + HEADROOM_STEP > h->configured + HEADROOM_MAX)
+		return 0;
+	h->raised = view->connections + HEADROOM_STEP;
+	return h->raised;
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/watcher/reinit.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/control.h"
+#include "daemon/server.h"
+#include "mysql/watcher/copy_jobs.h"
+#include "mysql/watcher/environment.h"
+#include "mysql/watcher/server_monitor.h"
+
+#define REINIT_POLL_MS 500
+#define REINIT_ANSWER_MS 10000
+#define REINIT_BUSY_MS 60000	 /* for the instance lock */
+#define REINIT_RESTART_MS 600000 /* for the resource to restart with the new data */
+#define REINIT_CATCHING_UP "catching up with the primary"
+#define REINIT_IN_SYNC "in sync"
+
+static int reinit_record(const struct server_monitor *m, struct copy_jobs *copies,
+			 struct fault *fault)
+{
+	struct call *call = &m->env->call;
+
+	if (!copies)
+		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
+				 "set resync=backup (MariaDB) or resync=clone (MySQL) first");
+	if (!m->seen || m->result)
+		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
+				 "the local server does not answer");
+	if (server_monitor_writes(m))
+		return fault_set(fault, FAULT_GENERIC, -ENOTSUP, "this node is the primary");
+	if (!m->ledger.epoch || m->view.no_primary)
+		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
+				 "there is no primary to copy from");
+	call_keep(call, RECORD_REINIT, "yes");
+	call_load_record(call);
+	if (!record_get(&call->record, RECORD_REINIT))
+		return fault_set(fault, FAULT_GENERIC, -EBUSY,
+				 "another operation holds the resource lock");
+	copy_jobs_retry(copies);
+	return 0;
+}
+
+void reinit_answer(struct server_request *request, bool start, const struct server_monitor *m,
+		   struct copy_jobs *copies)
+{
+	struct call *call = &m->env->call;
+	AUTO_BUF struct buf text = BUF_INIT, copy = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+	char files[WATERMARK_FILES_MAX];
+	int r = start ? reinit_record(m, copies, &fault) : 0;
+	const char *stage = REINIT_CATCHING_UP;
+
+	if (!r && *copy_jobs_error(copies))
+		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
+			      "the full copy failed and will be retried: %s",
+			      copy_jobs_error(copies));
+	if (r) {
+		server_answer_fault(request, r, &fault);
+		return;
+	}
+	call_load_record(call);
+	copy_jobs_print(copies, &copy);
+	if (copy_jobs_is_wanted(copies))
+		stage = copy.length ? copy.data : "waiting for Pacemaker to restart the server";
+	else if (record_get(&call->record, RECORD_REINIT) ||
+		 record_get(&call->record, RECORD_RESYNC))
+		stage = "stopping replication";
+	else if (m->seen && m->verdict == DATA_VERIFIED &&
+		 node_names_has(&m->ledger.sync, m->env->self))
+		stage = REINIT_IN_SYNC;
+	watermark_identify(((const struct mysql_config *)call->config)->datadir, files);
+	buf_addf(&text, "%s %s", files, stage);
+	server_answer(request, buf_error(&text), text.data);
+}
+
+/* Repeats the request while the lock is busy or, once the copy has started, the watcher restarts. */
+static int reinit_ask(const char *socket, bool start, struct buf *answer, struct fault *fault)
+{
+	const struct deadline patience = deadline_in(start ? REINIT_BUSY_MS : REINIT_RESTART_MS);
+
+	for (;;) {
+		const struct deadline deadline = deadline_in(REINIT_ANSWER_MS);
+		int r;
+
+		buf_clear(answer);
+		r = control_ask(socket, start ? "reinit" : "reinit progress", &deadline, answer,
+				fault);
+		if (!r || r == -EREMOTEIO || (start && r != -EBUSY) || deadline_passed(&patience))
+			return r;
+		(void)poll(NULL, 0, REINIT_POLL_MS);
+	}
+}
+
+static int reinit_follow(const char *socket, struct fault *fault)
+{
+	AUTO_BUF struct buf first = BUF_INIT, answer = BUF_INIT, shown = BUF_INIT;
+	int r = reinit_ask(socket, true, &first, fault);
+
+	while (!r && !(r = reinit_ask(socket, false, &answer, fault))) {
+		const size_t length = strcspn(answer.data, " ");
+		const char *stage = answer.data + length + (answer.data[length] == ' ');
+		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
+
+		if (!strncmp(first.data, answer.data, length) &&
+		    (in_sync || !strcmp(stage, REINIT_CATCHING_UP)))
+			return fault_set(
+				fault, FAULT_GENERIC, -ECANCELED,
+				"a failover or a restart cancelled the copy; the data are unchanged");
+		if (strcmp(stage, shown.data) != 0) {
+			(void)puts(stage);
+			(void)fflush(stdout);
+			buf_clear(&shown);
+			buf_adds(&shown, stage);
+		}
+		if (in_sync)
+			return 0;
+		(void)poll(NULL, 0, REINIT_POLL_MS);
+	}
+	return r;
+}
+
+int reinit_run(const char *socket)
+{
+	struct fault fault = FAULT_INIT;
+
+	if (!reinit_follow(socket, &fault))
+		return 0;
+	(void)fprintf(stderr, "quorate-mysql: cannot reinitialize the replica: %s\n", fault.reason);
+	return 1;
+}
