@@ -29,135 +29,138 @@ replication lag of every node.</longdesc>
   <shortdesc lang="en">replicated MariaDB and MySQL servers</shortdesc>
   <parameters>
     <parameter name="binary" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">mariadbd or mysqld itself. mysqld_safe is not used: it would start a server
-again behind the cluster's back. An absolute path.</longdesc>
-      <shortdesc lang="en">the server's program</shortdesc>
+      <longdesc lang="en">Path of mariadbd or mysqld. mysqld_safe is rejected because it would restart
+the server outside the cluster's control. An absolute path.</longdesc>
+      <shortdesc lang="en">server executable</shortdesc>
       <content type="string" default="/usr/sbin/mariadbd"/>
     </parameter>
     <parameter name="config" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">Read by the server before the options that the agent gives it. An absolute
-path.</longdesc>
-      <shortdesc lang="en">the server's option file</shortdesc>
+      <longdesc lang="en">The server reads this file first; options passed by the agent override it. An
+absolute path.</longdesc>
+      <shortdesc lang="en">server option file</shortdesc>
       <content type="string" default="/etc/mysql/my.cnf"/>
     </parameter>
     <parameter name="datadir" unique-group="datadir" unique="1" required="0" reloadable="0">
-      <longdesc lang="en">It must hold an installed database: the agent never creates one. One directory
-is one resource's, by whatever name: a second one does not start on it, and
-its stop leaves the server alone. An absolute path.</longdesc>
-      <shortdesc lang="en">the data directory</shortdesc>
+      <longdesc lang="en">Must contain an initialized database; the agent never creates one. A directory
+belongs to one resource: a second resource that refers to it, by any path,
+fails to start and never stops the running server. An absolute path.</longdesc>
+      <shortdesc lang="en">data directory</shortdesc>
       <content type="string" default="/var/lib/mysql"/>
     </parameter>
     <parameter name="user" unique="0" required="0" reloadable="0">
       <longdesc lang="en">The account that the server runs as.</longdesc>
-      <shortdesc lang="en">the server's system user</shortdesc>
+      <shortdesc lang="en">system user of the server</shortdesc>
       <content type="string" default="mysql"/>
     </parameter>
     <parameter name="group" unique="0" required="0" reloadable="0">
       <deprecated>
-        <desc lang="en">Accepted without effect: the server takes the groups of its user.</desc>
+        <desc lang="en">Accepted without effect: the server runs with the groups of its user.</desc>
       </deprecated>
-      <longdesc lang="en">Accepted without effect: the server takes the groups of its user. Of the stock
-agent.</longdesc>
-      <shortdesc lang="en">the server's system group</shortdesc>
+      <longdesc lang="en">Accepted without effect: the server runs with the groups of its user. Accepted
+for compatibility with ocf:heartbeat:mysql.</longdesc>
+      <shortdesc lang="en">system group of the server</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="log" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">The server appends to it. Its directory is made if it is missing. An absolute
-path.</longdesc>
-      <shortdesc lang="en">the server's error log</shortdesc>
+      <longdesc lang="en">The server appends to this file. Its directory is created if missing. An
+absolute path.</longdesc>
+      <shortdesc lang="en">server error log</shortdesc>
       <content type="string" default="/var/log/mysql/error.log"/>
     </parameter>
     <parameter name="pid" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">Written for people and scripts. The agent knows its server by the lock on the
-data directory. Its directory is made if it is missing. An absolute path.</longdesc>
-      <shortdesc lang="en">the server's pid file</shortdesc>
+      <longdesc lang="en">Written for administrators and scripts; the agent identifies the server by its
+lock on the data directory. The file's directory is created if missing. An
+absolute path.</longdesc>
+      <shortdesc lang="en">server PID file</shortdesc>
       <content type="string" default="/run/mysqld/mysqld.pid"/>
     </parameter>
     <parameter name="socket" unique-group="socket" unique="1" required="0" reloadable="0">
-      <longdesc lang="en">Its directory is made if it is missing, as it is after a boot. An absolute
-path.</longdesc>
-      <shortdesc lang="en">the server's UNIX socket</shortdesc>
+      <longdesc lang="en">The socket's directory is created if missing, for example after a reboot. An
+absolute path.</longdesc>
+      <shortdesc lang="en">server UNIX socket</shortdesc>
       <content type="string" default="/run/mysqld/mysqld.sock"/>
     </parameter>
     <parameter name="additional_parameters" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">Between blanks, without quotes. What the agent decides (--read-only,
---skip-slave-start and others) comes behind them and wins.</longdesc>
-      <shortdesc lang="en">further options of the server</shortdesc>
+      <longdesc lang="en">Space-separated options, without quotes. Options that the agent sets
+(--read-only, --skip-slave-start and others) override them.</longdesc>
+      <shortdesc lang="en">additional server options</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="sql_user" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">It logs in over the socket, by the system user that the agent runs as (root),
-and so needs no password.</longdesc>
-      <shortdesc lang="en">the agent's database user</shortdesc>
+      <longdesc lang="en">The agent runs as root and logs in with UNIX socket authentication, which
+needs no password.</longdesc>
+      <shortdesc lang="en">database user of the agent</shortdesc>
       <content type="string" default="root"/>
     </parameter>
     <parameter name="sql_option_file" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">A file of root with mode 0600 whose [client] section has user and password,
-where the socket alone does not log in. The absolute path of a regular file
-that belongs to root and that group and others cannot read (mode 0600). At
-most 64 KiB.</longdesc>
-      <shortdesc lang="en">option file of the agent's login</shortdesc>
+      <longdesc lang="en">Use this if socket authentication is unavailable. The file must be owned by
+root, have mode 0600, and set user and password in its [client] section. The
+absolute path of a regular file that belongs to root and that group and others
+cannot read (mode 0600). At most 64 KiB.</longdesc>
+      <shortdesc lang="en">option file with the agent's credentials</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="test_table" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">DATABASE.TABLE, read with LIMIT 1 in a monitor with OCF_CHECK_LEVEL 10.</longdesc>
-      <shortdesc lang="en">a table that monitor reads</shortdesc>
+      <longdesc lang="en">DATABASE.TABLE. A monitor with OCF_CHECK_LEVEL=10 reads one row from it.</longdesc>
+      <shortdesc lang="en">table for the deep health check</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="node_list" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">Their names in the cluster, each with the address under which the others reach
-its server, where that is not the name: 'db1=192.0.2.1 db2=192.0.2.2', with an
-optional :port. Needed as a promotable clone: only these nodes can hold every
-commit. The names are those of 'crm_node -l', at most 16 of them. An empty
-server becomes the first writer only when all others have answered that they
-are empty, too.</longdesc>
-      <shortdesc lang="en">the nodes that hold the data</shortdesc>
+      <longdesc lang="en">Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as
+'db1=192.0.2.1 db2=192.0.2.2'. NAME is the node name shown by 'crm_node -l'.
+The other nodes connect to ADDRESS, which defaults to NAME. Required for a
+promotable clone, with at most 16 nodes. Changes are reloaded without
+restarting the servers. An empty server becomes the first primary only after
+all others have confirmed that they are empty too.</longdesc>
+      <shortdesc lang="en">database nodes</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="replication_user" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">The same on all nodes, with REPLICATION SLAVE and SLAVE MONITOR (MySQL:
-REPLICATION CLIENT), by which a candidate asks the others what they have
-received.</longdesc>
-      <shortdesc lang="en">the database user that replicates</shortdesc>
+      <longdesc lang="en">Must exist on all nodes with the privileges REPLICATION SLAVE and SLAVE
+MONITOR (MySQL: REPLICATION CLIENT). The agent also uses it to query the
+positions of the other servers.</longdesc>
+      <shortdesc lang="en">replication user</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="replication_passwd" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">For a value that Pacemaker keeps out of the CIB (cibsecret). A file is better.</longdesc>
-      <shortdesc lang="en">its password</shortdesc>
+      <longdesc lang="en">Prefer replication_passwd_file, or keep the value out of the CIB with
+cibsecret. Changes are reloaded without restarting the servers.</longdesc>
+      <shortdesc lang="en">replication password</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="replication_passwd_file" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">A file of root with mode 0600; its first line is the password. Quotes and
-blanks belong to it; line ends and a byte-order mark don't. The absolute path
-of a regular file that belongs to root and that group and others cannot read
-(mode 0600). At most 64 KiB.</longdesc>
-      <shortdesc lang="en">file of its password</shortdesc>
+      <longdesc lang="en">Must be owned by root and have mode 0600. The first line is the password,
+including any quotes and spaces; the line ending and a byte-order mark are
+ignored. Changing it does not require restarting the servers. The absolute
+path of a regular file that belongs to root and that group and others cannot
+read (mode 0600). At most 64 KiB.</longdesc>
+      <shortdesc lang="en">file containing the replication password</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="replication_port" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">For nodes of node_list without a port of their own. Range: 1 to 65535.</longdesc>
-      <shortdesc lang="en">the port of the others' servers</shortdesc>
+      <longdesc lang="en">Used for node_list entries that specify no port. Range: 1 to 65535.</longdesc>
+      <shortdesc lang="en">default server port</shortdesc>
       <content type="string" default="3306"/>
     </parameter>
     <parameter name="replication_require_ssl" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">Connections between the nodes' servers, and the agent's to them, use TLS. What
-refuses a server that has none is a CA (replication_master_ssl_ca), by which
-its certificate is verified.</longdesc>
+      <longdesc lang="en">Use TLS for replication and for the agent's connections to other nodes. Also
+set replication_master_ssl_ca to verify certificates and reject servers
+without TLS.</longdesc>
       <shortdesc lang="en">replicate over TLS</shortdesc>
       <content type="boolean" default="false"/>
     </parameter>
     <parameter name="replication_master_ssl_ca" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">A PEM file, read by the replicating server and by the agent, which refuse
-certificates that it has not signed. An absolute path.</longdesc>
-      <shortdesc lang="en">CA of the servers' certificates</shortdesc>
+      <longdesc lang="en">A PEM file. Replicas and the agent reject certificates that this CA has not
+signed. An absolute path.</longdesc>
+      <shortdesc lang="en">CA for server certificates</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="replication_master_ssl_verify_server_cert" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">true: each certificate must name its server's address in node_list. Without it
-a replicating MariaDB server also takes a writer that offers no TLS, and the
-agent alone refuses it. Not given: as the server has it by default, which is
+      <longdesc lang="en">If true, each certificate must match its server's address in node_list.
+Otherwise a MariaDB replica also accepts a primary that offers no TLS, and
+only the agent rejects it. If unset, the server's default applies, which is
 true since MariaDB 11.4. One of: false, true.</longdesc>
-      <shortdesc lang="en">insist on the servers' names</shortdesc>
+      <shortdesc lang="en">verify server host names</shortdesc>
       <content type="select">
         <option value="false"/>
         <option value="true"/>
@@ -165,39 +168,45 @@ true since MariaDB 11.4. One of: false, true.</longdesc>
     </parameter>
     <parameter name="replication_master_ssl_cert" unique="0" required="0" reloadable="0">
       <longdesc lang="en">A PEM file. An absolute path.</longdesc>
-      <shortdesc lang="en">the replicating server's certificate</shortdesc>
+      <shortdesc lang="en">client certificate for replication</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="replication_master_ssl_key" unique="0" required="0" reloadable="0">
       <longdesc lang="en">A PEM file. An absolute path.</longdesc>
-      <shortdesc lang="en">the replicating server's key</shortdesc>
+      <shortdesc lang="en">client key for replication</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="max_slave_lag" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">A replica that is further behind loses the reader attribute. Range: 0 to
+      <longdesc lang="en">The reader attribute of a replica with more lag is set to 0. Range: 0 to
 315360000.</longdesc>
-      <shortdesc lang="en">lag of a reader, in seconds</shortdesc>
+      <shortdesc lang="en">maximum replication lag, in seconds</shortdesc>
       <content type="integer" default="3600"/>
     </parameter>
     <parameter name="evict_outdated_slaves" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">monitor fails beyond max_slave_lag, and Pacemaker restarts the replica.</longdesc>
-      <shortdesc lang="en">fail a replica that lags too much</shortdesc>
+      <longdesc lang="en">If replication lag exceeds max_slave_lag, the monitor fails and Pacemaker
+restarts the replica.</longdesc>
+      <shortdesc lang="en">restart lagging replicas</shortdesc>
       <content type="boolean" default="false"/>
     </parameter>
     <parameter name="reader_attribute" unique="0" required="0" reloadable="0">
-      <longdesc lang="en">A transient node attribute, 1 where the server may be read from, 0 where it
-lags too much or replication is broken: for the locations of reader addresses.</longdesc>
-      <shortdesc lang="en">node attribute of readers</shortdesc>
+      <longdesc lang="en">A transient node attribute for the location constraints of reader addresses.
+It is 1 on the primary, and on replicas that have verified data, replicate
+from the primary, are in the in-sync set and are within max_slave_lag;
+otherwise it is 0. A readable replica that loses its primary or leaves the
+in-sync set keeps 1 for a grace period of 20 s, so that reads continue during
+a failover.</longdesc>
+      <shortdesc lang="en">node attribute that marks readable servers</shortdesc>
       <content type="string" default="readable"/>
     </parameter>
     <parameter name="rejoin" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">safe: a crashed writer that another node has replaced is recovered in the role
-of a replica, which cuts off what was never acknowledged. auto: and what a
-node has that the writer lacks is taken back (flashback), if it is changes of
-rows only. manual: both wait for the administrator. What is cut off or taken
-back is kept as SQL in the data directory before, in quorate.errant-TIME.sql.
-One of: manual, safe, auto.</longdesc>
-      <shortdesc lang="en">how far a former writer is repaired</shortdesc>
+      <longdesc lang="en">safe: when a crashed primary has been replaced, crash recovery discards its
+unacknowledged transactions. Errant ANALYZE, OPTIMIZE and FLUSH statements,
+which change no data, are also resolved. auto: in addition, errant
+transactions that contain only row changes are rolled back at the next start
+(MariaDB flashback). manual: all of these require manual intervention. Data
+changes are saved to quorate.errant-TIME.* in the data directory before they
+are removed. One of: manual, safe, auto.</longdesc>
+      <shortdesc lang="en">handling of errant transactions</shortdesc>
       <content type="select" default="safe">
         <option value="manual"/>
         <option value="safe"/>
@@ -205,16 +214,16 @@ One of: manual, safe, auto.</longdesc>
       </content>
     </parameter>
     <parameter name="resync" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">backup (MariaDB): where rejoin has come to its end, or the writer's binary
-logs don't go back far enough, the watcher gets a copy of another node's data
-by mariadb-backup, of a replica's if there is one, while the own server stands
-by; it comes over TLS whose key is the replication password. clone (MySQL):
-the same by the CLONE plugin. When the copy is complete, a failure of the
-resource is reported, and the start that follows puts it in place; the data of
-before are kept beside, in DATADIR.before-TIME (one of them). DATADIR may be
-no mount point, and all of the server's files must be in it. none: this is
-left to the administrator. One of: none, backup, clone.</longdesc>
-      <shortdesc lang="en">a full copy for a node that can't rejoin</shortdesc>
+      <longdesc lang="en">Applies when rejoin cannot repair a node or the primary has purged the binary
+logs that it needs. backup (MariaDB): the watcher copies another node,
+preferably a replica, with mariadb-backup, over TLS keyed by the replication
+password. clone (MySQL): it uses the CLONE plugin. none: the administrator
+copies the data. The instance stays unpromoted during the copy. The watcher
+then reports a resource failure, and the resulting restart installs the copy.
+The previous data is kept in DATADIR.before-TIME (one generation). DATADIR
+must contain all of the server's files and must not be a mount point. One of:
+none, backup, clone.</longdesc>
+      <shortdesc lang="en">full copy method for a node that cannot rejoin</shortdesc>
       <content type="select" default="none">
         <option value="none"/>
         <option value="backup"/>
@@ -222,18 +231,18 @@ left to the administrator. One of: none, backup, clone.</longdesc>
       </content>
     </parameter>
     <parameter name="resync_port" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">A TCP port, on the node's address of node_list, that is open while
-resync=backup. Only a node that knows the replication password gets a copy.
-Range: 1 to 65535.</longdesc>
-      <shortdesc lang="en">where the watcher serves copies</shortdesc>
+      <longdesc lang="en">With resync=backup, the watcher listens on this port at the node's address in
+node_list. Clients must authenticate with the replication password. Range: 1
+to 65535.</longdesc>
+      <shortdesc lang="en">TCP port for full copies</shortdesc>
       <content type="string" default="4444"/>
     </parameter>
     <parameter name="retire_timeout" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">For writes to end and a replica to have them. Then the server is killed and
-started again as a replica: a client gets an error, and nothing is committed
-here that the new writer lacks. A number with a unit (ms, s, min, h); without
-one it means seconds. Range: 0 to 1h.</longdesc>
-      <shortdesc lang="en">how long demote may wait</shortdesc>
+      <longdesc lang="en">How long demote waits for running writes to finish and reach a replica. After
+that, the server is killed and restarted as a replica: waiting clients get an
+error, and nothing is committed that the new primary lacks. A number with a
+unit (ms, s, min, h); without one it means seconds. Range: 0 to 1h.</longdesc>
+      <shortdesc lang="en">time limit for a graceful demotion</shortdesc>
       <content type="string" default="10s"/>
     </parameter>
     <parameter name="ack_timeout" unique="0" required="0" reloadable="1">
@@ -247,38 +256,40 @@ seconds. Range: 0 to 1h.</longdesc>
       <content type="string" default="10s"/>
     </parameter>
     <parameter name="write_fence" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">When corosync has no quorum, is gone, or has proved none for longer than a
-ring takes to form after the loss of another node, the watcher refuses writes
-by itself as demote does, within retire_timeout, also while Pacemaker hangs.
-Set it to false before the cluster software is stopped while the databases are
-to run on, as in maintenance mode.</longdesc>
-      <shortdesc lang="en">end the writing without quorum</shortdesc>
+      <longdesc lang="en">The watcher makes the primary read-only within retire_timeout, even if
+Pacemaker hangs, when Corosync loses quorum, exits, or fails to confirm quorum
+within the time needed to form a new membership. After a restart of the
+cluster stack, the primary resumes accepting writes unless another node was
+promoted. To keep accepting writes while the stack is stopped in maintenance
+mode, set this to false first.</longdesc>
+      <shortdesc lang="en">stop writes when quorum is lost</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>
     <parameter name="client_binary" unique="0" required="0" reloadable="0">
       <deprecated>
-        <desc lang="en">Accepted without effect: the agent speaks the protocol itself.</desc>
+        <desc lang="en">Accepted without effect: the agent connects without a client program.</desc>
       </deprecated>
-      <longdesc lang="en">Accepted without effect: the agent speaks the protocol itself. Of the stock
-agent.</longdesc>
-      <shortdesc lang="en">the client program</shortdesc>
+      <longdesc lang="en">Accepted without effect: the agent connects without a client program. Accepted
+for compatibility with ocf:heartbeat:mysql.</longdesc>
+      <shortdesc lang="en">client executable</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="test_user" unique="0" required="0" reloadable="0">
       <deprecated>
         <desc lang="en">Accepted without effect: sql_user logs in over the socket.</desc>
       </deprecated>
-      <longdesc lang="en">Accepted without effect: sql_user logs in over the socket. Of the stock agent.</longdesc>
-      <shortdesc lang="en">the monitor's database user</shortdesc>
+      <longdesc lang="en">Accepted without effect: sql_user logs in over the socket. Accepted for
+compatibility with ocf:heartbeat:mysql.</longdesc>
+      <shortdesc lang="en">database user for monitoring</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="test_passwd" unique="0" required="0" reloadable="0">
       <deprecated>
-        <desc lang="en">Accepted without effect: sql_option_file holds a login, where one is needed.</desc>
+        <desc lang="en">Accepted without effect: use sql_option_file if credentials are required.</desc>
       </deprecated>
-      <longdesc lang="en">Accepted without effect: sql_option_file holds a login, where one is needed.
-Of the stock agent.</longdesc>
-      <shortdesc lang="en">its password</shortdesc>
+      <longdesc lang="en">Accepted without effect: use sql_option_file if credentials are required.
+Accepted for compatibility with ocf:heartbeat:mysql.</longdesc>
+      <shortdesc lang="en">password of test_user</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="enable_creation" unique="0" required="0" reloadable="0">
@@ -287,7 +298,7 @@ Of the stock agent.</longdesc>
 mariadb-install-db.</desc>
       </deprecated>
       <longdesc lang="en">Accepted without effect: the agent never creates a database; run
-mariadb-install-db. Of the stock agent.</longdesc>
+mariadb-install-db. Accepted for compatibility with ocf:heartbeat:mysql.</longdesc>
       <shortdesc lang="en">create a database at start</shortdesc>
       <content type="string"/>
     </parameter>

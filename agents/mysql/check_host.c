@@ -202,7 +202,7 @@ static int check_host_secrets(struct context *ctx)
 	const char *doubt = c->replication_user ? secret_doubt(ctx->password) : NULL;
 
 	if (doubt)
-		log_line(&ctx->call->log, LOG_WARNING, "the replication password: %s", doubt);
+		log_line(&ctx->call->log, LOG_WARNING, "replication password: %s", doubt);
 	return c->sql_option_file ? secret_check_plain(c->sql_option_file, ctx->fault) : 0;
 }
 
@@ -303,7 +303,7 @@ static int check_host_datadir(struct call *call, const struct mysql_config *c)
 			"datadir: %s is empty: mount its file system, or run mariadb-install-db",
 			c->datadir);
 	return fault_set(&call->fault, FAULT_INSTALLED, -ENOENT,
-			 "datadir: %s holds no database; run mariadb-install-db", c->datadir);
+			 "datadir: %s contains no database; run mariadb-install-db", c->datadir);
 }
 
 int check_host(struct call *call, const void *config)

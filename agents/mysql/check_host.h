@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Checks before a start, and of validate-all with OCF_CHECK_LEVEL 10: whether this server, with its
- * option file, would lose commits.
+ * Checks the host and the server's options for settings that could lose commits. Runs before a
+ * start, and in validate-all with OCF_CHECK_LEVEL=10.
  */
 #pragma once
 
@@ -11,14 +11,13 @@ struct call;
 struct context;
 
 /*
- * struct agent's check_host(). Each setting that may cost commits is a warning in the log. 0 or
- * -errno with the fault set.
+ * agent.check_host. Logs a warning for each risky setting. Returns 0, or -errno with the fault set.
  */
 int check_host(struct call *call, const void *config);
 
 /*
- * The same of a MySQL server that has just started, for what its option file does not show: the
- * defaults of its version, and whether the plugins are loaded. Without them no promotion succeeds.
+ * Checks a newly started MySQL server for what its option file does not show: version defaults, and
+ * the plugins that promotion requires.
  */
 int check_host_started(struct context *ctx);
 

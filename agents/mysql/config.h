@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The configuration of a mysql instance: its parameters as values. params.c describes them. */
+/* The parsed parameters of a mysql instance. params.c describes them. */
 #pragma once
 
 #include <stdbool.h>
@@ -11,17 +11,17 @@ struct fault;
 
 enum config_rejoin {
 	REJOIN_MANUAL, /* a diverged node waits for an administrator */
-	REJOIN_SAFE,   /* recovery may cut off what was never acknowledged */
-	REJOIN_AUTO,   /* and flashback undoes what the writer lacks */
+	REJOIN_SAFE,   /* remove unacknowledged commits and maintenance statements */
+	REJOIN_AUTO,   /* also roll back errant row changes with flashback */
 };
 
 enum config_resync {
 	RESYNC_NONE,   /* the administrator copies another node's data */
 	RESYNC_BACKUP, /* mariadb-backup copies another node's data */
-	RESYNC_CLONE,  /* MySQL's CLONE plugin does */
+	RESYNC_CLONE,  /* MySQL's CLONE plugin copies it */
 };
 
-/* Of a parameter that is not given: the server's own default applies. */
+/* An optional boolean. If unset, the server's default applies. */
 enum config_switch {
 	CONFIG_FALSE,
 	CONFIG_TRUE,
@@ -51,12 +51,12 @@ struct mysql_config {
 
 extern const struct param mysql_params[];
 
-/* struct agent's check(): parameters that exclude or need each other. */
+/* agent.check: validates dependencies and conflicts between parameters. */
 int config_check(const void *config, struct fault *fault);
 
 struct config_node {
 	char name[NODE_NAME_MAX];
-	char address[256]; /* of its server, as the other nodes reach it */
+	char address[256]; /* where the other nodes connect to its server */
 	int port;
 };
 
@@ -66,26 +66,22 @@ struct config_nodes {
 	size_t count;
 };
 
-/* 0, or -EINVAL with the fault naming the entry that is wrong. */
+/* Parses node_list. Returns 0, or -EINVAL with the fault naming the invalid entry. */
 int config_read_nodes(const struct mysql_config *config, struct config_nodes *nodes,
 		      struct fault *fault);
 
-/* NULL when the list does not have it. */
+/* Returns NULL if the node is not listed. */
 const struct config_node *config_find_node(const struct config_nodes *nodes, const char *name);
 
-/*
- * Whether a list from Pacemaker, names between blanks, has exactly that name. NULL is an empty
- * list.
- */
+/* Returns whether a space-separated list, which may be NULL, contains the name. */
 bool config_names(const char *list, const char *name);
 
-/* Whether both of two nodes shall accept writes (promoted-max=2; roles/dual_primary.h). */
+/* Returns whether two primaries are configured (promoted-max=2; roles/dual_primary.h). */
 bool config_is_dual_primary(const struct config_nodes *nodes);
 
 /*
- * Which of the two writers that node is, 1 or 2; 0 where there is one writer. The server is started
- * with that GTID domain and these auto-increment numbers, since a session keeps those that it began
- * with.
+ * Returns the node's number (1 or 2) in dual-primary mode, otherwise 0. It selects the GTID domain
+ * and auto-increment offset, which are set at startup because sessions keep their initial values.
  */
 int config_dual_primary_number(const struct mysql_config *config, const char *node);
 

@@ -35,7 +35,7 @@ static int context_read_password(struct context *ctx)
 	return r;
 }
 
-/* A new node has no state file, and one that can't be read counts as none. */
+/* A missing or unreadable state file is treated as that of a new node. */
 void context_load_state(struct context *ctx)
 {
 	struct node_names none = {.count = 0};
@@ -102,8 +102,8 @@ bool context_has_source(const struct view *view, const struct config_node *node)
 }
 
 /*
- * A password file may be away for a moment, as when an editor saves it. That must not end a running
- * server, so only start and promote fail without it.
+ * The password file can be missing briefly, for example while an editor saves it. That must not
+ * stop a running server, so only start and promote fail without it.
  */
 static int context_need_password(struct context *ctx)
 {
@@ -167,9 +167,10 @@ int context_connect(struct context *ctx, pid_t server)
 	if (!r)
 		r = dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect);
 	if (!r && sql_owner(ctx->sql) != server)
-		r = fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
-			      "%s is the socket of process %d, the data directory's server is %d",
-			      ctx->config->socket, sql_owner(ctx->sql), server);
+		r = fault_set(
+			ctx->fault, FAULT_GENERIC, -EBUSY,
+			"socket %s belongs to process %d, but the server of the data directory is process %d",
+			ctx->config->socket, sql_owner(ctx->sql), server);
 	return r;
 }
 
@@ -344,7 +345,7 @@ int context_write_ledger(struct context *ctx, const struct ledger *next)
 		       context_save_state(ctx, STATE_WRITER);
 }
 
-/* The other node's server may have another password. */
+/* The other node's server may use a different password. */
 static void context_explain_refusal(struct context *ctx)
 {
 	const char *doubt = secret_doubt(ctx->password);
@@ -432,8 +433,10 @@ static int context_wait(struct sql *sql, const struct dialect *dialect,
 		return r;
 	if (!rows_number(&rows, 0, "late", -1))
 		return 0;
-	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
-			 "%.120s was not applied in time; a longer timeout may help", text.data);
+	return fault_set(
+		fault, FAULT_TIMEOUT, -ETIMEDOUT,
+		"timed out applying transactions up to %.120s; increase the operation timeout",
+		text.data);
 }
 
 int context_await_peer(struct context *ctx, const struct config_node *node,

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The context of an action: this node, the connection to its server, the other nodes, and what is
- * stored about them.
+ * The context of an action: the local node, its server connection, the other nodes and the
+ * replication state. An action creates it when it first needs SQL.
  *
- * An action makes it when it first needs SQL, and passes it to everything that it calls. The state
- * file lies in the data directory, so a copy of the data brings its own epoch along.
+ * The state file is in the data directory, so a copy of the data carries its epoch.
  */
 #pragma once
 
@@ -23,14 +22,14 @@ struct sql;
 struct context {
 	const struct mysql_config *config;
 	struct call *call;
-	struct fault *fault;	  /* the call's */
-	struct deadline deadline; /* the call's, less a margin for the end of the action */
+	struct fault *fault;	  /* owned by the call */
+	struct deadline deadline; /* the call's deadline, minus a margin for cleanup */
 	char self[NODE_NAME_MAX];
 	struct config_nodes nodes;
 	char password[256]; /* of the replication user */
-	struct sql *sql;    /* to the own server; NULL before context_connect() */
+	struct sql *sql;    /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct view view;	   /* of the own server, by the last context_look() */
+	struct view view;	   /* local server state from the last context_look() */
 	struct node_state state;   /* read from the state file */
 	struct watermark mark;	   /* loaded before the view, so it is never newer than that */
 	struct ledger ledger;	   /* this node's stored copy, until context_read_ledger() */
@@ -50,8 +49,8 @@ struct context {
 #define CONTEXT_MARGIN_MS 300
 
 /*
- * Reads node_list, the password and the state file; opens no connection. 0 or -errno with the fault
- * set.
+ * Reads node_list, the password and the state file, without connecting. Returns 0, or -errno with
+ * the fault set.
  */
 int context_open(struct context *ctx, struct call *call, const struct mysql_config *config);
 void context_close(struct context *ctx);
@@ -75,25 +74,25 @@ const struct config_node *context_other_primary(const struct context *ctx);
 /* Returns whether the replication state allows this node to accept writes. */
 bool context_is_primary(const struct context *ctx);
 
-/* Whether it replicates: a promotable instance with a node_list. */
+/* Returns whether this is a promotable instance with a node_list. */
 bool context_is_clustered(const struct context *ctx);
 
 /* Two nodes that both accept writes (roles/dual_primary.h). */
 bool context_is_dual_primary(const struct context *ctx);
 
 /*
- * Connects to the own server, and checks that the process behind the socket holds the lock of the
- * data directory. As sql_open(), and -EBUSY for another server.
+ * Connects to the local server and verifies that the socket's owner holds the data directory lock.
+ * Returns the result of sql_open(), or -EBUSY for a different server.
  */
 int context_connect(struct context *ctx, pid_t server);
 
-/* Reads the state of the own server into ctx->view. */
+/* Reads the state of the local server into ctx->view. */
 int context_look(struct context *ctx);
 
-/* Connects and looks, in so many milliseconds of the deadline at the most. */
+/* Connects and reads the server state, within the given time and the deadline. */
 int context_look_within(struct context *ctx, pid_t server, long long ms);
 
-/* One statement to the own server, without a result. */
+/* Executes a statement on the local server and discards the result. */
 int context_execute(struct context *ctx, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
@@ -115,28 +114,28 @@ int context_write_ledger(struct context *ctx, const struct ledger *next);
 int context_save_state(struct context *ctx, enum server_state state);
 
 /*
- * Reads the state of another node's server over the network, as the replication user. 0 with the
- * view, which the caller releases; -errno with the fault set.
+ * Queries another node's server as the replication user. Returns 0 and a view that the caller
+ * releases, or -errno with the fault set.
  */
 int context_view_peer(struct context *ctx, const struct config_node *node,
 		      const struct deadline *deadline, struct view *ret_view);
 
-/* One statement to another node's server, as the same user; rows get its result. 0 or -errno. */
+/* Runs a query on another node's server as the replication user. Returns 0 or -errno. */
 int context_ask_peer(struct context *ctx, const struct config_node *node,
 		     const struct deadline *deadline, const char *statement, struct rows *rows);
 
 /*
- * Waits until another node's server has applied the position. 0, -ETIMEDOUT after the deadline, or
- * -errno; the fault is set.
+ * Waits until another node's server has applied the position. Returns 0, -ETIMEDOUT after the
+ * deadline, or -errno; the fault is set.
  */
 int context_await_peer(struct context *ctx, const struct config_node *node,
 		       const struct gtid_set *position, const struct deadline *deadline);
 
-/* The same of the own server. */
+/* Like context_await_peer(), for the local server. */
 int context_await_own(struct context *ctx, const struct gtid_set *position);
 
 /* Returns whether the server in the view replicates from that node, which may be NULL. */
 bool context_has_source(const struct view *view, const struct config_node *node);
 
-#define CONTEXT_PEER_MS 2000 /* for one answer of another node's server */
+#define CONTEXT_PEER_MS 2000 /* timeout of one query to another node */
 #define AUTO_CONTEXT CLEANUP(context_close)

@@ -68,7 +68,7 @@ static int mysql_stand_by(struct call *call, const void *config)
 	if (!r && !ctx.view.read_only) {
 		if (start)
 			log_line(&call->log, LOG_WARNING,
-				 "taking over a server that accepted writes");
+				 "adopting a running server that was accepting writes");
 		r = demote_server(&ctx);
 	}
 	return r || !start || !ctx.sql ? r : standby_adopt_running(&ctx);

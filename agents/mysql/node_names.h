@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * A list of node names, as Pacemaker and DNS have them.
- */
+/* A list of cluster node names. */
 #pragma once
 
 #include <stdbool.h>
@@ -17,18 +15,18 @@ struct node_names {
 	size_t count;
 };
 
-/* Whether these bytes can be the name of a node. */
+/* Returns whether these bytes can be the name of a node. */
 bool node_name_is_valid(const char *name, size_t length);
 
-/* 0; -EINVAL for what is no name, -E2BIG, -EEXIST. */
+/* Returns 0, -EINVAL for an invalid name, -E2BIG or -EEXIST. */
 int node_names_add(struct node_names *nodes, const char *name);
 bool node_names_has(const struct node_names *nodes, const char *name);
 void node_names_remove(struct node_names *nodes, const char *name);
 
-/* Appends the names with commas between them. */
+/* Appends the names, separated by commas. */
 void node_names_print(const struct node_names *nodes, struct buf *text);
 
-/* Replaces the list by names between commas. 0 or -EINVAL. */
+/* Parses comma-separated names, replacing the list. Returns 0 or -EINVAL. */
 int node_names_parse(struct node_names *nodes, const char *text, size_t length);
 
 /* Return whether nodes contains every name of part, and whether both contain the same names. */

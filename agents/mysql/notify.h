@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Pacemaker's notifications: what this node does before and after a change on the others.
+ * Handles Pacemaker's notifications before and after actions on other nodes.
  *
- * Pacemaker sends pre-demote to every survivor while a dead writer is still being fenced, so that
- * freezing and draining cost no time. No safety depends on a notification: after one that failed or
- * was killed, the promote does all of it itself, or refuses.
+ * Survivors receive pre-demote while a dead primary is still being fenced, so freezing and draining
+ * overlap with fencing. Safety never depends on a notification: promote repeats these steps, or
+ * fails.
  */
 #pragma once
 

@@ -32,175 +32,179 @@ const struct param mysql_params[] = {
 		.name = "binary",
 		IN(PARAM_PATH, binary),
 		.fallback = "/usr/sbin/mariadbd",
-		.brief = "the server's program",
-		.text = "mariadbd or mysqld itself. mysqld_safe is not used: it would start a server "
-			"again behind the cluster's back.",
+		.brief = "server executable",
+		.text = "Path of mariadbd or mysqld. mysqld_safe is rejected because it would "
+			"restart the server outside the cluster's control.",
 	},
 	{
 		.name = "config",
 		IN(PARAM_PATH, config),
 		.fallback = "/etc/mysql/my.cnf",
-		.brief = "the server's option file",
-		.text = "Read by the server before the options that the agent gives it.",
+		.brief = "server option file",
+		.text = "The server reads this file first; options passed by the agent override it.",
 	},
 	{
 		.name = "datadir",
 		IN(PARAM_PATH, datadir),
 		.fallback = "/var/lib/mysql",
 		.unique = "datadir",
-		.brief = "the data directory",
-		.text = "It must hold an installed database: the agent never creates one. One directory "
-			"is one resource's, by whatever name: a second one does not start on it, and its "
-			"stop leaves the server alone.",
+		.brief = "data directory",
+		.text = "Must contain an initialized database; the agent never creates one. A "
+			"directory belongs to one resource: a second resource that refers to it, by"
+			" any path, fails to start and never stops the running server.",
 	},
 	{
 		.name = "user",
 		IN(PARAM_STRING, user),
 		.fallback = "mysql",
-		.brief = "the server's system user",
+		.brief = "system user of the server",
 		.text = "The account that the server runs as.",
 	},
 	{
 		.name = "group",
 		.type = PARAM_STRING,
 		.standing = PARAM_IGNORED,
-		.instead = "the server takes the groups of its user",
-		.brief = "the server's system group",
-		.text = "Of the stock agent.",
+		.instead = "the server runs with the groups of its user",
+		.brief = "system group of the server",
+		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
 	},
 	{
 		.name = "log",
 		IN(PARAM_PATH, log),
 		.fallback = "/var/log/mysql/error.log",
-		.brief = "the server's error log",
-		.text = "The server appends to it. Its directory is made if it is missing.",
+		.brief = "server error log",
+		.text = "The server appends to this file. Its directory is created if missing.",
 	},
 	{
 		.name = "pid",
 		IN(PARAM_PATH, pid),
 		.fallback = "/run/mysqld/mysqld.pid",
-		.brief = "the server's pid file",
-		.text = "Written for people and scripts. The agent knows its server by the lock on the "
-			"data directory. Its directory is made if it is missing.",
+		.brief = "server PID file",
+		.text = "Written for administrators and scripts; the agent identifies the server by"
+			" its lock on the data directory. The file's directory is created if "
+			"missing.",
 	},
 	{
 		.name = "socket",
 		IN(PARAM_PATH, socket),
 		.fallback = "/run/mysqld/mysqld.sock",
 		.unique = "socket",
-		.brief = "the server's UNIX socket",
-		.text = "Its directory is made if it is missing, as it is after a boot.",
+		.brief = "server UNIX socket",
+		.text = "The socket's directory is created if missing, for example after a reboot.",
 	},
 	{
 		.name = "additional_parameters",
 		IN(PARAM_STRING, additional_parameters),
-		.brief = "further options of the server",
-		.text = "Between blanks, without quotes. What the agent decides (--read-only, "
-			"--skip-slave-start and others) comes behind them and wins.",
+		.brief = "additional server options",
+		.text = "Space-separated options, without quotes. Options that the agent sets "
+			"(--read-only, --skip-slave-start and others) override them.",
 	},
 	{
 		.name = "sql_user",
 		IN(PARAM_STRING, sql_user),
 		.fallback = "root",
-		.brief = "the agent's database user",
-		.text = "It logs in over the socket, by the system user that the agent runs as (root), "
-			"and so needs no password.",
+		.brief = "database user of the agent",
+		.text = "The agent runs as root and logs in with UNIX socket authentication, which "
+			"needs no password.",
 	},
 	{
 		.name = "sql_option_file",
 		IN(PARAM_SECRET_FILE, sql_option_file),
-		.brief = "option file of the agent's login",
-		.text = "A file of root with mode 0600 whose [client] section has user and password, "
-			"where the socket alone does not log in.",
+		.brief = "option file with the agent's credentials",
+		.text = "Use this if socket authentication is unavailable. The file must be owned "
+			"by root, have mode 0600, and set user and password in its [client] "
+			"section.",
 	},
 	{
 		.name = "test_table",
 		IN(PARAM_STRING, test_table),
 		.reloadable = true,
-		.brief = "a table that monitor reads",
-		.text = "DATABASE.TABLE, read with LIMIT 1 in a monitor with OCF_CHECK_LEVEL 10.",
+		.brief = "table for the deep health check",
+		.text = "DATABASE.TABLE. A monitor with OCF_CHECK_LEVEL=10 reads one row from it.",
 	},
 	{
 		.name = "node_list",
 		IN(PARAM_STRING, node_list),
 		.reloadable = true,
-		.brief = "the nodes that hold the data",
-		.text = "Their names in the cluster, each with the address under which the others reach "
-			"its server, where that is not the name: 'db1=192.0.2.1 db2=192.0.2.2', with an "
-			"optional :port. Needed as a promotable clone: only these nodes can hold every "
-			"commit. The names are those of 'crm_node -l', at most " MOST_NODES
-			" of them. "
-			"An empty server becomes the first writer only when all others have answered that "
-			"they are empty, too.",
+		.brief = "database nodes",
+		.text = "Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as "
+			"'db1=192.0.2.1 db2=192.0.2.2'. NAME is the node name shown by 'crm_node "
+			"-l'. The other nodes connect to ADDRESS, which defaults to NAME. Required "
+			"for a promotable clone, with at most " MOST_NODES
+			" nodes. Changes are reloaded without restarting the servers. An empty "
+			"server becomes the first primary only after all others have confirmed that"
+			" they are empty too.",
 	},
 	{
 		.name = "replication_user",
 		IN(PARAM_STRING, replication_user),
 		.reloadable = true,
-		.brief = "the database user that replicates",
-		.text = "The same on all nodes, with REPLICATION SLAVE and SLAVE MONITOR (MySQL: "
-			"REPLICATION CLIENT), by which a candidate asks the others what they have "
-			"received.",
+		.brief = "replication user",
+		.text = "Must exist on all nodes with the privileges REPLICATION SLAVE and SLAVE "
+			"MONITOR (MySQL: REPLICATION CLIENT). The agent also uses it to query the "
+			"positions of the other servers.",
 	},
 	{
 		.name = "replication_passwd",
 		IN(PARAM_STRING, replication_passwd),
 		.reloadable = true,
 		.secret = true,
-		.brief = "its password",
-		.text = "For a value that Pacemaker keeps out of the CIB (cibsecret). A file is better.",
+		.brief = "replication password",
+		.text = "Prefer replication_passwd_file, or keep the value out of the CIB with "
+			"cibsecret. Changes are reloaded without restarting the servers.",
 	},
 	{
 		.name = "replication_passwd_file",
 		IN(PARAM_SECRET_FILE, replication_passwd_file),
 		.reloadable = true,
-		.brief = "file of its password",
-		.text = "A file of root with mode 0600; its first line is the password. Quotes and "
-			"blanks belong to it; line ends and a byte-order mark don't.",
+		.brief = "file containing the replication password",
+		.text = "Must be owned by root and have mode 0600. The first line is the password, "
+			"including any quotes and spaces; the line ending and a byte-order mark are"
+			" ignored. Changing it does not require restarting the servers.",
 	},
 	{
 		.name = "replication_port",
 		IN(PARAM_PORT, replication_port),
 		.fallback = "3306",
-		.brief = "the port of the others' servers",
-		.text = "For nodes of node_list without a port of their own.",
+		.brief = "default server port",
+		.text = "Used for node_list entries that specify no port.",
 	},
 	{
 		.name = "replication_require_ssl",
 		IN(PARAM_BOOLEAN, replication_require_ssl),
 		.fallback = "false",
 		.brief = "replicate over TLS",
-		.text = "Connections between the nodes' servers, and the agent's to them, use TLS. What "
-			"refuses a server that has none is a CA (replication_master_ssl_ca), by which its "
-			"certificate is verified.",
+		.text = "Use TLS for replication and for the agent's connections to other nodes. "
+			"Also set replication_master_ssl_ca to verify certificates and reject "
+			"servers without TLS.",
 	},
 	{
 		.name = "replication_master_ssl_ca",
 		IN(PARAM_PATH, ssl_ca),
-		.brief = "CA of the servers' certificates",
-		.text = "A PEM file, read by the replicating server and by the agent, which refuse "
-			"certificates that it has not signed.",
+		.brief = "CA for server certificates",
+		.text = "A PEM file. Replicas and the agent reject certificates that this CA has "
+			"not signed.",
 	},
 	{
 		.name = "replication_master_ssl_verify_server_cert",
 		IN(PARAM_CHOICE, ssl_verify),
 		.choices = switches,
-		.brief = "insist on the servers' names",
-		.text = "true: each certificate must name its server's address in node_list. Without it "
-			"a replicating MariaDB server also takes a writer that offers no TLS, and the "
-			"agent alone refuses it. Not given: as the server has it by default, which is "
-			"true since MariaDB 11.4.",
+		.brief = "verify server host names",
+		.text = "If true, each certificate must match its server's address in node_list. "
+			"Otherwise a MariaDB replica also accepts a primary that offers no TLS, and"
+			" only the agent rejects it. If unset, the server's default applies, which "
+			"is true since MariaDB 11.4.",
 	},
 	{
 		.name = "replication_master_ssl_cert",
 		IN(PARAM_PATH, ssl_cert),
-		.brief = "the replicating server's certificate",
+		.brief = "client certificate for replication",
 		.text = "A PEM file.",
 	},
 	{
 		.name = "replication_master_ssl_key",
 		IN(PARAM_PATH, ssl_key),
-		.brief = "the replicating server's key",
+		.brief = "client key for replication",
 		.text = "A PEM file.",
 	},
 	{
@@ -209,25 +213,29 @@ const struct param mysql_params[] = {
 		.fallback = "3600",
 		.max = TEN_YEARS_S,
 		.reloadable = true,
-		.brief = "lag of a reader, in seconds",
-		.text = "A replica that is further behind loses the reader attribute.",
+		.brief = "maximum replication lag, in seconds",
+		.text = "The reader attribute of a replica with more lag is set to 0.",
 	},
 	{
 		.name = "evict_outdated_slaves",
 		IN(PARAM_BOOLEAN, evict_outdated_slaves),
 		.fallback = "false",
 		.reloadable = true,
-		.brief = "fail a replica that lags too much",
-		.text = "monitor fails beyond max_slave_lag, and Pacemaker restarts the replica.",
+		.brief = "restart lagging replicas",
+		.text = "If replication lag exceeds max_slave_lag, the monitor fails and Pacemaker "
+			"restarts the replica.",
 	},
 	{
 		.name = "reader_attribute",
 		IN(PARAM_STRING, reader_attribute),
 		.fallback = "readable",
-		.brief = "node attribute of readers",
-		.text = "A transient node attribute, 1 where the server may be read from, 0 where it "
-			"lags too much or replication is broken: for the locations of reader "
-			"addresses.",
+		.brief = "node attribute that marks readable servers",
+		.text = "A transient node attribute for the location constraints of reader "
+			"addresses. It is 1 on the primary, and on replicas that have verified "
+			"data, replicate from the primary, are in the in-sync set and are within "
+			"max_slave_lag; otherwise it is 0. A readable replica that loses its "
+			"primary or leaves the in-sync set keeps 1 for a grace period of 20 s, so "
+			"that reads continue during a failover.",
 	},
 	{
 		.name = "rejoin",
@@ -235,12 +243,14 @@ const struct param mysql_params[] = {
 		.choices = rejoins,
 		.fallback = "safe",
 		.reloadable = true,
-		.brief = "how far a former writer is repaired",
-		.text = "safe: a crashed writer that another node has replaced is recovered in the role of "
-			"a replica, which cuts off what was never acknowledged. auto: and what a node has "
-			"that the writer lacks is taken back (flashback), if it is changes of rows only. "
-			"manual: both wait for the administrator. What is cut off or taken back is kept as SQL in "
-			"the data directory before, in quorate.errant-TIME.sql.",
+		.brief = "handling of errant transactions",
+		.text = "safe: when a crashed primary has been replaced, crash recovery discards "
+			"its unacknowledged transactions. Errant ANALYZE, OPTIMIZE and FLUSH "
+			"statements, which change no data, are also resolved. auto: in addition, "
+			"errant transactions that contain only row changes are rolled back at the "
+			"next start (MariaDB flashback). manual: all of these require manual "
+			"intervention. Data changes are saved to quorate.errant-TIME.* in the data "
+			"directory before they are removed.",
 	},
 	{
 		.name = "resync",
@@ -248,24 +258,25 @@ const struct param mysql_params[] = {
 		.choices = resyncs,
 		.fallback = "none",
 		.reloadable = true,
-		.brief = "a full copy for a node that can't rejoin",
-		.text = "backup (MariaDB): where rejoin has come to its end, or the writer's binary logs "
-			"don't go back far enough, the watcher gets a copy of another node's data by "
-			"mariadb-backup, of a replica's if there is one, while the own server stands "
-			"by; it comes over TLS whose key is the replication password. clone (MySQL): the "
-			"same by the CLONE plugin. When the copy is complete, a failure of the resource is "
-			"reported, and the start that follows puts it in place; the data of before are kept "
-			"beside, in DATADIR.before-TIME (one of them). DATADIR may be no mount point, and "
-			"all of the server's files must be in it. none: this is left to the administrator.",
+		.brief = "full copy method for a node that cannot rejoin",
+		.text = "Applies when rejoin cannot repair a node or the primary has purged the "
+			"binary logs that it needs. backup (MariaDB): the watcher copies another "
+			"node, preferably a replica, with mariadb-backup, over TLS keyed by the "
+			"replication password. clone (MySQL): it uses the CLONE plugin. none: the "
+			"administrator copies the data. The instance stays unpromoted during the "
+			"copy. The watcher then reports a resource failure, and the resulting "
+			"restart installs the copy. The previous data is kept in "
+			"DATADIR.before-TIME (one generation). DATADIR must contain all of the "
+			"server's files and must not be a mount point.",
 	},
 	{
 		.name = "resync_port",
 		IN(PARAM_PORT, resync_port),
 		.fallback = "4444",
 		.reloadable = true,
-		.brief = "where the watcher serves copies",
-		.text = "A TCP port, on the node's address of node_list, that is open while "
-			"resync=backup. Only a node that knows the replication password gets a copy.",
+		.brief = "TCP port for full copies",
+		.text = "With resync=backup, the watcher listens on this port at the node's address"
+			" in node_list. Clients must authenticate with the replication password.",
 	},
 	{
 		.name = "retire_timeout",
@@ -273,10 +284,10 @@ const struct param mysql_params[] = {
 		.fallback = "10s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
-		.brief = "how long demote may wait",
-		.text = "For writes to end and a replica to have them. Then the server is killed and "
-			"started again as a replica: a client gets an error, and nothing is committed here "
-			"that the new writer lacks.",
+		.brief = "time limit for a graceful demotion",
+		.text = "How long demote waits for running writes to finish and reach a replica. "
+			"After that, the server is killed and restarted as a replica: waiting "
+			"clients get an error, and nothing is committed that the new primary lacks.",
 	},
 	{
 		.name = "ack_timeout",
@@ -295,37 +306,38 @@ const struct param mysql_params[] = {
 		IN(PARAM_BOOLEAN, write_fence),
 		.fallback = "true",
 		.reloadable = true,
-		.brief = "end the writing without quorum",
-		.text = "When corosync has no quorum, is gone, or has proved none for longer than a ring "
-			"takes to form after the loss of another node, the watcher refuses writes by "
-			"itself as demote does, within retire_timeout, also while Pacemaker hangs. Set it to "
-			"false before the cluster software is stopped while the databases are to run on, as "
-			"in maintenance mode.",
+		.brief = "stop writes when quorum is lost",
+		.text = "The watcher makes the primary read-only within retire_timeout, even if "
+			"Pacemaker hangs, when Corosync loses quorum, exits, or fails to confirm "
+			"quorum within the time needed to form a new membership. After a restart of"
+			" the cluster stack, the primary resumes accepting writes unless another "
+			"node was promoted. To keep accepting writes while the stack is stopped in "
+			"maintenance mode, set this to false first.",
 	},
 	{
 		.name = "client_binary",
 		.type = PARAM_STRING,
 		.standing = PARAM_IGNORED,
-		.instead = "the agent speaks the protocol itself",
-		.brief = "the client program",
-		.text = "Of the stock agent.",
+		.instead = "the agent connects without a client program",
+		.brief = "client executable",
+		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
 	},
 	{
 		.name = "test_user",
 		.type = PARAM_STRING,
 		.standing = PARAM_IGNORED,
 		.instead = "sql_user logs in over the socket",
-		.brief = "the monitor's database user",
-		.text = "Of the stock agent.",
+		.brief = "database user for monitoring",
+		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
 	},
 	{
 		.name = "test_passwd",
 		.type = PARAM_STRING,
 		.standing = PARAM_IGNORED,
-		.instead = "sql_option_file holds a login, where one is needed",
+		.instead = "use sql_option_file if credentials are required",
 		.secret = true,
-		.brief = "its password",
-		.text = "Of the stock agent.",
+		.brief = "password of test_user",
+		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
 	},
 	{
 		.name = "enable_creation",
@@ -333,15 +345,12 @@ const struct param mysql_params[] = {
 		.standing = PARAM_IGNORED,
 		.instead = "the agent never creates a database; run mariadb-install-db",
 		.brief = "create a database at start",
-		.text = "Of the stock agent.",
+		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
 	},
 	{.name = NULL},
 };
 
-/*
- * The server writes these values into a file, one a line, so a value with a line feed would become
- * two.
- */
+/* The server stores these values one per line, so a line break would corrupt its file. */
 static int config_check_lines(const struct mysql_config *c, struct fault *fault)
 {
 	const struct {
@@ -357,7 +366,7 @@ static int config_check_lines(const struct mysql_config *c, struct fault *fault)
 	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
 		if (lines[i].value && strpbrk(lines[i].value, "\r\n"))
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-					 "%s must be one line, without a line feed", lines[i].name);
+					 "%s must not contain a line break", lines[i].name);
 	return 0;
 }
 
@@ -366,22 +375,22 @@ static int config_check_replication(const struct mysql_config *c, struct fault *
 	if (c->replication_passwd && c->replication_passwd_file)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
-			"replication_passwd and replication_passwd_file exclude each other");
+			"replication_passwd and replication_passwd_file are mutually exclusive");
 	if (c->node_list && !c->replication_user)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "replication_user must be given with node_list: the database user "
-				 "that replicates");
+				 "replication_user is required when node_list is set");
 	if (c->resync != RESYNC_NONE && c->rejoin == REJOIN_MANUAL)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "resync and rejoin=manual exclude each other: use rejoin=safe or "
-				 "auto, or resync=none");
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"resync cannot be combined with rejoin=manual: use rejoin=safe or auto, or resync=none");
 	if (!c->ssl_cert != !c->ssl_key)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "replication_master_ssl_cert and _key belong together");
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"replication_master_ssl_cert and replication_master_ssl_key must be set together");
 	if (c->ssl_verify == CONFIG_TRUE && !c->replication_require_ssl)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "replication_master_ssl_verify_server_cert needs "
-				 "replication_require_ssl=true");
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"replication_master_ssl_verify_server_cert requires replication_require_ssl=true");
 	return 0;
 }
 
@@ -399,8 +408,7 @@ int config_check(const void *config, struct fault *fault)
 	if (name && strstr(name, "_safe"))
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
-			"binary must be the server (mariadbd), not '%.80s': that starts it "
-			"again behind the cluster's back",
+			"binary must be the server (mariadbd), not '%.80s', which restarts it outside the cluster's control",
 			c->binary);
 	if (c->test_table && !strchr(c->test_table, '.'))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
@@ -411,13 +419,13 @@ int config_check(const void *config, struct fault *fault)
 
 static int config_bad_node(struct fault *fault, const char *piece)
 {
-	return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-			 "node_list: '%.60s' must have the form NAME, NAME=ADDRESS or "
-			 "NAME=ADDRESS:PORT, each name once",
-			 piece);
+	return fault_set(
+		fault, FAULT_CONFIGURED, -EINVAL,
+		"node_list: '%.60s' must have the form NAME, NAME=ADDRESS or NAME=ADDRESS:PORT, with a unique name",
+		piece);
 }
 
-/* "NAME=ADDRESS:PORT"; an IPv6 address with a port stands in brackets. */
+/* Parses "NAME=ADDRESS:PORT". An IPv6 address with a port must be in brackets. */
 static int config_read_node(const struct mysql_config *config, struct config_node *node,
 			    char *piece)
 {

@@ -24,5 +24,5 @@ struct progress progress_begin(enum progress_unit unit, long long total);
 /* Appends the progress at that time. */
 void progress_print(const struct progress *progress, long long now, struct buf *text);
 
-/* Whether to log another line: every ten percent, and every ten seconds. */
+/* Returns whether to log another line: every ten percent, and every ten seconds. */
 bool progress_is_due(struct progress *progress, long long now);

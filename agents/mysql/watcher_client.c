@@ -20,7 +20,7 @@
 #define WATCHER_CLIENT_PROGRAM "quorate-mysql"
 #define WATCHER_CLIENT_PING_MS 1000
 #define WATCHER_CLIENT_VOTES_MS 2000
-#define WATCHER_CLIENT_MARGIN_MS 20 /* of the deadline, for its answer to come here */
+#define WATCHER_CLIENT_MARGIN_MS 20 /* reserved for the reply to arrive */
 
 /* start: keeper_ensure() or keeper_renew(). */
 static int watcher_client_start(struct call *call,
@@ -44,7 +44,7 @@ static int watcher_client_start(struct call *call,
 	r = start(&keeper, WATCHER_CLIENT_PROGRAM, call->record_path, &call->deadline,
 		  &call->fault);
 	call_hide_secrets(call);
-	fault_prefix(&call->fault, "no watcher: ");
+	fault_prefix(&call->fault, "cannot start the watcher: ");
 	return r;
 }
 
@@ -67,7 +67,7 @@ int watcher_client_end(struct call *call)
 	return keeper_end(&keeper, &call->deadline, &call->fault);
 }
 
-/* The daemon's loop answers at once, whatever its server does. */
+/* The daemon responds immediately, even if its server hangs. */
 static int watcher_client_find(const struct call *call, const struct deadline *deadline,
 			       struct keeper *keeper)
 {

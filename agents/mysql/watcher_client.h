@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The watcher daemon (watcher/watcher.h) as the agent uses it: started, asked over its socket,
- * ended.
- *
- * The agent works without the daemon, more slowly. What is missing then is the write fence and the
- * report of a server's death at the moment of it.
+ * The agent's interface to the watcher (watcher/watcher.h). Without the watcher, the agent is
+ * slower, has no write fence, and notices changes only at the next monitor.
  */
 #pragma once
 
@@ -19,28 +16,27 @@ struct deadline;
 struct view;
 
 /*
- * The daemon runs and answers from now on. 0, also where the program is not installed; or -errno
- * with the call's fault set.
+ * Ensures that the daemon is running and responsive. Returns 0, even if it is not installed, or
+ * -errno with the call's fault set.
  */
 int watcher_client_ensure(struct call *call);
 
-/* The same with another daemon in the place of the one that runs, without a moment between them. */
+/* Like watcher_client_ensure(), but replaces a running daemon without a gap. */
 int watcher_client_renew(struct call *call);
 
-/* 0 when no daemon is left; -errno with the call's fault set. */
+/* Stops the daemon. Returns 0, or -errno with the call's fault set. */
 int watcher_client_end(struct call *call);
 
 /*
- * A new view of the server, over the connection that the daemon keeps to it. 0; -ETIMEDOUT or
- * another errno of sql_open() with the call's fault set: the daemon can't query the server. -ESRCH:
- * there is no daemon, it does not answer, or it watches another server.
+ * Gets a fresh view through the daemon's connection. Returns 0, an error of sql_open() with the
+ * call's fault set, or -ESRCH if the daemon is absent, unresponsive or watching a different server.
  */
 int watcher_client_look(struct call *call, const struct deadline *deadline, pid_t server,
 			struct view *view);
 
 /*
- * Whether a full copy of another node's data is wanted. 0; -ENOENT: resync=none there; -errno
- * without a daemon. Repeated requests start one copy.
+ * Requests or cancels a full copy; idempotent. Returns 0, -ENOENT with resync=none, or another
+ * -errno without a daemon.
  */
 int watcher_client_copy(const struct call *call, const struct deadline *deadline, bool wanted);
 
@@ -50,18 +46,18 @@ int watcher_client_copy(const struct call *call, const struct deadline *deadline
  */
 int watcher_client_release(struct call *call, const struct deadline *deadline);
 
-/* The daemon starts the own server again (roles/recovery.h). 0, or -errno. */
+/* Requests a restart of the local server (roles/recovery.h). Returns 0 or -errno. */
 int watcher_client_recover(struct call *call, const struct deadline *deadline);
 
-/* Whether the daemon is doing that. */
+/* Returns whether that restart is in progress. */
 bool watcher_client_is_recovering(const struct call *call);
 
-/* Whether this node's partition has quorum; false also where the daemon can't tell. */
+/* Returns whether this partition is known to have quorum. */
 bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline);
 
 /*
- * The reports that all nodes give at this moment; their positions are the caller's to release. How
- * many: 0 without a daemon.
+ * Collects fresh reports from all nodes. The caller releases their positions. Returns their number,
+ * or 0 without a daemon.
  */
 size_t watcher_client_votes(const struct call *call, const struct deadline *deadline,
 			    enum gtid_flavour flavour, struct peer_report reports[NODE_NAMES_MAX]);

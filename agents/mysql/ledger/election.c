@@ -28,7 +28,7 @@ static const struct election_vote *election_find(const struct ledger *ledger, co
 	return NULL;
 }
 
-/* The node whose vote is missing; NULL when the votes are complete. */
+/* Returns a node whose vote is missing, or NULL if the votes are complete. */
 static const char *election_missing(const struct ledger *ledger, const struct election_vote *votes,
 				    size_t count)
 {

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The election: may this node become the writer, by what all nodes have received?
+ * Decides from the nodes' positions whether this node may become the primary.
  *
- * An acknowledged commit is on the last writer, and on any one node of the ledger's acks, unless
- * the writer was alone in sync. A node that has received a commit has received all before it. So
- * the votes are complete
- *	(a) with that of the last writer, which has everything, or
- *	(b) with those of all others of acks, if at least one of them is in sync
- * and the candidate must first get what the best of the voters has. With all nodes in both sets,
- * (b) is the rule "voters >= nodes - ack_count" with an ack_count of 1. Before there was a writer,
- * all configured nodes but one must vote.
+ * An acknowledged commit is on the last primary and, unless that was the only member of the in-sync
+ * set, on at least one member of acks. A node that received a commit also received all earlier
+ * ones. The votes are therefore complete when they include either
  *
- * A vote counts what its node has received, not what it has applied: the node with the slowest
- * applier may have received most. The voter must not be able to receive more, and must be of this
- * epoch. The candidate is in the sync set. A divergence ends the election without a winner.
+ * (a) the last primary, or
+ * (b) all other members of acks, at least one of which is in sync.
+ *
+ * The candidate must be in the in-sync set, and must first catch up with the most advanced voter.
+ * Before the first promotion, all configured nodes but one must vote.
+ *
+ * A vote counts received transactions, not applied ones: the node with the slowest applier may have
+ * received the most. A voter must be in the current epoch and unable to receive more. If histories
+ * have diverged, nobody wins.
  */
 #pragma once
 
@@ -28,22 +29,22 @@ struct fault;
 struct election_vote {
 	char node[NODE_NAME_MAX];
 	long long epoch; /* the latest that the voter knows */
-	bool frozen;	 /* the voter can't receive any more */
-	bool partial;	 /* the last writer, whose recovery may have cut commits off: not (a) */
+	bool frozen;	 /* the voter cannot receive any more */
+	bool partial;	 /* last primary, but recovery may have discarded commits: not (a) */
 	struct gtid_set received; /* owned */
 };
 
 enum election_outcome {
-	ELECTION_WON,	     /* it has everything that any voter has */
-	ELECTION_BEHIND,     /* the best voter has more: fetch that, and decide again */
+	ELECTION_WON,	     /* no voter is ahead of the candidate */
+	ELECTION_BEHIND,     /* fetch from the most advanced voter, then decide again */
 	ELECTION_INCOMPLETE, /* too few votes */
-	ELECTION_DIVERGED,   /* voters have histories that exclude each other */
+	ELECTION_DIVERGED,   /* the voters' histories have diverged */
 	ELECTION_EXCLUDED,   /* the node is not in the in-sync set */
 };
 
 /*
- * One of the votes is the candidate's own. *ret_best is the vote with the most, the candidate's own
- * if none has more; valid when WON or BEHIND. The fault explains the other outcomes.
+ * The votes must include the candidate's. For WON and BEHIND, *ret_best is the most advanced vote
+ * (the candidate's on a tie). The fault explains the other outcomes.
  */
 enum election_outcome election_decide(const struct ledger *ledger, const char *candidate,
 				      const struct election_vote *votes, size_t count,

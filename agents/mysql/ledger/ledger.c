@@ -13,7 +13,7 @@
 #include "mysql/ledger/fields.h"
 #include "mysql/server/gtid.h"
 
-/* Reads the value of "KEY=" at *text, up to a blank or the end, and steps over it. */
+/* Reads the value of "KEY=" up to the next space, and advances *text past it. */
 static int ledger_take(const char **text, const char *key, const char **ret_value,
 		       size_t *ret_length)
 {

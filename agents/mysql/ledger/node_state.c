@@ -18,7 +18,7 @@ void node_state_print(const struct node_state *state, struct buf *text)
 	buf_addf(text, "\nstate=%s partial=%d\n", state_traits(state->state)->name, state->partial);
 }
 
-/* More lines are of a later release. */
+/* Later releases may append lines. */
 static bool text_ends_a_line(const char *text)
 {
 	return text[strlen(text) - 1] == '\n';

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state file, "quorate.state" in the data directory: the ledger as this node knew it last, and
- * the state that it had then.
- *
- * It holds the ledger's line and another one, "state=writer partial=0". An administrator who
- * restores a copy of the data restores its epoch with it.
+ * The state file, quorate.state in the data directory. Its first line is the replication state last
+ * known to this node, and its second the node's state at that time: "state=writer partial=0".
+ * Restoring a backup therefore restores its epoch.
  */
 #pragma once
 
@@ -15,9 +13,9 @@
 #include "mysql/ledger/state_machine.h"
 
 struct node_state {
-	struct ledger ledger; /* as this node knew it last */
+	struct ledger ledger; /* last known to this node */
 	enum server_state state;
-	bool partial; /* see election.h; until the node follows a writer of a later epoch */
+	bool partial; /* see election.h; until the node follows a primary of a later epoch */
 };
 
 void node_state_print(const struct node_state *state, struct buf *text);
@@ -27,8 +25,8 @@ int node_state_parse(struct node_state *state, const char *text);
 	"quorate.state" /* in the data directory, or in a copy that will replace it */
 
 /*
- * The file in the open directory. A write survives a power failure. load: 0; -ENOENT without a
- * file; -EINVAL for a damaged one; -errno.
+ * Read and durably write the file in dir. load returns 0, -ENOENT if the file is missing, -EINVAL
+ * if it is corrupt, or another -errno.
  */
 int node_state_load(struct node_state *state, int dir);
 int node_state_save(const struct node_state *state, int dir);

@@ -20,7 +20,7 @@ void peer_report_release(struct peer_report *report)
 	gtid_release(&report->vote.received);
 }
 
-/* As enum semisync_role. */
+/* Indexed by enum semisync_role. */
 static const char *const semisync_role_names[] = {"off", "writer", "replica"};
 
 void peer_report_print(const struct peer_report *report, struct buf *text)
@@ -52,7 +52,7 @@ static int peer_report_parse_node(struct peer_report *report, const char *node)
 	return 0;
 }
 
-/* "NODE:NUMBER"; the node is an id of corosync's. */
+/* Parses "NODE:NUMBER", where NODE is a Corosync node ID. */
 static int peer_report_parse_pair(char *pair, uint32_t *ret_node, long long *ret_number)
 {
 	char *colon = pair ? strchr(pair, ':') : NULL;
@@ -68,7 +68,7 @@ static int peer_report_parse_pair(char *pair, uint32_t *ret_node, long long *ret
 	return 0;
 }
 
-/* Only people read this text. It has letters, digits and marks that need no quoting. */
+/* This text is only displayed. It is limited to characters that need no quoting. */
 static int peer_report_parse_promotion(struct peer_report *report, const char *promotion)
 {
 	if (!promotion || !*promotion || strlen(promotion) >= sizeof(report->promotion))

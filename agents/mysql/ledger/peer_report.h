@@ -6,7 +6,7 @@
  *	quorate-mysql 1 node=db2 state=frozen epoch=7 partial=0 settled=1 ring=1:1234 asked=1:7
  *	lag=-1
  *	semi=replica waiting=0 sync=db1,db2 office=- received=0-1-100
- * A report with another ring is from another membership, and is no vote. A question, "quorate-mysql
+ * A report with another ring is from another membership, and is not a vote. A question, "quorate-mysql
  * 1 ask 1:7", makes every watcher query its server and report. asked names the question that a
  * report answers, as "node id:number", and 0:0 without one.
  */
@@ -21,7 +21,7 @@
 
 #define PEER_REPORT_PROMOTION_MAX 200
 
-/* The role in semi-synchronous replication, by the server's status. */
+/* The semi-synchronous replication role that the server reports. */
 enum semisync_role {
 	SEMISYNC_OFF,
 	SEMISYNC_WRITER,  /* commits wait */
@@ -47,17 +47,18 @@ struct peer_report {
 	enum semisync_role semi;
 	long long waiting; /* commits without an acknowledgement yet */
 	struct node_names
-		sync; /* as this node knows the set; the writer's report is authoritative */
+		sync; /* as this node knows the set; the primary's report is authoritative */
 	char promotion
-		[PEER_REPORT_PROMOTION_MAX]; /* how it became the writer (roles/promotion_timing.h), or "-" */
+		[PEER_REPORT_PROMOTION_MAX]; /* how it became the primary (roles/promotion_timing.h), or "-" */
 };
 
 void peer_report_release(struct peer_report *report);
 void peer_report_print(const struct peer_report *report, struct buf *text);
 
 /*
- * The text needs no NUL at its end. vote.received.flavour is that of an empty position. 0,
- * -ENOMEM, or -EINVAL for another text or version; *report owns nothing then.
+ * Parses a report, which need not be NUL-terminated. vote.received.flavour is the default for an
+ * empty position. Returns 0, -ENOMEM, or -EINVAL for invalid text or an unknown version. On
+ * failure, *report owns nothing.
  */
 int peer_report_parse(struct peer_report *report, const char *text, size_t length);
 

@@ -18,7 +18,7 @@
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
 
-#define DEMOTE_GRACE_MS 1000 /* for writes to end by themselves */
+#define DEMOTE_GRACE_MS 1000 /* time for running writes to finish */
 #define DEMOTE_POLL_MS 20
 #define DEMOTE_PEER_MS 500
 #define DEMOTE_FINAL                                                                               \
@@ -38,7 +38,7 @@ static int demote_await_acknowledgements(struct context *ctx)
 	}
 	if (!r && ctx->view.semi_waiting)
 		r = fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
-			      "%lld commits wait for a replica that does not answer",
+			      "%lld commits are waiting for an unresponsive replica",
 			      ctx->view.semi_waiting);
 	return r;
 }
@@ -51,7 +51,7 @@ static int demote_kill_clients(struct context *ctx)
 }
 
 /*
- * The statement may hang behind a lock. After a second, a second connection kills the clients that
+ * The statement may block on a lock. After one second, another connection kills the clients that
  * hold it.
  */
 static int demote_refuse_writes(struct context *ctx, pid_t server)
@@ -176,7 +176,7 @@ int demote_server(struct context *ctx)
 	if (!r)
 		return 0;
 	log_line(&ctx->call->log, LOG_WARNING,
-		 "killing the server, since demoting it in order failed: %s", ctx->fault->reason);
+		 "killing the server because graceful demotion failed: %s", ctx->fault->reason);
 	sql_close(&ctx->sql);
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * roles/: what an action does to make the own server a writer or a replica, and keep it one.
+ * roles/: the steps that make the local server a primary or a replica and keep it in that role.
  *
- * Demotes the writer within retire_timeout, whatever clients, locks and replicas do.
- *
- * In order: refuse writes, disconnect the clients, wait until a replica has everything. When that
- * takes longer, SIGKILL and a start in the role of a replica. A commit that waits for its
- * acknowledgement is never killed, and its waiting is never ended: both would leave it committed
- * here and on no replica.
+ * Demotion finishes within retire_timeout regardless of clients, locks and replicas. It refuses
+ * writes, disconnects clients and waits until a replica has received everything. On timeout, the
+ * server is killed and restarted as a replica. A commit that awaits acknowledgement is never killed
+ * or released: either would commit it on this node only.
  */
 #pragma once
 
@@ -17,14 +15,14 @@
 struct context;
 
 /*
- * 0 when the server is read-only, replicates from no other and has no waiting commit, or when it is
- * down and the watcher will start it (roles/recovery.h); -errno.
+ * Returns 0 if the server is read-only with no source and no waiting commit, or is down and left
+ * for the watcher to start (roles/recovery.h). Otherwise returns -errno.
  */
 int demote_server(struct context *ctx);
 
 /*
- * The first part of that, also for the write fence: writes are refused, clients disconnected, and
- * no commit waits for an acknowledgement. 0, or -errno after the deadline of the context.
+ * Refuses writes, disconnects clients and waits for pending acknowledgements. Also used by the
+ * write fence. Returns 0, or -errno by the context's deadline.
  */
 int demote_stop_writes(struct context *ctx, pid_t server);
 

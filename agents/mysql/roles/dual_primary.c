@@ -45,7 +45,7 @@ int dual_primary_set_numbers(struct context *ctx)
 				   number);
 }
 
-/* Whether Pacemaker promotes the other node in this transition, too. */
+/* Returns whether Pacemaker promotes the other node in this transition, too. */
 static bool dual_primary_other_starts(const struct context *ctx)
 {
 	const char *promoted = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
@@ -53,7 +53,7 @@ static bool dual_primary_other_starts(const struct context *ctx)
 	return dual_primary_is_second(ctx) && config_names(promoted, dual_primary_other(ctx)->name);
 }
 
-/* In sync by the ledger, and acknowledging. */
+/* Joining requires being in the in-sync set and acknowledging commits. */
 static bool dual_primary_may_join(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
@@ -70,9 +70,10 @@ int dual_primary_join(struct context *ctx)
 	int r = context_view_peer(ctx, dual_primary_other(ctx), &visit, &theirs);
 
 	if (!r && theirs.read_only && dual_primary_other_starts(ctx))
-		return fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
-				 "%s begins: this node writes when it is in sync with it",
-				 dual_primary_other(ctx)->name);
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -EBUSY,
+			"%s is being promoted first; this node can be promoted once it is in sync",
+			dual_primary_other(ctx)->name);
 	if (r || theirs.read_only) {
 		*ctx->fault = FAULT_INIT;
 		return -EAGAIN;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Two writers (promoted-max=2, two nodes). Each accepts writes, waits until the other has received
- * its commits, and applies those of the other.
+ * Dual-primary mode (promoted-max=2, two nodes). Each node accepts writes and is a semi-synchronous
+ * replica of the other.
  *
- * Each writes into its own GTID domain with its own auto-increment numbers, by its place in
- * node_list. So transactions that only one node has in its domain are no divergence: the other gets
- * them. The ledger's writer is the one that was promoted first. The second one joins when it is in
- * sync, and takes over when Pacemaker has stopped or fenced the first. If both write one row, the
- * applier stops at the conflict where the server detects it, and monitor reports it.
+ * A node's position in node_list selects its GTID domain and auto-increment offset. Being ahead in
+ * its own domain is not divergence. The replication state names the primary that was promoted
+ * first. The second joins once it is in sync, and takes over after Pacemaker has stopped or fenced
+ * the first. If the server detects conflicting writes to a row, its applier stops and the monitor
+ * reports it.
  */
 #pragma once
 
@@ -16,23 +16,23 @@
 struct config_node;
 struct context;
 
-/* Whether this node waits for the other one when both stand by. */
+/* Returns whether the other node is promoted first when both are unpromoted. */
 bool dual_primary_is_second(const struct context *ctx);
 
 /* The other node. */
 const struct config_node *dual_primary_other(const struct context *ctx);
 
-/* Sets this node's domain and numbers, before it accepts writes. */
+/* Sets the GTID domain and auto-increment variables. Call before enabling writes. */
 int dual_primary_set_numbers(struct context *ctx);
 
 /*
- * The second writer joins the first one, with which it must be in sync. 0 when this node writes,
- * too; -EAGAIN when there is no first writer, and nothing was changed. -EBUSY, with the fault set,
- * when this node is not in sync, or when Pacemaker is promoting the other one.
+ * Joins the first primary as the second. Returns 0 when this node accepts writes, -EAGAIN without
+ * changes if there is no first primary, or -EBUSY with the fault set if this node is not in sync or
+ * the other is still being promoted.
  */
 int dual_primary_join(struct context *ctx);
 
-/* A writer replicates from the other writer, if there is one. 0 or -errno. */
+/* A primary replicates from the other primary, if there is one. Returns 0 or -errno. */
 int dual_primary_follow(struct context *ctx);
 
 /*

@@ -28,9 +28,9 @@
 #define ERRANT_READER "/usr/bin/mariadb-binlog"
 #define ERRANT_CLIENT "/usr/bin/mariadb"
 #define ERRANT_ARGUMENTS 64
-/* Later clients refuse a server without TLS, even at its socket, unless they needn't verify it. */
+/* Newer clients require TLS, even on a UNIX socket, unless verification is disabled. */
 #define ERRANT_WITHOUT_TLS "--loose-skip-ssl-verify-server-cert"
-#define ERRANT_UNPRINTABLE "a table has control characters in its name"
+#define ERRANT_UNPRINTABLE "a table name contains control characters"
 
 static int errant_run(struct context *ctx, const struct spawn_plan *plan)
 {
@@ -44,14 +44,11 @@ static int errant_run(struct context *ctx, const struct spawn_plan *plan)
 				 "%s: %s", plan->argv[0], strerror(-r));
 	if (!WIFEXITED(status) || WEXITSTATUS(status))
 		return fault_set(ctx->fault, FAULT_GENERIC, -EIO, "%s: %.160s", plan->argv[0],
-				 output.length ? output.data : "it was killed");
+				 output.length ? output.data : "failed without output");
 	return 0;
 }
 
-/*
- * The command line of mariadb-binlog: its options, then the files from the first one of the tail
- * on.
- */
+/* The mariadb-binlog command line: options, then the files that contain the tail. */
 struct errant_command {
 	const char *argv[ERRANT_ARGUMENTS + 1];
 	char *files[ERRANT_ARGUMENTS];
@@ -77,9 +74,8 @@ static int errant_add_files(struct context *ctx, const struct errant_home *home,
 		if (!found || !*line)
 			continue;
 		if (command->count == ERRANT_ARGUMENTS)
-			return fault_set(
-				ctx->fault, FAULT_GENERIC, -E2BIG,
-				"the transactions that only this server has are in too many files");
+			return fault_set(ctx->fault, FAULT_GENERIC, -E2BIG,
+					 "errant transactions span too many binary log files");
 		command->files[command->owned] = logfile_path(&home->logs, line);
 		if (!command->files[command->owned])
 			return errant_no_memory(ctx);
@@ -89,8 +85,8 @@ static int errant_add_files(struct context *ctx, const struct errant_home *home,
 }
 
 /*
- * Writes the tail as SQL into an open file. mariadb-binlog runs as the server's user; how is an
- * option of it.
+ * Writes the tail to output as SQL. Runs mariadb-binlog as the server's user, with how as an
+ * additional option.
  */
 static int errant_read(struct context *ctx, const struct errant_home *home,
 		       const struct relay *tail, const char *how, int output)
@@ -133,12 +129,12 @@ static int errant_copy(struct context *ctx, const struct errant_home *home, cons
 		n = copy_file_range(in, NULL, out, NULL, 1U << 20, 0);
 	if (n < 0 || fsync(out) < 0)
 		return errant_failed(ctx, path, -errno);
-	log_line(&ctx->call->log, LOG_WARNING, "%s: the end of the binary log is kept in %s", why,
+	log_line(&ctx->call->log, LOG_WARNING, "%s: saved the end of the binary log in %s", why,
 		 path);
 	return 0;
 }
 
-/* Copies the files of the index from that one on; NULL: only the last one. */
+/* Copies the indexed files starting at first, or only the last file if first is NULL. */
 static int errant_copy_files(struct context *ctx, const struct errant_home *home, const char *first,
 			     const char *why)
 {
@@ -161,8 +157,8 @@ static int errant_copy_files(struct context *ctx, const struct errant_home *home
 }
 
 /*
- * Keeps the tail as SQL. Where the name of a table could end a comment and begin a statement, the
- * files are copied instead.
+ * Saves the tail as SQL. If a table name could escape from a comment and inject a statement, copies
+ * the files instead.
  */
 static int errant_save(struct context *ctx, const struct errant_home *home,
 		       const struct relay *tail)
@@ -180,9 +176,8 @@ static int errant_save(struct context *ctx, const struct errant_home *home,
 		r = errant_failed(ctx, path, -errno);
 	if (!r)
 		log_line(&ctx->call->log, LOG_WARNING,
-			 "%" PRIu64 " transactions that only this server has, %s to %s, are kept "
-			 "in %s",
-			 tail->count, tail->from, tail->to, path);
+			 "%" PRIu64 " errant transactions (%s to %s) saved in %s", tail->count,
+			 tail->from, tail->to, path);
 	return r;
 }
 
@@ -204,8 +199,8 @@ int errant_keep(struct context *ctx, const struct binlog_state *theirs)
 }
 
 /*
- * Runs the undoing statements without writing them to the binary log. The client takes its input as
- * data, so that a name in it can't be a command of the client.
+ * Runs the flashback statements without logging them. Binary mode keeps the client from
+ * interpreting a name as a client command.
  */
 static int errant_undo(struct context *ctx, const struct errant_home *home,
 		       const struct relay *tail)
@@ -231,7 +226,7 @@ static int errant_undo(struct context *ctx, const struct errant_home *home,
 		const char *const argv[] = {
 			ERRANT_CLIENT,	    login.data,
 			socket.data,	    "--init-command=SET sql_log_bin=0",
-			"--binary-mode",    "--loose-sandbox", /* older clients warn and go on */
+			"--binary-mode",    "--loose-sandbox", /* older clients only warn */
 			ERRANT_WITHOUT_TLS, c->sql_option_file ? NULL : "--user",
 			c->sql_user,	    NULL};
 		const struct spawn_plan plan = {.argv = argv, .input = fd, .output = -1};
@@ -241,7 +236,7 @@ static int errant_undo(struct context *ctx, const struct errant_home *home,
 	return r;
 }
 
-/* From here on the server's history ends at the common position. */
+/* Resets the server's history to the common position. */
 static int errant_forget(struct context *ctx, const struct view *writer,
 			 const struct gtid_set *common)
 {

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Errant transactions: those that only this server has, since no replica had received them, or
- * since they were written on a replica.
+ * Errant transactions exist only on this server: they never reached a replica, or were written on
+ * one.
  *
- * They are kept as SQL in quorate.errant-TIME.sql in the data directory (root's, mode 0600) before
- * a recovery cuts them off or flashback undoes them. MariaDB only.
+ * Before crash recovery or flashback removes data changes, they are saved in
+ * quorate.errant-TIME.sql in the data directory (owner root, mode 0600). MariaDB only; see
+ * roles/errant_mysql.h and roles/errant_cut.h for MySQL.
  */
 #pragma once
 
@@ -15,9 +16,8 @@ struct context;
 struct view;
 
 /*
- * Of a server that is down: keeps the transactions that theirs lacks. When theirs is empty, it
- * copies the last file of the binary log. 0, also when there was nothing to keep; -errno with the
- * fault set.
+ * Saves the transactions of a stopped server that theirs lacks. If theirs is empty, copies the last
+ * binary log file. Returns 0, even if there is nothing to save, or -errno with the fault set.
  */
 int errant_keep(struct context *ctx, const struct binlog_state *theirs);
 

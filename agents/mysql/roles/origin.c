@@ -25,13 +25,13 @@
 #include "ocf/call.h"
 
 /*
- * A server_id that is no server's. Many are made of an IPv4 address, and those end below it. The
- * lower bits are the fingerprint.
+ * A synthetic server_id, above those derived from IPv4 addresses. The low bits hold the
+ * fingerprint.
  */
 #define ORIGIN_SERVER 0xf0000000U
 #define ORIGIN_MARK 0x0fffffffU
 
-#define ORIGIN_KEPT "quorate.before-" /* prefix of a binary log that was put aside */
+#define ORIGIN_KEPT "quorate.before-" /* prefix of an archived binary log */
 #define ORIGIN_INFO_LIMIT 65536U
 #define ORIGIN_PURGE_TRIES 100
 #define ORIGIN_PURGE_POLL_MS 20
@@ -39,8 +39,8 @@
 #define ORIGIN_SYSTEM "('mysql', 'sys', 'information_schema', 'performance_schema')"
 
 /*
- * All databases but the server's own, the empty one that the installation makes, and directories
- * that are no databases.
+ * Selects user databases: excludes system schemas, the installer's empty database, and directories
+ * that are not databases.
  */
 #define ORIGIN_SCHEMATA                                                                                       \
 	"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " ORIGIN_SYSTEM \
@@ -74,9 +74,10 @@ static int origin_declare_purged(struct context *ctx)
 
 	if (r || !data.names)
 		return r;
-	log_line(&ctx->call->log, LOG_INFO,
-		 "there are databases of before the first GTID: they count as %08" PRIx32,
-		 data.mark);
+	log_line(
+		&ctx->call->log, LOG_INFO,
+		"existing databases predate the first GTID; recording them with fingerprint %08" PRIx32,
+		data.mark);
 	r = context_execute(ctx,
 			    "SET GLOBAL gtid_purged='%08" PRIx32 "-0000-0000-0000-000000000000:1'",
 			    data.mark);
@@ -136,12 +137,13 @@ int origin_declare(struct context *ctx)
 	if (buf_error(&state))
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	log_line(&ctx->call->log, LOG_INFO,
-		 "the binary log is empty, and there are databases: it begins with %s", state.data);
+		 "existing databases predate the binary log; setting its initial position to %s",
+		 state.data);
 	r = context_execute(ctx, "SET GLOBAL gtid_binlog_state='%s'", state.data);
 	return r ? r : context_look(ctx);
 }
 
-/* Whether a history has the last transactions of a position. */
+/* Returns whether a history contains the last transactions of a position. */
 static bool origin_knows(const struct binlog_state *binlog_state, const struct gtid_set *position)
 {
 	for (size_t i = 0; i < position->count; i++) {
@@ -153,7 +155,10 @@ static bool origin_knows(const struct binlog_state *binlog_state, const struct g
 	return true;
 }
 
-/* Neither history is a part of the other. Each of two writers may have more in its own domain. */
+/*
+ * Returns whether the histories have diverged. In dual-primary mode, each node may be ahead in its
+ * own domain.
+ */
 static bool origin_is_strange(const struct context *ctx, const struct view *theirs)
 {
 	if (!ctx->view.executed.count || !theirs->executed.count || context_is_dual_primary(ctx))
@@ -174,13 +179,12 @@ static int origin_refuse(struct context *ctx, const char *other)
 	if (!data.names)
 		return fault_set(
 			ctx->fault, FAULT_ARGS, -ESTALE,
-			"this server has no databases, but transactions that %s lacks: RESET "
-			"MASTER on it, and it can follow",
+			"this server has no databases but has transactions that %s lacks; run RESET MASTER on this server",
 			other);
-	return fault_set(ctx->fault, FAULT_ARGS, -EEXIST,
-			 "this server has databases of before the cluster that %s lacks: keep them "
-			 "on one of the two, and empty the data directory of the other",
-			 other);
+	return fault_set(
+		ctx->fault, FAULT_ARGS, -EEXIST,
+		"this server has pre-existing databases that %s lacks; keep the data on one node and empty the other's data directory",
+		other);
 }
 
 int origin_meets(struct context *ctx, const struct config_node *writer, const struct view *theirs)
@@ -196,10 +200,10 @@ int origin_refuse_empty(struct context *ctx, const char *writer)
 {
 	const bool comes = ctx->config->resync != RESYNC_NONE;
 
-	return fault_set(
-		ctx->fault, FAULT_ARGS, -ESTALE,
-		"the binary logs of %s don't begin with its data, and this server is empty%s",
-		writer, comes ? "" : ": set resync=backup, or copy the data directory here");
+	return fault_set(ctx->fault, FAULT_ARGS, -ESTALE,
+			 "this server is empty and the data of %s predates its binary logs%s",
+			 writer,
+			 comes ? "" : ": set resync=backup, or copy the data directory here");
 }
 
 static void origin_explain_wait(struct context *ctx, const struct config_node *node, bool refused)
@@ -208,14 +212,14 @@ static void origin_explain_wait(struct context *ctx, const struct config_node *n
 
 	(void)snprintf(reason, sizeof(reason), "%s", ctx->fault->reason);
 	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			"this server is empty, and %s may have data: %s (%s)", node->name,
-			refused ? "it needs the account of replication_user" :
-				  "start it, or take it out of node_list",
+			"this server is empty and %s may have data: %s (%s)", node->name,
+			refused ? "create the replication_user account there" :
+				  "start it or remove it from node_list",
 			reason);
 }
 
 /*
- * An empty server may be the first writer only when all others have answered that they are empty,
+ * An empty server may be the first primary only when all others have answered that they are empty,
  * too.
  */
 static enum origin_rank origin_compare(struct context *ctx, const struct config_node *node)
@@ -239,15 +243,17 @@ static enum origin_rank origin_compare(struct context *ctx, const struct config_
 	}
 	if (context_is_dual_primary(ctx) && !dual_primary_is_second(ctx) && empty &&
 	    theirs.executed.count) {
-		(void)fault_set(ctx->fault, FAULT_ARGS, -EEXIST,
-				"%s has data and this server is empty: of a pair the first of "
-				"node_list begins, so name %s first",
-				node->name, node->name);
+		(void)fault_set(
+			ctx->fault, FAULT_ARGS, -EEXIST,
+			"%s has data and this server is empty; with two primaries, list %s first in node_list",
+			node->name, node->name);
 		return ORIGIN_STRANGE;
 	}
 	if (context_is_dual_primary(ctx) || gtid_covers(&ctx->view.executed, &theirs.executed))
 		return ORIGIN_FIRST;
-	log_line(&ctx->call->log, LOG_INFO, "%s has more than this server: it begins", node->name);
+	log_line(&ctx->call->log, LOG_INFO,
+		 "%s is ahead of this server and takes precedence as the first primary",
+		 node->name);
 	return ORIGIN_BEHIND;
 }
 
@@ -271,7 +277,7 @@ enum origin_rank origin_rank(struct context *ctx)
 	return rank;
 }
 
-/* Whether another node could replicate from these logs: it has something, and not everything. */
+/* Returns whether another node needs these logs: it is behind, but not empty. */
 static bool origin_is_needed(struct context *ctx)
 {
 	bool needed = false;
@@ -292,8 +298,8 @@ static bool origin_is_needed(struct context *ctx)
 }
 
 /*
- * 1 when the log has everything from the beginning, or when the server refuses replicas that need
- * more.
+ * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
+ * need earlier transactions.
  */
 static int origin_is_whole(struct context *ctx, const struct logfile_set *logs)
 {
@@ -362,7 +368,7 @@ static int origin_keep(struct context *ctx, const struct logfile_set *logs)
 	return r;
 }
 
-/* The server refuses to purge, for a moment, what its recovery may need. */
+/* The server briefly refuses to purge logs that crash recovery may still need. */
 static int origin_purge(struct context *ctx)
 {
 	AUTO_ROWS struct rows last = ROWS_INIT, logs = ROWS_INIT;
@@ -407,7 +413,7 @@ int origin_begin_log(struct context *ctx)
 	if (origin_is_needed(ctx)) {
 		log_line(
 			&ctx->call->log, LOG_WARNING,
-			"databases are older than the binary logs: an empty node needs a full copy");
+			"existing databases predate the binary logs: an empty node needs a full copy");
 		return 0;
 	}
 	r = origin_keep(ctx, &logs);
@@ -416,7 +422,7 @@ int origin_begin_log(struct context *ctx)
 	if (!r)
 		log_line(
 			&ctx->call->log, LOG_WARNING,
-			"databases are older than the binary logs, which begin anew; those of before "
-			"are kept beside, as " ORIGIN_KEPT "*");
+			"existing databases predate the binary logs; started a new log and kept the previous ones as " ORIGIN_KEPT
+			"*");
 	return r;
 }

@@ -1,17 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Data that are older than the cluster's first writer.
+ * Handles data that predates the cluster's first primary.
  *
- * Databases that are older than the binary log are in no position, so an empty server looks like a
- * copy of one that has them. The agent adds them to the position, once, before the node follows or
- * is followed for the first time:
- *	- an empty binary log begins with gtid_slave_pos (a copy made by hand), or with one
- *	  transaction of no server, 0-F...-1, made of the names and counters of the tables:
- *	  copies of one data directory have it in common, different data exclude each other, an
- *	  empty server has less;
- *	- a log that was begun later than the databases is put aside when its server becomes the
- *	  first writer.
- * The server then refuses a replica that lacks them, as it does after purged logs.
+ * Databases older than the binary log are not part of any GTID position, so an empty server would
+ * appear to be an exact copy. The agent accounts for them once, before the node first replicates:
+ *
+ * - An empty binary log starts at gtid_slave_pos (a manual copy), or with a synthetic transaction,
+ *   0-F...-1, derived from table names and counters. Copies of one data directory then match,
+ *   different data diverges, and an empty server is behind.
+ * - A log that started after the databases were created is archived when its server becomes the
+ *   first primary. The server then refuses replicas that lack them, as it does after a purge.
  */
 #pragma once
 
@@ -22,35 +20,35 @@ struct context;
 struct view;
 
 /*
- * Of the own server, read-only, at the first start of this node. 0 or -errno with the fault set;
- * ctx->view is new.
+ * Adds pre-existing data to the position of the read-only local server at its first start.
+ * Refreshes ctx->view. Returns 0, or -errno with the fault set.
  */
 int origin_declare(struct context *ctx);
 
 enum origin_rank {
-	ORIGIN_FIRST,	/* no node is known to have more */
-	ORIGIN_BEHIND,	/* another node has more, or may have, and becomes the first writer */
+	ORIGIN_FIRST,	/* no node is known to be ahead */
+	ORIGIN_BEHIND,	/* another node is or may be ahead, and takes precedence */
 	ORIGIN_STRANGE, /* another node has different data; the fault names it and the remedy */
 };
 
 /*
- * Before the first writer: may this node be it? For ORIGIN_BEHIND the fault is set where a person has to do
- * something.
+ * Decides whether this node may be the first primary. ORIGIN_BEHIND sets the fault if manual
+ * intervention is required.
  */
 enum origin_rank origin_rank(struct context *ctx);
 
 /*
- * Whether this node may follow the writer for the first time. 0; -ESTALE when it has transactions
- * that the writer lacks; -EEXIST when those are databases, which are never replaced or undone. The
- * fault is set for both.
+ * Checks whether this node may start replicating for the first time. Returns 0, or with the fault
+ * set: -ESTALE for errant transactions, -EEXIST for pre-existing databases, which are never
+ * replaced or rolled back.
  */
 int origin_meets(struct context *ctx, const struct config_node *writer, const struct view *theirs);
 
-/* The fault of an empty node when the writer's binary logs do not begin with its data. -ESTALE. */
+/* Reports that an empty node cannot be built from the primary's logs. Returns -ESTALE. */
 int origin_refuse_empty(struct context *ctx, const char *writer);
 
 /*
- * Before the first promotion: puts binary logs aside that lack databases of this server and that no
- * other node needs. 0 or -errno with the fault set.
+ * Before the first promotion, archives binary logs that do not cover all databases, unless another
+ * node needs them. Returns 0, or -errno with the fault set.
  */
 int origin_begin_log(struct context *ctx);

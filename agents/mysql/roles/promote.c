@@ -27,7 +27,7 @@
 #define PROMOTE_RECHECK_NS 1000000000LL /* after this long, the membership is read again */
 
 /*
- * Each of two writers may lack transactions of the other's domain. They are fetched before the
+ * Each of two primaries may lack transactions of the other's domain. They are fetched before the
  * votes are compared.
  */
 static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
@@ -41,15 +41,13 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 		r = replica_fetch(ctx, dual_primary_other(ctx), &theirs->received);
 	if (!r)
 		r = gtid_unite(&own->received, &ctx->view.executed);
-	return r == -ESTALE ? fault_set(ctx->fault, FAULT_GENERIC, r,
-					"this node and %s exclude each other", theirs->node) :
-			      r;
+	return r == -ESTALE ?
+		       fault_set(ctx->fault, FAULT_GENERIC, r,
+				 "the histories of this node and %s have diverged", theirs->node) :
+		       r;
 }
 
-/*
- * A node whose watcher answers has a living server. If that has not answered in time, it is asked
- * again until the deadline.
- */
+/* Retries until the deadline if a node's watcher responds but its server is slow to vote. */
 static int promote_vote(struct context *ctx, struct votes *votes,
 			enum election_outcome *ret_outcome, const struct election_vote **ret_best)
 {
@@ -71,7 +69,7 @@ static int promote_vote(struct context *ctx, struct votes *votes,
 	}
 }
 
-/* Applies everything, and gets what any voter has more. */
+/* Applies the relay logs and catches up with the most advanced voter. */
 static int promote_catch_up(struct context *ctx, struct votes *votes, struct node_names *voters,
 			    struct promotion_timing *timing)
 {
@@ -89,14 +87,14 @@ static int promote_catch_up(struct context *ctx, struct votes *votes, struct nod
 	r = replica_drain(ctx);
 	if (r || outcome == ELECTION_WON)
 		return r;
-	log_line(&ctx->call->log, LOG_INFO, "%s has received more: fetching that first",
-		 best->node);
+	log_line(&ctx->call->log, LOG_INFO,
+		 "fetching missing transactions from %s before promotion", best->node);
 	return replica_fetch(ctx, config_find_node(&ctx->nodes, best->node), &best->received);
 }
 
 /*
- * Of two writers that stand by, one begins and the other joins it. Until then their positions may
- * differ.
+ * In dual-primary mode, one node is promoted first and the other joins it. Until then, their
+ * positions may differ.
  */
 static bool promote_is_first(struct context *ctx, struct votes *votes)
 {
@@ -105,7 +103,8 @@ static bool promote_is_first(struct context *ctx, struct votes *votes)
 	gtid_release(&votes->list[1].received);
 	if (!dual_primary_is_second(ctx) || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
 		return true;
-	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s begins", votes->list[1].node);
+	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s must be promoted first",
+			votes->list[1].node);
 	return false;
 }
 
@@ -163,7 +162,7 @@ static int promote_become_writer(struct context *ctx, const struct node_names *v
 	return r;
 }
 
-/* Keeps the timing for the table of quorate-mysql. */
+/* Records the timing for quorate-mysql status. */
 static void promote_keep_timing(struct context *ctx, const struct promotion_timing *timing)
 {
 	AUTO_BUF struct buf text = BUF_INIT;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Promotes the own server: freeze, votes, drain, fetch from the best voter, new epoch,
- * semi-synchronous replication, and writes at the very end.
+ * Promotes the local server: stops receiving, collects votes, applies relay logs, catches up with
+ * the most advanced voter, starts a new epoch, sets up semi-synchronous replication and finally
+ * enables writes.
  */
 #pragma once
 
@@ -10,8 +11,9 @@
 struct context;
 
 /*
- * 0 when this server accepts writes in a new epoch. Otherwise -errno with the fault set: the server
- * is read-only as before, nothing was purged, and an epoch that was already written has no commits.
+ * Returns 0 when this server accepts writes in a new epoch. Otherwise -errno with the fault set:
+ * the server is read-only as before, nothing was purged, and an epoch that was already written has
+ * no commits.
  */
 int promote_server(struct context *ctx);
 

@@ -19,13 +19,13 @@
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
-/* The interval between reads of the ledger grows by half each time. */
+/* The interval between reads of the replication state grows by half each time. */
 #define RECOVERY_POLL_MS 100
 #define RECOVERY_POLL_MAX_MS 2000
-#define RECOVERY_HOLD_MS 15000 /* for an election that is possible and does not take place */
+#define RECOVERY_HOLD_MS 15000 /* longest wait for another node to be elected */
 #define RECOVERY_AWAIT_POLL_MS 50
 
-/* What the other nodes have received, as far as they answer. */
+/* Collects the histories of the nodes that respond. */
 static void recovery_ask_peers(struct context *ctx, struct binlog_state *theirs)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -44,21 +44,21 @@ static void recovery_ask_peers(struct context *ctx, struct binlog_state *theirs)
 	*ctx->fault = FAULT_INIT;
 }
 
-/* Whether the server was the writer when it last ran. */
+/* Returns whether the server was the primary when it last ran. */
 static bool recovery_was_writer(const struct context *ctx)
 {
 	return context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
 	       !strcmp(ctx->state.ledger.writer, ctx->self) && ctx->state.state != STATE_FOLLOWING;
 }
 
-/* Whether another node became the writer since, by ctx->ledger. */
+/* Returns whether ctx->ledger shows that another node has since been promoted. */
 static bool recovery_is_replaced(const struct context *ctx)
 {
 	return ledger_is_storable(&ctx->ledger) && ctx->ledger.epoch > ctx->state.ledger.epoch &&
 	       strcmp(ctx->ledger.writer, ctx->self) != 0;
 }
 
-/* The version selects the format of positions. The server is down, so its program is asked. */
+/* The GTID format depends on the version. The server is down, so query its executable. */
 static int recovery_choose_dialect(struct context *ctx)
 {
 	char version[PROCESS_VERSION_MAX];
@@ -67,8 +67,8 @@ static int recovery_choose_dialect(struct context *ctx)
 }
 
 /*
- * What the new writer has. It may be busy with its promotion, and after the recovery it would be too
- * late to ask.
+ * Queries the new primary's position, which is needed before crash recovery. The primary may still
+ * be busy with its promotion.
  */
 static int recovery_ask_writer(struct context *ctx, struct gtid_set *known)
 {
@@ -94,7 +94,7 @@ static int recovery_ask_writer(struct context *ctx, struct gtid_set *known)
 	return r;
 }
 
-/* Keeps what no other node has, and sees to it that recovery drops it. */
+/* Saves errant transactions and makes crash recovery discard them. */
 static int recovery_drop_errant(struct context *ctx)
 {
 	AUTO_BINLOG_STATE struct binlog_state theirs = BINLOG_STATE_INIT;
@@ -113,10 +113,9 @@ static int recovery_drop_errant(struct context *ctx)
 }
 
 /*
- * Recovery in the role of a replica cuts off what was never acknowledged, and sometimes a little
- * more. That is safe after the election of another writer, which has collected everything
- * acknowledged. Before it, this server may be the only one that has a commit. Of two writers, the
- * other one gets the transactions of this one's domain.
+ * Recovery as a replica discards unacknowledged commits, and sometimes acknowledged ones. That is
+ * safe only after an election has collected every acknowledged commit; until then, this server may
+ * hold the only copy. In dual-primary mode, the other node fetches this node's transactions.
  */
 static enum process_role recovery_choose_role(struct context *ctx)
 {
@@ -125,7 +124,7 @@ static enum process_role recovery_choose_role(struct context *ctx)
 		return PROCESS_AS_WRITER;
 	if (!recovery_drop_errant(ctx))
 		return PROCESS_AS_REPLICA;
-	/* The data stay as they are, for the administrator. */
+	/* Leave the data unchanged for the administrator. */
 	log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
 	return PROCESS_AS_WRITER;
@@ -139,11 +138,11 @@ int recovery_start_server(struct context *ctx)
 				 check_host_runs_events(ctx);
 
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
-		 role == PROCESS_AS_REPLICA ? " in the role of a replica" : "");
+		 role == PROCESS_AS_REPLICA ? " as a replica" : "");
 	return process_start(ctx->config, role, hold_events, ctx->self, &ctx->deadline, ctx->fault);
 }
 
-/* A writer has no relay logs: its binary log is all that it has received, and its vote. */
+/* A primary has no relay logs, so its binary log determines its vote. */
 int recovery_restart_writer(struct context *ctx)
 {
 	int r = recovery_start_server(ctx);
@@ -177,7 +176,7 @@ bool recovery_defer(struct context *ctx, bool starts)
 		return false;
 	call_keep(ctx->call, RECORD_UNELECTABLE, "yes");
 	log_line(&ctx->call->log, LOG_INFO,
-		 "another node can be elected: this server is started after that election");
+		 "deferring the server start until another node has been elected");
 	return true;
 }
 
@@ -213,8 +212,8 @@ static int recovery_consult(struct context *ctx)
 }
 
 /*
- * Reads the ledger after the check whether another node can be elected, since that election may
- * have taken place in between.
+ * Reads the replication state after the check whether another node can be elected, since that
+ * election may have taken place in between.
  */
 int recovery_run(struct context *ctx)
 {

@@ -25,13 +25,13 @@
 #include "ocf/call.h"
 #include "ocf/record.h"
 
-#define REPLICA_RELAX_FROM 500 /* transactions to apply, from which on durability is relaxed */
+#define REPLICA_RELAX_FROM 500 /* backlog, in transactions, that relaxes durability */
 #define REPLICA_POLL_MS 20
 #define REPLICA_WAIT_MS 1000
 
 /*
- * Keys of the record: the server's own values while a drain uses others. They are written before
- * the change, since a drain that is killed can't restore them.
+ * Record keys for the original settings during a drain. They are saved first because a killed drain
+ * cannot restore them.
  */
 #define REPLICA_SYNC_BINLOG "drain.sync_binlog"
 #define REPLICA_FLUSH_LOG "drain.flush_log"
@@ -159,8 +159,8 @@ static int replica_relax(struct context *ctx)
 }
 
 /*
- * Flushes everything that was applied meanwhile, before a later step depends on it. LOCAL: a FLUSH
- * in the binary log would be a transaction that no other node has.
+ * Flushes the applied transactions before a later step depends on them. LOCAL keeps the FLUSH from
+ * becoming an errant transaction.
  */
 int replica_restore_durability(struct context *ctx)
 {
@@ -198,7 +198,7 @@ static int replica_stop_applier(struct context *ctx)
 	return r;
 }
 
-/* By the last view. A drain that ends within one interval logs nothing. */
+/* Uses the last view. A drain that finishes within one interval logs nothing. */
 static void replica_log_progress(struct context *ctx, const struct gtid_set *wanted,
 				 struct progress *progress)
 {
@@ -216,13 +216,12 @@ static void replica_log_progress(struct context *ctx, const struct gtid_set *wan
 	if (!progress_is_due(progress, now))
 		return;
 	progress_print(progress, now, &text);
-	log_line(&ctx->call->log, LOG_INFO, "applying what was received: %s", text.data);
+	log_line(&ctx->call->log, LOG_INFO, "applying relay logs: %s", text.data);
 }
 
 /*
- * The end of an interval may have closed the connection: a server that stalled for longer (a busy
- * disk) is connected to again. For one that hangs the loop goes on until the deadline; the death of
- * the server ends it.
+ * Reconnects if the server stalled (a busy disk) and the timeout closed the connection. Retries
+ * until the deadline or until the server exits.
  */
 static int replica_look_again(struct context *ctx)
 {
@@ -236,8 +235,8 @@ static int replica_look_again(struct context *ctx)
 }
 
 /*
- * Waits in intervals, so that an applier that stops does not cost the whole deadline. Transactions
- * that the server has written itself are left out of the position, since no applier brings them.
+ * Waits in intervals to detect a stopped applier early. Ignores locally written transactions, which
+ * no applier delivers.
  */
 static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool receives)
 {
@@ -313,8 +312,8 @@ int replica_attach(struct context *ctx, const struct config_node *node,
 }
 
 /*
- * A voter that has received more may have applied less. It refuses to send until its binary log has
- * what this server has. If its applier has failed, it never will.
+ * A voter that received more may have applied less. It refuses to send until its binary log reaches
+ * this server's position, which never happens if its applier has failed.
  */
 static int replica_await_voter(struct context *ctx, const struct config_node *voter)
 {
@@ -330,9 +329,10 @@ static int replica_await_voter(struct context *ctx, const struct config_node *vo
 		if (r || gtid_covers(&theirs.executed, &ctx->view.executed))
 			return r;
 		if (!theirs.applying && (theirs.sql_error || deadline_passed(&ctx->deadline)))
-			return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-					 "%s has received more, and does not apply it: %s",
-					 voter->name, theirs.error);
+			return fault_set(
+				ctx->fault, FAULT_GENERIC, -EAGAIN,
+				"%s has received more transactions but cannot apply them: %s",
+				voter->name, theirs.error);
 		(void)poll(NULL, 0, REPLICA_POLL_MS);
 	}
 }
@@ -344,8 +344,8 @@ int replica_fetch(struct context *ctx, const struct config_node *voter,
 	int r = pair ? 0 : replica_await_voter(ctx, voter);
 
 	/*
-	 * A server takes its own transactions back only while it acknowledges. No writer counts on
-	 * that during an election.
+	 * A server accepts transactions with its own server_id only as a semi-synchronous replica.
+	 * No primary relies on its acknowledgements during an election.
 	 */
 	if (!r)
 		r = semisync_set_replica(ctx, true);

@@ -12,15 +12,15 @@
 #include "mysql/context.h"
 
 /*
- * Stops the receiver, and with it the acknowledgements, without which the old writer can't commit;
- * the applier goes on. Does nothing for a server without a source.
+ * Stops the receiver, so that the old primary gets no more acknowledgements. The applier keeps
+ * running. Does nothing if no source is configured.
  */
 int replica_freeze(struct context *ctx);
 
 /*
- * Applies everything received, also relay logs from before a restart, and stops the applier. 0 only
- * when all of it is applied. During a long drain durability is relaxed; when this returns, it is
- * restored and everything is on the disk.
+ * Applies all relay logs, including those from before a restart, and stops the applier. A long
+ * drain relaxes durability, then restores it and flushes to disk. Returns 0 only if everything was
+ * applied.
  */
 int replica_drain(struct context *ctx);
 
@@ -28,14 +28,12 @@ int replica_drain(struct context *ctx);
 int replica_restore_durability(struct context *ctx);
 
 /*
- * Receives and applies from that node. theirs: its position, of two writers whose positions differ;
- * else NULL.
+ * Starts replicating from the node. theirs is its position in dual-primary mode if the positions
+ * differ, otherwise NULL.
  */
 int replica_attach(struct context *ctx, const struct config_node *node,
 		   const struct gtid_set *theirs);
 
-/*
- * From a drained state: gets and applies what that voter has more, and follows no node afterwards.
- */
+/* After a drain, fetches and applies missing transactions from the voter, then detaches. */
 int replica_fetch(struct context *ctx, const struct config_node *voter,
 		  const struct gtid_set *position);

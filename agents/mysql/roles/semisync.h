@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Semi-synchronous replication of the own server: whether its commits wait for a replica, and
+ * Semi-synchronous replication of the local server: whether its commits wait for a replica, and
  * whether it acknowledges those of another.
  */
 #pragma once
@@ -10,15 +10,13 @@
 struct context;
 
 /*
- * The writer's part. true: each commit waits, without a timeout, until a replica has it. false: for
- * one that is alone in sync. 0 or -errno with the fault set.
+ * Sets whether commits wait indefinitely for a replica. Pass false if the primary is the only
+ * member of the in-sync set. Returns 0, or -errno with the fault set.
  */
 int semisync_set_writer(struct context *ctx, bool waits);
 
-/*
- * Of a server that is no writer any more: its plugin would hold the transactions that it applies.
- */
+/* Disables the plugin on a former primary, where it would block the applier. */
 int semisync_end_writer(struct context *ctx);
 
-/* The replica's part. */
+/* Sets whether this replica acknowledges commits. */
 int semisync_set_replica(struct context *ctx, bool acknowledges);

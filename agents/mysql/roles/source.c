@@ -30,7 +30,7 @@ const struct gtid_set *source_position_of_writer(const struct context *ctx, stru
 	return &theirs->executed;
 }
 
-/* The position that both have in common, domain by domain. 0 or -ENOMEM. */
+/* The position that both have in common, domain by domain. Returns 0 or -ENOMEM. */
 static int source_common_position(const struct gtid_set *a, const struct gtid_set *b,
 				  struct gtid_set *ret_shared)
 {
@@ -51,8 +51,8 @@ static int source_common_position(const struct gtid_set *a, const struct gtid_se
 }
 
 /*
- * gtid_slave_pos is the position from which the server asks its source to go on: all that it has,
- * also as a former writer. The other one of two writers may lack a part of this one's domain.
+ * Sets gtid_slave_pos, where replication resumes, to include the transactions written here as a
+ * primary. In dual-primary mode, the other node may lack part of this node's domain.
  */
 static int source_set_position(struct context *ctx, const struct gtid_set *theirs)
 {
@@ -66,7 +66,7 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	gtid_print(theirs ? &shared : &ctx->view.executed, &text);
 	sql_quote(&quoted, text.data);
-	if (theirs) /* transactions in its own domain are no conflict */
+	if (theirs) /* transactions in its own domain do not conflict */
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=0");
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", quoted.data);
@@ -93,7 +93,7 @@ static void source_ssl(const struct mysql_config *c, const char *word, struct bu
 			 c->ssl_verify == CONFIG_TRUE);
 }
 
-/* The statement holds the password, so it goes to the own server's socket and to no other place. */
+/* The statement contains the password, so it is sent only over the local socket. */
 static int source_point_at(struct context *ctx, const struct config_node *node)
 {
 	const bool maria = ctx->dialect->gtid == GTID_MARIADB;

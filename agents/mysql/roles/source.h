@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The source of a replica: the server that it receives from, and the position at which it begins.
- */
+/* Configures the replication source and start position. */
 #pragma once
 
 struct config_node;
@@ -10,15 +8,15 @@ struct gtid_set;
 struct view;
 
 /*
- * Sets that node's server as the source of the own one, which must not receive or apply. theirs:
- * its position, of two writers whose positions differ; else NULL. Receiving does not begin yet. The
- * relay logs are purged. 0 or -errno with the fault set.
+ * Makes the node the replication source and purges the relay logs. Replication must be stopped, and
+ * stays stopped. theirs is the node's position in dual-primary mode if the positions differ,
+ * otherwise NULL. Returns 0, or -errno with the fault set.
  */
 int source_aim(struct context *ctx, const struct config_node *node, const struct gtid_set *theirs);
 
 /*
- * The position from which this node goes on at the other one: in its own domain, only what is
- * committed there. The commits beyond that wait for an acknowledgement of this node, so the other
- * one must send them again. *theirs is changed.
+ * Returns the position at which to resume from the other primary, and modifies *theirs. In that
+ * primary's domain, only committed transactions count: later ones await this node's acknowledgement
+ * and must be sent again.
  */
 const struct gtid_set *source_position_of_writer(const struct context *ctx, struct view *theirs);

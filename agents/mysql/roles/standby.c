@@ -65,7 +65,7 @@ int standby_request_copy(struct context *ctx)
 	return 0;
 }
 
-/* Data from before the cluster are not given up for a writer that lacks them. */
+/* Pre-existing data is never discarded in favour of a primary that lacks it. */
 static int standby_check_origin(struct context *ctx, const struct config_node *writer)
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
@@ -79,7 +79,7 @@ static int standby_check_origin(struct context *ctx, const struct config_node *w
 	return origin_meets(ctx, writer, &theirs);
 }
 
-/* The writer has already refused this empty server: its binary logs do not begin with its data. */
+/* Returns whether this empty server was refused because the primary's data predates its logs. */
 static bool standby_is_refused(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
@@ -89,8 +89,8 @@ static bool standby_is_refused(const struct context *ctx)
 }
 
 /*
- * The server shows a receiver as connected as soon as it has sent its request, which the writer may
- * still refuse. After the first event it shows the name of the writer's log.
+ * The server shows a receiver as connected as soon as it has sent its request, which the primary
+ * may still refuse. After the first event it shows the name of the primary's log.
  */
 static int standby_await_event(struct context *ctx)
 {
@@ -197,7 +197,7 @@ static int standby_join_cluster(struct context *ctx)
 	return r ? r : standby_follow_or_wait(ctx);
 }
 
-/* The state file lies in the data directory, so it is read again. */
+/* The copy replaces the state file too, so it is reloaded. */
 static int standby_install_copy(struct context *ctx)
 {
 	struct staging *staging = calloc(1, sizeof(*staging));
@@ -214,7 +214,7 @@ static int standby_install_copy(struct context *ctx)
 
 /*
  * A copy has no binary log, so the server gets its position and binlog state before it follows a
- * writer.
+ * primary.
  */
 static int standby_load_copied_position(struct context *ctx)
 {
@@ -234,7 +234,7 @@ static int standby_load_copied_position(struct context *ctx)
 			       fault_set(ctx->fault, FAULT_GENERIC, r, "%s/" STAGING_COPIED ": %s",
 					 ctx->config->datadir, strerror(-r));
 	if (ctx->dialect->gtid == GTID_MYSQL) {
-		/* The copy has the donor's source, too. */
+		/* The copy includes the donor's replication settings. */
 		r = context_execute(ctx, "%s", ctx->dialect->reset);
 	} else {
 		const char *words = record_get(&copied, "lineage");
@@ -297,5 +297,5 @@ void standby_update_copy_job(struct context *ctx)
 		call_keep(ctx->call, RECORD_RESYNC, NULL);
 	if (watcher_client_copy(ctx->call, &ctx->deadline, !follows))
 		log_line(&ctx->call->log, LOG_WARNING,
-			 "the watcher does not answer, and a full copy is needed");
+			 "cannot request a full copy: the watcher is not responding");
 }

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Standing by: how a server that was down starts. It takes over a complete copy of another node's
- * data if there is one, and follows the writer, or waits for an election or for a full copy.
- *
- * The resource's record keeps what the next action must know.
+ * Starts a server as a replica. It installs a completed full copy, if any, then follows the primary
+ * or waits for an election or a full copy. The resource's record carries state to the next action.
  */
 #pragma once
 
@@ -12,13 +10,10 @@
 struct config_node;
 struct context;
 
-/* 0 or -errno with the fault set. */
+/* Returns 0 or -errno with the fault set. */
 int standby_start(struct context *ctx);
 
-/*
- * The same of a server that ran already, as the distribution's service starts it, when this node
- * joins.
- */
+/* Like standby_start(), for a server that is already running when the node joins the cluster. */
 int standby_adopt_running(struct context *ctx);
 
 /* Moves the fault into the record, from where monitors report it. An empty fault clears it. */
@@ -37,20 +32,16 @@ bool standby_may_discard_data(const struct context *ctx);
 int standby_request_copy(struct context *ctx);
 
 /*
- * Follows the writer, for the first time only if the writer has this server's data. 0 or as
- * follow_primary(); -EEXIST for databases from before the cluster, which are never replaced.
+ * Follows the primary; the first time, only if it contains this server's data. Returns the result
+ * of follow_primary(), or -EEXIST for pre-existing databases, which are never replaced.
  */
 int standby_join_writer(struct context *ctx, const struct config_node *writer);
 
-/*
- * Whether a promotion would succeed; before the first writer, also whether no other node has more.
- */
+/* Returns whether a promotion would succeed and, in epoch 0, no other node is ahead. */
 bool standby_may_be_promoted(struct context *ctx);
 
-/* Whether the record asks for a full copy. */
+/* Returns whether the record asks for a full copy. */
 bool standby_waits_for_copy(const struct context *ctx);
 
-/*
- * Tells the watcher to get the full copy, or to give it up when this node follows a writer again.
- */
+/* Tells the watcher to start the full copy, or to cancel it once replication has resumed. */
 void standby_update_copy_job(struct context *ctx);

@@ -46,7 +46,7 @@ static struct election_vote *votes_find(struct votes *votes, const char *node)
 	return NULL;
 }
 
-/* Takes the view's position into the vote of that node, in place of an earlier one. */
+/* Stores the view's position as the node's vote, replacing any earlier vote. */
 static struct election_vote *votes_add(struct votes *votes, const char *node, long long epoch,
 				       bool frozen, struct view *view)
 {
@@ -81,8 +81,8 @@ static bool votes_is_quiet(const struct view *view)
 }
 
 /*
- * A receiver can get nothing new that was acknowledged when it has stopped, has no connection, or
- * receives from a quiet server.
+ * Returns whether the receiver can get no further acknowledged commits: it is stopped,
+ * disconnected, or connected to a quiet server.
  */
 static bool votes_is_frozen(const struct votes *votes, const struct view *view)
 {
@@ -95,9 +95,8 @@ static bool votes_is_frozen(const struct votes *votes, const struct view *view)
 }
 
 /*
- * The server's answer is its position at this moment, so no vote is out of date. It counts when the
- * server can't receive another commit that its client is told of, and when no relay log from before
- * its start is unapplied.
+ * Queries the server's current position. The vote counts if the server can receive no further
+ * acknowledged commits and is settled (server/view.h).
  */
 static void votes_ask_server(struct context *ctx, const struct config_node *node,
 			     struct votes *votes)
@@ -132,10 +131,7 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 	(void)votes_add(votes, node->name, ctx->ledger.epoch, frozen, &view);
 }
 
-/*
- * Takes a node's vote from its watcher's report, if that is a vote. Otherwise the server itself is
- * queried.
- */
+/* Uses the watcher's report if it qualifies as a vote. Otherwise the server is queried. */
 static void votes_take_report(struct context *ctx, const struct config_node *node,
 			      struct votes *votes)
 {
@@ -166,8 +162,9 @@ static bool votes_are_complete(const struct context *ctx, const struct votes *vo
 }
 
 /*
- * Whether to query the node's server. Each voter may acknowledge later, so all that live are asked.
- * One without a watcher is down or has none, and is asked only while the votes are incomplete.
+ * Returns whether to query the node's server. All live nodes are queried, because voters may
+ * acknowledge commits later. A node without a watcher may be down, and is queried only while votes
+ * are missing.
  */
 static bool votes_needs(const struct context *ctx, const struct config_node *node,
 			struct votes *votes)
@@ -181,9 +178,9 @@ static bool votes_needs(const struct context *ctx, const struct config_node *nod
 }
 
 /*
- * A vote must be newer than the moment at which its source became quiet. So the last writer is
- * asked first, and a node that receives from one that was asked later is asked twice. A node that
- * missed a notification may receive from a former writer, which is a replica by now.
+ * A vote must be taken after its source became quiet. The last primary is therefore queried first,
+ * and a node that was queried before its source is queried again. After a missed notification, that
+ * source can be a former primary.
  */
 static void votes_ask_servers(struct context *ctx, struct votes *votes)
 {
@@ -248,7 +245,7 @@ bool votes_elect_another(struct context *ctx)
 	const struct election_vote *best = NULL;
 	bool elected = false;
 
-	votes_ask_others(ctx, &votes); /* not by the watcher: this runs in it */
+	votes_ask_others(ctx, &votes); /* directly, because this runs in the watcher */
 	for (size_t i = 0; !elected && i < ctx->ledger.sync.count; i++) {
 		const char *node = ctx->ledger.sync.names[i];
 		const enum election_outcome outcome = election_decide(

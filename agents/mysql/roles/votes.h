@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The votes of an election, collected from the watchers of all nodes at once, and from each server
- * whose watcher gave none.
- */
+/* Collects votes from all watchers concurrently, then from each server whose watcher gave none. */
 #pragma once
 
 #include <stdbool.h>
@@ -17,11 +14,11 @@ struct context;
 struct votes {
 	struct election_vote list[NODE_NAMES_MAX];
 	size_t count;
-	const struct config_node *quiet[NODE_NAMES_MAX]; /* known to be no writers any more */
+	const struct config_node *quiet[NODE_NAMES_MAX]; /* confirmed not to accept writes */
 	size_t quiet_count;
 	struct peer_report reports[NODE_NAMES_MAX]; /* from the watchers */
 	size_t report_count;
-	bool late; /* a living node's server did not answer in time: another try may get its vote */
+	bool late; /* a live node's server timed out; a retry may get its vote */
 };
 
 void votes_release(struct votes *votes);
@@ -29,12 +26,12 @@ void votes_release(struct votes *votes);
 /* Replaces the reports by new ones from the watchers. */
 void votes_ask_watchers(struct context *ctx, struct votes *votes);
 
-/* Collects the own vote, the first one, and those of the others. 0 or -errno with the fault set. */
+/* Collects all votes, the local one first. Returns 0, or -errno with the fault set. */
 int votes_collect(struct context *ctx, struct votes *votes);
 
 /*
- * Whether the others can elect one of them without the vote of this node, whose server is down.
- * ctx->dialect selects the format of positions.
+ * Returns whether the others can elect one of them without the vote of this node, whose server is
+ * down. ctx->dialect selects the format of positions.
  */
 bool votes_elect_another(struct context *ctx);
 

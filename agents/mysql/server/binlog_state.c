@@ -130,7 +130,7 @@ bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog
 int binlog_state_common(const struct binlog_state *mine, const struct binlog_state *theirs,
 			struct gtid_set *ret_common)
 {
-	AUTO_BINLOG_STATE struct binlog_state last = BINLOG_STATE_INIT; /* one entry a domain */
+	AUTO_BINLOG_STATE struct binlog_state last = BINLOG_STATE_INIT; /* one entry per domain */
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	for (size_t i = 0; i < mine->count; i++) {

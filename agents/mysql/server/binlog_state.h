@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The binlog state: of each server in each domain, the last transaction that a MariaDB server's
- * history has.
+ * MariaDB's binlog state: the last transaction of each server in each domain.
  *
- * A position ("0-2-150") gives the end of a history, and not whether "0-1-103" is a part of it: the
- * new writer has gone on from 102, past the number of what the old one had alone. The binlog state
- * does ("0-1-102,0-2-150"): the history has 102 transactions of server 1.
+ * A position ("0-2-150") does not tell whether the history contains "0-1-103": a new primary may
+ * have continued from 102. The binlog state ("0-1-102,0-2-150") shows that server 1's transactions
+ * end at 102. With gtid_strict_mode, each domain's history is linear, so two histories share a
+ * common prefix.
  *
- * Within a domain a history is a line (gtid_strict_mode), and two histories are the same up to one
- * point. Source: mariadb.com/kb/en/gtid, "gtid_binlog_state".
+ * Source: mariadb.com/kb/en/gtid, "gtid_binlog_state".
  */
 #pragma once
 
@@ -33,8 +32,8 @@ struct binlog_state {
 #define BINLOG_STATE_INIT ((struct binlog_state){.ends = NULL})
 
 /*
- * Adds the entries of a text, a binlog state or a position. 0, -EINVAL (nothing was added), -E2BIG
- * or -ENOMEM.
+ * Adds the entries of a text, a binlog state or a position. Returns 0, -EINVAL (nothing was added),
+ * -E2BIG or -ENOMEM.
  */
 int binlog_state_add(struct binlog_state *state, const char *text);
 int binlog_state_put(struct binlog_state *state, const struct binlog_state_end *end);
@@ -43,26 +42,23 @@ void binlog_state_release(struct binlog_state *state);
 /* The last transaction of that server in the domain; 0 when the history has none. */
 uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain, uint32_t server);
 
-/*
- * Whether mine certainly has what theirs lacks: theirs has transactions of a server, and fewer of
- * them.
- */
+/* Returns whether mine is provably ahead of theirs for a server that both list. */
 bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlog_state *theirs);
 
-/* Whether theirs has more transactions of that server than mine. */
+/* Returns whether theirs has more transactions of that server than mine. */
 bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog_state *theirs,
 			    uint32_t server);
 
 /*
- * The position up to which both are the same. 0, -ENOMEM, or -ENODATA when theirs has no entry of a
- * server of mine (its binary logs began later), so that there is no answer.
+ * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if theirs does not list a server
+ * of mine because its binary logs started later.
  */
 int binlog_state_common(const struct binlog_state *mine, const struct binlog_state *theirs,
 			struct gtid_set *ret_common);
 
 /*
- * Appends the part of mine that both have in common, as a binlog state. Of each domain the last
- * transaction comes last, as the server expects it.
+ * Appends the common prefix as a binlog state. The server requires the latest transaction of each
+ * domain to come last.
  */
 void binlog_state_print_common(const struct binlog_state *mine, const struct binlog_state *theirs,
 			       struct buf *text);

@@ -33,7 +33,7 @@ static const char *const dialect_mysql_8_options[] = {
 };
 
 /*
- * Plugins that prove the password and do not send it. Those of MySQL send it, encrypted by the
+ * Authentication plugins that never send the password. MySQL's plugins send it encrypted with the
  * server's key or TLS.
  */
 #define DIALECT_PROOFS "mysql_native_password,client_ed25519,parsec,auth_gssapi_client"
@@ -116,7 +116,7 @@ int dialect_choose(const char *version, struct fault *fault, const struct dialec
 
 	if (sscanf(number, "%3u.%3u.%3u", &major, &minor, &patch) < 2)
 		return fault_set(fault, FAULT_INSTALLED, -EINVAL,
-				 "'%.40s' is no version of MariaDB or MySQL", version);
+				 "'%.40s' is not a MariaDB or MySQL version", version);
 	number_of = major * 1000000 + minor * 1000 + patch;
 	if (maria && number_of < 10005000)
 		return fault_set(fault, FAULT_INSTALLED, -EINVAL,

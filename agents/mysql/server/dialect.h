@@ -23,10 +23,10 @@ struct dialect {
 	const char *logins;	    /* plugins for which another server may request the password */
 	const char *positions;	    /* selects executed, applied, lineage and identity */
 	const char *events;   /* selects db, name, definer, status, charset and collation_name */
-	const char *channels; /* the state of replication, one row a channel */
+	const char *channels; /* replication status, one row per channel */
 	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
 	const char *wait;	    /* a function of position and seconds; 0 when it is applied */
-	const char *refuse, *allow; /* of writes */
+	const char *refuse, *allow; /* disable and enable writes */
 	const char *semi_master, *semi_slave; /* prefixes of variables */
 	const char *forever; /* the largest timeout of semi-synchronous replication */
 	/* Names of columns in the result of channels. */
@@ -37,12 +37,10 @@ extern const struct dialect dialect_mariadb, dialect_mysql, dialect_mysql_8,
 	dialect_mysql_plugins_of_old;
 
 /*
- * By the server's version ("10.11.19-MariaDB-log", "8.4.3"). 0, or -EINVAL with the fault set for
- * one that is too old, or of another product.
+ * Selects the dialect for a version ("10.11.19-MariaDB-log", "8.4.3"). Returns 0, or -EINVAL with
+ * the fault set if the server is unsupported.
  */
 int dialect_choose(const char *version, struct fault *fault, const struct dialect **ret_dialect);
 
-/*
- * The same for the loaded plugins of semi-synchronous replication: the old ones, or those of today.
- */
+/* Returns the variant for the old or current semi-synchronous replication plugins. */
 const struct dialect *dialect_with_plugins(const struct dialect *dialect, bool old);

@@ -51,7 +51,7 @@ static int gtid_append(struct gtid_set *set, const struct gtid_range *range)
 	return 0;
 }
 
-/* Sorts, and joins ranges that overlap or touch; a joined one has the server of the later end. */
+/* Sorts and merges overlapping or adjacent ranges, keeping the server that ends later. */
 static void gtid_settle(struct gtid_set *set)
 {
 	size_t kept = 0;
@@ -79,7 +79,7 @@ static const char *gtid_skip_blanks(const char *text)
 	return text;
 }
 
-/* Parses digits, up to the limit; NULL for another text. */
+/* Parses a number no greater than limit. Returns NULL for invalid input. */
 static const char *gtid_number(const char *text, uint64_t limit, uint64_t *ret_number)
 {
 	uint64_t number = 0;
@@ -137,7 +137,7 @@ static const char *gtid_parse_uuid(struct gtid_range *range, const char *text)
 }
 
 /*
- * A tag begins with a letter or underscore, and applies to the ranges after it, until the next tag.
+ * A tag starts with a letter or underscore, and applies to the ranges after it, until the next tag.
  */
 static const char *gtid_parse_tag(struct gtid_range *range, const char *text)
 {

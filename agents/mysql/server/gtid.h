@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A set of transactions (GTIDs): a replication position over all domains.
+ * A GTID set: a replication position across all domains.
  *
- * MariaDB writes "0-1-100,3-2-7": the last transaction of each domain, as domain-server-sequence,
- * which includes all before it. MySQL writes "UUID:1-5:7,UUID:tag:1-3". Both are kept as ranges of
- * numbers by source, sorted, without overlap and without neighbours that touch.
+ * MariaDB writes "0-1-100,3-2-7": the last transaction of each domain (domain-server-sequence),
+ * which implies all earlier ones. MySQL writes "UUID:1-5:7,UUID:tag:1-3". Both are stored as
+ * sorted, merged ranges per source.
  *
- * Two positions are equal, or one has everything of the other, or each has something that the other
- * lacks. The last case is a divergence, and so are two MariaDB positions that give one number in a
- * domain to different servers. The size of the sets does not decide between diverged positions.
+ * Two positions have diverged if neither contains the other, or if they assign one sequence number
+ * in a MariaDB domain to different servers. Size never decides between diverged positions.
  *
  * Source: mariadb.com/kb/en/gtid, dev.mysql.com/doc/refman/8.4/en/replication-gtids-concepts.html.
  */
@@ -44,18 +43,18 @@ struct gtid_set {
 
 enum gtid_order {
 	GTID_EQUAL,
-	GTID_LESS,     /* the first lacks something that the second has */
-	GTID_MORE,     /* the first has everything of the second, and something else */
-	GTID_DIVERGED, /* each has something that the other lacks */
+	GTID_LESS,     /* the first is a proper subset of the second */
+	GTID_MORE,     /* the first is a proper superset of the second */
+	GTID_DIVERGED, /* neither contains the other */
 };
 
 /*
- * Replaces the set by the parsed text. 0, -EINVAL (the set is empty then), -E2BIG or -ENOMEM. An
- * empty text is an empty set. MariaDB text that names a domain twice is wrong.
+ * Parses text, which may be empty, replacing the set. A repeated MariaDB domain is invalid. Returns
+ * 0, -EINVAL (leaving the set empty), -E2BIG or -ENOMEM.
  */
 int gtid_parse(struct gtid_set *set, const char *text);
 
-/* The format of a position, which its marks show; an empty one has none, and is the other flavour's. */
+/* Detects the format of a position. Returns the given flavour if the text is empty. */
 enum gtid_flavour gtid_flavour_of(const char *text, enum gtid_flavour other);
 
 /* Appends the text in the server's own format. */
@@ -64,18 +63,18 @@ void gtid_release(struct gtid_set *set);
 
 enum gtid_order gtid_compare(const struct gtid_set *a, const struct gtid_set *b);
 
-/* Whether a has everything of b. */
+/* Returns whether a contains b. */
 bool gtid_covers(const struct gtid_set *a, const struct gtid_set *b);
 
 /*
- * Adds everything of the other to the set. 0, -ENOMEM, or -ESTALE when the two diverge in the
- * servers of a MariaDB domain, which leaves the set unchanged.
+ * Adds other to the set. Returns 0, -ENOMEM, or -ESTALE without changes if they conflict in a
+ * MariaDB domain.
  */
 int gtid_unite(struct gtid_set *set, const struct gtid_set *other);
 
 /*
- * The transactions of mine that theirs lacks: the errant ones of a server compared with its writer.
- * In a MariaDB domain, a last transaction with another server counts as lacking. 0 or -ENOMEM.
+ * Computes the transactions in mine that theirs lacks. In a MariaDB domain, a last transaction from
+ * a different server counts as missing. Returns 0 or -ENOMEM.
  */
 int gtid_errant(const struct gtid_set *mine, const struct gtid_set *theirs,
 		struct gtid_set *ret_errant);

@@ -65,7 +65,7 @@ static pid_t process_lock_holder(const char *datadir, const char *file)
 	return lock.l_pid > 0 ? lock.l_pid : 0;
 }
 
-/* Whether that process was started with this option. */
+/* Returns whether that process was started with this option. */
 static bool process_has_argument(const char *process, const char *argument)
 {
 	AUTO_BUF struct buf line = BUF_INIT;
@@ -120,8 +120,8 @@ static pid_t process_find_starting(const struct mysql_config *config)
 }
 
 /*
- * The resource that this call is about, without the number of a clone's instance; "" for a call by
- * hand. A server has it in its environment.
+ * Gets the resource name without the clone instance number, or "" for a manual call. The server
+ * inherits it in its environment.
  */
 static void process_resource(char name[PROCESS_RESOURCE_MAX])
 {
@@ -133,8 +133,8 @@ static void process_resource(char name[PROCESS_RESOURCE_MAX])
 }
 
 /*
- * Whether another resource has started that process. A server without a resource's name, started by
- * hand or by an older agent, belongs to this one.
+ * Returns whether another resource has started that process. A server without a resource's name,
+ * started by hand or by an older agent, belongs to this one.
  */
 static bool process_is_foreign(pid_t pid, char theirs[PROCESS_RESOURCE_MAX])
 {
@@ -205,9 +205,9 @@ int process_open(const struct mysql_config *config)
 	return -1;
 }
 
-/* Starting and ending it ---------------------------------------------------------------------- */
+/* Starting and stopping ------------------------------------------------------------------------ */
 
-/* A missing program stays missing until it is installed. Other errors may pass. */
+/* A missing executable is a permanent error. Other errors may be transient. */
 static enum fault_kind process_fault_kind(int error)
 {
 	switch (error) {
@@ -233,13 +233,14 @@ int process_ask_version(const struct mysql_config *config, const struct deadline
 	const char *word = r ? NULL : strstr(output.data, "Ver ");
 
 	if (!r && !word && WIFSIGNALED(status))
-		r = -EINTR; /* killed, as for want of memory */
+		r = -EINTR; /* killed, for example by the OOM killer */
 	if (r)
 		return fault_set(fault, process_fault_kind(r), r, "binary: %s: %s", config->binary,
 				 strerror(-r));
 	if (!word)
 		return fault_set(fault, FAULT_INSTALLED, -EINVAL,
-				 "binary: %s prints no version: it is no server", config->binary);
+				 "binary: %s is not a database server: it reports no version",
+				 config->binary);
 	word += strlen("Ver ");
 	(void)snprintf(version, PROCESS_VERSION_MAX, "%.*s", (int)strcspn(word, " \n"), word);
 	return dialect_choose(version, fault, ret_dialect);
@@ -326,7 +327,7 @@ struct process_launch {
 	pid_t pid;
 	int notify, log;
 	off_t logged;  /* size of the log before the start */
-	bool notifies; /* it sends messages, so that nothing else shows that it is ready */
+	bool notifies; /* the server uses sd_notify, so only READY=1 proves readiness */
 };
 
 /*
@@ -349,9 +350,9 @@ static int process_filter(int fd)
 }
 
 /*
- * The server reports here that it is ready (sd_notify(3)). It inherits the socket, so that the address
- * exists for as long as the server: MySQL logs an error for each message that it can't send. The
- * kernel chooses an abstract address, which needs no file.
+ * The server reports here that it is ready (sd_notify(3)). It inherits the socket, so that the
+ * address exists for as long as the server: MySQL logs an error for each message that it cannot
+ * send. The kernel chooses an abstract address, which needs no file.
  */
 static int process_listen(char name[PROCESS_ADDRESS_MAX])
 {
@@ -410,14 +411,14 @@ static int process_spawn(char *const argv[], const char *notify,
 	return -r;
 }
 
-/* Explains the end by what the server has logged since its start. */
+/* Reports why the server exited, from what it logged since its start. */
 static int process_explain_end(int log, off_t logged, struct fault *fault)
 {
 	char reason[ERROR_LOG_REASON_MAX];
 
 	error_log_read_reason(log, logged, reason);
-	return fault_set(fault, FAULT_GENERIC, -ECHILD, "the server ended while it started: %s",
-			 *reason ? reason : "its log has no error");
+	return fault_set(fault, FAULT_GENERIC, -ECHILD, "the server exited during startup: %s",
+			 *reason ? reason : "no error was logged");
 }
 
 static bool process_is_ready(struct process_launch *launch)
@@ -484,8 +485,7 @@ static int process_await(const struct mysql_config *c, struct process_launch *la
 	(void)waitpid(pid, NULL, 0);
 	return fault_set(
 		fault, FAULT_TIMEOUT, -ETIMEDOUT,
-		"the server was not ready in time; recovery after a crash may need a longer "
-		"timeout of start");
+		"the server was not ready in time; crash recovery may need a longer start timeout");
 }
 
 static void process_release_start(struct process_launch *launch)
@@ -501,7 +501,7 @@ static int process_prepare(const struct mysql_config *c, struct process_launch *
 	int r;
 
 	if (!user)
-		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "user: there is no user '%.60s'",
+		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "user: '%.60s' does not exist",
 				 c->user);
 	r = directories_make(c, user, fault);
 	if (r)
@@ -531,7 +531,7 @@ int process_start(const struct mysql_config *config, enum process_role role, boo
 	if (r)
 		return fault_set(fault, r == -E2BIG ? FAULT_CONFIGURED : FAULT_GENERIC, r,
 				 "additional_parameters: %s",
-				 r == -E2BIG ? "too many" : strerror(-r));
+				 r == -E2BIG ? "too many options" : strerror(-r));
 	launch.notify = process_listen(address);
 	if (launch.notify < 0)
 		return fault_set(fault, FAULT_GENERIC, -errno, "socket: %s", strerror(errno));
@@ -574,10 +574,10 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 
 	if (fd < 0 && process_find(config))
 		return fault_set(fault, FAULT_GENERIC, -EPERM,
-				 "the server's process can't be opened");
+				 "cannot open a pidfd for the server process");
 	if (fd < 0)
 		return process_remove_files(config);
-	/* Without the lock, the server has no data to close in order. */
+	/* A server without the lock has no open data and needs no clean shutdown. */
 	if (!kill && process_find_locked(config)) {
 		(void)syscall(SYS_pidfd_send_signal, fd, SIGTERM, NULL, 0);
 		if (process_wait(fd,
@@ -588,5 +588,5 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 	if (process_wait(fd, deadline_left(deadline)))
 		return process_remove_files(config);
 	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
-			 "the server was killed and is still there: it waits for a device");
+			 "the server did not exit after SIGKILL; it may be blocked on I/O");
 }

@@ -12,7 +12,7 @@
 #include "mysql/server/logfile.h"
 
 #define RELAY_GTID_BODY 13 /* sequence, domain, flags */
-#define RELAY_MAP_HEADER 8 /* of a table map: its number and flags */
+#define RELAY_MAP_HEADER 8 /* table ID and flags of a table map event */
 
 /* Flags of a GTID event. */
 #define RELAY_STANDALONE 1 /* one event follows, and no commit */
@@ -23,7 +23,7 @@ void relay_release(struct relay *relay)
 	gtid_release(&relay->received);
 }
 
-/* Whether a query event is a COMMIT or ROLLBACK; a checksum may follow the text. */
+/* Returns whether a query event is a COMMIT or ROLLBACK; a checksum may follow the text. */
 static bool relay_ends(const struct binlog_event *event)
 {
 	static const char *const ends[] = {"COMMIT", "ROLLBACK", "XA COMMIT", "XA ROLLBACK"};
@@ -196,9 +196,7 @@ static int relay_read_named(struct relay *relay, const struct logfile_set *logs,
 			relay->from);
 	if (r == -EOPNOTSUPP)
 		return fault_set(fault, FAULT_ARGS, r,
-				 "log %s is encrypted, so the agent can't read what it holds: "
-				 "encrypt_binlog must be off",
-				 name);
+				 "encrypt_binlog must be off: cannot read encrypted log %s", name);
 	return r ? fault_set(fault, FAULT_GENERIC, r, "log %s: %s", name, strerror(-r)) : 0;
 }
 
@@ -221,7 +219,7 @@ int relay_read(struct relay *relay, const struct logfile_set *logs, const struct
 	return r;
 }
 
-/* Finds the last file that begins with a known transaction: the tail begins in it, or after it. */
+/* Finds the last file that starts with a known transaction: the tail starts in it, or after it. */
 static int relay_scan_back(struct relay *relay, const struct logfile_set *logs, char **names,
 			   size_t count, struct fault *fault)
 {

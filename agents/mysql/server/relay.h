@@ -1,17 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The transactions in MariaDB's relay logs that were not applied, read from the files.
+ * Finds unapplied transactions in MariaDB's relay log files.
  *
- * After a restart a server does not know what it had received, and purges its relay logs at the
- * next START SLAVE. The files show which transactions are complete in them, and where the first one
- * begins that the server lacks. The agent makes the server apply them from there
- * (MASTER_USE_GTID=no with RELAY_LOG_FILE and RELAY_LOG_POS purges nothing).
+ * A restarted server forgets what it received, and purges its relay logs at the next START SLAVE.
+ * The agent locates the first unapplied transaction and replays from there (MASTER_USE_GTID=no with
+ * RELAY_LOG_FILE and RELAY_LOG_POS purges nothing). An incomplete final transaction was never
+ * acknowledged and is ignored.
  *
- * A transaction counts when its end was written. An incomplete one at the end was never
- * acknowledged.
+ * The same scan finds the tail of errant transactions in a binary log.
  *
- * A binary log is read in the same way, for the tail that only this server has. Source:
- * mariadb.com/kb/en/replication-protocol, "Gtid_event" and others.
+ * Source: mariadb.com/kb/en/replication-protocol, "Gtid_event" and others.
  */
 #pragma once
 
@@ -36,21 +34,22 @@ struct relay_group {
 
 struct relay {
 	struct gtid_set received;  /* owned: executed, and the complete transactions of the files */
-	bool undrained;		   /* a part of that was not executed */
-	char file[RELAY_NAME_MAX]; /* where that begins: the file as the index names it, */
-	uint64_t position;	   /* and the position in it, in bytes */
+	bool undrained;		   /* some of them are unapplied */
+	char file[RELAY_NAME_MAX]; /* file of the first one, as named in the index */
+	uint64_t position;	   /* its byte offset */
 	struct relay_group group;
 	const struct binlog_state *executed; /* if set, a GTID collision fails with -ESTALE */
 
 	/*
-	 * Of a binary log: transactions that this binlog state lacks are new; received stays empty.
+	 * For binary logs: transactions missing from this state form the tail; received stays
+	 * empty.
 	 */
 	const struct binlog_state *known;
 	uint64_t count;	      /* transactions of the tail */
 	uint64_t maintenance; /* those among them that change no data */
 	bool interleaved;     /* a known transaction follows one of them */
-	bool statements;      /* some are more than changes of rows, so flashback can't undo them */
-	bool unprintable;     /* control characters in a table's name could be a command in SQL */
+	bool statements;      /* contains statements, which flashback cannot undo */
+	bool unprintable;     /* control characters in a table name could inject SQL */
 	bool before;	      /* a known transaction precedes it */
 	char from[64], to[64];
 };
@@ -71,7 +70,7 @@ int relay_scan(struct relay *relay, const char *name, int fd);
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,
 	       const struct binlog_state *history, struct fault *fault);
 
-/* Reads the files of a binary log from the one in which the tail begins. As relay_read(). */
+/* Reads the files of a binary log from the one in which the tail starts. As relay_read(). */
 int relay_read_tail(struct relay *relay, const struct logfile_set *logs,
 		    const struct binlog_state *known, struct fault *fault);
 

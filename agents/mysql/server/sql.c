@@ -17,7 +17,7 @@
 
 #define SQL_SONAME "libmariadb.so.3"
 #define SQL_STATEMENT_MAX 65536
-#define SQL_LAST_TURNS 8 /* for a call of the library to notice that its socket is shut */
+#define SQL_LAST_TURNS 8 /* attempts for the library to notice the socket shutdown */
 
 struct sql {
 	struct {
@@ -104,8 +104,7 @@ static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline
 
 static int sql_late(struct fault *fault)
 {
-	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
-			 "the server did not answer in time: it hangs");
+	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "the server did not answer in time");
 }
 
 static int sql_failed(struct sql *sql, struct fault *fault)
@@ -133,9 +132,7 @@ static int sql_failed(struct sql *sql, struct fault *fault)
 	case 5010: /* CR_PLUGIN_NOT_ALLOWED */
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,
-			"the server asks for the password itself, in place of a proof, and "
-			"does not get it: the user's authentication plugin must be "
-			"mysql_native_password or ed25519 (MySQL: caching_sha2_password)");
+			"refusing to send a cleartext password; the account must use mysql_native_password or ed25519 (MySQL: caching_sha2_password)");
 	default:
 		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s (%u)", words, sql->error);
 	}
@@ -152,9 +149,9 @@ void sql_close(struct sql **sql)
 }
 
 /*
- * The library verifies by the CA wherever one is given. Unless it verifies the name, too, it goes
- * on without TLS where the server has none, and sends a password that only RSA protects to any key
- * that it gets: /dev/null is no key.
+ * The library verifies against the CA if one is given. Without host name verification, however, it
+ * falls back to plaintext and encrypts the password with any RSA key that the server offers.
+ * Configuring /dev/null as the key prevents the latter.
  */
 static void sql_insist_on_tls(struct sql *sql, const struct sql_target *target)
 {
@@ -208,8 +205,9 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 	if (!connected)
 		return sql_failed(sql, fault);
 	if (target->tls && target->ca && !sql->lib.cipher(sql->mysql))
-		return fault_set(fault, FAULT_GENERIC, -EPERM,
-				 "the server has no TLS, and so no certificate to verify");
+		return fault_set(
+			fault, FAULT_GENERIC, -EPERM,
+			"the server does not offer TLS, so its certificate cannot be verified");
 	r = sql_ask(sql, deadline, fault, NULL, "SET SESSION sql_mode=''");
 	if (!r)
 		*ret_sql = TAKE(sql);
@@ -246,7 +244,9 @@ static int sql_take_result(struct sql *sql, const struct deadline *deadline, str
 	if (rows)
 		r = sql_copy(sql, result, rows);
 	sql->lib.free_result(result);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "the server's answer: %s", strerror(-r)) : 0;
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read the query result: %s",
+			     strerror(-r)) :
+		   0;
 }
 
 int sql_ask(struct sql *sql, const struct deadline *deadline, struct fault *fault,

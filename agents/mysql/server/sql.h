@@ -40,25 +40,26 @@ struct sql_target {
 #define SQL_UNKNOWN_VARIABLE 1193
 
 /*
- * 0 with *ret_sql owned by the caller. -ETIMEDOUT: the server did not answer by the deadline.
- * -ECONNREFUSED: no server listens. -EUSERS: all connections are taken, the administrator's too.
- * -EACCES: wrong user or password. -EPERM: the password would not stay secret: the server requests
- * the password itself, or has no TLS. -ENOENT: libmariadb is missing. -EREMOTEIO: any other error.
+ * Returns 0 with *ret_sql owned by the caller. -ETIMEDOUT: the server did not answer by the
+ * deadline. -ECONNREFUSED: no server listens. -EUSERS: all connections are taken, the
+ * administrator's too. -EACCES: wrong user or password. -EPERM: the password would not stay secret:
+ * the server requests the password itself, or has no TLS. -ENOENT: libmariadb is missing.
+ * -EREMOTEIO: any other error.
  */
 int sql_open(const struct sql_target *target, const struct deadline *deadline, struct fault *fault,
 	     struct sql **ret_sql);
 void sql_close(struct sql **sql);
 
 /*
- * Executes one statement; rows (may be NULL) gets its result. 0; -ETIMEDOUT or -ECONNRESET, after
- * which the connection can't be used; -EREMOTEIO for an error of the server, whose number is
+ * Executes one statement; rows (may be NULL) gets its result. Returns 0; -ETIMEDOUT or -ECONNRESET,
+ * after which the connection cannot be used; -EREMOTEIO for an error of the server, whose number is
  * sql_error().
  */
 int sql_ask(struct sql *sql, const struct deadline *deadline, struct fault *fault,
 	    struct rows *rows, const char *format, ...) PRINTF_LIKE(5, 6);
 unsigned sql_error(const struct sql *sql);
 
-/* The process at the other end of a UNIX socket, by the kernel; 0 for another connection. */
+/* Returns the peer PID of a UNIX socket connection, otherwise 0. */
 pid_t sql_owner(const struct sql *sql);
 
 /* The server's version: "10.11.19-MariaDB-...", "8.4.3". */
@@ -67,7 +68,7 @@ const char *sql_version(const struct sql *sql);
 /* Appends the text as an SQL string with its quotes. */
 void sql_quote(struct buf *buf, const char *text);
 
-/* The same of "DATABASE.TABLE" as quoted names; they may be in backquotes already. */
+/* Appends "DATABASE.TABLE" as quoted identifiers. The input may already be quoted. */
 void sql_quote_table(struct buf *buf, const char *text);
 
 /* Appends the name in backquotes. */

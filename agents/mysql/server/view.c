@@ -24,7 +24,7 @@ void view_release(struct view *view)
 	binlog_state_release(&view->binlog_state);
 }
 
-/* Adds the position to the set, or marks a conflict if they exclude each other. */
+/* Adds the position to the set, or marks a conflict if they have diverged. */
 static int view_add(struct view *view, struct gtid_set *set, const char *text)
 {
 	AUTO_GTID struct gtid_set more = GTID_SET_INIT(set->flavour);
@@ -73,8 +73,7 @@ static void view_read_channel(struct view *view, const struct dialect *d, const 
 }
 
 /*
- * The name of a status variable without the plugin's prefix, of today's or the old plugins; NULL
- * for another variable.
+ * Strips the old or current plugin prefix from a status variable. Returns NULL if it has neither.
  */
 static const char *view_semi_status(const char *name, const char *now, const char *old)
 {

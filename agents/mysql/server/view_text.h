@@ -10,11 +10,11 @@
 #include "base/buf.h"
 #include "mysql/server/view.h"
 
-/* server is the process of the view. 0 or -ENOMEM. */
+/* server is the process of the view. Returns 0 or -ENOMEM. */
 int view_print(const struct view *view, pid_t server, struct buf *text);
 
 /*
- * The view must be empty before; the caller releases it in any case. 0, -ENOMEM, or -EINVAL for
- * another text.
+ * Parses into an empty view, which the caller releases even on failure. Returns 0, -ENOMEM or
+ * -EINVAL.
  */
 int view_parse(struct view *view, const char *text, pid_t *ret_server);

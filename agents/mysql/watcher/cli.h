@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * watcher/: the daemon beside the server (watcher.h), and the command quorate-mysql.
- *
- * The administrator's command quorate-mysql: the state of all nodes, read over the watcher's
- * socket.
+ * watcher/: the per-instance daemon (watcher.h) and the quorate-mysql command, which queries it
+ * over its socket.
  */
 #pragma once
 

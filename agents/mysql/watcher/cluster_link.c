@@ -116,7 +116,7 @@ static void cluster_link_message(struct peer from, const void *bytes, size_t len
 	}
 	report.vote.received = GTID_SET_INIT(link->ops->flavour(link->data));
 	if (peer_report_parse(&report, bytes, length)) {
-		log_line(&link->env->log, LOG_WARNING, "node %u sends an unknown message",
+		log_line(&link->env->log, LOG_WARNING, "received an unknown message from node %u",
 			 from.node);
 		return;
 	}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The cluster link: the reports that the watchers of all nodes exchange over corosync's process
- * groups, and what corosync tells about quorum. Without a cluster every call of it does nothing.
+ * Exchanges reports between watchers over Corosync process groups, and tracks quorum. Without a
+ * cluster, all calls are no-ops.
  */
 #pragma once
 
@@ -15,15 +15,17 @@ struct peers;
 struct quorum;
 
 struct cluster_link_ops {
-	/* Fills in this node's report, but for the ring and the question. 0 or -errno. */
+	/*
+	 * Fills in this node's report, except for the ring and the question. Returns 0 or -errno.
+	 */
 	int (*report)(struct peer_report *report, void *data);
 	/* The format of positions. */
 	enum gtid_flavour (*flavour)(void *data);
 	/* Another node asks for a new report. */
 	void (*asked)(const struct peer_question *question, void *data);
-	void (*reported)(void *data); /* a new report has come */
-	void (*changed)(void *data);  /* watchers have come or gone */
-	/* Signs of cluster/quorum.h. */
+	void (*reported)(void *data); /* a report has arrived */
+	void (*changed)(void *data);  /* watchers have joined or left */
+	/* Quorum events (cluster/quorum.h). */
 	void (*quorum)(unsigned signs, void *data);
 };
 
@@ -36,31 +38,31 @@ struct cluster_link {
 	struct peer_reports reports;
 };
 
-/* 0, or -errno with the fault set. */
+/* Returns 0, or -errno with the fault set. */
 int cluster_link_open(struct cluster_link *link, struct environment *env,
 		      const struct cluster_link_ops *ops, void *data, struct fault *fault);
 
-/* Sends this node's report to all; as the answer to each of the questions, if there are any. */
+/* Broadcasts this node's report, once per question if any are given. */
 void cluster_link_send(struct cluster_link *link);
 void cluster_link_answer(struct cluster_link *link, const struct peer_question *questions,
 			 size_t count);
 
-/* Asks all nodes for new reports. The number must be another one each time. 0 or -errno. */
+/* Requests new reports from all nodes. number must be unique. Returns 0 or -errno. */
 int cluster_link_ask(struct cluster_link *link, long long number);
 bool cluster_link_all_answered(const struct cluster_link *link, long long number);
 
-/* Whether the report answers that question in the ring of now, and so is a vote. */
+/* Returns whether the report answers that question in the current ring, and so counts as a vote. */
 bool cluster_link_is_answer(const struct cluster_link *link, const struct peer_report *report,
 			    long long number);
 
-/* Whether this watcher is in contact with the others. */
+/* Returns whether this watcher is in contact with the others. */
 bool cluster_link_is_joined(const struct cluster_link *link);
 
-/* Without a cluster: puts this node's own report among the others, and takes it out again. */
+/* Add and remove the local report when there is no cluster to deliver it. */
 void cluster_link_add_own(struct cluster_link *link);
 void cluster_link_drop_own(struct cluster_link *link);
 
-/* This partition has quorum; it has none; there was no proof of it for too long. */
+/* Return whether quorum is held, lost, or unconfirmed for too long. */
 bool cluster_link_is_quorate(const struct cluster_link *link);
 bool cluster_link_is_inquorate(const struct cluster_link *link);
 bool cluster_link_is_expired(const struct cluster_link *link);

@@ -18,10 +18,10 @@
 #include "mysql/watcher/environment.h"
 
 #define COPY_JOBS_PROGRAM "quorate-mysql"
-#define COPY_JOBS_RETRY_MS 10000 /* the first pause after a failure */
+#define COPY_JOBS_RETRY_MS 10000 /* initial retry delay */
 #define COPY_JOBS_RETRY_MAX_MS 640000
 #define COPY_JOBS_LINE_MAX 512
-#define COPY_JOBS_PREPARE "prepare" /* a phase without numbers */
+#define COPY_JOBS_PREPARE "prepare" /* a phase without progress counters */
 
 /* To read all files of the server, and to change to its user. */
 static const struct privileges copy_job_privileges = {
@@ -34,12 +34,12 @@ static const struct privileges copy_job_privileges = {
 
 struct copy_job {
 	struct copy_jobs *jobs;
-	const char *name; /* the word of the command line */
+	const char *name; /* subcommand */
 	struct child *child;
 	bool active; /* it reports progress */
 	struct copy_status status;
 	struct progress progress;
-	struct buf line; /* the part of a line that has come */
+	struct buf line; /* incomplete input line */
 	char error[256];
 	struct retry retry;
 	uint64_t password; /* hash of the one that the child was given */
@@ -50,8 +50,8 @@ struct copy_jobs {
 	const struct copy_jobs_ops *ops;
 	void *data;
 	struct copy_job donor, joiner;
-	bool wanted;   /* the joiner's copy */
-	bool complete; /* Pacemaker was told: the start that follows ends this watcher */
+	bool wanted;   /* a full copy has been requested */
+	bool complete; /* reported to Pacemaker, which will restart the instance */
 };
 
 static void copy_job_log_progress(struct copy_job *job)
@@ -115,7 +115,7 @@ static void copy_job_ended(int status, bool late, void *data)
 		return;
 	}
 	if (!*job->error)
-		(void)snprintf(job->error, sizeof(job->error), "it was ended");
+		(void)snprintf(job->error, sizeof(job->error), "the process was terminated");
 	log_line(&jobs->env->log, LOG_WARNING, "%s: %s", job->name, job->error);
 	retry_later(&job->retry);
 }
@@ -238,7 +238,7 @@ static void copy_job_print(const struct copy_job *job, const char *direction, st
 	if (!job->active)
 		buf_addf(text, "is wanted%s%s", *job->error ? ", and failed: " : "", job->error);
 	else if (prepares)
-		buf_addf(text, "of %s: it came, and is recovered", job->status.peer);
+		buf_addf(text, "of %s: received, preparing the backup", job->status.peer);
 	else
 		buf_addf(text, "%s %s: ", direction, job->status.peer);
 	if (job->active && !prepares)

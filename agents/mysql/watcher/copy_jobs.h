@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The watcher's processes for full copies (copy/copy_process.h): a donor, for as long as the
- * watcher runs, and a joiner while the agent wants another node's data.
+ * Supervises the full copy processes (copy/copy_process.h): a permanent donor, and a joiner while a
+ * copy is requested.
  */
 #pragma once
 
@@ -13,14 +13,14 @@ struct copy_jobs;
 struct environment;
 
 struct copy_jobs_ops {
-	void (*complete)(void *data); /* the next start puts the copy in place */
+	void (*complete)(void *data); /* the next start installs the copy */
 };
 
-/* 0 with *ret_jobs, which is NULL with resync=none; -ENOMEM. */
+/* Returns 0 with *ret_jobs, which is NULL with resync=none; -ENOMEM. */
 int copy_jobs_open(struct environment *env, const struct copy_jobs_ops *ops, void *data,
 		   struct copy_jobs **ret_jobs);
 
-/* Whether a copy of another node's data is wanted. 0; -ENOENT with resync=none. */
+/* Requests or cancels a full copy. Returns 0, or -ENOENT with resync=none. */
 int copy_jobs_want(struct copy_jobs *jobs, bool wanted);
 
 /* Restarts an idle donor after a change of the replication password, which is its TLS key. */

@@ -25,9 +25,7 @@ static bool force_election_is_there(const struct peer_report *reports, size_t co
 	return false;
 }
 
-/*
- * The election as a promotion would find it: without a writer, no receiver can get anything more.
- */
+/* Simulates a regular election. Without a primary, all voters count as frozen. */
 static bool force_election_is_needless(const struct ledger *ledger,
 				       const struct peer_report *reports, size_t count,
 				       struct fault *fault)
@@ -55,10 +53,10 @@ static bool force_election_is_needless(const struct ledger *ledger,
 
 		if (outcome != ELECTION_WON && outcome != ELECTION_BEHIND)
 			continue;
-		(void)fault_set(fault, FAULT_GENERIC, -EALREADY,
-				"%s can be elected without that: Pacemaker promotes it, if its "
-				"constraints and failures let it",
-				votes[i].node);
+		(void)fault_set(
+			fault, FAULT_GENERIC, -EALREADY,
+			"%s can be elected without force; Pacemaker promotes it if constraints and fail counts allow",
+			votes[i].node);
 		return true;
 	}
 	return false;
@@ -83,15 +81,13 @@ int force_election_plan(const struct ledger *ledger, const struct peer_report *r
 		if (order == GTID_DIVERGED)
 			return fault_set(
 				fault, FAULT_GENERIC, -ESTALE,
-				"%s and %s each have what the other lacks: stop the one whose "
-				"commits are to be given up, and try again",
+				"%s and %s have diverged: stop the node whose commits you want to discard, and try again",
 				vote->node, best->node);
 		if (order == GTID_MORE)
 			best = vote;
 	}
 	if (!best)
-		return fault_set(fault, FAULT_GENERIC, -ENOENT,
-				 "no server runs that could be elected");
+		return fault_set(fault, FAULT_GENERIC, -ENOENT, "no running server can be elected");
 	*ret_next = ledger_elect(ledger, best->node, &living);
 	ret_next->forced = true;
 	for (size_t i = 0; i < count; i++)
@@ -117,14 +113,14 @@ static void force_election_explain(const char *instance, const struct ledger *le
 				   const struct ledger *next, const struct peer_report *reports,
 				   size_t count)
 {
-	printf("%s has no writer since the votes of these nodes are missing:", instance);
+	printf("%s has no primary because these nodes have not voted:", instance);
 	for (size_t i = 0; i < ledger->acks.count; i++)
 		if (!force_election_is_there(reports, count, ledger->acks.names[i]))
 			printf(" %s%s", ledger->acks.names[i],
 			       strcmp(ledger->acks.names[i], ledger->writer) ?
 				       "" :
-				       " (the last writer)");
-	printf("\nThe nodes that are left have:\n");
+				       " (the last primary)");
+	printf("\nPositions of the remaining nodes:\n");
 	for (size_t i = 0; i < count; i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
@@ -132,11 +128,11 @@ static void force_election_explain(const char *instance, const struct ledger *le
 		if (reports[i].state != STATE_DOWN)
 			printf("  %-16s %s\n", reports[i].vote.node, text.data);
 	}
-	printf("If a missing node can be started, start it: then nothing is lost, and this is not needed.\n"
-	       "Otherwise the election goes on from what %s has. Commits that clients were told of and only\n"
-	       "a missing node has are LOST to the database. A missing node that comes back later keeps\n"
-	       "them in its data directory (quorate.errant-TIME.sql) before it follows the new writer.\n"
-	       "Type " FORCE_ELECTION_WORD " to go on: ",
+	printf("If you can start a missing node, do that instead: no data will be lost.\n"
+	       "Otherwise the election continues with the data of %s.\n"
+	       "Acknowledged commits that exist only on a missing node will be LOST.\n"
+	       "If that node returns, it saves them in quorate.errant-TIME.sql before it rejoins.\n"
+	       "Type " FORCE_ELECTION_WORD " to continue: ",
 	       next->writer);
 	(void)fflush(stdout);
 }
@@ -220,8 +216,7 @@ int force_election(const char *instance, const char *socket)
 		(void)fprintf(stderr, "quorate-mysql: %s\n", fault.reason);
 		return 1;
 	}
-	printf("The election goes on: the next monitor of %s, or of a node that has as much, offers it to "
-	       "Pacemaker.\n",
+	printf("Election forced. %s, or a node at the same position, becomes promotable at its next monitor.\n",
 	       next.writer);
 	return 0;
 }

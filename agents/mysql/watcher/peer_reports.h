@@ -7,7 +7,7 @@
 #include "mysql/ledger/peer_report.h"
 
 struct peer_entry {
-	uint32_t node, pid; /* of its watcher, by corosync */
+	uint32_t node, pid; /* Corosync's identifiers for the watcher */
 	struct peer_report report;
 };
 
@@ -17,9 +17,8 @@ struct peer_reports {
 };
 
 /*
- * Stores the report in place of an earlier one of that node. If the new one answers no question, it
- * keeps the mark of the answer before it, since it is newer. -ENOSPC, and the report is released,
- * when there are too many.
+ * Replaces the node's report. An unsolicited report inherits the question that its predecessor
+ * answered, since it is newer. If the table is full, releases the report and returns -ENOSPC.
  */
 int peer_reports_take(struct peer_reports *reports, uint32_t node, uint32_t pid,
 		      struct peer_report *report);
@@ -31,7 +30,7 @@ void peer_reports_release(struct peer_reports *reports);
 /* The node's entry, or NULL. */
 const struct peer_entry *peer_reports_find(const struct peer_reports *reports, const char *name);
 
-/* The entry that accepts writes, of the latest epoch; NULL when there is none. */
+/* Returns the writable node with the latest epoch, or NULL. */
 const struct peer_entry *peer_reports_writer(const struct peer_reports *reports);
 
 /* The latest epoch of all reports. */

@@ -12,7 +12,7 @@
 #include "mysql/watcher/cluster_link.h"
 #include "mysql/watcher/environment.h"
 
-#define REQUESTS_REPORTS_MS 1000 /* for the other nodes to report */
+#define REQUESTS_REPORTS_MS 1000 /* timeout for the other nodes' reports */
 
 static void requests_drop_baseline(struct requests *r)
 {
@@ -20,9 +20,7 @@ static void requests_drop_baseline(struct requests *r)
 		gtid_release(&r->baseline[--r->baseline_count].received);
 }
 
-/*
- * Keeps the positions of this question: the writer's next position shows which of them are errant.
- */
+/* Saves these positions. Transactions missing from the primary's next report are errant. */
 static void requests_keep_baseline(struct requests *r)
 {
 	const struct peer_reports *reports = &r->link->reports;
@@ -65,7 +63,7 @@ static void requests_answer_status(struct requests *r, const struct requests_wai
 	requests_reply(waiting->request, &text);
 }
 
-/* The answers to the question, a line each. */
+/* Replies with one report per line. */
 static void requests_answer_votes(struct requests *r, const struct requests_waiting *waiting)
 {
 	const struct peer_reports *reports = &r->link->reports;
@@ -80,7 +78,7 @@ static void requests_answer_votes(struct requests *r, const struct requests_wait
 	requests_reply(waiting->request, &text);
 }
 
-/* Asks all nodes, for all requests that wait. */
+/* Queries all nodes once on behalf of all pending requests. */
 static void requests_ask(struct requests *r)
 {
 	for (size_t i = 0; i < r->count; i++)
@@ -130,7 +128,7 @@ static void requests_wait(struct requests *r, struct server_request *request,
 
 	if (!cluster_link_is_joined(r->link)) {
 		if (answer == REQUESTS_VOTES) {
-			server_answer(request, -ENOTCONN, "there is no cluster to ask");
+			server_answer(request, -ENOTCONN, "not connected to the cluster");
 			return;
 		}
 		cluster_link_add_own(r->link);
@@ -139,7 +137,7 @@ static void requests_wait(struct requests *r, struct server_request *request,
 		return;
 	}
 	if (r->count == REQUESTS_MAX) {
-		server_answer(request, -EBUSY, "too many questions at once");
+		server_answer(request, -EBUSY, "too many concurrent requests");
 		return;
 	}
 	r->waiting[r->count++] = waiting;
@@ -152,7 +150,7 @@ static void requests_look(struct requests *r, struct server_request *request, co
 	long long milliseconds;
 
 	if (num_parse(number, 1, INT_MAX, &milliseconds))
-		server_answer(request, -EINVAL, "look needs milliseconds");
+		server_answer(request, -EINVAL, "look requires a timeout in milliseconds");
 	else
 		r->ops->look(request, milliseconds, r->data);
 }
@@ -189,7 +187,7 @@ void requests_handle(struct server_request *request, const char *line, void *dat
 	else if (!strcmp(line, "status --json"))
 		requests_wait(r, request, REQUESTS_STATUS_JSON);
 	else
-		server_answer(request, -EINVAL, "there is no such request");
+		server_answer(request, -EINVAL, "unknown request");
 }
 
 void requests_init(struct requests *r, struct environment *env, struct cluster_link *link,

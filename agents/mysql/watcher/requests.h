@@ -18,7 +18,7 @@ struct cluster_link;
 struct environment;
 struct server_request;
 
-#define REQUESTS_MAX 8 /* that wait for reports at a time */
+#define REQUESTS_MAX 8 /* maximum number of pending requests */
 
 struct requests_ops {
 	void (*look)(struct server_request *request, long long milliseconds, void *data);
@@ -41,8 +41,8 @@ enum requests_answer {
 struct requests_waiting {
 	struct server_request *request;
 	enum requests_answer answer;
-	bool asked; /* the question that is out is for this one, too */
-	int round;  /* questions that were answered since it came */
+	bool asked; /* covered by the outstanding question */
+	int round;  /* questions completed since it arrived */
 };
 
 struct requests {
@@ -52,9 +52,9 @@ struct requests {
 	void *data;
 	struct requests_waiting waiting[REQUESTS_MAX];
 	size_t count;
-	long long number;	/* of the question that is out; 0: none */
+	long long number;	/* the outstanding question; 0: none */
 	struct loop_timer late; /* ends the question without the missing reports */
-	struct status_baseline baseline[NODE_NAMES_MAX]; /* by the question before */
+	struct status_baseline baseline[NODE_NAMES_MAX]; /* from the previous question */
 	size_t baseline_count;
 };
 

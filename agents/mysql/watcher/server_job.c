@@ -76,9 +76,7 @@ int server_job_start(struct loop *loop, struct server_job *job, struct blocking_
 	return r;
 }
 
-/*
- * Uses the kept connection if it still works and the server is the same one; else opens a new one.
- */
+/* Reuses the cached connection if it still reaches the same server, otherwise reconnects. */
 static int server_job_connect(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
@@ -90,7 +88,7 @@ static int server_job_connect(struct server_job *job)
 	job->server = server;
 	if (!server)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESRCH,
-				 "no server runs on the data directory");
+				 "no server is running on the data directory");
 	if (ctx->sql && !dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect)) {
 		r = context_look(ctx);
 		if (!r || r == -ETIMEDOUT)
@@ -169,7 +167,9 @@ int server_job_recover(struct server_job *job)
 	int lock, r = lockfile_take(job->call.lock_path, &ctx->deadline, &lock);
 
 	if (r)
-		return fault_set(ctx->fault, FAULT_GENERIC, r, "an action of the agent runs");
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, r,
+			"cannot start recovery: another operation holds the resource lock");
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
 	return process_find(ctx->config) ? 0 : recovery_run(ctx);
 }

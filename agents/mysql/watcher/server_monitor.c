@@ -98,7 +98,7 @@ static void server_monitor_died(int fd, short events, void *data)
 
 	(void)clock_gettime(CLOCK_REALTIME, &now);
 	m->died = (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-	log_line(&m->env->log, LOG_INFO, "the server, process %d, is gone", (int)m->pid);
+	log_line(&m->env->log, LOG_INFO, "server process %d has exited", (int)m->pid);
 	(void)waitpid(m->pid, NULL, WNOHANG); /* a child, if the watcher has started it */
 	server_monitor_forget(m);
 	m->ops->died(m->data);
@@ -113,14 +113,12 @@ static void server_monitor_watch(struct server_monitor *m, struct server_job *jo
 	m->pid = job->server;
 	m->pidfd = TAKE_FD(job->pidfd);
 	if (loop_watch(m->env->loop, m->pidfd, POLLIN, server_monitor_died, m))
-		log_line(&m->env->log, LOG_ERR, "the server's process can't be watched");
+		log_line(&m->env->log, LOG_ERR, "cannot watch the server process");
 	else
-		log_line(&m->env->log, LOG_INFO, "watches the server, process %d", (int)m->pid);
+		log_line(&m->env->log, LOG_INFO, "watching server process %d", (int)m->pid);
 }
 
-/*
- * Looking ----------------------------------------------------------------------------------------
- */
+/* Polling -------------------------------------------------------------------------------------- */
 
 static void server_monitor_reply(struct server_monitor *m, struct server_request *request)
 {
@@ -201,7 +199,7 @@ static void server_monitor_looked(struct server_job *job, void *data)
 	m->job = NULL;
 	server_monitor_take(m, job);
 	m->ops->annotate(m->data);
-	(void)ready_say(NULL); /* from here on the death of the server is noticed */
+	(void)ready_say(NULL); /* a server exit is detected from now on */
 	server_monitor_reply_all(m);
 	m->ops->looked(job, m->data);
 	if (m->again || m->request_count) {
@@ -235,7 +233,7 @@ void server_monitor_look(struct server_monitor *m, long long milliseconds)
 	job->release = m->release;
 	m->with_ledger = m->release = false;
 	if (server_job_start(m->env->loop, job, &m->job))
-		log_line(&m->env->log, LOG_ERR, "no thread could be started to query the server");
+		log_line(&m->env->log, LOG_ERR, "cannot start a thread to query the server");
 }
 
 void server_monitor_look_with_ledger(struct server_monitor *m, long long milliseconds)
@@ -255,7 +253,7 @@ void server_monitor_request(struct server_monitor *m, struct server_request *req
 			    long long milliseconds)
 {
 	if (m->request_count == SERVER_MONITOR_REQUESTS) {
-		server_answer(request, -EBUSY, "too many monitors at once");
+		server_answer(request, -EBUSY, "too many concurrent monitors");
 		return;
 	}
 	m->requests[m->request_count++] =

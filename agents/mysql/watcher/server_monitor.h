@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The server monitor: the state of the own server, read again and again over one connection, and
- * the moment of its death.
- */
+/* Polls the local server over a persistent connection, and detects its exit immediately. */
 #pragma once
 
 #include <stdbool.h>
@@ -15,18 +12,18 @@
 struct environment;
 struct server_request;
 
-#define SERVER_MONITOR_REQUESTS 8   /* that wait at a time */
-#define SERVER_MONITOR_LOOK_MS 2000 /* for a look that no monitor of the agent waits for */
+#define SERVER_MONITOR_REQUESTS 8   /* maximum number of pending requests */
+#define SERVER_MONITOR_LOOK_MS 2000 /* timeout of a background poll */
 
 struct server_monitor_ops {
-	/* A look has ended; the job has the questions that were to be answered by it. */
+	/* Called after a poll. The job lists the questions that it answers. */
 	void (*looked)(const struct server_job *job, void *data);
 	void (*died)(void *data);
 	/* Adds to a new view what only the other parts of the watcher know. */
 	void (*annotate)(void *data);
 };
 
-/* A monitor of the agent that waits for a look. */
+/* A monitor operation that is waiting for a poll. */
 struct server_monitor_request {
 	struct server_request *request;
 	struct deadline deadline;
@@ -37,24 +34,24 @@ struct server_monitor {
 	const struct server_monitor_ops *ops;
 	void *data;
 
-	struct blocking_job *job; /* the look that is under way */
-	bool again;		  /* another one follows it */
+	struct blocking_job *job; /* the running poll */
+	bool again;		  /* another poll is queued */
 	bool release;		  /* the next one releases stalled commits */
 	struct headroom headroom;
-	bool with_ledger;				      /* the next one reads the CIB, too */
-	struct peer_question questions[SERVER_JOB_QUESTIONS]; /* for the next one */
+	bool with_ledger; /* the next poll also reads the replication state */
+	struct peer_question questions[SERVER_JOB_QUESTIONS]; /* for the next poll */
 	size_t question_count;
 	struct server_monitor_request requests[SERVER_MONITOR_REQUESTS];
 	size_t request_count;
 	size_t served; /* requests that preceded the running look */
 
-	struct sql *sql; /* kept between looks */
+	struct sql *sql; /* cached between polls */
 	pid_t pid;	 /* 0: no server */
 	int pidfd;
 	double died; /* in seconds since 1970; 0: never */
 
-	/* By the last look. */
-	bool seen; /* the view is that of this server */
+	/* Results of the last poll. */
+	bool seen; /* the view describes the current process */
 	struct view view;
 	struct node_state state;
 	struct ledger ledger; /* this node's stored copy */
@@ -70,25 +67,28 @@ struct server_monitor {
 void server_monitor_init(struct server_monitor *monitor, struct environment *env,
 			 const struct server_monitor_ops *ops, void *data);
 
-/* Begins a look; during another one, a second one follows. */
+/* Starts a poll, or queues one if a poll is running. */
 void server_monitor_look(struct server_monitor *monitor, long long milliseconds);
 void server_monitor_look_with_ledger(struct server_monitor *monitor, long long milliseconds);
 bool server_monitor_is_looking(const struct server_monitor *monitor);
 
-/* A look whose end answers another node's question. */
+/* Polls the server to answer another node's question. */
 void server_monitor_answer(struct server_monitor *monitor, const struct peer_question *question);
 
 /* Answers the agent's monitor with a view that is newer than its request. */
 void server_monitor_request(struct server_monitor *monitor, struct server_request *request,
 			    long long milliseconds);
 
-/* Whether the server accepts writes. */
+/* Returns whether the server accepts writes. */
 bool server_monitor_writes(const struct server_monitor *monitor);
 
-/* The server's part of this node's report. retiring: its writing is being ended. 0 or -ENOMEM. */
+/*
+ * Fills in the server fields of the local report. retiring is set while writes are being stopped.
+ * Returns 0 or -ENOMEM.
+ */
 int server_monitor_report(const struct server_monitor *monitor, bool retiring,
 			  struct peer_report *report);
 
-/* The server refuses writes since then; *sql is a connection that may be kept. */
+/* Records that the server is now read-only. May take ownership of *sql. */
 void server_monitor_set_read_only(struct server_monitor *monitor, struct sql **sql);
 void server_monitor_close(struct server_monitor *monitor);

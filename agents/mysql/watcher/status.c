@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-/* The transactions that the node has and the writer lacks: 0 for the writer, and without one. */
+/* Returns the number of errant transactions on the node. */
 static uint64_t status_errant(const struct status *s, const struct peer_entry *entry,
 			      struct buf *text)
 {
@@ -87,7 +87,7 @@ static void status_print_failover(const struct status *s, struct buf *text)
 	for (char *c = failover.phases; *c; c++)
 		if (*c == ',' || *c == '=')
 			*c = *c == ',' ? ';' : ' ';
-	buf_addf(text, "last failover: %s became the writer of epoch %lld at %s; ms: %s\n", node,
+	buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n", node,
 		 failover.epoch, when, failover.phases);
 }
 
@@ -110,9 +110,9 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		 status_semis[r->semi], count);
 	status_position(r, text);
 	if (r->waiting)
-		buf_addf(text, ", %lld commits wait for an acknowledgement", r->waiting);
+		buf_addf(text, ", %lld commits waiting for acknowledgement", r->waiting);
 	if (r->vote.partial)
-		buf_adds(text, ", recovery may have cut commits off");
+		buf_adds(text, ", crash recovery may have discarded commits");
 	if (r->copying)
 		buf_adds(text, ", waiting for a full copy");
 	if (errant.length)
@@ -126,10 +126,10 @@ void status_print(const struct status *s, struct buf *text)
 	char when[40];
 
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
-		 writer ? "the writer is " : "there is no writer",
+		 writer ? "the primary is " : "there is no primary",
 		 writer ? writer->report.vote.node : "", peer_reports_epoch(s->reports),
 		 s->clustered && !s->quorate ? ", no quorum here" : "",
-		 s->fenced ? ", writing was ended here when quorum was lost" : "");
+		 s->fenced ? ", writes were stopped on this node after quorum loss" : "");
 	if (*s->error)
 		buf_addf(text, "  %s\n", s->error);
 	buf_addf(text, "  %-16s %-10s %5s %-7s %7s %-12s %6s  %s\n", "NODE", "ROLE", "EPOCH",
@@ -139,7 +139,7 @@ void status_print(const struct status *s, struct buf *text)
 	status_print_failover(s, text);
 	if (s->died > 0) {
 		status_time((time_t)s->died, when);
-		buf_addf(text, "the server of this node was last seen to die at %s\n", when);
+		buf_addf(text, "the local server last exited at %s\n", when);
 	}
 	if (*s->copy)
 		buf_addf(text, "%s\n", s->copy);

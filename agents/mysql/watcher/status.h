@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The state of all nodes, as a table for people and as JSON for programs.
- */
+/* Prints the state of all nodes as a table or as JSON. */
 #pragma once
 
 #include <stdbool.h>
 
 #include "mysql/watcher/peer_reports.h"
 
-/* What a node had received before the writer was asked for its position. */
+/* A node's position, sampled before the primary's. */
 struct status_baseline {
 	char node[NODE_NAME_MAX];
 	struct gtid_set received; /* owned */
@@ -20,8 +18,8 @@ struct status {
 	const struct status_baseline *baseline;
 	size_t baseline_count;
 	bool clustered, quorate, fenced;
-	double died;	   /* when the own server last died, in seconds since 1970; 0: never */
-	const char *error; /* of the last look at the own server; "" */
+	double died;	   /* when the local server last died, in seconds since 1970; 0: never */
+	const char *error; /* error of the last local poll, or "" */
 	const char *copy;  /* the progress of a full copy from or to this node; "" */
 };
 

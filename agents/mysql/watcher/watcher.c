@@ -27,12 +27,10 @@
 #include "mysql/watcher/write_fence.h"
 #include "ocf/agent.h"
 
-#define WATCHER_TICK_MS 1000	/* between looks without an event */
-#define WATCHER_LEDGER_MS 10000 /* for a look that reads the CIB */
+#define WATCHER_TICK_MS 1000	/* polling interval */
+#define WATCHER_LEDGER_MS 10000 /* timeout of a poll that reads the replication state */
 
-/*
- * The parts of the daemon. None knows another one but the requests, which read the link's reports.
- */
+/* The daemon's components. They are independent, except that requests reads the link's reports. */
 struct watcher {
 	struct environment env;
 	struct keeper keeper;
@@ -47,7 +45,7 @@ struct watcher {
 	struct requests requests;
 	struct refresh refresh;
 	bool ticked; /* the next look to finish is the one of this second */
-	char promotion[PEER_REPORT_PROMOTION_MAX]; /* how this node became the writer */
+	char promotion[PEER_REPORT_PROMOTION_MAX]; /* how this node became the primary */
 };
 
 /*
@@ -101,7 +99,7 @@ static void watcher_annotate(void *data)
  * The cluster link --------------------------------------------------------------------------------
  */
 
-/* The record has the timing of the promotion, once that action is over. */
+/* The record contains the timing once the promote action has finished. */
 static const char *watcher_promotion(struct watcher *w)
 {
 	char epoch[32];
@@ -141,7 +139,7 @@ static void watcher_peers_changed(void *data)
 	requests_check(&((struct watcher *)data)->requests);
 }
 
-/* A writer that another node may have replaced looks at once. */
+/* A primary that may have been replaced checks immediately. */
 static void watcher_reported(void *data)
 {
 	struct watcher *w = data;
@@ -153,13 +151,13 @@ static void watcher_reported(void *data)
 	requests_check(&w->requests);
 }
 
-/* After each change by which another node may have become the writer, the ledger is read. */
+/* Rereads the replication state after any event that may have led to another promotion. */
 static void watcher_quorum_changed(unsigned signs, void *data)
 {
 	struct watcher *w = data;
 
 	if (write_fence_take_signs(&w->fence, signs))
-		watcher_report_failure(w, "it was the writer when quorum was lost");
+		watcher_report_failure(w, "this node was the primary when quorum was lost");
 	if (signs & (QUORUM_BACK | QUORUM_LEFT) && server_monitor_writes(&w->monitor))
 		server_monitor_look_with_ledger(&w->monitor, WATCHER_LEDGER_MS);
 	write_fence_step(&w->fence);
@@ -214,7 +212,7 @@ static void watcher_restarted(void *data)
 
 static void watcher_copy_complete(void *data)
 {
-	watcher_report_failure(data, "a full copy is complete, and a start puts it in place");
+	watcher_report_failure(data, "a full copy is complete; restarting to install it");
 }
 
 static void watcher_request_look(struct server_request *request, long long milliseconds, void *data)
@@ -286,9 +284,8 @@ static void watcher_ticked(void *data)
 }
 
 /*
- * The watcher starts the server after a crash, so it keeps what that may need: for its options
- * (ports, locked memory, priorities) and for its PAM plugin, whose setuid program allows no
- * sealing.
+ * The watcher restarts a crashed server, so it retains the privileges for server options (ports,
+ * locked memory, priorities) and for the PAM plugin's setuid helper.
  */
 static const struct privileges watcher_privileges = {
 	.capabilities =
@@ -306,7 +303,7 @@ static int watcher_begin(struct watcher *w, const char *base, struct fault *faul
 	const struct rlimit none = {0, 0};
 	int r = call_init(&env->call, &agent, "daemon");
 
-	(void)setrlimit(RLIMIT_CORE, &none); /* a core would have the replication password */
+	(void)setrlimit(RLIMIT_CORE, &none); /* a core dump would expose the password */
 	(void)privileges_limit(&watcher_privileges);
 	if (!r)
 		r = call_load(&env->call);
@@ -316,7 +313,7 @@ static int watcher_begin(struct watcher *w, const char *base, struct fault *faul
 	call_hide_secrets(&env->call);
 	config = env->call.config;
 	env->clustered = env->call.promotable && config->node_list;
-	/* "db:0" of a clone's instance is the resource "db". */
+	/* Strip the clone instance number: "db:0" becomes "db". */
 	(void)snprintf(env->resource, sizeof(env->resource), "%.*s",
 		       (int)strcspn(env->call.instance, ":"), env->call.instance);
 	config_own_name(env->self);

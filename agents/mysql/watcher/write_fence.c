@@ -19,7 +19,7 @@
 
 #define WRITE_FENCE_START_MS 120000	/* for a killed server to recover */
 #define WRITE_FENCE_RECOVERY_MS 3600000 /* for a crashed database */
-#define WRITE_FENCE_SCORE "5"		/* of a writer that another node may have replaced */
+#define WRITE_FENCE_SCORE "5"		/* for a primary that may have been replaced */
 
 enum write_fence_decision write_fence_decide(const struct write_fence_view *view,
 					     long long *ret_wait)
@@ -64,7 +64,7 @@ static struct write_fence_view write_fence_view(const struct write_fence *f)
 	};
 }
 
-/* The writing has ended, in whichever way: the next decision begins anew. */
+/* Records that writes have stopped, and resets the state for the next decision. */
 static void write_fence_end(struct write_fence *f)
 {
 	f->retiring_since = -1;
@@ -99,21 +99,22 @@ static void write_fence_stopped(struct server_job *job, void *data)
 		write_fence_kill(f, job->call.fault.reason);
 		return;
 	}
-	log_line(&f->env->log, LOG_WARNING, "writes are refused, no client is left");
+	log_line(&f->env->log, LOG_WARNING,
+		 "the server is read-only and all clients are disconnected");
 	write_fence_end(f);
 	f->ops->stopped(&job->ctx.sql, f->data);
 }
 
 /*
- * When the partitions meet, Pacemaker finds two writers and keeps the one with the higher score,
- * which must not be this one. The agent sets its own score again when it differs from the record's.
+ * When partitions merge, Pacemaker finds two primaries and keeps the one with the higher score,
+ * which must not be this one. The agent restores its score when it differs from the recorded one.
  */
 static void write_fence_lower_score(struct write_fence *f)
 {
 	call_load_record(&f->env->call);
 	call_keep(&f->env->call, "score", WRITE_FENCE_SCORE);
 	attribute_set(&f->score, WRITE_FENCE_SCORE);
-	attribute_again(&f->score); /* the agent may have set another one since the last time */
+	attribute_again(&f->score); /* the agent may have changed it meanwhile */
 }
 
 static void write_fence_stop_writes(struct write_fence *f, const struct write_fence_view *view)
@@ -124,9 +125,9 @@ static void write_fence_stop_writes(struct write_fence *f, const struct write_fe
 	if (f->retiring_since >= 0)
 		return;
 	log_line(&f->env->log, LOG_WARNING, "refusing writes: %s",
-		 view->replaced ? "another node is the writer" :
+		 view->replaced ? "another node is the primary" :
 		 view->lost	? "quorum is lost" :
-				  "there is no proof of quorum any more");
+				  "quorum was not confirmed in time");
 	f->retiring_since = environment_now();
 	write_fence_lower_score(f);
 	job = server_job_new(&f->env->call, &deadline);
@@ -140,7 +141,7 @@ static void write_fence_stop_writes(struct write_fence *f, const struct write_fe
 	job->server = write_fence_read(f).server;
 	job->ctx.sql = f->ops->take_sql(f->data);
 	if (server_job_start(f->env->loop, job, &f->job))
-		write_fence_kill(f, "no thread could be started");
+		write_fence_kill(f, "cannot start a thread");
 	f->ops->begun(f->data);
 }
 
@@ -149,7 +150,7 @@ void write_fence_step(struct write_fence *f)
 	struct write_fence_view view;
 	long long wait = -1;
 
-	/* A low score that is still unsent no longer applies to a writer. */
+	/* A low score that is still unsent no longer applies to a primary. */
 	if (write_fence_read(f).writes && f->retiring_since < 0)
 		attribute_release(&f->score);
 	view = write_fence_view(f);
@@ -162,7 +163,7 @@ void write_fence_step(struct write_fence *f)
 		(void)write_fence_decide(&view, &wait);
 		break;
 	case WRITE_FENCE_KILL:
-		write_fence_kill(f, "it did not stop writing within retire_timeout");
+		write_fence_kill(f, "writes did not stop within retire_timeout");
 		break;
 	}
 	if (wait >= 0)
@@ -195,15 +196,15 @@ static void write_fence_restarted(struct server_job *job, void *data)
 
 	f->job = NULL;
 	if (job->result)
-		log_line(&f->env->log, LOG_WARNING, "not started again: %s",
+		log_line(&f->env->log, LOG_WARNING, "cannot restart the server: %s",
 			 job->call.fault.reason);
 	else
-		log_line(&f->env->log, LOG_INFO, "the server was started again, as a replica");
+		log_line(&f->env->log, LOG_INFO, "restarted the server as a replica");
 	write_fence_end(f);
 	f->ops->restarted(f->data);
 }
 
-/* Only a server that Pacemaker runs here is started again: the record has its role. */
+/* Restarts the server only if Pacemaker runs it here, as shown by a recorded role. */
 static void write_fence_restart(struct write_fence *f)
 {
 	const struct deadline deadline = deadline_in(WRITE_FENCE_START_MS);
@@ -238,10 +239,10 @@ static void write_fence_recovered(struct server_job *job, void *data)
 
 	f->job = NULL;
 	if (job->result)
-		log_line(&f->env->log, LOG_WARNING, "the server does not come back: %s",
+		log_line(&f->env->log, LOG_WARNING, "cannot recover the server: %s",
 			 job->call.fault.reason);
 	else
-		log_line(&f->env->log, LOG_INFO, "the server is back");
+		log_line(&f->env->log, LOG_INFO, "the server has recovered");
 	f->ops->restarted(f->data);
 }
 

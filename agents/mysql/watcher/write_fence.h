@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The write fence: the watcher ends the writing of its own server when another node may become the
- * writer.
+ * The write fence stops writes on the local server when another node may be promoted.
  *
- * The cluster elects another writer only with quorum, and not before it has formed a ring without
- * this node. So a writer refuses writes when it has no quorum, or no proof of quorum for longer
- * than any ring takes to form (cluster/ring_timing.h), or when another node reports a later epoch.
- * This works also while Pacemaker and corosync hang.
+ * An election requires quorum and a new ring without this node. A primary therefore refuses writes
+ * when it loses quorum, cannot confirm quorum within the time a ring takes to form
+ * (cluster/ring_timing.h), or learns of a later epoch. This works even if Pacemaker and Corosync
+ * hang. After a restart of the cluster stack, the probe may resume writes (reconcile.c).
  *
- * Semi-synchronous replication alone keeps acknowledged commits safe: the others withdraw their
- * acknowledgements before they elect. With the fence, clients do not hang and read no old data, and
- * a commit that no other node has is gone when its client gets its error.
+ * Semi-synchronous replication already protects acknowledged commits, because replicas stop
+ * acknowledging before they vote. The fence keeps clients from hanging or reading stale data, and
+ * discards unreplicated commits whose clients get an error.
  */
 #pragma once
 
@@ -24,29 +23,29 @@ struct blocking_job;
 struct environment;
 struct sql;
 
-/* The decision, of these facts alone. */
+/* The inputs of write_fence_decide(). */
 struct write_fence_view {
 	bool writes;	    /* the server accepts writes */
 	bool watched;	    /* there is a cluster: it had quorum once, or Pacemaker runs here */
 	bool lost;	    /* corosync reports quorate=0, or is gone */
-	bool expired;	    /* there was no proof of quorum for too long */
-	bool replaced;	    /* another node is the writer of a later epoch */
+	bool expired;	    /* quorum has been unconfirmed for too long */
+	bool replaced;	    /* another node is the primary of a later epoch */
 	bool shut;	    /* the server refuses writes, and no commit waits */
-	long long retiring; /* ms since it began to refuse writes; -1: it has not begun */
-	long long bound;    /* ms that this may take */
+	long long retiring; /* ms since fencing started; -1: not started */
+	long long bound;    /* time limit in ms */
 };
 
 enum write_fence_decision {
 	WRITE_FENCE_IDLE,	 /* nothing to do */
-	WRITE_FENCE_STOP_WRITES, /* refuse writes and disconnect clients, or go on with it */
-	WRITE_FENCE_KILL,	 /* SIGKILL, and a start in the role of a replica */
+	WRITE_FENCE_STOP_WRITES, /* start or continue refusing writes and disconnecting clients */
+	WRITE_FENCE_KILL,	 /* kill the server and restart it as a replica */
 };
 
-/* *ret_wait: ms after which time alone may change the decision; -1 when it can't. */
+/* *ret_wait: ms after which time alone may change the decision; -1 when it cannot. */
 enum write_fence_decision write_fence_decide(const struct write_fence_view *view,
 					     long long *ret_wait);
 
-/* What the fence has to know of the other parts. */
+/* Inputs from the watcher's other components. */
 struct write_fence_facts {
 	bool writes, lost, expired; /* as above */
 	pid_t server;		    /* 0: none */
@@ -55,11 +54,11 @@ struct write_fence_facts {
 
 struct write_fence_ops {
 	void (*read)(struct write_fence_facts *facts, void *data);
-	struct sql *(*take_sql)(void *data); /* the kept connection; NULL while a look uses it */
-	void (*begun)(void *data);	     /* the server is made to refuse writes */
-	/* It refuses them. *sql is a connection that may be kept. */
+	struct sql *(*take_sql)(void *data); /* the cached connection; NULL during a poll */
+	void (*begun)(void *data);	     /* fencing has started */
+	/* Writes have stopped. The callback may take ownership of *sql. */
 	void (*stopped)(struct sql **sql, void *data);
-	void (*restarted)(void *data); /* a start of the server has ended, in whichever way */
+	void (*restarted)(void *data); /* a restart has succeeded or failed */
 };
 
 struct write_fence {
@@ -70,9 +69,9 @@ struct write_fence {
 	bool gone;		  /* corosync is gone */
 	bool replaced;		  /* as above */
 	bool killed;		  /* by the fence; the server's death follows */
-	bool fenced;		  /* the writing was ended here, and quorum is not back */
+	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	long long retiring_since; /* milliseconds of deadline_now(); -1: it is not retiring */
-	struct blocking_job *job; /* the one that changes the server */
+	struct blocking_job *job; /* the job that is changing the server */
 	struct attribute score;	  /* the node's promotion score */
 	struct loop_timer timer;  /* for the next decision */
 };
@@ -83,18 +82,18 @@ void write_fence_init(struct write_fence *fence, struct environment *env,
 /* Decides again, after a change that may matter. */
 void write_fence_step(struct write_fence *fence);
 
-/* Signs of cluster/quorum.h. Whether quorum is back after the fence had ended the writing. */
+/* Handles quorum events (cluster/quorum.h). Returns whether quorum returned after fencing. */
 bool write_fence_take_signs(struct write_fence *fence, unsigned signs);
 
-/* The server has died. False when the fence has not killed it; else it is started again. */
+/* Handles a server exit. If the fence killed it, restarts it and returns true. */
 bool write_fence_server_died(struct write_fence *fence);
 
 /*
  * Starts a server that is down, for the agent (roles/recovery.h). It uses the fence's job, so that
- * one job at a time changes the server. 0, also while a job runs; -errno.
+ * one job at a time changes the server. Returns 0, also while a job runs; -errno.
  */
 int write_fence_recover(struct write_fence *fence);
 
-/* Whether a job changes the server. */
+/* Returns whether a job changes the server. */
 bool write_fence_is_busy(const struct write_fence *fence);
 void write_fence_close(struct write_fence *fence);
