@@ -69,7 +69,7 @@ static int spawn_start(const struct spawn_plan *plan, struct spawn *ret_spawn)
 	AUTO_CLOSE int write_end = -1;
 	int pipe_ends[2], r;
 
-	*ret_spawn = (struct spawn){.child = -1, .output = -1, .input = -1};
+	*ret_spawn = (struct spawn){.child = -1, .output = -1};
 	if (pipe2(pipe_ends, O_CLOEXEC) < 0)
 		return -errno;
 	read_end = pipe_ends[0];
@@ -95,46 +95,12 @@ int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
 	return spawn_start(&plan, ret_spawn);
 }
 
-int spawn_begin_fed(const char *const argv[], struct spawn *ret_spawn)
-{
-	struct spawn_plan plan = {.argv = argv, .output = -1};
-	AUTO_CLOSE int read_end = -1;
-	AUTO_CLOSE int write_end = -1;
-	int pipe_ends[2], r;
-
-	if (pipe2(pipe_ends, O_CLOEXEC) < 0)
-		return -errno;
-	read_end = pipe_ends[0];
-	write_end = pipe_ends[1];
-	plan.input = read_end;
-	r = spawn_start(&plan, ret_spawn);
-	if (!r)
-		ret_spawn->input = TAKE_FD(write_end);
-	return r;
-}
-
-int spawn_feed(struct spawn *spawn, const char *text, size_t length)
-{
-	AUTO_CLOSE int input = TAKE_FD(spawn->input);
-	ssize_t n;
-
-	if (length > PIPE_BUF)
-		return -EMSGSIZE;
-	do
-		n = write(input, text, length);
-	while (n < 0 && errno == EINTR);
-	return n < 0 ? -errno : 0;
-}
-
 int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
 		 int *ret_status)
 {
 	AUTO_CLOSE int read_end = spawn->output;
 	AUTO_CLOSE int child = spawn->child;
 	int r = 0;
-
-	if (spawn->input >= 0)
-		(void)close(TAKE_FD(spawn->input));
 
 	if (!spawn_wait(child, read_end, deadline, output)) {
 		r = -ETIMEDOUT;
