@@ -87,3 +87,6 @@ int config_dual_primary_number(const struct mysql_config *config, const char *no
 
 /* The name by which Pacemaker knows this node. */
 void config_own_name(char name[NODE_NAME_MAX]);
+
+/* Returns a hash of the parameters by which the nodes reach each other. */
+long long config_peers_hash(const struct mysql_config *config);

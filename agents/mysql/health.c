@@ -250,7 +250,8 @@ struct role_decision health_decide(const void *config, const void *observation, 
 		return (struct role_decision){.state = ROLE_BROKEN};
 	decision = health_of_role(o, fault);
 	/* A probe and a refresh always compare the stored state with the cluster's. */
-	if (o->occasion != OCCASION_MONITOR || (!o->watched && decision.state != ROLE_BROKEN))
+	if (o->occasion != OCCASION_MONITOR ||
+	    ((!o->watched || o->reload) && decision.state != ROLE_BROKEN))
 		decision.repair = true;
 	decision.repair &= context_is_clustered(&o->ctx);
 	return decision;

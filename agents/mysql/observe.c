@@ -106,6 +106,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 				     deadline_left(&ctx->deadline);
 		return 0;
 	}
+	o->reload = o->watched && call->config && ctx->view.peers_hash != config_peers_hash(config);
 	o->ours = process_is_ours(o->server);
 	o->disk_full = directories_disk_is_full(config);
 	o->stalled = primary_stalled_for(ctx) >= OBSERVE_STALLED_MS;

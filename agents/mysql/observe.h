@@ -27,6 +27,7 @@ struct observation {
 	bool patient;	 /* the server has not answered, but not yet for a whole monitor timeout */
 	bool ours;	 /* the agent has started the server */
 	bool watched;	 /* the watcher answered */
+	bool reload; /* it has old parameters: Pacemaker does not reload an instance found by a probe */
 	bool disk_full;
 	bool table_failed; /* test_table cannot be read; the fault is set */
 	bool stalled;	   /* commits have been waiting for a replica since an earlier monitor */

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/fault.h"
+#include "base/hash.h"
 #include "base/num.h"
 #include "mysql/config.h"
 
@@ -532,4 +533,16 @@ int config_dual_primary_number(const struct mysql_config *config, const char *no
 	    !config_is_dual_primary(&nodes))
 		return 0;
 	return strcmp(nodes.nodes[0].name, node) ? 2 : 1;
+}
+
+long long config_peers_hash(const struct mysql_config *c)
+{
+	const char *const values[] = {c->node_list, c->replication_user, c->replication_passwd,
+				      c->replication_passwd_file};
+	uint64_t hash = HASH_INIT;
+
+	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
+		if (values[i])
+			hash = hash_more(hash, values[i], strlen(values[i]) + 1);
+	return (long long)(hash >> 1);
 }

@@ -13,6 +13,7 @@
 #include "mysql/roles/primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
+#include "mysql/roles/replica.h"
 #include "mysql/roles/standby.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
@@ -88,6 +89,19 @@ static bool reconcile_needs_follow(const struct context *ctx)
 	return !v->semi_replica || (v->applying && !node_names_has(&ctx->ledger.sync, ctx->self));
 }
 
+/* A relay log that did not count when the server started may count now, and withholds its vote. */
+static void reconcile_relay_log(struct context *ctx)
+{
+	const struct fault reason = *ctx->fault;
+	const struct view *v = &ctx->view;
+
+	if (v->settled || !v->has_source || v->applying || v->receiving || v->connecting ||
+	    !ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger))
+		return;
+	if (!replica_drain(ctx) && !proof_publish(ctx))
+		*ctx->fault = reason;
+}
+
 /* Returns -ESTALE if only a restart can repair the replica, or report what the administrator must do. */
 static int reconcile_follow(struct context *ctx)
 {
@@ -95,6 +109,8 @@ static int reconcile_follow(struct context *ctx)
 	const int r = primary && reconcile_needs_follow(ctx) ? standby_join_writer(ctx, primary) :
 							       0;
 
+	if (r == -EAGAIN)
+		reconcile_relay_log(ctx);
 	if (r != -ESTALE)
 		return r == -EEXIST ? -ESTALE : r;
 	if (ctx->view.io_error != VIEW_SOURCE_FATAL || ctx->view.errant ||
@@ -192,7 +208,8 @@ int reconcile_instance(struct call *call, const void *config, void *observation)
 	struct observation *o = observation;
 	int r;
 
-	if (!o->watched && o->occasion == OCCASION_MONITOR && watcher_client_ensure(call))
+	if (o->occasion == OCCASION_MONITOR &&
+	    (o->reload ? watcher_client_renew(call) : !o->watched && watcher_client_ensure(call)))
 		o->watcher_fault = call->fault;
 	call->fault = FAULT_INIT;
 	/* The monitor needs time to observe the result. */

@@ -31,6 +31,12 @@ bool eligibility_may_vote(const struct data_facts *f)
 	       !ledger_counts_on(f->ledger, f->node, f->datadir);
 }
 
+bool eligibility_must_catch_up(const struct data_facts *f, bool rolls_back)
+{
+	return !eligibility_may_vote(f) ||
+	       (rolls_back && ledger_counts_on(f->ledger, f->node, f->datadir));
+}
+
 const char *eligibility_explain(enum data_verdict verdict)
 {
 	static const char *const messages[] = {

@@ -37,5 +37,11 @@ enum data_verdict eligibility_verdict(const struct data_facts *facts);
  */
 bool eligibility_may_vote(const struct data_facts *facts);
 
+/*
+ * Returns whether a node that starts replicating must reach the primary's position before it votes:
+ * it lacks commits that it may have acknowledged, or discards them with its errant transactions.
+ */
+bool eligibility_must_catch_up(const struct data_facts *facts, bool rolls_back);
+
 /* Returns the message for a verdict. */
 const char *eligibility_explain(enum data_verdict verdict);

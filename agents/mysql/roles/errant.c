@@ -288,7 +288,7 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 	return NULL;
 }
 
-/* Saves the tail, and undoes it if it changed data. */
+/* A monitor's timeout must not cut a flashback short, so it leaves data changes to the restart. */
 static int errant_remove(struct context *ctx, const struct errant_home *home,
 			 const struct relay *tail, const char *image)
 {
@@ -297,13 +297,19 @@ static int errant_remove(struct context *ctx, const struct errant_home *home,
 
 	if (!obstacle && tail->maintenance == tail->count)
 		return 0;
+	if (context_is_action(ctx, "monitor"))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
+				 "errant transactions have changed data on this replica: %s to %s",
+				 tail->from, tail->to);
+	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
+		obstacle = "they change data, which requires rejoin=auto";
 	r = errant_save(ctx, home, tail);
 	if (r)
 		return r;
 	return obstacle ? errant_refuse(ctx, obstacle) : errant_undo(ctx, home, tail);
 }
 
-int errant_rollback(struct context *ctx, const struct view *primary, bool flashback)
+int errant_rollback(struct context *ctx, const struct view *primary)
 {
 	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
@@ -323,9 +329,6 @@ int errant_rollback(struct context *ctx, const struct view *primary, bool flashb
 		r = relay_read_tail(&tail, &home.logs, &primary->binlog_state, ctx->fault);
 	if (!r && (!tail.undrained || tail.count < (uint64_t)ctx->view.errant))
 		r = errant_refuse(ctx, "they were purged from the binary log");
-	if (!r && !flashback && tail.maintenance < tail.count)
-		r = errant_refuse(ctx,
-				  "they change data, which requires rejoin=auto and a restart");
 	if (!r)
 		r = errant_remove(ctx, &home, &tail, rows_get(&rows, 0, "image"));
 	if (!r)

@@ -9,8 +9,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct binlog_state;
 struct context;
 struct view;
@@ -23,7 +21,7 @@ int errant_keep(struct context *ctx, const struct binlog_state *theirs);
 
 /*
  * Removes the transactions that the primary lacks from the history of the running, read-only server.
- * Maintenance statements are dropped. With flashback, row changes are saved and undone too. Returns 0,
+ * Maintenance statements are dropped. Data changes are saved, and undone with rejoin=auto. Returns 0,
  * or -errno with the fault set; after -ESTALE (they cannot be removed) the server is unchanged.
  */
-int errant_rollback(struct context *ctx, const struct view *primary, bool flashback);
+int errant_rollback(struct context *ctx, const struct view *primary);

@@ -135,29 +135,23 @@ static bool follow_has_errant(const struct context *ctx, const struct view *thei
 	return !context_is_dual_primary(ctx) && view_has_errant(&ctx->view, theirs);
 }
 
-/* A flashback must not be cut short by a monitor's timeout; the restart that follows runs it. */
 static int follow_remove_errant(struct context *ctx, const struct view *theirs)
 {
-	const bool flashback = ctx->config->rejoin == REJOIN_AUTO &&
-			       !context_is_action(ctx, "monitor");
-
 	if (ctx->config->rejoin == REJOIN_MANUAL)
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, -ESTALE,
 			"cannot replicate from %s: this server has errant transactions, and rejoin=manual",
 			ctx->ledger.writer);
 	return ctx->dialect->gtid == GTID_MYSQL ? errant_mysql_forget(ctx, theirs) :
-						  errant_rollback(ctx, theirs, flashback);
+						  errant_rollback(ctx, theirs);
 }
 
-/*
- * Makes the watermark demand the primary's position if this server is incomplete or is about to
- * discard anything, so that it does not vote before it has caught up.
- */
+/* Removes errant transactions, and sets the position from which the data count as complete. */
 static int follow_verify_history(struct context *ctx, const struct view *theirs)
 {
 	const bool verified = proof_verdict(ctx) == DATA_VERIFIED;
 	const bool errant = follow_has_errant(ctx, theirs);
+	const bool catches_up = proof_must_catch_up(ctx, errant);
 	int r = 0;
 
 	if (errant && verified && ctx->state.state == STATE_FOLLOWING && ctx->view.has_source &&
@@ -171,7 +165,7 @@ static int follow_verify_history(struct context *ctx, const struct view *theirs)
 		if (!r)
 			r = follow_remove_errant(ctx, theirs);
 	}
-	return r ? r : proof_reset(ctx, verified && !errant ? &ctx->view : theirs, theirs);
+	return r ? r : proof_reset(ctx, catches_up ? theirs : &ctx->view, theirs);
 }
 
 /*
@@ -198,7 +192,9 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 		(void)poll(NULL, 0, FOLLOW_ADMIT_POLL_MS);
 		r = context_read_ledger(ctx);
 	}
-	return r || ctx->ledger.epoch == epoch ? r : -EAGAIN;
+	if (r || ctx->ledger.epoch == epoch)
+		return r;
+	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "the primary has just changed");
 }
 
 /* The primary is queried after replication has stopped, or its newest commits would seem errant. */

@@ -187,13 +187,43 @@ static int origin_refuse(struct context *ctx, const char *other)
 		other);
 }
 
+/*
+ * A restored backup knows only its last transaction. It takes the earlier history from the primary, or
+ * it would later, as the primary, mistake older copies of the same data for foreign ones.
+ */
+static int origin_inherit_history(struct context *ctx, const struct binlog_state *primary)
+{
+	AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
+	struct binlog_state *history = &ctx->view.binlog_state;
+	AUTO_BUF struct buf text = BUF_INIT;
+	int r = 0;
+
+	origin_add_backup_position(ctx, &backup);
+	/* Anything beyond the backup would be in a binary log that must not be reset. */
+	if (!backup.count || !primary->count ||
+	    gtid_compare(&backup, &ctx->view.executed) != GTID_EQUAL)
+		return 0;
+	for (size_t i = 0; i < primary->count; i++)
+		for (size_t k = 0; !r && k < backup.count; k++)
+			if (primary->ends[i].domain == backup.ranges[k].domain &&
+			    primary->ends[i].sequence < backup.ranges[k].to)
+				r = binlog_state_put(history, &primary->ends[i]);
+	binlog_state_print_common(history, history, &text);
+	if (r || buf_error(&text))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	r = context_execute(ctx, "RESET MASTER");
+	return r ? r : context_execute(ctx, "SET GLOBAL gtid_binlog_state='%s'", text.data);
+}
+
 int origin_meets(struct context *ctx, const struct config_node *writer, const struct view *theirs)
 {
 	const bool known = ctx->dialect->gtid == GTID_MARIADB ?
 				   origin_knows(&theirs->binlog_state, &ctx->view.executed) :
 				   !view_has_errant(&ctx->view, theirs);
 
-	return known || context_is_dual_primary(ctx) ? 0 : origin_refuse(ctx, writer->name);
+	if (known)
+		return origin_inherit_history(ctx, &theirs->binlog_state);
+	return context_is_dual_primary(ctx) ? 0 : origin_refuse(ctx, writer->name);
 }
 
 int origin_refuse_empty(struct context *ctx, const char *writer)

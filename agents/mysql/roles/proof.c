@@ -56,16 +56,24 @@ bool proof_may_vote(const struct context *ctx)
 	return eligibility_may_vote(&facts);
 }
 
+bool proof_must_catch_up(const struct context *ctx, bool rolls_back)
+{
+	const struct data_facts facts = proof_facts(ctx);
+
+	return eligibility_must_catch_up(&facts, rolls_back);
+}
+
 int proof_require(struct context *ctx)
 {
 	const enum data_verdict verdict = proof_verdict(ctx);
 
 	if (verdict == DATA_VERIFIED)
 		return 0;
-	return fault_set(
-		ctx->fault, FAULT_GENERIC, -EPERM,
-		"cannot promote %s: %s. Start the other nodes, or see quorate-mysql force-election",
-		ctx->self, eligibility_explain(verdict));
+	return fault_set(ctx->fault, FAULT_GENERIC, -EPERM, "cannot promote %s: %s%s", ctx->self,
+			 eligibility_explain(verdict),
+			 verdict == DATA_ERRANT ?
+				 "" :
+				 "; start the other nodes, or see quorate-mysql force-election");
 }
 
 /* Stores the mark with these positions; a NULL durable keeps the previous durable position. */

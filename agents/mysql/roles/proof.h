@@ -14,6 +14,7 @@ struct view;
 
 enum data_verdict proof_verdict(const struct context *ctx);
 bool proof_may_vote(const struct context *ctx);
+bool proof_must_catch_up(const struct context *ctx, bool rolls_back);
 
 /* Returns the number of transactions that were written on this replica. */
 long long proof_errant(const struct context *ctx);

@@ -184,8 +184,8 @@ static int standby_read_ledger(struct context *ctx)
 		return r;
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -EEXIST,
-		"cannot start: %s is from epoch %lld, later than the epoch %lld of the cluster. If it was copied from another cluster, remove its " NODE_STATE_FILE,
-		ctx->config->datadir, ctx->state.ledger.epoch, ctx->ledger.epoch);
+		"cannot start: datadir is from epoch %lld, the cluster is at %lld; if it is from another cluster, remove its quorate.state",
+		ctx->state.ledger.epoch, ctx->ledger.epoch);
 }
 
 static int standby_join_cluster(struct context *ctx)
@@ -194,6 +194,9 @@ static int standby_join_cluster(struct context *ctx)
 
 	if (!r && !ctx->state.ledger.epoch)
 		r = origin_declare(ctx);
+	if (!r &&
+	    !ctx->ledger.epoch) /* it can then vote even if it never reaches the first primary */
+		r = proof_reset(ctx, &ctx->view, &ctx->view);
 	return r ? r : standby_follow_or_wait(ctx);
 }
 

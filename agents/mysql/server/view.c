@@ -266,7 +266,9 @@ bool view_has_errant(const struct view *replica, const struct view *primary)
 
 	if (replica->executed.flavour == GTID_MYSQL)
 		return view_find_errant(replica, primary, &errant) || errant.count;
-	return !view_contains(primary, &replica->executed) ||
+	/* A restored former primary reuses its own GTIDs, so only its position shows a local write. */
+	return (replica->errant && !replica->applying) ||
+	       !view_contains(primary, &replica->executed) ||
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
 }
 

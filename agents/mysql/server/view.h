@@ -52,10 +52,11 @@ struct view {
 	bool conflict;			  /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
-	bool outdated;	 /* another node reports a different replication state */
-	bool no_primary; /* the node that the state names as primary accepts no writes */
-	bool blocked;	 /* the applier has a backlog and makes no progress */
-	char copy[256];	 /* why the last attempt at a full copy failed */
+	long long peers_hash; /* config_peers_hash() of its parameters */
+	bool outdated;	      /* another node reports a different replication state */
+	bool no_primary;      /* the node that the state names as primary accepts no writes */
+	bool blocked;	      /* the applier has a backlog and makes no progress */
+	char copy[256];	      /* why the last attempt at a full copy failed */
 };
 
 /*

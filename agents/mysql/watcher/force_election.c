@@ -131,7 +131,7 @@ static void force_election_explain(const char *instance, const struct ledger *le
 	printf("If you can start a missing node, do that instead: no data will be lost.\n"
 	       "Otherwise the election continues with the data of %s.\n"
 	       "Acknowledged commits that exist only on a missing node will be LOST.\n"
-	       "If that node returns, it saves them in quorate.errant-TIME.sql before it rejoins.\n"
+	       "If that node returns, it saves them in quorate.errant-TIME.* before it rejoins.\n"
 	       "Type " FORCE_ELECTION_WORD " to continue: ",
 	       next->writer);
 	(void)fflush(stdout);

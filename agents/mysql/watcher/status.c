@@ -28,11 +28,13 @@ static uint64_t status_errant(const struct status *s, const struct peer_entry *e
 	return count > (uint64_t)entry->report.errant ? count : (uint64_t)entry->report.errant;
 }
 
+/* Without a primary, this is the set as the local node has stored it. */
 static const struct node_names *status_sync(const struct status *s)
 {
 	const struct peer_entry *writer = peer_reports_writer(s->reports);
+	const struct peer_entry *entry = writer ? writer : peer_reports_find(s->reports, s->self);
 
-	return writer ? &writer->report.sync : NULL;
+	return entry ? &entry->report.sync : NULL;
 }
 
 static void status_position(const struct peer_report *report, struct buf *text)

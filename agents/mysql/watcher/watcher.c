@@ -91,6 +91,7 @@ static void watcher_annotate(void *data)
 	struct server_monitor *m = &w->monitor;
 
 	situation_annotate(m, &w->link.reports);
+	m->view.peers_hash = config_peers_hash(w->env.call.config);
 	m->headroom.wanted = situation_is_unsettled(m, &w->link.reports);
 	(void)snprintf(m->view.copy, sizeof(m->view.copy), "%s", copy_jobs_error(w->copies));
 }
