@@ -12,6 +12,7 @@
 #include "base/attr.h"
 #include "mysql/ledger/node_state.h"
 #include "mysql/ledger/peer_report.h"
+#include "mysql/ledger/store.h"
 #include "mysql/server/view_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -34,7 +35,7 @@ static void try_report(const uint8_t *data, size_t size, enum gtid_flavour flavo
 	demand(!peer_report_parse(&again, text.data, text.length));
 	peer_report_print(&again, &second);
 	demand(!strcmp(text.data, second.data));
-	demand(!(report.vote.frozen && state_traits(report.state)->acknowledges));
+	demand(!(report.vote.frozen && report.state == STATE_FOLLOWING));
 }
 
 static void try_question(const uint8_t *data, size_t size)
@@ -47,6 +48,21 @@ static void try_question(const uint8_t *data, size_t size)
 	peer_question_print(&question, &text);
 	demand(!peer_question_parse(&again, text.data, text.length));
 	demand(again.node == question.node && again.number == question.number);
+}
+
+static void try_versioned(const char *text)
+{
+	AUTO_BUF struct buf printed = BUF_INIT, second = BUF_INIT;
+	struct ledger_copies copies = {.primary = NULL};
+	AUTO_FREE char *output = strdup(text);
+	struct ledger again;
+
+	ledger_store_parse(output, &copies, ledger_copies_add_announced);
+	(void)ledger_parse_full(&copies.announced, text);
+	ledger_print_full(&copies.announced, &printed);
+	demand(!ledger_parse_full(&again, printed.data));
+	ledger_print_full(&again, &second);
+	demand(!strcmp(printed.data, second.data));
 }
 
 static void try_view(const char *text)
@@ -76,6 +92,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!text)
 		return 0;
 	try_view(text);
+	try_versioned(text);
 	if (!ledger_parse(&ledger, text)) {
 		ledger_print(&ledger, &printed);
 		demand(!strcmp(printed.data, text) || ledger.epoch >= 0);

@@ -1,74 +1,113 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The world of the model check: nodes with their histories, and the events that can happen to a
- * node, decided by the agent's own state machine, ledger and election.
+ * The simulated cluster of the model check. The simulation supplies servers, disks and Pacemaker. The
+ * decisions are the agent's: ledger_resolve(), sync_plan_make(), eligibility_verdict(),
+ * election_decide(), and the comparisons of server/view.h.
  *
- * The events assume what Pacemaker promises: it promotes where there is quorum, and only when the
- * old writer was demoted, fenced or found dead, or is cut off from all others (fencing has not come
- * yet, or never comes). The watcher of a writer that is cut off ends its writing at any later time:
- * before the return of its link, after it, or without one. A receiver goes on with a writer that is
- * elected again, and the agent on its node may learn of that late or never. Commits are numbers,
- * and a history is a list of them. Its position is that of a MariaDB domain, so two histories of
- * one length by different servers are a divergence.
+ * Pacemaker promotes only with quorum, and only after the previous primary was demoted, has died or is
+ * cut off. The watcher of a primary that is cut off stops its writes at some later time. A receiver
+ * reconnects to a re-elected primary without the agent. Positions are those of one MariaDB domain.
  */
 #pragma once
 
 #include <stdbool.h>
 
-#include "mysql/ledger/election.h"
+#include "mysql/ledger/eligibility.h"
+#include "mysql/ledger/ledger.h"
 #include "mysql/ledger/state_machine.h"
+#include "mysql/server/view.h"
 
 #define NODES_MAX 4
 #define HISTORY_MAX 600
 
 struct history {
 	struct {
-		int id, server;
+		short id, server;
 	} commits[HISTORY_MAX];
 	int length;
+};
+
+struct datadir {
+	struct history received; /* applied, or in the relay log */
+	int applied;
+	int local;	     /* transactions written on the replica; they stop its applier */
+	int unacked_from;    /* a primary's first unacknowledged commit; -1 on other nodes */
+	int source;	     /* -1: none */
+	int files;	     /* changes when the directory is copied */
+	struct ledger known; /* quorate.state */
+};
+
+struct mark {
+	bool set;
+	long long epoch;
+	int files; /* 0 after a clean stop */
+	char position[32];
 };
 
 struct node {
 	char name[16];
 	enum server_state state;
-	struct history received; /* applied, and in the relay log */
-	int applied;		 /* of received */
-	long long epoch;	 /* of the writer that it follows or was, as far as it knows */
-	struct ledger known;	 /* the ledger of that epoch */
-	int source;		 /* its source, also if that was elected again */
-	bool waits;		 /* a writer that waits for acknowledgements */
-	bool acknowledges, partial, cut_off;
-	bool killed;	  /* by its own watcher, which starts it again as a replaced one */
-	bool gone;	  /* lost for good */
-	int unacked_from; /* a writer's commits from here on are not acknowledged */
+	struct datadir data, backup;
+	struct mark mark;
+	struct ledger stored, announced;
+	bool waits, acknowledges, settled;
+	bool relay_hidden; /* the server has restarted, and its relay log was not replayed */
+	bool cut_off, off;
+	bool gone; /* permanently lost */
+};
+
+/* How often the interesting cases occurred, so that a walk that avoids them fails. */
+struct world_counts {
+	long long acked, promotions, refusals, rollbacks, truncations, fenced, killed, returned;
+	long long releases, stale_reads, cold_promotions, unverified, local_writes, recoveries;
 };
 
 struct world {
 	struct node nodes[NODES_MAX];
-	int count, next_id, acked_count;
+	struct node_names names;
+	int count, next_id, acked_count, next_files;
 	int acked[HISTORY_MAX];
-	struct ledger ledger;
+	struct ledger latest; /* for the checks only */
+	struct ledger option, saved_option;
 	unsigned seed;
-	long long rests, cut;
-	long long promotions, refusals, walks_acked, divergences, shut, killed, returned;
+	struct world_counts counts;
 };
 
+void world_init(struct world *w, int nodes, unsigned seed);
 unsigned world_random(struct world *w, unsigned below);
-bool history_has(const struct history *h, int id);
 
-/* Of the latest epoch; NULL without one. */
-struct node *world_writer(struct world *w);
+/* Returns the primary of the latest epoch, or NULL. */
+struct node *world_primary(struct world *w);
+bool world_is_quorate(const struct world *w, const struct node *n);
 
+bool history_has_prefix(const struct history *history, const struct history *prefix, int length);
+void history_position(const struct history *history, int length, char text[32]);
+bool node_reaches(const struct node *a, const struct node *b);
+bool node_receives(const struct world *w, const struct node *n);
+void node_acknowledge(struct world *w, struct node *primary, int up_to);
+
+/* What the agent would get from that server. */
+void node_view(const struct world *w, const struct node *n, struct view *view);
+
+/* Servers, the network and administrators (mysql-world.c). */
 void event_commit(struct world *w, struct node *n);
 void event_deliver(struct world *w, struct node *n);
 void event_apply(struct world *w, struct node *n);
 void event_crash(struct world *w, struct node *n);
-void event_fence(struct world *w, struct node *n);
+void event_cut(struct world *w, struct node *n);
+void event_power_off(struct world *w, struct node *n);
+void event_roll_back_cib(struct world *w, struct node *n);
+void event_edit_cib(struct world *w, struct node *n);
+void event_replace_data(struct world *w, struct node *n);
+void event_local_write(struct world *w, struct node *n);
+
+/* The agent's actions (mysql-world-agent.c). */
 void event_start(struct world *w, struct node *n);
+void event_stop(struct world *w, struct node *n);
+void event_refresh(struct world *w, struct node *n);
 void event_freeze(struct world *w, struct node *n);
 void event_follow(struct world *w, struct node *n);
-void event_promote(struct world *w, struct node *c);
+void event_promote(struct world *w, struct node *n);
 void event_demote(struct world *w, struct node *n);
-void event_decide(struct world *w, struct node *n);
-void event_wait(struct world *w, struct node *n);
-void event_cut(struct world *w, struct node *n);
+void event_fence(struct world *w, struct node *n);
+void event_reconcile(struct world *w, struct node *n);

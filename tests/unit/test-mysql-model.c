@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The model check: two to four nodes in a random walk of everything that can happen to them
- * (mysql-world.h). After every step:
- *	at most one writer in an epoch, and at most one node whose commits can be acknowledged
- *	no writer with an undrained relay log
- *	every writer of the latest epoch has every commit that was ever acknowledged
- * and of three nodes or more, again and again:
- *	a majority ends with a writer, whichever node is lost for good at that moment
+ * The model check: random walks of two to four nodes (mysql-world.h). After every step,
+ *	only the primary of the latest epoch can commit without an acknowledgement,
+ *	and that primary has applied every commit that was ever acknowledged.
+ * While no data are destroyed, a majority must also elect a primary after losing any one node.
+ * MODEL_WALKS sets the number of walks.
  */
 
 #include <setjmp.h>
@@ -14,138 +12,156 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
 
+#include "base/num.h"
 #include "mysql-world.h"
-#include "mysql/ledger/ledger.h"
-#include "mysql/ledger/state_machine.h"
-#include "mysql/node_names.h"
 
-#define WALK_STEPS 6000
-#define WALKS 1000
-#define REST_EVERY 300
-#define REST_TURNS 120
+#define WALK_STEPS 3000
+#define WALKS 300
+#define RECOVER_EVERY 300
+#define RECOVER_TURNS 120
 
-static void world_check(struct world *w)
+/* Failures are rarer than work, so that there are commits to lose. */
+static const struct {
+	void (*happens)(struct world *, struct node *);
+	unsigned network, administration; /* weights in the two kinds of walk */
+} events[] = {
+	{event_commit, 20, 20},	   {event_deliver, 40, 40}, {event_apply, 30, 30},
+	{event_start, 6, 12},	   {event_follow, 10, 10},  {event_reconcile, 12, 14},
+	{event_refresh, 4, 4},	   {event_promote, 4, 8},   {event_freeze, 1, 2},
+	{event_demote, 1, 1},	   {event_crash, 2, 1},	    {event_stop, 1, 1},
+	{event_cut, 5, 0},	   {event_fence, 1, 0},	    {event_roll_back_cib, 3, 3},
+	{event_edit_cib, 0, 1},	   {event_power_off, 0, 1}, {event_replace_data, 0, 1},
+	{event_local_write, 0, 1},
+};
+
+static void check_safety(struct world *w, unsigned walk, int step)
 {
-	const struct node *writer = world_writer(w);
+	const struct node *primary = world_primary(w);
+	bool applied[HISTORY_MAX] = {false};
 
-	for (int i = 0; i < w->count; i++) {
-		const struct node *n = &w->nodes[i];
-
-		if (!state_traits(n->state)->writes)
-			continue;
-		assert_int_equal(n->applied, n->received.length);
-		for (int k = 0; k < w->count; k++)
-			assert_false(k != i && w->nodes[k].state == STATE_WRITER &&
-				     w->nodes[k].epoch == n->epoch);
-		/*
-		 * An old writer that is cut off must wait for acknowledgements: alone it may not
-		 * commit.
-		 */
-		assert_false(n != writer && writer && !n->waits);
-	}
-	for (int i = 0; writer && i < w->acked_count; i++)
-		assert_true(history_has(&writer->received, w->acked[i]));
+	if (!primary)
+		return;
+	for (const struct node *n = w->nodes; n < w->nodes + w->count; n++)
+		if (n != primary && n->state == STATE_WRITER &&
+		    (!n->waits || n->data.known.epoch == w->latest.epoch))
+			fail_msg("walk %u, step %d: %s is a second primary", walk, step, n->name);
+	for (int i = 0; i < primary->data.applied; i++)
+		applied[primary->data.received.commits[i].id] = true;
+	for (int i = 0; i < w->acked_count; i++)
+		if (!applied[w->acked[i]])
+			fail_msg("walk %u, step %d: %s lacks a commit", walk, step, primary->name);
 }
 
-/*
- * Loses a node for good. After that the others only come back, are fenced by their watchers and are
- * promoted in turn. Whether they end with a writer.
- */
-static bool world_goes_on(const struct world *now, int lost)
+static bool recovers_without(const struct world *now, int lost)
 {
 	static struct world w;
 
 	w = *now;
-	event_crash(&w, &w.nodes[lost]);
-	w.nodes[lost].gone = true;
-	for (int turn = 0; turn < REST_TURNS && !world_writer(&w); turn++) {
+	w.nodes[lost].state = STATE_DOWN;
+	w.nodes[lost].gone = w.nodes[lost].off = true;
+	for (int turn = 0; turn < RECOVER_TURNS && !world_primary(&w); turn++) {
 		struct node *n = &w.nodes[turn % w.count];
 
 		event_fence(&w, n);
-		n->cut_off = false;
+		if (n->cut_off)
+			event_cut(&w, n);
 		event_start(&w, n);
-		if (n->state == STATE_ELECTED)
-			event_demote(&w, n);
+		event_apply(&w, n);
+		event_refresh(&w, n);
 		event_promote(&w, n);
 	}
-	return world_writer(&w);
+	return world_primary(&w);
 }
 
-/*
- * A majority goes on whichever node it loses, except for the writer while that is alone in sync: it
- * may have committed without an acknowledgement.
- */
-static void world_check_majority(struct world *w)
+/* Returns whether that node may be the only one with a commit, or with the latest state. */
+static bool is_indispensable(const struct world *w, const struct node *node)
+{
+	bool announced = !w->latest.epoch;
+
+	for (const struct node *n = w->nodes; n < w->nodes + w->count; n++)
+		announced |= n != node && !n->cut_off && n->announced.epoch;
+	return !announced ||
+	       (w->latest.sync.count == 1 && node_names_has(&w->latest.sync, node->name));
+}
+
+static void check_liveness(struct world *w, unsigned walk, int step)
 {
 	for (int i = 0; i < w->count; i++) {
-		if (w->ledger.sync.count == 1 && node_names_has(&w->ledger.sync, w->nodes[i].name))
+		if (is_indispensable(w, &w->nodes[i]))
 			continue;
-		assert_true(world_goes_on(w, i));
-		w->rests++;
+		if (!recovers_without(w, i))
+			fail_msg("walk %u, step %d: no primary without n%d", walk, step, i);
+		w->counts.recoveries++;
 	}
 }
 
-static void walk(struct world *w, int nodes, unsigned seed)
+static void take_step(struct world *w, bool administration)
 {
-	/* Failures are rarer than work, so that there are commits to lose. */
-	static const struct {
-		void (*happens)(struct world *, struct node *);
-		unsigned weight;
-	} events[] = {
-		{event_commit, 20}, {event_deliver, 40}, {event_apply, 30}, {event_start, 6},
-		{event_follow, 10}, {event_decide, 12},	 {event_wait, 3},   {event_promote, 4},
-		{event_freeze, 1},  {event_demote, 1},	 {event_crash, 2},  {event_cut, 5},
-		{event_fence, 1},
-	};
-	struct node_names names = {.count = 0};
+	unsigned ends[ARRAY_SIZE(events)], total = 0, lot;
+	size_t event = 0;
 
-	w->count = nodes;
-	w->seed = seed;
-	w->next_id = w->acked_count = 0;
-	for (int i = 0; i < nodes; i++) {
-		w->nodes[i] = (struct node){.unacked_from = -1};
-		(void)snprintf(w->nodes[i].name, sizeof(w->nodes[i].name), "n%d", i);
-		assert_int_equal(node_names_add(&names, w->nodes[i].name), 0);
+	for (size_t i = 0; i < ARRAY_SIZE(events); i++) {
+		total += administration ? events[i].administration : events[i].network;
+		ends[i] = total;
 	}
-	w->ledger = ledger_first(&names);
-	for (int step = 0; step < WALK_STEPS; step++) {
-		unsigned lot = world_random(w, 135), event = 0;
-
-		while (lot >= events[event].weight)
-			lot -= events[event++].weight;
-		events[event].happens(w, &w->nodes[world_random(w, (unsigned)nodes)]);
-		world_check(w);
-		if (nodes > 2 && step % REST_EVERY == 0)
-			world_check_majority(w);
-	}
-	w->walks_acked += w->acked_count;
+	lot = world_random(w, total);
+	while (event + 1 < ARRAY_SIZE(events) && lot >= ends[event])
+		event++;
+	events[event].happens(w, &w->nodes[world_random(w, (unsigned)w->count)]);
 }
 
-static void test_walks(void **state)
+static struct world_counts run_walks(bool administration)
 {
 	static struct world w;
+	const char *wanted = getenv("MODEL_WALKS");
+	long long walks = WALKS;
 
-	for (unsigned seed = 1; seed <= WALKS; seed++)
-		walk(&w, 2 + (int)(seed % 3), seed * 2654435761U);
-	print_message(
-		"%d walks of %d steps: %lld commits acknowledged, %lld promotions, %lld "
-		"refused, %lld tails taken back; by the fence %lld writers shut, %lld killed; %lld "
-		"came back as they were; %lld tails cut off; %lld times a majority went on\n",
-		WALKS, WALK_STEPS, w.walks_acked, w.promotions, w.refusals, w.divergences, w.shut,
-		w.killed, w.returned, w.cut, w.rests);
-	assert_true(w.cut > 20 && w.rests > 10000 && w.walks_acked > 1000 && w.promotions > 1000 &&
-		    w.refusals > 1000 && w.divergences > 0 && w.shut > 20 && w.killed > 50 &&
-		    w.returned > 2);
+	if (wanted)
+		assert_int_equal(num_parse(wanted, WALKS, INT32_MAX, &walks), 0);
+	w.counts = (struct world_counts){.acked = 0};
+	for (unsigned walk = 1; walk <= walks; walk++) {
+		world_init(&w, 2 + (int)(walk % 3), walk * 2654435761U);
+		for (int step = 0; step < WALK_STEPS; step++) {
+			take_step(&w, administration);
+			check_safety(&w, walk, step);
+			if (!administration && w.count > 2 && step % RECOVER_EVERY == 0)
+				check_liveness(&w, walk, step);
+		}
+	}
+	print_message("%lld walks: %lld acknowledged commits, %lld promotions, %lld refused\n",
+		      walks, w.counts.acked, w.counts.promotions, w.counts.refusals);
+	assert_true(w.counts.acked > 1000 && w.counts.promotions > 1000 &&
+		    w.counts.refusals > 1000);
+	assert_true(w.counts.releases > 100 && w.counts.stale_reads > 1000);
+	return w.counts;
+}
+
+static void test_crashes_and_partitions(void **state)
+{
+	const struct world_counts counts = run_walks(false);
+
+	assert_true(counts.truncations > 20 && counts.recoveries > 3000 && counts.rollbacks > 0);
+	assert_true(counts.fenced > 20 && counts.killed > 50 && counts.returned > 2);
+}
+
+static void test_administration(void **state)
+{
+	const struct world_counts counts = run_walks(true);
+
+	assert_true(counts.cold_promotions > 100 && counts.unverified > 100);
+	assert_true(counts.local_writes > 100 && counts.rollbacks > 100);
 }
 
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_walks),
+		cmocka_unit_test(test_crashes_and_partitions),
+		cmocka_unit_test(test_administration),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

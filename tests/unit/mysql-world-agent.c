@@ -1,0 +1,395 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* The agent's actions in the simulated cluster: the steps of roles/, around the real decisions. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "base/fault.h"
+#include "mysql-world.h"
+#include "mysql/ledger/election.h"
+#include "mysql/ledger/resolve.h"
+#include "mysql/ledger/sync_plan.h"
+
+static bool agent_answers(const struct node *asking, const struct node *n)
+{
+	return n->state != STATE_DOWN && node_reaches(asking, n);
+}
+
+static struct ledger agent_read_ledger(struct world *w, struct node *n)
+{
+	struct ledger_copies copies = {
+		.option = w->option, .datadir = n->data.known, .configured = w->names};
+	struct ledger ledger;
+
+	if (n->state == STATE_WRITER && n->stored.epoch == n->data.known.epoch)
+		copies.primary = n->name;
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
+		if (node_reaches(n, o) && o->announced.epoch)
+			ledger_copies_add_announced(&copies, o->name, &o->announced);
+		if (agent_answers(n, o))
+			ledger_copies_add_stored(&copies, o->name, &o->stored);
+	}
+	ledger = ledger_resolve(&copies);
+	w->counts.stale_reads += !ledger_same(&w->option, &w->latest);
+	/*
+	 * The documented limit: after a restart of the whole cluster, a majority whose stored copies
+	 * equal a rolled-back option cannot know better.
+	 */
+	if (w->count > 2 && ledger.trust == LEDGER_AGREED && !ledger_same(&w->option, &w->latest))
+		ledger.trust = LEDGER_DOUBTFUL;
+	if (ledger_is_storable(&ledger))
+		n->stored = ledger;
+	return ledger;
+}
+
+static void agent_write_ledger(struct world *w, struct node *n, const struct ledger *next)
+{
+	const bool first = !w->latest.epoch;
+
+	n->stored = *next;
+	n->stored.revision++;
+	n->stored.superseded = false;
+	n->stored.trust = LEDGER_CURRENT;
+	n->data.known = n->stored;
+	for (struct node *o = w->nodes; o < w->nodes + w->count; o++) {
+		if (node_reaches(n, o))
+			o->announced = n->stored;
+		if (first) /* a node that has never run in the cluster is the subject of roles/origin.h */
+			o->stored = n->stored;
+	}
+	if (n->cut_off)
+		return;
+	assert_true(n->stored.epoch >= w->latest.epoch);
+	w->option = w->latest = n->stored;
+	w->option.revision = 0;
+	*w->option.floor = '\0';
+}
+
+static struct data_facts agent_facts(const struct world *w, const struct node *n,
+				     const struct ledger *ledger)
+{
+	AUTO_VIEW struct view view;
+
+	node_view(w, n, &view);
+	return (struct data_facts){.node = n->name,
+				   .ledger = ledger,
+				   .datadir = &n->data.known,
+				   .marked = n->mark.set,
+				   .mark_epoch = n->mark.epoch,
+				   .same_files = !n->mark.files || n->mark.files == n->data.files,
+				   .contains_mark = view_contains_text(&view, n->mark.position),
+				   .errant = view.errant > 0};
+}
+
+static bool agent_is_verified(const struct world *w, const struct node *n,
+			      const struct ledger *ledger)
+{
+	const struct data_facts facts = agent_facts(w, n, ledger);
+
+	return eligibility_verdict(&facts) == DATA_VERIFIED;
+}
+
+static void agent_publish(struct world *w, struct node *n, const struct ledger *ledger)
+{
+	const struct data_facts facts = agent_facts(w, n, ledger);
+
+	n->settled = eligibility_may_vote(&facts);
+	w->counts.unverified += !n->settled;
+}
+
+static void agent_mark(struct node *n, long long epoch, const struct history *history, int length)
+{
+	n->mark = (struct mark){.set = true, .epoch = epoch, .files = n->data.files};
+	history_position(history, length, n->mark.position);
+}
+
+/* Returns false if errant transactions keep the relay log from being applied. */
+static bool agent_drain(struct node *n)
+{
+	if (n->data.local)
+		return false;
+	n->data.applied = n->data.received.length;
+	n->relay_hidden = false;
+	return true;
+}
+
+/* Crash recovery in the role of a replica may cut off a little more than what was unacknowledged. */
+void event_start(struct world *w, struct node *n)
+{
+	struct datadir *d = &n->data;
+	struct ledger ledger;
+
+	n->off = n->gone;
+	if (n->gone || n->state != STATE_DOWN || n->cut_off)
+		return;
+	n->state = STATE_DETACHED;
+	n->relay_hidden = true;
+	n->settled = n->acknowledges = false;
+	ledger = agent_read_ledger(w, n);
+	if (d->known.epoch > ledger.epoch) {
+		n->state = STATE_DOWN;
+		return;
+	}
+	if (d->unacked_from >= 0 && !strcmp(d->known.writer, n->name) &&
+	    ledger_is_storable(&ledger) && d->known.epoch < ledger.epoch &&
+	    strcmp(ledger.writer, n->name)) {
+		const int kept = d->unacked_from - (int)world_random(w, 3);
+
+		d->applied = d->received.length = kept < 0 ? 0 : kept;
+		w->counts.truncations++;
+	}
+	d->unacked_from = -1;
+	if (!ledger_counts_on(&ledger, n->name, &d->known) || agent_drain(n))
+		agent_publish(w, n, &ledger);
+}
+
+void event_stop(struct world *w, struct node *n)
+{
+	const struct node *primary = world_primary(w);
+	const struct datadir *d = &n->data;
+
+	if (n->state == STATE_DOWN || n->state == STATE_WRITER)
+		return;
+	if (n->settled && d->known.epoch && agent_is_verified(w, n, &n->stored)) {
+		agent_mark(n, d->known.epoch, &d->received,
+			   n->relay_hidden ? d->applied : d->received.length);
+		n->mark.files = 0;
+	}
+	n->stored.superseded |= primary && node_reaches(n, primary) &&
+				!strcmp(n->stored.writer, primary->name);
+	n->state = STATE_DOWN;
+}
+
+void event_refresh(struct world *w, struct node *n)
+{
+	struct ledger ledger;
+
+	if (n->state == STATE_DOWN)
+		return;
+	ledger = agent_read_ledger(w, n);
+	if (!n->settled && n->relay_hidden && ledger_counts_on(&ledger, n->name, &n->data.known))
+		(void)agent_drain(n);
+	if (n->state != STATE_WRITER && (n->settled || !n->relay_hidden || n->data.source < 0))
+		agent_publish(w, n, &ledger);
+	if ((n->state == STATE_WRITER || node_receives(w, n)) && n->settled &&
+	    agent_is_verified(w, n, &ledger))
+		agent_mark(n, n->data.known.epoch, &n->data.received, n->data.received.length);
+}
+
+void event_freeze(struct world *w, struct node *n)
+{
+	if (n->state == STATE_FOLLOWING)
+		n->state = STATE_FROZEN;
+}
+
+static bool agent_has_errant(const struct world *w, const struct node *n,
+			     const struct node *primary)
+{
+	AUTO_VIEW struct view mine, theirs;
+
+	node_view(w, n, &mine);
+	node_view(w, primary, &theirs);
+	return view_has_errant(&mine, &theirs);
+}
+
+void event_follow(struct world *w, struct node *n)
+{
+	const struct node *primary = world_primary(w);
+	struct datadir *d = &n->data;
+	struct ledger ledger;
+	struct data_facts facts;
+	bool errant, catches_up;
+
+	if (!primary || n->state == STATE_WRITER || !agent_answers(primary, n))
+		return;
+	ledger = agent_read_ledger(w, n);
+	if (strcmp(ledger.writer, primary->name))
+		return;
+	if (ledger_counts_on(&ledger, n->name, &d->known))
+		(void)agent_drain(n);
+	facts = agent_facts(w, n, &ledger);
+	errant = agent_has_errant(w, n, primary);
+	catches_up = eligibility_must_catch_up(&facts, errant);
+	if (errant) {
+		w->counts.rollbacks++;
+		d->local = 0;
+		while (!history_has_prefix(&primary->data.received, &d->received, d->applied))
+			d->applied--;
+	}
+	/* Otherwise the replica would skip transactions of the primary. */
+	assert_true(!d->local &&
+		    history_has_prefix(&primary->data.received, &d->received, d->applied));
+	agent_mark(n, ledger.epoch, &primary->data.received,
+		   catches_up ? primary->data.applied : d->applied);
+	d->received.length = d->applied; /* the relay log is purged */
+	d->known = ledger;
+	d->source = (int)(primary - w->nodes);
+	n->state = STATE_FOLLOWING;
+	n->relay_hidden = false;
+	n->acknowledges = node_names_has(&ledger.acks, n->name);
+	agent_publish(w, n, &ledger);
+}
+
+static bool world_may_promote(const struct world *w, const struct node *candidate)
+{
+	for (int i = 0; i < w->count; i++)
+		if (!w->nodes[i].cut_off && w->nodes[i].state == STATE_WRITER)
+			return false;
+	return candidate->state != STATE_DOWN && !candidate->cut_off &&
+	       world_is_quorate(w, candidate);
+}
+
+/* The winner may fail before or after it has written the new epoch. */
+static void agent_become_primary(struct world *w, struct node *n, const struct ledger *ledger,
+				 const struct node_names *voters)
+{
+	struct ledger next = ledger_elect(ledger, n->name, voters);
+
+	assert_true(agent_drain(n));
+	agent_mark(n, ledger->epoch, &n->data.received, n->data.applied);
+	n->data.source = -1;
+	n->settled = true;
+	if (!world_random(w, 10))
+		return;
+	assert_int_equal(ledger->epoch, w->latest.epoch);
+	history_position(&n->data.received, n->data.applied, next.floor);
+	agent_write_ledger(w, n, &next);
+	if (!world_random(w, 10))
+		return;
+	n->state = STATE_WRITER;
+	n->waits = next.acks.count > 1;
+	n->data.unacked_from = n->data.applied;
+	w->counts.promotions++;
+	w->counts.cold_promotions += ledger->trust != LEDGER_CURRENT;
+}
+
+static bool agent_fetch(struct node *n, const struct node *voter)
+{
+	if (voter->data.local ||
+	    !history_has_prefix(&voter->data.received, &n->data.received, n->data.received.length))
+		return false;
+	n->data.received = voter->data.received;
+	return true;
+}
+
+void event_promote(struct world *w, struct node *n)
+{
+	struct election_vote votes[NODES_MAX] = {{.epoch = 0}};
+	const struct node *voting[NODES_MAX] = {NULL};
+	enum election_outcome outcome = ELECTION_EXCLUDED;
+	struct node_names voters = {.count = 0};
+	const struct election_vote *best = NULL;
+	struct fault fault = FAULT_INIT;
+	struct ledger ledger;
+
+	if (!world_may_promote(w, n))
+		return;
+	ledger = agent_read_ledger(w, n);
+	event_freeze(w, n);
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
+		struct election_vote *vote = &votes[voters.count];
+		AUTO_VIEW struct view view = {.lag = 0};
+
+		if (!agent_answers(n, o) || (o != n && !world_random(w, 8)))
+			continue;
+		node_view(w, o, &view);
+		memcpy(vote->node, o->name, sizeof(o->name));
+		vote->epoch = ledger.epoch;
+		vote->frozen = o == n || (o->settled && state_traits(o->state)->votes);
+		assert_int_equal(gtid_unite(&vote->received, &view.received), 0);
+		voting[voters.count] = o;
+		(void)node_names_add(&voters, o->name);
+	}
+	if (agent_is_verified(w, n, &ledger))
+		outcome = election_decide(&ledger, n->name, votes, voters.count, &best, &fault);
+	if (outcome == ELECTION_WON ||
+	    (outcome == ELECTION_BEHIND && agent_fetch(n, voting[best - votes])))
+		agent_become_primary(w, n, &ledger, &voters);
+	else
+		w->counts.refusals++;
+	for (size_t i = 0; i < voters.count; i++)
+		gtid_release(&votes[i].received);
+}
+
+/* The server is killed if a commit is still waiting. Returns whether it survives. */
+static bool agent_stop_writes(struct node *n)
+{
+	const bool orderly = n->data.unacked_from == n->data.applied;
+
+	n->state = orderly ? STATE_DETACHED : STATE_DOWN;
+	if (orderly)
+		n->data.unacked_from = -1;
+	return orderly;
+}
+
+void event_demote(struct world *w, struct node *n)
+{
+	if (n->state == STATE_WRITER && !n->cut_off)
+		(void)agent_stop_writes(n);
+}
+
+void event_fence(struct world *w, struct node *n)
+{
+	if (n->state != STATE_WRITER || (!n->cut_off && n == world_primary(w)))
+		return;
+	if (agent_stop_writes(n))
+		w->counts.fenced++;
+	else
+		w->counts.killed++;
+}
+
+static void agent_observe_replica(struct world *w, const struct node *primary, const struct node *o,
+				  struct sync_facts *facts)
+{
+	facts->majority |= node_reaches(primary, o);
+	if (!node_reaches(primary, o) && !o->off)
+		(void)node_names_add(&facts->unfenced, o->name);
+	else if (o->state == STATE_DOWN && world_random(w, 2))
+		(void)node_names_add(world_random(w, 4) ? &facts->stopped : &facts->starting,
+				     o->name);
+	if (facts->stalled || !agent_answers(primary, o))
+		return;
+	(void)node_names_add(&facts->running, o->name);
+	if (agent_has_errant(w, o, primary))
+		(void)node_names_add(&facts->unfit, o->name);
+	if (!node_receives(w, o) || &w->nodes[o->data.source] != primary || !o->acknowledges)
+		return;
+	(void)node_names_add(&facts->connected, o->name);
+	if (o->data.received.length == primary->data.applied)
+		(void)node_names_add(&facts->caught_up, o->name);
+}
+
+/* The timeouts expire at arbitrary moments, and the agent may die between its two steps. */
+void event_reconcile(struct world *w, struct node *n)
+{
+	struct sync_facts facts = {.waits = n->waits};
+	struct sync_plan plan;
+	struct ledger ledger;
+
+	if (n->state != STATE_WRITER || !world_is_quorate(w, n))
+		return;
+	ledger = agent_read_ledger(w, n);
+	if (ledger.epoch != n->data.known.epoch || strcmp(ledger.writer, n->name))
+		return;
+	facts.stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
+	facts.overdue = !world_random(w, 8);
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (o != n)
+			agent_observe_replica(w, n, o, &facts);
+	plan = sync_plan_make(&ledger, &facts);
+	if (!node_names_include(&ledger.sync, &plan.ledger.sync))
+		history_position(&n->data.received, n->data.applied, plan.ledger.floor);
+	agent_write_ledger(w, n, &plan.ledger);
+	if (!world_random(w, 10))
+		return;
+	w->counts.releases += facts.stalled && !plan.waits;
+	n->waits = plan.waits;
+	if (!n->waits)
+		node_acknowledge(w, n, n->data.applied);
+}
