@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck shell=bash
+#
+# Routine operations on a pair from mysql-scene.sh. Sets up the scene, with MySQL if MYSQL or MYSQL_VERSION is set.
+
+# shellcheck source-path=SCRIPTDIR source=mysql-scene.sh
+. "$(dirname "${BASH_SOURCE[0]}")/mysql-scene.sh"
+if [[ -n ${MYSQL:-}${MYSQL_VERSION:-} ]]; then
+	# shellcheck source-path=SCRIPTDIR source=mysql-real.sh
+	. "$(dirname "${BASH_SOURCE[0]}")/mysql-real.sh"
+	real_mysql
+fi
+mysql_scene "$@"
+
+is_mariadb() {
+	[[ -z ${REAL_MYSQL:-} ]]
+}
+
+# monitor N [K=V...]: a recurring monitor that finds no failure.
+monitor() {
+	agent "$1" monitor CRM_meta_interval=10000 "${@:2}" || (($? == 8))
+}
+
+# attribute N NAME: prints the current value.
+attribute() {
+	sed -n "s/^-n $2 -[UD] *//p" "$WORK/attributes/db$1" | tail -n 1
+}
+
+# reports N PATTERN: after a monitor, db-degraded matches.
+reports() {
+	monitor "$1" && attribute "$1" db-degraded | tee /dev/stderr | grep -q "$2"
+}
+
+healthy_now() {
+	monitor 1 && monitor 2 && [[ $(ledger) =~ sync=db.,db. ]] && same_everywhere 1 2 &&
+		! attribute 1 db-degraded | grep . && ! attribute 2 db-degraded | grep .
+}
+
+healthy() {
+	eventually 60 healthy_now
+}
+
+# switchover FROM TO
+switchover() {
+	agent "$1" demote && elect "$2" "$1" && healthy
+}
+
+# insert N ID...
+insert() {
+	local id
+	for id in "${@:2}"; do
+		app "$1" "INSERT INTO t VALUES ($id, $1)" || return
+	done
+}
+
+# refused N PATTERN: a promotion fails for that reason, and the server stays read-only.
+refused() {
+	! agent "$1" promote && grep "$2" "$WORK/said" && [[ $(sql "$1" 'SELECT @@read_only') == 1 ]]
+}
