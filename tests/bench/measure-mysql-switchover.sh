@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 #
 # The write pause that clients see during a switchover, for mysql and ocf:heartbeat:mariadb, and after a crash of mysql's
-# primary. The agents alternate twice in one cluster (measure-mysql.sh), with LAB_ROUNDS switchovers per turn.
+# primary. The agents alternate twice; each turn is LAB_ROUNDS switchovers in a new cluster (measure-mysql.sh).
 
 name_mysql-switchover() { name_mysql; }
 floor_mysql-switchover() { :; }
@@ -14,15 +14,14 @@ outside_mysql-switchover() {
 	local who relative=${BUILD#"$TOP"/}
 	((lab_rounds)) || return 0
 	[[ -x $BUILD/tests/cluster/writers ]] || make -s -C "$TOP" B="$relative" "$relative/tests/cluster/writers"
-	mysql_open
 	for who in us mariadb us mariadb; do
+		mysql_open
 		agent_is "$who"
 		measure "$title: a primary and two replicas" mysql_begin
 		measure "$title: switchovers" measure_switchovers
 		[[ $who != us ]] || measure "$title: crashes" measure_crashes
-		mysql_end
+		mysql_down
 	done
-	mysql_down
 }
 
 commits_reach() {

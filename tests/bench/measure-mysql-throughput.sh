@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 #
 # The cost of waiting for a replica at every commit: sysbench against three servers under the agent, and against the same
-# servers replicating asynchronously without an agent. The two alternate LAB_ROUNDS times, each time on fresh data.
+# servers replicating asynchronously without an agent. The two alternate LAB_ROUNDS times, each time in a new cluster.
 
 name_mysql-throughput() { name_mysql; }
 floor_mysql-throughput() { :; }
@@ -13,15 +13,15 @@ inside_mysql-throughput() { :; }
 outside_mysql-throughput() {
 	local round
 	((lab_rounds)) || return 0
-	mysql_open
 	agent_is us
 	for ((round = 0; round < lab_rounds; round++)); do
+		mysql_open
 		measure 'sysbench: under the agent' measure_semisync
-		mysql_end
+		mysql_down
+		mysql_open
 		measure 'sysbench: asynchronous replication' measure_async
-		mysql_end
+		mysql_down
 	done
-	mysql_down
 }
 
 semisync_status() {
