@@ -124,11 +124,3 @@ const struct node *node_by_id(const struct node_list *list, uint32_t id)
 			return &list->nodes[i];
 	return NULL;
 }
-
-const struct node *node_by_name(const struct node_list *list, const char *name)
-{
-	for (size_t i = 0; i < list->count; i++)
-		if (!strcmp(list->nodes[i].name, name))
-			return &list->nodes[i];
-	return NULL;
-}

@@ -37,6 +37,5 @@ void node_list_release(struct node_list *list);
 
 /* NULL when there is none. */
 const struct node *node_by_id(const struct node_list *list, uint32_t id);
-const struct node *node_by_name(const struct node_list *list, const char *name);
 
 #define AUTO_NODE_LIST CLEANUP(node_list_release)

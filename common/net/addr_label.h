@@ -5,14 +5,12 @@
  */
 #pragma once
 
-#include <stddef.h>
 #include <stdint.h>
 
 #include "base/inet.h"
 
 struct fault;
 struct netlink;
-struct nlmsghdr;
 
 struct addr_label {
 	struct inet net; /* IPv6, with prefix */
@@ -20,28 +18,13 @@ struct addr_label {
 	uint32_t value;	 /* any but 0xffffffff */
 };
 
-struct addr_label_list {
-	struct addr_label *items; /* owned */
-	size_t count, room;
-};
-
-#define ADDR_LABEL_LIST_INIT ((struct addr_label_list){.items = NULL})
-
 enum addr_label_outcome {
 	ADDR_LABEL_EXISTS = 1, /* added: this net and link have a label already, perhaps another */
 	ADDR_LABEL_ABSENT = 2, /* deleted: it was not there */
 };
-
-int addr_label_list(struct netlink *netlink, struct fault *fault, struct addr_label_list *ret_list);
-void addr_label_list_release(struct addr_label_list *list);
 
 /* 0, ADDR_LABEL_EXISTS, or -errno. */
 int addr_label_add(struct netlink *netlink, const struct addr_label *label, struct fault *fault);
 
 /* 0, ADDR_LABEL_ABSENT, or -errno. The value does not matter. */
 int addr_label_delete(struct netlink *netlink, const struct addr_label *label, struct fault *fault);
-
-/* Reads one RTM_NEWADDRLABEL message: 0, or -EBADMSG. Pure. */
-int addr_label_read(const struct nlmsghdr *message, struct addr_label *ret_label);
-
-#define AUTO_ADDR_LABEL_LIST CLEANUP(addr_label_list_release)

@@ -124,17 +124,6 @@ int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_tab
 	return r;
 }
 
-int ipvs_flush(struct ipvs *ipvs, struct fault *fault)
-{
-	int r;
-
-	ipvs_begin(ipvs, IPVS_CMD_FLUSH);
-	r = netlink_request(&ipvs->netlink, fault);
-	if (r)
-		fault_prefix(fault, "flushing IPVS: ");
-	return r;
-}
-
 struct sync_taken {
 	struct ipvs_sync *syncs;
 	size_t count;
@@ -229,23 +218,6 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 	if (r < 0)
 		fault_prefix(fault, "stopping the IPVS sync %s: ", ipvs_role_text(role));
 	return r < 0 ? r : 0;
-}
-
-static int ipvs_take_timeouts(const struct nlmsghdr *message, void *data)
-{
-	return ipvs_read_timeouts(message, data);
-}
-
-int ipvs_timeouts(struct ipvs *ipvs, struct fault *fault, struct ipvs_timeouts *ret_timeouts)
-{
-	const struct netlink_sink sink = {.take = ipvs_take_timeouts, .data = ret_timeouts};
-	int r;
-
-	ipvs_begin(ipvs, IPVS_CMD_GET_CONFIG);
-	r = netlink_query(&ipvs->netlink, &sink, fault);
-	if (r)
-		fault_prefix(fault, "IPVS timeouts: ");
-	return r;
 }
 
 int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, struct fault *fault)

@@ -26,9 +26,6 @@ void ipvs_close(struct ipvs *ipvs);
 /* All services with their servers. The table is the caller's, also after an error. */
 int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table);
 
-/* Removes all services of the namespace, also those of others. */
-int ipvs_flush(struct ipvs *ipvs, struct fault *fault);
-
 /* The daemons that run: none, a master, a backup, or both. *ret_count is 0 to 2. */
 int ipvs_sync_list(struct ipvs *ipvs, struct fault *fault, struct ipvs_sync ret_syncs[2],
 		   size_t *ret_count);
@@ -43,7 +40,6 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 /* Whether the daemon that runs is what was wanted, with the kernel's own choices for zeros. */
 bool ipvs_sync_fits(const struct ipvs_sync *runs, const struct ipvs_sync *wanted);
 
-int ipvs_timeouts(struct ipvs *ipvs, struct fault *fault, struct ipvs_timeouts *ret_timeouts);
 int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, struct fault *fault);
 
 #define AUTO_IPVS CLEANUP(ipvs_close)

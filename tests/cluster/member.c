@@ -218,7 +218,7 @@ static int print_nodes(void)
 	for (size_t i = 0; i < list.count; i++) {
 		const struct node *node = &list.nodes[i];
 
-		if (node_by_id(&list, node->id) != node || node_by_name(&list, node->name) != node)
+		if (node_by_id(&list, node->id) != node)
 			return 1;
 		printf("%u %s %s%s\n", node->id, node->name, node->address,
 		       node->id == list.own ? " *" : "");

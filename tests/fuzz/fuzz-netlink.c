@@ -22,7 +22,6 @@
 #include "net/claim.h"
 #include "net/ipvs_kernel.h"
 #include "net/ipvs_read.h"
-#include "net/addr_label.h"
 #include "net/link.h"
 #include "net/netlink.h"
 #include "net/netlink_batch.h"
@@ -37,12 +36,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static int fuzz_take(const struct nlmsghdr *message, void *data)
 {
-	struct ipvs_timeouts timeouts;
 	struct ipvs_service service;
 	struct socket_found socket;
 	struct ipvs_server server;
 	struct route route;
-	struct addr_label label;
 	struct link link;
 	struct addr addr;
 	struct rule rule;
@@ -52,10 +49,9 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 
 	*read += !link_read(message, &link) + !addr_read(message, &addr) +
 		 !route_read(message, &route) + !rule_read(message, &rule) +
-		 !addr_label_read(message, &label) + !sockets_read(message, &socket) +
-		 !ipvs_read_service(message, &service) +
+		 !sockets_read(message, &socket) + !ipvs_read_service(message, &service) +
 		 !ipvs_read_server(message, AF_INET, &server) + !ipvs_read_sync(message, &sync) +
-		 !ipvs_read_timeouts(message, &timeouts) + !ipvs_read_family(message, &family);
+		 !ipvs_read_family(message, &family);
 	return 0;
 }
 

@@ -158,7 +158,7 @@ static int ask(const struct asked *asked)
 	for (long long i = 0; i < asked->times; i++)
 		if (probe_loop_start(engine, &asked->target, probed, &answered, &probe))
 			return 1;
-	while (probe_loop_count(engine))
+	while (answered.count < asked->times)
 		if (probe_loop_step(engine, -1))
 			return 1;
 	if (asked->times == 1) {

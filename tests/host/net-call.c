@@ -136,7 +136,6 @@ static int call_addresses(struct scene *scene)
 static int call_everything(struct scene *scene)
 {
 	AUTO_ROUTE_LIST struct route_list routes = ROUTE_LIST_INIT;
-	AUTO_ADDR_LABEL_LIST struct addr_label_list labels = ADDR_LABEL_LIST_INIT;
 	AUTO_RULE_LIST struct rule_list rules = RULE_LIST_INIT;
 	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
 	AUTO_ADDR_LIST struct addr_list addrs = ADDR_LIST_INIT;
@@ -153,10 +152,8 @@ static int call_everything(struct scene *scene)
 		r = addr_list(&scene->netlink, AF_UNSPEC, &scene->fault, &addrs);
 	if (!r)
 		r = rule_list(&scene->netlink, AF_INET6, &scene->fault, &rules);
-	if (!r)
-		r = addr_label_list(&scene->netlink, &scene->fault, &labels);
-	printf("%zu routes, %zu links, %zu addresses, %zu rules, %zu labels\n", routes.count,
-	       links.count, addrs.count, rules.count, labels.count);
+	printf("%zu routes, %zu links, %zu addresses, %zu rules\n", routes.count, links.count,
+	       addrs.count, rules.count);
 	return r;
 }
 
@@ -269,25 +266,17 @@ static int call_rule(struct scene *scene)
 	return r;
 }
 
-/* label add|delete|list [NET VALUE] */
+/* label add|delete NET [VALUE] */
 static int call_label(struct scene *scene)
 {
-	AUTO_ADDR_LABEL_LIST struct addr_label_list list = ADDR_LABEL_LIST_INIT;
 	const struct addr_label label = {
 		.net = scene_inet(scene, 1),
 		.value = (uint32_t)scene_number(scene, 2, 99),
 	};
-	char text[INET_TEXT_MAX];
-	int r;
 
 	if (!strcmp(scene->argv[0], "add"))
 		return addr_label_add(&scene->netlink, &label, &scene->fault);
-	if (!strcmp(scene->argv[0], "delete"))
-		return addr_label_delete(&scene->netlink, &label, &scene->fault);
-	r = addr_label_list(&scene->netlink, &scene->fault, &list);
-	for (size_t i = 0; i < list.count; i++)
-		printf("%s %u\n", inet_text(&list.items[i].net, text), list.items[i].value);
-	return r;
+	return addr_label_delete(&scene->netlink, &label, &scene->fault);
 }
 
 /* announce NAME ADDRESS... */

@@ -8,7 +8,7 @@
  *	ipvs-call force WANT		the same as if the kernel's table were empty
  *	ipvs-call stats			"KEY SERVER CONNECTIONS BYTES-IN BYTES-OUT ACTIVE INACTIVE"
  *	ipvs-call sync ROLE LINK ID [GROUP [PORT [TTL]]], unsync ROLE, syncs
- *	ipvs-call timeouts [TCP FIN UDP], flush
+ *	ipvs-call timeouts TCP FIN UDP
  *	ipvs-call await SERVER:PORT 0|1 STEP SECONDS
  *					microseconds until no service has that server, or one has it, by
  *					a look every STEP milliseconds; after SECONDS it gives up
@@ -155,20 +155,8 @@ static int call_timeouts(struct call *call)
 		.fin = (uint32_t)call_number(call, 3),
 		.udp = (uint32_t)call_number(call, 4),
 	};
-	int r = 0;
 
-	if (call->argc > 2)
-		r = ipvs_set_timeouts(&call->ipvs, &t, &call->fault);
-	if (!r)
-		r = ipvs_timeouts(&call->ipvs, &call->fault, &t);
-	if (!r)
-		printf("%u %u %u\n", t.tcp, t.fin, t.udp);
-	return r;
-}
-
-static int call_flush(struct call *call)
-{
-	return ipvs_flush(&call->ipvs, &call->fault);
+	return ipvs_set_timeouts(&call->ipvs, &t, &call->fault);
 }
 
 static bool call_has(const struct ipvs_table *table, const char *server)
@@ -293,8 +281,8 @@ static const struct {
 } calls[] = {
 	{"show", call_show},   {"apply", call_apply},	    {"force", call_apply},
 	{"stats", call_stats}, {"sync", call_sync},	    {"unsync", call_sync},
-	{"syncs", call_syncs}, {"timeouts", call_timeouts}, {"flush", call_flush},
-	{"cost", call_cost},   {"await", call_await},
+	{"syncs", call_syncs}, {"timeouts", call_timeouts}, {"cost", call_cost},
+	{"await", call_await},
 };
 
 int main(int argc, char **argv)

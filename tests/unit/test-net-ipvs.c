@@ -146,29 +146,12 @@ static int read_family(const struct nlmsghdr *message)
 	return ipvs_read_family(message, &family);
 }
 
-static int take_timeouts(const struct nlmsghdr *message, void *data)
-{
-	return ipvs_read_timeouts(message, data);
-}
-
-static int read_timeouts(const struct nlmsghdr *message)
-{
-	struct ipvs_timeouts timeouts;
-
-	return ipvs_read_timeouts(message, &timeouts);
-}
-
 static void test_recorded_others(void **state)
 {
-	struct ipvs_timeouts timeouts = {.tcp = 0};
 	int family = 0;
 
 	assert_int_equal(recorded("ipvs-family", read_family, take_family, &family), 1);
 	assert_int_equal(family, 0x20);
-	assert_int_equal(recorded("ipvs-timeouts", read_timeouts, take_timeouts, &timeouts), 1);
-	assert_int_equal(timeouts.tcp, 900);
-	assert_int_equal(timeouts.fin, 120);
-	assert_int_equal(timeouts.udp, 300);
 }
 
 static void test_hostile(void **state)

@@ -39,7 +39,6 @@ struct probe_loop {
 	struct timer_heap timers;
 	long long now; /* when the last wait ended */
 	struct probe_task *tasks;
-	size_t count;
 	struct probe_task *again, **again_end;
 	struct probe_sockets sockets;
 	struct probe_task *gone; /* ended, while events may still name them; linked by next */
@@ -79,11 +78,6 @@ long long probe_loop_now(const struct probe_loop *loop)
 	return loop->now;
 }
 
-size_t probe_loop_count(const struct probe_loop *loop)
-{
-	return loop->count;
-}
-
 static void probe_loop_queue(struct probe_loop *loop, struct probe_task *task)
 {
 	if (task->waits)
@@ -108,7 +102,6 @@ static void probe_loop_remove(struct probe_loop *loop, struct probe_task *task)
 		task->next->place = task->place;
 	task->next = loop->gone;
 	loop->gone = task;
-	loop->count--;
 }
 
 void probe_loop_cancel(struct probe_loop *loop, struct probe_task *task)
@@ -194,7 +187,6 @@ int probe_loop_start(struct probe_loop *loop, const struct target *target,
 		task->next->place = &task->next;
 	task->place = &loop->tasks;
 	loop->tasks = task;
-	loop->count++;
 	if (probe_begin(&task->probe, target, &loop->sockets) == EXCHANGE_DONE)
 		task->state = PROBE_TASK_DONE;
 	r = task->state == PROBE_TASK_RUNS ? probe_loop_add(loop, task, task->probe.fd) : 0;

@@ -54,9 +54,6 @@ void probe_loop_cancel(struct probe_loop *loop, struct probe_task *task);
  */
 long long probe_loop_now(const struct probe_loop *loop);
 
-/* How many probes are under way. */
-size_t probe_loop_count(const struct probe_loop *loop);
-
 /*
  * Waits until something is due, milliseconds at the most (-1: for ever), and does it. 0, or -errno
  * when it can't wait any more.
