@@ -126,19 +126,27 @@ PKG_CFLAGS := $(foreach p,$(TEST_PKGS),$(call cflags,$p))
 all: $(BINARIES) ## build the agents, the fence agents and the daemons into build/
 
 .PHONY: help
+FIRST_TARGETS := build-deps deb rpm demo check-quick check check-full
+describe = for t in $1; do awk -F ':.*\#\# ' -v t=$$t '$$1 == t { printf "  %-18s %s\n", t, $$2 }' Makefile; done
+DESCRIBED = $(shell sed -n 's/^\([a-z-]*\):.*[#][#] .*/\1/p' Makefile)
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' Makefile
+	@echo 'Start here:'; $(call describe,$(FIRST_TARGETS))
+	@echo 'Other targets:'; $(call describe,$(filter-out $(FIRST_TARGETS),$(DESCRIBED)))
 	@echo 'Variables: V=1 DEVELOPER=1 SAN=address,undefined B=DIR; the head of Makefile explains them.'
 
-.PHONY: deps deps-present
-deps: ## install what building and testing need (Debian, Ubuntu), or print the list (elsewhere)
+.PHONY: build-deps deps deps-present
+build-deps: ## install only what building and packaging need (Debian, Ubuntu; elsewhere, list it)
+	$(Q)tests/deps build
+deps: ## install everything that the tests need, including servers and an emulator; not for cluster nodes
 	$(Q)tests/deps
+	$(Q)tests/kernel/image --download || echo 'make deps: without that kernel, the IPVS tests need IPVS on this host' >&2
 deps-present:
 	$(Q)tests/deps --check >/dev/null || tests/deps
 
 .PHONY: demo
-demo: deps-present ## a web site on a cluster of three nodes, on this machine, that loses two of them in turn (root)
+demo: ## a web site on a cluster of three nodes, on this machine, that loses two of them in turn (root)
 	$(Q)test "$$(id -u)" = 0 || { echo 'make demo: needs root (try: sudo make demo)' >&2; exit 1; }
+	$(Q)tests/deps demo
 	$(Q)$(MAKE) --no-print-directory all $(call programs,lab cluster)
 	$(Q)tests/lab/demo
 
@@ -152,7 +160,7 @@ REPLAYERS := $(FUZZ:%=$(B)/tests/fuzz/%)
 check-programs: all test-programs $(RENDERERS) $(REPLAYERS)
 check-quick: all $(call programs,unit) $(RENDERERS) $(REPLAYERS) ## tests that need no root, network or cluster (1 minute)
 	$(Q)tests/run --tier quick
-check: deps-present ## check-quick, and every agent under real Pacemaker (root; under 10 minutes)
+check: deps-present ## check-quick, and every agent under real Pacemaker (root; 10 minutes)
 	$(Q)$(MAKE) --no-print-directory check-built
 check-built: check-programs
 	$(Q)tests/run --tier quick,check $(SUITES)
@@ -254,9 +262,13 @@ uninstall: ## remove what install has put there
 install_to = $(if $(strip $3),$(Q)$(INSTALL) -d $(DESTDIR)$2 && for f in $3; do to=$(DESTDIR)$2/$$(basename $$f); \
 	$(INSTALL) -m $1 $$f $$to.new && mv -f $$to.new $$to || exit; done)
 
+# Also works in an unpacked source archive, without git.
+list_sources = $(if $(wildcard .git),git ls-files -z,\
+	find . \( -path ./build -o -samefile $(B) \) -prune -o ! -type d -printf '%P\0')
+
 .PHONY: deb
 deb: ## build the Debian packages into build/deb/
-	$(Q)rm -rf $(B)/deb && mkdir -p $(B)/deb/quorate && git ls-files -z | xargs -0 cp -P --parents -t $(B)/deb/quorate
+	$(Q)rm -rf $(B)/deb && mkdir -p $(B)/deb/quorate && $(list_sources) | xargs -0 cp -P --parents -t $(B)/deb/quorate
 	$(Q)sed -i '1s/(.*)/($(VERSION))/' $(B)/deb/quorate/debian/changelog
 	$(Q)cd $(B)/deb/quorate && dpkg-buildpackage --build=binary --no-sign
 	$(Q)rm -r $(B)/deb/quorate && ls $(B)/deb/*.deb
@@ -264,7 +276,7 @@ deb: ## build the Debian packages into build/deb/
 .PHONY: rpm
 rpm: ## build the RPM packages into build/rpm/ (rpmbuild)
 	$(Q)rm -rf $(B)/rpm && mkdir -p $(B)/rpm
-	$(Q)git ls-files -z | tar -czf $(B)/rpm/quorate-$(VERSION).tar.gz --null -T - --transform 's,^,quorate-$(VERSION)/,S'
+	$(Q)$(list_sources) | tar -czf $(B)/rpm/quorate-$(VERSION).tar.gz --null -T - --transform 's,^,quorate-$(VERSION)/,S'
 	$(Q)sed 's/^\(Version: *\).*/\1$(VERSION)/' quorate.spec >$(B)/rpm/quorate.spec
 	$(Q)rpmbuild -bb $(if $(wildcard /etc/debian_version),--nodeps) --define '_topdir $(abspath $(B))/rpm' \
 		--define '_sourcedir %{_topdir}' --define '_rpmdir %{_topdir}' --define '_rpmfilename %%{NAME}-%%{VERSION}.%%{ARCH}.rpm' \
@@ -281,7 +293,7 @@ link = $(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@
 
 # Remembers the flags, so that another DEVELOPER=, CC= or CFLAGS= compiles again.
 $(B)/flags: FORCE
-	@test -z '$(PKGS)' || $(PKG_CONFIG) --exists $(PKGS) || echo 'a package is missing: `make deps` installs it' >&2
+	@test -z '$(PKGS)' || $(PKG_CONFIG) --exists $(PKGS) || echo 'a package is missing: `make build-deps` installs it' >&2
 	@mkdir -p $(@D); f='$(subst ','\'',$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS))'; \
 	test "$$f" = "$$(cat $@ 2>/dev/null)" || printf '%s\n' "$$f" >$@
 .PHONY: FORCE

@@ -31,8 +31,13 @@ Recommends:     libmariadb.so.3()(64bit)
 Recommends:     libpcre2-8.so.0()(64bit)
 Recommends:     pacemaker
 Recommends:     rsync
+Recommends:     (mariadb-backup if mariadb-server)
+Recommends:     (pcs or crmsh)
+Recommends:     resource-agents
 Suggests:       ipvsadm
 Suggests:       mariadb-server
+Suggests:       nginx
+Suggests:       stunnel
 
 %description
 Agents for Pacemaker and Corosync, provider "quorate", written in C: virtual
@@ -67,6 +72,8 @@ agent up, what its messages lead to, what it costs, and how it decides.
 
 %install
 %make_install VERSION=%{version} B=build PREFIX=%{_prefix} SBINDIR=%{_sbindir} CFLAGS="%{optflags}"
+
+%preun -f debian/quorate.prerm
 
 %files
 %license LICENSE

@@ -8,14 +8,9 @@ set -uo pipefail
 here=$PWD
 # shellcheck source-path=SCRIPTDIR source=../check.sh
 . "$here/tests/check.sh"
+. "$here/tests/long/fresh-system.sh"
 
-export DEBIAN_FRONTEND=noninteractive
 node=(ip netns exec node)
-
-install_packages()
-{
-	apt-get update -q && apt-get install -qy ./quorate_*.deb
-}
 
 # The package brings Pacemaker; the shell for the README's command is the administrator's choice.
 install_shell()
@@ -110,8 +105,29 @@ demo()
 
 install_others()
 {
-	apt-get install -qy ./quorate-fence-agents_*.deb ./quorate-doc_*.deb && mkdir fences &&
+	apt-get install -qy ./quorate-doc_*.deb && mkdir fences &&
 		dpkg --listfiles quorate-fence-agents | grep ^/usr/sbin/ | xargs cp -P -t fences
+}
+
+# warnings COMMAND...: prints the resources that the removal warning names.
+warnings()
+{
+	"${node[@]}" "$@" 2>&1 | sed -n 's/^WARNING: removing quorate .*: //p'
+	[[ ${PIPESTATUS[0]} == 0 ]] || echo "$1 failed"
+}
+
+maintenance()
+{
+	"${node[@]}" crm_attribute --name maintenance-mode --update "$1" && "${node[@]}" crm_resource --wait
+}
+
+# The conformance suite provides each agent's environment. It leaves ipvs to kernel/test-ipvs-conformance.
+ocf_tester()
+{
+	apt-get install -qy --no-install-recommends mariadb-server libxml2-utils python3 openssl || return
+	mkdir installed && cp -r /usr/lib/ocf/resource.d/quorate installed/agents &&
+		cp -r /usr/libexec/quorate installed/libexec && cp -r ocf-metadata installed/metadata || return
+	BUILD=$here/installed every_scene='' tests/conformance/test-tools test_ocf_tester | tee ocf-tester.log
 }
 
 # By name; what is in the temporary directory with $here is this test's.
@@ -123,21 +139,33 @@ ours()
 }
 
 check_is "nothing of Quorate is there" "$(ours)" ""
-check "apt installs the package, and Pacemaker with it" install_packages
+check "the README's command installs the packages" readme_block 'apt install ./quorate'
+check "with Pacemaker and the tools that the recipes need" hash pacemakerd mariadb-backup rsync
+check_is "and no compiler, server or emulator" "$(test_only_packages; command -v gcc mariadbd nginx)" ""
 check "and a shell for the cluster" install_shell
 check "a cluster of one node starts" eval 'plug_in && start_cluster'
 check "the README's first command" "${node[@]}" bash -e "$here/first-address"
 check "makes the address" eventually 60 has_address
 check_is "and nothing fails" "$("${node[@]}" crm_mon -1 | grep -A 9 'Failed')" ""
 check_is "Pacemaker has read the metadata without an error" "$(grep -ci 'fatal assertion' /var/log/pacemaker/pacemaker.log)" 0
-check "the package is installed over itself" apt-get install -qy --reinstall ./quorate_*.deb
+check_is "an upgrade prints no warning" "$(warnings dpkg --install ./quorate_*.deb)" ""
 check "the address stays" has_address
+check "maintenance mode" maintenance true
+check_is "a removal warns about the running resource" "$(warnings dpkg --remove quorate)" web-ip
+check "the package is reinstalled" dpkg --install ./quorate_*.deb
+check "maintenance mode ends" maintenance false
 install -D -m 600 /dev/null /etc/quorate/cloud.token
 check "the address is removed" remove_address
+check_is "a removal without resources prints no warning" "$(warnings dpkg --remove quorate)" ""
+check "the package is reinstalled again" dpkg --install ./quorate_*.deb
 stop_cluster
-check "apt installs the fence agents and the manual" install_others
+check "apt installs the manual" install_others
 check "addresses outlive their nodes in the demo, with and without fencing" demo
 rm -rf /run/quorate-lab
+check "ocf-tester passes on the installed agents" ocf_tester
+check_is "for each of them" "$(sed -n 's/^ok \(.*\): ocf-tester$/\1/p' ocf-tester.log | xargs)" "floatip mysql rsync vip"
+install -D -m 600 /dev/null /var/lib/quorate/rsync/site
 check "apt removes the packages" apt-get purge -qy quorate quorate-fence-agents quorate-doc
-check_is "what people wrote is left, and nothing else" "$(ours)" /etc/quorate
+check "the purge keeps the replication state" test -e /var/lib/quorate/rsync/site
+check_is "only configuration and state remain on disk" "$(ours | grep -v ^/run/ | xargs)" "/etc/quorate /var/lib/quorate"
 check_done

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: BSD-3-Clause
+#
+# The README's package build and demo on a minimal Debian. test-install runs it in a root whose changes are discarded.
+set -uo pipefail
+. "$(dirname "$0")/../check.sh"
+. "$(dirname "$0")/fresh-system.sh"
+
+check "the README's commands build the packages" readme_block 'make build-deps'
+echo "# $(dpkg-query --show | wc -l) packages are installed, including the base system"
+check_is "they install no server or emulator" "$(test_only_packages; command -v mariadbd nginx pacemakerd sshd)" ""
+check "make demo works with the packages that it installs" make demo
+check_is "it installs no test-only package" "$(test_only_packages)" ""
+check_done
