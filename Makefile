@@ -193,9 +193,10 @@ check-long: all objects $(call programs,lab) ## every fault at every cloud, roun
 	$(Q)tests/run long
 check-san: ## unit and host tests and the corpora again, under ASan and UBSan
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined check-san-built
-.PHONY: check-san-built
+.PHONY: check-san-built san-programs
 SAN_SUITES := unit host fuzz
-check-san-built: all $(call programs,unit host) $(FUZZ:%=$(B)/tests/fuzz/%)
+san-programs: all $(call programs,unit host lab) $(REPLAYERS)
+check-san-built: san-programs
 	$(Q)tests/run $(SAN_SUITES)
 
 make_fuzzers = $(MAKE) --no-print-directory B=build/fuzz CC=clang SAN=fuzzer-no-link,address,undefined fuzzers
