@@ -19,9 +19,10 @@
 
 #include "base/num.h"
 #include "mysql-world.h"
+#include "mysql/node_names.h"
 
 #define WALK_STEPS 3000
-#define WALKS 300
+#define WALKS 500
 #define RECOVER_EVERY 300
 #define RECOVER_TURNS 120
 
@@ -31,10 +32,10 @@ static const struct {
 	unsigned network, administration; /* weights in the two kinds of walk */
 } events[] = {
 	{event_commit, 20, 20},	   {event_deliver, 40, 40}, {event_apply, 30, 30},
-	{event_start, 6, 12},	   {event_follow, 10, 10},  {event_reconcile, 12, 14},
-	{event_refresh, 4, 4},	   {event_promote, 4, 8},   {event_freeze, 1, 2},
+	{event_start, 5, 12},	   {event_follow, 10, 10},  {event_reconcile, 16, 14},
+	{event_refresh, 4, 4},	   {event_promote, 12, 8},  {event_freeze, 9, 2},
 	{event_demote, 1, 1},	   {event_crash, 2, 1},	    {event_stop, 1, 1},
-	{event_cut, 5, 0},	   {event_fence, 1, 0},	    {event_roll_back_cib, 3, 3},
+	{event_cut, 4, 0},	   {event_fence, 1, 0},	    {event_roll_back_cib, 3, 3},
 	{event_edit_cib, 0, 1},	   {event_power_off, 0, 1}, {event_replace_data, 0, 1},
 	{event_local_write, 0, 1},
 };

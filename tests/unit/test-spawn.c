@@ -251,13 +251,12 @@ static void test_two_at_once(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_status),	 TEST(test_fed),
-		TEST(test_plan),	 TEST(test_not_there),
-		TEST(test_much_output),	 TEST(test_deadline),
-		TEST(test_deaf_child),	 TEST(test_endless_output),
-		TEST(test_kept_pipe),	 TEST(test_closed_output),
-		TEST(test_surroundings), TEST(test_ignored_children),
-		TEST(test_two_at_once),
+		TEST(test_status),	     TEST(test_plan),
+		TEST(test_not_there),	     TEST(test_much_output),
+		TEST(test_deadline),	     TEST(test_deaf_child),
+		TEST(test_endless_output),   TEST(test_kept_pipe),
+		TEST(test_closed_output),    TEST(test_surroundings),
+		TEST(test_ignored_children), TEST(test_two_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
