@@ -18,9 +18,11 @@
 /* Keys of the record. */
 #define PUBLISH_READER "reader"	    /* the last value of the reader attribute */
 #define PUBLISH_GRACE "grace_since" /* timer: READERS_GRACE */
+#define PUBLISH_SENT "sent_since"   /* timer: a refresh has sent the attributes */
 #define PUBLISH_SCORE "rank"	    /* passes this monitor's score to publish_score() */
 
 #define PUBLISH_GRACE_MS 20000
+#define PUBLISH_RESEND_MS 25000
 
 static void publish_reader(struct call *call, const struct mysql_config *config, bool readable)
 {
@@ -60,6 +62,20 @@ static bool publish_may_refresh(const struct observation *o, enum role_state sta
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
 }
 
+/* A monitor cannot notice without a fork that an attribute was changed by hand. */
+static void publish_resend(struct call *call, const struct mysql_config *config)
+{
+	char score[sizeof(call->instance) + 8];
+
+	if (timer_track(call, PUBLISH_SENT, true) < PUBLISH_RESEND_MS)
+		return;
+	timer_restart(call, PUBLISH_SENT, true);
+	(void)snprintf(score, sizeof(score), "master-%s", call->instance);
+	published_invalidate(call, score);
+	if (config->reader_attribute)
+		published_invalidate(call, config->reader_attribute);
+}
+
 int publish_result(struct call *call, const void *config, const void *observation,
 		   enum role_state state)
 {
@@ -72,6 +88,8 @@ int publish_result(struct call *call, const void *config, const void *observatio
 		publish_unreadable(call, config);
 		return 0;
 	}
+	if (o->occasion == OCCASION_REFRESH)
+		publish_resend(call, config);
 	(void)timer_track(call, RECORD_SILENT, o->error == -ETIMEDOUT);
 	if (o->server && !o->error && !o->watched)
 		proof_advance(&o->ctx);

@@ -32,3 +32,9 @@ long long timer_track(struct call *call, const char *key, bool holds)
 	call_keep(call, key, holds ? now : NULL);
 	return holds ? 0 : -1;
 }
+
+void timer_restart(struct call *call, const char *key, bool holds)
+{
+	(void)timer_track(call, key, false);
+	(void)timer_track(call, key, holds);
+}

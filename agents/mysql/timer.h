@@ -11,3 +11,6 @@ long long timer_elapsed(const struct call *call, const char *key);
 
 /* Starts the timer unless it is running, or clears it. Returns as timer_elapsed(). */
 long long timer_track(struct call *call, const char *key, bool holds);
+
+/* Starts the timer from zero, or clears it. */
+void timer_restart(struct call *call, const char *key, bool holds);

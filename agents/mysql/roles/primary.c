@@ -91,12 +91,6 @@ static bool primary_is_recent(const struct context *ctx, const char *timer)
 	return elapsed >= 0 && elapsed < PRIMARY_HOLD_MS;
 }
 
-static void primary_restart_timer(struct context *ctx, const char *timer, bool holds)
-{
-	(void)timer_track(ctx->call, timer, false);
-	(void)timer_track(ctx->call, timer, holds);
-}
-
 /* Updates the timers. Returns whether commits are stalled, but not yet for too long. */
 static bool primary_track(struct context *ctx, struct sync_facts *facts)
 {
@@ -105,7 +99,7 @@ static bool primary_track(struct context *ctx, struct sync_facts *facts)
 
 	if (stalled < 0) {
 		(void)record_set(&ctx->call->record, PRIMARY_ACKED, primary_acked(ctx, acked));
-		primary_restart_timer(ctx, PRIMARY_WAITING, ctx->view.semi_waiting > 0);
+		timer_restart(ctx->call, PRIMARY_WAITING, ctx->view.semi_waiting > 0);
 	}
 	facts->stalled = primary_is_overdue(ctx, stalled);
 	facts->overdue = primary_is_overdue(ctx, timer_track(ctx->call, PRIMARY_MISSING,
@@ -189,9 +183,9 @@ static int primary_release(struct context *ctx, const struct sync_facts *facts)
 		r = in_sync_reconcile(ctx, facts, 0);
 	if (r || ctx->ledger.sync.count > 1)
 		return r;
-	primary_restart_timer(ctx, PRIMARY_HOLD, primary_is_recent(ctx, PRIMARY_RELEASED));
-	primary_restart_timer(ctx, PRIMARY_RELEASED, true);
-	primary_restart_timer(ctx, PRIMARY_WAITING, false);
+	timer_restart(ctx->call, PRIMARY_HOLD, primary_is_recent(ctx, PRIMARY_RELEASED));
+	timer_restart(ctx->call, PRIMARY_RELEASED, true);
+	timer_restart(ctx->call, PRIMARY_WAITING, false);
 	return 0;
 }
 

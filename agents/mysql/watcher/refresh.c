@@ -55,7 +55,7 @@ void refresh_tick(struct refresh *refresh, uint64_t situation, long long interva
 	const bool changed = situation != refresh->handled && situation == refresh->seen;
 
 	refresh->seen = situation;
-	if (refresh->child || !(changed || (interval_ms && now - refresh->started >= interval_ms)))
+	if (refresh->child || !(changed || now - refresh->started >= interval_ms))
 		return;
 	refresh->handled = situation;
 	refresh->started = now;

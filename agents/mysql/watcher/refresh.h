@@ -23,7 +23,7 @@ struct refresh {
 
 /*
  * Called every second. Starts a refresh when the situation has changed and then stayed the same for a
- * tick, which keeps it out of the way of a failover, or when the last one is interval_ms old (if not 0).
+ * tick, which keeps it out of the way of a failover, or when the last one is interval_ms old.
  */
 void refresh_tick(struct refresh *refresh, uint64_t situation, long long interval_ms);
 

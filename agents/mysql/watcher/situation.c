@@ -8,6 +8,7 @@
 
 #define SITUATION_URGENT_MS 1
 #define SITUATION_JOINING_MS 1500
+#define SITUATION_REPLICA_MS 30000
 #define SITUATION_ROUTINE_MS 10000 /* only a query notices that the CIB option has changed */
 
 void situation_annotate(struct server_monitor *m, const struct peer_reports *reports)
@@ -46,7 +47,7 @@ long long situation_interval(const struct server_monitor *m)
 	if (!server_monitor_writes(m))
 		return m->view.outdated && m->ledger.epoch == m->state.ledger.epoch ?
 			       SITUATION_JOINING_MS :
-			       0;
+			       SITUATION_REPLICA_MS;
 	if (m->stalled || m->view.semi_clients < replicas || (replicas && !m->view.semi_writer))
 		return SITUATION_URGENT_MS;
 	return m->view.semi_clients > replicas ? SITUATION_JOINING_MS : SITUATION_ROUTINE_MS;

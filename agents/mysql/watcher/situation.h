@@ -14,7 +14,7 @@ void situation_annotate(struct server_monitor *monitor, const struct peer_report
 /* Returns a hash of everything that can change the result of the agent's monitor. */
 uint64_t situation_hash(const struct server_monitor *monitor, const struct peer_reports *reports);
 
-/* Returns the milliseconds between refreshes while nothing changes; 0 if none is needed. */
+/* Returns the milliseconds between refreshes while nothing changes. */
 long long situation_interval(const struct server_monitor *monitor);
 
 /* Returns whether nodes may need new connections: a failover, a start or a repair is in progress. */

@@ -346,7 +346,7 @@ static void watcher_init_parts(struct watcher *w)
 	server_monitor_init(&w->monitor, &w->env, &monitor, w);
 	write_fence_init(&w->fence, &w->env, &fence, w);
 	failure_report_init(&w->failure, &w->env);
-	w->refresh.env = &w->env;
+	w->refresh = (struct refresh){.env = &w->env, .started = environment_now()};
 	requests_init(&w->requests, &w->env, &w->link, &requests, w);
 	loop_timer_init(&w->tick, w->env.loop, watcher_ticked, w);
 }
