@@ -28,6 +28,7 @@
 #define REPLICA_RELAX_FROM 500 /* backlog, in transactions, that relaxes durability */
 #define REPLICA_POLL_MS 20
 #define REPLICA_WAIT_MS 1000
+#define REPLICA_NO_RELAY_LOG 1872 /* ER_REPLICA_AM_INIT_REPOSITORY */
 
 /*
  * Record keys for the original settings during a drain. They are saved first because a killed drain
@@ -269,6 +270,20 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 	return r;
 }
 
+/* A restored MySQL backup has no relay logs; the watermark shows whether it lacks anything. */
+static int replica_start_applier(struct context *ctx)
+{
+	int r;
+
+	if (ctx->dialect->gtid == GTID_MARIADB)
+		return replica_replay(ctx);
+	r = context_execute(ctx, "%s", ctx->dialect->start_sql);
+	if (r != -EREMOTEIO || sql_error(ctx->sql) != REPLICA_NO_RELAY_LOG)
+		return r;
+	*ctx->fault = FAULT_INIT;
+	return 0;
+}
+
 int replica_drain(struct context *ctx)
 {
 	struct fault fault;
@@ -281,10 +296,8 @@ int replica_drain(struct context *ctx)
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, -ESTALE,
 			"cannot apply the relay log: errant transactions were written on this replica");
-	if (ctx->view.has_source && !ctx->view.applying && ctx->dialect->gtid == GTID_MARIADB)
-		r = replica_replay(ctx);
-	else if (ctx->view.has_source && !ctx->view.applying)
-		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
+	if (ctx->view.has_source && !ctx->view.applying)
+		r = replica_start_applier(ctx);
 	if (r || (ctx->view.has_source && gtid_covers(&ctx->view.executed, &ctx->view.received)))
 		return r ? r : replica_stop_applier(ctx);
 	if (!ctx->view.has_source)

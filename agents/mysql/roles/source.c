@@ -60,8 +60,9 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 	AUTO_BUF struct buf text = BUF_INIT, quoted = BUF_INIT;
 	int r = 0;
 
+	/* MySQL finds the position itself, but a restored backup names relay logs that it lacks. */
 	if (ctx->dialect->gtid != GTID_MARIADB)
-		return 0;
+		return context_execute(ctx, "RESET REPLICA");
 	if (theirs && source_common_position(&ctx->view.executed, theirs, &shared))
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	gtid_print(theirs ? &shared : &ctx->view.executed, &text);
