@@ -176,6 +176,8 @@ void event_cut(struct world *w, struct node *n)
 	for (struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		if (!o->cut_off)
 			continue;
+		if (o == world_primary(w) && world_random(w, 4))
+			return; /* leave time for an election */
 		if (o->state == STATE_WRITER &&
 		    ((w->count == 2 && o != world_primary(w)) || !world_random(w, 4)))
 			o->state = STATE_DOWN;
