@@ -1,0 +1,215 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck shell=bash
+#
+# The oracle of the administration tests. It uses SQL clients and the status commands, never the agent's stored
+# state. After each step:
+#
+#	- the cluster reports itself healthy again, without manual intervention
+#	- exactly one server is writable, and it contains every acknowledged row
+#	- all servers have the same tables, accounts and checksums
+#	- writes paused no longer than the step allows, and only servers that the step allows were restarted
+#
+# During each step:
+#
+#	- `quorate status` reports a problem if writes have stalled
+#	- a node with readable=1 does not serve stale data
+
+readonly margin=${MARGIN:-8} # seconds added to each time limit, for a busy machine
+readonly stall_limit=$((ack_timeout + margin))
+readonly failover_limit=$((25 + margin))
+readonly stale_limit=$((20 + margin))
+pause_limit=0
+restartable=
+observer=
+
+# violation TEXT: records a failure of the current step. Returns 1.
+violation()
+{
+	echo "$*" >>"$work/violations"
+	return 1
+}
+
+# await SECONDS COMMAND...
+await()
+{
+	until_true "$@" || violation "timed out after $1 s waiting for: ${*:2}"
+}
+
+# await_commits [COUNT]: the client commits up to 20 rows per second.
+await_commits()
+{
+	until_true 90 acked_more $(($(acked) + ${1:-5})) || violation "writes did not resume within 90 s"
+}
+
+await_monitor()
+{
+	await_commits 25
+}
+
+allow_pause()
+{
+	((pause_limit >= $1)) || pause_limit=$1
+}
+
+allow_restart()
+{
+	restartable+=" $*"
+}
+
+allow_failover()
+{
+	allow_pause "$failover_limit"
+	allow_restart "$primary"
+}
+
+# affects primary|replica: the step stops the server in that role.
+affects()
+{
+	if [[ $1 == primary ]]; then allow_failover; else allow_restart "$replica"; fi
+}
+
+# For steps that leave no node that may be promoted.
+allow_outage()
+{
+	allow_pause 240
+	allow_restart "${nodes[@]}"
+}
+
+# attribute NODE NAME
+attribute()
+{
+	at attrd_updater --query --node "$1" --name "$2" 2>/dev/null | sed -n 's/.* value="\(.*\)"$/\1/p'
+}
+
+unreadable()
+{
+	[[ $(attribute "$1" readable) != 1 ]]
+}
+
+status_reports_problem()
+{
+	tool "$seat" quorate status >"$work/status.$BASHPID" 2>&1
+	(($? == 1))
+}
+
+reported_degraded()
+{
+	[[ $(attribute "$1" db-degraded) ]] && status_reports_problem
+}
+
+reported_healthy()
+{
+	local status count=${#nodes[@]}
+
+	status=$(at crm_mon -1 -A) && [[ $status =~ \*\ Promoted:\ \[\ (n[123])\ \] ]] || return
+	writer=${BASH_REMATCH[1]}
+	[[ ! $status =~ FAILED|db-degraded[[:blank:]]*:\ [^[:space:]] ]] &&
+		(($(grep -cE 'readable\s*: 1' <<<"$status") == count)) &&
+		(($(tool "$writer" quorate-mysql status --json | grep -o '"in_sync":true' | wc -l) == count))
+}
+
+# The client keeps writing, so its table is compared up to the last acknowledged row.
+same_data()
+{
+	local node last
+
+	read -r _ _ last _ < <(tail -n 1 "$acks")
+	for node in "${nodes[@]}"; do
+		sql "$node" "SELECT COUNT(*), SUM(CRC32(CONCAT(id, ' ', node))) FROM app.t WHERE id <= $last;
+			CHECKSUM TABLE app.orders; SHOW TABLES FROM app;
+			SELECT user, host FROM mysql.user ORDER BY 1, 2" >"$work/checksums.$node" || return
+		cmp -s "$work/checksums.n1" "$work/checksums.$node" || return
+	done
+}
+
+# Prints the readable nodes that lack a row which was acknowledged stale_limit seconds ago.
+stale_readers()
+{
+	local id node
+
+	id=$(tac "$acks" | awk -v before="$((EPOCHSECONDS - stale_limit))000" '$1 < before { print $3; exit }')
+	[[ $id ]] || return 0
+	for node in $(at timeout 2 attrd_updater --query --all --name readable |
+		sed -n 's/.*host="\(n.\)" value="1".*/\1/p'); do
+		case $(on "$node" timeout 1 mariadb --no-defaults --socket="$socket" -BN \
+			-e "SELECT COUNT(*) FROM app.t WHERE id = $id" 2>&1) in
+		0 | *'ERROR 1146'* | *'ERROR 1049'*) echo "$node" ;;
+		esac
+	done
+}
+
+# Prints the milliseconds since the last acknowledged commit.
+current_pause()
+{
+	local now=$((${EPOCHREALTIME/./} / 1000)) last
+
+	read -r last _ < <(tail -n 1 "$acks")
+	echo $((now - last))
+}
+
+# A database that the administrator has disabled is not a problem to report.
+unreported_stall()
+{
+	(($(current_pause) > stall_limit * 1000)) && [[ $(at crm_mon -1r) != *disabled* ]] &&
+		tool "$seat" quorate status >"$work/status.stalled"
+}
+
+# A sample is not atomic, so only three consecutive bad samples count.
+observe()
+{
+	local stalls=0 stales=0 stale
+
+	while sleep 2; do
+		if unreported_stall; then stalls=$((stalls + 1)); else stalls=0; fi
+		stale=$(stale_readers)
+		if [[ $stale ]]; then stales=$((stales + 1)); else stales=0; fi
+		((stalls != 3)) || violation "writes have stalled, but quorate status reports no problem"
+		((stales != 3)) || violation "readable=1 on $stale, which lacks rows older than $stale_limit s"
+	done
+}
+
+start_observing()
+{
+	local node
+
+	: >"$work/violations"
+	pause_limit=$stall_limit restartable='' first_ack=$(acked)
+	declare -gA pids=()
+	for node in "${nodes[@]}"; do
+		pids[$node]=$(server_pid "$node")
+	done
+	observe &>/dev/null &
+	observer=$!
+}
+
+stop_observing()
+{
+	[[ -z $observer ]] || { kill -KILL "$observer" && wait "$observer"; } 2>/dev/null
+	observer=
+}
+
+verify_recovery()
+{
+	await_monitor && await 90 reported_healthy && await 1 rest && await 90 reported_healthy || return
+	until_true 30 same_data || violation "the servers' data differ" || return
+	await 30 one_writer
+	clear_failures
+	await 30 tool "$writer" quorate status
+}
+
+# Sets `pause` to the longest write pause of the step, in milliseconds.
+verify_client_view()
+{
+	local node lost ongoing
+
+	pause=$(silence "$first_ack") ongoing=$(current_pause)
+	((pause >= ongoing)) || pause=$ongoing
+	((pause <= pause_limit * 1000)) || violation "writes paused for $pause ms; the limit is $pause_limit s"
+	for node in "${nodes[@]}"; do
+		[[ $restartable == *$node* || $(server_pid "$node") == "${pids[$node]}" ]] ||
+			violation "the server on $node was restarted or stopped"
+		writable "$node" || continue
+		lost=$(missing_at "$node")
+		((lost == 0)) || violation "LOST: the primary $node lacks $lost of $(acked) acknowledged rows"
+	done
+}
