@@ -28,16 +28,28 @@ void node_attribute_command(const char *name, const char *value,
 	argv[5] = NULL;
 }
 
+/*
+ * attrd_updater rejects arguments that are not ASCII, whatever the locale. An apostrophe gives the CIB
+ * different digests in Pacemaker 2 and 3.
+ */
+static void node_attribute_sanitize(char *value)
+{
+	for (; *value; value++)
+		if (*value == '\'' || (unsigned char)*value > '~')
+			*value = *value == '\'' ? '"' : '?';
+}
+
 int node_attribute_set(const char *name, const char *value, const struct deadline *deadline,
 		       struct fault *fault)
 {
 	const char *argv[NODE_ATTRIBUTE_ARGV];
 	AUTO_BUF struct buf output = BUF_INIT;
-	char kept[FAULT_REASON_MAX * 3]; /* an apostrophe becomes three bytes */
+	char kept[FAULT_REASON_MAX];
 	int status = 0;
 	int r;
 
-	line_set_apostrophes(value ? value : "", kept, sizeof(kept));
+	(void)LINE_JOIN(kept, value ? value : "");
+	node_attribute_sanitize(kept);
 	node_attribute_command(name, kept, argv);
 	r = spawn_run(argv, deadline, &output, &status);
 	if (r)
