@@ -16,12 +16,14 @@
 #include "ocf/published.h"
 
 /* Keys of the record. */
-#define PUBLISH_READER "reader"	    /* the last value of the reader attribute */
-#define PUBLISH_GRACE "grace_since" /* timer: READERS_GRACE */
-#define PUBLISH_SENT "sent_since"   /* timer: a refresh has sent the attributes */
-#define PUBLISH_SCORE "rank"	    /* passes this monitor's score to publish_score() */
+#define PUBLISH_READER "reader"	      /* the last value of the reader attribute */
+#define PUBLISH_GRACE "grace_since"   /* timer: READERS_GRACE */
+#define PUBLISH_SENT "sent_since"     /* timer: a refresh has sent the attributes */
+#define PUBLISH_REASON "grace_reason" /* the first warning of the grace period */
+#define PUBLISH_SCORE "rank"	      /* passes this monitor's score to publish_score() */
 
 #define PUBLISH_GRACE_MS 20000
+#define PUBLISH_STEADY_MS 10000
 #define PUBLISH_RESEND_MS 25000
 
 static void publish_reader(struct call *call, const struct mysql_config *config, bool readable)
@@ -51,6 +53,19 @@ static bool publish_is_readable(struct call *call, enum health_readers readers)
 	if (readers != READERS_GRACE)
 		return readers == READERS_YES;
 	return last && !strcmp(last, "1") && grace < PUBLISH_GRACE_MS;
+}
+
+/* Every new text aborts Pacemaker's transition, so a replica keeps its first one during a failover. */
+static void publish_steady_reason(struct call *call)
+{
+	const char *first = record_get(&call->record, PUBLISH_REASON);
+	const long long grace = timer_elapsed(call, PUBLISH_GRACE);
+	const bool steady = call->fault.kind && grace >= 0 && grace < PUBLISH_STEADY_MS;
+
+	if (steady && first)
+		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", first);
+	else if (steady || first)
+		call_keep(call, PUBLISH_REASON, steady ? call->fault.reason : NULL);
 }
 
 /* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
@@ -94,6 +109,8 @@ int publish_result(struct call *call, const void *config, const void *observatio
 	if (o->server && !o->error && !o->watched)
 		proof_advance(&o->ctx);
 	publish_reader(call, config, publish_is_readable(call, health_readers(o, state)));
+	if (o->ctx.ledger.epoch)
+		publish_steady_reason(call);
 	(void)snprintf(score, sizeof(score), "%d", health_replica_score(o));
 	(void)record_set(&call->record, PUBLISH_SCORE, score);
 	return 0;

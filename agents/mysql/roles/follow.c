@@ -89,6 +89,11 @@ static bool follow_has_connected(const struct context *ctx)
 	return !ctx->view.connecting;
 }
 
+static bool follow_has_stopped(const struct context *ctx)
+{
+	return !ctx->view.receiving;
+}
+
 static bool follow_has_caught_up(const struct context *ctx)
 {
 	return !ctx->view.receiving || proof_verdict(ctx) == DATA_VERIFIED;
@@ -234,12 +239,15 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 static int follow_start(struct context *ctx, const char *statement)
 {
 	const struct view *v = &ctx->view;
+	const bool was_refused = v->io_error == VIEW_SOURCE_FATAL;
 	int r = semisync_set_replica(ctx, follow_may_acknowledge(ctx));
 
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)
 		r = follow_await(ctx, follow_has_connected, FOLLOW_CONNECT_MS);
+	if (!r && was_refused) /* the receiver shows as running until the refusal arrives */
+		r = follow_await(ctx, follow_has_stopped, FOLLOW_BRIEF_MS);
 	if (!r && !v->settled)
 		r = follow_await(ctx, follow_has_caught_up, FOLLOW_BRIEF_MS);
 	if (!r && !v->settled)
