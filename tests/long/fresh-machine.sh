@@ -12,10 +12,12 @@ here=$PWD
 
 node=(ip netns exec node)
 
-# The package brings Pacemaker; the shell for the README's command is the administrator's choice.
-install_shell()
+# The README starts from a node that has Pacemaker.
+install_pacemaker()
 {
-	apt-get install -qy --no-install-recommends crmsh iproute2 procps
+	apt-get update -q &&
+		apt-get install -qy --no-install-recommends pacemaker pacemaker-cli-utils resource-agents crmsh \
+			iproute2 openssl procps
 }
 
 plug_in()
@@ -124,7 +126,7 @@ maintenance()
 # The conformance suite provides each agent's environment. It leaves ipvs to kernel/test-ipvs-conformance.
 ocf_tester()
 {
-	apt-get install -qy --no-install-recommends mariadb-server libxml2-utils python3 openssl || return
+	apt-get install -qy --no-install-recommends mariadb-server libxml2-utils || return
 	mkdir installed && cp -r /usr/lib/ocf/resource.d/quorate installed/agents &&
 		cp -r /usr/libexec/quorate installed/libexec && cp -r ocf-metadata installed/metadata || return
 	BUILD=$here/installed every_scene='' tests/conformance/test-tools test_ocf_tester | tee ocf-tester.log
@@ -139,10 +141,10 @@ ours()
 }
 
 check_is "nothing of Quorate is there" "$(ours)" ""
+check "the node has Pacemaker" install_pacemaker
 check "the README's command installs the packages" readme_block 'apt install ./quorate'
-check "with Pacemaker and the tools that the recipes need" hash pacemakerd mariadb-backup rsync
+check "with the tools that the recipes need" hash mariadb-backup rsync
 check_is "and no compiler, server or emulator" "$(test_only_packages; command -v gcc mariadbd nginx)" ""
-check "and a shell for the cluster" install_shell
 check "a cluster of one node starts" eval 'plug_in && start_cluster'
 check "the README's first command" "${node[@]}" bash -e "$here/first-address"
 check "makes the address" eventually 60 has_address
