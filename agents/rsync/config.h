@@ -33,6 +33,7 @@ struct rsync_config {
 	long max_delete, max_delete_percent;
 	bool mountpoint;
 	const char *conflict_dir; /* NULL: conflicts/ in the agent's own directory */
+	long conflict_limit;	  /* MiB; 0: none */
 	const char *hooks;
 	long long hook_timeout;
 	int transport;

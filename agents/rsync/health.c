@@ -17,8 +17,8 @@ static enum role_state health_judge_source(const struct status *s, struct fault 
 		return ROLE_ACTIVE;
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s",
 			*s->text    ? s->text :
-			!s->quorate ? "without quorum the tree is not served" :
-				      "the tree is not served yet");
+			!s->quorate ? "the directory is not served without quorum" :
+				      "the directory is not served yet");
 	return ROLE_DEGRADED;
 }
 
@@ -31,12 +31,12 @@ enum role_state health_judge(const struct rsync_config *config, const struct sta
 	if (s->source)
 		return health_judge_source(s, fault);
 	if (config->lag_fail && lag > config->lag_fail) {
-		(void)fault_set(fault, FAULT_GENERIC, 0, "out of step for %lld s%s%s", s->lag,
+		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
 				colon, s->text);
 		return ROLE_BROKEN;
 	}
 	if (lag > config->lag_degraded)
-		(void)fault_set(fault, FAULT_GENERIC, 0, "out of step for %lld s%s%s", s->lag,
+		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
 				colon, s->text);
 	else if (s->held || s->sick || s->failing)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);

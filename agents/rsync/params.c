@@ -28,91 +28,95 @@ const struct param rsync_params[] = {
 		IN(PARAM_PATH, directory),
 		.unique = "directory",
 		.required = true,
-		.brief = "the tree",
-		.text = "The directory whose content follows the promoted node. Everything below it is "
-			"synchronized but for excluded paths, filesystems that are mounted below, and "
-			"the directory .quorate in it, which is the agent's own (mode 0700). Times of "
-			"directories are not kept.",
+		.brief = "replicated directory",
+		.text = "The directory that is replicated from the promoted node. Excluded paths, "
+			"mounts below it and its subdirectory .quorate (the agent's state, mode "
+			"0700) are not replicated, nor are the modification times of directories.",
 	},
 	{
 		.name = "network",
 		IN(PARAM_ADDRESS, network),
-		.brief = "the network to synchronize over",
-		.text = "As 10.0.0.0/24: each node serves at the address that it has in this network. "
-			"Without it, at its address of Corosync's ring 0.",
+		.brief = "replication network",
+		.text = "For example 10.0.0.0/24. Each node serves at its address in this network, "
+			"preferring a Corosync address and avoiding the loopback interface. The "
+			"default is the address of Corosync's ring 0.",
 	},
 	{
 		.name = "port",
 		IN(PARAM_PORT, port),
 		.fallback = "1873",
 		.brief = "TCP port",
-		.text = "The port at which the promoted node serves; with transport=ssh, sshd's. Each "
-			"resource needs a port of its own: a promotion on a node where another one has "
-			"it fails and names that.",
+		.text = "The port on which the source listens, or the port of sshd with "
+			"transport=ssh. Each resource needs its own port; otherwise the promotion "
+			"fails and names the other resource.",
 	},
 	{
 		.name = "secrets_file",
 		IN(PARAM_SECRET_FILE, secrets_file),
-		.brief = "file of the secret",
-		.text = "A file of root with mode 0600 and one line \"quorate:SECRET\", the same on all "
-			"nodes. Any editor's file will do; blanks and quotes belong to the secret. No "
-			"directory on the way to it may be a symbolic link of another user.",
+		.brief = "shared secret file",
+		.text = "A file owned by root, with mode 0600 and the line \"quorate:SECRET\", "
+			"identical on all nodes. Byte-order marks and CRLF are accepted; spaces and"
+			" quotes are part of the secret. Its path must not contain a symbolic link "
+			"owned by another user.",
 	},
 	{
 		.name = "transport",
 		IN(PARAM_CHOICE, transport),
 		.choices = rsync_transports,
 		.fallback = "rsync",
-		.brief = "how the content travels",
-		.text = "rsync: rsync's own protocol, with the secret asked and the content in clear, "
-			"for a private network. tls: the same within TLS, by stunnel; both sides show "
-			"a certificate. ssh: the nodes log in at one another.",
+		.brief = "transport protocol",
+		.text = "rsync: the rsync protocol, authenticated but not encrypted, for a private "
+			"network. tls: the same inside TLS (stunnel), with certificates on both "
+			"sides. ssh: targets log in to the source.",
 	},
 	{
 		.name = "ssh_key_file",
 		IN(PARAM_SECRET_FILE, ssh_key_file),
 		.brief = "private key for ssh",
-		.text = "With transport=ssh, which logs in as root and runs rsync with the module's configuration. "
-			"Host keys must be known already. At the other nodes the public half should be "
-			"restricted by command=\"rsync --config=/run/quorate/rsync-RESOURCE.state.rsyncd.conf "
-			"--server --daemon .\".",
+		.text = "For transport=ssh, which logs in as root and runs rsync with the module's "
+			"configuration. Host keys must already be known. Restrict the public key on"
+			" the other nodes with command=\"rsync "
+			"--config=/run/quorate/rsync-RESOURCE.state.rsyncd.conf --server --daemon "
+			".\".",
 	},
 	{
 		.name = "tls_certificate_file",
 		IN(PARAM_PATH, tls_certificate_file),
-		.brief = "own certificate",
-		.text = "With transport=tls: a PEM file with this node's certificate. Where it is for the "
-			"node's name in the cluster, or for the address where it serves, the other nodes "
-			"accept no other from this source; else any certificate of the CA, and the log "
-			"has a warning.",
+		.brief = "certificate of this node",
+		.text = "For transport=tls: a PEM file. If the certificate contains the node's "
+			"cluster name or its replication address, targets verify that identity. "
+			"Otherwise they accept any certificate of the CA, and the source logs a "
+			"warning.",
 	},
 	{
 		.name = "tls_key_file",
 		IN(PARAM_SECRET_FILE, tls_key_file),
-		.brief = "own private key",
-		.text = "With transport=tls: a PEM file of root with mode 0600.",
+		.brief = "private key of this node",
+		.text = "For transport=tls: a PEM file owned by root, with mode 0600.",
 	},
 	{
 		.name = "tls_ca_file",
 		IN(PARAM_PATH, tls_ca_file),
-		.brief = "certificate of the CA",
-		.text = "With transport=tls: what both sides verify the other's certificate with. Whoever "
-			"has a certificate of this CA may read the tree (secrets_file asks on top).",
+		.brief = "CA certificate",
+		.text = "For transport=tls: both sides verify their peer against this CA. Anyone "
+			"with one of its certificates can read the directory, unless secrets_file "
+			"is also set.",
 	},
 	{
 		.name = "exclude",
 		IN(PARAM_STRING, exclude),
-		.brief = "paths to leave out",
-		.text = "Patterns of rsync between blanks: \"*.tmp /cache/ lost+found/\". With a / in "
-			"front the pattern is for the whole path, with one at the end for directories "
-			"only. What is excluded is neither brought nor deleted.",
+		.brief = "excluded paths",
+		.text = "Space-separated rsync patterns, such as \"*.tmp /cache/ lost+found/\". A "
+			"leading / anchors a pattern at the top, and a trailing / matches only "
+			"directories. Excluded paths are neither transferred nor deleted. Exclude "
+			"caches and session files.",
 	},
 	{
 		.name = "filter_file",
 		IN(PARAM_PATH, filter_file),
 		.brief = "file of filter rules",
-		.text = "Lines \"- PATTERN\" and \"+ PATTERN\" in front of those of exclude; the first that "
-			"matches decides. The same on all nodes.",
+		.text = "Lines of the form \"- PATTERN\" or \"+ PATTERN\", evaluated before exclude. "
+			"The first match decides. The file must be identical on all nodes.",
 	},
 	{
 		.name = "interval",
@@ -121,9 +125,10 @@ const struct param rsync_params[] = {
 		.min = 1000,
 		.max = ONE_DAY_MS,
 		.reloadable = true,
-		.brief = "time between two verify passes",
-		.text = "How often a target compares its whole tree with the source's, by size and time "
-			"in nanoseconds, and repairs it. Changes travel at once all the same.",
+		.brief = "time between full comparisons",
+		.text = "How often a target compares the whole directory with the source, by size "
+			"and nanosecond modification time, and repairs differences. Files that are "
+			"kept open are replicated at this interval, other changes immediately.",
 	},
 	{
 		.name = "checksum_slice",
@@ -131,9 +136,9 @@ const struct param rsync_params[] = {
 		.fallback = "0",
 		.max = 100,
 		.reloadable = true,
-		.brief = "percent of the files compared by content",
-		.text = "In each verify pass so many percent of the files, others each time, are compared "
-			"by checksum: it finds what size and time don't show.",
+		.brief = "percentage of files verified by checksum",
+		.text = "Each full comparison verifies this percentage of the files by checksum, in"
+			" rotation. This finds differences that size and time do not show.",
 	},
 	{
 		.name = "debounce",
@@ -142,8 +147,8 @@ const struct param rsync_params[] = {
 		.max = 60000,
 		.reloadable = true,
 		.brief = "time to collect changes",
-		.text = "How long the source collects changes after the first one before it announces "
-			"them to the targets. 0: each at once.",
+		.text = "How long the source collects changes before it announces them to the "
+			"targets. With 0, each change is announced immediately.",
 	},
 	{
 		.name = "list_max",
@@ -152,8 +157,8 @@ const struct param rsync_params[] = {
 		.min = 100,
 		.max = 1000000,
 		.reloadable = true,
-		.brief = "changed paths to remember",
-		.text = "Beyond so many changed paths the whole tree is compared instead.",
+		.brief = "maximum number of queued paths",
+		.text = "If more paths change, the targets run a full comparison instead.",
 	},
 	{
 		.name = "max_delete",
@@ -161,11 +166,11 @@ const struct param rsync_params[] = {
 		.fallback = "1000",
 		.max = 1000000000,
 		.reloadable = true,
-		.brief = "most paths that may go at once",
-		.text = "A target counts what a pass would delete before it deletes, with what went within "
-			"the minute before. Over this number, or "
-			"over max_delete_percent, nothing is deleted and monitor reports it, until "
-			"\"quorate-rsync allow\" lets it through or the source has the paths again.",
+		.brief = "maximum deletions per minute",
+		.text = "A target counts deletions before it applies them, including those of the "
+			"last minute. Above this limit or max_delete_percent, it holds and reports "
+			"them until \"quorate-rsync allow\" confirms them or the paths reappear. "
+			"Renamed files, local files and pruned releases do not count.",
 	},
 	{
 		.name = "max_delete_percent",
@@ -173,37 +178,50 @@ const struct param rsync_params[] = {
 		.fallback = "50",
 		.max = 100,
 		.reloadable = true,
-		.brief = "most percent of the tree that may go at once",
-		.text = "As max_delete, in percent of the paths in the target's tree. Ten paths may always "
-			"go, but never all.",
+		.brief = "maximum percentage deleted per minute",
+		.text = "Like max_delete, as a percentage of the paths on the target; pruned "
+			"releases count too. Up to ten paths may be deleted at any percentage, but "
+			"never all paths.",
 	},
 	{
 		.name = "mountpoint",
 		IN(PARAM_BOOLEAN, mountpoint),
 		.fallback = "no",
-		.brief = "whether the directory must be a mount point",
-		.text = "With yes, a directory on which nothing is mounted is neither served nor written "
-			"to.",
+		.brief = "require a mount point",
+		.text = "If yes, the directory is neither served nor written to unless a filesystem"
+			" is mounted on it.",
 	},
 	{
 		.name = "conflict_dir",
 		IN(PARAM_PATH, conflict_dir),
-		.brief = "where conflicts go",
-		.text = "A node that was the source and comes back as a target may have what no other node "
-			"has. Its first pass moves whatever it overwrites or deletes into a directory "
-			"of the day and generation below this one. By default .quorate/conflicts in "
-			"the tree, where no symbolic link is followed.",
+		.brief = "conflict store",
+		.text = "Where a target saves local files before it overwrites or deletes them, in "
+			"subdirectories named after the time and generation. The default is "
+			".quorate/conflicts in the replicated directory. Keep it on the same mount:"
+			" otherwise files are copied, and later writes to an open file are not "
+			"saved.",
+	},
+	{
+		.name = "conflict_limit",
+		IN(PARAM_INTEGER, conflict_limit),
+		.fallback = "1024",
+		.max = 1000000000,
+		.reloadable = true,
+		.brief = "size limit of the conflict store in MiB",
+		.text = "Each file counts as at least 4 KiB; 0 means no limit. At the limit, local files that the "
+			"source lacks stay in place, the node reports it, and replication continues. Local files that "
+			"must be overwritten are saved up to twice the limit, and then not overwritten. Conflicts are "
+			"never deleted automatically.",
 	},
 	{
 		.name = "mode",
 		IN(PARAM_CHOICE, mode),
 		.choices = rsync_modes,
 		.fallback = "live",
-		.brief = "how a target changes over",
-		.text = "live: each file is replaced at once when it is whole. snapshot: directory is a "
-			"symbolic link to a snapshot beside it; each pass works on a hard-linked copy, "
-			"and the link is flipped when that is whole, so that small changes wait for big "
-			"files.",
+		.brief = "how a target applies changes",
+		.text = "live: each file is replaced atomically. snapshot: the directory is a "
+			"symbolic link to a snapshot. Each pass updates a hard-linked copy and then"
+			" switches the link, so small changes wait for large files.",
 	},
 	{
 		.name = "keep",
@@ -211,19 +229,19 @@ const struct param rsync_params[] = {
 		.fallback = "3",
 		.max = 1000,
 		.reloadable = true,
-		.brief = "older snapshots to keep",
-		.text = "With mode=snapshot. \"quorate-rsync rollback\" goes back to the newest of them.",
+		.brief = "number of old snapshots",
+		.text = "For mode=snapshot. \"quorate-rsync rollback\" returns to the newest of them.",
 	},
 	{
 		.name = "hooks",
 		IN(PARAM_STRING, hooks),
 		.reloadable = true,
 		.brief = "commands for changed paths",
-		.text = "PATTERN => COMMAND, several between ; (or line feeds). On a target, when a pass has "
-			"really changed a path that matches, the command runs once after it, in the "
-			"tree, by /bin/sh; passes that follow one another within half a second count as "
-			"one. \\; is a ; of the command. examples/join-conf in the package's documentation "
-			"joins a shared and a local part of a configuration.",
+		.text = "Entries of the form PATTERN => COMMAND, separated by ; or newlines; write "
+			"\\; for a semicolon in a command. After a pass has changed a matching path "
+			"on a target, /bin/sh runs the command once in the directory. Passes less "
+			"than half a second apart count as one. examples/join-conf in the package's"
+			" documentation joins the shared and local parts of a configuration.",
 	},
 	{
 		.name = "hook_timeout",
@@ -232,8 +250,8 @@ const struct param rsync_params[] = {
 		.min = 1000,
 		.max = ONE_DAY_MS,
 		.reloadable = true,
-		.brief = "time a hook may take",
-		.text = "A command that takes longer is ended and counts as failed.",
+		.brief = "hook timeout",
+		.text = "A hook that runs longer is killed and counts as failed.",
 	},
 	{
 		.name = "bwlimit",
@@ -241,54 +259,56 @@ const struct param rsync_params[] = {
 		.fallback = "0",
 		.max = 100000000,
 		.reloadable = true,
-		.brief = "bandwidth limit in KiB a second",
-		.text = "For each target; 0 is no limit. What is small comes first: a big file stands "
-			"still meanwhile.",
+		.brief = "bandwidth limit in KiB/s",
+		.text = "Applies to each target; 0 means no limit. Large transfers pause while "
+			"small changes are replicated.",
 	},
 	{
 		.name = "partial",
 		IN(PARAM_BOOLEAN, partial),
 		.fallback = "yes",
 		.reloadable = true,
-		.brief = "whether big files are resumed",
-		.text = "What has come of a file when the connection breaks is kept out of sight, and the "
-			"next pass goes on from there.",
+		.brief = "resume interrupted transfers",
+		.text = "Keep partially transferred files under .quorate/ and resume them in the "
+			"next pass.",
 	},
 	{
 		.name = "owner",
 		IN(PARAM_BOOLEAN, owner),
 		.fallback = "yes",
-		.brief = "whether owner and group are kept",
-		.text = "By number: users must have the same ids on all nodes.",
+		.brief = "replicate owner and group",
+		.text = "They are replicated numerically, so users must have the same IDs on all "
+			"nodes.",
 	},
 	{
 		.name = "acls",
 		IN(PARAM_BOOLEAN, acls),
 		.fallback = "no",
-		.brief = "whether ACLs are kept",
-		.text = "rsync -A. Costs a system call a file.",
+		.brief = "replicate ACLs",
+		.text = "Like rsync -A. Costs one system call per file.",
 	},
 	{
 		.name = "xattrs",
 		IN(PARAM_BOOLEAN, xattrs),
 		.fallback = "no",
-		.brief = "whether extended attributes are kept",
-		.text = "rsync -X. Costs system calls for each file.",
+		.brief = "replicate extended attributes",
+		.text = "Like rsync -X. Costs several system calls per file.",
 	},
 	{
 		.name = "hard_links",
 		IN(PARAM_BOOLEAN, hard_links),
 		.fallback = "no",
-		.brief = "whether hard links are kept",
-		.text = "rsync -H: among the files of one pass. Costs memory in big trees.",
+		.brief = "replicate hard links",
+		.text = "Like rsync -H. Costs memory in large directories, and a full comparison "
+			"whenever a file with several names changes.",
 	},
 	{
 		.name = "fanotify",
 		IN(PARAM_BOOLEAN, fanotify),
 		.fallback = "no",
-		.brief = "whether to watch the whole filesystem",
-		.text = "One mark on the filesystem in place of a watch for each directory: for trees of "
-			"more than some 50000 directories, on a filesystem of their own.",
+		.brief = "watch with fanotify",
+		.text = "Use one mark on the filesystem instead of an inotify watch per directory. "
+			"Intended for more than about 50000 directories on a dedicated filesystem.",
 	},
 	{
 		.name = "lag_degraded",
@@ -296,8 +316,8 @@ const struct param rsync_params[] = {
 		.fallback = "5min",
 		.max = ONE_DAY_MS,
 		.reloadable = true,
-		.brief = "lag that monitor shows",
-		.text = "A target that has been out of step for longer is shown as degraded.",
+		.brief = "replication lag that is reported",
+		.text = "A target that has been out of sync for longer is shown as degraded.",
 	},
 	{
 		.name = "lag_fail",
@@ -305,8 +325,9 @@ const struct param rsync_params[] = {
 		.fallback = "0",
 		.max = ONE_DAY_MS,
 		.reloadable = true,
-		.brief = "lag that fails the monitor",
-		.text = "A target that has been out of step for longer fails, and is restarted; 0: never.",
+		.brief = "replication lag that fails the monitor",
+		.text = "A target that has been out of sync for longer fails and is restarted. 0 "
+			"disables this.",
 	},
 	{.name = NULL},
 };
@@ -329,8 +350,7 @@ static int config_check_path(const char *name, const char *path, struct fault *f
 	    strstr(path, "/./"))
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
-			"%s must be a plain absolute path below /, without a / at its end, "
-			"not '%.60s'",
+			"%s must be a plain absolute path below /, without a / at its end, not '%.60s'",
 			name, path);
 	return 0;
 }
@@ -343,7 +363,7 @@ static int config_check_word(const char *name, const char *path, struct fault *f
 
 	if (path && path[strspn(path, plain)])
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "%s may hold letters, digits and /._+- only, not '%.60s'", name,
+				 "%s may contain only letters, digits and /._+-, not '%.60s'", name,
 				 path);
 	return 0;
 }
@@ -367,9 +387,9 @@ static int config_check_transport(const struct rsync_config *c, struct fault *fa
 
 	if (c->transport == CONFIG_TLS &&
 	    (!c->tls_certificate_file || !c->tls_key_file || !c->tls_ca_file))
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "transport=tls needs tls_certificate_file, tls_key_file and "
-				 "tls_ca_file");
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"transport=tls needs tls_certificate_file, tls_key_file and tls_ca_file");
 	if (c->transport != CONFIG_TLS && tls)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "tls_* parameters need transport=tls");
@@ -377,12 +397,12 @@ static int config_check_transport(const struct rsync_config *c, struct fault *fa
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ssh_key_file needs transport=ssh");
 	if (c->transport == CONFIG_RSYNC && !c->secrets_file)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "secrets_file must be given: a file of root, mode 0600, with the "
-				 "line \"quorate:SECRET\", the same on all nodes");
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"secrets_file must be given: a file of root, mode 0600, with the line \"quorate:SECRET\", the same on all nodes");
 	if (c->transport == CONFIG_SSH && c->secrets_file)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "secrets_file has no use with transport=ssh");
+				 "secrets_file cannot be combined with transport=ssh");
 	return 0;
 }
 
@@ -397,11 +417,11 @@ static int config_check_sizes(const struct rsync_config *c, struct fault *fault)
 	if (c->mode == CONFIG_SNAPSHOT && c->conflict_dir == NULL)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
-			"mode=snapshot needs conflict_dir: a directory outside of the tree");
+			"mode=snapshot needs conflict_dir: a path outside the replicated directory");
 	if (c->mode == CONFIG_SNAPSHOT && c->mountpoint)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
-			"mode=snapshot makes directory a symbolic link: mountpoint can't be");
+			"mountpoint=yes cannot be combined with mode=snapshot, which makes the directory a symbolic link");
 	return 0;
 }
 

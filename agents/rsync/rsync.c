@@ -30,7 +30,6 @@
 #include "rsync/source/module.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/other_resource.h"
-#include "rsync/target/pull_order.h"
 
 #define RSYNC_DAEMON "quorate-rsync"
 
@@ -58,8 +57,9 @@ static int rsync_status(struct call *call, const struct keeper *keeper, struct s
 	if (!r)
 		r = status_read(answer.data, ret_status);
 	if (r == -EPROTO)
-		(void)fault_set(&call->fault, FAULT_GENERIC, r,
-				"the daemon's answer is not understood: another release?");
+		(void)fault_set(
+			&call->fault, FAULT_GENERIC, r,
+			"cannot parse the daemon's status; it may be of an incompatible release");
 	return r;
 }
 
@@ -142,6 +142,16 @@ static int rsync_activate(struct call *call, const void *config)
 
 static int rsync_stand_by(struct call *call, const void *config)
 {
+	char request[32];
+	int r;
+
+	/* The daemon may wait for its targets for three quarters of the remaining time. */
+	(void)snprintf(request, sizeof(request), "demote %d",
+		       deadline_left(&call->deadline) / 1000 * 3 / 4);
+	r = rsync_request(call, request);
+	if (r != -EINVAL)
+		return r;
+	call->fault = FAULT_INIT; /* the daemon of an earlier release takes no argument */
 	return rsync_request(call, "demote");
 }
 
@@ -170,7 +180,7 @@ static int rsync_halt(struct call *call, const void *config)
 		rsync_sweep(call, PROTOCOL_CONF);
 		rsync_sweep(call, MODULE_TLS_CONF);
 		rsync_sweep(call, MODULE_SECRETS);
-		rsync_sweep(call, PULL_RULES);
+		rsync_sweep(call, ".rules"); /* written by earlier releases */
 	}
 	return r;
 }
@@ -225,8 +235,8 @@ static int rsync_check_directory(struct call *call, const struct rsync_config *c
 		return fault_set(&call->fault, errno == ENOENT ? FAULT_GENERIC : FAULT_ARGS, -errno,
 				 "directory: %s: %s", c->directory, strerror(errno));
 	if (c->mode != CONFIG_SNAPSHOT && !S_ISDIR(st.st_mode))
-		return fault_set(&call->fault, FAULT_ARGS, -ENOTDIR, "directory: %s is none",
-				 c->directory);
+		return fault_set(&call->fault, FAULT_ARGS, -ENOTDIR,
+				 "directory: %s is not a directory", c->directory);
 	return 0;
 }
 
@@ -284,16 +294,16 @@ static const struct action rsync_actions[] = {
 
 const struct agent agent = {
 	.name = "rsync",
-	.brief = "a directory tree that follows the promoted node",
-	.text = "Keeps a directory tree on all nodes as it is on the promoted one, the source. A "
-		"change there reaches the others in milliseconds: the source watches the tree "
-		"and announces each change, and each target pulls what has changed with rsync. Once in an interval each "
-		"target compares the whole tree and repairs what differs.\n\n"
-		"A tree is never wiped: a source that is empty, unmounted or an older copy is refused, "
-		"deletions are counted before the first one is done, and nothing is pulled or "
-		"deleted without quorum. What a failed source alone had is kept aside when it comes "
-		"back.\n\n"
-		"It is a promotable clone: one instance a node, one promoted.",
+	.brief = "directory replication from the promoted node",
+	.text = "Replicates a directory asynchronously from the promoted node, the source, "
+		"to all other nodes, the targets. The source watches the directory and "
+		"announces each change, which the targets fetch with rsync within "
+		"milliseconds. Each target also runs a periodic full comparison.\n\nFiles "
+		"that were written on a target are saved as conflicts before they are "
+		"overwritten or deleted. An empty, unmounted or outdated source is "
+		"rejected, mass deletions wait for confirmation, and nothing changes "
+		"without quorum.\n\nConfigure it as a promotable clone with one instance per "
+		"node and one promoted instance.",
 	.example = "directory=/srv/www secrets_file=/etc/quorate/www.secret",
 	.example_clone = "",
 	.params = rsync_params,

@@ -41,7 +41,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	report_end(&pieces);
 	demand(a == b && whole.brought == pieces.brought && whole.deleted == pieces.deleted);
 	demand(a <= whole.brought + whole.deleted);
-	demand(whole.files == pieces.files && whole.hidden == pieces.hidden);
+	demand(whole.files == pieces.files && whole.full_disk == pieces.full_disk);
 	demand(!strcmp(whole.error, pieces.error));
 	report_release(&whole);
 	report_release(&pieces);

@@ -8,7 +8,7 @@
  *
  * The parts of the rsync agent's daemon without a cluster. NAME=VALUE are parameters of the agent,
  * of which directory is the tree of this side; address is the source's in place of 127.0.0.1;
- * known=N, files=N, since=N and gone=N (-1: withhold) are those of struct pass_order, and peer is
+ * generation=N, known=N, files=N, since=N and gone=N are those of struct pass_order, and peer is
  * that of struct setting. "ready" on stdout means that the module serves; a pass prints its result
  * in one line and runs its hooks.
  */
@@ -44,14 +44,13 @@ struct here {
 	struct changes paths;
 	struct inet address;
 	struct log log;
-	long long known, files, since, gone, until, refilled;
+	long long generation, known, files, since, gone, refilled;
 	struct history history;
 	struct loop_timer poll; /* until the hooks are done */
 	struct pass_order order;
 	struct prewarmed *prewarmed; /* NULL: none */
 	struct source *source;
 	bool begun; /* the pass of the prewarmed rsync */
-	bool unmarked;
 	int status;
 };
 
@@ -215,12 +214,11 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.full = !prewarmed && strcmp(kind, "batch") != 0,
 		.let_through = !strcmp(kind, "allowed"),
 		.conflicts = !strcmp(kind, "conflicts"),
-		.generation = 7,
+		.generation = (uint64_t)here->generation,
 		.known = (uint64_t)here->known,
 		.files = (uint64_t)here->files,
 		.since = here->since,
 		.gone = (size_t)here->gone,
-		.withhold = here->gone < 0,
 		.source = here->address,
 		.port = here->config->port,
 		.paths = &here->paths,
@@ -246,18 +244,18 @@ static int take_word(struct here *here, char *word, struct fault *fault)
 		here->setting.peer = value;
 		return 0;
 	}
+	if (!strcmp(word, "generation"))
+		return num_parse(value, 1, INT64_MAX, &here->generation);
 	if (!strcmp(word, "known"))
 		return num_parse(value, 0, INT64_MAX, &here->known);
 	if (!strcmp(word, "files"))
 		return num_parse(value, 0, INT64_MAX, &here->files);
 	if (!strcmp(word, "since"))
 		return num_parse(value, 0, INT64_MAX, &here->since);
-	if (!strcmp(word, "until"))
-		return num_parse(value, 0, INT64_MAX, &here->until);
 	if (!strcmp(word, "refilled"))
 		return num_parse(value, 0, 1, &here->refilled);
 	if (!strcmp(word, "gone"))
-		return num_parse(value, -1, INT64_MAX, &here->gone);
+		return num_parse(value, 0, INT64_MAX, &here->gone);
 	(void)snprintf(name, sizeof(name), "param.%s", word);
 	return record_set(&here->record, name, value);
 }
@@ -282,10 +280,9 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->setting.config = here->config;
 	here->setting.filter = &here->filter;
 	here->setting.base = getenv("BASE");
-	here->setting.deletes_by_filter = &here->unmarked;
-	here->history = (struct history){.source_until = here->until * 1000000000,
-					 .source_refilled = here->refilled};
-	if (here->until || here->refilled)
+	here->history = (struct history){.source_refilled = here->refilled};
+	here->setting.log = &here->log;
+	if (here->refilled)
 		here->setting.history = &here->history;
 	loop_timer_init(&here->poll, here->setting.loop, hooks_poll, here);
 	return r;
@@ -293,8 +290,10 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 
 int main(int argc, char **argv)
 {
-	struct here here = {
-		.record = RECORD_INIT, .filter = FILTER_INIT, .paths = CHANGES_INIT(100000)};
+	struct here here = {.generation = 7,
+			    .record = RECORD_INIT,
+			    .filter = FILTER_INIT,
+			    .paths = CHANGES_INIT(100000)};
 	struct fault fault = FAULT_INIT;
 	int r;
 

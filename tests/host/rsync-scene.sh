@@ -93,3 +93,31 @@ picture() {
 same() {
 	diff -U 0 <(picture "$work/src") <(picture "$work/dst/")
 }
+
+TARGET=$BUILD/tests/host/rsync-target
+
+# follow [NAME=VALUE...]: a target of dst; changes are written into ${COPROC[1]}.
+follow() {
+	coproc "$TARGET" directory="$work/dst" "${settings[@]}" "$@" 2>"$work/err"
+	follower=$COPROC_PID
+}
+
+unfollow() {
+	eval "exec ${COPROC[1]}>&-"
+	wait "$follower"
+}
+
+announce() {
+	printf '%s\n' "$@" >&"${COPROC[1]}"
+}
+
+# told TEXT: the state of the target has it; the whole line is $said.
+told() {
+	announce tell
+	IFS= read -r said <&"${COPROC[0]}"
+	[[ $said == *$1* ]]
+}
+
+equal() {
+	cmp -s "$work/src/$1" "$work/dst/$1"
+}

@@ -2,7 +2,8 @@
 /*
  * rsync-target NAME=VALUE...	a target of the rsync agent that follows the module at 127.0.0.1
  *
- * Without a cluster: messages come over stdin. A line "+PATH", "-PATH" or "/PATH" is a change;
+ * Without a cluster: messages come over stdin. A line "+PATH", "-PATH" or "/PATH" is a change, and tabs
+ * separate several in one message; "full" announces a full comparison;
  * "tell" prints the state of the target in one line. It ends with stdin. NAME=VALUE are parameters
  * of the agent.
  */
@@ -25,6 +26,7 @@
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/target.h"
+#include "rsync/state/history.h"
 
 #define GENERATION 7
 
@@ -33,10 +35,10 @@ struct here {
 	struct rsync_config *config;
 	struct filter filter;
 	struct setting setting;
+	struct history history;
 	struct target *target;
 	uint64_t sequence;
 	struct buf line;
-	bool unmarked;
 };
 
 static void passed(const struct target_facts *facts, bool full, void *data)
@@ -58,14 +60,17 @@ static void tell(const struct here *here)
 	(void)fflush(stdout);
 }
 
-static void announce(struct here *here, const char *change)
+static void announce(struct here *here, char *line)
 {
-	AUTO_CHANGES struct changes changes = CHANGES_INIT(1);
+	AUTO_CHANGES struct changes changes = CHANGES_INIT(1000);
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	struct message message;
 	size_t from = 0;
 
-	changes_add(&changes, (enum change_kind) * change, change + 1);
+	if (!strcmp(line, "full"))
+		changes_fill(&changes);
+	for (const char *change; (change = strsep(&line, "\t"));)
+		changes_add(&changes, (enum change_kind)change[0], change + 1);
 	if (!message_print_changes(GENERATION, ++here->sequence, &changes, &from, &bytes) &&
 	    !message_read(bytes.data, bytes.length, &message))
 		target_notify(here->target, &message);
@@ -109,8 +114,8 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 		r = filter_read(here->config, &here->filter, fault);
 	here->setting.config = here->config;
 	here->setting.filter = &here->filter;
+	here->setting.history = &here->history;
 	here->setting.base = getenv("BASE");
-	here->setting.deletes_by_filter = &here->unmarked;
 	return r;
 }
 
@@ -144,6 +149,7 @@ int main(int argc, char **argv)
 	if (r)
 		(void)printf("refused %d: %s\n", r, fault.reason);
 	target_stop(&here.target);
+	history_release(&here.history);
 	loop_free(&here.setting.loop);
 	config_free(&here.config);
 	filter_release(&here.filter);

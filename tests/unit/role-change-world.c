@@ -65,6 +65,11 @@ void module_end_left(struct loop *loop)
 {
 }
 
+void source_flush(struct source *source)
+{
+	source->facts.flushing = true;
+}
+
 void source_describe(const struct source *source, struct source_facts *ret_facts)
 {
 	*ret_facts = source->facts;

@@ -19,7 +19,7 @@ void big_files_close(struct big_files **big_files)
 }
 
 void big_files_follow(struct big_files *big_files, const struct inet *source, int port,
-		      uint64_t known)
+		      uint64_t generation, uint64_t known)
 {
 }
 

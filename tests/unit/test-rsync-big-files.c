@@ -24,7 +24,7 @@
 #include "rsync/state/setting.h"
 #include "rsync/target/big_files.h"
 #include "rsync/target/disk.h"
-#include "rsync/target/hooks.h"
+#include "rsync/target/large_file.h"
 #include "rsync/target/pull.h"
 
 #define MB (1ULL << 20)
@@ -86,7 +86,17 @@ int guard_check_target(const struct rsync_config *config, const struct guard_vie
 	return 0;
 }
 
-void hooks_note(struct hooks *hooks, const char *path)
+int large_file_stage(struct large_file *file, const struct setting *setting, struct fault *fault)
+{
+	return 0;
+}
+
+int large_file_install(struct large_file *file, struct fault *fault)
+{
+	return 0;
+}
+
+void large_file_close(struct large_file *file)
 {
 }
 
@@ -205,7 +215,7 @@ static int world_setup(void **state)
 	room = 100 * GB;
 	again = 0;
 	assert_int_equal(big_files_open(&w->setting, &ops, NULL, &w->big_files), 0);
-	big_files_follow(w->big_files, &source, 1873, 1);
+	big_files_follow(w->big_files, &source, 1873, 1, 1);
 	*state = w;
 	return 0;
 }
@@ -252,7 +262,7 @@ static void test_room(void **state)
 	end(running("photo"), OUTCOME_DONE);
 	assert_null(running("film"));
 	assert_true(facts(w).failing);
-	assert_string_equal(facts(w).text, "no space for film: it has 700 MB, free are 100 MB");
+	assert_string_equal(facts(w).text, "no space for film: 700 MB needed, 100 MB free");
 	assert_in_range(timer->due, 1, 1000);
 }
 

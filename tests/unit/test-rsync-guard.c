@@ -17,7 +17,6 @@
 #include "rsync/config.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
-#include "rsync/state/history.h"
 #include "rsync/state/ledger.h"
 #include "scratch.h"
 
@@ -59,7 +58,7 @@ static void test_source(void **state)
 		{{.there = true, .empty = true}, 0, false, false, ""},
 		{{.there = true, .token = true, .generation = 5}, 5, false, false, ""},
 		{{.there = true, .token = true, .generation = 6}, 5, false, false, ""},
-		{{.there = false}, 0, false, true, "no directory"},
+		{{.there = false}, 0, false, true, "does not exist"},
 		{{.there = true, .moved = true, .token = true, .generation = 5},
 		 5,
 		 false,
@@ -160,7 +159,6 @@ static void test_look(void **state)
 	assert_true(view.there && !view.token && !view.moved && !view.mounted);
 	assert_true(guard_is_empty(scratch->directory, &nothing));
 	assert_int_equal(guard_write_token(scratch->directory, 12, &fault), 0);
-	scratch_write(scratch, ".quorate/tmp/.x.AbCdEf", "half");
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_set_anchor(scratch->directory, &anchor), 0);
 	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
@@ -170,7 +168,6 @@ static void test_look(void **state)
 	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
 	assert_true(view.moved);
 	assert_int_equal(guard_prepare(scratch->directory, &fault), 0);
-	assert_int_equal(access(scratch_path(scratch, ".quorate/tmp/.x.AbCdEf"), F_OK), -1);
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
 		scratch_write(scratch, ".quorate/generation", damaged[i]);
 		assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
@@ -203,37 +200,6 @@ static void test_link(void **state)
 	assert_int_equal(guard_write_token(tree, 12, &fault), -ELOOP);
 	assert_int_equal(guard_look(&config, &anchor, &view, &fault), -ELOOP);
 	assert_int_equal(scratch_count(scratch, ""), 1);
-}
-
-static void test_count(void **state)
-{
-	struct scratch *scratch = *state;
-
-	assert_int_equal(mkdir(scratch_path(scratch, "d"), 0755), 0);
-	scratch_write(scratch, "d/a", "");
-	scratch_write(scratch, "d/b", "");
-	assert_int_equal(symlink("/", scratch_path(scratch, "d/link")), 0);
-	assert_int_equal(guard_count(scratch->directory, "d", NULL, 100), 4);
-	assert_int_equal(guard_count(scratch->directory, "d", NULL, 2), 2);
-	assert_int_equal(guard_count(scratch->directory, "d/a", NULL, 100), 1);
-	assert_int_equal(guard_count(scratch->directory, "d/link", NULL, 100), 1);
-	assert_int_equal(guard_count(scratch->directory, "nosuch", NULL, 100), 0);
-	assert_int_equal(guard_count(scratch->directory, "d/a/x", NULL, 100), 0);
-}
-
-/* What has arrived within the last minute does not count. */
-static void test_count_losses(void **state)
-{
-	struct scratch *scratch = *state;
-	struct history history = {.source_until = 0};
-
-	assert_int_equal(mkdir(scratch_path(scratch, "d"), 0755), 0);
-	scratch_write(scratch, "d/a", "");
-	scratch_write(scratch, "d/b", "");
-	history_note_arrival(&history, "d/b");
-	assert_int_equal(guard_count(scratch->directory, "d", &history, 100), 2);
-	assert_int_equal(guard_count(scratch->directory, "d/b", &history, 100), 0);
-	history_release(&history);
 }
 
 /* A site weighs more than a stock page, and than any number of excluded files. */
@@ -329,8 +295,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_target, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_look, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_link, scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_count, scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_count_losses, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_weigh, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_ledger, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_order, scratch_setup, scratch_teardown),

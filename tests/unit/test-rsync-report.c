@@ -69,7 +69,6 @@ static void test_itemized(void **state)
 		assert_int_equal(report.files, 1234);
 		assert_int_equal(report.created, 3);
 		assert_string_equal(report.error, "");
-		assert_false(report.hidden);
 		report_release(&report);
 	}
 }
@@ -135,23 +134,13 @@ static void test_errors(void **state)
 	struct heard heard = {""};
 
 	hear("cannot delete non-empty directory: d\n", false, &report, &heard, 5);
-	assert_true(report.hidden);
-	assert_string_equal(report.error, "cannot delete non-empty directory: d");
+	assert_string_equal(report.error, ""); /* it contains an excluded path */
 	report_release(&report);
 	hear("rsync: write failed on \"/x\": No space left on device (28)\nrsync error: more\n",
 	     true, &report, &heard, 9);
 	assert_true(report.full_disk);
 	assert_non_null(strstr(report.error, "write failed"));
 	assert_null(strstr(report.error, "more"));
-	report_release(&report);
-	/* As rsync 3.2.7-1+deb12u6 wrote it. */
-	hear("invalid file mode 00 for d/1 [Receiver]\n"
-	     "rsync error: protocol incompatibility (code 2) at flist.c(874) [Receiver=3.2.7]\n",
-	     true, &report, &heard, 11);
-	assert_true(report.no_missing_args);
-	report_release(&report);
-	hear("*deleting   invalid file mode 00 for d/1\n", false, &report, &heard, 11);
-	assert_false(report.no_missing_args);
 	report_release(&report);
 	/* As openssl 3.5 wrote it. */
 	hear("Connecting to 127.0.0.1\ndepth=0 CN=a\nverify error:num=62:hostname mismatch\n", true,
@@ -186,14 +175,14 @@ static void test_outcomes(void **state)
 {
 	static const struct {
 		int code;
-		bool stopped, hidden, full;
+		bool stopped, partial, full;
 		enum outcome wanted;
 	} rows[] = {
 		{0, false, false, false, OUTCOME_DONE},
-		{0, false, true, false, OUTCOME_PARTIAL}, /* an error that exits 0 */
+		{0, false, true, false, OUTCOME_PARTIAL}, /* in an earlier run */
 		{0, true, false, false, OUTCOME_DONE},	  /* it was done before the signal */
 		{23, false, false, false, OUTCOME_PARTIAL},
-		{24, false, false, false, OUTCOME_PARTIAL},
+		{24, false, false, false, OUTCOME_DONE},
 		{23, false, false, true, OUTCOME_SPACE},
 		{11, false, false, true, OUTCOME_SPACE},
 		{11, false, false, false, OUTCOME_BROKEN},
@@ -209,7 +198,7 @@ static void test_outcomes(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		assert_int_equal(outcome_of(rows[i].code << 8, rows[i].stopped, rows[i].hidden,
+		assert_int_equal(outcome_of(rows[i].code << 8, rows[i].stopped, rows[i].partial,
 					    rows[i].full),
 				 rows[i].wanted);
 	assert_int_equal(outcome_of(9, false, false, false), OUTCOME_BROKEN);

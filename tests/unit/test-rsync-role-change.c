@@ -49,7 +49,7 @@ static void promote(struct world *w)
 static void demote(struct world *w)
 {
 	w->demote = (struct server_request){.answered = false};
-	role_change_demote(&w->change, &w->demote);
+	role_change_demote(&w->change, &w->demote, 40);
 }
 
 static void be_source(struct world *w)
@@ -148,7 +148,7 @@ static void test_waits_in_vain(void **state)
 	promote(w);
 	world_at(1020);
 	role_change_step(&w->change);
-	assert_refused(w, -EAGAIN, "other is the source still");
+	assert_refused(w, -EAGAIN, "other is still the source");
 	assert_int_equal(token(w), 0);
 }
 
@@ -229,6 +229,13 @@ static void test_demoted(void **state)
 	assert_false(w->demote.answered);
 	world_other(w, MESSAGE_TARGET, 6, 12);
 	role_change_step(&w->change);
+	assert_false(w->demote.answered); /* open files have not been announced yet */
+	w->source.facts.flushed = true;
+	w->copy.ledger.sequence = 13;
+	role_change_step(&w->change);
+	assert_false(w->demote.answered);
+	world_other(w, MESSAGE_TARGET, 6, 13);
+	role_change_step(&w->change);
 	assert_true(w->demote.answered && !w->demote.result);
 	assert_null(w->change.source);
 	assert_non_null(w->follower.target);
@@ -248,7 +255,10 @@ static void test_demoted_late(void **state)
 	demote(w);
 	promote(w);
 	assert_int_equal(w->promote.result, -EBUSY);
-	world_at(1010);
+	world_at(1039);
+	role_change_step(&w->change);
+	assert_false(w->demote.answered);
+	world_at(1040);
 	role_change_step(&w->change);
 	assert_true(w->demote.answered && !w->demote.result);
 	assert_true(kept(w).conflicts);

@@ -394,14 +394,14 @@ static void test_owes(void **state)
 	announce(w, "image");
 	ends_with(OUTCOME_DONE);
 	scripted_big_files.facts =
-		(struct big_files_facts){.owed = 1, .sequence = 0, .text = "image comes"};
+		(struct big_files_facts){.owed = 1, .sequence = 0, .text = "transferring image"};
 	announce(w, "small");
 	assert_brings("small", NULL);
 	ends_with(OUTCOME_DONE);
 	assert_false(facts(w).in_step || facts(w).whole || facts(w).failing);
 	assert_int_equal(facts(w).sequence, 0);
 	assert_int_equal(facts(w).pending, 1);
-	assert_string_equal(facts(w).error, "image comes");
+	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_GONE, "image");
 	assert_string_equal(scripted_big_files.forgotten, "image");
 	scripted_big_files.facts.owed = 0;
@@ -455,12 +455,37 @@ static void test_sync(void **state)
 	assert_int_equal(result, 1);
 	scripted_big_files.facts.owed = 0;
 	scripted_big_files.ops->changed(false, scripted_big_files.data);
+	/* A message has overtaken the comparison, which is repeated with the limits in force. */
+	assert_true(the_pass.order.full && !the_pass.order.let_through);
+	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
 	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
 	scripted_big_files.facts =
 		(struct big_files_facts){.owed = 1, .failing = true, .text = "no space"};
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, -EIO);
+}
+
+/* A repair that never lasts is reported instead of "in sync". */
+static void test_no_convergence(void **state)
+{
+	const struct pass_result repaired = {.repaired = 1};
+	struct world *w = *state;
+	struct fault fault = FAULT_INIT;
+	int result = 1;
+
+	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
+	for (int i = 0; i < 4; i++) {
+		assert_true(the_pass.runs && the_pass.order.full && result == 1);
+		the_pass.runs = false;
+		the_pass.done(&repaired, the_pass.data);
+		assert_false(facts(w).in_step);
+	}
+	assert_int_equal(result, -EIO);
+	assert_true(facts(w).failing);
+	fire(retry);
+	ends_with(OUTCOME_DONE);
+	assert_true(facts(w).in_step);
 }
 
 /* With a limit of bandwidth big files pause during a pass. */
@@ -488,7 +513,8 @@ int main(void)
 		WITH_WORLD(test_waits),		 WITH_WORLD(test_patience),
 		WITH_WORLD(test_missed_message), WITH_WORLD(test_refused),
 		WITH_WORLD(test_owes),		 WITH_WORLD(test_whole_later),
-		WITH_WORLD(test_sync),		 WITH_WORLD(test_pause),
+		WITH_WORLD(test_sync),		 WITH_WORLD(test_no_convergence),
+		WITH_WORLD(test_pause),
 	};
 
 	return cmocka_run_group_tests_name("rsync-target", tests, NULL, NULL);

@@ -22,6 +22,10 @@
 #include "daemon/pause.h"
 #include "daemon/renewal.h"
 #include "ocf/call.h"
+#include "ocf/record.h"
+#include "rsync/config.h"
+#include "rsync/params.h"
+#include "rsync/daemon/cli_conflicts.h"
 
 #define CLI_ANSWER_MS 10000
 #define CLI_SYNC_MS 86400000LL /* a first copy may take hours */
@@ -40,13 +44,21 @@ struct cli_word {
 	bool one; /* for one instance, never for all of them */
 };
 
+struct cli_options {
+	const char *instance;
+	bool json;
+	const char *conflict, *to; /* of restore */
+};
+
 static const struct cli_word cli_words[] = {
-	{"status", "[--json] role, generation, lag, pending paths, last error, of every node",
+	{"status", "[--json] show role, generation, lag, pending paths and error of each node",
 	 false},
-	{"sync", "a full pass now; waits for its end", true},
-	{"allow", "a full pass now, whatever it deletes: once", true},
-	{"accept", "the tree as it is here is right, although the guard refuses it", true},
-	{"rollback", "mode=snapshot, on the promoted node: back to the snapshot before", true},
+	{"sync", "run a full pass and wait for it", true},
+	{"allow", "run one full pass without the deletion and conflict limits", true},
+	{"accept", "declare the local directory valid although the guard rejects it", true},
+	{"rollback", "return to the previous snapshot (mode=snapshot, on the source)", true},
+	{"conflicts", "list the local files that were saved as conflicts", true},
+	{"restore", "CONFLICT [--to DIRECTORY] move saved files out of the conflict store", true},
 };
 
 /*
@@ -105,13 +117,13 @@ static int cli_usage(FILE *to, int status)
 	(void)fprintf(to, "usage: quorate-rsync COMMAND [INSTANCE]\n");
 	for (size_t i = 0; i < ARRAY_SIZE(cli_words); i++)
 		(void)fprintf(to, "  %-10s %s\n", cli_words[i].name, cli_words[i].text);
+	(void)fprintf(to,
+		      "  %-10s replace the running daemon with the installed version\n"
+		      "  %-10s show the versions of this command and of the running daemons\n",
+		      "renew", "--version");
 	(void)fprintf(
 		to,
-		"  %-10s after an upgrade: the installed daemon in the place of that which runs\n"
-		"  %-10s of this command and of the daemons that run\n",
-		"renew", "--version");
-	(void)fprintf(to, "INSTANCE is the resource's name; without it, "
-			  "the only one of this node.\n");
+		"INSTANCE is the resource name; it is optional if only one runs on this node.\n");
 	return status;
 }
 
@@ -238,16 +250,79 @@ static int cli_watch(const char *socket, const char *request)
 	return WEXITSTATUS(status);
 }
 
-static int cli_do(const struct cli_word *word, const glob_t *sockets, bool json)
+static int cli_restore(const char *socket, const struct rsync_config *config,
+		       const struct cli_options *options, struct fault *fault)
+{
+	const struct deadline deadline = deadline_in(CLI_ANSWER_MS);
+	AUTO_BUF struct buf status = BUF_INIT;
+	const int r = options->to ? 0 : control_ask(socket, "monitor", &deadline, &status, fault);
+
+	if (r)
+		return r;
+	if (!options->to && strncmp(status.data, "source=1 ", 9) != 0)
+		return fault_set(
+			fault, FAULT_GENERIC, -EINVAL,
+			"cannot restore in place on a target: promote this node first, or use --to DIRECTORY and copy the files to the source");
+	return cli_conflicts_restore(config, options->conflict,
+				     options->to ? options->to : config->directory, fault);
+}
+
+static int cli_conflicts(const char *socket, const struct cli_options *options)
+{
+	AUTO_FREE char *path = strndup(socket, strlen(socket) - strlen(".sock"));
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_CONFIG struct rsync_config *config = NULL;
+	struct fault fault = FAULT_INIT;
+	int r = path ? record_load(&record, path) : -ENOMEM;
+
+	if (!r)
+		r = config_read(&record, &config, &fault);
+	if (!r)
+		r = options->conflict ? cli_restore(socket, config, options, &fault) :
+					cli_conflicts_list(config, &fault);
+	if (r)
+		(void)fprintf(stderr, "quorate-rsync: %s\n",
+			      *fault.reason ? fault.reason : strerror(-r));
+	return r ? CLI_FAILED : CLI_OK;
+}
+
+/* Parses the arguments after the subcommand. Returns whether they are valid. */
+static bool cli_parse(const struct cli_word *word, char **words, struct cli_options *options)
+{
+	if (!strcmp(word->name, "restore")) {
+		if (!*words)
+			return false;
+		options->conflict = *words++;
+		if (*words && !strcmp(*words, "--to")) {
+			if (!words[1])
+				return false;
+			options->to = words[1];
+			words += 2;
+		}
+	} else if (*words && !strcmp(*words, "--json")) {
+		options->json = true;
+		words++;
+	}
+	if (*words)
+		options->instance = *words++;
+	return !*words && !strpbrk(options->instance, "/[?") &&
+	       !(options->json && !strcmp(word->name, "conflicts"));
+}
+
+static int cli_do(const struct cli_word *word, const glob_t *sockets,
+		  const struct cli_options *options)
 {
 	if (!word->one)
-		return cli_status(sockets, json);
+		return cli_status(sockets, options->json);
 	if (sockets->gl_pathc > 1) {
-		(void)fprintf(stderr, "quorate-rsync: which one of these?\n");
+		(void)fprintf(stderr,
+			      "quorate-rsync: several instances are running; name one of them:\n");
 		for (size_t i = 0; i < sockets->gl_pathc; i++)
 			cli_title(sockets->gl_pathv[i]);
 		return CLI_USAGE;
 	}
+	if (options->conflict || !strcmp(word->name, "conflicts"))
+		return cli_conflicts(sockets->gl_pathv[0], options);
 	return cli_watch(sockets->gl_pathv[0], word->name);
 }
 
@@ -262,8 +337,7 @@ static const struct cli_word *cli_find(const char *name)
 int cli_run(int argc, char **argv)
 {
 	const struct cli_word *word = argc > 1 ? cli_find(argv[1]) : NULL;
-	const bool json = argc > 2 && !strcmp(argv[2], "--json");
-	const char *instance = argc > 2 + json ? argv[2 + json] : "*";
+	struct cli_options options = {.instance = "*"};
 	CLEANUP(globfree) glob_t sockets = {.gl_pathc = 0};
 	AUTO_BUF struct buf pattern = BUF_INIT;
 
@@ -273,14 +347,14 @@ int cli_run(int argc, char **argv)
 		return renewal_show(&cli_renewal, call_run_directory());
 	if ((argc == 2 || argc == 3) && !strcmp(argv[1], "renew"))
 		return renewal_run(&cli_renewal, call_run_directory(), argv[2]);
-	if (!word || argc > 3 + json || strpbrk(instance, "/[?"))
+	if (!word || !cli_parse(word, argv + 2, &options))
 		return cli_usage(stderr, CLI_USAGE);
-	buf_addf(&pattern, "%s/rsync-%s.state.sock", call_run_directory(), instance);
+	buf_addf(&pattern, "%s/rsync-%s.state.sock", call_run_directory(), options.instance);
 	if (buf_error(&pattern))
 		return CLI_FAILED;
 	if (glob(pattern.data, 0, NULL, &sockets)) {
 		(void)fprintf(stderr, "quorate-rsync: no such instance runs on this node\n");
 		return CLI_FAILED;
 	}
-	return cli_do(word, &sockets, json);
+	return cli_do(word, &sockets, &options);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * quorate-rsync for a person: status, sync, allow, accept, rollback, over the daemon's socket.
+ * The administrator's command, quorate-rsync(8).
  */
 #pragma once
 

@@ -55,7 +55,7 @@ static void cluster_message(struct peer from, const void *bytes, size_t length, 
 
 	if (message_read(bytes, length, &message)) {
 		log_line(&c->instance->log, LOG_WARNING,
-			 "%s sends what is not understood: another release?",
+			 "ignoring an invalid message from %s; it may run an incompatible release",
 			 setup_node_name(c->instance, from.node));
 		return;
 	}

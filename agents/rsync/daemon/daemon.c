@@ -24,6 +24,8 @@
 #include "rsync/source/source.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/target.h"
+#include "rsync/config.h"
+#include "rsync/state/own_directory.h"
 
 #define DAEMON_READY_MS 5000 /* without a cluster the daemon is ready after this time, too */
 #define DAEMON_RESUME_MS 100 /* after the return of quorum, for the states of the other nodes */
@@ -103,7 +105,7 @@ static void daemon_explain(const struct daemon *d, bool serves, const char *erro
 	else if (*hook)
 		(void)snprintf(text, 160, "%.150s", hook);
 	else
-		(void)snprintf(text, 160, "files that this node had are kept in %.120s",
+		(void)snprintf(text, 160, "local files were saved as conflicts in %.120s",
 			       copy->history.copies);
 }
 
@@ -148,11 +150,17 @@ static void daemon_describe(struct publish_view *ret_view, void *data)
 {
 	const struct daemon *d = data;
 	struct source_facts source = {.refilling = false};
+	struct target_facts target = {.failing = false};
+
+	if (d->follower.target)
+		target_describe(d->follower.target, &target);
 
 	if (d->role_change.source)
 		source_describe(d->role_change.source, &source);
 	daemon_describe_status(&ret_view->status, data);
 	ret_view->flags = (d->copy.ledger.whole ? MESSAGE_WHOLE : 0) |
+			  (target.failing ? MESSAGE_STALLED : 0) |
+			  (d->copy.history.hidden ? MESSAGE_COVERED : 0) |
 			  (source.refilling ? MESSAGE_REFILLING : 0) |
 			  (source.refilled ? MESSAGE_REFILLED : 0) |
 			  (ret_view->status.source ? d->role_change.certified : 0);
@@ -177,7 +185,8 @@ static void daemon_tick(void *data)
 		daemon_check_copy(d);
 	cluster_introduce(&d->cluster);
 	first_election_read(&d->election);
-	history_look_at_copies(&d->copy.history);
+	own_directory_protect(d->instance.config->directory);
+	history_find_conflicts(&d->copy.history, d->instance.config);
 }
 
 static void daemon_weighed(void *data)
@@ -207,10 +216,12 @@ static void daemon_keep_newer(struct daemon *d, const struct roster_entry *befor
 				    .whole = before->state.flags & MESSAGE_WHOLE};
 
 	if (before->state.role == MESSAGE_SOURCE || now->state.role != MESSAGE_SOURCE ||
-	    ledger_compare(&d->copy.ledger, &base) <= 0)
+	    (ledger_compare(&d->copy.ledger, &base) <= 0 &&
+	     !(before->state.flags & MESSAGE_COVERED)))
 		return;
-	log_line(&d->instance.log, LOG_WARNING,
-		 "the new source's copy is older: what differs is kept");
+	log_line(
+		&d->instance.log, LOG_WARNING,
+		"the new source has an older or incomplete copy; differing files will be saved as conflicts");
 	d->copy.ledger.conflicts = true;
 	local_copy_save(&d->copy);
 }
@@ -345,7 +356,7 @@ static void daemon_settle(struct daemon *d)
 		loop_stop(d->instance.loop);
 		return;
 	}
-	log_line(&d->instance.log, LOG_INFO, "version %s goes on with the work", version_text);
+	log_line(&d->instance.log, LOG_INFO, "version %s has taken over", version_text);
 	daemon_ready(d);
 }
 

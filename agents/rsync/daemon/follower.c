@@ -20,17 +20,6 @@
 #define FOLLOWER_HOOKS_MS 500 /* without a pass: several batches were one burst */
 #define FOLLOWER_HOOKS_LATE_S 10
 
-static void follower_log_slow_deletes(struct follower *f)
-{
-	if (!f->instance->deletes_by_filter || f->slow_deletes_logged)
-		return;
-	f->slow_deletes_logged = true;
-	log_line(&f->instance->log, LOG_WARNING,
-		 "this node's rsync refuses its own --delete-missing-args (\"invalid file mode "
-		 "00\", a defect of 3.4.3 and of security updates made of it): deletes in a "
-		 "slower way until rsync is upgraded and this resource started again");
-}
-
 /* Logs each obstacle once, since the target tries again all the time. */
 static void follower_log_trouble(struct follower *f, const struct target_facts *facts)
 {
@@ -41,7 +30,7 @@ static void follower_log_trouble(struct follower *f, const struct target_facts *
 		return;
 	(void)snprintf(f->trouble, sizeof(f->trouble), "%s", text);
 	log_line(&f->instance->log, trouble ? LOG_WARNING : LOG_INFO, "%s",
-		 trouble ? text : "in step again");
+		 trouble ? text : "in sync again");
 }
 
 /* The tree is a whole copy of the source's generation: first the token has it, then the ledger. */
@@ -61,7 +50,7 @@ static void follower_note_whole(struct follower *f, const struct target_facts *f
 	ledger->sequence = facts->sequence;
 	if (!news)
 		return;
-	log_line(&f->instance->log, LOG_INFO, "has all of generation %llu",
+	log_line(&f->instance->log, LOG_INFO, "completed the copy of generation %llu",
 		 (unsigned long long)ledger->generation);
 	local_copy_save(f->copy);
 }
@@ -78,7 +67,6 @@ static void follower_passed(const struct target_facts *facts, bool full, void *d
 		ledger->sequence = facts->sequence;
 	if (facts->in_step)
 		ledger->in_step = time(NULL);
-	follower_log_slow_deletes(f);
 	local_copy_save_soon(f->copy);
 	publish_state_soon(f->publish);
 	f->passed(f->data);
@@ -153,7 +141,7 @@ static void follower_begin(struct follower *f, const struct roster_entry *entry)
 		.conflicts = ledger->conflicts || ledger->source || !ledger->generation,
 		.in_step = ledger->in_step};
 
-	log_line(&f->instance->log, LOG_INFO, "follows %s, generation %llu",
+	log_line(&f->instance->log, LOG_INFO, "replicating from %s, generation %llu",
 		 setup_node_name(f->instance, entry->node), (unsigned long long)entry->generation);
 	f->following = true;
 	f->generation = entry->generation;

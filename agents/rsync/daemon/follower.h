@@ -32,7 +32,6 @@ struct follower {
 	struct loop_timer hooks; /* they run when a burst of passes is over, */
 	long long hooks_until;	 /* or then: clock_seconds(); 0: none is due */
 	char trouble[256];	 /* the last one that was logged; "" for none */
-	bool slow_deletes_logged;
 };
 
 void follower_open(struct follower *follower);

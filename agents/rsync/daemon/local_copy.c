@@ -57,9 +57,6 @@ void local_copy_begin(struct local_copy *copy)
 	loop_timer_init(&copy->save, copy->instance->loop, local_copy_save_now, copy);
 	copy->instance->setting.history = &copy->history;
 	copy->history.source_until = copy->ledger.source_until;
-	if (copy->ledger
-		    .source) /* the daemon died as the source, and programs have written since */
-		history_end_source(&copy->history);
 }
 
 void local_copy_end(struct local_copy *copy)
@@ -73,7 +70,6 @@ void local_copy_save(struct local_copy *copy)
 {
 	int r;
 
-	copy->ledger.source_until = copy->history.source_until;
 	/* A damaged file stays as it is, for a person to look at. */
 	r = copy->damaged ? 0 : ledger_save(copy->ledger_path, &copy->ledger);
 	loop_timer_clear(&copy->save);
@@ -99,7 +95,7 @@ bool local_copy_check(struct local_copy *copy)
 	view.empty = guard_is_empty(config->directory, &copy->instance->filter);
 	if (copy->damaged)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
-			      "%s is damaged: if the tree is right, say quorate-rsync accept",
+			      "%s is damaged: if the directory is valid, run quorate-rsync accept",
 			      copy->ledger_path);
 	else if (!r && !(config->mode == CONFIG_SNAPSHOT && !view.there))
 		r = guard_check_source(config, &view, copy->ledger.generation, &fault);

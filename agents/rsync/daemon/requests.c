@@ -23,6 +23,7 @@
 #include "rsync/source/source.h"
 #include "rsync/state/guard.h"
 #include "rsync/target/target.h"
+#include "base/num.h"
 
 static void requests_answer(struct server_request *request, int result, const char *text,
 			    const struct fault *fault)
@@ -65,7 +66,7 @@ static void requests_print_flags(struct buf *text, uint32_t flags)
 	if (flags & MESSAGE_HELD)
 		buf_adds(text, ", deletions wait for: quorate-rsync allow");
 	if (flags & MESSAGE_SICK)
-		buf_adds(text, ", sick");
+		buf_adds(text, ", directory rejected");
 }
 
 /* As long as no generation is known the sequence is the weight of the tree. */
@@ -77,7 +78,7 @@ static uint64_t requests_sequence(const struct roster_entry *e)
 static void requests_print_content(struct buf *text, const struct roster_entry *e)
 {
 	if (!e->generation && e->sequence)
-		buf_addf(text, ", %llu files of its own",
+		buf_addf(text, ", %llu pre-existing files",
 			 (unsigned long long)GUARD_WEIGHT_FILES(e->sequence));
 }
 
@@ -94,7 +95,8 @@ static void requests_status_text(struct requests *q, struct buf *text)
 	if (status.text[0])
 		buf_addf(text, "  %s\n", status.text);
 	if (*q->copy->history.replaced)
-		buf_addf(text, "  the release before is in %s\n", q->copy->history.replaced);
+		buf_addf(text, "  the previous release is saved in %s\n",
+			 q->copy->history.replaced);
 	if (q->role_change->source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.tree.watches,
 			 source.tree.memory / 1024, source.tree.scanning ? ", scanning" : "");
@@ -181,7 +183,7 @@ static void requests_synced(int result, const struct fault *fault, void *data)
 {
 	struct requests *q = data;
 
-	requests_answer(TAKE(q->sync), result, "in step\n", fault);
+	requests_answer(TAKE(q->sync), result, "in sync\n", fault);
 }
 
 static void requests_sync(struct server_request *request, const char *line, struct requests *q)
@@ -191,11 +193,11 @@ static void requests_sync(struct server_request *request, const char *line, stru
 
 	if (!q->follower->target) {
 		server_answer(request, -EINVAL,
-			      "this node is the source: ask on a node that is a target");
+			      "this node is the source; run the command on a target");
 		return;
 	}
 	if (q->sync) {
-		server_answer(request, -EBUSY, "another such request waits");
+		server_answer(request, -EBUSY, "another sync request is already running");
 		return;
 	}
 	q->sync = request;
@@ -287,9 +289,16 @@ static void requests_promote(struct server_request *request, const char *line, s
 	role_change_promote(q->role_change, request);
 }
 
+/* "demote [SECONDS]" */
 static void requests_demote(struct server_request *request, const char *line, struct requests *q)
 {
-	role_change_demote(q->role_change, request);
+	const char *blank = strchr(line, ' ');
+	long long seconds = 0;
+
+	if (blank && num_parse(blank + 1, 0, INT32_MAX, &seconds))
+		server_answer(request, -EINVAL, "invalid demotion timeout");
+	else
+		role_change_demote(q->role_change, request, seconds);
 }
 
 static void requests_roll_back(struct server_request *request, const char *line, struct requests *q)
@@ -307,11 +316,12 @@ static void requests_renew(struct server_request *request, const char *line, str
 	if (number == q->renewed)
 		server_answer(request, 0, "done\n");
 	else if (!program || access(program + 1, X_OK) < 0)
-		server_answer(request, -ENOENT, "there is no such program");
+		server_answer(request, -ENOENT,
+			      "cannot renew: the new program is missing or not executable");
 	else if (q->sync)
-		server_answer(request, -EBUSY, "a pass runs that a person waits for");
+		server_answer(request, -EBUSY, "cannot renew while a sync request is running");
 	else if (role != ROLE_TARGET && role != ROLE_SOURCE)
-		server_answer(request, -EBUSY, "a change of role is under way");
+		server_answer(request, -EBUSY, "cannot renew during a role change");
 	else
 		q->renew(program + 1, number, q->data);
 }
@@ -335,6 +345,10 @@ void requests_handle(struct server_request *request, const char *line, void *dat
 		{"rollback", requests_roll_back},
 	};
 
+	if (!strncmp(line, "demote ", 7)) {
+		requests_demote(request, line, data);
+		return;
+	}
 	if (!strncmp(line, "renew ", 6)) {
 		requests_renew(request, line, data);
 		return;
@@ -344,5 +358,5 @@ void requests_handle(struct server_request *request, const char *line, void *dat
 			rows[i].handle(request, line, data);
 			return;
 		}
-	server_answer(request, -EINVAL, "there is no such request");
+	server_answer(request, -EINVAL, "unknown request");
 }

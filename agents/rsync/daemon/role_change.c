@@ -92,8 +92,7 @@ static void role_change_read_certificate(struct role_change *c)
 	if (!c->certified)
 		log_line(
 			&i->log, LOG_WARNING,
-			"%s is neither for %s nor for %s: any certificate of its CA passes for this "
-			"source's",
+			"certificate %s names neither %s nor %s, so targets accept any certificate of its CA as this source",
 			i->config->tls_certificate_file, name,
 			inet_host_text(&i->address, address));
 }
@@ -105,7 +104,7 @@ static void role_change_serving(void *data)
 	role_change_read_certificate(c);
 	c->failing = false;
 	c->copy->text[0] = '\0';
-	log_line(&c->instance->log, LOG_INFO, "serves %s, generation %llu",
+	log_line(&c->instance->log, LOG_INFO, "serving %s, generation %llu",
 		 c->instance->config->directory, (unsigned long long)c->copy->ledger.generation);
 	publish_state(c->publish);
 	role_change_answer(&c->promote, 0, NULL);
@@ -133,13 +132,13 @@ static void role_change_refilling(void *data)
 	if (facts.emptied)
 		(void)snprintf(
 			text, sizeof(c->copy->text),
-			"%.80s is empty: waits for new content before another node takes over",
+			"%.80s is empty; waiting for new content before another node takes over",
 			c->instance->config->directory);
 	log_line(&c->instance->log, LOG_INFO, "%s",
 		 facts.emptied	 ? text :
-		 facts.refilled	 ? "the new content is there: the targets compare everything" :
-		 facts.refilling ? "the tree has content again" :
-				   "the targets have had a minute for the new content");
+		 facts.refilled	 ? "deployment complete; the targets run a full comparison" :
+		 facts.refilling ? "the directory has content again" :
+				   "deployment grace period has ended");
 	publish_state(c->publish);
 }
 
@@ -225,24 +224,24 @@ static int role_change_check(struct role_change *c, struct fault *fault)
 	struct target_facts facts;
 
 	if (!cluster_is_quorate(c->cluster))
-		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "there is no quorum here");
+		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this node has no quorum");
 	if (source && source->node != own)
-		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "%s is the source still",
+		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "%s is still the source",
 				 setup_node_name(c->instance, source->node));
 	if (copy->unfit)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->text);
 	if (copy->empty)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "%s is empty: put the content there, then it can be the source",
-				 directory);
+				 "%s is empty: add content before promoting this node", directory);
 	if (copy->ledger.highest && !copy->ledger.generation)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "%s has never been a whole copy: if it is right, say "
-				 "quorate-rsync accept",
-				 directory);
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
+			directory);
 	if (roster_better(roster, own) && clock_seconds() - c->cluster->changed < PROMOTE_SETTLED_S)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "another node has a newer copy, and the higher score now");
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"another node has a newer copy and now has a higher promotion score");
 	target_describe(c->follower->target, &facts);
 	if (facts.busy && clock_seconds() < c->step_until - PROMOTE_S + PROMOTE_PASS_S)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "a pass is running");
@@ -281,7 +280,7 @@ static void role_change_try_to_promote(struct role_change *c)
 void role_change_promote(struct role_change *c, struct server_request *request)
 {
 	if (c->promote || c->demote) {
-		server_answer(request, -EBUSY, "another change of role is under way");
+		server_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
 	c->promote = request;
@@ -311,68 +310,84 @@ static void role_change_become_target(struct role_change *c, bool conflicts)
 {
 	source_stop(&c->source);
 	module_end_left(c->instance->loop);
-	history_end_source(&c->copy->history);
 	c->role = ROLE_TARGET;
 	c->copy->ledger.conflicts = conflicts;
 	c->copy->ledger.source = false;
 	local_copy_save(c->copy);
 }
 
-/* How many targets there are, and how many of them have all changes. */
-static size_t role_change_count_targets(const struct role_change *c, size_t *ret_level)
+struct role_change_targets {
+	size_t count;
+	size_t flushed; /* have everything that was written before the demotion */
+	size_t level;	/* have the later changes too */
+	size_t working; /* are not flushed yet, and report no obstacle */
+};
+
+static struct role_change_targets role_change_count_targets(const struct role_change *c)
 {
 	const struct roster *roster = &c->cluster->roster;
-	size_t count = 0;
+	struct role_change_targets targets = {.count = 0};
 
-	*ret_level = 0;
 	for (size_t i = 0; i < roster->count; i++) {
 		const struct roster_entry *entry = &roster->entries[i];
+		const bool current = entry->generation == c->copy->ledger.generation;
+		const bool flushed = current && c->flushed && entry->sequence >= c->flushed;
 
 		if (entry->node == c->instance->nodes.own)
 			continue;
-		count++;
-		*ret_level += entry->generation == c->copy->ledger.generation &&
-			      entry->sequence >= c->copy->ledger.sequence;
+		targets.count++;
+		targets.flushed += flushed;
+		targets.level += flushed && entry->sequence >= c->copy->ledger.sequence;
+		targets.working += entry->generation && !flushed &&
+				   !(entry->state.flags & (MESSAGE_SICK | MESSAGE_STALLED));
 	}
-	return count;
+	return targets;
 }
 
 static void role_change_try_to_demote(struct role_change *c)
 {
 	struct source_facts facts = {.pending = 0};
-	size_t level, targets = role_change_count_targets(c, &level);
-	bool settled, shared;
+	struct role_change_targets targets;
+	bool waits, shared;
 
 	if (c->source)
 		source_describe(c->source, &facts);
-	settled = !facts.pending && level == targets;
-	/* Without a target no other node has the last changes. */
-	shared = c->source && settled && targets;
-	if (c->source && cluster_is_quorate(c->cluster) && !settled &&
-	    clock_seconds() < c->step_until) {
+	if (facts.flushed && !c->flushed)
+		c->flushed = c->copy->ledger.sequence;
+	targets = role_change_count_targets(c);
+	if (clock_seconds() < c->step_until)
+		waits = targets.count && (facts.pending || targets.level < targets.count);
+	else
+		waits = targets.working && (facts.flushing || facts.flushed) &&
+			clock_seconds() < c->demote_until;
+	shared = c->source && targets.count && targets.flushed == targets.count;
+	if (waits && c->source && cluster_is_quorate(c->cluster)) {
 		(void)loop_timer_set(&c->step, STEP_MS);
 		return;
 	}
 	role_change_become_target(c, !shared);
 	c->failing = false;
-	log_line(&c->instance->log, LOG_INFO, "is the source no longer%s",
-		 shared ? ": all targets have everything" : "");
+	log_line(&c->instance->log, shared || !targets.count ? LOG_INFO : LOG_WARNING,
+		 "demoted: %zu of %zu targets have confirmed all earlier writes%s", targets.flushed,
+		 targets.count,
+		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
 	role_change_start_target(c);
 	publish_state(c->publish);
 	follower_follow(c->follower);
 	role_change_answer(&c->demote, 0, NULL);
 }
 
-void role_change_demote(struct role_change *c, struct server_request *request)
+void role_change_demote(struct role_change *c, struct server_request *request, long long seconds)
 {
 	struct fault fault = FAULT_INIT;
 
 	if (c->role == ROLE_PROMOTING) {
-		(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED, "a demotion has come");
+		(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED,
+				"promotion cancelled by a demotion");
 		role_change_give_up(c, -ECANCELED, &fault);
 	}
 	if (c->demote) {
-		server_answer(request, -EBUSY, "another change of role is under way");
+		server_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
 	c->demote = request;
@@ -382,6 +397,10 @@ void role_change_demote(struct role_change *c, struct server_request *request)
 	}
 	c->role = ROLE_DEMOTING;
 	c->step_until = clock_seconds() + DEMOTE_S;
+	c->demote_until = clock_seconds() + seconds;
+	c->flushed = 0;
+	if (c->source)
+		source_flush(c->source);
 	role_change_try_to_demote(c);
 }
 
@@ -393,7 +412,7 @@ static void role_change_step_down(struct role_change *c)
 	struct fault fault = FAULT_INIT;
 
 	log_line(&c->instance->log, LOG_WARNING,
-		 "a newer generation has another source: steps down");
+		 "stepping down: another node is the source of a newer generation");
 	role_change_become_target(c, true);
 	(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED, "another node is the source");
 	role_change_answer(&c->promote, -ECANCELED, &fault);
@@ -483,7 +502,7 @@ void role_change_suspend(struct role_change *c)
 	module_end_left(c->instance->loop);
 	if (!c->source)
 		return;
-	log_line(&c->instance->log, LOG_WARNING, "no quorum: stops serving the tree");
+	log_line(&c->instance->log, LOG_WARNING, "no quorum: no longer serving the directory");
 	source_stop(&c->source);
 }
 
@@ -514,7 +533,7 @@ void role_change_roll_back(struct role_change *c, struct server_request *request
 		server_answer(request, -EINVAL,
 			      config->mode == CONFIG_SNAPSHOT ?
 				      "only the source can roll back: the targets follow it" :
-				      "only with mode=snapshot is there something to go back to");
+				      "rollback requires mode=snapshot");
 		return;
 	}
 	source_stop(&c->source);

@@ -42,7 +42,9 @@ struct role_change {
 	bool paused;	    /* the source, which reports that it is none (role_change_pause()) */
 	bool failing;	    /* the source has a problem: the text of the local copy has it */
 	struct loop_timer step;
-	long long step_until;			 /* clock_seconds() */
+	long long step_until;	/* clock_seconds() */
+	long long demote_until; /* the same, for targets that still lack the flush */
+	uint64_t flushed; /* the sequence that covers all writes before the demotion; 0: none yet */
 	struct server_request *promote, *demote; /* to be answered */
 };
 
@@ -61,7 +63,9 @@ void role_change_continue(struct role_change *change);
 
 /* Both answer the request when the role has changed, or can't. */
 void role_change_promote(struct role_change *change, struct server_request *request);
-void role_change_demote(struct role_change *change, struct server_request *request);
+/* seconds: how long the demotion may wait for targets that are making progress; 0: the minimum. */
+void role_change_demote(struct role_change *change, struct server_request *request,
+			long long seconds);
 
 /* Goes on with a change that waits, since something is different now. */
 void role_change_step(struct role_change *change);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <net/if.h>
 
 #include "base/attr.h"
 #include "base/fault.h"
@@ -80,20 +81,50 @@ static bool setup_address_of(const struct sockaddr *from, struct inet *ret_addre
 	return true;
 }
 
-static bool setup_own_in_network(const struct inet *network, struct inet *ret_address)
+/*
+ * Rates how surely an address belongs to this node permanently. A virtual IP for direct routing is
+ * on the loopback interface of every node, and one with a host prefix is likely to move.
+ */
+static int setup_rate_address(const struct node *own, const struct ifaddrs *a,
+			      const struct inet *address)
+{
+	struct inet other;
+
+	for (size_t link = 0; link <= NODE_MORE; link++)
+		if (!inet_parse(link ? own->more[link - 1] : own->address, &other) &&
+		    inet_in_net(address, &other, inet_bits(other.family)))
+			return 4;
+	if (a->ifa_flags & IFF_LOOPBACK)
+		return 1;
+	return setup_address_of(a->ifa_netmask, &other) &&
+			       other.bytes[inet_bits(other.family) / 8 - 1] == 0xff ?
+		       2 :
+		       3;
+}
+
+static bool setup_own_in_network(const struct node *own, const struct inet *network,
+				 struct inet *ret_address)
 {
 	struct ifaddrs *all = NULL;
-	bool found = false;
+	int best = 0;
 
 	if (getifaddrs(&all) < 0)
 		return false;
-	for (const struct ifaddrs *a = all; a && !found; a = a->ifa_next)
-		found = setup_address_of(a->ifa_addr, ret_address) &&
-			inet_in_net(ret_address, network,
-				    network->prefix == INET_NO_PREFIX ? inet_bits(network->family) :
-									network->prefix);
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		struct inet address;
+		int rating;
+
+		if (!setup_address_of(a->ifa_addr, &address) ||
+		    !inet_in_net(&address, network, network->prefix))
+			continue;
+		rating = setup_rate_address(own, a, &address);
+		if (rating > best) {
+			best = rating;
+			*ret_address = address;
+		}
+	}
 	freeifaddrs(all);
-	return found;
+	return best != 0;
 }
 
 static int setup_address(struct instance *i, struct fault *fault)
@@ -104,7 +135,7 @@ static int setup_address(struct instance *i, struct fault *fault)
 	bool known;
 
 	if (i->config->network.family) {
-		if (setup_own_in_network(&i->config->network, &i->address))
+		if (setup_own_in_network(own, &i->config->network, &i->address))
 			return 0;
 		/* FAULT_GENERIC, since an interface or a lease may bring the address later. */
 		return fault_set(fault, FAULT_GENERIC, -EADDRNOTAVAIL,
@@ -118,9 +149,10 @@ static int setup_address(struct instance *i, struct fault *fault)
 	if (found)
 		freeaddrinfo(found);
 	return known ? 0 :
-		       fault_set(fault, FAULT_GENERIC, -EADDRNOTAVAIL,
-				 "ring0_addr %.80s of this node is no address: set network",
-				 own->address);
+		       fault_set(
+			       fault, FAULT_GENERIC, -EADDRNOTAVAIL,
+			       "ring0_addr %.80s of this node cannot be resolved: set the network parameter",
+			       own->address);
 }
 
 int setup_begin(struct instance *i, const char *record, struct fault *fault)
@@ -133,7 +165,7 @@ int setup_begin(struct instance *i, const char *record, struct fault *fault)
 	i->lock = -1;
 	i->record_path = record;
 	if (*record != '/')
-		return fault_set(fault, FAULT_GENERIC, -EINVAL, "'%.80s' is no absolute path",
+		return fault_set(fault, FAULT_GENERIC, -EINVAL, "'%.80s' is not an absolute path",
 				 record);
 	setup_resource(i);
 	log_init(&i->log, "quorate-rsync", i->resource);
@@ -148,7 +180,7 @@ int setup_begin(struct instance *i, const char *record, struct fault *fault)
 	i->setting.filter = &i->filter;
 	i->setting.base = i->record_path;
 	i->setting.peer = i->peer;
-	i->setting.deletes_by_filter = &i->deletes_by_filter;
+	i->setting.log = &i->log;
 	return r;
 }
 

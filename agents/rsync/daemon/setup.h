@@ -34,7 +34,6 @@ struct instance {
 	struct node_list nodes;
 	struct inet address;		   /* where this node serves */
 	char peer[CERTIFICATE_OPTION_MAX]; /* the setting's */
-	bool deletes_by_filter;		   /* the setting's */
 	struct setting setting;
 };
 

@@ -20,19 +20,19 @@ enum {
 	RSYNC_CONNECT_TIMEOUT = 35,
 };
 
-enum outcome outcome_of(int status, bool stopped, bool hidden, bool full)
+enum outcome outcome_of(int status, bool stopped, bool partial, bool full)
 {
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
-	if (!code)
-		return hidden ? OUTCOME_PARTIAL : OUTCOME_DONE;
+	/* The source announces the deletion of a file that has vanished. */
+	if (!code || code == RSYNC_VANISHED)
+		return partial ? OUTCOME_PARTIAL : OUTCOME_DONE;
 	if (stopped)
 		return OUTCOME_STOPPED;
 	if (full)
 		return OUTCOME_SPACE;
 	switch (code) {
 	case RSYNC_PARTIAL:
-	case RSYNC_VANISHED:
 		return OUTCOME_PARTIAL;
 	case RSYNC_SOCKET:
 	case RSYNC_STREAM:
@@ -53,10 +53,10 @@ const char *outcome_text(enum outcome outcome)
 {
 	static const char *const texts[] = {
 		[OUTCOME_DONE] = "done",
-		[OUTCOME_PARTIAL] = "some files could not be brought",
+		[OUTCOME_PARTIAL] = "some files could not be replicated",
 		[OUTCOME_NETWORK] = "the source does not answer",
-		[OUTCOME_AUTH] = "the source refuses us",
-		[OUTCOME_LIMIT] = "a limit of deletions was met",
+		[OUTCOME_AUTH] = "the source rejected the login",
+		[OUTCOME_LIMIT] = "a deletion limit was reached",
 		[OUTCOME_STOPPED] = "stopped",
 		[OUTCOME_SPACE] = "the disk is full",
 		[OUTCOME_BROKEN] = "rsync failed",

@@ -9,7 +9,7 @@
 
 enum outcome {
 	OUTCOME_DONE,
-	OUTCOME_PARTIAL, /* 23, 24, or 0 with a deletion that failed: the rest stays pending */
+	OUTCOME_PARTIAL, /* 23, or a path that cannot be installed: the rest stays pending */
 	OUTCOME_NETWORK, /* 10, 12, 30, 35: the source is not reachable; try again */
 	OUTCOME_AUTH,	 /* 5: the module refuses the login; a person must look at the secrets */
 	OUTCOME_LIMIT,	 /* 25: a limit of deletions, which no command line of this agent sets */
@@ -19,10 +19,10 @@ enum outcome {
 };
 
 /*
- * Of a status as of wait(2). stopped: this daemon ended it; hidden: its output has an error that
- * exits 0 ("cannot delete"); full: its output has "No space left on device".
+ * Of a status as of wait(2). stopped: this daemon ended it; partial: an earlier run of the same
+ * pull was partial; full: its output has "No space left on device".
  */
-enum outcome outcome_of(int status, bool stopped, bool hidden, bool full);
+enum outcome outcome_of(int status, bool stopped, bool partial, bool full);
 
 /* A phrase for a person: "the source does not answer". */
 const char *outcome_text(enum outcome outcome);

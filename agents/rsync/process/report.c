@@ -76,6 +76,18 @@ static char *report_take_size(struct report *report, char *text)
 	return text + digits + 1;
 }
 
+/* Cuts off the end of REPORT_FORMAT_LINKED. Returns the other name of a hard link, or NULL. */
+static const char *report_take_link(char *name)
+{
+	static const char hard[] = "// => ";
+	char *end = strstr(name, "//");
+	const bool linked = end && !strncmp(end, hard, strlen(hard));
+
+	if (end)
+		*end = '\0';
+	return linked ? end + strlen(hard) : NULL;
+}
+
 static void report_item(struct report *report, char *line)
 {
 	char *name = line + ITEM_LENGTH + 1;
@@ -87,7 +99,12 @@ static void report_item(struct report *report, char *line)
 	if (!name)
 		return;
 	report->moved = *line == '>';
+	report->attributes_only = *line == '.' && line[2] != ' ';
+	report->content_only = !strncmp(line, ">fc..", 5);
 	report_unescape(name);
+	report->linked_to = report_take_link(name);
+	if (report->top && (!strcmp(name, "./") || !strcmp(name, ".")))
+		report->top(report->data);
 	length = strlen(name);
 	if (length > 1 && name[length - 1] == '/')
 		name[length - 1] = '\0';
@@ -132,12 +149,10 @@ static void report_other(struct report *report, bool errors, char *line)
 		report->files = report_number(line + sizeof(files) - 1);
 	if (!strncmp(line, created, sizeof(created) - 1))
 		report->created = report_number(line + sizeof(created) - 1);
-	if (strstr(line, "cannot delete"))
-		report->hidden = errors = true;
+	if (!errors && !strncmp(line, "total size is ", 14))
+		report->summarized = true;
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
 		report->full_disk = true;
-	if (errors && strstr(line, "invalid file mode 00 for "))
-		report->no_missing_args = true;
 	if (!errors)
 		report_skipped(report, line);
 	if (!errors || !*line || *report->error || report_is_progress(line))

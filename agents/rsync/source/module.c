@@ -161,7 +161,8 @@ static int module_write_confs(struct module *m, struct fault *fault)
 	r = module_write_secrets(m, fault);
 	if (!r && !module_can_hold(path))
 		r = fault_set(fault, FAULT_GENERIC, -EINVAL,
-			      "rsync serves no directory of this name, rename it: '%s'", path);
+			      "rsync cannot serve a directory with this name; rename it: '%s'",
+			      path);
 	if (!r)
 		r = module_conf(m, path, &text);
 	if (!r)
@@ -300,7 +301,7 @@ static void module_done(int status, bool late, void *data)
 	report_end(&m->report);
 	if (deadline_now() - m->started > MODULE_STEADY_MS * 1000000LL)
 		m->failures = 0;
-	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "the serving rsync ended with %s %d%s%s",
+	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "the rsync daemon exited with %s %d%s%s",
 			WIFSIGNALED(status) ? "signal" : "status",
 			WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 			*m->report.error ? ": " : "", m->report.error);

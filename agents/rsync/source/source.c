@@ -17,6 +17,10 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/setting.h"
+#include "rsync/source/flush.h"
+#include "rsync/state/own_directory.h"
+#include "rsync/state/entry.h"
+#include "base/owned_dir.h"
 
 #define SOURCE_AGAIN_MS 1000	/* after an announcement that could not be sent */
 #define SOURCE_PATIENCE_S 60	/* for an empty tree: longer than a deployment pauses */
@@ -25,6 +29,7 @@
 #define SOURCE_FEW 1		/* deletions that are announced at once */
 #define SOURCE_MORE_MS 500	/* for further ones: they may be the beginning of a deployment */
 #define SOURCE_MORE_S 5		/* at most */
+#define SOURCE_LISTING_S 2	/* at most, for the contents of a renamed directory */
 #define SOURCE_MARK_S 600	/* without a token, in a tree with deletions all the time */
 
 struct source {
@@ -41,6 +46,11 @@ struct source {
 	struct loop_timer announce; /* the end of the debounce */
 	struct loop_timer rest; /* new content is complete, or the targets have had time for it */
 	struct loop_timer mark; /* writes the token again when no `rm -r` is running */
+	struct flush *flush;	/* NULL: no scan is running */
+	struct changes open_files; /* found by the scan */
+	struct loop_timer flush_step;
+	bool flushed;
+	long long listing; /* since when an announcement waits for the watcher; 0: it does not */
 	bool serving;
 	/* Times in seconds of deadline_now(), 0 for none. */
 	long long unmarked; /* since when the tree has no token */
@@ -68,8 +78,16 @@ static void source_close_tree(struct source *s)
 	tree_close(&s->tree);
 }
 
+static void source_end_flush(struct source *s)
+{
+	loop_timer_clear(&s->flush_step);
+	flush_close(&s->flush);
+	changes_clear(&s->open_files);
+}
+
 static void source_lose(struct source *s, const struct fault *fault)
 {
+	source_end_flush(s);
 	source_close_tree(s);
 	loop_timer_clear(&s->announce);
 	loop_timer_clear(&s->rest);
@@ -88,6 +106,7 @@ static int source_look(const struct source *s, struct fault *fault)
 
 	if (r)
 		return r;
+	own_directory_protect(config->directory);
 	view.empty = guard_is_empty(config->directory, s->setting->filter);
 	return guard_check_served(config, &view, s->generation, fault);
 }
@@ -146,7 +165,7 @@ static bool source_has_tree(struct source *s)
 		r = source_adopt(s, &fault);
 	if (r == GUARD_EMPTIED && s->emptied && source_now() - s->emptied > SOURCE_PATIENCE_S)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
-			      "%s has been empty for more than %d s, and was not before",
+			      "%s has been empty for more than %d s but had content before",
 			      s->setting->config->directory, SOURCE_PATIENCE_S);
 	if (r < 0)
 		source_lose(s, &fault);
@@ -186,6 +205,46 @@ static bool source_expects_more(struct source *s)
 	return false;
 }
 
+static bool source_send_full(const struct source *s)
+{
+	const struct changes everything = {.full = true};
+
+	return s->ops->announce(&everything, s->data);
+}
+
+static bool source_has_hard_link(const struct source *s, const struct changes *changes)
+{
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_CLOSE int top = -1;
+
+	if (owned_dir_open(s->setting->config->directory, &top))
+		return false;
+	for (size_t i = 0; i < changes->count; i++)
+		if (!entry_open(top, changes->items[i].path, &e) && entry_is_file(&e) &&
+		    e.st.stx_nlink > 1)
+			return true;
+	return false;
+}
+
+/* An event names only one name of a file; a full comparison finds the others. */
+static bool source_send(const struct source *s, const struct changes *changes)
+{
+	return s->ops->announce(changes, s->data) &&
+	       (!s->setting->config->hard_links || !source_has_hard_link(s, changes) ||
+		source_send_full(s));
+}
+
+/* Returns whether to wait for the watcher, which is still listing new directories. */
+static bool source_is_listing(struct source *s)
+{
+	if (!s->listing)
+		s->listing = source_now();
+	if (s->step.set && source_now() - s->listing < SOURCE_LISTING_S)
+		return true;
+	s->listing = 0;
+	return false;
+}
+
 /* Announces what is there, and keeps the deletions for later. */
 static void source_announce_present(struct source *s)
 {
@@ -197,7 +256,9 @@ static void source_announce_present(struct source *s)
 
 		changes_add(c->kind == CHANGE_GONE ? &gone : &present, c->kind, c->path);
 	}
-	if (present.count && !present.full && !gone.full && s->ops->announce(&present, s->data)) {
+	/* A new directory may be a renamed one, which targets recognize only with its deletion. */
+	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) && !present.full &&
+	    !gone.full && source_send(s, &present)) {
 		changes_release(&s->changes);
 		changes_move(&s->changes, &gone);
 	}
@@ -212,11 +273,15 @@ static void source_announce(void *data)
 
 	if (!source_has_tree(s) || !changes_any(&s->changes))
 		return;
+	if (source_is_listing(s)) {
+		(void)loop_timer_set(&s->announce, 1);
+		return;
+	}
 	if (source_expects_more(s)) {
 		source_announce_present(s);
 		return;
 	}
-	if (!s->ops->announce(&s->changes, s->data)) {
+	if (!source_send(s, &s->changes)) {
 		(void)loop_timer_set(&s->announce, SOURCE_AGAIN_MS);
 		return;
 	}
@@ -258,11 +323,12 @@ static void source_tell_blind(struct source *s)
 	s->blind = facts.blind;
 	if (!s->blind)
 		return;
-	(void)fault_set(&fault, FAULT_GENERIC, -s->blind,
-			s->blind == ENOSPC ? "not all of %s is watched: raise "
-					     "fs.inotify.max_user_watches or use fanotify=yes" :
-					     "not all of %s is watched",
-			s->setting->config->directory);
+	(void)fault_set(
+		&fault, FAULT_GENERIC, -s->blind,
+		s->blind == ENOSPC ?
+			"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
+			"cannot watch all of %s",
+		s->setting->config->directory);
 	s->ops->failing(&fault, s->data);
 }
 
@@ -299,6 +365,41 @@ static void source_step(void *data)
 		(void)loop_timer_set(&s->announce, s->setting->config->debounce);
 	else
 		source_announce(s);
+}
+
+static void source_flush_step(void *data)
+{
+	struct source *s = data;
+	const int r = flush_step(s->flush, &s->open_files);
+
+	if (r > 0) {
+		(void)loop_timer_set(&s->flush_step, 0);
+		return;
+	}
+	if (s->tree)
+		source_step(s);
+	if (!s->flush || !source_has_tree(s)) {
+		source_end_flush(s);
+		return;
+	}
+	if (!s->changes.full)
+		changes_add_all(&s->open_files, &s->changes);
+	if ((s->open_files.count && !s->ops->announce(&s->open_files, s->data)) ||
+	    !source_send_full(s)) {
+		(void)loop_timer_set(&s->flush_step, SOURCE_AGAIN_MS);
+		return;
+	}
+	changes_clear(&s->changes);
+	s->flushed = !r;
+	source_end_flush(s);
+}
+
+void source_flush(struct source *s)
+{
+	source_end_flush(s);
+	s->flushed = false;
+	if (s->module && !flush_open(s->setting, &s->flush))
+		(void)loop_timer_set(&s->flush_step, 0);
 }
 
 static void source_readable(int fd, short events, void *data)
@@ -397,9 +498,11 @@ int source_start(const struct setting *setting, const struct inet *address,
 			     .address = *address,
 			     .ops = ops,
 			     .data = data,
+			     .open_files = CHANGES_INIT(CHANGES_UNLIMITED),
 			     .changes = CHANGES_INIT((size_t)setting->config->list_max)};
 	loop_timer_init(&s->step, setting->loop, source_step, s);
 	loop_timer_init(&s->announce, setting->loop, source_announce, s);
+	loop_timer_init(&s->flush_step, setting->loop, source_flush_step, s);
 	loop_timer_init(&s->mark, setting->loop, source_mark, s);
 	loop_timer_init(&s->rest, setting->loop, source_rest, s);
 	r = source_open(s, fault);
@@ -419,6 +522,7 @@ void source_stop(struct source **source)
 	loop_timer_clear(&s->announce);
 	loop_timer_clear(&s->rest);
 	loop_timer_clear(&s->mark);
+	source_end_flush(s);
 	changes_release(&s->changes);
 	free(s);
 	*source = NULL;
@@ -438,6 +542,8 @@ void source_describe(const struct source *source, struct source_facts *ret_facts
 					   .emptied = source->emptied != 0,
 					   .refilling = source->refilling,
 					   .refilled = source->refilling && source->compared,
+					   .flushing = source->flush != NULL,
+					   .flushed = source->flushed,
 					   .pending = source->changes.count + source->changes.full};
 	if (source->tree)
 		tree_describe(source->tree, &ret_facts->tree);

@@ -54,6 +54,8 @@ struct source_facts {
 	bool emptied;	/* the tree is empty, and new content is expected */
 	bool refilling; /* from then on, until the targets have had time for the new content */
 	bool refilled; /* within that time: the new content is there, and they compare the whole tree */
+	bool flushing;	/* source_flush() is scanning */
+	bool flushed;	/* all that was written before source_flush() has been announced */
 	size_t pending; /* paths that are not announced yet */
 	struct tree_facts tree;
 };
@@ -68,6 +70,9 @@ int source_start(const struct setting *setting, const struct inet *address,
  * uses causes no event.
  */
 void source_check(struct source *source);
+
+/* Before a demotion: announces the open files (rsync/source/flush.h) and a full comparison. */
+void source_flush(struct source *source);
 
 /* When it returns nothing is served or watched any more. */
 void source_stop(struct source **source);

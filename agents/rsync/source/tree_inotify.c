@@ -276,6 +276,10 @@ static void inotify_watch(struct tree *tree, uint32_t parent, const char *path, 
 	 * come.
 	 */
 	if (index != NONE && index && !inotify_is_same(n, index, parent, name)) {
+		/* Its new parent is still recorded below it; that event lists both again. */
+		for (uint32_t above = parent; above; above = n->dirs[above].parent)
+			if (above == index)
+				return;
 		inotify_drop(tree, index, false);
 		index = NONE;
 	}
@@ -347,6 +351,23 @@ static void inotify_restart(struct tree *tree, struct changes *changes)
 	(void)inotify_begin(tree);
 }
 
+/* RENAME_EXCHANGE reports one of its two names as moved away after the other file has arrived. */
+static void inotify_check_vacated(struct tree *tree, uint32_t parent, const char *path,
+				  struct changes *changes)
+{
+	AUTO_BUF struct buf full = BUF_INIT;
+	struct stat st;
+
+	buf_addf(&full, "%s/%s", tree->directory.data, path);
+	if (lstat(full.data, &st) < 0 || filter_excludes(tree->filter, path, S_ISDIR(st.st_mode)))
+		return;
+	changes_add(changes, S_ISDIR(st.st_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
+	if (!parent)
+		top_entries_add(&tree->top_entries, path);
+	if (S_ISDIR(st.st_mode))
+		inotify_watch(tree, parent, path, true);
+}
+
 static void inotify_entry_event(struct tree *tree, const struct inotify_event *event,
 				uint32_t parent, struct changes *changes)
 {
@@ -370,16 +391,17 @@ static void inotify_entry_event(struct tree *tree, const struct inotify_event *e
 		    directory ? CHANGE_DIRECTORY :
 				CHANGE_FILE,
 		    path.data);
-	if (!directory)
-		return;
-	if (event->mask & (IN_CREATE | IN_MOVED_TO))
+	if (directory && event->mask & (IN_CREATE | IN_MOVED_TO))
 		inotify_watch(tree, parent, path.data, true);
-	if (event->mask & IN_MOVED_FROM) /* it keeps its watch elsewhere, under the old name */
+	/* A moved directory keeps its watch elsewhere, under the old name. */
+	if (directory && event->mask & IN_MOVED_FROM)
 		for (uint32_t c = n->dirs[parent].child; c != NONE; c = n->dirs[c].next)
 			if (!strcmp(n->dirs[c].name, event->name)) {
 				inotify_drop(tree, c, true);
 				break;
 			}
+	if (event->mask & IN_MOVED_FROM)
+		inotify_check_vacated(tree, parent, path.data, changes);
 }
 
 /*

@@ -120,6 +120,35 @@ const struct change *changes_find(const struct changes *changes, const char *pat
 	return index ? &changes->items[index - 1] : NULL;
 }
 
+static const struct change *changes_find_parent(const struct changes *changes, const char *path,
+						bool directories)
+{
+	char part[PATH_LIMIT];
+
+	for (size_t i = 0; changes->count && i < sizeof(part) && path[i]; i++) {
+		const struct change *found;
+
+		part[i] = '\0';
+		found = path[i] == '/' ? changes_find(changes, part) : NULL;
+		if (found && (directories || found->kind != CHANGE_DIRECTORY))
+			return found;
+		part[i] = path[i];
+	}
+	return NULL;
+}
+
+const struct change *changes_find_above(const struct changes *changes, const char *path)
+{
+	const struct change *parent = changes_find_parent(changes, path, true);
+
+	return parent ? parent : changes_find(changes, path);
+}
+
+const struct change *changes_obsoletes(const struct changes *changes, const char *path)
+{
+	return changes_find_parent(changes, path, false);
+}
+
 bool changes_any(const struct changes *changes)
 {
 	return changes->full || changes->count;

@@ -38,6 +38,7 @@ struct changes {
 	bool full;
 };
 
+#define CHANGES_UNLIMITED INT32_MAX
 #define CHANGES_INIT(most) ((struct changes){.items = NULL, .limit = (most)})
 
 /*
@@ -56,6 +57,13 @@ void changes_fill(struct changes *changes); /* full, from now on */
 
 /* NULL when the set does not hold the path. */
 const struct change *changes_find(const struct changes *changes, const char *path);
+
+/* Returns the topmost change at or above the path, or NULL. */
+const struct change *changes_find_above(const struct changes *changes, const char *path);
+
+/* Returns the topmost parent of the path that was deleted or is no longer a directory, or NULL. */
+const struct change *changes_obsoletes(const struct changes *changes, const char *path);
+
 bool changes_any(const struct changes *changes); /* full counts */
 size_t changes_count_kind(const struct changes *changes, enum change_kind kind);
 

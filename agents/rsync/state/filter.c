@@ -179,9 +179,10 @@ static int filter_add(struct filter *filter, bool include, const char *text, siz
 		directory = true;
 	}
 	if (strstr(pattern, "***"))
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "exclude: '%s': \"***\" is not understood; write the directory",
-				 text);
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"exclude: '%s': \"***\" is not supported; name the directory instead",
+			text);
 	rules = reallocarray(filter->rules, filter->count + 1, sizeof(*rules));
 	if (!rules)
 		return -ENOMEM;
@@ -220,12 +221,11 @@ static int filter_lines(struct filter *filter, const char *path, const char *tex
 		else if (length && *text != '#')
 			r = -EINVAL;
 		if (r == -EINVAL)
-			return fault_set(fault, FAULT_ARGS, r,
-					 rule ? "filter_file: %s, line %u: \"***\" is not "
-						"understood; write the directory" :
-						"filter_file: %s, line %u is neither \"- PATTERN\" "
-						"nor \"+ PATTERN\"",
-					 path, line);
+			return fault_set(
+				fault, FAULT_ARGS, r,
+				rule ? "filter_file: %s, line %u: \"***\" is not supported; name the directory instead" :
+				       "filter_file: %s, line %u is neither \"- PATTERN\" nor \"+ PATTERN\"",
+				path, line);
 		text += length + (text[length] == '\n');
 	}
 	return r;

@@ -19,10 +19,8 @@
 #include "base/owned_dir.h"
 #include "rsync/config.h"
 #include "rsync/state/filter.h"
-#include "rsync/state/history.h"
 #include "rsync/state/own_directory.h"
 
-#define GUARD_TOKEN "generation"
 #define GUARD_TOKEN_MAX 64
 #define GUARD_ALWAYS 10 /* paths that may be deleted at any percentage */
 
@@ -151,7 +149,7 @@ int guard_look(const struct rsync_config *config, const struct guard_anchor *anc
 	else if (!r)
 		guard_look_above(config->directory, anchor, &view);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot look at %s: %s",
+		return fault_set(fault, FAULT_GENERIC, r, "cannot inspect %s: %s",
 				 config->directory, strerror(-r));
 	if (fd >= 0)
 		r = guard_read_token(config->directory, fd, &view, fault);
@@ -178,17 +176,16 @@ static int guard_check(const struct rsync_config *config, const struct guard_vie
 	const char *d = config->directory;
 
 	if (!view->there)
-		return fault_set(fault, FAULT_GENERIC, -ENOENT, "there is no directory %s", d);
+		return fault_set(fault, FAULT_GENERIC, -ENOENT, "directory %s does not exist", d);
 	if (view->moved)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "%s is not the directory that it was: unmounted or replaced?", d);
+		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s was unmounted or replaced", d);
 	if (config->mountpoint && !view->mounted)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "nothing is mounted on %s", d);
 	if (generation && !view->token)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "%s has lost its token: unmounted or replaced? If it is right, "
-				 "say quorate-rsync accept",
-				 d);
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"%s has lost its token: unmounted or replaced? If its content is valid, run quorate-rsync accept",
+			d);
 	return 0;
 }
 
@@ -206,8 +203,8 @@ int guard_check_source(const struct rsync_config *config, const struct guard_vie
 	if (r)
 		return r;
 	if (generation && view->empty)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s is empty and was not before",
-				 config->directory);
+		return fault_set(fault, FAULT_GENERIC, -ESTALE,
+				 "%s is empty but had content before", config->directory);
 	if (view->token && view->generation < generation)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is an older copy: generation %llu, not %llu",
@@ -253,18 +250,18 @@ int guard_check_deletions(const struct rsync_config *config, size_t deletions, s
 	if (!deletions)
 		return 0;
 	if (deletions > most)
-		return fault_set(fault, FAULT_GENERIC, -EDQUOT,
-				 "%zu paths would be deleted, max_delete is %zu: quorate-rsync "
-				 "allow lets them through",
-				 deletions, most);
+		return fault_set(
+			fault, FAULT_GENERIC, -EDQUOT,
+			"%zu paths would be deleted, max_delete is %zu: quorate-rsync allow confirms them",
+			deletions, most);
 	if (!paths)
 		return 0;
 	if ((deletions >= paths && paths > 1) ||
 	    (deletions > GUARD_ALWAYS && deletions * 100 > percent * paths))
-		return fault_set(fault, FAULT_GENERIC, -EDQUOT,
-				 "%zu of %zu paths would be deleted, max_delete_percent is %zu: "
-				 "quorate-rsync allow lets them through",
-				 deletions, paths, percent);
+		return fault_set(
+			fault, FAULT_GENERIC, -EDQUOT,
+			"%zu of %zu paths would be deleted, max_delete_percent is %zu: quorate-rsync allow confirms them",
+			deletions, paths, percent);
 	return 0;
 }
 
@@ -272,33 +269,6 @@ static void guard_close_fts(FTS **fts)
 {
 	if (*fts)
 		(void)fts_close(*fts);
-}
-
-size_t guard_count(const char *directory, const char *path, const struct history *history,
-		   size_t limit)
-{
-	const size_t above = strlen(directory) + 1;
-	AUTO_BUF struct buf full = BUF_INIT;
-	char *roots[2] = {NULL, NULL};
-	size_t count = 0;
-	struct stat st;
-
-	buf_addf(&full, "%s/%s", directory, path);
-	if (buf_error(&full))
-		return limit;
-	if (lstat(full.data, &st) < 0)
-		return 0;
-	if (!S_ISDIR(st.st_mode))
-		return !history_is_arrival(history, path);
-	roots[0] = full.data;
-	CLEANUP(guard_close_fts)
-	FTS *fts = fts_open(roots, FTS_PHYSICAL | FTS_XDEV | FTS_NOCHDIR | FTS_NOSTAT, NULL);
-	if (!fts)
-		return limit;
-	for (const FTSENT *e; count < limit && (e = fts_read(fts));)
-		count += e->fts_info != FTS_DP && e->fts_info != FTS_NS &&
-			 !history_is_arrival(history, e->fts_path + above);
-	return count;
 }
 
 uint64_t guard_weigh(const char *directory, const struct filter *filter)
@@ -355,12 +325,10 @@ int guard_prepare(const char *directory, struct fault *fault)
 		AUTO_CLOSE int dir = -1;
 
 		r = owned_dir_make(own, names[i], &dir);
-		if (!r && !strcmp(names[i], "tmp"))
-			r = owned_dir_sweep(dir);
 		if (r)
 			return own_directory_blame(directory, names[i], r, fault);
 	}
-	/* Unchecked: a pull that keeps copies there opens it without following a link. */
+	/* Unchecked: the conflict store is opened without following a link. */
 	(void)mkdirat(own, GUARD_CONFLICTS, 0700);
 	return 0;
 }

@@ -17,7 +17,6 @@
 
 struct fault;
 struct filter;
-struct history;
 struct rsync_config;
 
 struct guard_anchor { /* the directory as it was when the daemon began to use it */
@@ -75,25 +74,16 @@ int guard_check_deletions(const struct rsync_config *config, size_t deletions, s
 			  struct fault *fault);
 
 /*
- * Counts the paths at and below a path of the tree, up to the limit; 0: nothing is there. With a
- * history those that have arrived within the last minute don't count.
- */
-size_t guard_count(const char *directory, const char *path, const struct history *history,
-		   size_t limit);
-
-/*
  * The weight of a tree that was never in step, to be compared with those of other nodes: the number
  * of its files counts first, then their bytes. Excluded paths don't count. Reads the whole tree.
  */
 uint64_t guard_weigh(const char *directory, const struct filter *filter);
 #define GUARD_WEIGHT_FILES(weight) ((weight) >> 32)
 
+#define GUARD_TOKEN "generation"
 #define GUARD_CONFLICTS "conflicts" /* in the own directory (rsync/state/own_directory.h) */
 
-/*
- * Makes the own directory in the tree, and removes temporary files that killed rsyncs have left
- * there.
- */
+/* Creates .quorate and its subdirectories. Returns 0, or -errno with the fault set. */
 int guard_prepare(const char *directory, struct fault *fault);
 
 /*

@@ -3,38 +3,21 @@
 #include "rsync/state/history.h"
 
 #include <stdint.h>
-#include <stdio.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/deadline.h"
 
 #define HISTORY_MORE 10 /* paths by which a deployment may enlarge even a small tree */
-#define HISTORY_OWN_WRITES_NS (HISTORY_OWN_WRITES_S * 1000000000LL)
 
 static long long history_now(void)
 {
 	return deadline_now() / 1000000000;
 }
 
-static int64_t history_nanoseconds(const struct timespec *time)
-{
-	return (int64_t)time->tv_sec * 1000000000 + time->tv_nsec;
-}
-
-/* The clock that the kernel takes a file's times from. */
-static int64_t history_wall(void)
-{
-	struct timespec now = {.tv_sec = 0};
-
-	(void)clock_gettime(CLOCK_REALTIME_COARSE, &now);
-	return history_nanoseconds(&now);
-}
-
 void history_release(struct history *history)
 {
 	path_times_release(&history->arrivals);
-	path_times_release(&history->brought);
+	changes_release(&history->held);
+	changes_release(&history->approved);
 }
 
 void history_note_arrival(struct history *history, const char *path)
@@ -88,61 +71,22 @@ void history_end_waiting(struct history *history)
 		history->before_waiting = 0;
 }
 
-void history_end_source(struct history *history)
-{
-	path_times_release(&history->brought);
-	history->source_until = history->compared = history_wall();
-}
-
-bool history_has_own_writes(const struct history *history)
-{
-	return history && history->source_until;
-}
-
-void history_begin_pass(struct history *history)
-{
-	if (history)
-		history->comparing = history_wall();
-}
-
-void history_note_comparison(struct history *history)
+void history_approve(struct history *history, const char *path)
 {
 	if (!history)
 		return;
-	history->compared = history->comparing;
-	if (history->compared <= history->source_until + HISTORY_OWN_WRITES_NS)
-		return;
-	path_times_release(&history->brought);
-	history->source_until = 0;
+	history->approved.limit = CHANGES_UNLIMITED;
+	changes_add(&history->approved, CHANGE_GONE, path);
 }
 
-void history_note_copies(struct history *history, const char *path, bool replaced)
+void history_clear_approvals(struct history *history)
 {
-	char *copies = replaced ? history->replaced : history->copies;
-
-	(void)snprintf(copies, sizeof(history->copies), "%s", path);
+	if (history)
+		changes_clear(&history->approved);
 }
 
-void history_look_at_copies(struct history *history)
+void history_find_conflicts(struct history *history, const struct rsync_config *config)
 {
-	if (access(history->copies, F_OK) < 0)
-		history->copies[0] = '\0';
-	if (access(history->replaced, F_OK) < 0)
-		history->replaced[0] = '\0';
-}
-
-void history_note_brought(struct history *history, const char *path, const struct stat *st)
-{
-	if (history_has_own_writes(history))
-		path_times_set(&history->brought, path, history_nanoseconds(&st->st_ctim), 0);
-}
-
-bool history_is_own_write(const struct history *history, const char *path, const struct stat *st)
-{
-	const int64_t changed = history_nanoseconds(&st->st_ctim);
-
-	return history_has_own_writes(history) && changed > history->source_until &&
-	       changed > history->compared &&
-	       changed <= history->source_until + HISTORY_OWN_WRITES_NS &&
-	       path_times_get(&history->brought, path) != changed;
+	conflicts_find_newest(config, false, history->copies);
+	conflicts_find_newest(config, true, history->replaced);
 }

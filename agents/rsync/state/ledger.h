@@ -25,7 +25,7 @@ struct ledger {
 	bool whole;	/* a full pass of the generation has ended, or it is the source's own */
 	bool conflicts; /* the tree may hold what no other node has: the next full pass keeps it */
 	long long in_step;	/* when it was last in step: seconds of the wall clock, 0: never */
-	long long source_until; /* struct history's; files of earlier releases don't have it */
+	long long source_until; /* ns: when a release without receipts was demoted; 0: unknown */
 };
 
 /* 0, or -EBADMSG. Unknown keys are skipped. */

@@ -12,6 +12,7 @@
 
 #define MESSAGE_MAGIC 0x51725331U /* "QrS1": another layout is another number */
 #define MESSAGE_FULL 1U
+#define MESSAGE_MORE 2U /* earlier releases ignore it */
 
 struct message_head {
 	uint32_t magic;
@@ -46,6 +47,8 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 	head.flags = changes->full ? MESSAGE_FULL : 0;
 	while (to < changes->count && length + strlen(changes->items[to].path) + 2 <= MESSAGE_MAX)
 		length += strlen(changes->items[to++].path) + 2;
+	if (to < changes->count)
+		head.flags |= MESSAGE_MORE;
 	head.count = htobe32((uint32_t)(to - *from));
 	buf_add(bytes, &head, sizeof(head));
 	for (size_t i = *from; i < to; i++) {
@@ -140,6 +143,7 @@ int message_read(const void *bytes, size_t length, struct message *ret_doorbell)
 	d.paths = (const char *)bytes + sizeof(head);
 	d.length = length - sizeof(head);
 	d.count = be32toh(head.count);
+	d.more = head.flags & MESSAGE_MORE;
 	d.full = head.flags & MESSAGE_FULL;
 	if (d.kind == MESSAGE_CHANGES)
 		r = d.full && d.count ? -EBADMSG : message_check_paths(d.paths, d.length, d.count);

@@ -40,6 +40,8 @@ enum message_role {
 #define MESSAGE_REFILLED 32U   /* and is there */
 #define MESSAGE_NAMED 64U      /* the source's certificate is for the name of its node */
 #define MESSAGE_ADDRESSED 128U /* the same for the address where it serves */
+#define MESSAGE_STALLED 256U   /* transfers to this target are failing */
+#define MESSAGE_COVERED 512U   /* a mount on this target covers paths of the source */
 
 struct message_state {
 	enum message_role role;
@@ -55,6 +57,7 @@ struct message {
 	enum message_kind kind;
 	uint64_t generation, sequence;
 	bool full;		    /* changes */
+	bool more;		    /* changes: another piece of the same set follows */
 	const char *paths;	    /* changes: borrowed from the bytes; message_take_changes() */
 	size_t length, count;	    /* of paths: bytes, paths */
 	struct message_state state; /* state */

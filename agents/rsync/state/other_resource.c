@@ -72,7 +72,7 @@ int other_resource_check_tree(const char *own_record, const char *directory, str
 		return 0;
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
-		"%.100s is the tree of resource %s: each resource needs a directory of its own",
+		"%.100s is already replicated by resource %s: each resource needs its own directory",
 		directory, name);
 }
 
@@ -91,7 +91,7 @@ int other_resource_blame_port(const char *own_record, int port, struct fault *fa
 	if (other_resource_find(own_record, other_resource_has_port, text, name))
 		return fault_set(
 			fault, FAULT_GENERIC, -EADDRINUSE,
-			"port %d is that of resource %s: each resource needs a port of its own",
+			"port %d is already used by resource %s: each resource needs its own port",
 			port, name);
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE,
 			 "port %d is taken by another program: \"ss -ltnp\" shows which", port);

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/attr.h"
 #include "base/fault.h"
@@ -15,11 +16,11 @@ int own_directory_blame(const char *tree, const char *path, int error, struct fa
 	const char *slash = *path ? "/" : "";
 
 	if (error == -ELOOP)
-		return fault_set(fault, FAULT_GENERIC, error,
-				 "%s/" CONFIG_OWN_DIRECTORY
-				 "%s%s is a symbolic link or behind one, "
-				 "which is not followed: remove the link",
-				 tree, slash, path);
+		return fault_set(
+			fault, FAULT_GENERIC, error,
+			"%s/" CONFIG_OWN_DIRECTORY
+			"%s%s is a symbolic link or lies below one, which is not allowed: remove the link",
+			tree, slash, path);
 	return fault_set(fault, FAULT_GENERIC, error, "%s/" CONFIG_OWN_DIRECTORY "%s%s: %s", tree,
 			 slash, path, strerror(-error));
 }
@@ -29,6 +30,25 @@ static int own_directory_open_tree(const char *tree, int *ret_dir, struct fault 
 	int r = owned_dir_open(tree, ret_dir);
 
 	return r ? fault_set(fault, FAULT_GENERIC, r, "%s: %s", tree, strerror(-r)) : 0;
+}
+
+/* `chmod -R` and `chown -R` on the replicated directory reach this one too. */
+static int own_directory_restrict(int own)
+{
+	struct stat st;
+
+	if (fstat(own, &st) < 0 || ((st.st_mode & 0777) != 0700 && fchmod(own, 0700) < 0) ||
+	    (st.st_uid != geteuid() && fchown(own, geteuid(), (gid_t)-1) < 0))
+		return -errno;
+	return 0;
+}
+
+void own_directory_protect(const char *tree)
+{
+	AUTO_CLOSE int own = -1;
+
+	if (!own_directory_open(tree, "", &own, NULL))
+		(void)own_directory_restrict(own);
 }
 
 int own_directory_open(const char *tree, const char *path, int *ret_dir, struct fault *fault)
@@ -53,6 +73,8 @@ int own_directory_make(const char *tree, int *ret_dir, struct fault *fault)
 	if (r)
 		return r;
 	r = owned_dir_make(top, CONFIG_OWN_DIRECTORY, ret_dir);
+	if (!r)
+		(void)own_directory_restrict(*ret_dir);
 	return r ? own_directory_blame(tree, "", r, fault) : 0;
 }
 

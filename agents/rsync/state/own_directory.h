@@ -19,6 +19,9 @@ int own_directory_open(const char *tree, const char *path, int *ret_dir, struct 
 /* The own directory, which is made when it is missing. */
 int own_directory_make(const char *tree, int *ret_dir, struct fault *fault);
 
+/* Restores its owner and mode 0700, if it exists. */
+void own_directory_protect(const char *tree);
+
 /* Removes the files of the directory at the path. 0 or -errno. */
 int own_directory_sweep(const char *tree, const char *path);
 

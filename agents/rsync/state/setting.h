@@ -4,11 +4,10 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct filter;
 struct history;
 struct hooks;
+struct log;
 struct loop;
 struct rsync_config;
 
@@ -18,7 +17,7 @@ struct setting {
 	const struct filter *filter;
 	struct hooks *hooks;	 /* may be NULL */
 	struct history *history; /* of a target's tree; NULL: none is kept */
-	bool *deletes_by_filter; /* found out by a pull: rsync here refuses --delete-missing-args */
+	const struct log *log;	 /* for conflicts; may be NULL */
 	const char *
 		peer; /* what the source's certificate must be for; NULL: nothing (certificate.h) */
 	const char *base; /* path without suffix in the run directory: BASE.rsyncd.conf */

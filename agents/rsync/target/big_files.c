@@ -20,8 +20,9 @@
 #include "rsync/state/guard.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/disk.h"
-#include "rsync/target/hooks.h"
 #include "rsync/target/pull.h"
+#include "rsync/target/large_file.h"
+#include "rsync/state/entry.h"
 
 #define BIG_FILES_LEAST 65536 /* bytes: the limit on a disk that is full */
 #define BIG_FILES_TICK_MS 10000
@@ -35,7 +36,7 @@ enum big_file_stage {
 };
 
 struct big_file {
-	char *path, *backup;
+	char *path, *origin;
 	enum big_file_stage stage;
 	bool content;	   /* compared by checksum where size and time are the same */
 	bool doubted;	   /* only for BIG_FILES_DOUBTED */
@@ -55,6 +56,7 @@ struct big_files_lane {
 	struct big_file *item; /* the one that comes; NULL: none */
 	struct changes paths;  /* of the pull: its path */
 	struct pull *pull;
+	struct large_file file;
 	char own[8]; /* the lane's directory (rsync/target/disk.h) */
 };
 
@@ -64,7 +66,7 @@ struct big_files {
 	void *data;
 	struct inet source;
 	int port;
-	uint64_t known, sequence;
+	uint64_t generation, known, sequence;
 	bool following, paused;
 	bool more; /* there were too many */
 	struct big_file *items[BIG_FILES_MAX];
@@ -90,7 +92,7 @@ static struct big_file *big_files_find(const struct big_files *b, const char *pa
 static void big_file_free(struct big_file *item)
 {
 	free(item->path);
-	free(item->backup);
+	free(item->origin);
 	free(item);
 }
 
@@ -228,12 +230,14 @@ static void big_files_measure(struct big_files *b)
 
 /* Files ---------------------------------------------------------------------------------------- */
 
-static void big_files_seen(enum change_kind kind, const char *path, void *data)
+static void big_files_seen(const struct pull_item *item, void *data)
 {
-	const struct big_files_lane *lane = data;
+	struct big_files_lane *lane = data;
 
-	if (lane->files->setting->hooks)
-		hooks_note(lane->files->setting->hooks, path);
+	if (item->kind != CHANGE_FILE || strcmp(item->path, lane->file.path) != 0)
+		return;
+	lane->file.listed = true;
+	lane->file.updated = lane->file.updated || item->attributes_only;
 }
 
 static void big_files_come(const struct pull_result *result, void *data)
@@ -241,16 +245,22 @@ static void big_files_come(const struct pull_result *result, void *data)
 	struct big_files_lane *lane = data;
 	struct big_file *item = TAKE(lane->item);
 	struct big_files *b = lane->files;
+	struct fault fault = FAULT_INIT;
+	const int r = result->outcome == OUTCOME_DONE ? large_file_install(&lane->file, &fault) : 0;
+
+	large_file_close(&lane->file);
+	if (result->outcome == OUTCOME_DONE)
+		free(TAKE(item->origin));
 
 	lane->pull = NULL;
 	changes_clear(&lane->paths);
 	/* Some releases of rsync can't go on with a partial file, and fail for ever. */
 	if (result->outcome == OUTCOME_SPACE || result->outcome == OUTCOME_PARTIAL)
 		disk_drop_parts(b->setting->config->directory, lane->own);
-	if (result->outcome == OUTCOME_DONE)
+	if (result->outcome == OUTCOME_DONE && !r)
 		big_files_settle(b, item);
 	else
-		big_files_postpone(item, result->reason);
+		big_files_postpone(item, r ? fault.reason : result->reason);
 	big_files_changed(b);
 }
 
@@ -282,7 +292,8 @@ static int big_files_find_room(const struct big_files *b, const struct big_files
 	char needed[DISK_SIZE_MAX], free[DISK_SIZE_MAX];
 	uint64_t room = disk_free(tree);
 
-	if (!item->travels || room == UINT64_MAX || room >= item->size + promised)
+	if (!item->travels || room == UINT64_MAX || room >= item->size + promised ||
+	    (item->origin && big_files_size_here(b, item->origin) == item->size))
 		return 0;
 	/*
 	 * rsync makes a new copy of a partial file when it goes on with it, so that both take room.
@@ -292,9 +303,9 @@ static int big_files_find_room(const struct big_files *b, const struct big_files
 	if (room >= item->size + promised)
 		return 0;
 	room = room > promised ? room - promised : 0;
-	return fault_set(fault, FAULT_GENERIC, -ENOSPC,
-			 "no space for %.80s: it has %s, free are %s", item->path,
-			 disk_size_text(item->size, needed), disk_size_text(room, free));
+	return fault_set(fault, FAULT_GENERIC, -ENOSPC, "no space for %.80s: %s needed, %s free",
+			 item->path, disk_size_text(item->size, needed),
+			 disk_size_text(room, free));
 }
 
 static int big_files_may_write(const struct big_files *b, struct fault *fault)
@@ -314,7 +325,6 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 					 .source = b->source,
 					 .port = b->port,
 					 .into = b->setting->config->directory,
-					 .backup = item->backup,
 					 .checksum = item->content,
 					 .paths = &lane->paths,
 					 .own = lane->own,
@@ -328,8 +338,15 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 	if (r)
 		return r;
 	changes_add(&lane->paths, CHANGE_FILE, item->path);
-	r = pull_start(b->setting, &order, &ops, lane, &lane->pull, fault);
+	lane->file = (struct large_file){.path = item->path,
+					 .origin = item->origin,
+					 .lane = lane->own,
+					 .generation = b->generation};
+	r = large_file_stage(&lane->file, b->setting, fault);
+	if (!r)
+		r = pull_start(b->setting, &order, &ops, lane, &lane->pull, fault);
 	if (r) {
+		large_file_close(&lane->file);
 		changes_clear(&lane->paths);
 		return r;
 	}
@@ -424,6 +441,7 @@ int big_files_open(const struct setting *setting, const struct big_files_ops *op
 static void big_files_stop_lane(struct big_files_lane *lane)
 {
 	pull_kill(&lane->pull);
+	large_file_close(&lane->file);
 	changes_clear(&lane->paths);
 	lane->item = NULL;
 }
@@ -450,7 +468,8 @@ void big_files_close(struct big_files **files)
 	*files = NULL;
 }
 
-void big_files_follow(struct big_files *b, const struct inet *source, int port, uint64_t known)
+void big_files_follow(struct big_files *b, const struct inet *source, int port, uint64_t generation,
+		      uint64_t known)
 {
 	if (!b)
 		return;
@@ -460,6 +479,7 @@ void big_files_follow(struct big_files *b, const struct inet *source, int port, 
 		return;
 	b->source = *source;
 	b->port = port;
+	b->generation = generation;
 	b->known = known;
 }
 
@@ -469,9 +489,8 @@ void big_files_reach(struct big_files *b, uint64_t sequence)
 		b->sequence = sequence;
 }
 
-uint64_t big_files_limit(const struct big_files *b)
+static uint64_t big_files_limit_of(const struct rsync_config *config)
 {
-	const struct rsync_config *config = b->setting->config;
 	const uint64_t room = disk_free(config->directory);
 	uint64_t limit = BIG_FILES_FROM;
 
@@ -483,6 +502,11 @@ uint64_t big_files_limit(const struct big_files *b)
 	       (limit > room / 4 || (config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))
 		limit /= 2;
 	return limit;
+}
+
+uint64_t big_files_limit(const struct big_files *b)
+{
+	return b ? big_files_limit_of(b->setting->config) : 0;
 }
 
 static void big_files_add_again(struct big_files *b, struct big_file *item,
@@ -500,7 +524,7 @@ static void big_files_add_again(struct big_files *b, struct big_file *item,
 }
 
 void big_files_add(struct big_files *b, const char *path, enum big_files_cause cause,
-		   const char *backup)
+		   const char *origin)
 {
 	struct big_file *item = big_files_find(b, path);
 
@@ -511,12 +535,12 @@ void big_files_add(struct big_files *b, const char *path, enum big_files_cause c
 	item = b->count < BIG_FILES_MAX ? calloc(1, sizeof(*item)) : NULL;
 	if (item) {
 		*item = (struct big_file){.path = strdup(path),
-					  .backup = backup ? strdup(backup) : NULL,
+					  .origin = origin ? strdup(origin) : NULL,
 					  .content = cause != BIG_FILES_DIFFERS,
 					  .doubted = cause == BIG_FILES_DOUBTED,
 					  .named = true,
 					  .sequence = b->sequence};
-		if (item->path && (!backup || item->backup)) {
+		if (item->path && (!origin || item->origin)) {
 			b->items[b->count++] = item;
 			big_files_soon(b);
 			return;
@@ -524,14 +548,6 @@ void big_files_add(struct big_files *b, const char *path, enum big_files_cause c
 		big_file_free(item);
 	}
 	b->more = true;
-}
-
-/* Whether the path is the one above, or below it. */
-static bool big_files_is_within(const char *path, const char *above)
-{
-	const size_t length = strlen(above);
-
-	return !strncmp(path, above, length) && (!path[length] || path[length] == '/');
 }
 
 /* Ends its pull at once, so that the file does not appear after its deletion. */
@@ -547,7 +563,7 @@ static void big_files_drop(struct big_files *b, struct big_file *item)
 void big_files_forget(struct big_files *b, const char *path)
 {
 	for (size_t i = b ? b->count : 0; i--;)
-		if (big_files_is_within(b->items[i]->path, path))
+		if (entry_is_within(b->items[i]->path, path))
 			big_files_drop(b, b->items[i]);
 }
 
@@ -583,12 +599,12 @@ static void big_files_tell_progress(const struct big_files *b, const struct big_
 	uint64_t here;
 
 	if (!item->travels) {
-		(void)snprintf(text, size, "%.100s is compared by content (%s)", item->path,
+		(void)snprintf(text, size, "comparing %.100s by checksum (%s)", item->path,
 			       disk_size_text(item->size, whole));
 		return;
 	}
 	here = disk_arrived(b->setting->config->directory, lane->own);
-	(void)snprintf(text, size, "%.100s comes: %d %% of %s", item->path,
+	(void)snprintf(text, size, "transferring %.100s: %d %% of %s", item->path,
 		       (int)(here >= item->size ? 100 : here * 100 / item->size),
 		       disk_size_text(item->size, whole));
 }
@@ -605,6 +621,14 @@ size_t big_files_owed(const struct big_files *b)
 	for (size_t i = 0; b && i < b->count; i++)
 		owed += big_file_is_owed(b->items[i]);
 	return owed;
+}
+
+void big_files_each_owed(const struct big_files *b, void (*found)(const char *path, void *data),
+			 void *data)
+{
+	for (size_t i = 0; b && i < b->count; i++)
+		if (big_file_is_owed(b->items[i]))
+			found(b->items[i]->path, data);
 }
 
 void big_files_describe(const struct big_files *b, struct big_files_facts *ret_facts)

@@ -10,7 +10,7 @@
  * room. As long as a file is owed the tree is no whole copy.
  *
  * With mode=snapshot, where a copy is shown when it is whole, a target has none of this: for NULL
- * all functions but big_files_limit() and big_files_add() do nothing and owe nothing.
+ * all functions but big_files_add() do nothing, owe nothing and set no limit.
  */
 #pragma once
 
@@ -45,10 +45,11 @@ int big_files_open(const struct setting *setting, const struct big_files_ops *op
 void big_files_close(struct big_files **files); /* kills what runs */
 
 /*
- * The source that the files come from; known as in struct pass_order. NULL: none, and nothing is
- * owed.
+ * The source that the files come from; generation and known as in struct pass_order. NULL: none,
+ * and nothing is owed.
  */
-void big_files_follow(struct big_files *files, const struct inet *source, int port, uint64_t known);
+void big_files_follow(struct big_files *files, const struct inet *source, int port,
+		      uint64_t generation, uint64_t known);
 
 /*
  * Of files that are added from now on: the last message of which all changes were here before them.
@@ -61,14 +62,14 @@ void big_files_reach(struct big_files *files, uint64_t sequence);
  */
 uint64_t big_files_limit(const struct big_files *files);
 
-/* This file is to be brought; backup as in struct pull_order, copied. */
+/* Queues a file. origin: as in struct large_file; copied. */
 enum big_files_cause {
 	BIG_FILES_DIFFERS, /* by size or time */
 	BIG_FILES_CHANGED, /* perhaps by its content alone */
 	BIG_FILES_DOUBTED, /* a routine comparison by content is due, and nothing is owed meanwhile */
 };
 void big_files_add(struct big_files *files, const char *path, enum big_files_cause cause,
-		   const char *backup);
+		   const char *origin);
 
 /* The source has nothing at the path any more, or something else. */
 void big_files_forget(struct big_files *files, const char *path);
@@ -81,6 +82,9 @@ void big_files_compare(struct big_files *files, bool begins);
 
 void big_files_pause(struct big_files *files, bool pause); /* for a pass that needs the bandwidth */
 size_t big_files_owed(const struct big_files *files);	   /* files that are to come */
+
+void big_files_each_owed(const struct big_files *files, void (*found)(const char *path, void *data),
+			 void *data);
 
 /* Looks at the disk, too. */
 void big_files_describe(const struct big_files *files, struct big_files_facts *ret_facts);

@@ -19,7 +19,8 @@ static uint64_t checksum_portion_size(const struct pull_order *order, const char
 	AUTO_BUF struct buf full = BUF_INIT;
 	struct stat st;
 
-	buf_addf(&full, "%s/%s", order->into, path);
+	pull_destination(order, &full);
+	buf_addf(&full, "/%s", path);
 	if (buf_error(&full) || lstat(full.data, &st) < 0 || !S_ISREG(st.st_mode))
 		return 0;
 	return (uint64_t)st.st_size;
@@ -36,7 +37,8 @@ uint64_t checksum_portion_next(struct checksum_portion *portion, const struct pu
 		const struct change *change = &paths->items[portion->next];
 		uint64_t size;
 
-		if (change->kind != CHANGE_FILE || changes_find(&portion->settled, change->path))
+		if (change->kind != CHANGE_FILE || changes_find(&portion->settled, change->path) ||
+		    (order->kind == PULL_PATHS && !changes_find(&portion->listed, change->path)))
 			continue;
 		size = checksum_portion_size(order, change->path);
 		if (order->limit && size > order->limit) {
@@ -57,4 +59,5 @@ uint64_t checksum_portion_next(struct checksum_portion *portion, const struct pu
 void checksum_portion_release(struct checksum_portion *portion)
 {
 	changes_release(&portion->settled);
+	changes_release(&portion->listed);
 }

@@ -21,11 +21,13 @@ struct pull_order;
 
 struct checksum_portion {
 	struct changes
-		settled; /* files that have travelled, or that are beyond the order's limit */
-	size_t next;	 /* index of the next path of the order */
+		settled;       /* files that have travelled, or that are beyond the order's limit */
+	struct changes listed; /* PULL_PATHS: the other files that exist on the source */
+	size_t next;	       /* index of the next path of the order */
 };
 
-#define CHECKSUM_PORTION_INIT(most) ((struct checksum_portion){.settled = CHANGES_INIT(most)})
+#define CHECKSUM_PORTION_INIT(most)                                                                \
+	((struct checksum_portion){.settled = CHANGES_INIT(most), .listed = CHANGES_INIT(most)})
 
 void checksum_portion_settle(struct checksum_portion *portion, const char *path);
 

@@ -39,10 +39,9 @@ static int hook_add(struct hook_list *list, const char *entry, size_t length, st
 	if (!pattern || !command)
 		return -ENOMEM;
 	if (!*pattern || !*command || strpbrk(pattern, " \t"))
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "hooks: a pattern without blanks and a command are needed at "
-				 "'%.60s'",
-				 entry);
+		return fault_set(
+			fault, FAULT_CONFIGURED, -EINVAL,
+			"hooks: expected a pattern without spaces and a command at '%.60s'", entry);
 	items = reallocarray(list->items, list->count + 1, sizeof(*items));
 	if (!items)
 		return -ENOMEM;

@@ -145,7 +145,7 @@ static void hooks_explain(struct hooks *hooks, int status, bool late, const char
 
 	if (late)
 		(void)snprintf(hooks->error, sizeof(hooks->error),
-			       "a hook took more than %lld ms and was ended: %s",
+			       "a hook took more than %lld ms and was killed: %s",
 			       hooks->milliseconds, command);
 	else
 		(void)snprintf(hooks->error, sizeof(hooks->error),

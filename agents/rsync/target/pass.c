@@ -2,85 +2,98 @@
 
 #include "rsync/target/pass.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/attr.h"
-#include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "base/owned_dir.h"
+#include "base/log.h"
 #include "daemon/blocking_job.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
-#include "rsync/state/changes.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
+#include "rsync/target/adoption.h"
 #include "rsync/target/big_files.h"
 #include "rsync/target/checksum_sample.h"
-#include "rsync/target/hooks.h"
-#include "rsync/target/pass_plan.h"
+#include "rsync/target/cutover.h"
+#include "rsync/target/deletions.h"
+#include "rsync/target/install.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/snapshot.h"
+#include "rsync/target/snapshot_rescue.h"
+#include "rsync/target/transfer.h"
 
-#define PASS_REPLACED "-replaced" /* behind the name of a directory of copies */
-
+/* A batch starts at PASS_SELECT. */
 enum pass_step {
-	PASS_LOOK,
-	PASS_SAMPLE, /* chooses the files to be compared by content */
+	PASS_LOOK, /* lists the differences by size and time */
+	PASS_ADOPT,
+	PASS_SAMPLE, /* chooses files to compare by content */
 	PASS_COMPARE,
+	PASS_MERGE, /* adds the announced files, which may differ only in content */
+	PASS_SELECT,
 	PASS_CLEAR, /* removes the unfinished snapshot of a killed pass */
-	PASS_COPY,  /* makes the new snapshot */
-	PASS_KEEP,  /* brings what overwrites files of this node's own, with a copy of those */
-	PASS_BRING,
-	PASS_REPAIR,	/* brings what differs by content alone */
-	PASS_SET_ASIDE, /* deletes files of this node's own, with a copy */
-	PASS_DISCARD,	/* removes the copies that an earlier deployment has left */
-	PASS_REMOVE,
-	PASS_FLIP,  /* shows the new snapshot */
+	PASS_COPY,  /* creates the new snapshot */
+	PASS_ENTER,
+	PASS_SEED, /* these three repeat for each portion */
+	PASS_PULL,
+	PASS_INSTALL,
+	PASS_CONFIRM,
+	PASS_GUARD,
+	PASS_CUTOVER,
+	PASS_FLIP, /* makes the new snapshot the current one */
+	PASS_RESCUE,
 	PASS_PRUNE, /* removes old snapshots */
 	PASS_END,
 };
 
 struct pass {
-	struct setting setting;
+	const struct setting *setting;
 	struct pass_order order;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
 	enum pass_step step;
-	struct pass_plan plan;
-	struct changes sample; /* files to be compared by content */
-	struct changes rotten; /* those of them that differ */
 	bool ending;
-	struct buf into, backup; /* paths */
-	struct buf copies; /* the path of the backup after the pass, when a snapshot is in place */
+	bool copied; /* the pass works on a new snapshot */
+	bool adopts;
+	bool unlisted;	 /* a pull has failed, so a path that was not listed may still exist */
+	struct buf into; /* path of the directory that it works on */
+
+	struct changes differences; /* found by a comparison */
+	struct changes sample;	    /* files to compare by content */
+	size_t merged;		    /* position in order.paths */
+	size_t here;		    /* paths in this directory, according to the comparison */
+	int64_t compared;	    /* entry_now() before the comparison */
+	bool top_differs;
+
+	struct install install;
+	struct adoption adoption;
+	struct transfer transfer;
+	struct deletions deletions;
+	struct cutover cutover;
+	struct snapshot_rescue rescue;
+	struct argv prune; /* the command that removes old snapshots */
+	size_t rescued;	   /* of its arguments */
+
 	struct pull *pull;
 	struct child *child;
 	struct blocking_job *job;
-	struct loop_timer timer;
+	struct loop_timer timer, finish;
 	size_t named;
 	long long started; /* deadline_now() */
 	struct pass_result result;
 };
 
-static bool pass_snapshots(const struct pass *p)
-{
-	return p->setting.config->mode == CONFIG_SNAPSHOT;
-}
-
-struct pass_sample {	 /* touched by the thread alone until it is done */
+struct pass_sample {	 /* only the thread uses it until it is done */
 	char *directory; /* owned */
 	unsigned index, percent;
 	long long since;
@@ -88,83 +101,45 @@ struct pass_sample {	 /* touched by the thread alone until it is done */
 	struct pass *pass;
 };
 
-static void pass_go(struct pass *p);
+static void pass_run(void *data);
 
-/* Keeps the first thing that was not done. */
+/* Keeps the first failure, unless a later one ends the pass. */
 static void pass_note(struct pass *p, enum outcome outcome, const char *reason)
 {
-	if (outcome == OUTCOME_DONE || p->result.outcome != OUTCOME_DONE)
+	if (outcome == OUTCOME_DONE || outcome == p->result.outcome ||
+	    (p->result.outcome != OUTCOME_DONE && p->result.outcome != OUTCOME_PARTIAL))
 		return;
 	p->result.outcome = outcome;
 	(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", reason);
 }
 
-/* After a partial outcome the rest of the pass is still of use. */
-static bool pass_goes_on(const struct pass *p)
+static void pass_note_install(struct pass *p)
 {
-	return !p->ending &&
-	       (p->result.outcome == OUTCOME_DONE || p->result.outcome == OUTCOME_PARTIAL);
+	const int error = p->install.error;
+
+	if (error)
+		pass_note(p, error == -ENOSPC || error == -EDQUOT ? OUTCOME_SPACE : OUTCOME_PARTIAL,
+			  p->install.fault.reason);
 }
 
-/* Goes on with this step, or with the next one that applies to the pass. */
-static void pass_continue(struct pass *p, enum pass_step step)
+static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes *paths,
+		      const struct pull_ops *ops)
 {
-	p->step = step;
-	pass_go(p);
-}
+	const struct pull_order order = {
+		.kind = kind,
+		.source = p->order.source,
+		.port = p->order.port,
+		.into = p->into.data,
+		/* Two edits within one tick of the kernel's clock can have the same size and time. */
+		.checksum = kind == PULL_PATHS,
+		.paths = paths,
+		.prewarmed = kind == PULL_PATHS && !p->order.full ? p->order.prewarmed : NULL,
+		.limit = big_files_limit(p->order.big_files),
+	};
+	struct fault fault = FAULT_INIT;
 
-/* What the plan has come to. */
-static void pass_take_plan(struct pass *p)
-{
-	const struct pass_plan *plan = &p->plan;
-
-	p->result.files = plan->files;
-	if (plan->held) {
-		p->result.held = true;
-		p->result.withheld = plan->withheld;
-		(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", plan->reason);
-	}
-	if (plan->refused)
-		pass_note(p, OUTCOME_LIMIT, plan->reason);
-	if (plan->aside) {
-		buf_adds(&p->backup, PASS_REPLACED);
-		buf_adds(&p->copies, PASS_REPLACED);
-	}
-}
-
-/* Pulls. --------------------------------------------------------------------------------------- */
-
-static void pass_seen(enum change_kind kind, const char *path, void *data)
-{
-	struct pass *p = data;
-
-	p->named++;
-	if (p->step == PASS_LOOK)
-		changes_add(kind == CHANGE_GONE ? &p->plan.gone : &p->plan.present, kind, path);
-	if (p->step == PASS_COMPARE)
-		changes_add(&p->rotten, kind, path);
-	if (p->step == PASS_LOOK || p->step == PASS_COMPARE) {
-		pass_plan_overwrite(&p->plan, kind, path);
-		return;
-	}
-	if (p->setting.hooks)
-		hooks_note(p->setting.hooks, path);
-	pass_plan_note_brought(&p->plan, kind, path);
-}
-
-static void pass_skipped(const struct pull_order *order, const char *path, void *data)
-{
-	const struct pass *p = data;
-	const enum big_files_cause cause = order->kind == PULL_COMPARE ? BIG_FILES_DOUBTED :
-					   order->checksum	       ? BIG_FILES_CHANGED :
-									 BIG_FILES_DIFFERS;
-
-	big_files_add(p->order.big_files, path, cause, order->backup);
-}
-
-static uint64_t pass_limit(const struct pass_order *order)
-{
-	return order->big_files ? big_files_limit(order->big_files) : 0;
+	if (pull_start(p->setting, &order, ops, p, &p->pull, &fault))
+		pass_note(p, OUTCOME_BROKEN, fault.reason);
 }
 
 static void pass_pulled(const struct pull_result *result, void *data)
@@ -172,119 +147,103 @@ static void pass_pulled(const struct pull_result *result, void *data)
 	struct pass *p = data;
 
 	p->pull = NULL;
+	p->transfer.complete = result->outcome == OUTCOME_DONE;
 	pass_note(p, result->outcome, result->reason);
-	if (p->step == PASS_LOOK) {
-		p->named = 0;
-		p->result.differed = result->brought || result->deleted;
-		if (pass_goes_on(p)) {
-			pass_plan_full(&p->plan, result);
-			pass_take_plan(p);
-		}
-	} else if (p->step == PASS_COMPARE) {
-		p->result.rotten = result->brought;
-		p->result.differed = p->result.differed || result->brought;
-	} else {
-		p->result.brought += result->brought;
-		p->result.deleted += result->deleted;
-	}
-	pass_continue(p, p->step + 1);
-}
-
-static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes *paths)
-{
-	static const struct pull_ops ops = {
-		.seen = pass_seen, .skipped = pass_skipped, .done = pass_pulled};
-	const bool keeps = p->order.conflicts || p->step == PASS_KEEP ||
-			   p->step == PASS_SET_ASIDE || (p->plan.aside && kind == PULL_GONE);
-	const struct pull_order order = {
-		.kind = kind,
-		.source = p->order.source,
-		.port = p->order.port,
-		.into = p->into.data,
-		.backup = keeps ? p->backup.data : NULL,
-		.force = p->plan.force,
-		/*
-		 * Two edits within a tick of the kernel's clock have the same time, and may have
-		 * the same size.
-		 */
-		.checksum = p->step == PASS_REPAIR || p->step == PASS_KEEP ||
-			    (kind == PULL_PATHS && !p->order.full),
-		.paths = paths,
-		.prewarmed = p->step == PASS_BRING && !p->order.full ? p->order.prewarmed : NULL,
-		.limit = pass_limit(&p->order),
-	};
-	struct fault fault = FAULT_INIT;
-	int r = pull_start(&p->setting, &order, &ops, p, &p->pull, &fault);
-
-	if (r) {
-		pass_note(p, OUTCOME_BROKEN, fault.reason);
-		pass_continue(p, PASS_END);
-	}
+	pass_run(p);
 }
 
 void pass_prewarm(const struct setting *setting, const struct pass_order *order)
 {
-	/*
-	 * As pass_pull() makes the order. A snapshot is copied first, so that little time would be
-	 * saved.
-	 */
+	/* The order must match that of pass_pull(). */
 	const struct pull_order pull = {.kind = PULL_PATHS,
 					.source = order->source,
 					.port = order->port,
 					.into = setting->config->directory,
-					.force = true,
 					.checksum = true,
 					.prewarmed = order->prewarmed,
-					.limit = pass_limit(order)};
+					.limit = big_files_limit(order->big_files)};
 
 	if (setting->config->mode != CONFIG_SNAPSHOT)
 		pull_prewarm(setting, &pull);
 }
 
-/* Other children. ------------------------------------------------------------------------------ */
+/* Comparison ----------------------------------------------------------------------------------- */
 
-static void pass_child_done(int status, bool late, void *data)
+static void pass_differs(const struct pull_item *item, void *data)
 {
 	struct pass *p = data;
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
 
-	p->child = NULL;
-	if (!WIFEXITED(status) || WEXITSTATUS(status))
-		pass_note(p, OUTCOME_BROKEN,
-			  p->step == PASS_COPY ? "cp could not copy the snapshot" :
-						 "rm could not remove an old copy");
-	pass_continue(p, p->step + 1);
-}
-
-/*
- * Runs the command line in the directory, with leave to write to the places. An empty one is done
- * at once.
- */
-static void pass_child(struct pass *p, const struct argv *argv, const char *directory,
-		       const char *const *places)
-{
-	static const struct child_ops ops = {.done = pass_child_done};
-	const struct child_plan plan = {.argv = (const char *const *)argv->items,
-					.directory = directory,
-					.places = places,
-					.ops = &ops,
-					.data = p};
-	struct fault fault = FAULT_INIT;
-	int r = argv_error(argv);
-
-	if (!r && !argv->count) {
-		pass_continue(p, p->step + 1);
+	p->named++;
+	p->result.differed = true;
+	p->top_differs = p->top_differs || !*item->path;
+	if (item->kind != CHANGE_GONE || !changes_find(&p->differences, item->path))
+		changes_add(&p->differences, item->kind, item->path);
+	if (item->linked_to)
+		changes_add(&p->differences, CHANGE_FILE, item->linked_to);
+	/* rsync does not recognize a bind mount. */
+	if (item->kind == CHANGE_GONE && entry_open(p->install.top, item->path, &live) != -EXDEV)
+		p->here++;
+	if (!item->content_only)
 		return;
-	}
-	if (!r)
-		r = child_start(p->setting.loop, &plan, &p->child, &fault);
-	if (r) {
-		pass_note(p, OUTCOME_BROKEN, fault.reason);
-		pass_continue(p, PASS_END);
-	}
+	/* Nothing shows which side has changed, so the local version is saved. */
+	p->result.rotten++;
+	if (!entry_open(p->install.top, item->path, &live))
+		receipts_remove(p->install.receipts, &live);
 }
 
-static void pass_sample_free(struct pass_sample *sample)
+/* A directory that was never a copy stays as it is until the administrator decides. */
+static void pass_check_first_copy(struct pass *p, size_t extra)
 {
+	char reason[192];
+
+	if (!p->order.conflicts || p->order.known || p->order.let_through ||
+	    !guard_check_deletions(p->setting->config, extra, p->here, NULL))
+		return;
+	(void)snprintf(
+		reason, sizeof(reason),
+		"the source lacks %zu of %zu paths here: quorate-rsync allow sets them aside, accept makes this node the source",
+		extra, p->here);
+	p->result.held = true;
+	p->result.withheld = extra;
+	pass_note(p, OUTCOME_LIMIT, reason);
+}
+
+static void pass_looked(const struct pull_result *result, void *data)
+{
+	struct pass *p = data;
+	const size_t extra = p->here;
+	const bool complete = result->outcome == OUTCOME_DONE && !p->differences.full;
+
+	p->named = 0;
+	p->result.files = result->files ? result->files - 1 : 0; /* rsync counts the top too */
+	p->here += p->result.files > result->created ? p->result.files - result->created : 0;
+	if (complete || result->outcome == OUTCOME_PARTIAL) {
+		pass_check_first_copy(p, extra);
+		p->adopts = adoption_start(&p->adoption, &p->install, &p->order, &p->differences,
+					   complete ? p->compared : 0);
+	}
+	pass_pulled(result, p);
+}
+
+static enum pass_step pass_look(struct pass *p)
+{
+	static const struct pull_ops ops = {.seen = pass_differs, .done = pass_looked};
+
+	p->compared = entry_now();
+	pass_pull(p, PULL_LOOK, NULL, &ops);
+	return PASS_ADOPT;
+}
+
+static enum pass_step pass_adopt(struct pass *p)
+{
+	return p->adopts && adoption_step(&p->adoption) ? PASS_ADOPT : PASS_SAMPLE;
+}
+
+static void pass_sample_free(void *data)
+{
+	struct pass_sample *sample = data;
+
 	free(sample->directory);
 	changes_release(&sample->files);
 	free(sample);
@@ -298,377 +257,488 @@ static void pass_sample_run(void *data)
 			     &sample->files);
 }
 
+/* Returns whether the comparison by size and time has found nothing at the path. */
+static bool pass_seems_equal(const struct pass *p, const char *path)
+{
+	return !changes_find(&p->differences, path) && !changes_obsoletes(&p->differences, path) &&
+	       !filter_hides(p->setting->filter, path, false);
+}
+
 static void pass_sample_done(void *data)
 {
 	struct pass_sample *sample = data;
 	struct pass *p = sample->pass;
 
 	p->job = NULL;
-	for (size_t i = 0; i < sample->files.count; i++)
-		if (!filter_hides(p->setting.filter, sample->files.items[i].path, false))
-			changes_add(&p->sample, CHANGE_FILE, sample->files.items[i].path);
+	for (size_t i = 0; i < sample->files.count; i++) {
+		const char *path = sample->files.items[i].path;
+
+		if (pass_seems_equal(p, path) && !changes_find(p->order.paths, path))
+			changes_add(&p->sample, CHANGE_FILE, path);
+	}
 	pass_sample_free(sample);
-	pass_continue(p, PASS_COMPARE);
+	pass_run(p);
 }
 
-static void pass_sample_abandon(void *data)
-{
-	pass_sample_free(data);
-}
-
-static void pass_sample(struct pass *p)
+static enum pass_step pass_sample(struct pass *p)
 {
 	static const struct blocking_job_ops ops = {pass_sample_run, pass_sample_done,
-						    pass_sample_abandon};
-	struct pass_sample *sample = calloc(1, sizeof(*sample));
-	struct fault fault = FAULT_INIT;
+						    pass_sample_free};
+	const unsigned percent = (unsigned)p->setting->config->checksum_slice;
+	struct pass_sample *sample = percent || p->order.since ? malloc(sizeof(*sample)) : NULL;
 
-	if (sample) {
-		*sample =
-			(struct pass_sample){.directory = strdup(p->into.data),
-					     .index = p->order.sample,
-					     .percent = (unsigned)p->setting.config->checksum_slice,
-					     .since = p->order.since,
-					     .files = CHANGES_INIT(PASS_PLAN_DELETIONS_MAX),
-					     .pass = p};
-		if (sample->directory &&
-		    !blocking_job_start(p->setting.loop, &ops, sample, &p->job, &fault))
-			return;
+	if (!sample)
+		return PASS_MERGE;
+	*sample = (struct pass_sample){.directory = strdup(p->into.data),
+				       .index = p->order.sample,
+				       .percent = percent,
+				       .since = p->order.since,
+				       .files = CHANGES_INIT(CHANGES_UNLIMITED),
+				       .pass = p};
+	if (!sample->directory || blocking_job_start(p->setting->loop, &ops, sample, &p->job, NULL))
 		pass_sample_free(sample);
-	}
-	pass_continue(p, PASS_COMPARE);
+	return PASS_COMPARE;
 }
 
-/* The steps. ----------------------------------------------------------------------------------- */
-
-/* Whether a directory above it is deleted, too. */
-static bool pass_goes_along(const struct pass *p, const char *path)
+static void pass_sample_differs(const struct pull_item *item, void *data)
 {
-	AUTO_FREE char *part = strdup(path);
+	const struct pass *p = data;
 
-	for (char *at = part ? strchr(part, '/') : NULL; at; at = strchr(at + 1, '/')) {
-		*at = '\0';
-		if (changes_find(&p->plan.gone, part))
-			return true;
-		*at = '/';
-	}
-	return false;
+	/* Anything else has changed since the comparison, and is being announced. */
+	if (item->content_only && !(p->order.later && changes_find(p->order.later, item->path)))
+		pass_differs(item, data);
 }
 
-/*
- * Drops what is gone already, by another pull or with a directory that has made way for a file; and
- * what is below a directory that is deleted: rsync would report that the parent is missing.
- */
-static void pass_forget_removed(struct pass *p)
+static void pass_sample_skipped(const char *path, void *data)
 {
-	struct changes left = CHANGES_INIT(p->plan.gone.limit);
+	const struct pass *p = data;
 
-	for (size_t i = 0; i < p->plan.gone.count; i++) {
-		AUTO_BUF struct buf full = BUF_INIT;
-		struct stat st;
-
-		if (pass_goes_along(p, p->plan.gone.items[i].path))
-			continue;
-		buf_addf(&full, "%s/%s", p->into.data, p->plan.gone.items[i].path);
-		if (buf_error(&full) || !lstat(full.data, &st))
-			changes_add(&left, CHANGE_GONE, p->plan.gone.items[i].path);
-	}
-	changes_release(&p->plan.gone);
-	changes_move(&p->plan.gone, &left);
+	big_files_add(p->order.big_files, path, BIG_FILES_DOUBTED, NULL);
 }
 
-static void pass_flip(struct pass *p)
+static enum pass_step pass_compare(struct pass *p)
+{
+	static const struct pull_ops ops = {
+		.seen = pass_sample_differs, .skipped = pass_sample_skipped, .done = pass_pulled};
+
+	if (p->sample.count)
+		pass_pull(p, PULL_COMPARE, &p->sample, &ops);
+	return PASS_MERGE;
+}
+
+/* rsync sends the attributes of the top directory along with any path. */
+static void pass_request_top(struct pass *p)
+{
+	AUTO_WALK struct walk walk = WALK_INIT;
+
+	walk_start(&walk, p->install.top, "", p->setting->filter);
+	if (walk_next_replicated(&walk) && !changes_find(&p->differences, walk.entry.path))
+		changes_add(&p->differences,
+			    entry_is_directory(&walk.entry) ? CHANGE_DIRECTORY : CHANGE_FILE,
+			    walk.entry.path);
+}
+
+static enum pass_step pass_merge(struct pass *p)
+{
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	const char *path;
+
+	if (p->merged == p->order.paths->count) {
+		if (p->top_differs)
+			pass_request_top(p);
+		return PASS_SELECT;
+	}
+	path = p->order.paths->items[p->merged++].path;
+	if (pass_seems_equal(p, path) && !entry_open(p->install.top, path, &live) &&
+	    entry_is_file(&live))
+		changes_add(&p->differences, CHANGE_FILE, path);
+	return PASS_MERGE;
+}
+
+/* Snapshots ------------------------------------------------------------------------------------ */
+
+static void pass_child_done(int status, bool late, void *data)
+{
+	struct pass *p = data;
+
+	p->child = NULL;
+	if (!p->ending && (!WIFEXITED(status) || WEXITSTATUS(status)))
+		pass_note(
+			p, OUTCOME_BROKEN,
+			p->step == PASS_ENTER ?
+				"cannot create a snapshot: cp failed; check for a full disk or a mount below the directory" :
+				"cannot remove an old snapshot: rm failed");
+	pass_run(p);
+}
+
+/* Runs a command that may write only to the snapshots. An empty command does nothing. */
+static void pass_child(struct pass *p, const struct argv *argv)
+{
+	static const struct child_ops ops = {.done = pass_child_done};
+	AUTO_BUF struct buf store = BUF_INIT;
+	const int r = snapshot_store_path(p->setting->config->directory, &store);
+	const char *const places[] = {p->setting->config->directory, store.data, NULL};
+	const struct child_plan plan = {
+		.argv = (const char *const *)argv->items, .places = places, .ops = &ops, .data = p};
+	struct fault fault = FAULT_INIT;
+
+	if (r || argv_error(argv))
+		pass_note(p, OUTCOME_BROKEN, "out of memory");
+	else if (argv->count && child_start(p->setting->loop, &plan, &p->child, &fault))
+		pass_note(p, OUTCOME_BROKEN, fault.reason);
+}
+
+static enum pass_step pass_clear(struct pass *p)
+{
+	AUTO_ARGV struct argv argv = ARGV_INIT;
+
+	install_close(&p->install);
+	snapshot_clear_argv(p->setting->config->directory, &argv);
+	pass_child(p, &argv);
+	return p->copied ? PASS_END : PASS_COPY;
+}
+
+static enum pass_step pass_copy(struct pass *p)
+{
+	AUTO_ARGV struct argv argv = ARGV_INIT;
+
+	snapshot_copy_argv(p->setting->config->directory, &argv);
+	pass_child(p, &argv);
+	return PASS_ENTER;
+}
+
+static int pass_open_install(struct pass *p, struct fault *fault)
+{
+	int r = buf_error(&p->into) ? -ENOMEM : guard_prepare(p->into.data, fault);
+
+	if (!r)
+		r = install_open(&p->install, p->setting, p->into.data, NULL, p->order.generation,
+				 fault);
+	p->install.unlimited = p->order.let_through;
+	p->install.in_service = p->order.known || !p->order.full;
+	return r;
+}
+
+static enum pass_step pass_enter(struct pass *p)
 {
 	struct fault fault = FAULT_INIT;
 
-	/* Only a whole copy is shown. */
-	if (p->result.outcome == OUTCOME_DONE &&
-	    snapshot_flip(p->setting.config->directory, p->order.generation, &fault))
-		pass_note(p, OUTCOME_BROKEN, fault.reason);
-	pass_continue(p, PASS_PRUNE);
-}
-
-static void pass_stage(struct pass *p)
-{
-	const char *directory = p->setting.config->directory;
-	AUTO_ARGV struct argv argv = ARGV_INIT;
-	AUTO_BUF struct buf store = BUF_INIT;
-	int r = snapshot_store_path(directory, &store);
-	const char *const places[] = {directory, store.data, NULL};
-
-	if (!r && p->step == PASS_CLEAR)
-		snapshot_clear_argv(directory, &argv);
-	else if (!r && p->step == PASS_COPY)
-		snapshot_copy_argv(directory, &argv);
-	else if (!r)
-		r = snapshot_prune_argv(directory, p->setting.config->keep, &argv);
-	if (r) {
-		pass_note(p, OUTCOME_BROKEN, strerror(-r));
-		pass_continue(p, PASS_END);
-		return;
-	}
-	pass_child(p, &argv, NULL, places);
-}
-
-/* From here on the pulls work on the copy, and what they keep stays in it. */
-static void pass_enter_copy(struct pass *p)
-{
+	p->copied = true;
 	buf_clear(&p->into);
-	(void)snapshot_new_path(p->setting.config->directory, &p->into);
-	(void)guard_prepare(p->into.data, NULL);
-	if (p->setting.config->conflict_dir)
+	(void)snapshot_new_path(p->setting->config->directory, &p->into);
+	if (pass_open_install(p, &fault))
+		pass_note(p, OUTCOME_BROKEN, fault.reason);
+	return PASS_SEED;
+}
+
+static enum pass_step pass_flip(struct pass *p)
+{
+	const struct rsync_config *config = p->setting->config;
+	AUTO_FREE char *previous = p->copied ? realpath(config->directory, NULL) : NULL;
+	struct fault fault = FAULT_INIT;
+
+	if (!p->copied || p->install.error || p->result.outcome != OUTCOME_DONE)
+		return PASS_END;
+	if (!p->result.brought && !p->transfer.brought && !p->install.deleted)
+		return PASS_CLEAR;
+	if (snapshot_flip(config->directory, p->order.generation, &fault))
+		pass_note(p, OUTCOME_BROKEN, fault.reason);
+	else if (!previous || snapshot_prune_argv(config->directory, config->keep, &p->prune))
+		pass_note(p, OUTCOME_BROKEN, "cannot list the old snapshots");
+	else
+		snapshot_rescue_start(&p->rescue, &p->install, previous, false);
+	p->rescued = SNAPSHOT_PRUNE_FIRST;
+	return PASS_RESCUE;
+}
+
+static enum pass_step pass_rescue(struct pass *p)
+{
+	if (snapshot_rescue_step(&p->rescue))
+		return PASS_RESCUE;
+	if (p->rescued >= p->prune.count)
+		return PASS_PRUNE;
+	snapshot_rescue_start(&p->rescue, &p->install, p->prune.items[p->rescued++], true);
+	return PASS_RESCUE;
+}
+
+static enum pass_step pass_prune(struct pass *p)
+{
+	if (!p->install.error)
+		pass_child(p, &p->prune);
+	return PASS_END;
+}
+
+/* Changes -------------------------------------------------------------------------------------- */
+
+static enum pass_step pass_select(struct pass *p)
+{
+	if (transfer_select_step(&p->transfer))
+		return PASS_SELECT;
+	if (!p->transfer.wanted.count)
+		return PASS_CONFIRM;
+	return p->setting->config->mode == CONFIG_SNAPSHOT && !p->copied ? PASS_CLEAR : PASS_SEED;
+}
+
+static enum pass_step pass_seed(struct pass *p)
+{
+	if (transfer_seed_step(&p->transfer))
+		return PASS_SEED;
+	return p->transfer.portion.count ? PASS_PULL : PASS_CONFIRM;
+}
+
+static void pass_listed(const struct pull_item *item, void *data)
+{
+	struct pass *p = data;
+	struct transfer *t = &p->transfer;
+
+	if (item->kind == CHANGE_GONE) /* within the staging directory */
 		return;
-	buf_clear(&p->backup);
-	buf_addf(&p->backup, "%s/" CONFIG_OWN_DIRECTORY "/" GUARD_CONFLICTS "%s", p->into.data,
-		 strrchr(p->copies.data, '/'));
+	t->top_listed = t->top_listed || !*item->path;
+	changes_add(&t->listed, item->kind, item->path);
+	if (item->attributes_only)
+		changes_add(&t->updated, item->kind, item->path);
+	p->named = t->listed.count;
 }
 
-static void pass_bring(struct pass *p)
+static void pass_skipped(const char *path, void *data)
 {
-	if (pass_snapshots(p))
-		pass_enter_copy(p);
-	if (p->plan.present.full)
-		pass_pull(p, PULL_ALL, NULL);
-	else if (p->plan.present.count)
-		pass_pull(p, PULL_PATHS, &p->plan.present);
-	else
-		pass_continue(p, PASS_REPAIR);
+	struct pass *p = data;
+
+	changes_add(&p->transfer.listed, CHANGE_FILE, path);
+	changes_add(&p->transfer.skipped, CHANGE_FILE, path);
 }
 
-static void pass_set_aside(struct pass *p)
+static void pass_delivered(void *data)
 {
-	pass_forget_removed(p);
-	pass_plan_part_own(&p->plan);
-	if (p->plan.own.count)
-		pass_pull(p, PULL_GONE, &p->plan.own);
-	else
-		pass_continue(p, PASS_DISCARD);
+	const struct deadline slice = deadline_in(WALK_SLICE_MS);
+	struct pass *p = data;
+	bool more = !p->ending && !p->transfer.skipped.count;
+
+	p->transfer.complete = false;
+	while (more && !deadline_passed(&slice))
+		more = transfer_install_step(&p->transfer);
 }
 
-static int pass_is_replaced_release(const struct dirent *entry)
+static enum pass_step pass_pull_portion(struct pass *p)
 {
-	const size_t length = strlen(entry->d_name), end = strlen(PASS_REPLACED);
+	static const struct pull_ops ops = {.seen = pass_listed,
+					    .skipped = pass_skipped,
+					    .delivered = pass_delivered,
+					    .done = pass_pulled};
 
-	return length > end && !strcmp(entry->d_name + length - end, PASS_REPLACED);
+	pass_pull(p, PULL_PATHS, &p->transfer.portion, &ops);
+	return p->pull ? PASS_INSTALL : PASS_END;
 }
 
-static int pass_open_copies(const struct pass *p, int *ret_dir)
+static enum pass_step pass_install(struct pass *p)
 {
-	const char *outside = p->setting.config->conflict_dir;
-
-	return outside ? owned_dir_open(outside, ret_dir) :
-			 own_directory_open(p->into.data, GUARD_CONFLICTS, ret_dir, NULL);
+	if (transfer_install_step(&p->transfer))
+		return PASS_INSTALL;
+	p->unlisted = p->unlisted || !p->transfer.complete;
+	changes_clear(&p->transfer.portion);
+	return PASS_SEED;
 }
 
-/* rm works in the directory that was opened here, even if another one has its name by then. */
-static void pass_discard(struct pass *p)
+static enum pass_step pass_confirm(struct pass *p)
 {
-	static const char *const words[] = {"/bin/rm", "-rf", "--one-file-system", "--"};
-	AUTO_ARGV struct argv argv = ARGV_INIT;
-	struct dirent **entries = NULL;
-	AUTO_CLOSE int copies = -1;
-	char directory[32];
-	const char *const places[] = {directory, NULL};
-	int count = -1;
-
-	if (!pass_open_copies(p, &copies))
-		count = scandirat(copies, ".", &entries, pass_is_replaced_release, NULL);
-	if (count > 0)
-		for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-			argv_add(&argv, words[i]);
-	for (int i = 0; i < count; i++) {
-		argv_addf(&argv, "./%s", entries[i]->d_name);
-		free(entries[i]);
-	}
-	free(entries);
-	(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d", copies);
-	pass_child(p, &argv, directory, places);
-}
-
-static void pass_remove(struct pass *p)
-{
-	if (p->plan.gone.count)
-		pass_pull(p, PULL_GONE, &p->plan.gone);
-	else
-		pass_continue(p, PASS_FLIP);
-}
-
-static bool pass_has_work(const struct pass *p)
-{
-	return changes_any(&p->plan.present) || p->plan.gone.count || p->rotten.count;
-}
-
-/* The step, or the next one that applies to this pass. */
-static enum pass_step pass_skip(const struct pass *p)
-{
-	enum pass_step step = p->step;
-
-	if (!pass_goes_on(p) && step < PASS_END)
+	if (transfer_overflowed(&p->transfer))
+		pass_note(p, OUTCOME_BROKEN, "out of memory");
+	if (p->unlisted)
 		return PASS_END;
-	if (step == PASS_SAMPLE && !p->setting.config->checksum_slice && !p->order.since)
-		step = PASS_COMPARE;
-	if (step == PASS_COMPARE && !p->sample.count)
-		step = PASS_CLEAR;
-	if (step == PASS_CLEAR && !pass_has_work(p))
-		return PASS_END;
-	if ((step == PASS_CLEAR || step == PASS_COPY) && !pass_snapshots(p))
-		step = PASS_KEEP;
-	if (step == PASS_KEEP && !p->plan.own.count)
-		step = PASS_BRING;
-	if (step == PASS_REPAIR && !p->rotten.count)
-		step = PASS_SET_ASIDE;
-	if (step == PASS_DISCARD && !p->plan.aside)
-		step = PASS_REMOVE;
-	if ((step == PASS_FLIP || step == PASS_PRUNE) && !pass_snapshots(p))
-		step = PASS_END;
-	return step;
+	p->deletions.count_local = p->adopts && !p->order.conflicts;
+	return transfer_confirm_step(&p->transfer) ? PASS_CONFIRM : PASS_GUARD;
 }
 
-static void pass_go(struct pass *p)
+static void pass_init_changes(struct pass *p)
 {
-	p->step = pass_skip(p);
-	switch (p->step) {
-	case PASS_LOOK:
-		pass_pull(p, PULL_LOOK, NULL);
-		break;
-	case PASS_SAMPLE:
-		pass_sample(p);
-		break;
-	case PASS_COMPARE:
-		pass_pull(p, PULL_COMPARE, &p->sample);
-		break;
-	case PASS_KEEP:
-		pass_pull(p, PULL_PATHS, &p->plan.own);
-		break;
-	case PASS_BRING:
-		pass_bring(p);
-		break;
-	case PASS_REPAIR:
-		pass_pull(p, PULL_PATHS, &p->rotten);
-		break;
-	case PASS_SET_ASIDE:
-		pass_set_aside(p);
-		break;
-	case PASS_DISCARD:
-		pass_discard(p);
-		break;
-	case PASS_REMOVE:
-		pass_remove(p);
-		break;
-	case PASS_FLIP:
-		pass_flip(p);
-		break;
-	case PASS_CLEAR:
-	case PASS_COPY:
-	case PASS_PRUNE:
-		pass_stage(p);
-		break;
-	case PASS_END:
-		(void)loop_timer_set(&p->timer, 0);
-		break;
+	transfer_init(&p->transfer, &p->install, &p->order,
+		      p->order.full ? &p->differences : p->order.paths);
+	deletions_init(&p->deletions, &p->install, &p->order, &p->transfer.gone,
+		       &p->transfer.moved);
+}
+
+/* A list does not show what has replaced the deleted paths; a full comparison does. */
+static enum pass_step pass_become_full(struct pass *p)
+{
+	struct fault fault = FAULT_INIT;
+	struct changes moved;
+
+	changes_move(&moved, &p->transfer.moved);
+	p->result.brought += p->transfer.brought;
+	p->order.full = true;
+	deletions_release(&p->deletions);
+	transfer_release(&p->transfer);
+	pass_init_changes(p);
+	changes_move(&p->transfer.moved, &moved);
+	if (pass_open_install(p, &fault))
+		pass_note(p, OUTCOME_BROKEN, fault.reason);
+	return PASS_LOOK;
+}
+
+static enum pass_step pass_guard(struct pass *p)
+{
+	if (deletions_expand_step(&p->deletions))
+		return PASS_GUARD;
+	if (p->order.full)
+		deletions_judge_full(&p->deletions, p->here, (size_t)p->result.files);
+	else if (!deletions_judge_batch(&p->deletions))
+		return pass_become_full(p);
+	if (p->deletions.replaced)
+		install_begin_replacement(&p->install);
+	p->result.losses = p->deletions.losses;
+	p->result.pruned = p->deletions.pruned;
+	history_clear_approvals(p->setting->history);
+	cutover_start(&p->cutover, p->into.data, &p->transfer, &p->deletions);
+	return PASS_CUTOVER;
+}
+
+static enum pass_step pass_cutover(struct pass *p)
+{
+	return cutover_step(&p->cutover) ? PASS_CUTOVER : PASS_FLIP;
+}
+
+/* Control -------------------------------------------------------------------------------------- */
+
+static bool pass_continues(const struct pass *p)
+{
+	/* Complete files are installed even after a failed pull, so that retries make progress. */
+	return !p->ending && p->step != PASS_END &&
+	       (p->step == PASS_INSTALL || p->result.outcome == OUTCOME_DONE ||
+		p->result.outcome == OUTCOME_PARTIAL);
+}
+
+/* Runs steps until one waits for a child or the time slice ends. Each step returns the next one. */
+static void pass_run(void *data)
+{
+	static enum pass_step (*const steps[PASS_END])(struct pass *) = {
+		[PASS_LOOK] = pass_look,	 [PASS_ADOPT] = pass_adopt,
+		[PASS_SAMPLE] = pass_sample,	 [PASS_COMPARE] = pass_compare,
+		[PASS_MERGE] = pass_merge,	 [PASS_SELECT] = pass_select,
+		[PASS_CLEAR] = pass_clear,	 [PASS_COPY] = pass_copy,
+		[PASS_ENTER] = pass_enter,	 [PASS_SEED] = pass_seed,
+		[PASS_PULL] = pass_pull_portion, [PASS_INSTALL] = pass_install,
+		[PASS_CONFIRM] = pass_confirm,	 [PASS_GUARD] = pass_guard,
+		[PASS_CUTOVER] = pass_cutover,	 [PASS_FLIP] = pass_flip,
+		[PASS_RESCUE] = pass_rescue,	 [PASS_PRUNE] = pass_prune,
+	};
+	const struct deadline slice = deadline_in(WALK_SLICE_MS);
+	struct pass *p = data;
+
+	while (!p->pull && !p->child && !p->job) {
+		if (!pass_continues(p) || deadline_passed(&slice)) {
+			(void)loop_timer_set(pass_continues(p) ? &p->timer : &p->finish, 0);
+			return;
+		}
+		p->step = steps[p->step](p);
 	}
 }
-
-/*
- * The end. ---------------------------------------------------------------------------------------
- */
 
 static void pass_free(struct pass **pass)
 {
-	struct pass *p = *pass;
+	struct pass *p = TAKE(*pass);
 
 	if (!p)
 		return;
 	loop_timer_clear(&p->timer);
-	pass_plan_release(&p->plan);
+	loop_timer_clear(&p->finish);
+	snapshot_rescue_release(&p->rescue);
+	cutover_release(&p->cutover);
+	deletions_release(&p->deletions);
+	transfer_release(&p->transfer);
+	walk_release(&p->adoption.walk);
+	install_close(&p->install);
+	changes_release(&p->differences);
 	changes_release(&p->sample);
-	changes_release(&p->rotten);
+	argv_release(&p->prune);
 	buf_release(&p->into);
-	buf_release(&p->backup);
-	buf_release(&p->copies);
 	free(p);
-	*pass = NULL;
 }
 
-/* What the next passes need, and a person. */
-static void pass_remember(struct pass *p)
+/* At the end of the pass, when their parent directories are in place. */
+static void pass_queue_large_files(const struct pass *p)
 {
-	struct history *history = p->setting.history;
+	const struct transfer *t = &p->transfer;
 
-	if (p->result.deleted > p->plan.losses)
-		p->result.deleted = p->plan.losses;
-	if (!history)
+	for (size_t i = 0; !p->ending && i < t->skipped.count; i++) {
+		const char *path = t->skipped.items[i].path;
+		const char *origin = transfer_origin(t, path);
+
+		big_files_add(p->order.big_files, path,
+			      origin || changes_find(p->order.paths, path) ? BIG_FILES_CHANGED :
+									     BIG_FILES_DIFFERS,
+			      origin);
+	}
+}
+
+static void pass_report_held(struct pass *p)
+{
+	struct pass_result *result = &p->result;
+
+	if (result->outcome != OUTCOME_DONE)
 		return;
-	if (p->result.outcome == OUTCOME_DONE)
-		pass_plan_remember(&p->plan);
-	if (p->order.full && p->result.outcome == OUTCOME_DONE && !p->result.held)
-		history_note_comparison(history);
-	if (!access(p->copies.data, F_OK))
-		history_note_copies(history, p->copies.data, p->plan.aside);
+	result->withheld = p->deletions.withheld + p->install.left;
+	result->held = result->withheld != 0;
+	if (p->deletions.withheld)
+		(void)snprintf(result->reason, sizeof(result->reason), "%s", p->deletions.reason);
+	else if (p->install.left)
+		(void)snprintf(
+			result->reason, sizeof(result->reason),
+			"conflict_limit is reached: %zu local files stay in place; remove old conflicts or exclude these paths",
+			p->install.left);
+}
+
+static void pass_report_hidden(const struct pass *p)
+{
+	struct history *history = p->setting->history;
+
+	if (!history || !p->order.full || p->result.outcome != OUTCOME_DONE)
+		return;
+	if (p->transfer.hidden && !history->hidden && p->setting->log)
+		log_line(
+			p->setting->log, LOG_WARNING,
+			"%zu paths of the source are not replicated because a mount covers them on this node; exclude or unmount it",
+			p->transfer.hidden);
+	history->hidden = p->transfer.hidden;
 }
 
 static void pass_finish(void *data)
 {
 	CLEANUP(pass_free) struct pass *p = data;
+	struct pass_result *result = &p->result;
 
-	p->result.milliseconds = (deadline_now() - p->started) / 1000000;
-	/*
-	 * Partial files that are of no use any more, that fill the disk, or that rsync can't go on
-	 * with: some releases since 3.4.0 open none of them and fail for ever.
-	 */
-	if (p->result.outcome == OUTCOME_SPACE || p->result.outcome == OUTCOME_PARTIAL ||
-	    (p->order.full && !p->result.differed && p->result.outcome == OUTCOME_DONE))
-		(void)own_directory_sweep(p->into.data, "partial");
-	pass_remember(p);
 	if (p->ending)
 		pass_note(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
-	p->done(&p->result, p->data);
-}
-
-/*
- * The beginning. ---------------------------------------------------------------------------------
- */
-
-/* The files of the messages before a full pass may have changed by their content alone. */
-static void pass_suspect(struct pass *p)
-{
-	pass_plan_clear(&p->plan);
-	for (size_t i = 0; p->order.paths && i < p->order.paths->count; i++) {
-		const struct change *c = &p->order.paths->items[i];
-
-		if (c->kind == CHANGE_FILE && !filter_hides(p->setting.filter, c->path, false))
-			changes_add(&p->sample, CHANGE_FILE, c->path);
-	}
+	pass_note_install(p);
+	install_close(&p->install); /* done() may start the next pass */
+	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
+	if (result->outcome == OUTCOME_SPACE || result->outcome == OUTCOME_PARTIAL ||
+	    (p->order.full && !result->differed && result->outcome == OUTCOME_DONE))
+		(void)own_directory_sweep(p->into.data, "partial");
+	pass_queue_large_files(p);
+	pass_report_held(p);
+	pass_report_hidden(p);
+	result->compared = p->order.full;
+	result->brought += p->transfer.brought;
+	result->repaired = p->transfer.repaired;
+	result->deleted = p->install.deleted;
+	result->deferred = &p->cutover.deferred;
+	result->milliseconds = (deadline_now() - p->started) / 1000000;
+	p->done(result, p->data);
 }
 
 static int pass_prepare(struct pass *p, struct fault *fault)
 {
-	const char *directory = p->setting.config->directory;
+	const struct rsync_config *config = p->setting->config;
 	const struct guard_anchor none = {.set = false};
-	const time_t now = time(NULL);
 	struct guard_view view;
-	struct tm day;
-	char text[32];
-	int r = pass_snapshots(p) ? snapshot_prepare(directory, fault) : 0;
+	int r = config->mode == CONFIG_SNAPSHOT ? snapshot_prepare(config->directory, fault) : 0;
 
 	if (!r)
-		r = guard_look(p->setting.config, &none, &view, fault);
+		r = guard_look(config, &none, &view, fault);
 	if (!r)
-		r = guard_check_target(p->setting.config, &view, p->order.known, fault);
-	if (r)
-		return r;
-	r = guard_prepare(directory, fault);
-	if (r)
-		return r;
-	(void)strftime(text, sizeof(text), "%Y%m%d-%H%M%S", gmtime_r(&now, &day));
-	buf_adds(&p->into, directory);
-	if (p->setting.config->conflict_dir)
-		buf_adds(&p->backup, p->setting.config->conflict_dir);
-	else
-		buf_addf(&p->backup, "%s/" CONFIG_OWN_DIRECTORY "/" GUARD_CONFLICTS, directory);
-	buf_addf(&p->backup, "/%s-%llu", text, (unsigned long long)p->order.generation);
-	buf_adds(&p->copies, p->backup.data);
-	return buf_error(&p->into) || buf_error(&p->backup) ? -ENOMEM : buf_error(&p->copies);
+		r = guard_check_target(config, &view, p->order.known, fault);
+	buf_adds(&p->into, config->directory);
+	return r ? r : pass_open_install(p, fault);
 }
 
 int pass_start(const struct setting *setting, const struct pass_order *order,
@@ -676,40 +746,28 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 	       struct pass **ret_pass, struct fault *fault)
 {
 	CLEANUP(pass_free) struct pass *p = calloc(1, sizeof(*p));
-	enum pass_step step;
 	int r;
 
 	if (!p)
 		return -ENOMEM;
-	*p = (struct pass){.setting = *setting,
+	*p = (struct pass){.setting = setting,
 			   .order = *order,
 			   .done = done,
 			   .data = data,
+			   .step = order->full ? PASS_LOOK : PASS_SELECT,
 			   .into = BUF_INIT,
-			   .backup = BUF_INIT,
-			   .copies = BUF_INIT,
-			   .sample = CHANGES_INIT(PASS_PLAN_DELETIONS_MAX),
-			   .rotten = CHANGES_INIT((size_t)setting->config->list_max),
+			   .differences = CHANGES_INIT(CHANGES_UNLIMITED),
+			   .sample = CHANGES_INIT(CHANGES_UNLIMITED),
+			   .rescue = SNAPSHOT_RESCUE_INIT,
 			   .started = deadline_now()};
-	pass_plan_init(&p->plan, &p->setting, &p->order, &p->into);
-	loop_timer_init(&p->timer, setting->loop, pass_finish, p);
-	history_begin_pass(setting->history);
+	pass_init_changes(p);
+	loop_timer_init(&p->timer, setting->loop, pass_run, p);
+	loop_timer_init(&p->finish, setting->loop, pass_finish, p);
 	r = pass_prepare(p, fault);
 	if (r)
 		return r;
-	/*
-	 * A list does not show what has come in the place of what is gone; a comparison of the
-	 * trees does.
-	 */
-	p->order.full = order->full || !pass_plan_batch(&p->plan);
-	if (p->order.full)
-		pass_suspect(p);
-	else
-		pass_take_plan(p);
-	p->order.paths = NULL;
-	step = p->order.full ? PASS_LOOK : PASS_CLEAR;
 	*ret_pass = p;
-	pass_continue(TAKE(p), step);
+	pass_run(TAKE(p));
 	return 0;
 }
 
@@ -728,18 +786,14 @@ void pass_kill(struct pass **pass)
 
 	if (!p)
 		return;
-	if (p->pull)
-		pull_kill(&p->pull);
-	if (p->child)
-		child_kill(&p->child);
-	if (p->job)
-		blocking_job_abandon(&p->job);
+	pull_kill(&p->pull);
+	child_kill(&p->child);
+	blocking_job_abandon(&p->job);
 	pass_free(pass);
 }
 
 void pass_progress(const struct pass *pass, size_t *ret_named, size_t *ret_expected)
 {
 	*ret_named = pass->named;
-	*ret_expected = pass->plan.present.full ? 0 :
-						  pass->plan.present.count + pass->plan.gone.count;
+	*ret_expected = pass->transfer.wanted.count;
 }

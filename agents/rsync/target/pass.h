@@ -1,17 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A pass: what brings a target into step, as a sequence of pulls. One at a time.
+ * A pass synchronizes a target with its source; one runs at a time. A batch handles the announced
+ * paths. A full pass first compares both directories and handles the differences.
  *
- *	batch	the paths of the source's messages: PULL_PATHS for what is there, then PULL_GONE for
- *		what is gone
- *	full	PULL_LOOK; nothing differs: done. Otherwise PULL_ALL (or PULL_PATHS for a few), then
- *		PULL_GONE of just the paths that the look has named. By option PULL_COMPARE of a
- *		sample comes before.
- *
- * Before anything is deleted the deletions are counted (rsync/target/pass_plan.h); over the limits
- * the pass is held: nothing is deleted, what is there is brought nevertheless. The guard checks the
- * target's tree first (rsync/state/guard.h). With mode=snapshot the pass works on a hard-linked
- * copy, which takes the place of the current one when it is whole.
+ * Both then install additions (rsync/target/transfer.h), submit deletions to the guard
+ * (rsync/target/deletions.h), and finally switch links and delete (rsync/target/cutover.h). With
+ * mode=snapshot this happens in a hard-linked copy, which then becomes the current snapshot.
  */
 #pragma once
 
@@ -29,11 +23,15 @@ struct setting;
 struct pass_result {
 	enum outcome outcome; /* of the first pull that was not done */
 	bool held;	      /* deletions are over the limit: for a person */
+	bool compared;	      /* it was a full pass, or became one */
 	size_t brought, deleted;
-	size_t withheld; /* deletions that were not done */
-	uint64_t files;	 /* in the source's tree; 0: not found out */
-	bool differed;	 /* a full pass found something to do */
-	size_t rotten;	 /* files that differ by their content alone */
+	size_t losses, pruned; /* deletions that count against the limits */
+	size_t repaired; /* existing entries that differed without being written on the source */
+	const struct changes *deferred; /* for a later pass; may be NULL */
+	size_t withheld;		/* deletions that were not done */
+	uint64_t files;			/* in the source's tree; 0: not found out */
+	bool differed;			/* a full pass found something to do */
+	size_t rotten;			/* files that differ by their content alone */
 	long long milliseconds;
 	char reason[256]; /* "" when done */
 };

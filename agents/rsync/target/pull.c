@@ -12,18 +12,14 @@
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "base/file.h"
 #include "daemon/child.h"
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
 #include "rsync/process/privileges.h"
 #include "rsync/process/protocol.h"
 #include "rsync/process/report.h"
-#include "rsync/state/guard.h"
-#include "rsync/state/own_directory.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/checksum_portion.h"
-#include "rsync/target/delete_by_filter.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/prewarmed.h"
 #include "rsync/target/transport.h"
@@ -43,7 +39,6 @@ struct pull {
 	struct checksum_portion portion;
 	uint64_t bytes; /* that a snapshot will take */
 	bool partial;	/* the outcome of an earlier run */
-	size_t next;	/* index of the path where deleting by filter goes on */
 	struct report report;
 	const struct pull_ops *ops;
 	void *data;
@@ -65,7 +60,7 @@ static int pull_patience(uint64_t bytes)
 
 static struct pull_run pull_first_run(const struct pull_order *order)
 {
-	const bool brings = order->kind == PULL_PATHS || order->kind == PULL_ALL;
+	const bool brings = order->kind == PULL_PATHS;
 
 	/* The sending side may compare all of a big file before it sends a byte. */
 	return (struct pull_run){.silent = pull_patience(brings && !order->limit && !order->size ?
@@ -74,44 +69,11 @@ static struct pull_run pull_first_run(const struct pull_order *order)
 				 .limit = brings ? order->limit : 0};
 }
 
-static int pull_rules(const struct pull *pull, struct buf *path)
-{
-	buf_addf(path, "%s" PULL_RULES, pull->setting->base);
-	return buf_error(path);
-}
-
-/* The directories of the next part of the paths, and a file with the rules for them. */
-static int pull_input_filter(struct pull *pull, struct fault *fault)
-{
-	const struct changes *paths = pull->order.paths;
-	const size_t left = paths->count - pull->next;
-	const size_t count = left < DELETE_BY_FILTER_PATHS_MAX ? left : DELETE_BY_FILTER_PATHS_MAX;
-	AUTO_BUF struct buf rules = BUF_INIT;
-	AUTO_BUF struct buf file = BUF_INIT;
-	int r = delete_by_filter_rules(paths, pull->next, count, &rules);
-
-	buf_clear(&pull->input);
-	if (!r)
-		r = delete_by_filter_directories(paths, pull->next, count, &pull->input);
-	if (!r)
-		r = pull_rules(pull, &file);
-	if (r)
-		return r;
-	pull->next += count;
-	r = file_replace(file.data, rules.data, rules.length);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot write %s: %s", file.data,
-				 strerror(-r));
-	return 0;
-}
-
 /* "./" in front, since rsync takes a '#' or ';' in the first place for a comment. */
-static int pull_input(struct pull *pull, struct fault *fault)
+static int pull_input(struct pull *pull)
 {
 	const struct pull_order *order = &pull->order;
 
-	if (pull->run.manner == PULL_FILTER_DELETE)
-		return pull_input_filter(pull, fault);
 	for (size_t i = 0; pull_has_list(order) && i < order->paths->count; i++) {
 		const char *path = order->paths->items[i].path;
 
@@ -124,6 +86,11 @@ static int pull_input(struct pull *pull, struct fault *fault)
 static void pull_seen(enum change_kind kind, const char *path, void *data)
 {
 	struct pull *pull = data;
+	const struct pull_item item = {.kind = kind,
+				       .path = path,
+				       .linked_to = pull->report.linked_to,
+				       .attributes_only = pull->report.attributes_only,
+				       .content_only = pull->report.content_only};
 
 	if (pull->run.manner == PULL_SIZING) {
 		pull->bytes += pull->report.moved ? pull->report.size : 0;
@@ -135,8 +102,15 @@ static void pull_seen(enum change_kind kind, const char *path, void *data)
 	}
 	if (pull_compares(&pull->order) && pull->report.moved)
 		checksum_portion_settle(&pull->portion, path);
+	else if (pull_compares(&pull->order) && kind == CHANGE_FILE)
+		changes_add(&pull->portion.listed, kind, path);
 	if (pull->ops->seen)
-		pull->ops->seen(kind, path, pull->data);
+		pull->ops->seen(&item, pull->data);
+}
+
+static void pull_seen_top(void *data)
+{
+	pull_seen(CHANGE_DIRECTORY, "", data);
 }
 
 static void pull_skipped(const char *path, void *data)
@@ -144,15 +118,16 @@ static void pull_skipped(const char *path, void *data)
 	struct pull *pull = data;
 
 	checksum_portion_settle(&pull->portion, path);
-	pull->ops->skipped(&pull->order, path, pull->data);
+	pull->ops->skipped(path, pull->data);
 }
 
 static void pull_begin_report(struct pull *pull)
 {
 	report_release(&pull->report);
 	report_init(&pull->report, pull_seen, pull);
+	pull->report.top = pull_seen_top;
 	pull->report.sized = pull->order.kind == PULL_MEASURE || pull->run.manner == PULL_SIZING;
-	if (pull->order.limit)
+	if (pull->order.limit && pull->ops->skipped)
 		pull->report.skipped = pull_skipped;
 }
 
@@ -161,16 +136,15 @@ static void pull_output(bool errors, const char *bytes, size_t length, void *dat
 	struct pull *pull = data;
 
 	report_feed(&pull->report, errors, bytes, length);
+	if (pull->report.summarized && pull->ops->delivered && pull->run.manner == PULL_BY_TIME &&
+	    !pull->portion.listed.count && !*pull->report.error)
+		pull->ops->delivered(pull->data);
 }
 
 static void pull_free(struct pull **pull)
 {
-	AUTO_BUF struct buf rules = BUF_INIT;
-
 	if (!*pull)
 		return;
-	if ((*pull)->run.manner == PULL_FILTER_DELETE && !pull_rules(*pull, &rules))
-		file_remove(rules.data);
 	argv_release(&(*pull)->argv);
 	argv_release(&(*pull)->environment);
 	argv_release(&(*pull)->places);
@@ -202,28 +176,6 @@ static int pull_run_by(struct pull *pull, enum pull_manner manner, uint64_t byte
 	return pull_argv(pull->setting, &pull->order, &pull->run, &pull->argv);
 }
 
-/*
- * The first run that deletes by filter, since rsync has refused --delete-missing-args, or the next
- * part.
- */
-static int pull_delete_next(struct pull *pull, enum outcome outcome, struct fault *fault)
-{
-	const bool by_filter = pull->run.manner == PULL_FILTER_DELETE;
-	int r = 0;
-
-	if (!by_filter && outcome == OUTCOME_BROKEN && pull->report.no_missing_args) {
-		*pull->setting->deletes_by_filter = true;
-		pull_begin_report(pull);
-		r = pull_run_by(pull, PULL_FILTER_DELETE, 0);
-	} else if (!by_filter || pull->next == pull->order.paths->count ||
-		   (outcome != OUTCOME_DONE && outcome != OUTCOME_PARTIAL)) {
-		return 0;
-	}
-	if (!r)
-		r = pull_input(pull, fault);
-	return r ? r : 1;
-}
-
 /* For a snapshot that does not fit on the disk nothing travels. */
 static int pull_judge_size(struct pull *pull, enum outcome *outcome)
 {
@@ -236,7 +188,7 @@ static int pull_judge_size(struct pull *pull, enum outcome *outcome)
 	if (pull->bytes > room) {
 		*outcome = OUTCOME_SPACE;
 		(void)snprintf(pull->report.error, sizeof(pull->report.error),
-			       "what has changed takes %s, free are %s",
+			       "the changes need %s, but only %s is free",
 			       disk_size_text(pull->bytes, needed), disk_size_text(room, free));
 		return 0;
 	}
@@ -274,8 +226,6 @@ static bool pull_goes_on(struct pull *pull, bool late, enum outcome *outcome)
 		return false;
 	if (pull->run.manner == PULL_SIZING)
 		r = pull_judge_size(pull, outcome);
-	else if (pull->order.kind == PULL_GONE)
-		r = pull_delete_next(pull, *outcome, &fault);
 	else if (pull_compares(&pull->order))
 		r = pull_compare_next(pull, *outcome);
 	if (!r)
@@ -299,12 +249,9 @@ static void pull_done(int status, bool late, void *data)
 
 	pull->child = NULL;
 	report_end(report);
-	result.outcome =
-		outcome_of(status, late, report->hidden || pull->partial, report->full_disk);
+	result.outcome = outcome_of(status, late, pull->partial, report->full_disk);
 	if (pull_run_again(pull, result.outcome) || pull_goes_on(pull, late, &result.outcome))
 		return;
-	result.brought = report->brought;
-	result.deleted = report->deleted;
 	result.files = report->files;
 	result.created = report->created;
 	result.milliseconds = (deadline_now() - pull->started) / 1000000;
@@ -352,34 +299,12 @@ static int pull_begin(struct pull *pull, struct prewarmed *prewarmed, struct fau
 }
 
 /*
- * Links on the way to the copies are not followed either; conflict_dir belongs to the
- * administrator.
+ * The kernel confines rsync to the directory, whose owner can replace anything in it with a symbolic
+ * link at any time. That includes .quorate, which therefore cannot be the boundary.
  */
-static int pull_check_backup(const struct setting *setting, const struct pull_order *order,
-			     struct fault *fault)
-{
-	const char *outside = setting->config->conflict_dir;
-	AUTO_CLOSE int conflicts = -1;
-
-	if (!order->backup)
-		return 0;
-	if (!outside)
-		return own_directory_open(order->into, GUARD_CONFLICTS, &conflicts, fault);
-	/* rsync can't make it: its places must be there when it starts. */
-	(void)file_directories(outside);
-	return 0;
-}
-
-/*
- * The kernel keeps rsync to these: the tree's owner may exchange a directory in it for a link at
- * any moment.
- */
-static int pull_places(const struct setting *setting, const struct pull_order *order,
-		       struct argv *places)
+static int pull_places(const struct pull_order *order, struct argv *places)
 {
 	argv_add(places, order->into);
-	if (setting->config->conflict_dir)
-		argv_add(places, setting->config->conflict_dir);
 	return argv_error(places);
 }
 
@@ -403,22 +328,18 @@ int pull_start(const struct setting *setting, const struct pull_order *order,
 		.ops = ops,
 		.data = data,
 		.started = deadline_now()};
-	if (order->kind == PULL_GONE && *setting->deletes_by_filter)
-		pull->run.manner = PULL_FILTER_DELETE;
-	if (setting->config->mode == CONFIG_SNAPSHOT &&
-	    (order->kind == PULL_PATHS || order->kind == PULL_ALL))
+	if (setting->config->mode == CONFIG_SNAPSHOT && order->kind == PULL_PATHS)
 		pull->run.manner = PULL_SIZING;
 	pull_begin_report(pull);
-	r = pull_check_backup(setting, order, fault);
-	if (!r)
-		r = pull_places(setting, order, &pull->places);
+
+	r = pull_places(order, &pull->places);
 	if (!r)
 		r = pull_argv(setting, order, &pull->run, &pull->argv);
 	if (!r)
 		r = transport_environment(setting, &order->source, order->port, &pull->environment,
 					  fault);
 	if (!r)
-		r = pull_input(pull, fault);
+		r = pull_input(pull);
 	if (!r)
 		r = pull_begin(pull, order->prewarmed, fault);
 	if (r)
@@ -436,7 +357,7 @@ void pull_prewarm(const struct setting *setting, const struct pull_order *order)
 	struct fault fault = FAULT_INIT;
 	const struct pull_run run = pull_first_run(order);
 
-	if (!pull_argv(setting, order, &run, &argv) && !pull_places(setting, order, &places) &&
+	if (!pull_argv(setting, order, &run, &argv) && !pull_places(order, &places) &&
 	    !transport_environment(setting, &order->source, order->port, &environment, &fault))
 		prewarmed_prepare(order->prewarmed, &argv, &environment, &places,
 				  privileges_of_pull(setting->config));

@@ -2,16 +2,11 @@
 /*
  * One order of content from the source: an rsync, or several in turn, that run beside the loop.
  *
- * rsync never decides on deletions: PULL_LOOK counts what would go, and PULL_GONE removes paths
- * that were listed and counted before, and that are gone at the source when it runs. All other
- * kinds leave in place what the source does not have.
+ * Only PULL_PATHS writes, and only to a staging directory (rsync/target/stage.h). The other kinds
+ * are dry runs against the replicated directory.
  *
  * A pull by content transfers first what differs by size or time, and compares the rest by checksum
  * (rsync/target/checksum_portion.h).
- *
- * An rsync that refuses its own --delete-missing-args fails at the first PULL_GONE, before it
- * deletes anything: that pull and all later ones (setting.deletes_by_filter) use
- * rsync/target/delete_by_filter.h.
  */
 #pragma once
 
@@ -28,16 +23,22 @@ struct pull;
 
 struct pull_result {
 	enum outcome outcome;
-	size_t brought, deleted; /* paths that rsync named */
-	uint64_t files;		 /* in the source's tree: PULL_ALL and PULL_LOOK */
-	uint64_t created;	 /* of them new here */
+	uint64_t files;	  /* in the source's tree: PULL_LOOK */
+	uint64_t created; /* of them new here */
 	long long milliseconds;
 	char reason[256]; /* "" when done */
 };
 
+struct pull_item {
+	enum change_kind kind;
+	const char *path;      /* "": the top directory */
+	const char *linked_to; /* these three as in struct report */
+	bool attributes_only, content_only;
+};
+
 struct pull_ops {
 	/* Each path as rsync names it. May be NULL. */
-	void (*seen)(enum change_kind kind, const char *path, void *data);
+	void (*seen)(const struct pull_item *item, void *data);
 
 	/* With PULL_MEASURE in place of seen(): so many bytes would travel. */
 	void (*measured)(const char *path, uint64_t size, void *data);
@@ -45,7 +46,13 @@ struct pull_ops {
 	/*
 	 * A file that is bigger than the order's limit, and may differ. Only for orders with one.
 	 */
-	void (*skipped)(const struct pull_order *order, const char *path, void *data);
+	void (*skipped)(const char *path, void *data);
+
+	/*
+ * Every listed file is staged and none remains to be compared. rsync takes another 20 ms to exit,
+ * which the installation need not wait for. Not every pull calls it. May be NULL.
+ */
+	void (*delivered)(void *data);
 
 	/* The end; the pull is freed already. */
 	void (*done)(const struct pull_result *result, void *data);

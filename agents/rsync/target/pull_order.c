@@ -9,12 +9,14 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/transport.h"
+#include "base/buf.h"
+#include "rsync/target/stage.h"
 
 #define PULL_RSYNC "/usr/bin/rsync"
 
 bool pull_has_list(const struct pull_order *order)
 {
-	return order->kind != PULL_ALL && order->kind != PULL_LOOK;
+	return order->kind != PULL_LOOK;
 }
 
 static bool pull_is_dry(const struct pull_order *order, const struct pull_run *run)
@@ -48,23 +50,16 @@ static void pull_argv_attributes(const struct rsync_config *config, struct argv 
 static void pull_argv_kind(const struct pull_order *order, const struct pull_run *run,
 			   struct argv *argv)
 {
-	static const char *const deleting[] = {
-		"--ignore-missing-args", "--dirs", "--delete", "--force", "--existing",
-		"--ignore-existing"};
-	static const char *const words[][4] = {
-		/* Without -r: a directory in the list is itself, not all that is in it. */
-		[PULL_PATHS] = {"--ignore-missing-args"},
-		[PULL_GONE] = {"--delete-missing-args", "--force"},
-		[PULL_ALL] = {"--recursive", "--stats"},
+	static const char *const words[][5] = {
+		/* Without -r, a listed directory comes without its contents. -ii lists unchanged paths too. */
+		[PULL_PATHS] = {"--ignore-missing-args", "--force", "--sparse", "-ii",
+				"--info=stats1"},
 		[PULL_LOOK] = {"--recursive", "--stats", "--delete", "--force"},
-		[PULL_COMPARE] = {"--ignore-missing-args"},
-		[PULL_MEASURE] = {"--ignore-missing-args"},
+		[PULL_COMPARE] = {"--ignore-missing-args", "--force"},
+		[PULL_MEASURE] = {"--ignore-missing-args", "--force"},
 	};
-	const bool by_filter = run->manner == PULL_FILTER_DELETE;
 
-	for (size_t i = 0; by_filter && i < ARRAY_SIZE(deleting); i++)
-		argv_add(argv, deleting[i]);
-	for (size_t i = 0; !by_filter && i < ARRAY_SIZE(words[0]) && words[order->kind][i]; i++)
+	for (size_t i = 0; i < ARRAY_SIZE(words[0]) && words[order->kind][i]; i++)
 		argv_add(argv, words[order->kind][i]);
 	if (pull_is_dry(order, run))
 		argv_add(argv, "--dry-run");
@@ -72,28 +67,23 @@ static void pull_argv_kind(const struct pull_order *order, const struct pull_run
 		argv_add(argv, "--files-from=-");
 		argv_add(argv, "--from0");
 	}
-	if (order->force && (order->kind == PULL_PATHS || order->kind == PULL_ALL))
-		argv_add(argv, "--force");
 	if (run->manner == PULL_BY_CONTENT)
 		argv_add(argv, "--checksum");
 	if (run->limit) {
 		argv_addf(argv, "--max-size=%llu", (unsigned long long)run->limit);
 		argv_add(argv, "--info=skip1");
 	}
-	if (order->backup && !pull_is_dry(order, run)) {
-		argv_add(argv, "--backup");
-		argv_addf(argv, "--backup-dir=%s", order->backup);
-	}
 }
 
-/* Relative to the tree: rsync opens an absolute path anew, piece by piece, four times a file. */
+/* Relative for a pass: rsync resolves an absolute path four times per file. */
 static void pull_argv_places(const struct rsync_config *config, const struct pull_order *order,
 			     struct argv *argv)
 {
 	if (order->own)
-		argv_addf(argv, "--temp-dir=" CONFIG_OWN_DIRECTORY "/%s", order->own);
+		argv_addf(argv, "--temp-dir=%s/" CONFIG_OWN_DIRECTORY "/%s", order->into,
+			  order->own);
 	else
-		argv_add(argv, "--temp-dir=" CONFIG_OWN_DIRECTORY "/tmp");
+		argv_add(argv, "--temp-dir=" STAGE_TEMPORARY);
 	if (config->partial)
 		argv_addf(argv, "--partial-dir=%s/" CONFIG_OWN_DIRECTORY "/%s%spartial",
 			  order->into, order->own ? order->own : "", order->own ? "/" : "");
@@ -109,35 +99,43 @@ void pull_argv_filter(const struct filter *filter, struct argv *argv)
 	}
 }
 
+void pull_destination(const struct pull_order *order, struct buf *path)
+{
+	buf_adds(path, order->into);
+	if (order->kind != PULL_PATHS)
+		return;
+	if (order->own)
+		buf_addf(path, "/" CONFIG_OWN_DIRECTORY "/%s/" STAGE_OF_LANE, order->own);
+	else
+		buf_adds(path, "/" CONFIG_OWN_DIRECTORY "/" STAGE_OF_PASS);
+}
+
 int pull_argv(const struct setting *setting, const struct pull_order *order,
 	      const struct pull_run *run, struct argv *argv)
 {
 	const struct rsync_config *config = setting->config;
+	AUTO_BUF struct buf destination = BUF_INIT;
 
 	argv_add(argv, PULL_RSYNC);
 	argv_add(argv, "--one-file-system");
-	if (run->manner == PULL_FILTER_DELETE)
-		argv_add(argv,
-			 "-lD"); /* with more it would set the attributes of all that it lists */
-	else
-		pull_argv_attributes(config, argv);
+	pull_argv_attributes(config, argv);
 	pull_argv_kind(order, run, argv);
 	argv_add(argv, order->kind == PULL_MEASURE || run->manner == PULL_SIZING ?
 			       "--out-format=" REPORT_FORMAT_SIZED :
-			       "--out-format=" REPORT_FORMAT);
-	/* With a write for each line the daemon would wake up for each path. */
-	argv_add(argv, "--outbuf=Block");
+		       config->hard_links ? "--out-format=" REPORT_FORMAT_LINKED :
+					    "--out-format=" REPORT_FORMAT);
+	/* Two processes of rsync share the pipe, and blocks would mix their lines. */
+	argv_add(argv, "--outbuf=Line");
 	argv_add(argv, "--no-motd");
-	pull_argv_places(config, order, argv);
+	if (!pull_is_dry(order, run))
+		pull_argv_places(config, order, argv);
 	if (config->bwlimit)
 		argv_addf(argv, "--bwlimit=%ld", config->bwlimit);
 	/* The source's watcher has filtered the paths of a list; rsync does not filter them. */
 	if (!pull_has_list(order))
 		pull_argv_filter(setting->filter, argv);
-	if (run->manner ==
-	    PULL_FILTER_DELETE) /* behind --from0, since rsync reads the file at once */
-		argv_addf(argv, "--filter=merge %s" PULL_RULES, setting->base);
 	transport_argv(setting, &order->source, order->port, run->silent, argv);
-	argv_addf(argv, "%s/", order->into);
-	return argv_error(argv);
+	pull_destination(order, &destination);
+	argv_addf(argv, "%s/", destination.data);
+	return buf_error(&destination) ? buf_error(&destination) : argv_error(argv);
 }

@@ -9,19 +9,15 @@
 
 #include "base/inet.h"
 
-#define PULL_RULES                                                                                 \
-	".rules" /* behind the setting's base: the filter rules of a pull that deletes by them */
-
 struct argv;
+struct buf;
 struct changes;
 struct filter;
 struct prewarmed;
 struct setting;
 
 enum pull_kind {
-	PULL_PATHS,   /* the listed paths; what is gone meanwhile is left alone */
-	PULL_GONE,    /* the listed paths, deleting those that the source does not have */
-	PULL_ALL,     /* the whole tree */
+	PULL_PATHS,   /* transfers the listed paths into the staging directory */
 	PULL_LOOK,    /* dry run of the whole tree, with deletions */
 	PULL_COMPARE, /* dry run of the listed paths by content (checksums) */
 	PULL_MEASURE, /* dry run of the listed paths, with the size of what would travel */
@@ -32,10 +28,7 @@ struct pull_order {
 	struct inet source; /* where it serves */
 	int port;
 	const char *into; /* absolute: the tree, or a snapshot being made */
-	const char
-		*backup; /* absolute: gets what is overwritten or deleted; NULL: nothing is kept */
-	bool checksum;	 /* PULL_PATHS: what is the same by size and time is compared by content */
-	bool force;	 /* a directory in the way of a file is removed: only when it was counted */
+	bool checksum;	  /* PULL_PATHS: what is the same by size and time is compared by content */
 	const struct changes *paths; /* of a kind with a list; they stay until done() */
 	struct prewarmed *prewarmed; /* PULL_PATHS: an rsync that may be used for it; NULL: none */
 	uint64_t limit;	 /* bytes: bigger files are left out and named to skipped(); 0: all come */
@@ -47,7 +40,6 @@ enum pull_manner {
 	PULL_BY_TIME,	 /* what differs by size or time travels */
 	PULL_BY_CONTENT, /* what differs by checksum */
 	PULL_SIZING,	 /* a dry run that adds up how much would, before a snapshot's first run */
-	PULL_FILTER_DELETE, /* rsync/target/delete_by_filter.h */
 };
 
 /* An order may take several runs of rsync. */
@@ -59,6 +51,9 @@ struct pull_run {
 
 /* Whether an order of this kind has a list of paths. */
 bool pull_has_list(const struct pull_order *order);
+
+/* Appends the path of the staging directory for PULL_PATHS, otherwise of the directory itself. */
+void pull_destination(const struct pull_order *order, struct buf *path);
 
 int pull_argv(const struct setting *setting, const struct pull_order *order,
 	      const struct pull_run *run, struct argv *argv);

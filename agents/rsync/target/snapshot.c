@@ -133,7 +133,7 @@ int snapshot_prepare(const char *directory, struct fault *fault)
 			r = snapshot_first(directory, there);
 	}
 	if (r < 0)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot make %s a snapshot: %s",
+		return fault_set(fault, FAULT_GENERIC, r, "cannot convert %s to a snapshot: %s",
 				 directory, strerror(-r));
 	return 0;
 }
@@ -210,7 +210,8 @@ int snapshot_flip(const char *directory, uint64_t generation, struct fault *faul
 	if (!r)
 		r = snapshot_point(directory, name);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot flip %s: %s", directory,
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot switch the current snapshot of %s: %s", directory,
 				 strerror(-r));
 	return 0;
 }
@@ -256,7 +257,8 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 				 directory, current);
 	r = snapshot_point(directory, list.entries[at - 1]->d_name);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot flip %s: %s", directory,
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot switch the current snapshot of %s: %s", directory,
 				 strerror(-r));
 	return 0;
 }

@@ -37,6 +37,7 @@ void snapshot_clear_argv(const char *directory, struct argv *argv); /* rm -rf of
 int snapshot_flip(const char *directory, uint64_t generation, struct fault *fault);
 
 /* rm -rf of those beyond keep, oldest first; an empty argv when there is none to remove. */
+#define SNAPSHOT_PRUNE_FIRST 4 /* index of the first snapshot in that command */
 int snapshot_prune_argv(const char *directory, long keep, struct argv *argv);
 
 /* Flips back to the snapshot before the current one. 0, -ENOENT, or -errno with the fault set. */

@@ -8,10 +8,14 @@
 #include "rsync/target/big_files.h"
 #include "rsync/target/pass.h"
 
+#define SYNC_REQUEST_REPEATS 2 /* a busy source overtakes every pass */
+
 void sync_request_begin(struct sync_request *sync)
 {
-	if (sync->stage == SYNC_WAITS)
-		sync->stage = SYNC_RUNS;
+	if (sync->stage != SYNC_WAITS)
+		return;
+	sync->stage = SYNC_RUNS;
+	sync->overtaken = false;
 }
 
 void sync_request_answer(struct sync_request *sync, int result, const struct fault *fault)
@@ -29,7 +33,8 @@ void sync_request_passed(struct sync_request *sync, const struct pass_result *re
 	struct fault fault = FAULT_INIT;
 	const int error = result->outcome != OUTCOME_DONE ? -EIO : result->held ? -EDQUOT : 0;
 
-	if (sync->stage != SYNC_RUNS)
+	/* Later passes apply what the requested one has deferred. */
+	if (sync->stage != SYNC_RUNS && sync->stage != SYNC_OWED)
 		return;
 	if (error) {
 		(void)fault_set(&fault, FAULT_GENERIC, error, "%s", result->reason);
@@ -46,6 +51,12 @@ void sync_request_look(struct sync_request *sync, const struct big_files_facts *
 
 	if (sync->stage != SYNC_OWED)
 		return;
+	if (!big_files->failing && !big_files->owed && sync->overtaken &&
+	    sync->repeats++ < SYNC_REQUEST_REPEATS) {
+		sync->stage = SYNC_WAITS;
+		sync->let_through = false;
+		return;
+	}
 	if (big_files->failing)
 		(void)fault_set(&fault, FAULT_GENERIC, -EIO, "%s", big_files->text);
 	if (big_files->failing || !big_files->owed)

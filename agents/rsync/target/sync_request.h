@@ -22,13 +22,15 @@ struct sync_request {
 	enum sync_request_stage stage;
 	void (*done)(int result, const struct fault *fault, void *data);
 	void *data;
+	bool overtaken; /* messages have arrived since its pass started */
+	unsigned repeats;
 	bool let_through; /* the pass may delete any number of paths */
 };
 
 void sync_request_begin(struct sync_request *sync); /* a full pass begins */
 void sync_request_answer(struct sync_request *sync, int result, const struct fault *fault);
 
-/* A pass has ended; does nothing unless it is the one of the request. */
+/* A pass has ended; does nothing before the request's own pass. */
 void sync_request_passed(struct sync_request *sync, const struct pass_result *result,
 			 const struct big_files_facts *big_files);
 

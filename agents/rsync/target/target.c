@@ -24,7 +24,10 @@
 #include "rsync/target/recent_deletions.h"
 #include "rsync/target/sync_request.h"
 
-#define TARGET_PATIENCE 3 /* failed batches in a row before the whole tree is compared */
+#define TARGET_PATIENCE 3  /* failed batches in a row before the whole tree is compared */
+#define TARGET_DEFERRALS 3 /* passes in a row that may wait for further messages */
+#define TARGET_DEFER_MS 200
+#define TARGET_REPAIRS 4 /* full passes in a row that repair an unchanged source */
 #define TARGET_SICK_MS 10000
 #define TARGET_RECENT_S 60 /* more than the clocks of two nodes differ */
 
@@ -35,13 +38,17 @@ struct target {
 	bool following;
 	struct target_source source;
 	struct target_basis basis;
-	struct changes pending; /* out of messages, and in no pass yet */
-	struct changes running; /* of the pass that runs, or that failed */
-	bool full_due;		/* something may be missing here */
-	bool verify_due;	/* the interval is over: nothing is known to be missing */
+	struct changes pending;	     /* out of messages, and in no pass yet */
+	struct changes running;	     /* of the pass that runs, or that failed */
+	struct changes deferred;     /* by the last pass (rsync/target/cutover.h) */
+	unsigned deferrals, repairs; /* passes in a row */
+	bool full_due;		     /* something may be missing here */
+	bool verify_due;	     /* the interval is over: nothing is known to be missing */
 	bool running_full;
-	bool whole;	 /* but for big files that are to come */
-	bool unreported; /* a full pass has ended well, and big files were to come */
+	bool resuming;	   /* deferred paths are part of `running`, or pending again */
+	bool deferred_due; /* they are reason enough for a pass */
+	bool whole;	   /* but for big files that are to come */
+	bool unreported;   /* a full pass has ended well, and big files were to come */
 	bool held, sick;
 	bool late;	   /* the next try waits for the timer */
 	unsigned failures; /* in a row */
@@ -51,7 +58,7 @@ struct target {
 	uint64_t aimed;	   /* `done` after the running pass */
 	uint64_t files;
 	unsigned sample;
-	struct recent_deletions gone; /* paths that passes have deleted */
+	struct recent_deletions gone, pruned; /* paths that passes have deleted */
 	struct pass *pass;
 	struct prewarmed *prewarmed; /* for the next batch */
 	struct big_files *big_files; /* NULL with mode=snapshot */
@@ -68,8 +75,8 @@ static void target_kick(struct target *t);
 static bool target_in_step(const struct target *t)
 {
 	return t->whole && !big_files_owed(t->big_files) && !changes_any(&t->pending) &&
-	       !t->full_due && !t->failures && !t->held && !t->sick && t->done == t->latest &&
-	       (!t->pass || t->running_full);
+	       !changes_any(&t->deferred) && !t->repairs && !t->full_due && !t->failures &&
+	       !t->held && !t->sick && t->done == t->latest && (!t->pass || t->running_full);
 }
 
 /* Keeps the time when the target fell out of step. */
@@ -99,19 +106,27 @@ static void target_take_back(struct target *t)
 
 static void target_count(struct target *t, const struct pass_result *result)
 {
-	recent_deletions_add(&t->gone, deadline_now() / 1000000000, result->deleted);
+	recent_deletions_add(&t->gone, deadline_now() / 1000000000, result->losses);
+	recent_deletions_add(&t->pruned, deadline_now() / 1000000000, result->pruned);
 	if (t->sync.stage == SYNC_RUNS && t->sync.let_through)
-		t->gone = RECENT_DELETIONS_INIT;
+		t->gone = t->pruned = RECENT_DELETIONS_INIT;
 }
 
 static void target_well(struct target *t, const struct pass_result *result)
 {
 	t->failures = 0;
-	t->failing = false;
-	t->done = t->aimed;
+	t->failing = t->resuming = false;
+	if (result->deferred)
+		changes_add_all(&t->deferred, result->deferred);
+	t->deferrals =
+		changes_any(&t->deferred) && t->deferrals < TARGET_DEFERRALS ? t->deferrals + 1 : 0;
+	if (!changes_any(&t->deferred))
+		t->done = t->aimed;
+	if (result->compared)
+		t->files = result->files;
 	changes_clear(&t->running);
 	/* The result of a batch does not cover what an earlier pass has held back. */
-	t->held = t->running_full ? result->held : t->held || result->held;
+	t->held = t->running_full || result->compared ? result->held : t->held || result->held;
 	if (!t->held)
 		target_set_error(t, "");
 	else if (result->held)
@@ -120,8 +135,7 @@ static void target_well(struct target *t, const struct pass_result *result)
 		return;
 	t->whole = true;
 	t->basis.conflicts = false;
-	t->basis.known = t->source.generation;
-	t->files = result->files;
+	t->unreported = true;
 	t->sample++;
 	(void)loop_timer_set(&t->verify, t->setting->config->interval);
 }
@@ -150,30 +164,74 @@ static void target_failed(struct target *t, const struct pass_result *result)
 
 static void target_rest(struct target *t);
 
-static void target_passed(const struct pass_result *result, void *data)
+/* Reports to the daemon and answers a sync request, once nothing of a full pass is outstanding. */
+static void target_report(struct target *t, const struct pass_result *result)
 {
-	struct target *t = data;
-	const bool full = t->running_full && result->outcome == OUTCOME_DONE;
-	struct big_files_facts big_files;
+	struct big_files_facts outstanding;
 	struct target_facts facts;
+	bool full;
 
-	t->pass = NULL;
-	if (full)
-		big_files_compare(t->big_files, false);
-	big_files_pause(t->big_files, false);
-	target_count(t, result);
-	if (result->outcome == OUTCOME_DONE)
-		target_well(t, result);
-	else
-		target_failed(t, result);
 	if (t->setting->hooks && hooks_due(t->setting->hooks))
 		t->ops->hooks(t->data);
 	target_look_at_step(t);
 	target_describe(t, &facts);
-	t->unreported = full && !facts.whole;
+	full = t->unreported && facts.whole;
+	/* The daemon writes the token now; only from then on may the guard expect it. */
+	if (full) {
+		t->unreported = false;
+		t->basis.known = t->source.generation;
+	}
 	t->ops->passed(&facts, full, t->data);
-	big_files_describe(t->big_files, &big_files);
-	sync_request_passed(&t->sync, result, &big_files);
+	big_files_describe(t->big_files, &outstanding);
+	outstanding.owed += t->resuming || changes_any(&t->deferred);
+	if (result)
+		sync_request_passed(&t->sync, result, &outstanding);
+	else
+		sync_request_look(&t->sync, &outstanding);
+}
+
+/*
+ * A full pass that repairs something while the source announces nothing is repeated, to prove that
+ * the repair has lasted. If it never does, the result becomes a failure.
+ */
+static void target_check_convergence(struct target *t, struct pass_result *result)
+{
+	if (!t->running_full || result->outcome != OUTCOME_DONE)
+		return;
+	t->repairs = result->repaired && t->latest == t->aimed && !changes_any(&t->running) ?
+			     t->repairs + 1 :
+			     0;
+	if (t->repairs >= TARGET_REPAIRS) {
+		result->outcome = OUTCOME_BROKEN;
+		(void)snprintf(
+			result->reason, sizeof(result->reason),
+			"replication does not converge: %zu paths differ again after every pass; check for local writers",
+			result->repaired);
+	} else if (t->repairs) {
+		t->verify_due = true;
+		if (t->sync.stage == SYNC_RUNS) {
+			t->sync.stage = SYNC_WAITS;
+			t->sync.let_through = false;
+		}
+	}
+}
+
+static void target_passed(const struct pass_result *passed, void *data)
+{
+	struct pass_result result = *passed;
+	struct target *t = data;
+
+	t->pass = NULL;
+	if (t->running_full && result.outcome == OUTCOME_DONE)
+		big_files_compare(t->big_files, false);
+	big_files_pause(t->big_files, false);
+	target_count(t, &result);
+	target_check_convergence(t, &result);
+	if (result.outcome == OUTCOME_DONE)
+		target_well(t, &result);
+	else
+		target_failed(t, &result);
+	target_report(t, &result);
 	target_rest(t);
 }
 
@@ -198,6 +256,10 @@ static void target_rest(struct target *t)
 		(void)loop_timer_set(&t->retry, outcome_delay(t->failures));
 	else
 		target_kick(t);
+	/* After its last patient pass, a deferred path waits only for large files. */
+	if (!t->pass && !t->late && changes_any(&t->deferred) &&
+	    (t->deferrals || !big_files_owed(t->big_files)))
+		(void)loop_timer_set(&t->retry, TARGET_DEFER_MS);
 	if (!t->pass && t->whole && !t->failures)
 		target_prewarm(t);
 }
@@ -208,6 +270,7 @@ static void target_refused(struct target *t, const struct fault *fault)
 	struct fault refusal = *fault;
 	struct target_facts facts;
 
+	big_files_pause(t->big_files, false);
 	t->sick = true;
 	t->full_due = true;
 	target_take_back(t);
@@ -215,7 +278,7 @@ static void target_refused(struct target *t, const struct fault *fault)
 	target_look_at_step(t);
 	target_describe(t, &facts);
 	t->ops->passed(&facts, false, t->data);
-	if (t->sync.stage == SYNC_RUNS)
+	if (t->sync.stage != SYNC_NONE)
 		sync_request_answer(&t->sync, -EIO, &refusal);
 	(void)loop_timer_set(&t->retry, TARGET_SICK_MS);
 }
@@ -244,6 +307,18 @@ static void target_prepare_big_files(struct target *t)
 		big_files_pause(t->big_files, true);
 }
 
+/* Every pass includes the deferred paths. Later messages about them take precedence. */
+static void target_resume_deferred(struct target *t)
+{
+	t->deferred_due = false;
+	if (!changes_any(&t->deferred))
+		return;
+	t->resuming = true;
+	changes_add_all(&t->running, &t->deferred);
+	changes_clear(&t->deferred);
+	target_take_back(t);
+}
+
 static void target_kick(struct target *t)
 {
 	struct fault fault = FAULT_INIT;
@@ -258,17 +333,24 @@ static void target_kick(struct target *t)
 		.prewarmed = t->prewarmed,
 		.big_files = t->big_files,
 		.paths = &t->running,
+		.later = &t->pending,
+		.later_full = &t->full_due,
+		.patient = t->failures < TARGET_PATIENCE && t->deferrals < TARGET_DEFERRALS,
+		.unshare = t->repairs != 0,
 	};
 
 	if (t->pass || !t->following)
 		return;
+	if (t->deferred_due || changes_any(&t->pending) || t->full_due || t->verify_due ||
+	    t->sync.stage == SYNC_WAITS)
+		target_resume_deferred(t);
 	order.full = t->full_due || t->verify_due || !t->whole || t->pending.full ||
 		     t->sync.stage == SYNC_WAITS;
 	if (!order.full && !t->pending.count)
 		return;
 	if (t->full_due || !t->whole)
 		order.since = target_since(t);
-	order.withhold = t->held && !order.full;
+	order.pruned = recent_deletions_sum(&t->pruned, deadline_now() / 1000000000);
 	order.gone = recent_deletions_sum(&t->gone, deadline_now() / 1000000000);
 	order.let_through = t->sync.stage == SYNC_WAITS && t->sync.let_through;
 	loop_timer_clear(&t->retry);
@@ -286,31 +368,24 @@ static void target_kick(struct target *t)
 	target_look_at_step(t);
 }
 
-/* A big file has come, or can't. */
+/* A large file has arrived or failed. */
 static void target_big_files_changed(bool again, void *data)
 {
 	struct target *t = data;
-	struct big_files_facts big_files;
-	struct target_facts facts;
-	bool full;
 
-	big_files_describe(t->big_files, &big_files);
 	t->full_due = t->full_due || again;
-	target_look_at_step(t);
-	target_describe(t, &facts);
-	full = t->unreported && facts.whole;
-	t->unreported = t->unreported && !full;
-	if (t->setting->hooks && hooks_due(t->setting->hooks))
-		t->ops->hooks(t->data);
-	t->ops->passed(&facts, full, t->data);
-	sync_request_look(&t->sync, &big_files);
-	if (again && !t->late)
+	t->deferred_due = t->resuming || changes_any(&t->deferred);
+	target_report(t, NULL);
+	if ((again || t->deferred_due || t->sync.stage == SYNC_WAITS) && !t->late)
 		target_kick(t);
 }
 
 static void target_try_again(void *data)
 {
-	target_kick(data);
+	struct target *t = data;
+
+	t->deferred_due = true;
+	target_kick(t);
 }
 
 static void target_verify(void *data)
@@ -336,6 +411,7 @@ int target_start(const struct setting *setting, const struct target_ops *ops, vo
 			     .ops = ops,
 			     .data = data,
 			     .pending = CHANGES_INIT(most),
+			     .deferred = CHANGES_INIT(most),
 			     .running = CHANGES_INIT(most)};
 	loop_timer_init(&t->retry, setting->loop, target_try_again, t);
 	loop_timer_init(&t->verify, setting->loop, target_verify, t);
@@ -362,10 +438,12 @@ void target_stop(struct target **target)
 	pass_kill(&t->pass);
 	prewarmed_close(&t->prewarmed);
 	big_files_close(&t->big_files);
-	(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED, "it is no target any more");
+	(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED,
+			"sync cancelled: this node is no longer a target");
 	sync_request_answer(&t->sync, -ECANCELED, &fault);
 	changes_release(&t->pending);
 	changes_release(&t->running);
+	changes_release(&t->deferred);
 	free(t);
 	*target = NULL;
 }
@@ -373,6 +451,7 @@ void target_stop(struct target **target)
 static void target_unfollow(struct target *t)
 {
 	struct fault fault = FAULT_INIT;
+	struct target_facts facts;
 
 	t->following = false;
 	/* Without a source no pass looks at the tree again, and the refusal would stay for ever. */
@@ -382,10 +461,14 @@ static void target_unfollow(struct target *t)
 	loop_timer_clear(&t->retry);
 	loop_timer_clear(&t->verify);
 	prewarmed_drop(t->prewarmed);
-	big_files_follow(t->big_files, NULL, 0, 0);
+	/* The queue is dropped, but this copy still lacks its files. */
+	target_describe(t, &facts);
+	t->done = facts.sequence;
+	t->whole = facts.whole;
+	big_files_follow(t->big_files, NULL, 0, 0, 0);
 	if (t->pass)
 		pass_end(t->pass);
-	(void)fault_set(&fault, FAULT_GENERIC, -EAGAIN, "there is no source to follow");
+	(void)fault_set(&fault, FAULT_GENERIC, -EAGAIN, "cannot sync: no source is available");
 	sync_request_answer(&t->sync, -EAGAIN, &fault);
 }
 
@@ -407,11 +490,15 @@ void target_follow(struct target *target, const struct target_source *source,
 	if (!same && t->pass)
 		pass_end(t->pass);
 	if (!seen)
-		big_files_follow(t->big_files, &source->address, source->port, basis->known);
+		big_files_follow(t->big_files, &source->address, source->port, source->generation,
+				 basis->known);
 	t->following = true;
 	t->source = *source;
 	if (!same) {
 		changes_clear(&t->pending);
+		changes_clear(&t->deferred);
+		t->unreported = false;
+		t->repairs = 0;
 		t->basis = *basis;
 		t->whole = basis->whole;
 		t->latest = t->done = basis->sequence;
@@ -436,12 +523,19 @@ void target_notify(struct target *target, const struct message *changes)
 	if (!t->following || changes->generation != t->source.generation ||
 	    changes->sequence <= t->latest)
 		return;
-	if (changes->sequence != t->latest + 1)
+	/* Pending paths are kept even for a full pass, which compares them by content. */
+	if (changes->full || changes->sequence != t->latest + 1)
 		t->full_due = true;
 	t->latest = changes->sequence;
-	message_take_changes(changes, &t->pending);
+	t->sync.overtaken = true;
+	if (!changes->full)
+		message_take_changes(changes, &t->pending);
 	target_look_at_step(t);
-	target_kick(t);
+	/* The two halves of a rename may be in different pieces. */
+	if (changes->more)
+		(void)loop_timer_set(&t->retry, TARGET_DEFER_MS);
+	else
+		target_kick(t);
 }
 
 void target_notify_sequence(struct target *target, uint64_t sequence)
@@ -459,9 +553,11 @@ int target_sync(struct target *target, bool let_through,
 		struct fault *fault)
 {
 	if (!target->following)
-		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "there is no source to follow");
+		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
+				 "cannot sync: no source is available");
 	if (target->sync.stage != SYNC_NONE)
-		return fault_set(fault, FAULT_GENERIC, -EBUSY, "another such request waits");
+		return fault_set(fault, FAULT_GENERIC, -EBUSY,
+				 "another sync request is already running");
 	target->sync = (struct sync_request){
 		.stage = SYNC_WAITS, .done = done, .data = data, .let_through = let_through};
 	target_kick(target);
@@ -485,15 +581,16 @@ void target_describe(const struct target *target, struct target_facts *ret_facts
 	big_files_describe(t->big_files, &big_files);
 	*ret_facts = (struct target_facts){
 		.busy = t->pass != NULL,
-		.whole = t->whole && !big_files.owed,
+		.whole = t->whole && !big_files.owed &&
+			 !(t->unreported && (t->resuming || changes_any(&t->deferred))),
 		.in_step = target_in_step(t),
 		.held = t->held,
 		.sick = t->sick,
 		.failing = t->failing || big_files.failing,
 		.sequence = big_files.owed && big_files.sequence < t->done ? big_files.sequence :
 									     t->done,
-		.pending = t->pending.count + t->running.count + (t->full_due || t->pending.full) +
-			   big_files.owed,
+		.pending = t->deferred.count + t->pending.count + t->running.count +
+			   (t->full_due || t->pending.full) + big_files.owed,
 		.files = t->files,
 	};
 	if (t->out_since)

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/state/entry.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/openat2.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/owned_dir.h"
+
+#define ENTRY_COMPARE_MAX (16U << 20) /* bytes: the comparison blocks the event loop */
+
+int entry_open_directory(int top, const char *path, int *ret_dir)
+{
+	const struct open_how how = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
+				     .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS |
+						RESOLVE_NO_XDEV};
+
+	*ret_dir = (int)syscall(SYS_openat2, top, *path ? path : ".", &how, sizeof(how));
+	if (*ret_dir >= 0)
+		return 0;
+	return errno == ELOOP ? -ENOTDIR : -errno;
+}
+
+int entry_stat(struct entry *e)
+{
+	struct stat parent;
+
+	memset(&e->st, 0, sizeof(e->st));
+	if (statx(e->parent, e->name, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT,
+		  STATX_BASIC_STATS | STATX_BTIME, &e->st) < 0)
+		return -errno;
+	if (e->st.stx_attributes & STATX_ATTR_MOUNT_ROOT)
+		return entry_is_directory(e) ? -EXDEV : -EBUSY;
+	/* A Btrfs subvolume is not a mount, but rsync treats it as another filesystem. */
+	if (entry_is_directory(e) && !fstat(e->parent, &parent) &&
+	    parent.st_dev != makedev(e->st.stx_dev_major, e->st.stx_dev_minor))
+		return -EXDEV;
+	return 0;
+}
+
+int entry_open(int top, const char *path, struct entry *e)
+{
+	const char *slash = strrchr(path, '/');
+	AUTO_FREE char *parent = strndup(path, slash ? (size_t)(slash - path) : 0);
+	int r;
+
+	entry_close(e);
+	*e = (struct entry){.parent = -1, .path = path, .name = slash ? slash + 1 : path};
+	r = parent ? entry_open_directory(top, parent, &e->parent) : -ENOMEM;
+	return r ? r : entry_stat(e);
+}
+
+void entry_close(struct entry *e)
+{
+	attr_close(&e->parent);
+	e->parent = -1;
+}
+
+static int entry_set_access(int fd, const struct entry *model)
+{
+	/* Not every filesystem stores owners; a set-ID bit is valid only with the right one. */
+	const mode_t mask = fchown(fd, model->st.stx_uid, model->st.stx_gid) < 0 ? 0700 : 07777;
+
+	return fchmod(fd, model->st.stx_mode & mask) < 0 ? -errno : 0;
+}
+
+static int entry_make_directory(int top, const char *path, int model)
+{
+	AUTO_ENTRY struct entry made = ENTRY_INIT, like = ENTRY_INIT;
+	AUTO_CLOSE int dir = -1;
+	int r = entry_open(top, path, &made);
+
+	if (r != -ENOENT || made.parent < 0)
+		return r;
+	r = owned_dir_make(made.parent, made.name, &dir);
+	if (r || entry_open(model, path, &like) || !entry_is_directory(&like))
+		return r;
+	return entry_set_access(dir, &like);
+}
+
+int entry_open_with_parents(int top, const char *path, int model, struct entry *e)
+{
+	int r = entry_open(top, path, e);
+
+	if (r != -ENOENT || e->parent >= 0)
+		return r;
+	for (const char *slash = strchr(path, '/'); slash; slash = strchr(slash + 1, '/')) {
+		AUTO_FREE char *parent = strndup(path, (size_t)(slash - path));
+
+		r = parent ? entry_make_directory(top, parent, model) : -ENOMEM;
+		if (r)
+			return r;
+	}
+	return entry_open(top, path, e);
+}
+
+static int entry_open_file(const struct entry *e, int *ret_fd)
+{
+	if (!entry_is_file(e))
+		return -EINVAL;
+	*ret_fd = openat(e->parent, e->name,
+			 O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	return *ret_fd < 0 ? -errno : 0;
+}
+
+bool entry_is_directory(const struct entry *e)
+{
+	return S_ISDIR(e->st.stx_mode);
+}
+
+bool entry_is_file(const struct entry *e)
+{
+	return S_ISREG(e->st.stx_mode);
+}
+
+bool entry_is_link(const struct entry *e)
+{
+	return S_ISLNK(e->st.stx_mode);
+}
+
+bool entry_same_inode(const struct entry *a, const struct entry *b)
+{
+	return a->st.stx_ino == b->st.stx_ino && a->st.stx_dev_major == b->st.stx_dev_major &&
+	       a->st.stx_dev_minor == b->st.stx_dev_minor;
+}
+
+bool entry_has_writer(const struct entry *e)
+{
+	AUTO_CLOSE int fd = -1;
+	const int r = entry_open_file(e, &fd);
+
+	if (r)
+		return r == -EAGAIN; /* another process holds a write lease */
+	/* A broken lease sends a signal. SIGIO would kill the daemon; SIGURG is ignored. */
+	return !fcntl(fd, F_SETSIG, SIGURG) && fcntl(fd, F_SETLEASE, F_RDLCK) < 0 &&
+	       errno == EAGAIN;
+}
+
+bool entry_same_content(const struct entry *a, const struct entry *b)
+{
+	char one[4 * PATH_MAX], other[sizeof(one)];
+	AUTO_CLOSE int first = -1, second = -1;
+	ssize_t n;
+
+	if (a->st.stx_size != b->st.stx_size || a->st.stx_size > ENTRY_COMPARE_MAX)
+		return false;
+	if (entry_is_link(a)) {
+		n = readlinkat(a->parent, a->name, one, sizeof(one));
+		return n > 0 && readlinkat(b->parent, b->name, other, sizeof(other)) == n &&
+		       !memcmp(one, other, (size_t)n);
+	}
+	if (entry_open_file(a, &first) || entry_open_file(b, &second))
+		return false;
+	while ((n = read(first, one, sizeof(one))) > 0)
+		if (read(second, other, sizeof(other)) != n || memcmp(one, other, (size_t)n) != 0)
+			return false;
+	return !n;
+}
+
+static int entry_copy_file(const struct entry *from, const struct entry *to)
+{
+	const struct timespec times[] = {{.tv_nsec = UTIME_OMIT},
+					 {.tv_sec = from->st.stx_mtime.tv_sec,
+					  .tv_nsec = from->st.stx_mtime.tv_nsec}};
+	AUTO_CLOSE int in = -1, out = -1;
+	int r = entry_open_file(from, &in);
+	ssize_t n = 1;
+
+	if (!r)
+		r = owned_dir_create(to->parent, to->name, &out);
+	if (r)
+		return r;
+	while (n > 0)
+		n = sendfile(out, in, NULL, INT_MAX);
+	r = n < 0 ? -errno : entry_set_access(out, from);
+	if (!r && (futimens(out, times) < 0 || fsync(out) < 0 || fsync(to->parent) < 0))
+		r = -errno;
+	if (r)
+		(void)unlinkat(to->parent, to->name, 0);
+	return r;
+}
+
+int entry_copy(const struct entry *from, const struct entry *to)
+{
+	char text[PATH_MAX + 1] = "";
+
+	if (entry_is_file(from))
+		return entry_copy_file(from, to);
+	if (entry_is_link(from)) {
+		if (readlinkat(from->parent, from->name, text, PATH_MAX) < 0 ||
+		    symlinkat(text, to->parent, to->name) < 0)
+			return -errno;
+	} else if (mknodat(to->parent, to->name, from->st.stx_mode,
+			   makedev(from->st.stx_rdev_major, from->st.stx_rdev_minor)) < 0) {
+		return -errno;
+	}
+	if (fchownat(to->parent, to->name, from->st.stx_uid, from->st.stx_gid,
+		     AT_SYMLINK_NOFOLLOW) < 0 &&
+	    errno != EPERM)
+		return -errno;
+	return 0;
+}
+
+int64_t entry_time(struct statx_timestamp time)
+{
+	/* Unsigned: a user may set a time that overflows. */
+	return (int64_t)((uint64_t)time.tv_sec * 1000000000 + time.tv_nsec);
+}
+
+int64_t entry_now(void)
+{
+	struct timespec now = {.tv_sec = 0};
+
+	(void)clock_gettime(CLOCK_REALTIME_COARSE, &now);
+	return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
+bool entry_is_within(const char *path, const char *above)
+{
+	const size_t length = strlen(above);
+
+	return !strncmp(path, above, length) && (!path[length] || path[length] == '/');
+}

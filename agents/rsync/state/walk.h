@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * An iterator over everything below a directory, parents before their children. It yields one entry
+ * per call, so that a caller can return to the event loop in between. Symbolic links are not
+ * followed; mounts and excluded directories are yielded but not entered.
+ */
+#pragma once
+
+#include <dirent.h>
+#include <stdbool.h>
+
+#include "base/buf.h"
+#include "rsync/state/entry.h"
+
+#define WALK_SLICE_MS 20 /* of file operations between two turns of the event loop */
+
+struct filter;
+
+struct walk {
+	struct entry entry; /* the current one; valid until the next call */
+	bool mounted, excluded;
+	bool descend; /* into the current entry; the caller may clear it */
+	int error;    /* the first -errno: a part of the directory was skipped */
+
+	int top;
+	const struct filter *filter;
+	DIR *directory;
+	struct buf parent, path;
+	struct buf waiting; /* paths of directories, each preceded by a NUL */
+};
+
+#define WALK_INIT ((struct walk){.parent = BUF_INIT, .path = BUF_INIT, .waiting = BUF_INIT})
+
+/* Starts below the path, "" for the top. Borrows the descriptor and the filter, which may be NULL. */
+void walk_start(struct walk *walk, int top, const char *path, const struct filter *filter);
+bool walk_next(struct walk *walk);	      /* false at the end */
+bool walk_next_replicated(struct walk *walk); /* skips mounts and excluded paths */
+void walk_release(struct walk *walk);
+
+#define AUTO_WALK CLEANUP(walk_release)

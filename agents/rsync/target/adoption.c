@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/target/adoption.h"
+
+#include <stddef.h>
+
+#include "rsync/config.h"
+#include "rsync/state/changes.h"
+#include "rsync/state/guard.h"
+#include "rsync/state/history.h"
+#include "rsync/state/receipts.h"
+#include "rsync/state/setting.h"
+#include "rsync/target/install.h"
+#include "rsync/target/pass_order.h"
+
+/*
+ * Releases without receipts rewrote the token after each full pass, which left no local file behind.
+ * As the source, they replicated open files only in the full passes of the targets.
+ */
+static int64_t adoption_verified(const struct setting *setting, const struct entry *token)
+{
+	const int64_t passed = entry_time(token->st.stx_mtime);
+	const int64_t served = setting->history ? setting->history->source_until -
+							  2 * setting->config->interval * 1000000 :
+						  0;
+
+	return served > passed ? served : passed;
+}
+
+bool adoption_start(struct adoption *a, const struct install *in, const struct pass_order *order,
+		    const struct changes *differences, int64_t compared)
+{
+	AUTO_ENTRY struct entry token = ENTRY_INIT;
+	const bool marked = !entry_open(in->top, CONFIG_OWN_DIRECTORY "/" GUARD_TOKEN, &token);
+	const uint64_t generation = receipts_generation(in->receipts);
+	/* A token without a state file is from another cluster, whose generations mean nothing. */
+	const bool foreign = marked && order->conflicts && !order->known;
+
+	if (generation == order->generation && !foreign)
+		return false;
+	*a = (struct adoption){.install = in,
+			       .order = order,
+			       .differences = differences,
+			       .compared = compared,
+			       .walk = WALK_INIT};
+	if (generation == RECEIPTS_UNUSED && marked && !order->conflicts)
+		a->verified = adoption_verified(in->setting, &token);
+	walk_start(&a->walk, in->top, "", in->setting->filter);
+	return true;
+}
+
+/* Files keep their ctime when a directory is moved here, so that of the directory counts too. */
+static bool adoption_was_verified(const struct adoption *a, const struct entry *e)
+{
+	AUTO_ENTRY struct entry root = ENTRY_INIT;
+	const struct change *obsolete;
+
+	if (entry_time(e->st.stx_ctime) > a->verified)
+		return false;
+	obsolete = changes_obsoletes(a->differences, e->path);
+	return !obsolete || (!entry_open(a->install->top, obsolete->path, &root) &&
+			     entry_time(root.st.stx_ctime) <= a->verified);
+}
+
+bool adoption_step(struct adoption *a)
+{
+	const struct entry *e = &a->walk.entry;
+	const int receipts = a->install->receipts;
+	bool equal;
+
+	if (!walk_next_replicated(&a->walk)) {
+		if (a->compared && !a->walk.error)
+			receipts_set_generation(receipts, a->order->generation);
+		return false;
+	}
+	equal = a->compared && !changes_find(a->differences, e->path) &&
+		!changes_obsoletes(a->differences, e->path);
+	if (!equal && a->order->conflicts)
+		receipts_remove(receipts, e);
+	else if (((equal && entry_time(e->st.stx_ctime) < a->compared) ||
+		  adoption_was_verified(a, e)) &&
+		 !receipts_has(receipts, e) && !entry_has_writer(e))
+		receipts_add(receipts, e);
+	return true;
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The last part of a pass, after all additions: first symbolic links and changes of type, then
+ * deletions. It defers those that would make content unreachable for a while:
+ *
+ *  - a link whose destination is still incomplete here
+ *  - the deletion of the directory to which such a link currently points
+ *  - the deletion of a large file while large files are in transit, since it may have been renamed
+ *  - any deletion while the source is ahead of its messages, for the same reason
+ *
+ * Waiting for messages is bounded by pass_order.patient, since a busy source is always ahead.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "rsync/state/changes.h"
+
+struct deletions;
+struct transfer;
+
+struct cutover {
+	struct transfer *transfer;
+	const struct deletions *deletions;
+	struct changes deferred; /* for a later pass */
+
+	char *top;		   /* owned: the real path of the directory */
+	struct changes incomplete; /* paths that are still to come, and their parents */
+	struct changes in_use;	   /* current destinations of deferred links */
+	struct changes done;	   /* switches */
+	bool unsettled;		   /* additions may follow that belong to the same operation */
+	bool large_pending;
+	size_t switched, removed;
+};
+
+/* The transfer and the deletions are borrowed. */
+void cutover_start(struct cutover *cutover, const char *directory, struct transfer *transfer,
+		   const struct deletions *deletions);
+bool cutover_step(struct cutover *cutover);    /* handles one entry; false when finished */
+void cutover_release(struct cutover *cutover); /* also accepts a zeroed struct */

@@ -1,0 +1,306 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/target/deletions.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "rsync/config.h"
+#include "rsync/state/guard.h"
+#include "rsync/state/history.h"
+#include "rsync/state/receipts.h"
+#include "rsync/state/setting.h"
+#include "rsync/target/install.h"
+#include "rsync/target/pass_order.h"
+
+#define DELETIONS_RELEASE 10 /* minimum number of paths in a release */
+#define DELETIONS_SAMPLE 64  /* files of an old release that are looked up in a newer one */
+#define DELETIONS_SIBLINGS 256
+#define DELETIONS_FEW 10 /* paths that do not amount to a mass deletion */
+
+void deletions_init(struct deletions *d, struct install *install, const struct pass_order *order,
+		    const struct changes *roots, const struct changes *moved)
+{
+	*d = (struct deletions){.install = install,
+				.order = order,
+				.roots = roots,
+				.moved = moved,
+				.entries = CHANGES_INIT(CHANGES_UNLIMITED),
+				.classes = BUF_INIT,
+				.walk = WALK_INIT};
+}
+
+void deletions_release(struct deletions *d)
+{
+	changes_release(&d->entries);
+	buf_release(&d->classes);
+	walk_release(&d->walk);
+}
+
+static enum deletion_class deletions_classify(const struct deletions *d, const struct entry *e)
+{
+	const struct history *history = d->install->setting->history;
+
+	if (changes_find(d->moved, e->path) ||
+	    (history && changes_find(&history->approved, e->path)))
+		return DELETION_FREE;
+	if (history && changes_find(&history->held, e->path))
+		return DELETION_HELD;
+	if (history_is_arrival(history, e->path) ||
+	    (!d->count_local && !receipts_has(d->install->receipts, e)))
+		return DELETION_FREE;
+	return DELETION_LOSS;
+}
+
+static void deletions_add(struct deletions *d, const struct entry *e)
+{
+	const char class = (char)deletions_classify(d, e);
+
+	if (!changes_accepts(e->path))
+		(void)install_fail(d->install, "delete", e->path, -ENAMETOOLONG);
+	changes_add(&d->entries, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE, e->path);
+	if (d->entries.count > d->classes.length)
+		buf_add(&d->classes, &class, 1);
+	if (d->entries.full || buf_error(&d->classes)) {
+		changes_fill(&d->entries);
+		(void)install_fail(d->install, "delete", e->path, -ENOMEM);
+	}
+	d->files += entry_is_file(e);
+	d->renamed += changes_find(d->moved, e->path) != NULL;
+}
+
+/* Returns whether most files of the current root also exist below the sibling. */
+static bool deletions_resembles(const struct deletions *d, const char *root, const char *sibling)
+{
+	const size_t stride = d->files / DELETIONS_SAMPLE + 1;
+	size_t files = 0, tried = 0, found = 0;
+
+	for (size_t i = d->first; i < d->entries.count; i++) {
+		AUTO_ENTRY struct entry twin = ENTRY_INIT;
+		AUTO_BUF struct buf path = BUF_INIT;
+
+		if (d->entries.items[i].kind != CHANGE_FILE || files++ % stride)
+			continue;
+		buf_addf(&path, "%s%s", sibling, d->entries.items[i].path + strlen(root));
+		tried++;
+		found += !entry_open(d->install->top, path.data, &twin);
+	}
+	return 2 * found > tried;
+}
+
+static bool deletions_is_old_release(const struct deletions *d, const char *root)
+{
+	const struct install *in = d->install;
+	const struct rsync_config *config = in->setting->config;
+	const size_t size = d->entries.count - d->first;
+	const char *slash = strrchr(root, '/');
+	AUTO_FREE char *parent = strndup(root, slash ? (size_t)(slash - root) : 0);
+	AUTO_ENTRY struct entry old = ENTRY_INIT;
+	AUTO_WALK struct walk siblings = WALK_INIT;
+	const struct entry *sibling = &siblings.entry;
+
+	if (!config->max_delete || size < DELETIONS_RELEASE ||
+	    size < (size_t)config->max_delete / 10 || !parent || entry_open(in->top, root, &old))
+		return false;
+	walk_start(&siblings, in->top, parent, in->setting->filter);
+	for (size_t i = 0; i < DELETIONS_SIBLINGS && walk_next_replicated(&siblings); i++) {
+		/* Each snapshot recreates all directories, so their age means nothing there. */
+		const bool newer = config->mode == CONFIG_SNAPSHOT ||
+				   entry_time(sibling->st.stx_btime) >=
+					   entry_time(old.st.stx_btime);
+
+		siblings.descend = false;
+		if (newer && !changes_find(d->roots, sibling->path) &&
+		    receipts_was_added(in->receipts, sibling->path) &&
+		    deletions_resembles(d, root, sibling->path))
+			return true;
+	}
+	return false;
+}
+
+static void deletions_end_root(struct deletions *d, const char *root)
+{
+	/* The directories and links of a renamed directory are not matched one by one. */
+	const bool renamed = d->files && d->renamed == d->files;
+
+	d->walking = false;
+	if (d->walk.error)
+		(void)install_fail(d->install, "read", root, d->walk.error);
+	if (d->entries.full || (!renamed && !deletions_is_old_release(d, root)))
+		return;
+	for (size_t i = d->first; i < d->entries.count; i++)
+		if (d->classes.data[i] != DELETION_FREE)
+			d->classes.data[i] = renamed ? DELETION_FREE : DELETION_PRUNED;
+}
+
+bool deletions_expand_step(struct deletions *d)
+{
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	const struct change *root;
+
+	if (d->walking) {
+		if (walk_next_replicated(&d->walk))
+			deletions_add(d, &d->walk.entry);
+		else
+			deletions_end_root(d, d->roots->items[d->next_root - 1].path);
+		return true;
+	}
+	if (d->next_root == d->roots->count)
+		return false;
+	root = &d->roots->items[d->next_root++];
+	if (entry_open(d->install->top, root->path, &e))
+		return true;
+	d->first = d->entries.count;
+	d->files = d->renamed = 0;
+	if (root->kind == CHANGE_GONE)
+		deletions_add(d, &e);
+	d->walking = entry_is_directory(&e);
+	if (d->walking)
+		walk_start(&d->walk, d->install->top, root->path, d->install->setting->filter);
+	return true;
+}
+
+static size_t deletions_count(const struct deletions *d, enum deletion_class class)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < d->entries.count; i++)
+		count += d->classes.data[i] == (char)class;
+	return count;
+}
+
+static void deletions_reclassify(struct deletions *d, enum deletion_class from,
+				 enum deletion_class to)
+{
+	for (size_t i = 0; i < d->entries.count; i++)
+		if (d->classes.data[i] == (char)from)
+			d->classes.data[i] = (char)to;
+}
+
+/* Checks the losses and the pruned paths, together with those of the last minute. */
+static bool deletions_exceed(const struct deletions *d, size_t losses, size_t paths,
+			     struct fault *fault)
+{
+	struct rsync_config limits = *d->install->setting->config;
+	const size_t earlier = d->order->gone + d->order->pruned;
+
+	if (losses && guard_check_deletions(&limits, losses + d->order->gone,
+					    paths ? paths + d->order->gone : 0, fault))
+		return true;
+	limits.max_delete = CHANGES_UNLIMITED;
+	return d->pruned &&
+	       guard_check_deletions(&limits, losses + d->pruned + earlier, paths + earlier, fault);
+}
+
+bool deletions_judge_batch(struct deletions *d)
+{
+	d->losses = deletions_count(d, DELETION_LOSS);
+	d->pruned = deletions_count(d, DELETION_PRUNED);
+	/* The source has not vouched for deletions that it has not announced. */
+	for (size_t i = 0; d->losses > DELETIONS_FEW && i < d->roots->count; i++) {
+		const struct change *announced =
+			changes_find(d->order->paths, d->roots->items[i].path);
+
+		if (!announced || announced->kind == CHANGE_DIRECTORY)
+			return false;
+	}
+	/* The percentage of pruned paths needs the current size of the directory. */
+	return !d->pruned && !deletions_count(d, DELETION_HELD) &&
+	       !deletions_exceed(d, d->losses, (size_t)d->order->files, NULL);
+}
+
+/*
+ * Returns whether a deployment has replaced the content: the directory is about as large as before,
+ * or the source has seen it emptied and refilled. With a limit of 0, every deletion is held.
+ */
+static bool deletions_is_deployment(const struct deletions *d, size_t here, size_t there)
+{
+	const struct rsync_config *config = d->install->setting->config;
+	struct history *history = d->install->setting->history;
+	const size_t before = here + d->order->gone + d->order->pruned;
+	const size_t arrivals = history_count_arrivals(history);
+	const size_t shrinks =
+		history_shrinks(history, before > arrivals ? before - arrivals : 0, there);
+
+	if (!there || !config->max_delete || !config->max_delete_percent)
+		return false;
+	return (shrinks != SIZE_MAX && !guard_check_deletions(config, shrinks, before, NULL)) ||
+	       (history && history->source_refilled && there >= DELETIONS_RELEASE);
+}
+
+static void deletions_remember(const struct deletions *d)
+{
+	struct history *history = d->install->setting->history;
+
+	if (!history)
+		return;
+	changes_release(&history->held);
+	history->held = CHANGES_INIT(CHANGES_UNLIMITED);
+	for (size_t i = 0; i < d->entries.count; i++)
+		if (d->classes.data[i] == DELETION_HELD)
+			changes_add(&history->held, CHANGE_GONE, d->entries.items[i].path);
+}
+
+static void deletions_hold_new(struct deletions *d)
+{
+	deletions_reclassify(d, DELETION_LOSS, DELETION_HELD);
+	deletions_reclassify(d, DELETION_PRUNED, DELETION_HELD);
+	d->losses = d->pruned = 0;
+}
+
+/* Paths that were held before stay held; the new deletions are evaluated without them. */
+static void deletions_hold(struct deletions *d, size_t remaining, const char *reason)
+{
+	const bool over = deletions_exceed(d, d->losses, remaining, NULL);
+
+	/* A few paths are not remembered, and so get another chance in the next full pass. */
+	if (over && d->losses + d->pruned > DELETIONS_FEW)
+		deletions_hold_new(d);
+	deletions_remember(d);
+	if (over)
+		deletions_hold_new(d);
+	d->withheld = deletions_count(d, DELETION_HELD);
+	(void)snprintf(d->reason, sizeof(d->reason), "%s", reason);
+}
+
+void deletions_judge_full(struct deletions *d, size_t here, size_t there)
+{
+	const size_t held = deletions_count(d, DELETION_HELD);
+	struct fault fault = FAULT_INIT;
+
+	d->losses = deletions_count(d, DELETION_LOSS);
+	d->pruned = deletions_count(d, DELETION_PRUNED);
+	if (!d->order->let_through && !there && d->entries.count) {
+		(void)deletions_is_deployment(d, here,
+					      there); /* records the size before the wipe */
+		deletions_reclassify(d, DELETION_FREE, DELETION_HELD);
+		deletions_hold_new(d);
+		deletions_hold(
+			d, 0,
+			"the directory is empty on the source; run quorate-rsync allow to delete everything here too");
+		return;
+	}
+	if (!d->order->let_through && deletions_exceed(d, d->losses + held, here, &fault)) {
+		d->replaced = deletions_is_deployment(d, here, there);
+		if (!d->replaced) {
+			deletions_hold(d, here > held ? here - held : 1, fault.reason);
+			return;
+		}
+	}
+	d->losses += held;
+	if (d->replaced)
+		d->losses = d->pruned = 0;
+	deletions_reclassify(d, DELETION_HELD, DELETION_LOSS);
+	deletions_remember(d);
+	history_end_waiting(d->install->setting->history);
+}
+
+bool deletions_holds(const struct deletions *d, const char *path)
+{
+	for (size_t i = 0; d->withheld && i < d->entries.count; i++)
+		if (d->classes.data[i] == DELETION_HELD &&
+		    entry_is_within(d->entries.items[i].path, path))
+			return true;
+	return false;
+}

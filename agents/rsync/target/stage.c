@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/target/stage.h"
+
+#include <errno.h>
+
+#include "base/owned_dir.h"
+#include "rsync/state/own_directory.h"
+#include "rsync/state/receipts.h"
+#include "rsync/state/walk.h"
+
+int stage_clear(int stage)
+{
+	AUTO_WALK struct walk walk = WALK_INIT;
+	int r = 0;
+
+	for (walk_start(&walk, stage, "", NULL); !r && walk_next(&walk); walk.descend = false)
+		r = owned_dir_remove(stage, walk.entry.name);
+	return r ? r : walk.error;
+}
+
+int stage_open(const char *directory, const char *lane, int *ret_stage, struct fault *fault)
+{
+	AUTO_CLOSE int parent = -1;
+	int r = own_directory_open(directory, lane ? lane : "", &parent, fault);
+
+	if (r)
+		return r;
+	r = owned_dir_make(parent, lane ? STAGE_OF_LANE : STAGE_OF_PASS, ret_stage);
+	if (!r)
+		r = stage_clear(*ret_stage);
+	if (!r && mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0)
+		r = -errno;
+	return r ? own_directory_blame(directory, lane ? lane : STAGE_OF_PASS, r, fault) : 0;
+}
+
+struct stage_seed stage_seed(int stage, int top, int receipts, const struct entry *basis,
+			     const char *path)
+{
+	AUTO_ENTRY struct entry staged = ENTRY_INIT;
+
+	if (entry_open_with_parents(stage, path, top, &staged) != -ENOENT ||
+	    linkat(basis->parent, basis->name, staged.parent, staged.name, 0) < 0)
+		return (struct stage_seed){.inode = 0};
+	/* A file that a program has just put there must not pass for one that rsync delivered. */
+	if (entry_stat(&staged) || !entry_same_inode(basis, &staged)) {
+		(void)unlinkat(staged.parent, staged.name, 0);
+		return (struct stage_seed){.inode = 0};
+	}
+	return (struct stage_seed){.inode = basis->st.stx_ino,
+				   .size = basis->st.stx_size,
+				   .modified = entry_time(basis->st.stx_mtime),
+				   .received = receipts_has(receipts, basis)};
+}
+
+bool stage_is_intact(const struct stage_seed *seed, const struct entry *staged)
+{
+	return seed->inode == staged->st.stx_ino && seed->size == staged->st.stx_size &&
+	       seed->modified == entry_time(staged->st.stx_mtime);
+}

@@ -1,0 +1,379 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/target/transfer.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rsync/state/filter.h"
+#include "rsync/state/history.h"
+#include "rsync/state/receipts.h"
+#include "rsync/state/setting.h"
+#include "rsync/target/big_files.h"
+#include "rsync/target/install.h"
+#include "rsync/target/pass_order.h"
+
+#define TRANSFER_PORTION 2500		 /* paths */
+#define TRANSFER_RECENT_NS 60000000000LL /* a file modified within this time may still be growing */
+
+void transfer_init(struct transfer *t, struct install *install, const struct pass_order *order,
+		   const struct changes *changes)
+{
+	const struct changes empty = CHANGES_INIT(CHANGES_UNLIMITED);
+
+	*t = (struct transfer){.install = install,
+			       .order = order,
+			       .changes = changes,
+			       .wanted = empty,
+			       .portion = empty,
+			       .listed = empty,
+			       .updated = empty,
+			       .skipped = empty,
+			       .switches = empty,
+			       .gone = empty,
+			       .moved = empty,
+			       .retry = empty,
+			       .walk = WALK_INIT};
+}
+
+void transfer_release(struct transfer *t)
+{
+	struct changes *sets[] = {&t->wanted,	&t->portion, &t->listed, &t->updated, &t->skipped,
+				  &t->switches, &t->gone,    &t->moved,	 &t->retry};
+
+	for (size_t i = 0; i < ARRAY_SIZE(sets); i++)
+		changes_release(sets[i]);
+	free(TAKE(t->items));
+	renames_release(&t->renames);
+	walk_release(&t->walk);
+}
+
+bool transfer_overflowed(const struct transfer *t)
+{
+	return t->changes->full || t->wanted.full || t->portion.full || t->listed.full ||
+	       t->skipped.full || t->switches.full || t->gone.full;
+}
+
+/* Selection ------------------------------------------------------------------------------------ */
+
+static void transfer_select(struct transfer *t, const struct change *c)
+{
+	const struct filter *filter = t->install->setting->filter;
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	const bool gone = c->kind == CHANGE_GONE;
+	int r;
+
+	/* The source would resolve a path below a symbolic link, and send the link as a directory. */
+	if (changes_obsoletes(t->changes, c->path))
+		return;
+	r = entry_open(t->install->top, c->path, &live);
+	if (filter_hides(filter, c->path,
+			 gone ? entry_is_directory(&live) : c->kind == CHANGE_DIRECTORY))
+		return;
+	if (r == -EXDEV && (live.parent < 0 || c->kind != CHANGE_FILE)) {
+		t->hidden += !gone && live.parent < 0;
+		return;
+	}
+	if (gone && (r == -ENOENT || r == -ENOTDIR || r == -EBUSY))
+		return;
+	t->adds_files = t->adds_files || (r == -ENOENT && c->kind == CHANGE_FILE);
+	changes_add(&t->wanted, c->kind, c->path);
+}
+
+/*
+ * Files below a deleted path may have been renamed. An announced directory that exists here may
+ * have been replaced by another one, which causes no events for its former entries: they are
+ * requested as possible deletions.
+ */
+static void transfer_explore(struct transfer *t, const struct change *c)
+{
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	const bool renamed = c->kind == CHANGE_GONE && t->adds_files &&
+			     changes_find(t->changes, c->path);
+	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->order->full;
+
+	if ((!renamed && !replaced) || entry_open(t->install->top, c->path, &live))
+		return;
+	if (entry_is_directory(&live)) {
+		t->root = c->path;
+		walk_start(&t->walk, t->install->top, c->path, t->install->setting->filter);
+	} else if (renamed) {
+		renames_offer(&t->renames, c->path, &live);
+	}
+}
+
+static void transfer_explore_below(struct transfer *t)
+{
+	if (!walk_next_replicated(&t->walk)) {
+		t->root = NULL;
+	} else if (t->wanted.items[t->explored - 1].kind == CHANGE_GONE) {
+		renames_offer(&t->renames, t->root, &t->walk.entry);
+	} else {
+		t->walk.descend = false;
+		if (!changes_find(&t->wanted, t->walk.entry.path))
+			changes_add(&t->wanted, CHANGE_GONE, t->walk.entry.path);
+	}
+}
+
+static void transfer_match(struct transfer *t, size_t index)
+{
+	const struct change *c = &t->wanted.items[index];
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+
+	if (c->kind == CHANGE_FILE && entry_open(t->install->top, c->path, &live) == -ENOENT)
+		t->items[index].origin = renames_take(&t->renames, c->path, true);
+}
+
+bool transfer_select_step(struct transfer *t)
+{
+	const size_t count = t->changes->count;
+
+	if (t->wanted.full)
+		return false;
+	if (count && t->selected < 2 * count) {
+		const struct change *c = &t->changes->items[t->selected % count];
+
+		if ((c->kind == CHANGE_GONE) == (t->selected++ < count))
+			transfer_select(t, c);
+	} else if (t->root) {
+		transfer_explore_below(t);
+	} else if (t->explored < t->wanted.count) {
+		transfer_explore(t, &t->wanted.items[t->explored++]);
+	} else if (!t->items) {
+		t->items = calloc(t->wanted.count + 1, sizeof(*t->items));
+		if (!t->items)
+			changes_fill(&t->wanted);
+	} else if (t->renames.count && t->matched < t->wanted.count) {
+		transfer_match(t, t->matched++);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+/* Seeding -------------------------------------------------------------------------------------- */
+
+static void transfer_seed(struct transfer *t, const struct change *c, struct transfer_item *item)
+{
+	const struct install *in = t->install;
+	AUTO_ENTRY struct entry basis = ENTRY_INIT;
+	const struct rename_origin *matched = TAKE(item->origin);
+	int r = entry_open(in->top, c->path, &basis);
+
+	if (r == -ENOENT && c->kind == CHANGE_FILE) {
+		item->origin = matched ? matched : renames_take(&t->renames, c->path, false);
+		if (!item->origin || entry_open(in->top, item->origin->path, &basis) ||
+		    !receipts_has(in->receipts, &basis) || entry_has_writer(&basis)) {
+			item->origin = NULL;
+			return;
+		}
+	} else if (r || (t->order->unshare && basis.st.stx_nlink > 1)) {
+		return;
+	}
+	/* Seeding a link would let rsync set its time in place, which invalidates the receipt. */
+	if (entry_is_file(&basis))
+		item->seed = stage_seed(in->stage, in->top, in->receipts, &basis, c->path);
+}
+
+bool transfer_seed_step(struct transfer *t)
+{
+	const struct change *c;
+
+	/* rsync recognizes hard links only within one run. */
+	if (t->seeded >= t->wanted.count ||
+	    (t->portion.count == TRANSFER_PORTION && !t->install->setting->config->hard_links))
+		return false;
+	c = &t->wanted.items[t->seeded];
+	transfer_seed(t, c, &t->items[t->seeded++]);
+	changes_add(&t->portion, c->kind, c->path);
+	return true;
+}
+
+/* Installation --------------------------------------------------------------------------------- */
+
+static const struct transfer_item *transfer_item(const struct transfer *t, const char *path)
+{
+	static const struct transfer_item none;
+	const struct change *c = changes_find(&t->wanted, path);
+
+	return c ? &t->items[c - t->wanted.items] : &none;
+}
+
+const char *transfer_origin(const struct transfer *t, const char *path)
+{
+	const struct rename_origin *origin = transfer_item(t, path)->origin;
+
+	/* If the old name stays, the two names must not share an inode. */
+	return origin && t->complete && !changes_find(&t->listed, origin->root) ? origin->path :
+										  NULL;
+}
+
+static void transfer_count(struct transfer *t, const struct entry *live, int result)
+{
+	/* A link to a path that could not be installed has to wait. */
+	if (result < 0)
+		changes_add(&t->retry, CHANGE_FILE, live->path);
+	if (result <= 0)
+		return;
+	t->brought++;
+	if (!live->st.stx_mode && !t->order->full)
+		history_note_arrival(t->install->setting->history, live->path);
+}
+
+static void transfer_add_directory(struct transfer *t, const struct entry *live)
+{
+	const struct change *wanted = changes_find(&t->wanted, live->path);
+	int r;
+
+	if (live->st.stx_mode && !entry_is_directory(live)) {
+		/* A mere parent of a requested path may really be a symbolic link. */
+		if (wanted && wanted->kind == CHANGE_DIRECTORY)
+			changes_add(&t->switches, CHANGE_DIRECTORY, live->path);
+		return;
+	}
+	r = install_directory(t->install, live->path);
+	t->repaired += r > 0 && entry_is_directory(live);
+	transfer_count(t, live, r);
+}
+
+static void transfer_add_large(struct transfer *t, const struct entry *live)
+{
+	const char *origin = transfer_origin(t, live->path);
+
+	if (origin)
+		changes_add(&t->moved, CHANGE_FILE, origin);
+	if (entry_is_directory(live))
+		changes_add(&t->gone, CHANGE_GONE, live->path);
+}
+
+/* rsync has kept the seed: the content on the source is the same. */
+static void transfer_add_seed(struct transfer *t, const struct entry *staged,
+			      const struct entry *live)
+{
+	const struct transfer_item *item = transfer_item(t, live->path);
+	const bool intact = t->complete && stage_is_intact(&item->seed, staged);
+	const char *origin = transfer_origin(t, live->path);
+	int r;
+
+	if (!item->origin) {
+		const bool updated = changes_find(&t->updated, live->path);
+
+		if (t->complete || item->seed.received)
+			install_keep_seed(t->install, &item->seed, staged, updated);
+		t->brought += updated;
+		t->repaired += updated;
+		(void)unlinkat(staged->parent, staged->name, 0);
+	} else if (origin && intact) {
+		r = install_entry(t->install, live->path);
+		t->brought += r > 0;
+		if (r > 0)
+			changes_add(&t->moved, CHANGE_FILE, origin);
+	} else {
+		changes_add(&t->retry, CHANGE_FILE, live->path);
+	}
+}
+
+/* Links and special files are not seeded, so rsync recreates them even if nothing has changed. */
+static bool transfer_is_unchanged(const struct transfer *t, const struct entry *staged,
+				  const struct entry *live)
+{
+	const struct statx *a = &staged->st, *b = &live->st;
+
+	return !t->order->full && !entry_is_file(staged) && a->stx_mode == b->stx_mode &&
+	       a->stx_uid == b->stx_uid && a->stx_gid == b->stx_gid &&
+	       a->stx_rdev_major == b->stx_rdev_major && a->stx_rdev_minor == b->stx_rdev_minor &&
+	       entry_time(a->stx_mtime) == entry_time(b->stx_mtime) &&
+	       (!entry_is_link(staged) || entry_same_content(staged, live));
+}
+
+static void transfer_add_file(struct transfer *t, const struct entry *staged,
+			      const struct entry *live)
+{
+	big_files_forget(t->order->big_files, live->path);
+	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
+		transfer_add_seed(t, staged, live);
+	} else if (transfer_is_unchanged(t, staged, live)) {
+		return;
+	} else if (entry_is_link(staged) || entry_is_directory(live)) {
+		changes_add(&t->switches, CHANGE_FILE, live->path);
+		if (entry_is_directory(live))
+			changes_add(&t->gone, CHANGE_FILE, live->path);
+	} else {
+		t->repaired += live->st.stx_mode &&
+			       entry_time(staged->st.stx_mtime) < entry_now() - TRANSFER_RECENT_NS;
+		transfer_count(t, live, install_entry(t->install, live->path));
+	}
+}
+
+/* New names come first: in a log rotation, the old content must arrive before it is overwritten. */
+static void transfer_add(struct transfer *t, const struct change *c, bool overwrite)
+{
+	const struct transfer_item *item = transfer_item(t, c->path);
+	const bool directory = c->kind == CHANGE_DIRECTORY;
+	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
+	struct install *in = t->install;
+	int r, found;
+
+	if (overwrite != (item->seed.inode && !item->origin && !directory) ||
+	    filter_hides(in->setting->filter, c->path, directory))
+		return;
+	r = entry_open(in->stage, c->path, &staged);
+	found = entry_open(in->top, c->path, &live);
+	if (changes_find(&t->skipped, c->path))
+		transfer_add_large(t, &live);
+	else if (r && t->complete)
+		changes_add(&t->retry, c->kind, c->path);
+	else if (r)
+		return;
+	else if (found == -ENOTDIR) /* it moves into place with the directory above it */
+		receipts_add(in->receipts, &staged);
+	else if (entry_is_directory(&staged))
+		transfer_add_directory(t, &live);
+	else
+		transfer_add_file(t, &staged, &live);
+}
+
+bool transfer_install_step(struct transfer *t)
+{
+	if (t->added < t->listed.count) {
+		transfer_add(t, &t->listed.items[t->added++], false);
+	} else if (t->overwritten < t->listed.count) {
+		transfer_add(t, &t->listed.items[t->overwritten++], true);
+	} else {
+		if (t->top_listed && t->complete)
+			t->brought += install_directory(t->install, "") > 0;
+		return false;
+	}
+	return true;
+}
+
+/* Returns whether the parent was requested and has vanished, which covers this path. */
+static bool transfer_lost_parent(const struct transfer *t, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	AUTO_FREE char *parent = slash ? strndup(path, (size_t)(slash - path)) : NULL;
+
+	return parent && changes_find(&t->wanted, parent) && !changes_find(&t->listed, parent);
+}
+
+bool transfer_confirm_step(struct transfer *t)
+{
+	const struct change *c;
+
+	if (t->confirmed >= t->wanted.count)
+		return false;
+	c = &t->wanted.items[t->confirmed++];
+	if (changes_find(&t->listed, c->path))
+		return true;
+	/* An unannounced deletion shows that the source is ahead of its messages. */
+	if (c->kind != CHANGE_GONE || !changes_find(t->changes, c->path))
+		t->outdated = true;
+	/*
+ * A path that left with a replaced parent gets no message of its own. But a source that has
+ * none of the requested paths may have been unmounted.
+ */
+	if ((c->kind == CHANGE_GONE || t->listed.count) && !transfer_lost_parent(t, c->path))
+		changes_add(&t->gone, CHANGE_GONE, c->path);
+	return true;
+}

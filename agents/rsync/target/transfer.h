@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The additive part of a pass: selects the paths to request, seeds the staging directory, and
+ * installs the directories and files that rsync has delivered. It only collects symbolic links,
+ * changes of type and deletions, which the pass applies afterwards.
+ *
+ * Paths that were announced as deleted are requested like all others. rsync lists every path that
+ * exists, so a deletion is confirmed by a successful run that does not list the path.
+ *
+ * Paths are transferred in portions, which bounds both the extra disk space and the work that is
+ * lost when a pass is interrupted. The functions named *_step() handle one entry per call and
+ * return false when they are finished.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "rsync/state/changes.h"
+#include "rsync/state/walk.h"
+#include "rsync/target/renames.h"
+#include "rsync/target/stage.h"
+
+struct install;
+struct pass_order;
+
+struct transfer_item {
+	struct stage_seed seed;
+	const struct rename_origin *origin; /* of the seed; NULL: the same path */
+};
+
+struct transfer {
+	struct install *install;
+	const struct pass_order *order;
+	const struct changes *changes; /* announced, or found by a comparison */
+
+	struct changes wanted;	     /* deleted paths first */
+	struct transfer_item *items; /* parallel to wanted */
+	struct changes portion;	     /* of wanted, for the next pull */
+	struct changes listed;	     /* by the pulls */
+	struct changes updated;	     /* of listed: rsync has changed only attributes */
+	struct changes skipped;	     /* of listed: too large for a pass */
+	bool top_listed;
+	bool complete; /* the last pull succeeded */
+
+	/* Results. */
+	struct changes switches; /* staged symbolic links and changes of type */
+	struct changes gone;	 /* confirmed deletions, and directories that give way to a file */
+	struct changes moved;	 /* local files that also exist under a new name now */
+	struct changes retry;	 /* to be requested again */
+	size_t brought;
+	size_t repaired; /* of brought: existing entries that were not being written on the source */
+	size_t hidden;	 /* paths of the source that a local mount covers */
+	bool outdated;	 /* a requested path has vanished: more changes are on their way */
+
+	struct renames renames;
+	struct walk walk;
+	const char *root; /* of the walk; NULL: none is running */
+	bool adds_files;
+	size_t selected, explored, matched, seeded, confirmed;
+	size_t added, overwritten; /* positions in listed */
+};
+
+/* All arguments are borrowed. */
+void transfer_init(struct transfer *transfer, struct install *install,
+		   const struct pass_order *order, const struct changes *changes);
+void transfer_release(struct transfer *transfer);
+
+bool transfer_select_step(struct transfer *transfer); /* fills `wanted` */
+bool transfer_seed_step(struct transfer *transfer);   /* fills `portion`, which the caller clears */
+bool transfer_install_step(struct transfer *transfer); /* after each pull */
+bool transfer_confirm_step(struct transfer *transfer); /* after the last pull, if all succeeded */
+
+/* Returns the deleted local file that a skipped path was probably renamed from, or NULL. */
+const char *transfer_origin(const struct transfer *transfer, const char *path);
+
+/* Returns whether a set has overflowed or memory has run out: the results are incomplete. */
+bool transfer_overflowed(const struct transfer *transfer);

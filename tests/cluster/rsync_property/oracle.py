@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Observations of replicated directories that rely on neither rsync nor the agent."""
+
+import os
+import re
+import stat
+import threading
+import zlib
+from pathlib import Path
+from typing import Iterator
+
+Picture = dict[str, tuple[object, ...]]
+RELEASE_FILES = [f'lib{i % 3}/f{i}' for i in range(12)] + ['application']
+
+
+def walk(top: Path) -> Iterator[Path]:
+    for directory, directories, files in os.walk(top):
+        directories[:] = sorted(set(directories) - {'.quorate'})
+        yield from (Path(directory, name) for name in directories + sorted(files))
+
+
+def picture(top: Path) -> Picture:
+    """Returns the type, mode, owner and content of each path, and the time and first name of each file."""
+    found: Picture = {}
+    first_names: dict[int, str] = {}
+    for path in walk(top):
+        name, st = str(path.relative_to(top)), path.lstat()
+        found[name] = (oct(st.st_mode), st.st_uid)
+        if stat.S_ISLNK(st.st_mode):
+            found[name] += (os.readlink(path),)
+        elif stat.S_ISREG(st.st_mode):
+            found[name] += (st.st_size, st.st_mtime_ns, zlib.crc32(path.read_bytes()),
+                            first_names.setdefault(st.st_ino, name))
+    return found
+
+
+def difference(title: str, wanted: Picture, top: Path) -> str:
+    """Returns a description of the differences, or '' if there are none."""
+    try:
+        found = picture(top)
+    except OSError as error:
+        return f'{title}: {error}'
+    lines = [f'\n  {name}: expected {wanted.get(name)}, found {found.get(name)}'
+             for name in sorted(wanted.keys() | found.keys()) if wanted.get(name) != found.get(name)]
+    return title + ''.join(lines[:8]) if lines else ''
+
+
+def local_records(top: Path) -> dict[Path, set[bytes]]:
+    """Returns the journaled records in each entry other than a directory."""
+    return {path: set() if path.is_symlink() else set(re.findall(rb'<local \d+>', path.read_bytes()))
+            for path in walk(top) if path.is_symlink() or not path.is_dir()}
+
+
+class Visitor(threading.Thread):
+    """Keeps checking that the current release and the renamed archive are complete (invariant 4)."""
+
+    def __init__(self, trees: list[Path]) -> None:
+        super().__init__(daemon=True)
+        self.trees = trees
+        self.finished = threading.Event()
+        self.problem = ''
+
+    @staticmethod
+    def layout(tree: Path) -> tuple[str, list[str]]:
+        return os.readlink(tree / 'current'), sorted(os.listdir(tree / 'archive'), key=int)
+
+    def visit(self, tree: Path) -> str:
+        release, archives = self.layout(tree)
+        for name in RELEASE_FILES:
+            for places in ([release], [f'archive/{number}' for number in archives]):
+                if not any((tree / place / name).exists() for place in places) and \
+                        self.layout(tree) == (release, archives):
+                    return f'{name} was missing from {places}'
+        return ''
+
+    def run(self) -> None:
+        while not self.problem and not self.finished.wait(0.01):
+            try:
+                self.problem = ''.join(self.visit(tree) for tree in self.trees)
+            except OSError as error:
+                self.problem = str(error)
