@@ -113,19 +113,6 @@ static void view_read_semi(struct view *view, const struct rows *rows)
 	}
 }
 
-static void view_read_counters(struct view *view, const struct rows *rows)
-{
-	for (size_t i = 0; i < rows_count(rows); i++) {
-		const char *name = rows_get(rows, i, "Variable_name");
-		const long long value = rows_number(rows, i, "Value", 0);
-
-		if (name && !strcasecmp(name, "Threads_connected"))
-			view->connections = value;
-		else if (name && !strncasecmp(name, "Com_", 4))
-			view->event_changes += value & UINT32_MAX;
-	}
-}
-
 int view_read(struct view *view, const struct dialect *dialect, const struct rows *positions,
 	      const struct rows *channels, const struct rows *status)
 {
@@ -144,8 +131,6 @@ int view_read(struct view *view, const struct dialect *dialect, const struct row
 	view->max_connections = rows_number(positions, 0, "max_connections", 0);
 	view_read_channel(view, dialect, channels);
 	view_read_semi(view, status);
-	view_read_counters(view, status);
-	view->saturated = view->max_connections && view->connections >= view->max_connections;
 
 	r = view_add(view, &view->executed, rows_get(positions, 0, "executed"));
 	if (!r)
@@ -168,6 +153,13 @@ int view_read(struct view *view, const struct dialect *dialect, const struct row
 	return r;
 }
 
+/* With WHERE instead of LIKE, MariaDB would wait for any account statement, even a stalled one. */
+static int view_ask_status(struct sql *sql, const struct deadline *deadline, struct fault *fault,
+			   struct rows *rows, const char *pattern)
+{
+	return sql_ask(sql, deadline, fault, rows, "SHOW GLOBAL STATUS LIKE '%s'", pattern);
+}
+
 int view_take(struct view *view, const struct dialect *dialect, struct sql *sql,
 	      const struct deadline *deadline, struct fault *fault)
 {
@@ -182,16 +174,28 @@ int view_take(struct view *view, const struct dialect *dialect, struct sql *sql,
 	if (!r)
 		r = sql_ask(sql, deadline, fault, &channels, "%s", dialect->channels);
 	if (!r)
-		r = sql_ask(sql, deadline, fault, &status,
-			    "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'rpl_semi_sync%%' OR "
-			    "Variable_name IN ('Threads_connected', 'Com_create_event', "
-			    "'Com_alter_event', 'Com_drop_event')");
+		r = view_ask_status(sql, deadline, fault, &status, "rpl_semi_sync%");
 	if (r)
 		return r;
 	r = view_read(view, dialect, &positions, &channels, &status);
 	return r ? fault_set(fault, FAULT_GENERIC, r,
 			     "cannot parse the replication position of the server") :
 		   0;
+}
+
+int view_take_counters(struct view *view, struct sql *sql, const struct deadline *deadline,
+		       struct fault *fault)
+{
+	AUTO_ROWS struct rows threads = ROWS_INIT, events = ROWS_INIT;
+	int r = view_ask_status(sql, deadline, fault, &threads, "Threads_connected");
+
+	if (!r && !view->read_only)
+		r = view_ask_status(sql, deadline, fault, &events, "Com%event");
+	view->connections = rows_number(&threads, 0, "Value", 0);
+	view->saturated = view->max_connections && view->connections >= view->max_connections;
+	for (size_t i = 0; i < rows_count(&events); i++)
+		view->event_changes += rows_number(&events, i, "Value", 0) & UINT32_MAX;
+	return r;
 }
 
 /* Returns the last transaction of a MariaDB domain; its number is 0 if the set has none. */

@@ -71,6 +71,10 @@ void view_release(struct view *view);
 int view_take(struct view *view, const struct dialect *dialect, struct sql *sql,
 	      const struct deadline *deadline, struct fault *fault);
 
+/* Adds connections, saturated and event_changes. Returns as view_take(). */
+int view_take_counters(struct view *view, struct sql *sql, const struct deadline *deadline,
+		       struct fault *fault);
+
 /*
  * Counts the transactions that were written on a MariaDB replica, and removes them from received. They
  * take the sequence numbers of the primary's next transactions, and must not pass for those. Returns 0

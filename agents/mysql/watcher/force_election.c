@@ -16,11 +16,12 @@
 #define FORCE_ELECTION_TIME_MS 30000
 #define FORCE_ELECTION_EPOCH_GAP 1000
 
-static bool force_election_is_there(const struct peer_report *reports, size_t count,
-				    const char *node)
+static bool force_election_has_voted(const struct peer_report *reports, size_t count,
+				     const char *node)
 {
 	for (size_t i = 0; i < count; i++)
-		if (!strcmp(reports[i].vote.node, node) && reports[i].state != STATE_DOWN)
+		if (!strcmp(reports[i].vote.node, node) && reports[i].state != STATE_DOWN &&
+		    reports[i].settled)
 			return true;
 	return false;
 }
@@ -115,7 +116,7 @@ static void force_election_explain(const char *instance, const struct ledger *le
 {
 	printf("%s has no primary because these nodes have not voted:", instance);
 	for (size_t i = 0; i < ledger->acks.count; i++)
-		if (!force_election_is_there(reports, count, ledger->acks.names[i]))
+		if (!force_election_has_voted(reports, count, ledger->acks.names[i]))
 			printf(" %s%s", ledger->acks.names[i],
 			       strcmp(ledger->acks.names[i], ledger->writer) ?
 				       "" :
@@ -130,8 +131,8 @@ static void force_election_explain(const char *instance, const struct ledger *le
 	}
 	printf("If you can start a missing node, do that instead: no data will be lost.\n"
 	       "Otherwise the election continues with the data of %s.\n"
-	       "Acknowledged commits that exist only on a missing node will be LOST.\n"
-	       "If that node returns, it saves them in quorate.errant-TIME.* before it rejoins.\n"
+	       "Acknowledged commits that are not in those data will be LOST.\n"
+	       "If a node returns with them, it saves them in quorate.errant-TIME.* before it rejoins.\n"
 	       "Type " FORCE_ELECTION_WORD " to continue: ",
 	       next->writer);
 	(void)fflush(stdout);

@@ -129,6 +129,8 @@ int server_job_look(struct server_job *job)
 	if (job->server && job->server != known)
 		job->pidfd = process_open(ctx->config);
 	if (!r)
+		r = view_take_counters(&ctx->view, ctx->sql, &ctx->deadline, ctx->fault);
+	if (!r)
 		r = server_job_tend(job);
 	if (r)
 		sql_close(&ctx->sql);

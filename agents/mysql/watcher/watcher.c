@@ -59,7 +59,8 @@ static void watcher_looked(const struct server_job *job, void *data)
 
 	w->fence.replaced =
 		server_monitor_writes(&w->monitor) &&
-		(peer_reports_epoch(&w->link.reports) > epoch || job->ctx.ledger.epoch > epoch);
+		(peer_reports_epoch(&w->link.reports) > epoch ||
+		 (job->ctx.ledger.epoch > epoch && strcmp(job->ctx.ledger.writer, w->env.self)));
 	write_fence_step(&w->fence);
 	cluster_link_answer(&w->link, job->questions, job->question_count);
 	copy_jobs_check_password(w->copies, job->ctx.password);
