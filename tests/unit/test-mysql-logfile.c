@@ -63,8 +63,6 @@ static void another_users_file_is_no_log(void **state)
 	AUTO_CLOSE int file = -1, secret = -1;
 	struct logfile_set logs;
 
-	if (geteuid())
-		skip(); /* needs files that belong to root */
 	make_index(scratch, "relay.1\n", &logs);
 	scratch_write(scratch, "relay.1", LOG);
 	assert_int_equal(chmod(scratch_path(scratch, "relay.1"), 0644), 0);

@@ -144,8 +144,6 @@ static void test_file_of_another(void **state)
 	char path[SCRATCH_PATH_MAX];
 	int fd = -1;
 
-	if (geteuid())
-		skip(); /* needs files that belong to root */
 	scratch_write(*state, "secret", "text");
 	(void)snprintf(path, sizeof(path), "%s", scratch_path(*state, "secret"));
 	assert_int_equal(chmod(scratch_path(*state, "."), 0755), 0);
