@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck shell=bash
+#
+# Builds the commit FROM in the directory `older`, for clusters whose nodes are upgraded one at a time.
+
+older=$BUILD/older-$FROM
+
+build_older()
+{
+	[[ ! -x $older/build/libexec/quorate-mysql ]] || return 0
+	rm -rf "$older"
+	mkdir -p "$older" && git -C "$TOP" archive "$FROM" | tar x -C "$older" &&
+		env -u BUILD -u MAKEFLAGS make -C "$older" B=build CFLAGS=-O1 build/agents/{vip,rsync,mysql} \
+			build/libexec/quorate-{rsync,mysql}
+}
+
+# For cluster_up. A node runs the older programs until /var/log/upgraded exists on it.
+either_agent()
+{
+	local agent
+
+	mkdir "$work/agents"
+	for agent in vip rsync mysql; do
+		cat >"$work/agents/$agent" <<-END
+			#!/bin/bash
+			programs=$older/build
+			[[ ! -e /var/log/upgraded ]] || programs=$BUILD
+			QUORATE_LIBEXECDIR=\$programs/libexec exec "\$programs/agents/$agent" "\$@"
+		END
+		chmod 755 "$work/agents/$agent"
+	done
+	export LAB_AGENTS=$work/agents
+	chmod 711 "$work"
+}
