@@ -203,7 +203,7 @@ int force_election(const char *instance, const char *socket)
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	const struct ledger_store store = {instance, "", &deadline, &fault};
-	struct ledger ledger, next;
+	struct ledger ledger, next = {.epoch = 0};
 	int r = force_election_read(&store, &ledger);
 
 	if (!r)
