@@ -13,7 +13,9 @@
 
 #include "base/deadline.h"
 #include "mysql/roles/promotion_timing.h"
+#include "mysql/server/view.h"
 #include "mysql/server/view_text.h"
+#include "mysql/watcher/headroom.h"
 #include "mysql/watcher/peer_reports.h"
 #include "mysql/watcher/status.h"
 #include "mysql/watcher/write_fence.h"
@@ -220,16 +222,41 @@ static void test_view(void **state)
 	view_release(&view);
 }
 
+/* Returns max_connections after one step with that many connections. */
+static long long headroom_step(struct headroom *headroom, long long limit, long long connections)
+{
+	const struct view view = {.max_connections = limit,
+				  .connections = connections,
+				  .saturated = connections >= limit};
+	const long long next = headroom_plan(headroom, &view);
+
+	return next ? next : limit;
+}
+
+static void test_headroom(void **state)
+{
+	struct headroom headroom = {.wanted = false};
+	long long limit = 20;
+
+	assert_int_equal(headroom_step(&headroom, 20, 20), 20);
+	headroom.wanted = true;
+	assert_int_equal(headroom_step(&headroom, 20, 19), 20);
+	for (int i = 0; i < 20; i++)
+		limit = headroom_step(&headroom, limit, limit);
+	assert_int_equal(limit, 148);
+	headroom.wanted = false;
+	assert_int_equal(headroom_step(&headroom, 148, 25), 25);
+	assert_int_equal(headroom_step(&headroom, 25, 3), 20);
+	assert_int_equal(headroom_step(&headroom, 500, 3), 500); /* set by the administrator */
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_calm),
-		cmocka_unit_test(test_signs),
-		cmocka_unit_test(test_bound),
-		cmocka_unit_test(test_peer_reports),
-		cmocka_unit_test(test_answer_stays),
-		cmocka_unit_test(test_table),
-		cmocka_unit_test(test_promotion_timing),
+		cmocka_unit_test(test_headroom),     cmocka_unit_test(test_calm),
+		cmocka_unit_test(test_signs),	     cmocka_unit_test(test_bound),
+		cmocka_unit_test(test_peer_reports), cmocka_unit_test(test_answer_stays),
+		cmocka_unit_test(test_table),	     cmocka_unit_test(test_promotion_timing),
 		cmocka_unit_test(test_view),
 	};
 

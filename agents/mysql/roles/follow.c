@@ -60,10 +60,14 @@ static int follow_view_primary(struct context *ctx, const struct config_node *pr
 
 bool follow_primary_answers(struct context *ctx)
 {
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	const struct config_node *primary = context_other_primary(ctx);
 	AUTO_VIEW struct view theirs = {.lag = 0};
+	const int r = primary ? context_view_peer(ctx, primary, &visit, &theirs) : -ENOENT;
 
-	return primary && follow_view_primary(ctx, primary, &theirs) != -EAGAIN;
+	if (r) /* a server that refuses the login is running */
+		return r == -EACCES || r == -EPERM || r == -EUSERS;
+	return !theirs.read_only && view_contains_text(&theirs, ctx->ledger.floor);
 }
 
 /* Refreshes ctx->view until the condition holds or the time is up. */

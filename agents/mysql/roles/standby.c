@@ -135,6 +135,7 @@ bool standby_may_be_promoted(struct context *ctx)
 /* Without a primary: applies the relay log, and finds out whether this node can be elected. */
 static int standby_prepare_election(struct context *ctx)
 {
+	const struct fault replication = *ctx->fault;
 	int r;
 
 	*ctx->fault = FAULT_INIT;
@@ -148,8 +149,13 @@ static int standby_prepare_election(struct context *ctx)
 	/* Both of two primaries may just have started; the second one decides in its next monitor. */
 	context_set_flag(ctx, RECORD_UNELECTABLE,
 			 r || dual_primary_is_second(ctx) || !standby_may_be_promoted(ctx));
-	if (ctx->fault->kind != FAULT_NONE)
+	if (ctx->fault->kind != FAULT_NONE) {
+		const struct fault election = *ctx->fault;
+
+		/* Advice to force an election would be dangerous while a primary is running. */
+		*ctx->fault = follow_primary_answers(ctx) ? replication : election;
 		log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
+	}
 	standby_keep_problem(ctx);
 	return 0;
 }

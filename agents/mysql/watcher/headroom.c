@@ -14,8 +14,16 @@ long long headroom_plan(struct headroom *h, const struct view *view)
 		h->configured = view->max_connections;
 		h->raised = 0;
 	}
-	if (!h->wanted)
-		return h->raised ? h->configured : 0;
+	if (!h->wanted) {
+		/* A limit below the open connections would also lock out the administrator. */
+		const long long lowest = view->connections > h->configured ? view->connections :
+									     h->configured;
+
+		if (lowest >= h->raised)
+			return 0;
+		h->raised = lowest;
+		return lowest;
+	}
 	if (!view->saturated || view->connections + HEADROOM_STEP > h->configured + HEADROOM_MAX)
 		return 0;
 	h->raised = view->connections + HEADROOM_STEP;
