@@ -165,6 +165,7 @@ check: deps-present ## check-quick, and every agent under real Pacemaker (root; 
 check-built: check-programs
 	$(Q)tests/run --tier quick,check $(SUITES)
 check-full: deps-present ## every test; resumes an interrupted or failed run (root, network; hours)
+	$(Q)tests/deps full
 	$(Q)$(MAKE) --no-print-directory check-full-built
 check-full-built: check-programs objects
 	+$(Q)$(make_fuzzers)
