@@ -22,6 +22,7 @@ static void failure_report_done(int status, bool late, void *data)
 	struct failure_report *report = data;
 
 	report->child = NULL;
+	report->delivered = !late && !status;
 	if (late || status)
 		log_line(
 			&report->env->log, LOG_WARNING,

@@ -2,12 +2,15 @@
 /* Reports a resource failure to Pacemaker immediately, without waiting for the next monitor. */
 #pragma once
 
+#include <stdbool.h>
+
 struct child;
 struct environment;
 
 struct failure_report {
 	struct environment *env;
 	struct child *child;
+	bool delivered; /* Pacemaker has accepted the last report */
 };
 
 void failure_report_init(struct failure_report *report, struct environment *env);

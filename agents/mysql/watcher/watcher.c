@@ -44,6 +44,7 @@ struct watcher {
 	struct failure_report failure;
 	struct requests requests;
 	struct refresh refresh;
+	bool copied; /* a full copy waits for the restart that installs it */
 	bool ticked; /* the next look to finish is the one of this second */
 	char promotion[PEER_REPORT_PROMOTION_MAX]; /* how this node became the primary */
 };
@@ -212,9 +213,20 @@ static void watcher_restarted(void *data)
  * Copies and requests -----------------------------------------------------------------------------
  */
 
+/* No monitor fails for a complete copy, so this report is repeated until it is delivered. */
+static void watcher_request_restart(struct watcher *w)
+{
+	if (w->copied && !w->failure.delivered)
+		watcher_report_failure(w, "a full copy is complete; restarting to install it");
+}
+
 static void watcher_copy_complete(void *data)
 {
-	watcher_report_failure(data, "a full copy is complete; restarting to install it");
+	struct watcher *w = data;
+
+	w->copied = true;
+	w->failure.delivered = false;
+	watcher_request_restart(w);
 }
 
 static void watcher_request_look(struct server_request *request, long long milliseconds, void *data)
@@ -280,6 +292,7 @@ static void watcher_ticked(void *data)
 
 	(void)loop_timer_set(&w->tick, WATCHER_TICK_MS);
 	w->ticked = true;
+	watcher_request_restart(w);
 	write_fence_step(&w->fence);
 	if (!server_monitor_is_looking(&w->monitor))
 		server_monitor_look(&w->monitor, SERVER_MONITOR_LOOK_MS);
