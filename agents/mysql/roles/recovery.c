@@ -211,6 +211,23 @@ static int recovery_consult(struct context *ctx)
 	return r ? r : context_read_ledger(ctx);
 }
 
+/* While Corosync hangs, Pacemaker's tools still report the old quorum and replication state. */
+static bool recovery_sees_primary(struct context *ctx)
+{
+	bool seen = false;
+
+	for (size_t i = 0; !seen && i < ctx->nodes.count && !context_is_dual_primary(ctx); i++) {
+		const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+		const struct config_node *node = &ctx->nodes.nodes[i];
+		AUTO_VIEW struct view theirs = {.lag = 0};
+
+		seen = strcmp(node->name, ctx->self) &&
+		       !context_view_peer(ctx, node, &visit, &theirs) && !theirs.read_only;
+	}
+	*ctx->fault = FAULT_INIT;
+	return seen;
+}
+
 /*
  * Reads the replication state after the check whether another node can be elected, since that
  * election may have taken place in between.
@@ -223,7 +240,7 @@ int recovery_run(struct context *ctx)
 
 	while (!r) {
 		r = recovery_consult(ctx);
-		if (!r && (alone || recovery_is_replaced(ctx)))
+		if (!r && (recovery_is_replaced(ctx) || (alone && !recovery_sees_primary(ctx))))
 			return recovery_restart_writer(ctx);
 		if (deadline_passed(&ctx->deadline))
 			return r ? r : -ETIMEDOUT;
