@@ -143,7 +143,7 @@ node_make() {
 	local n
 	(umask 077 && echo secret-of-replication >"$WORK/secret")
 	for n in "$@"; do
-		rm -rf "$WORK/lib$n"
+		rm -rf "${WORK:?}/lib$n"
 		cp -a "$WORK/template" "$WORK/db$n"
 		scene_options "$n" >"$WORK/db$n.cnf"
 		mkdir -p "$WORK/run$n" "$WORK/rundir$n"
