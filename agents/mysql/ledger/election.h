@@ -14,7 +14,7 @@
  *
  * A vote counts received transactions, not applied ones: the node with the slowest applier may have
  * received the most. A voter must be in the current epoch and unable to receive more. If histories
- * have diverged, nobody wins.
+ * have diverged, no node is elected.
  */
 #pragma once
 

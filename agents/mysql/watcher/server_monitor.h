@@ -19,7 +19,7 @@ struct server_monitor_ops {
 	/* Called after a poll. The job lists the questions that it answers. */
 	void (*looked)(const struct server_job *job, void *data);
 	void (*died)(void *data);
-	/* Adds to a new view what only the other parts of the watcher know. */
+	/* Completes a new view with state from other modules of the watcher. */
 	void (*annotate)(void *data);
 };
 
