@@ -19,6 +19,7 @@
 
 #define READY_WORD_MAX (FAULT_REASON_MAX + 64)
 #define READY_END_MS 1000 /* wait for killed processes to exit, even past the deadline */
+#define READY_POLL_MS 10
 
 static bool ready_is_ours(const char *variable)
 {
@@ -97,16 +98,34 @@ static int ready_read(int fd, char word[READY_WORD_MAX], const struct deadline *
 	return 0;
 }
 
+/* Reports how a daemon ended that sent no status line. A crash leaves nothing in its log. */
+static int ready_explain_exit(pid_t pid, const char *program, struct fault *fault)
+{
+	struct deadline deadline = deadline_in(READY_END_MS);
+	siginfo_t end = {.si_pid = 0};
+
+	while (!waitid(P_PID, (id_t)pid, &end, WEXITED | WNOHANG | WNOWAIT) && !end.si_pid &&
+	       !deadline_passed(&deadline))
+		(void)poll(NULL, 0, READY_POLL_MS);
+	if (!end.si_pid)
+		return fault_set(fault, FAULT_GENERIC, -EIO, "%s sent no startup status", program);
+	if (end.si_code == CLD_EXITED)
+		return fault_set(fault, FAULT_GENERIC, -EIO,
+				 "%s exited with status %d before it was ready: see its log",
+				 program, end.si_status);
+	return fault_set(fault, FAULT_GENERIC, -EIO,
+			 "%s was killed by signal %d before it was ready", program, end.si_status);
+}
+
 /* Parses the status line "KIND ERRNO MESSAGE\n". KIND 0 means ready. */
-static int ready_understand(char *word, const char *program, struct fault *fault)
+static int ready_understand(char *word, pid_t pid, const char *program, struct fault *fault)
 {
 	char *end = strchr(word, '\n'), *number = strchr(word, ' '), *sentence;
 	long long kind, error;
 
 	sentence = number ? strchr(number + 1, ' ') : NULL;
 	if (!end || !sentence)
-		return fault_set(fault, FAULT_GENERIC, -EIO,
-				 "%s exited before it was ready: see its log", program);
+		return ready_explain_exit(pid, program, fault);
 	*end = *number = *sentence = '\0';
 	if (num_parse(word, FAULT_NONE, FAULT_TIMEOUT, &kind) ||
 	    num_parse(number + 1, 0, 4096, &error))
@@ -118,7 +137,7 @@ static int ready_understand(char *word, const char *program, struct fault *fault
 			 sentence + 1);
 }
 
-static int ready_await(int fd, const char *program, const struct deadline *deadline,
+static int ready_await(int fd, pid_t pid, const char *program, const struct deadline *deadline,
 		       struct fault *fault)
 {
 	char word[READY_WORD_MAX] = "";
@@ -127,7 +146,7 @@ static int ready_await(int fd, const char *program, const struct deadline *deadl
 	if (r)
 		return fault_set(fault, FAULT_TIMEOUT, r, "%s was not ready in time: see its log",
 				 program);
-	return ready_understand(word, program, fault);
+	return ready_understand(word, pid, program, fault);
 }
 
 /* Kills the child and all processes that it has started. */
@@ -166,7 +185,7 @@ static int ready_launch(const char *const argv[], const struct ready_marks *mark
 	if (r)
 		return fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r,
 				 "cannot start %s: %s", argv[0], strerror(-r));
-	r = ready_await(word, argv[0], deadline, fault);
+	r = ready_await(word, pid, argv[0], deadline, fault);
 	if (r)
 		ready_undo(pid, *marks->succeeds ? marks->succeeds : marks->lock);
 	return r;

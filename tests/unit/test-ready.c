@@ -93,7 +93,10 @@ static void test_no_word(void **state)
 	struct fault fault;
 
 	assert_int_equal(start("exit 1", scratch_path(*state, "l"), 20000, &fault), -EIO);
-	assert_string_equal(fault.reason, "/bin/sh exited before it was ready: see its log");
+	assert_string_equal(fault.reason,
+			    "/bin/sh exited with status 1 before it was ready: see its log");
+	assert_int_equal(start("kill -USR1 $$", scratch_path(*state, "l"), 20000, &fault), -EIO);
+	assert_string_equal(fault.reason, "/bin/sh was killed by signal 10 before it was ready");
 	assert_int_equal(start("echo hello >&3", scratch_path(*state, "l"), 20000, &fault), -EIO);
 	assert_int_equal(start("echo 'x y z' >&3; exec sleep 60", scratch_path(*state, "l"), 20000,
 			       &fault),

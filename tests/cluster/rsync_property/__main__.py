@@ -233,7 +233,9 @@ def main() -> int:
             run.upgrade(options.build, source_first=options.seed % 2 == 0)
         run.play(rounds, options.operations)
     except Violation as violation:
-        print(*run.work.log, *(run.target.tree.parent / 'log').read_text().splitlines()[-15:], sep='\n')
+        print(*run.work.log, sep='\n')
+        for node in run.source, run.target:
+            print(f'log of {node.name}:', *node.last_log_lines(), sep='\n')
         print(f'violation: {violation}')
         builds = f'PRODUCT={options.build} ' + (f'UPGRADE_FROM={options.upgrade_from} ' if options.upgrade_from else '')
         print(f'replay: {builds}PROFILES={options.profile} SEED={options.seed} OPERATIONS={max(run.work.count, 1)} '

@@ -71,6 +71,10 @@ class Node:
         if not os.path.samefile(f'{self.root}/proc/{self.pid()}/exe', f'{build}/libexec/quorate-rsync'):
             raise Violation(f'{self.name} still runs the earlier release')
 
+    def last_log_lines(self) -> list[str]:
+        log = self.tree.parent / 'log'
+        return log.read_text().splitlines()[-15:] if log.exists() else []
+
     def pid(self) -> str:
         return self.ask('ping')[1].split()[1]
 
