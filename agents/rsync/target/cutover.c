@@ -45,45 +45,6 @@ static void cutover_expect_all(struct cutover *c, const struct changes *changes)
 			cutover_expect(changes->items[i].path, c);
 }
 
-void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
-		   const struct deletions *deletions)
-{
-	const struct changes empty = CHANGES_INIT(CHANGES_UNLIMITED);
-	const struct pass_order *order = t->order;
-	struct big_files_facts large;
-
-	*c = (struct cutover){.transfer = t,
-			      .deletions = deletions,
-			      .deferred = empty,
-			      .incomplete = empty,
-			      .in_use = empty,
-			      .done = empty};
-	changes_add_all(&c->deferred, &t->retry);
-	if (!t->switches.count && !deletions->entries.count)
-		return;
-	c->top = realpath(directory, NULL);
-	if (order->patient && order->later)
-		cutover_expect_all(c, order->later);
-	cutover_expect_all(c, &t->retry);
-	c->unsettled = order->patient && !deletions->replaced &&
-		       (t->outdated || c->incomplete.count ||
-			(order->later && (order->later->full || *order->later_full)));
-	cutover_expect_all(c, &t->skipped);
-	big_files_each_owed(order->big_files, cutover_expect, c);
-	big_files_describe(order->big_files, &large);
-	/* A transfer that is failing may need the space. */
-	c->large_pending = (large.owed || t->skipped.count) && !large.failing;
-}
-
-void cutover_release(struct cutover *c)
-{
-	free(TAKE(c->top));
-	changes_release(&c->deferred);
-	changes_release(&c->incomplete);
-	changes_release(&c->in_use);
-	changes_release(&c->done);
-}
-
 /*
  * Resolves a link as if it were in place, as far as its destination exists, plus one component.
  * Returns that path relative to the top, which the caller frees, or NULL if it lies elsewhere.
@@ -117,6 +78,68 @@ static char *cutover_destination(const struct cutover *c, const struct entry *li
 	return strdup(resolved.data + strlen(c->top) + 1);
 }
 
+/* Defers deletions in the directory to which the live entry points, if it is a link. */
+static void cutover_keep_destination(struct cutover *c, const struct entry *live)
+{
+	bool dangling = false;
+	AUTO_FREE char *destination = cutover_destination(c, live, &dangling);
+
+	if (destination)
+		changes_add(&c->in_use, CHANGE_DIRECTORY, destination);
+}
+
+/* A comparison can read a link before it is switched, and its destination after that is deleted. */
+static void cutover_await_links(struct cutover *c, const struct changes *announced)
+{
+	for (size_t i = 0; i < announced->count; i++) {
+		AUTO_ENTRY struct entry live = ENTRY_INIT;
+
+		if (!entry_open(c->transfer->install->top, announced->items[i].path, &live))
+			cutover_keep_destination(c, &live);
+	}
+}
+
+void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
+		   const struct deletions *deletions)
+{
+	const struct changes empty = CHANGES_INIT(CHANGES_UNLIMITED);
+	const struct pass_order *order = t->order;
+	struct big_files_facts large;
+
+	*c = (struct cutover){.transfer = t,
+			      .deletions = deletions,
+			      .deferred = empty,
+			      .incomplete = empty,
+			      .in_use = empty,
+			      .done = empty};
+	changes_add_all(&c->deferred, &t->retry);
+	if (!t->switches.count && !deletions->entries.count)
+		return;
+	c->top = realpath(directory, NULL);
+	if (order->patient && order->later) {
+		cutover_expect_all(c, order->later);
+		cutover_await_links(c, order->later);
+	}
+	cutover_expect_all(c, &t->retry);
+	c->unsettled = order->patient && !deletions->replaced &&
+		       (t->outdated || c->incomplete.count ||
+			(order->later && (order->later->full || *order->later_full)));
+	cutover_expect_all(c, &t->skipped);
+	big_files_each_owed(order->big_files, cutover_expect, c);
+	big_files_describe(order->big_files, &large);
+	/* A transfer that is failing may need the space. */
+	c->large_pending = (large.owed || t->skipped.count) && !large.failing;
+}
+
+void cutover_release(struct cutover *c)
+{
+	free(TAKE(c->top));
+	changes_release(&c->deferred);
+	changes_release(&c->incomplete);
+	changes_release(&c->in_use);
+	changes_release(&c->done);
+}
+
 static bool cutover_must_wait(const struct cutover *c, const struct entry *staged,
 			      const struct entry *live)
 {
@@ -135,13 +158,9 @@ static bool cutover_must_wait(const struct cutover *c, const struct entry *stage
 
 static void cutover_defer_switch(struct cutover *c, const struct entry *live)
 {
-	bool dangling = false;
-	AUTO_FREE char *destination = cutover_destination(c, live, &dangling);
-
 	changes_add(&c->deferred, CHANGE_FILE, live->path);
 	cutover_expect(live->path, c);
-	if (destination)
-		changes_add(&c->in_use, CHANGE_DIRECTORY, destination);
+	cutover_keep_destination(c, live);
 }
 
 static void cutover_switch(struct cutover *c, const struct change *change, enum cutover_round round)

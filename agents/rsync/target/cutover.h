@@ -4,7 +4,7 @@
  * deletions. It defers those that would make content unreachable for a while:
  *
  *  - a link whose destination is still incomplete here
- *  - the deletion of the directory to which such a link currently points
+ *  - the deletion of the directory to which a deferred or newly announced link currently points
  *  - the deletion of a large file while large files are in transit, since it may have been renamed
  *  - any deletion while the source is ahead of its messages, for the same reason
  *
@@ -27,7 +27,7 @@ struct cutover {
 
 	char *top;		   /* owned: the real path of the directory */
 	struct changes incomplete; /* paths that are still to come, and their parents */
-	struct changes in_use;	   /* current destinations of deferred links */
+	struct changes in_use;	   /* current destinations of links that are still to be switched */
 	struct changes done;	   /* switches that are complete */
 	bool unsettled;		   /* additions may follow that belong to the same operation */
 	bool large_pending;
