@@ -2,7 +2,6 @@
 
 #include "ipvs/claims.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -19,12 +18,9 @@
 #include "lvs/ipvs_text.h"
 #include "ocf/record.h"
 #include "ocf/salvage.h"
+#include "ocf/siblings.h"
 
-#define CLAIMS_PREFIX "ipvs-"
 #define CLAIMS_LOCK "ipvs.lock"
-
-/* Called with the file of another resource and that resource's name. */
-typedef int claims_visit(const char *path, const char *name, void *data);
 
 static void claim_timeouts(const struct ipvs_config *config, const struct record *record,
 			   long ret_seconds[3])
@@ -90,68 +86,20 @@ int claim_store(const struct claim *claim, struct record *record)
 	return r ? r : record_set(record, CLAIM_SYNC, claim && claim->sync.link[0] ? "yes" : NULL);
 }
 
-/* Writes the path of the file called name in the directory of path. */
-static void claims_sibling(const char *path, const char *name, char ret_path[PATH_MAX])
-{
-	const char *slash = strrchr(path, '/');
-
-	(void)snprintf(ret_path, PATH_MAX, "%.*s%s", slash ? (int)(slash + 1 - path) : 0, path,
-		       name);
-}
-
 int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd, struct fault *fault)
 {
+	const char *slash = strrchr(path, '/');
 	char lock[PATH_MAX];
 	int r;
 
-	claims_sibling(path, CLAIMS_LOCK, lock);
+	(void)snprintf(lock, sizeof(lock), "%.*s" CLAIMS_LOCK, slash ? (int)(slash + 1 - path) : 0,
+		       path);
 	r = lockfile_take(lock, deadline, ret_fd);
 	if (r == -ETIMEDOUT)
 		return fault_set(fault, FAULT_TIMEOUT, r,
 				 "cannot lock %s: another ipvs resource still holds it", lock);
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot lock %s: %s", lock, strerror(-r)) : 0;
 }
-
-static void claims_close_directory(DIR **directory)
-{
-	if (*directory)
-		(void)closedir(*directory);
-}
-
-/* Visits the other resources' files that have the same suffix as own. */
-static int claims_each_file(const char *own, claims_visit *visit, void *data, struct fault *fault)
-{
-	const char *slash = strrchr(own, '/'), *suffix = strrchr(own, '.');
-	CLEANUP(claims_close_directory) DIR *directory = NULL;
-	char path[PATH_MAX], name[CLAIM_NAME_MAX];
-	const struct dirent *entry;
-	int r = 0;
-
-	claims_sibling(own, ".", path);
-	directory = opendir(path);
-	if (!directory && errno != ENOENT)
-		return fault_set(fault, FAULT_GENERIC, -errno, "cannot list %s: %s", path,
-				 strerror(errno));
-	while (!r && directory && suffix && (entry = readdir(directory))) {
-		const char *file = entry->d_name, *end = strrchr(file, '.');
-		const size_t prefix = strlen(CLAIMS_PREFIX);
-
-		if (strncmp(file, CLAIMS_PREFIX, prefix) || !end || strcmp(end, suffix) ||
-		    !strcmp(file, slash ? slash + 1 : own))
-			continue;
-		(void)snprintf(name, sizeof(name), "%.*s", (int)(end - file - (ptrdiff_t)prefix),
-			       file + prefix);
-		claims_sibling(own, file, path);
-		r = visit(path, name, data);
-	}
-	return r;
-}
-
-struct claims_reading {
-	const struct agent *agent;
-	struct claims *claims;
-	struct fault *fault;
-};
 
 static const char *claims_recorded(const char *name, const void *record)
 {
@@ -161,36 +109,40 @@ static const char *claims_recorded(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-static int claims_read_record(const char *path, const char *name, void *data)
+/* Adds the resource's claim, if its record contains one. */
+static void claims_add(struct claims *claims, const struct agent *agent,
+		       const struct sibling *sibling)
 {
-	const struct claims_reading *reading = data;
-	struct claims *claims = reading->claims;
 	AUTO_RECORD struct record record = RECORD_INIT;
-	const char *role = record_load(&record, path) ? NULL : record_get(&record, CLAIM_ROLE);
+	const char *role = record_load(&record, sibling->path) ? NULL :
+								 record_get(&record, CLAIM_ROLE);
+	struct claim *claim = &claims->items[claims->count];
 	void *config = NULL;
-	struct claim *items;
 
-	if (!role || (params_read(reading->agent, claims_recorded, &record, &config, NULL) &&
-		      salvage_params(reading->agent, claims_recorded, &record, &config)))
-		return 0;
-	items = reallocarray(claims->items, claims->count + 1, sizeof(*items));
-	if (items) {
-		claims->items = items;
-		items[claims->count] = claim_make(config, &record, !strcmp(role, "active"));
-		(void)LINE_JOIN(items[claims->count].name, name);
-		claims->count++;
-	}
-	params_release(reading->agent, config);
-	return items ? 0 : fault_set(reading->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	if (!role || (params_read(agent, claims_recorded, &record, &config, NULL) &&
+		      salvage_params(agent, claims_recorded, &record, &config)))
+		return;
+	*claim = claim_make(config, &record, !strcmp(role, "active"));
+	(void)LINE_JOIN(claim->name, sibling->name);
+	claims->count++;
+	params_release(agent, config);
 }
 
 int claims_read_others(const struct agent *agent, const char *record_path,
 		       struct claims *ret_claims, struct fault *fault)
 {
-	struct claims_reading reading = {.agent = agent, .claims = ret_claims, .fault = fault};
+	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	const int r = siblings_list(record_path, &records, fault);
 
 	*ret_claims = CLAIMS_INIT;
-	return claims_each_file(record_path, claims_read_record, &reading, fault);
+	if (r || !records.count)
+		return r;
+	ret_claims->items = calloc(records.count, sizeof(*ret_claims->items));
+	if (!ret_claims->items)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	for (size_t i = 0; i < records.count; i++)
+		claims_add(ret_claims, agent, &records.items[i]);
+	return 0;
 }
 
 void claims_release(struct claims *claims)
@@ -199,31 +151,22 @@ void claims_release(struct claims *claims)
 	*claims = CLAIMS_INIT;
 }
 
-struct claims_search {
-	int (*found)(const struct ipvs_key *key, const char *owner, void *data);
-	void *data;
-};
-
-static int claims_read_services(const char *path, const char *name, void *data)
-{
-	const struct claims_search *search = data;
-	AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = 0;
-
-	/* Of a damaged file, the lines before the damage count. */
-	if (!file_read(path, IPVS_TEXT_MAX, &text))
-		(void)ipvs_parse(text.data, &table);
-	for (size_t i = 0; !r && i < table.count; i++)
-		r = search->found(&table.services[i].key, name, search->data);
-	return r;
-}
-
 int claims_each_service(const char *table_path,
 			int (*found)(const struct ipvs_key *key, const char *owner, void *data),
 			void *data, struct fault *fault)
 {
-	struct claims_search search = {.found = found, .data = data};
+	AUTO_SIBLINGS struct siblings tables = SIBLINGS_INIT;
+	int r = siblings_list(table_path, &tables, fault);
 
-	return claims_each_file(table_path, claims_read_services, &search, fault);
+	for (size_t i = 0; !r && i < tables.count; i++) {
+		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
+		AUTO_BUF struct buf text = BUF_INIT;
+
+		/* In a damaged file, the lines before the damage count. */
+		if (!file_read(tables.items[i].path, IPVS_TEXT_MAX, &text))
+			(void)ipvs_parse(text.data, &table);
+		for (size_t s = 0; !r && s < table.count; s++)
+			r = found(&table.services[s].key, tables.items[i].name, data);
+	}
+	return r;
 }

@@ -61,16 +61,23 @@ static int shared_state_admit(struct call *call, const struct claim *own,
 	return r;
 }
 
+/* Takes the lock of the shared state, then reads the other resources' claims. */
+static int shared_state_open(const struct call *call, int *ret_lock, struct claims *ret_others,
+			     struct fault *fault)
+{
+	const int r = claims_lock(call->record_path, &call->deadline, ret_lock, fault);
+
+	return r ? r : claims_read_others(call->agent, call->record_path, ret_others, fault);
+}
+
 int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       bool active)
 {
 	const struct claim own = claim_make(config, NULL, active);
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = claims_lock(call->record_path, &call->deadline, &lock, &call->fault);
+	int r = shared_state_open(call, &lock, &others, &call->fault);
 
-	if (!r)
-		r = claims_read_others(call->agent, call->record_path, &others, &call->fault);
 	if (!r && !strcmp(call->action, "start") && !record_get(&call->record, CLAIM_ROLE))
 		r = shared_state_admit(call, &own, &others);
 	if (!r)
@@ -86,10 +93,8 @@ int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs
 	const struct claim own = claim_make(config, &call->record, shared_state_is_active(call));
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = claims_lock(call->record_path, &call->deadline, &lock, fault);
+	int r = shared_state_open(call, &lock, &others, fault);
 
-	if (!r)
-		r = claims_read_others(call->agent, call->record_path, &others, fault);
 	return r ? r : kernel_settings_apply(ipvs, &own, &others, fault);
 }
 
@@ -101,10 +106,8 @@ int shared_state_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_co
 	AUTO_CLOSE int lock = -1;
 	const char *role;
 	struct claim own;
-	int r = claims_lock(call->record_path, &call->deadline, &lock, fault);
+	int r = shared_state_open(call, &lock, &others, fault);
 
-	if (!r)
-		r = claims_read_others(call->agent, call->record_path, &others, fault);
 	if (r)
 		return r;
 	/* The daemon calls this without the instance lock, so the role may have just changed. */

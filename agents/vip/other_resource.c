@@ -3,18 +3,16 @@
 #include "vip/other_resource.h"
 
 #include <errno.h>
-#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/attr.h"
+#include "base/line.h"
 #include "ocf/call.h"
+#include "ocf/siblings.h"
 #include "vip/config.h"
 #include "vip/placement.h"
 #include "vip/snapshot.h"
-
-#define OTHER_RESOURCE_BEGIN "vip-"
-#define OTHER_RESOURCE_END ".state"
 
 static bool other_resource_same(const char *ours, const char *theirs)
 {
@@ -48,38 +46,20 @@ static bool other_resource_is_us(const struct call *call, const struct vip_confi
 	return false;
 }
 
-/* Finds the records of all vip instances, including our own. Returns 0 or an error of glob(3). */
-static int other_resource_glob(glob_t *found)
-{
-	char pattern[512];
-
-	(void)snprintf(pattern, sizeof(pattern), "%s/" OTHER_RESOURCE_BEGIN "*" OTHER_RESOURCE_END,
-		       call_run_directory());
-	return glob(pattern, 0, NULL, found);
-}
-
-static void other_resource_name(const char *path, char ret_name[OTHER_RESOURCE_NAME_MAX])
-{
-	const char *name = strrchr(path, '/') + strlen("/" OTHER_RESOURCE_BEGIN);
-
-	(void)snprintf(ret_name, OTHER_RESOURCE_NAME_MAX, "%.*s",
-		       (int)(strlen(name) - strlen(OTHER_RESOURCE_END)), name);
-}
-
 bool other_resource_holds(const struct call *call, const struct vip_config *config,
 			  char ret_name[OTHER_RESOURCE_NAME_MAX])
 {
-	CLEANUP(globfree) glob_t found = {.gl_pathc = 0};
+	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 
-	if (other_resource_is_us(call, config) || other_resource_glob(&found))
+	if (other_resource_is_us(call, config) || siblings_list(call->record_path, &records, NULL))
 		return false;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		const char *path = found.gl_pathv[i];
+	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;
 
-		if (strcmp(path, call->record_path) != 0 && !record_load(&record, path) &&
+		if (!record_load(&record, records.items[i].path) &&
 		    other_resource_has(&record, config)) {
-			other_resource_name(path, ret_name);
+			(void)snprintf(ret_name, OTHER_RESOURCE_NAME_MAX, "%s",
+				       records.items[i].name);
 			return true;
 		}
 	}
@@ -100,24 +80,23 @@ int other_resource_conflict(struct call *call, const struct vip_config *config, 
 int other_resources_active(struct call *call, const struct vip_config *config,
 			   struct snapshot *snapshot, struct other_resources *others)
 {
-	CLEANUP(globfree) glob_t found = {.gl_pathc = 0};
-	const int r = snapshot_addresses_again(snapshot, call);
+	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	int r = snapshot_addresses_again(snapshot, call);
 
-	if (r || other_resource_glob(&found))
+	if (!r)
+		r = siblings_list(call->record_path, &records, &call->fault);
+	if (r || !records.count)
 		return r;
-	others->items = calloc(found.gl_pathc, sizeof(*others->items));
+	others->items = calloc(records.count, sizeof(*others->items));
 	if (!others->items)
 		return fault_set(&call->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	for (size_t i = 0; i < found.gl_pathc; i++) {
+	for (size_t i = 0; i < records.count; i++) {
 		struct call *other = &others->items[others->count];
 		const struct vip_config *theirs;
 
-		if (!strcmp(found.gl_pathv[i], call->record_path))
-			continue;
 		*other = (struct call){.agent = call->agent, .lock = -1, .home_netns = -1};
-		(void)snprintf(other->record_path, sizeof(other->record_path), "%s",
-			       found.gl_pathv[i]);
-		other_resource_name(found.gl_pathv[i], other->instance);
+		(void)LINE_JOIN(other->record_path, records.items[i].path);
+		(void)LINE_JOIN(other->instance, records.items[i].name);
 		call_load_record(other);
 		theirs = other->started;
 		if (theirs &&

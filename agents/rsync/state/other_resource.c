@@ -3,20 +3,16 @@
 #include "rsync/state/other_resource.h"
 
 #include <errno.h>
-#include <glob.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "base/attr.h"
-#include "base/buf.h"
 #include "base/fault.h"
 #include "daemon/keeper.h"
 #include "ocf/record.h"
-
-#define OTHER_RESOURCE_BEGIN "rsync-"
-#define OTHER_RESOURCE_END ".state"
+#include "ocf/siblings.h"
 
 static bool other_resource_lives(const char *record_path)
 {
@@ -30,27 +26,20 @@ static bool other_resource_find(const char *own_record,
 				bool (*matches)(const struct record *, const void *),
 				const void *data, char name[128])
 {
-	const char *slash = strrchr(own_record, '/');
-	CLEANUP(globfree) glob_t found = {.gl_pathc = 0};
-	AUTO_BUF struct buf pattern = BUF_INIT;
-	bool match = false;
+	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 
-	buf_addf(&pattern, "%.*s/" OTHER_RESOURCE_BEGIN "*" OTHER_RESOURCE_END,
-		 (int)(slash - own_record), own_record);
-	if (buf_error(&pattern) || glob(pattern.data, 0, NULL, &found))
-		return false;
-	for (size_t i = 0; i < found.gl_pathc && !match; i++) {
-		const char *path = found.gl_pathv[i];
+	(void)siblings_list(own_record, &records, NULL);
+	for (size_t i = 0; i < records.count; i++) {
+		const struct sibling *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;
 
-		match = strcmp(path, own_record) != 0 && !record_load(&record, path) &&
-			matches(&record, data) && other_resource_lives(path);
-		path = strrchr(path, '/') + strlen("/" OTHER_RESOURCE_BEGIN);
-		if (match)
-			(void)snprintf(name, 128, "%.*s",
-				       (int)(strlen(path) - strlen(OTHER_RESOURCE_END)), path);
+		if (!record_load(&record, other->path) && matches(&record, data) &&
+		    other_resource_lives(other->path)) {
+			(void)snprintf(name, 128, "%s", other->name);
+			return true;
+		}
 	}
-	return match;
+	return false;
 }
 
 /* Compares inodes, since a symbolic link or a bind mount gives the same directory another path. */
