@@ -25,7 +25,7 @@ BuildRequires:  pkgconfig(libquorum)
 BuildRequires:  pkgconfig(libssl)
 BuildRequires:  pkgconfig(libxml-2.0)
 BuildRequires:  pkgconfig(zlib)
-# Libraries that are loaded when a parameter asks for them.
+# Libraries that are loaded at run time, only if the configuration needs them.
 Recommends:     libcurl.so.4()(64bit)
 Recommends:     libexpat.so.1()(64bit)
 Recommends:     libmariadb.so.3()(64bit)
@@ -42,10 +42,11 @@ Suggests:       stunnel
 
 %description
 Agents for Pacemaker and Corosync, provider "quorate", written in C: virtual
-addresses (vip), a load balancer with health checks (ipvs), replicated MariaDB
-and MySQL servers (mysql), a directory tree that follows its source (rsync),
-and a floating address of a cloud (floatip). A monitor is one process that
-forks nothing, so that it can run every second.
+IPs (vip), a load balancer with health checks (ipvs), MariaDB and MySQL
+replication (mysql), directory replication (rsync), floating IPs in clouds
+(floatip), and keepalived's check and notification scripts (track, notify).
+Monitor operations are cheap enough to run every second. The quorate command
+shows the status of a cluster, finds configuration errors and suggests fixes.
 
 %package fence-agents
 Summary:        Fence agents for clouds and Redfish
@@ -54,16 +55,16 @@ Recommends:     libexpat.so.1()(64bit)
 Recommends:     pacemaker
 
 %description fence-agents
-Power fencing for Pacemaker through the APIs of clouds, under a name for each
-provider, and through a server's own management controller by Redfish.
+Power fencing for Pacemaker through cloud APIs, with one agent for each
+provider, and through the Redfish API of a server's management controller.
 
 %package doc
 Summary:        Resource agents for highly available web clusters (manual)
 BuildArch:      noarch
 
 %description doc
-The manual of the packages quorate and quorate-fence-agents: how to set each
-agent up, what its messages lead to, what it costs, and how it decides.
+The manual of the packages quorate and quorate-fence-agents: setup guides,
+runbooks, parameter reference, troubleshooting, benchmarks and design notes.
 
 %prep
 %autosetup
