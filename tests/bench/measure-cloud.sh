@@ -117,7 +117,7 @@ fence_words() {
 	esac
 }
 
-# tell KEY WHO: the words as a line for toll.
+# tell KEY WHO: prints the command in `words` as an input line for toll.
 tell() {
 	printf '%s:%s' "$1" "$2"
 	printf '\t%s' "${words[@]}"

@@ -34,7 +34,7 @@ outside_failover() {
 	measure 'quick' measure_quick
 }
 
-# failovers NAME: with TOKEN and LAB_TOTEM.
+# failovers NAME: measures failovers with the Corosync settings in TOKEN and LAB_TOTEM.
 failovers() {
 	at_least 1 "$lab_rounds"
 	LAB=bench "$bench_lib/failover" "$REPLY" 2>>"$BUILD/bench.failover.log" |

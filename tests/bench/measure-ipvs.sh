@@ -31,7 +31,7 @@ outside_ipvs() {
 	WORK=$(mktemp -d)
 	trap 'rm -rf "$WORK"' EXIT
 	for which in deaths crowds checks changes; do
-		measure "in the kernel laboratory: $which" "measure_ipvs_$which"
+		measure "in the virtual machine: $which" "measure_ipvs_$which"
 	done
 	rm -rf "$WORK"
 	trap - EXIT
@@ -51,7 +51,7 @@ measure_ipvs_changes() {
 	machine_ipvs changes 1
 }
 
-# machine_ipvs PART TRIALS: a part of machine-ipvs as samples.
+# machine_ipvs PART TRIALS: runs one part of machine-ipvs, and prints its samples.
 machine_ipvs() {
 	local log=$BUILD/bench.ipvs.$1.log
 	echo "$1 $2" >"$BUILD/bench.ipvs.part"

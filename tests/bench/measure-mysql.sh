@@ -42,11 +42,11 @@ outside_mysql() {
 	mysql_open
 	for who in "${mysql_agents[@]}"; do
 		agent_is "$who"
-		measure "$title: a promoted one, and replicas" mysql_begin
+		measure "$title: a primary and two replicas" mysql_begin
 		measure "$title: monitor" measure_mysql_monitor
 		measure "$title: moves" measure_mysql_moves
-		measure "$title: its server is killed" measure_mysql_kill
-		measure "$title: a promote that nothing has prepared" measure_mysql_promote
+		measure "$title: crash of the primary" measure_mysql_kill
+		measure "$title: promotion with a backlog" measure_mysql_promote
 		mysql_end
 	done
 	mysql_down
@@ -101,7 +101,7 @@ mysql_up() {
 # The first transactions are identical on all nodes, because ocf:heartbeat:mariadb needs an initial
 # position.
 mysql_database() {
-	unset TMPDIR # another user's server would write there
+	unset TMPDIR # the server runs as another user, and would try to write there
 	install -d -o mysql -g mysql /var/log/template /run/mysqld
 	printf '%s\n' '[mysqld]' "server-id=$1" log-bin=binlog relay-log=relay log-slave-updates \
 		binlog-format=ROW bind-address=0.0.0.0 skip-name-resolve gtid-strict-mode=1 sync-binlog=1 \
@@ -128,7 +128,7 @@ mysql_database() {
 	(umask 077 && echo "$2" >/var/log/repl.secret)
 }
 
-# The parameters of an agent's resource, as `parameters`.
+# Sets the array `parameters` to the resource parameters of the current agent.
 mysql_parameters() {
 	parameters=(datadir=/var/log/db config=/var/log/db.cnf log=/var/log/db.log pid=/run/mysqld/mysqld.pid
 		socket=/run/mysqld/mysqld.sock replication_user=repl binary=/usr/sbin/mariadbd)
@@ -306,7 +306,7 @@ measure_mysql_kill() {
 		fi
 		stop_writers
 		if ! until_true 30 mysql_ready; then
-			echo "bench: after $((round + 1)) of $some the nodes did not come together" >&2
+			echo "bench: the cluster did not recover after round $((round + 1)) of $some" >&2
 			on n1 crm_resource --cleanup >>"$WORK/complaints" || :
 			until_true 30 mysql_ready || break
 		fi
@@ -322,7 +322,7 @@ promote_took() {
 	[[ -n $REPLY ]]
 }
 
-# phases_took NODE: REPLY is the sum of the promote's phases in ms, by quorate-mysql.
+# phases_took NODE: sets REPLY to the sum of the promotion's phases in ms, as quorate-mysql reports them.
 phases_took() {
 	REPLY=$(on "$1" "$BUILD/libexec/quorate-mysql" status --json | python3 -c '
 import json, sys
@@ -333,7 +333,7 @@ moved_from() {
 	mysql_ready && [[ $writer != "$1" ]]
 }
 
-# Nothing fails, and there is nothing to apply.
+# Measures the promotion of an idle replica: nothing has failed, and there is no backlog to apply.
 measure_mysql_moves() {
 	local round some last
 	until_true 30 mysql_ready || return 0
@@ -344,7 +344,7 @@ measure_mysql_moves() {
 		mysql_rest
 		on n1 crm_resource --resource db-clone --ban --promoted --node "$last" --lifetime PT4S \
 			>>"$WORK/complaints" || :
-		sleep 3 # whoever looks meanwhile takes a third of the processors from what is measured
+		sleep 3 # polling during the move would take a third of the CPU time from the measurement
 		until_true 40 moved_from "$last" || break
 		promote_took "$writer" && sample idle "$((REPLY * 1000))"
 		[[ $agent != *:quorate:* ]] || ! phases_took "$writer" || sample inside "$((REPLY * 1000))"

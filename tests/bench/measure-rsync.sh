@@ -33,11 +33,11 @@ need_rsync() {
 
 inside_rsync() {
 	rsync_set
-	measure 'two nodes in step' rsync_start
-	measure 'one changed file, as installed' measure_rsync_stock
+	measure 'two nodes in sync' rsync_start
+	measure 'one changed file, default settings' measure_rsync_stock
 	measure 'one changed file' measure_rsync_one
 	measure 'a comparison' measure_rsync_verify
-	measure 'nothing happens' measure_rsync_idle
+	measure 'idle daemons' measure_rsync_idle
 	measure 'a burst' measure_rsync_burst
 	measure 'a renamed directory' measure_rsync_rename
 	measure 'memory' measure_rsync_memory
@@ -140,7 +140,7 @@ rsyncd_conf() {
 	end
 }
 
-# start_lsyncd NAME: in the background of n1, with its configuration there.
+# start_lsyncd NAME: starts lsyncd in the background on n1, with the configuration NAME.lua.
 start_lsyncd() {
 	on n1 setsid -f lsyncd -nodaemon "$rsync_disk/$1.lua" </dev/null >>"$WORK/lsyncd" 2>&1
 }
@@ -219,7 +219,7 @@ measure_rsync_stock() {
 		within 30 quiet
 }
 
-# quiet: the cluster has nothing to do.
+# Waits until the cluster is idle.
 quiet() {
 	on n1 crm_resource --wait --timeout 20
 }

@@ -29,7 +29,7 @@ inside_size() {
 outside_size() {
 	WORK=$(mktemp -d)
 	trap 'rm -rf "$WORK"' EXIT
-	measure 'in the kernel laboratory: sizes' measure_size_all
+	measure 'in the virtual machine: sizes' measure_size_all
 	rm -rf "$WORK"
 	trap - EXIT
 }

@@ -34,7 +34,7 @@ inside_vip() {
 }
 
 outside_vip() {
-	[[ $lab_rounds == 0 ]] || measure 'silence of an address in a cluster' measure_silence
+	[[ $lab_rounds == 0 ]] || measure 'outage of an address in a cluster' measure_silence
 }
 
 hear() {
@@ -45,12 +45,12 @@ one4=("OCF_RESKEY_ip=$v4.10" OCF_RESKEY_cidr_netmask=24)
 one6=("OCF_RESKEY_ip=$v6::10" OCF_RESKEY_cidr_netmask=64)
 fast=(OCF_RESKEY_run_arping=false OCF_RESKEY_arp_interval=20)
 
-# at_least LEAST NUMBER
+# at_least LEAST NUMBER: sets REPLY to the larger of the two.
 at_least() {
 	REPLY=$(($2 < $1 ? $1 : $2))
 }
 
-# line LABEL WHO ACTION PARAMETER=VALUE...: a line for toll.
+# line LABEL WHO ACTION PARAMETER=VALUE...: prints an input line for toll.
 line() {
 	local label=$1 words
 	shift
@@ -91,7 +91,7 @@ count() {
 	count_calls "$action" "$who"
 }
 
-# count_calls KEY WHO: what strace has counted.
+# count_calls KEY WHO: converts strace's summary to samples.
 count_calls() {
 	awk -v who="$2" -v action="$1" '
 	NF < 5 || $4 !~ /^[0-9]+$/ { next }
@@ -165,7 +165,7 @@ heard() {
 	shift 2
 	words "$who" start "$@"
 	read -r first _ < <(hear "${1#*=}" -- "${words[@]}") ||
-		die "$key: $who was not heard: $(complaints)"
+		die "$key: no announcement received from $who: $(complaints)"
 	printf '%s %s %s\n' "$key" "$who" "$first"
 	act "$who" stop "$@"
 }
@@ -228,7 +228,7 @@ spread() {
 	local who=$1 first last
 	shift
 	read -r first last _ < <(hear "${all[@]}" "$@") ||
-		die "200 addresses: $who was not heard: $(complaints)"
+		die "200 addresses: no announcement received from $who: $(complaints)"
 	printf 'all.%s '"$who"' %s\n' first "$first" last "$last" spread $((last - first))
 }
 

@@ -2,9 +2,9 @@
 #
 # awk -v form=terminal|markdown -v us=NAME -v floor=NAME [-v utf8=1] [-v colour=1] -f report.awk PART.rows SAMPLES
 #
-# SAMPLES are sorted, so that those of one key and one of peer, us, floor stand together in rising
-# order (sort -k1,1 -k2,2 -k3,3n). Without a floor there is no column of it. Exits 0 whatever goals are
-# missed: the table says so.
+# Prints the table of one benchmark part. SAMPLES must be sorted by key, candidate (peer, us, floor) and value: sort
+# -k1,1 -k2,2 -k3,3n. The column of the lower bound is omitted if floor is empty. Missed goals are marked in the table
+# and do not affect the exit status.
 
 BEGIN {
 	FS = " *[|] *"
@@ -33,7 +33,7 @@ function figure(value, unit) {
 	return sprintf(value < 9.995 ? "%.2f" : value < 99.95 ? "%.1f" : "%.0f", value)
 }
 
-# The median, and the least in brackets where it is another.
+# Returns the median, followed by the minimum in parentheses if it differs.
 function cell(key, who, unit,    middle, least) {
 	if (!n[key, who])
 		return "-"

@@ -233,7 +233,7 @@ int main(int argc, char **argv)
 	}
 	for (int i = 6; i < argc; i++)
 		if (!set(&bench, argv[i])) {
-			(void)fprintf(stderr, "what is %s?\n", argv[i]);
+			(void)fprintf(stderr, "unknown argument: %s\n", argv[i]);
 			return 2;
 		}
 	if (bench.url.path) {

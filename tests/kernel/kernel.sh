@@ -50,7 +50,7 @@ kernel_has_ipvs() {
 kernel_pack() {
 	local file=$2 library
 	[[ $file == /* ]] || file=$TOP/$file
-	[[ -e $file ]] || { echo "not ok kernel_needs: there is no $file"; return 1; }
+	[[ -e $file ]] || { echo "not ok kernel_needs: $file does not exist"; return 1; }
 	if [[ -d $file ]]; then
 		mkdir -p "$1$file"
 		cp -RL "$file/." "$1$file/"
@@ -75,7 +75,7 @@ kernel_run() {
 kernel_in_machine() {
 	local machine work status file size
 	if ! machine=$("$TOP/tests/kernel/image"); then
-		skip "${1##*/}" 'this kernel has no IPVS, and the machine that has cannot be made here'
+		skip "${1##*/}" 'this kernel has no IPVS, and the virtual machine cannot be built here'
 		check_done
 	fi
 	work=$(mktemp -d)
@@ -91,7 +91,7 @@ kernel_in_machine() {
 	rm -rf "$work/tree"
 	size=${KERNEL_MEMORY:-$(cat "$machine/disk-size")}
 	(($(stat -c %s "$work/disk") <= $(numfmt --from=iec "$size"))) ||
-		{ echo 'not ok kernel_needs: that is more than the disk of the machine holds'; return 1; }
+		{ echo 'not ok kernel_needs: the files do not fit on the disk of the virtual machine'; return 1; }
 	truncate -s "$size" "$work/disk"
 	kernel_run "$machine" "$work"
 	if [[ -z $status ]] && grep -aq "Kernel panic" "$work/log"; then
@@ -100,6 +100,6 @@ kernel_in_machine() {
 		kernel_run "$machine" "$work"
 	fi
 	tr -d '\r' <"$work/log" | grep -avE '^LAB-|\] reboot: Power down'
-	[[ -n $status ]] || { echo "not ok ${1##*/}: the machine ended without a word"; cat "$work/qemu"; }
+	[[ -n $status ]] || { echo "not ok ${1##*/}: the virtual machine exited without a result"; cat "$work/qemu"; }
 	return "${status:-1}"
 }

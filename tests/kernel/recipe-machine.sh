@@ -117,7 +117,7 @@ director() {
 	until read -r pid _ 2>/dev/null <"$home/init.pid"; do
 		sleep 0.1
 	done
-	cp -r /etc/quorate/. "$home/disk/etc/quorate/" # a node has its own
+	cp -r /etc/quorate/. "$home/disk/etc/quorate/" # each node has a private /etc/quorate
 	cable "$node-inner" "$pid"
 	nsenter -t "$pid" -n ip addr add "${gateway%.*}.1${node#n}/24" dev eth1
 	nsenter -t "$pid" -n ip link set eth1 up
@@ -175,7 +175,7 @@ recipe_runs() {
 	active=$(lab exec n1 -- crm_resource --resource "$addresses" --locate --quiet)
 	standby=n1
 	[[ $active != n1 ]] || standby=n2
-	check "and a client is served there" until_true 60 serves "$active"
+	check "the active node serves a client" until_true 60 serves "$active"
 }
 
 recipe_done() {

@@ -92,8 +92,8 @@ give_credentials()
 
 serve_cloud()
 {
-	[[ ${1:-} =~ ^[a-z]+$ ]] || fail "cloud serve: which provider? see \"tests/lab/cloud/cloud help\""
-	[[ ! -e $lab_dir/cloud.pid ]] || fail "lab \"$lab_name\" has a cloud already"
+	[[ ${1:-} =~ ^[a-z]+$ ]] || fail "cloud serve: missing or invalid provider; see \"tests/lab/cloud/cloud help\""
+	[[ ! -e $lab_dir/cloud.pid ]] || fail "lab \"$lab_name\" already has a cloud"
 	start_cloud_host
 	start_client_route
 	start_emulator "$@"
@@ -108,9 +108,9 @@ run_cloud()
 	case $verb in
 	serve) serve_cloud "${@:2}" ;;
 	owner | power | fault | counters | state)
-		[[ -e $lab_dir/cloud/pid ]] || fail "lab \"$lab_name\" has no cloud: \"lab cloud serve\""
+		[[ -e $lab_dir/cloud/pid ]] || fail "lab \"$lab_name\" has no cloud: start one with \"lab cloud serve\""
 		emulator "$verb" --state "$lab_dir/cloud" "${@:2}"
 		;;
-	*) fail "cloud: \"$verb\" is none of serve, owner, power, fault, counters, state" ;;
+	*) fail "cloud: \"$verb\" must be serve, owner, power, fault, counters or state" ;;
 	esac
 }

@@ -41,7 +41,7 @@ find_witness()
 	return 1
 }
 
-# member_says WHAT EXCEPT: a quorate node other than EXCEPT sees this line.
+# member_says WHAT EXCEPT: succeeds if a quorate node other than EXCEPT reports this line.
 member_says()
 {
 	find_witness "${2:-}" && monitor_text "$REPLY" && [[ $'\n'$REPLY$'\n' == *$'\n'$1* ]]
@@ -123,7 +123,7 @@ resource_on()
 	[[ $found == "${2:+ $2}" ]]
 }
 
-# idle: REPLY is the DC.
+# Succeeds if the cluster is idle, and sets REPLY to the DC.
 idle()
 {
 	local dc
@@ -164,7 +164,7 @@ wait_for()
 	esac
 	local words="${*:1:count_args+1}" seconds=${*:count_args+2:1}
 	until_true "${seconds:-30}" "${test[@]}" ||
-		fail "waited ${seconds:-30} s in vain for: $words"
+		fail "timed out after ${seconds:-30} s waiting for: $words"
 }
 
 node_row()

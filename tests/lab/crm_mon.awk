@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# crm_mon's XML to one fact a line, see monitor_text in cluster.sh.
+# Converts crm_mon's XML to one fact per line; see monitor_text in cluster.sh.
 
 function value(name,    at, rest)
 {

@@ -79,7 +79,7 @@ show_fencing()
 	listen 60 answered_without "$old" || fail "no other node took the address over"
 	off_came_first "$old" || fail "the address had a new owner before $old was off"
 	[[ $(lab cloud owner "$floating") == "${holder[$floating]}" ]] ||
-		fail "the cloud gives the address to another node than the one that answers"
+		fail "the node that answers is not the one that the cloud assigned the address to"
 }
 
 show_return()

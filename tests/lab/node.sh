@@ -6,7 +6,7 @@
 need_node()
 {
 	[[ " ${nodes[*]} " == *" ${1:-} "* ]] ||
-		fail "\"${1:-}\" is no node of lab \"$lab_name\": ${nodes[*]}"
+		fail "\"${1:-}\" is not a node of lab \"$lab_name\", whose nodes are ${nodes[*]}"
 }
 
 # node_on NODE: sets REPLY to the host PID of the node's init process.
@@ -161,7 +161,7 @@ exec_node()
 	need_power "$node"
 	shift
 	[[ ${1:-} != -- ]] || shift
-	(($#)) || fail "exec $node: which command?"
+	(($#)) || fail "exec $node: missing command"
 	pid=$REPLY
 	! systemd_nodes || enter_systemd_node "$node" "$pid" setpriv --pdeathsig TERM "$@"
 	[[ -d /proc/$pid/root$dir ]] || dir=/
@@ -221,7 +221,7 @@ print_log()
 	need_node "$node"
 	dir=$lab_dir/$node/log
 	if [[ -n ${2:-} ]]; then
-		[[ -f $dir/$2 ]] || fail "log $node: no $2; there is: $(cd "$dir" && find . -type f -printf '%P ')"
+		[[ -f $dir/$2 ]] || fail "log $node: no file $2; available files: $(cd "$dir" && find . -type f -printf '%P ')"
 		cat "$dir/$2"
 		return
 	fi

@@ -95,7 +95,7 @@ remove_resource()
 	lab wait stopped vip
 }
 
-# An address that moved stays where it is when its old node comes back.
+# Keeps an address from moving back when its previous node returns.
 prefer_staying()
 {
 	lab exec n1 -- crm_attribute --type rsc_defaults --name resource-stickiness --update 100 ||

@@ -84,7 +84,7 @@ listen()
 	now_ms
 	end=$((REPLY + seconds * 1000))
 	until take_lines; "$@"; do
-		kill -0 "$asker" 2>/dev/null || fail "the asking client has died"
+		kill -0 "$asker" 2>/dev/null || fail "the polling client has exited"
 		now_ms
 		((REPLY < end)) || return 1
 	done

@@ -6,7 +6,7 @@
 
 network4=192.0.2
 network6=2001:db8:
-metadata4=169.254.169.254 # of a cloud, if there is one
+metadata4=169.254.169.254 # the metadata service, if a cloud is emulated
 
 # hold WHAT FLAG...: starts an idle process that keeps WHAT's namespaces alive, recorded in
 # $lab_dir/WHAT.pid.
@@ -54,7 +54,7 @@ start_client()
 	plug client "$REPLY" 100
 }
 
-# attach NAME PID NUMBER: a cable from port NAME to eth0 of the namespace of PID.
+# attach NAME PID NUMBER: connects switch port NAME to eth0 in the namespace of PID.
 attach()
 {
 	local name=$1 pid=$2 number=$3 mac
@@ -135,7 +135,7 @@ netem_node()
 	case ${1:-} in
 	to | from | both) way=$1 && shift ;;
 	esac
-	(($#)) || fail "netem: what? for example \"lab netem $node loss 30%\", \"lab netem $node clear\""
+	(($#)) || fail "netem: missing arguments; for example \"lab netem $node loss 30%\", \"lab netem $node clear\""
 	if [[ $1 == clear ]]; then
 		netem_clear "$node"
 		return
@@ -165,7 +165,7 @@ netem_port()
 	drop_share "$node" "$way" "${BASH_REMATCH[1]}"
 }
 
-# Loss without netem: nftables on the bridge.
+# Drops a percentage of the packets with nftables on the bridge, for kernels without netem.
 drop_share()
 {
 	local node=$1 way=$2 hook=prerouting match=iifname share="numgen random mod 100 < $3"
@@ -204,7 +204,7 @@ netem_clear()
 exec_client()
 {
 	[[ ${1:-} != -- ]] || shift
-	(($#)) || fail "client: which command?"
+	(($#)) || fail "client: missing command"
 	recorded_process "$lab_dir/client.pid" || fail "the client of lab \"$lab_name\" is gone"
 	exec nsenter -t "$REPLY" -n -u -- setpriv --pdeathsig TERM "$@"
 }

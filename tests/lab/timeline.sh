@@ -92,7 +92,7 @@ draw_bars()
 	done <<<"$silences"
 }
 
-# draw_strip ADDRESS FROM TO WIDTH: who answered when; a column is (TO - FROM) / WIDTH ms.
+# draw_strip ADDRESS FROM TO WIDTH: draws which node answered at which time; a column is (TO - FROM) / WIDTH ms.
 draw_strip()
 {
 	local wanted=$1 from=$2 to=$3 width=$4 column=0 who=- next address moment end
@@ -121,7 +121,7 @@ draw_part()
 	fi
 }
 
-# draw_scale FROM TO WIDTH: under a strip, seconds since the start of the timeline.
+# draw_scale FROM TO WIDTH: draws the time axis under a strip, in seconds since the start of the timeline.
 draw_scale()
 {
 	local from=$1 to=$2 width=$3 line='' second column step=5

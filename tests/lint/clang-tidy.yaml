@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: BSD-3-Clause
 #
-# Left out, each with its reason:
-#   unix.Malloc, deadcode.DeadStores   do not know the cleanup attribute: an owner looks like a
-#                                      leak, a take like a store in vain. The sanitizers find leaks.
-#   insecureAPI.DeprecatedOr...        asks for memcpy_s, which no C library here has
-#   easily-swappable-parameters        fires on any two integers in a row
-#   assignment-in-if-condition         `while ((n = read(...)) > 0)` is the house's dialect
+# Disabled checks, and the reasons:
+#   unix.Malloc, deadcode.DeadStores   do not understand the cleanup attribute, so they report owners as
+#                                      leaks and TAKE as a dead store. The sanitizers find leaks.
+#   insecureAPI.DeprecatedOr...        requires memcpy_s, which the supported C libraries lack
+#   easily-swappable-parameters        reports any two adjacent integer parameters
+#   assignment-in-if-condition         `while ((n = read(...)) > 0)` is the project's style
 #   suspicious-string-compare          so is `if (strcmp(a, b))`
-#   narrowing-conversions              the kernel's lengths are int, size_t and u16 by turns
-#   performance.Padding                the fields of a struct stand in the order of their meaning
-#   not-null-terminated-result         fires on memcpy() of text whose length is kept
-#   branch-clone                       fires where two conditions of a chain have one consequence
-#   sizeof-expression                  fires on sizeof(table[0]) of a table of pointers
-#   implicit-widening-of-...           fires on constants that fit, such as 64 * 1024
+#   narrowing-conversions              the kernel's interfaces mix int, size_t and u16 for lengths
+#   performance.Padding                struct fields are ordered by meaning
+#   not-null-terminated-result         reports memcpy() of text whose length is stored separately
+#   branch-clone                       reports an if-else chain in which two conditions have the same body
+#   sizeof-expression                  reports sizeof(table[0]) for an array of pointers
+#   implicit-widening-of-...           reports constants that cannot overflow, such as 64 * 1024
 Checks: >
   -*,
   bugprone-*,

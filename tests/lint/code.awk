@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 #
-# Blanks comments and the insides of string and character literals in C files, so that what is left
-# is code. Prints `file:line:code` for every line, and keeps a line's leading white space.
+# Blanks out comments and the contents of string and character literals in C files. Prints `file:line:code` for every
+# line, and keeps its indentation.
 
 FNR == 1 { inside = "" }
 {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 #
-# Reads what code.awk prints and measures the functions: their lines and their parameters.
+# Reads the output of code.awk, and reports functions with too many lines or parameters.
 
 function parameters(text,   i, c, depth, count, last) {
 	for (i = 1; i <= length(text); i++) {
@@ -29,7 +29,7 @@ function parameters(text,   i, c, depth, count, last) {
 }
 rest == "{" {
 	start = line
-	# Functions that corosync calls back have the parameters that it gives them.
+	# Corosync's API dictates the parameters of its callbacks.
 	if (parameters(head) > 6 && head !~ /\((cpg|quorum)_handle_t handle,/)
 		print file ":" line ": " parameters(head) " parameters, at most 6"
 }

@@ -14,7 +14,7 @@ ca=$state/tls/ca.pem
 json='Content-Type: application/json'
 ip=203.0.113.7
 emulators=()
-keystone= # OpenStack's token, once there is one
+keystone= # the OpenStack token, after a login
 declare -A base=() meta=()
 mkfifo "$scratch/never"
 
@@ -136,7 +136,7 @@ login_openstack() {
 	base[openstack]=${base[openstack]%/identity/v3}
 }
 
-# The value of the first NAME in the body, text or number.
+# value NAME: prints the first string or number with that key in the response body.
 value() {
 	grep -oE "\"$1\": *\"?[^\",}]*" <<<"$body" | head -n 1 | sed 's/^[^:]*: *"\?//'
 }
