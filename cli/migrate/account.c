@@ -49,6 +49,7 @@ static const struct {
 	{"virtual_server*", NO_BALANCER},
 	{"lvs_sync_daemon*", NO_BALANCER},
 	{"lvs_timeouts", NO_BALANCER},
+	{"vrrp_instance", "it is inside another block; a } may be missing"},
 	{"vrrp_script", UNTRACKED},
 	{"vrrp_track_process", UNTRACKED},
 	{"vrrp_sync_group", "it contains no converted vrrp_instance"},

@@ -12,7 +12,12 @@ struct agent_catalog;
 struct buf;
 struct plan;
 
-/* crm needs the catalog for the operations that pcs adds automatically. Returns 0 or -ENOMEM. */
+#define COMMANDS_TIMEOUT "240s" /* generous, because a stop that times out gets the node fenced */
+
+/*
+ * crm needs the catalog for the operations that pcs adds automatically. An agent that is not in the catalog
+ * gets generic ones, with COMMANDS_TIMEOUT. Returns 0 or -ENOMEM.
+ */
 int commands_print(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
 		   struct buf *text);
 

@@ -17,17 +17,45 @@ const xmlNode *commands_metadata(const struct agent_catalog *catalog, const char
 	return NULL;
 }
 
+/* A monitor is always added, because Pacemaker detects no failure without one. */
 static void crm_operation(const xmlNode *metadata, const char *name, const char *role,
 			  struct buf *text)
 {
 	const xmlNode *action = metadata ? agent_metadata_action(metadata, name, role) : NULL;
+	const bool monitor = !strcmp(name, "monitor");
 
-	if (!action || !xml_get(action, "timeout"))
+	if (metadata && !monitor && !xml_get(action, "timeout"))
 		return;
 	buf_addf(text, " op %s", name);
-	if (!strcmp(name, "monitor"))
-		buf_addf(text, " interval=%s", xml_get_or(action, "interval", "10s"));
-	buf_addf(text, " timeout=%s%s", xml_get(action, "timeout"), role ? " role=Promoted" : "");
+	if (monitor)
+		buf_addf(text, " interval=%s",
+			 xml_get_or(action, "interval", role ? "11s" : "10s"));
+	buf_addf(text, " timeout=%s%s", xml_get_or(action, "timeout", COMMANDS_TIMEOUT),
+		 role ? " role=Promoted" : "");
+}
+
+static void crm_operations(const struct plan_resource *resource, const xmlNode *metadata,
+			   struct buf *text)
+{
+	const bool promotable = resource->form == PLAN_PROMOTABLE;
+
+	if (resource->interval) {
+		buf_addf(text, " op start timeout=%s op monitor interval=%s timeout=%s",
+			 resource->timeout, resource->interval, resource->timeout);
+		crm_operation(metadata, "stop", NULL, text);
+		return;
+	}
+	crm_operation(metadata, "start", NULL, text);
+	crm_operation(metadata, "stop", NULL, text);
+	if (promotable) {
+		crm_operation(metadata, "promote", NULL, text);
+		crm_operation(metadata, "demote", NULL, text);
+	}
+	crm_operation(metadata, "monitor", NULL, text);
+	if (promotable)
+		crm_operation(metadata, "monitor", "Promoted", text);
+	if (resource->options && strstr(resource->options, "notify=true"))
+		crm_operation(metadata, "notify", NULL, text);
 }
 
 static void crm_stickiness(const struct plan *plan, const char *id, struct buf *text)
@@ -40,9 +68,6 @@ static void crm_stickiness(const struct plan *plan, const char *id, struct buf *
 static void crm_resource(const struct plan *plan, const struct plan_resource *resource,
 			 const struct agent_catalog *catalog, struct buf *text)
 {
-	static const char *const always[] = {"start", "stop"}, *const promoted[] = {"promote",
-										    "demote"};
-	const xmlNode *metadata = commands_metadata(catalog, resource->agent);
 	const bool promotable = resource->form == PLAN_PROMOTABLE;
 
 	buf_addf(text, "primitive %s ", resource->id);
@@ -50,22 +75,7 @@ static void crm_resource(const struct plan *plan, const struct plan_resource *re
 	if (resource->count)
 		buf_adds(text, " params");
 	argument_values(text, resource);
-	if (resource->interval) {
-		buf_addf(text, " op start timeout=%s op monitor interval=%s timeout=%s",
-			 resource->timeout, resource->interval, resource->timeout);
-		crm_operation(metadata, "stop", NULL, text);
-		metadata = NULL;
-	}
-	for (size_t i = 0; metadata && i < ARRAY_SIZE(always); i++)
-		crm_operation(metadata, always[i], NULL, text);
-	for (size_t i = 0; metadata && promotable && i < ARRAY_SIZE(promoted); i++)
-		crm_operation(metadata, promoted[i], NULL, text);
-	if (metadata)
-		crm_operation(metadata, "monitor", NULL, text);
-	if (metadata && promotable)
-		crm_operation(metadata, "monitor", "Promoted", text);
-	if (metadata && resource->options)
-		crm_operation(metadata, "notify", NULL, text);
+	crm_operations(resource, commands_metadata(catalog, resource->agent), text);
 	crm_stickiness(plan, resource->id, text);
 	buf_adds(text, "\n");
 	if (resource->form == PLAN_PRIMITIVE)

@@ -90,6 +90,32 @@ static bool files_has_blocks(const json_t *lines)
 	return false;
 }
 
+static bool files_is_below(const char *path, const char *sibling)
+{
+	const char *slash = strrchr(sibling, '/');
+
+	return slash && !strncmp(path, sibling, (size_t)(slash + 1 - sibling));
+}
+
+/* An absolute include in another node's file refers to a file of this host, which may differ. */
+static void files_check_includes(struct plan *plan, const struct files_input *input,
+				 const json_t *file)
+{
+	BLOCK_EACH(message, json_object_get(file, "missing"))
+		plan_problem(plan, json_string_value(message));
+	BLOCK_EACH(item, input->node ? json_object_get(file, "files") : NULL) {
+		const char *path = json_string_value(item);
+		const char *below = plan_text(plan, "%s/", path);
+
+		if (*path == '/' && !files_is_below(below, input->name) &&
+		    !files_is_below(below, input->path))
+			plan_remark(
+				plan, NULL,
+				"%s: %s was read from this host, not from node %s; if they differ, copy it and include it by a relative path",
+				input->name, path, input->node);
+	}
+}
+
 static int files_read_balancer(struct plan *plan, const struct files_input *input)
 {
 	AUTO_JSON json_t *file = NULL;
@@ -101,6 +127,7 @@ static int files_read_balancer(struct plan *plan, const struct files_input *inpu
 		return r;
 	if (input->node)
 		path = keepalived ? "/etc/keepalived/keepalived.conf" : "/etc/ha.d/ldirectord.cf";
+	files_check_includes(plan, input, file);
 	balancer_read(plan, file, path);
 	plan_unit(plan, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
@@ -125,7 +152,7 @@ int files_read(struct plan *plan, const struct files_input *input, struct fault 
 			input->name);
 		return plan->error;
 	}
-	if (files_is_balancer(input->text))
+	if (!files_is_ha_cf(input->text) && files_is_balancer(input->text))
 		return files_read_balancer(plan, input);
 	if (files_is_ha_cf(input->text) || files_is_named(input->name, "ha.cf"))
 		ha_cf_read(plan, input->name, input->text);
@@ -157,5 +184,6 @@ void files_finish(struct plan *plan)
 	files_finish_scores(plan);
 	BLOCK_EACH(file, plan->files)
 		account_sweep(plan, json_object_get(file, "blocks"));
+	plan_check_addresses(plan);
 	plan_sort(plan);
 }

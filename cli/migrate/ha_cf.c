@@ -4,6 +4,7 @@
  */
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/num.h"
 #include "cli/migrate/heartbeat.h"
@@ -44,7 +45,26 @@ static void ha_deadtime(const struct ha_line *line)
 
 static void ha_failback(const struct ha_line *line)
 {
-	line->plan->stays = !strcmp(ha_first(line), "off");
+	static const char *const words[] = {"on",   "off",   "yes", "no", "y",	   "n",
+					    "true", "false", "1",   "0",  "legacy"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		if (!strcasecmp(ha_first(line), words[i])) {
+			line->plan->stays = i % 2;
+			return;
+		}
+	plan_remark(line->plan, line->place,
+		    "auto_failback is not carried over: invalid value '%s'", ha_first(line));
+}
+
+static void ha_include(const struct ha_line *line)
+{
+	plan_problem(
+		line->plan,
+		plan_text(
+			line->plan,
+			"%s:%d: include is not followed in ha.cf: replace the line with the contents of %s",
+			line->place->file, line->place->line, ha_first(line)));
 }
 
 static void ha_ping(const struct ha_line *line)
@@ -54,6 +74,8 @@ static void ha_ping(const struct ha_line *line)
 	const size_t first = strcmp(line->words->words[0], "ping_group") ? 1 : 2;
 	AUTO_BUF struct buf hosts = BUF_INIT;
 
+	if (plan_repeats(plan, line->words->words))
+		return;
 	for (size_t i = first; i < line->words->count; i++) {
 		buf_adds(&hosts, hosts.length ? " " : "");
 		buf_adds(&hosts, line->words->words[i]);
@@ -136,9 +158,13 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 	while (text_lines_next(&lines)) {
 		const struct plan_place place = {name, lines.number};
 		const struct ha_key *key = ha_key(lines.words[0]);
+		const struct ha_line line = {plan, &place, &lines};
 
-		if (key && key->take)
-			key->take(&(struct ha_line){plan, &place, &lines});
+		/* It is not in the table, because it does not identify the format. */
+		if (!strcmp(lines.words[0], "include"))
+			ha_include(&line);
+		else if (key && key->take)
+			key->take(&line);
 		else
 			plan_remark(plan, &place, "%s is not carried over: %s", lines.words[0],
 				    key ? key->why : "it has no equivalent in the cluster");

@@ -297,8 +297,9 @@ void haresources_read(struct plan *plan, const char *name, const char *text)
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
 
 	while (text_lines_next(&lines))
-		group_read(plan, &(const struct plan_place){name, lines.number}, lines.words,
-			   lines.count);
+		if (!plan_repeats(plan, lines.words))
+			group_read(plan, &(const struct plan_place){name, lines.number},
+				   lines.words, lines.count);
 	if (buf_error(&lines.line))
 		plan->error = buf_error(&lines.line);
 }

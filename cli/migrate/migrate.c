@@ -84,6 +84,16 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 	return files_read(&m->plan, &input, &m->fault);
 }
 
+static void migrate_load_agent(struct migration *m, const char *agent)
+{
+	agent_catalog_load(&m->catalog, agent, &m->deadline);
+	if (!commands_metadata(&m->catalog, agent))
+		plan_remark(
+			&m->plan, NULL,
+			"cannot read the metadata of %s on this host, so its operations have generic intervals and timeouts (%s); for the advised ones, run this command where the agent is installed",
+			agent, COMMANDS_TIMEOUT);
+}
+
 /* Each --node applies to the next file. */
 static int migrate_files(struct migration *m)
 {
@@ -107,7 +117,7 @@ static int migrate_files(struct migration *m)
 		return plan->error;
 	for (size_t i = 0; crm && i < plan->resource_count; i++)
 		if (plan_find(plan, plan->resources[i].agent, NULL) == plan->resources[i].id)
-			agent_catalog_load(&m->catalog, plan->resources[i].agent, &m->deadline);
+			migrate_load_agent(m, plan->resources[i].agent);
 	return commands_print(plan, &m->catalog, crm, &m->commands);
 }
 

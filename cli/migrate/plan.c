@@ -10,6 +10,7 @@
 
 #include "base/inet.h"
 #include "base/shell.h"
+#include "text/json.h"
 
 int plan_init(struct plan *plan)
 {
@@ -200,15 +201,63 @@ const char *plan_holder_of(const struct plan_resource *resource)
 	return resource->group ? resource->group : resource->id;
 }
 
-static bool plan_has_address(const struct plan_resource *resource, const struct inet *address)
+/* The list is empty for a resource that is not a virtual IP. */
+static struct inet_list plan_addresses(const struct plan_resource *resource)
 {
-	AUTO_INET_LIST struct inet_list list = INET_LIST_INIT;
+	struct inet_list list = INET_LIST_INIT;
 	const char *at;
 	size_t length;
 
-	return !strcmp(resource->agent, "ocf:quorate:vip") && resource->count &&
-	       !inet_list_parse(resource->values[0].value, &list, &at, &length) &&
-	       inet_list_find(&list, address);
+	if (!strcmp(resource->agent, "ocf:quorate:vip") && resource->count)
+		(void)inet_list_parse(resource->values[0].value, &list, &at, &length);
+	return list;
+}
+
+static bool plan_has_address(const struct plan_resource *resource, const struct inet *address)
+{
+	AUTO_INET_LIST struct inet_list list = plan_addresses(resource);
+
+	return inet_list_find(&list, address);
+}
+
+static const char *plan_interface(const struct plan_resource *resource)
+{
+	for (size_t i = 0; i < resource->count; i++)
+		if (!strcmp(resource->values[i].name, "nic"))
+			return resource->values[i].value;
+	return "";
+}
+
+/* A link-local address identifies a host only together with its interface. */
+static void plan_check_address(struct plan *plan, json_t *owners,
+			       const struct plan_resource *resource, const struct inet *address)
+{
+	char text[INET_TEXT_MAX];
+	const char *key = plan_text(plan, "%s %s", inet_host_text(address, text),
+				    inet_is_link_local(address) ? plan_interface(resource) : "");
+	const char *owner = json_string_value(json_object_get(owners, key));
+
+	if (owner && strcmp(owner, resource->id))
+		plan_problem(
+			plan,
+			plan_text(
+				plan,
+				"%s and %s would both manage the address %s; remove one of its definitions",
+				owner, resource->id, text));
+	else if (json_object_set_new(owners, key, json_string(resource->id)))
+		plan->error = -ENOMEM;
+}
+
+void plan_check_addresses(struct plan *plan)
+{
+	AUTO_JSON json_t *owners = json_object();
+
+	for (size_t i = 0; i < plan->resource_count; i++) {
+		AUTO_INET_LIST struct inet_list list = plan_addresses(&plan->resources[i]);
+
+		for (size_t n = 0; n < list.count; n++)
+			plan_check_address(plan, owners, &plan->resources[i], &list.items[n]);
+	}
 }
 
 const char *plan_holder_with(const struct plan *plan, const char *address)
@@ -298,6 +347,19 @@ bool plan_uses(const struct plan *plan, const char *id, const char *node)
 	return node ? json_object_get(nodes, node) : nodes;
 }
 
+bool plan_repeats(struct plan *plan, char *const *words)
+{
+	const char *key = "line"; /* followed by a space, which no id contains */
+
+	for (; *words; words++)
+		key = plan_join(plan, key, *words);
+	if (json_object_get(plan->uses, key))
+		return true;
+	if (json_object_set_new_nocheck(plan->uses, key, json_true()))
+		plan->error = -ENOMEM;
+	return false;
+}
+
 void plan_remark(struct plan *plan, const struct plan_place *place, const char *format, ...)
 {
 	va_list arguments;
@@ -308,13 +370,15 @@ void plan_remark(struct plan *plan, const struct plan_place *place, const char *
 	va_end(arguments);
 	if (place)
 		text = plan_text(plan, "%s:%d: %s", place->file, place->line, text);
-	if (!plan_has(plan->remarks, plan->remark_count, text))
+	if (!plan_has(plan->remarks, plan->remark_count, text) &&
+	    !plan_has(plan->problems, plan->problem_count, text))
 		plan_list(plan, &plan->remarks, &plan->remark_count, text);
 }
 
 void plan_problem(struct plan *plan, const char *message)
 {
-	plan_list(plan, &plan->problems, &plan->problem_count, message);
+	if (!plan_has(plan->problems, plan->problem_count, message))
+		plan_list(plan, &plan->problems, &plan->problem_count, message);
 }
 
 static int plan_compare(const void *a, const void *b)

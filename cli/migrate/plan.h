@@ -77,7 +77,7 @@ struct plan {
 	xmlDict *texts;
 	json_t *files; /* keepalived's files (balancer/file_blocks.h), each with its "node" */
 	json_t *marks; /* of account.h */
-	json_t *uses;  /* of plan_use() */
+	json_t *uses;  /* of plan_use() and plan_repeats() */
 	struct plan_resource *resources;
 	struct plan_holder *holders;
 	struct plan_link *links;
@@ -138,8 +138,12 @@ void plan_node(struct plan *plan, const char *node);
 void plan_use(struct plan *plan, const char *id, const char *node);
 bool plan_uses(const struct plan *plan, const char *id, const char *node);
 
-/* The place is NULL if the message already contains it. */
+/* Returns whether an earlier call had the same words, as with the identical files of two nodes. */
+bool plan_repeats(struct plan *plan, char *const *words);
+
+/* Duplicate messages are ignored. The place is NULL if the message already contains it. */
 void plan_remark(struct plan *plan, const struct plan_place *place, const char *format, ...)
 	PRINTF_LIKE(3, 4);
 void plan_problem(struct plan *plan, const char *message);
-void plan_sort(struct plan *plan); /* sorts the messages by file and line */
+void plan_check_addresses(struct plan *plan); /* adds a problem if two resources share one */
+void plan_sort(struct plan *plan);	      /* sorts the messages by file and line */

@@ -306,8 +306,30 @@ static void vrrp_convert_unit(struct plan *plan, const json_t *file, const json_
 	vrrp_notify_convert(unit);
 }
 
+/* keepalived uses the first definition of a name. A file that is included twice repeats them all. */
+static void vrrp_report_redefined(struct plan *plan, const json_t *lines)
+{
+	AUTO_JSON json_t *names = json_object();
+
+	BLOCK_EACH(line, lines) {
+		const char *name = block_word(line, 1);
+
+		if (!block_is(line, "vrrp_instance"))
+			continue;
+		if (json_object_get(names, name))
+			account_report(
+				plan, line,
+				"a second definition of vrrp_instance %s is not carried over: keepalived ignores it",
+				name);
+		else if (json_object_set_new(names, name, json_true()))
+			plan->error = -ENOMEM;
+	}
+}
+
 void vrrp_convert(struct plan *plan)
 {
+	BLOCK_EACH(file, plan->files)
+		vrrp_report_redefined(plan, json_object_get(file, "blocks"));
 	BLOCK_EACH(file, plan->files)
 		BLOCK_EACH(line, json_object_get(file, "blocks"))
 			if (vrrp_is_free(plan, line))

@@ -106,11 +106,14 @@ int file_blocks_parse(const char *name, const char *text, const char *host, json
 
 	reading.file = memory_text(&memory, name, strlen(name));
 	if (!reading.file || ka_lines_read(&reading, text, &lines) == -ENOMEM ||
-	    source_parse(name, text, &intent, &fault) == -ENOMEM)
+	    source_parse_on(host, name, text, &intent, &fault) == -ENOMEM)
 		return -ENOMEM;
-	*ret_file = json_pack("{s:o, s:o, s:o, s:o, s:o}", "blocks", blocks_tree(&reading, &lines),
-			      "syntax", blocks_messages(memory.remarks, memory.remark_count),
-			      "services", blocks_services(&intent), "remarks",
+	*ret_file = json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "blocks",
+			      blocks_tree(&reading, &lines), "files",
+			      blocks_messages(lines.files, lines.file_count), "missing",
+			      blocks_messages(lines.missing, lines.missing_count), "syntax",
+			      blocks_messages(memory.remarks, memory.remark_count), "services",
+			      blocks_services(&intent), "remarks",
 			      blocks_messages(intent.remarks, intent.remark_count), "problems",
 			      blocks_messages(intent.problems, intent.problem_count));
 	return *ret_file ? 0 : -ENOMEM;

@@ -6,7 +6,9 @@
  *	           {"file", "line", "words", "arguments", "block"}. arguments are the words under the
  *	           quoting rules for scripts; block holds the lines between the line's braces.
  *	services   the virtual services: {"file", "line", "address"}; address is null for a firewall mark
+ *	files      the files that were read, starting with this one, and the directories of wildcard includes
  *	syntax     "FILE:LINE: ..." messages from resolving the lines
+ *	missing    those of them that name an included file which could not be found
  *	remarks    the same for settings that do not affect the services
  *	problems   the same for settings that ocf:quorate:ipvs rejects
  */
@@ -15,7 +17,7 @@
 #include <jansson.h>
 
 /*
- * name is used in messages and for relative includes. host is the name that conditional lines in blocks
+ * name is used in messages and for relative includes. host is the name that conditional lines
  * are compared with; NULL means this host. Returns 0 with a new reference, or -ENOMEM.
  */
 int file_blocks_parse(const char *name, const char *text, const char *host, json_t **ret_file);

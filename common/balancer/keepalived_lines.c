@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/buf.h"
 #include "base/file.h"
@@ -24,7 +25,8 @@ struct ka_input {
 	struct ka_lines *lines;
 	struct ka_definitions definitions;
 	int depth, nested;
-	size_t taken; /* bytes counted towards KA_TEXT_MAX */
+	struct stat open[KA_DEPTH_MAX + 1]; /* the file that is being read at each depth */
+	size_t taken;			    /* bytes counted towards KA_TEXT_MAX */
 };
 
 static int lines_directory(struct ka_input *in);
@@ -59,16 +61,35 @@ static int lines_remember(struct ka_input *in, const char *path)
 	return 0;
 }
 
-/* Returns whether the file can be included. Warns about files that keepalived skips silently. */
-static bool lines_is_read(const struct ka_input *in, const char *path)
+/* keepalived continues without such a file, so this is only a warning. Returns 0 or -ENOMEM. */
+static int lines_missing(struct ka_input *in, const char *path, const char *reason)
 {
-	struct stat st;
+	struct intent *intent = in->at->intent;
+	struct ka_lines *lines = in->lines;
+	const size_t remark = intent->remark_count;
 
-	if (stat(path, &st))
-		reading_remark(in->at, "%.200s is not included: %s", path, strerror(errno));
-	else if (!S_ISREG(st.st_mode))
+	reading_remark(in->at, "cannot include '%.160s': %s", path, reason);
+	if (intent->remark_count == remark ||
+	    memory_grow(intent, &lines->missing, lines->missing_count, sizeof(char *)))
+		return -ENOMEM;
+	lines->missing[lines->missing_count++] = intent->remarks[remark];
+	return 0;
+}
+
+static bool lines_is_open(const struct ka_input *in, const struct stat *st)
+{
+	for (int i = 0; i < in->depth; i++)
+		if (in->open[i].st_dev == st->st_dev && in->open[i].st_ino == st->st_ino)
+			return true;
+	return false;
+}
+
+/* Returns whether the file can be included. Warns about files that keepalived skips silently. */
+static bool lines_is_read(const struct ka_input *in, const char *path, const struct stat *st)
+{
+	if (!S_ISREG(st->st_mode))
 		reading_remark(in->at, "%.200s is not included: it is not a regular file", path);
-	else if (st.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH))
+	else if (st->st_mode & (S_IXUSR | S_IXGRP | S_IXOTH))
 		reading_remark(
 			in->at,
 			"%.200s is not included, because keepalived skips executable files: run chmod a-x to include it",
@@ -82,11 +103,17 @@ static int lines_file(struct ka_input *in, const char *path)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct reading before = *in->at;
+	struct stat *st = &in->open[in->depth];
 	char reason[FILE_REASON_MAX];
 	int r;
 
-	if (!lines_is_read(in, path))
+	if (stat(path, st))
+		return lines_missing(in, path, strerror(errno));
+	if (!lines_is_read(in, path, st))
 		return 0;
+	if (lines_is_open(in, st))
+		return reading_fault(in->at, "cannot include '%.160s': the file includes itself",
+				     path);
 	r = file_read_text(path, LINES_FILE_MAX, &text);
 	if (r)
 		return reading_fault(in->at, "%s: %s", path,
@@ -118,6 +145,15 @@ static int lines_remember_directory(struct ka_input *in, const char *path)
 	return stat(directory, &st) ? 0 : lines_remember(in, directory);
 }
 
+/* Returns whether the path is a wildcard pattern for the files of a readable directory. */
+static bool lines_may_be_empty(const struct ka_input *in, const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+	const char *directory = slash ? lines_copy(in, path, (size_t)(name - path)) : ".";
+
+	return strpbrk(name, "*?[") && directory && !access(directory, R_OK | X_OK);
+}
+
 /* Includes the matching files. If strict is set, no match is an error, as in keepalived. */
 static int lines_include(struct ka_input *in, const char *pattern, bool strict)
 {
@@ -141,14 +177,18 @@ static int lines_include(struct ka_input *in, const char *pattern, bool strict)
 		return r;
 	if (glob(path, GLOB_BRACE, NULL, &found)) {
 		if (strict)
-			return reading_fault(in->at, "cannot include '%.80s': no such file", path);
-		reading_remark(in->at, "cannot include '%.80s': no such file%s", path,
-			       pattern[0] == '"' ? " (write the name without quotes)" : "");
+			return reading_fault(in->at, "cannot include '%.160s': no such file", path);
+		if (pattern[0] == '"')
+			return lines_missing(in, path,
+					     "no such file (write the name without quotes)");
+		if (!lines_may_be_empty(in, path))
+			return lines_missing(in, path, "no such file");
+		reading_remark(in->at, "cannot include '%.160s': no file matches", path);
 		return 0;
 	}
 	in->depth++;
 	for (size_t i = 0; !r && i < found.gl_pathc; i++)
-		r = lines_file(in, found.gl_pathv[i]);
+		r = reading_go_on(in->at, lines_file(in, found.gl_pathv[i]));
 	in->depth--;
 	globfree(&found);
 	return r;
@@ -444,6 +484,9 @@ int ka_lines_read(struct reading *reading, const char *text, struct ka_lines *re
 	int r;
 
 	*ret_lines = (struct ka_lines){.count = 0};
+	/* The text may not come from a file, and then no include can refer to it. */
+	if (stat(reading->file, &in.open[0]))
+		in.open[0] = (struct stat){.st_ino = 0};
 	r = ka_define_init(reading, &in.definitions);
 	if (!r)
 		r = lines_remember(&in, reading->file);

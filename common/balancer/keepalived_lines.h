@@ -32,6 +32,9 @@ struct ka_lines {
 	size_t count;
 	const char **files; /* files read, NULL-terminated */
 	size_t file_count;
+	const char *
+		*missing; /* those remarks that name an included file which could not be found */
+	size_t missing_count;
 };
 
 /* Parses text, the contents of reading->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */

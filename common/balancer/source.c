@@ -65,9 +65,10 @@ static void source_count_problems(const struct intent *intent, struct fault *fau
 				intent->problem_count - 1);
 }
 
-int source_parse(const char *name, const char *text, struct intent *ret_intent, struct fault *fault)
+int source_parse_on(const char *host, const char *name, const char *text, struct intent *ret_intent,
+		    struct fault *fault)
 {
-	struct reading reading = {.intent = ret_intent, .fault = fault};
+	struct reading reading = {.intent = ret_intent, .fault = fault, .host = host};
 	int r;
 
 	*ret_intent = INTENT_INIT;
@@ -84,6 +85,11 @@ int source_parse(const char *name, const char *text, struct intent *ret_intent, 
 			      name);
 	source_count_problems(ret_intent, fault);
 	return r;
+}
+
+int source_parse(const char *name, const char *text, struct intent *ret_intent, struct fault *fault)
+{
+	return source_parse_on(NULL, name, text, ret_intent, fault);
 }
 
 /* Reads standard input up to EOF; on a pipe, a short read does not mean the end. */

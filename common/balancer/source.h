@@ -18,3 +18,7 @@ int source_read_file(const char *path, struct intent *ret_intent, struct fault *
 /* Like source_read_file(), for a text. The name is used in messages and to resolve relative includes. */
 int source_parse(const char *name, const char *text, struct intent *ret_intent,
 		 struct fault *fault);
+
+/* Like source_parse(), as read on another host, whose name selects keepalived's conditional lines. */
+int source_parse_on(const char *host, const char *name, const char *text, struct intent *ret_intent,
+		    struct fault *fault);

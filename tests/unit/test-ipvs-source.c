@@ -245,7 +245,7 @@ static void test_include_itself(void **state)
 	(void)snprintf(text, sizeof(text), "include %s\ninclude %s\nx {\n}\n", path, path);
 	assert_int_equal(file_replace(path, text, strlen(text)), 0);
 	assert_int_equal(source_parse(path, text, &intent, &fault), -EINVAL);
-	assert_non_null(strstr(fault.reason, "nested more than 8 levels deep"));
+	assert_non_null(strstr(fault.reason, "the file includes itself"));
 }
 
 /* Files as editors save them: with a byte-order mark, in UTF-16, with the line ends of any system. */
