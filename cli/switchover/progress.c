@@ -18,16 +18,17 @@
 struct progress {
 	const struct move *move;
 	const struct constraint *constraint;
+	struct report *report;
 	sigset_t interrupts;
 	struct deadline deadline;
 	long long started; /* deadline_now() */
-	double duration;   /* seconds until the resource served on the destination */
 	struct placement seen;
 };
 
-static double progress_elapsed(const struct progress *progress)
+/* Returns milliseconds. */
+static long long progress_elapsed(const struct progress *progress)
 {
-	return (double)(deadline_now() - progress->started) / 1e9;
+	return (deadline_now() - progress->started) / 1000000;
 }
 
 /* Pacemaker 2.1 can report a resource as stopped while it is being demoted or stopped. */
@@ -59,8 +60,8 @@ static const char *progress_role(const struct placement *placement, const char *
 	return progress_inactive_role(&placement->cib, id, node);
 }
 
-static void progress_print_changes(const struct progress *progress, const struct placement *before,
-				   const struct placement *now)
+static void progress_report_changes(const struct progress *progress, const struct placement *before,
+				    const struct placement *now)
 {
 	for (size_t i = 0; i < now->state.count; i++)
 		XML_EACH(element, state_section(&now->state, "nodes"), "node") {
@@ -69,10 +70,9 @@ static void progress_print_changes(const struct progress *progress, const struct
 			const char *role = progress_role(now, id, node);
 
 			if (strcmp(role, progress_role(before, id, node)) != 0)
-				(void)printf("%7.1f s  %s on %s: %s\n", progress_elapsed(progress),
-					     id, node, role);
+				report_step(progress->report, progress_elapsed(progress), id, node,
+					    role);
 		}
-	(void)fflush(stdout);
 }
 
 /* Pauses, then updates progress->seen. Returns -EINTR after a signal, and -ETIMEDOUT with the given reason. */
@@ -95,8 +95,8 @@ static int progress_poll(struct progress *progress, const char *late, struct fau
 	r = placement_read(fault, &now);
 	if (r)
 		return r;
-	progress_print_changes(progress, previous.state.root ? &previous : progress->move->start,
-			       &now);
+	progress_report_changes(progress, previous.state.root ? &previous : progress->move->start,
+				&now);
 	progress->seen = now;
 	now = previous;
 	return 0;
@@ -147,7 +147,7 @@ static int progress_await_arrival(struct progress *progress, struct fault *fault
 		int r = progress_poll(progress, "the move is not complete", fault);
 
 		if (r || move_has_arrived(progress->move, &progress->seen.state)) {
-			progress->duration = progress_elapsed(progress);
+			progress->report->duration = progress_elapsed(progress);
 			return r;
 		}
 		if (!deadline_passed(&prediction))
@@ -231,12 +231,14 @@ static void progress_release(struct progress *progress)
 	placement_release(&progress->seen);
 }
 
-int progress_run(const struct move *move, struct constraint *constraint, struct fault *fault)
+int progress_run(const struct move *move, struct constraint *constraint, struct report *report,
+		 struct fault *fault)
 {
 	CLEANUP(progress_release)
 	struct progress progress = {
 		.move = move,
 		.constraint = constraint,
+		.report = report,
 		.deadline = deadline_in(move->timeout),
 		.started = deadline_now(),
 		.seen = PLACEMENT_INIT,
@@ -249,11 +251,5 @@ int progress_run(const struct move *move, struct constraint *constraint, struct 
 		return r;
 	progress.deadline = deadline_in(PROGRESS_VERIFY_MS);
 	r = progress_poll(&progress, "cannot verify the result", fault);
-	if (!r)
-		r = progress_await_stable(&progress, fault);
-	if (!r)
-		(void)printf("%s is %s on %s. The switchover took %.1f s.\n", move->resource,
-			     move->promotable ? "promoted" : "running", move->to,
-			     progress.duration);
-	return r;
+	return r ? r : progress_await_stable(&progress, fault);
 }

@@ -3,7 +3,6 @@
 #include "cli/switchover/switchover.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/fault.h"
@@ -31,8 +30,9 @@ static int switchover_duration(const struct command_line *line, const char *opti
 	return 0;
 }
 
-/* Sets move->to to the first suitable node, and prints why others are skipped. */
-static int switchover_choose(struct move *move, struct constraint *constraint, struct fault *fault,
+/* Sets move->to to the first suitable node, and reports why others are skipped. */
+static int switchover_choose(struct move *move, struct constraint *constraint,
+			     struct report *report, struct fault *fault,
 			     struct placement *ret_predicted)
 {
 	AUTO_FREE const char **nodes = NULL;
@@ -45,32 +45,15 @@ static int switchover_choose(struct move *move, struct constraint *constraint, s
 		r = candidate_check(move, constraint, fault, ret_predicted);
 		if (r != -EPERM)
 			return r;
-		(void)printf("Skipping %s: %s\n", *node, fault->reason);
+		report_skipped(report, *node, fault->reason);
 		placement_release(ret_predicted);
 	}
 	move->to = NULL;
 	return fault_set(fault, FAULT_GENERIC, -EPERM, "no other node is suitable");
 }
 
-static void switchover_print_plan(const struct move *move, const struct cluster_state *predicted)
-{
-	const struct cluster_state *start = &move->start->state;
-
-	(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from, move->to);
-	for (size_t i = 0; i < start->count; i++) {
-		const char *id = start->resources[i].id;
-		const char *from = placement_node(start, id), *to = placement_node(predicted, id);
-
-		if (from && to && placement_count(start, id) == 1 && strcmp(from, to) != 0)
-			(void)printf("  %s %s: %s -> %s\n",
-				     start->resources[i].promotable ? "promote" : "move", id, from,
-				     to);
-	}
-	(void)fflush(stdout);
-}
-
 static int switchover_perform(const struct command_line *line, struct move *move,
-			      struct fault *fault)
+			      struct report *report, struct fault *fault)
 {
 	AUTO_PLACEMENT struct placement predicted = PLACEMENT_INIT;
 	AUTO_CONSTRAINT struct constraint constraint = CONSTRAINT_INIT;
@@ -83,19 +66,36 @@ static int switchover_perform(const struct command_line *line, struct move *move
 		return r;
 	move->to = command_value(line, "to");
 	if (move->to && move_has_arrived(move, &move->start->state)) {
-		(void)printf("%s is already %s on %s.\n", move->resource,
-			     move->promotable ? "promoted" : "running", move->to);
+		report->result = REPORT_UNCHANGED;
 		return 0;
 	}
 	r = move->to ? candidate_check(move, &constraint, fault, &predicted) :
-		       switchover_choose(move, &constraint, fault, &predicted);
+		       switchover_choose(move, &constraint, report, fault, &predicted);
 	if (r)
 		return r;
-	switchover_print_plan(move, &predicted.state);
-	if (!command_flag(line, "dry-run"))
-		return progress_run(move, &constraint, fault);
-	(void)puts("Dry run: nothing was changed.");
-	return 0;
+	report_plan(report, &predicted.state);
+	if (command_flag(line, "dry-run")) {
+		report->result = REPORT_DRY_RUN;
+		return 0;
+	}
+	r = progress_run(move, &constraint, report, fault);
+	report->result = r ? REPORT_FAILED : REPORT_MOVED;
+	return r;
+}
+
+/* The exit status tells where the resource is, even if the output cannot be written. */
+static int switchover_finish(const struct command_line *line, const struct report *report,
+			     const char *error)
+{
+	const char *to = report->move->to;
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	report_finish(report, error, &text);
+	(void)command_print(line, &text);
+	if (!error)
+		return OUTCOME_OK;
+	return command_fail(line, "cannot switch over %s%s%s: %s", line->operands[0],
+			    to ? " to " : "", to ? to : "", error);
 }
 
 static int switchover_run(const struct command_line *line)
@@ -104,25 +104,25 @@ static int switchover_run(const struct command_line *line)
 	struct move move = {.start = &start,
 			    .timeout = SWITCHOVER_TIMEOUT_MS,
 			    .max_lag = SWITCHOVER_MAX_LAG_MS};
+	AUTO_REPORT struct report report = {.move = NULL};
 	struct fault fault = FAULT_INIT;
 	int r;
 
 	if (switchover_duration(line, "timeout", 1, &move.timeout) ||
 	    switchover_duration(line, "max-lag", 0, &move.max_lag))
 		return OUTCOME_USAGE;
-	r = placement_read(&fault, &start);
+	r = report_init(&report, &move, command_flag(line, "json"));
+	if (!r)
+		r = placement_read(&fault, &start);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",
 				   fault.kind ? fault.reason : strerror(-r));
 		return OUTCOME_UNREADABLE;
 	}
-	r = switchover_perform(line, &move, &fault);
-	(void)fflush(stdout);
+	r = switchover_perform(line, &move, &report, &fault);
 	if (!r)
-		return OUTCOME_OK;
-	return command_fail(line, "cannot switch over %s%s%s: %s", line->operands[0],
-			    move.to ? " to " : "", move.to ? move.to : "",
-			    fault.kind ? fault.reason : strerror(-r));
+		return switchover_finish(line, &report, NULL);
+	return switchover_finish(line, &report, fault.kind ? fault.reason : strerror(-r));
 }
 
 const struct command switchover_command = {
@@ -134,6 +134,7 @@ const struct command switchover_command = {
 	.details =
 		"The destination is checked first. No constraint is left, even after an interruption.",
 	.options = COMMAND_OPTIONS(
+		COMMAND_JSON,
 		{"to", "NODE", "the destination (default: the best suitable node)",
 		 completion_nodes, 0},
 		{"dry-run", NULL, "check and print the plan, but change nothing", NULL, 0},

@@ -10,9 +10,11 @@
 #include "base/fault.h"
 #include "cli/cluster/program.h"
 #include "cli/outcome.h"
+#include "cli/timeline/document.h"
 #include "cli/timeline/failovers.h"
 #include "cli/timeline/logs.h"
 #include "cli/timeline/picture.h"
+#include "text/json.h"
 
 #define TIMELINE_LOG "/var/log/pacemaker/pacemaker.log"
 #define TIMELINE_MOST 5 /* failovers */
@@ -67,12 +69,16 @@ static void timeline_print_failover(const struct failover *failover, struct buf 
 }
 
 static void timeline_print(const struct events *events, const struct failovers *failovers,
-			   struct buf *text)
+			   bool json, struct buf *text)
 {
 	const size_t first = failovers->count > TIMELINE_MOST ? failovers->count - TIMELINE_MOST :
 								0;
 	char from[TIMESTAMP_TEXT_MAX], to[TIMESTAMP_TEXT_MAX];
 
+	if (json) {
+		json_print_new(document_build(events, failovers, first), JSON_INDENT(2), text);
+		return;
+	}
 	for (size_t i = first; i < failovers->count; i++)
 		timeline_print_failover(&failovers->items[i], text);
 	if (!failovers->count)
@@ -119,7 +125,7 @@ static int timeline_run(const struct command_line *line)
 		(void)command_fail(line, "%s", fault.reason);
 		return OUTCOME_UNREADABLE;
 	}
-	timeline_print(&events, &failovers, &text);
+	timeline_print(&events, &failovers, command_flag(line, "json"), &text);
 	return command_print(line, &text) ? OUTCOME_UNREADABLE : OUTCOME_OK;
 }
 
@@ -131,9 +137,9 @@ const struct command timeline_command = {
 	.details =
 		"A LOG is a Pacemaker or system log, optionally compressed with gzip; - is standard input.\n"
 		"The default is " TIMELINE_LOG " with its rotated copies, or else the journal.\n",
-	.options = COMMAND_OPTIONS({"journal", NULL, "read the systemd journal", NULL, 0},
-				   {"svg", "FILE", "also draw the timeline into this file",
-				    command_files, 0}),
+	.options = COMMAND_OPTIONS(
+		COMMAND_JSON, {"journal", NULL, "read the systemd journal", NULL, 0},
+		{"svg", "FILE", "also draw the timeline into this file", command_files, 0}),
 	.complete = command_files,
 	.run = timeline_run,
 };
