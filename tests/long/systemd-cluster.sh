@@ -80,8 +80,9 @@ systemd_cluster_up()
 	trap recipe_end EXIT
 	trap 'exit 1' INT TERM
 	if [[ -z ${LAB_PACKAGES:-} ]]; then
-		need "make deb" env DEB_BUILD_OPTIONS=nocheck make -C "$TOP" deb "B=$work"
-		export LAB_PACKAGES=$work/deb
+		need "make deb" "$TOP/tests/lab/packages"
+		LAB_PACKAGES=$("$TOP/tests/lab/packages")
+		export LAB_PACKAGES
 	fi
 	need "$machines servers boot with systemd" lab --systemd up "$machines"
 	need "their power can be controlled" lab cloud serve "${fencing_api:-redfish}"
