@@ -57,6 +57,8 @@ def markdown(path, lines):
             if not block:
                 block, reason = Block(f"{path}:{number}", scene, reason), ""
             block.lines.append(line[4:])
+        elif block and block.reason and not line and "".join(lines[number:number + 1]).startswith("    "):
+            block.lines.append("")  # an exemption covers sample output that contains empty lines
         elif block and not line:
             yield block
             block = None
