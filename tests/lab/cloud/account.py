@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-An account at a provider: servers that have power, addresses that have owners, and actions, which
-take their time. What a provider calls all this and how it spells it is the provider's module's.
+"""An account at a provider: servers with a power state, addresses with an owner, and asynchronous actions. Each
+provider's module defines the names and the wire format.
 
-A change is done when its hook has returned: a server that reads "off" is off, an address that has
-an owner is routed to it. The hook is told
+A change is complete when its hook has returned, so a server that is reported as off really is off, and an
+assigned address is routed to its owner. The hook is called with
 
     off SERVER, on SERVER, assign ADDRESS SERVER, unassign ADDRESS
 
-with the server's name and the provider's in CLOUD_PROVIDER. A hook that fails makes the action
-fail.
+where SERVER is the server's name; CLOUD_PROVIDER contains the provider's. If the hook fails, the action fails.
 """
 
 import os
@@ -41,14 +39,14 @@ class Server:
 class Address:
     def __init__(self, ip, number, ident):
         self.ip = ip
-        self.internal = ip.startswith("10.")  # of the servers' own net, or of a route
+        self.internal = ip.startswith("10.")  # a private address, or the destination of a route
         self.number = number
         self.id = ident
         self.owner = self.former = None  # servers
         self.busy = None
         self.revision = 1
         self.association = None
-        self.broken = False  # the routing did not follow
+        self.broken = False  # the routing was not updated
         self.by_hand = True  # its owner was not set by a request
         self.filler = False
 
@@ -59,8 +57,8 @@ class Action:
         self.verb = verb
         self.thing = thing
         self.target = target
-        self.outcome = outcome  # None: as asked; failed, ignored, or a server instead of target
-        self.written = written  # the owner has changed already, only the hook is to come
+        self.outcome = outcome  # None: as requested; else failed, ignored, or another target server
+        self.written = written  # the owner has already changed; only the hook remains
         self.state = "running"  # then done or failed
         self.looks = 0
         self.started = time.time()
@@ -83,7 +81,7 @@ class Account:
         self.actions = {}
         self.next_action = 36800000
 
-    # Things by what names them.
+    # Lookups by name or ID.
 
     def server(self, ident):
         for server in self.servers.values():
@@ -119,7 +117,7 @@ class Account:
 
     def begin(self, verb, thing, target=None, outcome=None, at_once=False, written=False,
               hold=None):
-        """Starts a change; Refusal("locked") when another is under way."""
+        """Starts a change. Raises Refusal("locked") if another one is in progress."""
         with self.lock:
             if thing.busy and not written:
                 raise Refusal("locked")
@@ -212,7 +210,7 @@ class Account:
         return status == 0
 
     def look(self, action):
-        """The state of an action as one more reading shows it: at least so many polls run."""
+        """Counts a poll and returns the state that it sees. An action appears to run for a minimum number of polls."""
         with self.lock:
             action.looks += 1
             late = action.ended and time.time() - action.ended > 20 * self.delay

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Requests as the emulator received them, and what it answers."""
+"""The emulator's request and response types."""
 
 import json
 import re
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-# RFC 3986: what may stand in a request's path and query; the rest must be percent-encoded.
+# RFC 3986: matches the characters that must be percent-encoded in a path or query.
 ILLEGAL = re.compile(r"[^A-Za-z0-9\-._~:/?\[\]@!$&'()*+,;=%]|%(?![0-9A-Fa-f]{2})")
 
 
 class Refusal(Exception):
-    """The provider says no: a reason of its table of errors, with its words or with these."""
+    """An error response: a key of the provider's error table, optionally with a different message."""
 
     def __init__(self, reason, detail=None):
         super().__init__(detail or reason)
@@ -19,7 +19,7 @@ class Refusal(Exception):
 
 
 class Request:
-    """One request. Names of headers are in lower case; kind is what it is about (faults.py)."""
+    """One request. Header names are in lower case; kind is the request's category (see faults.py)."""
 
     def __init__(self, method, target, headers, body, peer=""):
         parts = urlsplit(target)
@@ -32,18 +32,18 @@ class Request:
         self.body = body
         self.peer = peer
         self.scheme = "https"
-        self.only = None  # a BMC's listener knows but one server
+        self.only = None  # the only server that a BMC's listener knows
         self.kind = "other"
         self.route = None
         self.params = {}
-        self.stale_owner = None  # the fault, which holds for all addresses of one answer
+        self.stale_owner = None  # the active fault; it applies to all addresses in one response
 
     @property
     def origin(self):
         return f"{self.scheme}://{self.headers.get('host', 'localhost')}"
 
     def below(self, prefix):
-        """The same request as the provider behind a prefix sees it."""
+        """Removes a provider's prefix from the path, and returns the request."""
         self.path = self.path[len(prefix):] or "/"
         return self
 
@@ -84,7 +84,7 @@ def html_answer(status, text):
 
 
 def tree_answer(tree, path, end="\n"):
-    """A metadata tree as a file system: an index with / for branches, a value as plain text."""
+    """Serves metadata like a file system: a branch as an index with / after subdirectories, a value as text."""
     node = tree
     for name in [part for part in path.split("/") if part]:
         if isinstance(node, list) and name.isdigit() and int(name) < len(node):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""An authority and two certificates of it, made by openssl: of the right names and of a wrong."""
+"""Uses openssl to create a CA and two certificates: one with the correct names, and one with a wrong name."""
 
 import os
 import subprocess
@@ -40,7 +40,7 @@ def make(directory, name, names):
 
 
 def prepare(directory, more_names=()):
-    """Makes what is missing; returns the names of the two certificates."""
+    """Creates any missing files, and returns the paths of the two certificates."""
     os.makedirs(directory, mode=0o700, exist_ok=True)
     if not os.path.exists(file_of(directory, "wrong")):
         make_authority(directory)

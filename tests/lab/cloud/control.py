@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""The socket DIR/control: a line of JSON asks, a line of JSON answers."""
+"""The control socket DIR/control. Each request and each response is one line of JSON."""
 
 import json
 import os
@@ -8,7 +8,7 @@ import threading
 
 
 def path_of(directory):
-    """Through /proc, since a socket's name has no more than 107 bytes."""
+    """Returns a descriptor and a path through /proc, because a socket path is limited to 107 bytes."""
     handle = os.open(directory, os.O_PATH | os.O_DIRECTORY | os.O_CLOEXEC)
     return handle, f"/proc/self/fd/{handle}/control"
 

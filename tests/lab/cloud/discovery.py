@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Requests against a discovery document of Google's (developers.google.com/discovery/v1/reference):
-the method that the path and the verb select, its parameters, and the body by its schema.
+"""Validates requests against a Google discovery document (developers.google.com/discovery/v1/reference): the method
+that the path and verb select, its parameters, and the schema of the body.
 """
 
 import json
@@ -44,7 +43,7 @@ class Discovery(Published):
                 yield f"{name} has not the form of the document: {value}"
 
     def judge(self, schema, value, name):
-        """What is wrong with a value, by its schema."""
+        """Yields the value's violations of the schema."""
         while "$ref" in schema:
             schema = self.document["schemas"][schema["$ref"]]
         if not is_of_type(value, schema.get("type")):
@@ -64,7 +63,7 @@ class Discovery(Published):
 
 
 def methods_of(resource):
-    """Those of a resource and of the resources below it."""
+    """Yields the methods of a resource and of its nested resources."""
     yield from resource.get("methods", {}).values()
     for inner in resource.get("resources", {}).values():
         yield from methods_of(inner)

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Requests to EC2 against the service model that botocore carries: names of parameters, what must be
-there, and the form of numbers and truth values.
+"""Validates EC2 requests against botocore's service model: parameter names, required parameters, and the syntax of
+numbers and booleans.
 """
 
 import re
 
-# What the model of an older botocore does not have yet.
+# Parameters that the model of an older botocore lacks.
 NEWER = {"StopInstances": {"SkipOsShutdown"}}
 FORMS = {"boolean": "true|false", "integer": r"-?\d+"}
 
@@ -32,7 +31,7 @@ class Model:
         return member.get("queryName") or (place and place[0].upper() + place[1:]) or key
 
     def judge(self, name, values, where):
-        """What is wrong with values, which are the form's fields below this shape."""
+        """Yields the violations of a shape by values, the form fields that belong to it."""
         shape = self.shapes[name]
         if shape["type"] == "structure":
             yield from self.judge_members(shape, values, where)
@@ -62,7 +61,7 @@ class Model:
 
     @staticmethod
     def grouped(values):
-        """Fields by their first name: {"Filter.1.Name": x} is {"Filter": {"1.Name": x}}."""
+        """Groups fields by their first component: {"Filter.1.Name": x} becomes {"Filter": {"1.Name": x}}."""
         groups = {}
         for field, value in values.items():
             first, _, rest = field.partition(".")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""The emulator: accounts at providers, what listens, what is written down, who may change it."""
+"""The emulator: provider accounts, listeners, log and state files, and the control socket."""
 
 import importlib
 import json
@@ -20,7 +20,7 @@ from web import Listener
 
 PROVIDERS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "providers")
 NAMES = sorted(name[:-3] for name in os.listdir(PROVIDERS) if name.endswith(".py") and name[0] != "_")
-# Things that a careless comparison takes for n1, n2 or 203.0.113.7.
+# Decoys that a substring comparison would mistake for n1, n2 or 203.0.113.7.
 FILLER_SERVERS = ("n10", "xn1", "n1-old", "n20")
 FILLER_ADDRESSES = ("203.0.113.70", "203.0.113.71", "203.0.113.77")
 
@@ -42,7 +42,7 @@ def specification(text):
 
 
 class Records:
-    """The files of DIR. None of them ever has a header or a body in it, so none has a secret."""
+    """The files in DIR. They never contain request headers or bodies, and therefore no secrets."""
 
     def __init__(self, directory):
         self.directory = directory
@@ -155,7 +155,7 @@ class Emulator:
             address.owner = address.former = provider.account.servers[given["owner"]]
         provider.account.addresses[ip] = address
 
-    # What listens.
+    # Listeners.
 
     def run(self):
         contexts = self.contexts()
@@ -277,7 +277,7 @@ class Emulator:
                     return self.answer_metadata(provider, server, request)
         return text_answer(404, "who are you?"), None
 
-    # What is written down.
+    # State and log files.
 
     def violation(self, provider, text):
         self.records.line("violations", f"{provider} {text}")
@@ -364,4 +364,4 @@ class Emulator:
             except OSError:
                 pass
         sys.stdout.flush()
-        os._exit(0)  # threads that hang on purpose are not waited for
+        os._exit(0)  # does not wait for threads that hang on purpose

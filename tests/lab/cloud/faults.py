@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-What can go wrong, switched on and off while the emulator runs.
+"""Injected faults, which can be enabled and cleared while the emulator runs.
 
-A fault has a place where it acts: "tls" (before there is a request), "refuse" (another answer by
-the provider's rules), "wire" (how the answer travels), "act" (what becomes of a change), "hold"
-(when it does), "permit" (which requests are authorized), "late" (an operation that fails after its
-change shows), "guest" (the same, where the guest has a say), "view" (what a reading shows), "metadata". It hits requests of some kinds:
+Each fault acts at one stage:
+
+    tls       before a request is read          refuse    returns one of the provider's errors
+    permit    restricts the permissions         wire      corrupts or delays the response
+    act       changes an action's outcome       hold      delays an action
+    late      fails an action after its effect  guest     delays an action that needs the guest
+    view      changes what a read returns       metadata  affects the metadata service
+
+It applies to some kinds of requests:
 
     auth        a login                     status  a server's power state
-    find, show  who has an address          list    the account's servers
+    find, show  the owner of an address     list    the account's servers
     assign, unassign                        on, off, reset
     poll        an action's progress        metadata
 """
@@ -25,48 +29,48 @@ class Kind:
         self.place = place
         self.kinds = kinds
         self.words = words
-        self.argument = argument  # its default, or None: takes none
-        self.applied = applied    # whether a change is made although the answer is spoilt
+        self.argument = argument  # the default argument; None if it takes none
+        self.applied = applied    # whether the change takes effect although the response is corrupted
 
 
 KINDS = {
     "bad-name": Kind("tls", API, "the certificate is for another name"),
-    "hang-tls": Kind("tls", API, "accepts the connection and never says a word"),
+    "hang-tls": Kind("tls", API, "accepts the connection and never starts the handshake"),
     "drop-tls": Kind("tls", API, "closes the connection during the handshake"),
     "permit": Kind("permit", API, "the credentials have only these PERMISSIONS, joined by +", ""),
     "rate": Kind("refuse", API, "too many requests, Retry-After SECONDS", 1),
-    "rate-reset": Kind("refuse", API, "the same, and only the limit's reset tells when", 1),
-    "locked": Kind("refuse", CHANGES, "another action is under way; TIMES as argument", 0),
+    "rate-reset": Kind("refuse", API, "the same, but only the rate limit's reset header gives the time", 1),
+    "locked": Kind("refuse", CHANGES, "another action is in progress; TIMES as argument", 0),
     "server-error": Kind("refuse", API, "HTTP status CODE", 500),
     "auth": Kind("refuse", API, "the credentials are not accepted"),
-    "forbidden": Kind("refuse", API, "the credentials do not suffice"),
-    "not-found": Kind("refuse", API, "the thing is not there"),
+    "forbidden": Kind("refuse", API, "the credentials lack a permission"),
+    "not-found": Kind("refuse", API, "the resource does not exist"),
     "hang": Kind("wire", API, "takes the request and never answers"),
     "close": Kind("wire", API, "takes the request and closes the connection"),
     "cut": Kind("wire", API, "closes the connection in the middle of the body", applied=True),
-    "garbage": Kind("wire", API, "the body is no JSON and no XML", applied=True),
-    "alien": Kind("wire", API, "the body is well-formed and says something else", applied=True),
+    "garbage": Kind("wire", API, "the body is neither JSON nor XML", applied=True),
+    "alien": Kind("wire", API, "the body is well-formed, but has unexpected content", applied=True),
     "huge": Kind("wire", API, "the body has MEGABYTES", 64, applied=True),
     "drip": Kind("wire", API, "a byte of the answer every MILLISECONDS", 1000, applied=True),
     "slow": Kind("wire", API, "the answer comes MILLISECONDS late", 1000, applied=True),
-    "action-error": Kind("act", CHANGES, "the action ends badly and nothing is changed"),
+    "action-error": Kind("act", CHANGES, "the action fails and changes nothing"),
     "half-applied": Kind("late", ("assign",), "the owner changes, and then the operation fails"),
-    "held": Kind("hold", CHANGES, "an action does not end before this is cleared"),
+    "held": Kind("hold", CHANGES, "actions do not finish until this fault is cleared"),
     "hung-guest": Kind("guest", ("off",), "a guest that is asked to shut down never does"),
     "ignored": Kind("act", ("assign", "unassign"), "reports success and changes nothing"),
     "ignored-off": Kind("act", ("off",), "reports success while the server stays on"),
-    "wrong-owner": Kind("act", ("assign",), "reports success while another server got it"),
-    "stale": Kind("view", ("find", "show", "status", "list"), "reads what was before"),
-    "stale-owner": Kind("view", ("show", "status"), "reads that SERVER still has the address", "n2"),
-    "unknown-status": Kind("view", ("poll", "status", "list"), "a status WORD of no document",
+    "wrong-owner": Kind("act", ("assign",), "reports success but assigns the address to another server"),
+    "stale": Kind("view", ("find", "show", "status", "list"), "reads return the previous state"),
+    "stale-owner": Kind("view", ("show", "status"), "reads show SERVER as the address's owner", "n2"),
+    "unknown-status": Kind("view", ("poll", "status", "list"), "reports the undocumented status WORD",
                            "wobbling"),
     "lost-action": Kind("view", ("poll",), "no such action, although the change happened"),
     "page-loop": Kind("view", ("find", "list"), "the next page is this page"),
     "metadata-dead": Kind("metadata", ("metadata",), "the metadata service never answers"),
-    "metadata-wrong": Kind("metadata", ("metadata",), "it takes us for another server"),
+    "metadata-wrong": Kind("metadata", ("metadata",), "the metadata service describes another server"),
     "metadata-error": Kind("metadata", ("metadata",), "it answers with HTTP status CODE", 500),
 }
-EXPIRE = "expire"  # no state: forgets every token that was given out
+EXPIRE = "expire"  # a one-time event that invalidates all issued tokens
 
 
 class Fault:
@@ -78,7 +82,7 @@ class Fault:
         self.argument = kind.argument if argument is None else argument
         if name == "locked" and argument is not None and not times:
             times = int(argument)
-        self.left = times or None  # None: for ever
+        self.left = times or None  # None: unlimited
         self.provider = provider
         self.kinds = tuple(on) if on else kind.kinds
         self.path = path
@@ -117,7 +121,7 @@ class Faults:
             self.changed.notify_all()
 
     def take(self, place, provider, kind, path=None, name=None):
-        """The first fault of this place that fits; it is one of its times."""
+        """Returns the first matching fault of this stage, and counts the occurrence."""
         with self.lock:
             for fault in self.active:
                 if fault.place == place and name in (None, fault.name) \
@@ -133,7 +137,7 @@ class Faults:
             return fault in self.active
 
     def wait_for(self, fault):
-        """Until it is cleared."""
+        """Waits until the fault is cleared."""
         with self.changed:
             self.changed.wait_for(lambda: fault not in self.active)
 

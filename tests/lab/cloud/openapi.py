@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Requests against an OpenAPI document (spec.openapis.org/oas/v3.0.3): the path, the method, the
-parameters, the body. A discriminator picks the schema of the body; where there is none, one of
-anyOf must fit. JSON, or YAML when there is a module for it; references may go to other files,
-which are read when they are needed.
+"""Validates requests against an OpenAPI document (spec.openapis.org/oas/v3.0.3): path, method, parameters and body.
+A discriminator selects the body's schema; without one, any schema of anyOf may match. The document is JSON, or
+YAML if that module is installed. Referenced files are loaded on demand.
 """
 
 import json
@@ -91,7 +89,7 @@ class Document(Published):
 
 
 def judge(schema, value, name):
-    """What is wrong with a value, by its schema."""
+    """Yields the value's violations of the schema."""
     rule = schema.value
     if value is None and rule.get("nullable"):
         return

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-What the providers have in common: routes to handlers, authentication, refusals, pages of lists,
-and the faults that are a provider's to speak. A provider's module is a table of routes, of words
-for states and of its errors, and the shapes of its answers.
+"""The providers' base class: routing, authentication, errors, pagination, and the faults whose responses depend on
+the provider. A provider's module defines its routes, state names, errors and response formats.
 """
 
 import re
@@ -28,7 +26,7 @@ class Route:
 
 
 def route(kind, method, pattern, query=()):
-    """Marks a handler. kind may be a function of the provider that reads it from the request."""
+    """Registers a handler. kind may be a provider method that derives the kind from the request."""
     def mark(handler):
         handler.routes = getattr(handler, "routes", []) + [(kind, method, pattern, set(query))]
         return handler
@@ -37,18 +35,18 @@ def route(kind, method, pattern, query=()):
 
 class Provider:
     name = ""
-    base = ""  # of the API below /NAME, as the provider's own base URL has it
+    base = ""  # the API's path after /NAME, as in the provider's real base URL
     mount = None  # what the routes are relative to; None: base
     zone = region = ""
     power_words = {}
     action_words = {"running": "running", "done": "success", "failed": "error"}
-    refusals = {}  # reason: (HTTP status, code, words)
+    refusals = {}  # reason: (HTTP status, code, message)
     limit_headers = None  # names of limit, remaining, reset
     retry_after = True
-    refills = False  # a request comes back every second; reset is when all of them have
+    refills = False  # the rate limit refills by one request per second; reset is when it is full
     page_most = 100
     json_bodies = True
-    document = None  # the provider's published one, which judges requests (openapi, discovery)
+    document = None  # the provider's API description, for validating requests (openapi, discovery)
 
     def __init_subclass__(cls):
         cls.routes = [Route(value, *mark) for value in vars(cls).values()
@@ -58,7 +56,7 @@ class Provider:
         self.account = account
         self.faults = faults
         self.settings = settings
-        self.note = note  # takes what no document of the provider allows
+        self.note = note  # records a violation of the provider's API description
         self.token = settings.get("token", f"lab-token-{self.name}")
         self.page_size = int(settings.get("page-size", 2))
         self.asked = 0
@@ -67,7 +65,7 @@ class Provider:
             Server(name, 80, self.server_id(name, 80), "", DECOY_MAC, "192.0.2.80", "")
             for name in settings.get("elsewhere", "").split("+") if name]
 
-    # Names of things.
+    # Names and IDs.
 
     def server_id(self, name, number):
         return str(uuid.uuid5(SPACE, f"{self.name}/server/{name}"))
@@ -78,7 +76,7 @@ class Provider:
     def nic(self, name, mac):
         return str(uuid.uuid5(SPACE, f"{self.name}/nic/{name}"))
 
-    # A request's way.
+    # Request handling.
 
     def classify(self, request):
         request.route = None
@@ -160,10 +158,10 @@ class Provider:
                 (reset, str(int(time.time()) + 3600))]
 
     def signs(self, request):
-        """More headers of every answer."""
+        """Returns additional headers for every response."""
         return []
 
-    # Refusals.
+    # Errors.
 
     def error(self, status, code, words):
         raise NotImplementedError
@@ -191,12 +189,12 @@ class Provider:
         return answer
 
     def fail(self, status, request):
-        if status in (502, 504):  # what stands before the provider says it
+        if status in (502, 504):  # these come from a proxy in front of the API
             return html_answer(status, "Bad Gateway" if status == 502 else "Gateway Time-out")
         _, code, words = self.refusals["server-error"]
         return self.error(status, code, words)
 
-    # Readings.
+    # Reads.
 
     def sees_stale(self, request):
         return bool(self.faults.take("view", self.name, request.kind, request.path, "stale"))
@@ -223,7 +221,7 @@ class Provider:
         return action, self.unknown_word(request) or self.action_words[self.account.look(action)]
 
     def page(self, request, items, number, size):
-        """The page, and the number of the next one or None; numbers count from 1."""
+        """Returns the page's items, and the number of the next page or None. Pages are numbered from 1."""
         size = max(1, min(size, self.page_size))
         if self.faults.take("view", self.name, request.kind, request.path, "page-loop"):
             return items[:size], number
@@ -249,7 +247,7 @@ class Provider:
         return ("other", True) if fault.name == "wrong-owner" else ("ignored", False)
 
     def change(self, request, verb, thing, target=None, polite=False, **how):
-        """polite: the guest is asked first."""
+        """Starts a change. polite means that the guest is asked to shut down first."""
         outcome, other = self.outcome(request)
         if other:
             outcome = self.account.other_than(target)
@@ -257,19 +255,19 @@ class Provider:
         return self.account.begin(verb, thing, target, outcome, hold=hold, **how)
 
     def hold(self, request, place="hold"):
-        """What an action of this request waits for, or None."""
+        """Returns a function that blocks this request's action until a fault is cleared, or None."""
         fault = self.faults.take(place, self.name, request.kind, request.path)
         return (lambda: self.faults.wait_for(fault)) if fault else None
 
     def change_now(self, request, verb, thing, target=None):
-        """A change that the provider makes before it answers."""
+        """Makes a change synchronously, before the response."""
         action = self.change(request, verb, thing, target, at_once=True)
         if action.state == "failed":
             raise Refusal("server-error")
         return action
 
     def body(self, request, **fields):
-        """The JSON body: fields by their type; what it has beyond them is noted."""
+        """Returns the JSON body after checking the types of its fields. Unknown fields are recorded as violations."""
         value = request.json() if request.body else {}
         if not isinstance(value, dict):
             raise Refusal("invalid", "the body is no object")
@@ -282,18 +280,18 @@ class Provider:
         return value
 
     def metadata(self, server, request):
-        """What the metadata service tells this server, or None: it has none."""
+        """Returns the metadata service's response for this server, or None if the provider has no such service."""
         return None
 
     def files(self, origin):
-        """Credentials that are files of DIR: their texts by name."""
+        """Returns the credential files to create in DIR, as contents by name."""
         return {}
 
     def expire(self):
-        """Forgets the tokens that it gave out."""
+        """Invalidates all issued tokens."""
 
     def described(self):
-        """What state.json says of it besides the account."""
+        """Returns the provider's additional fields for state.json."""
         return {}
 
 

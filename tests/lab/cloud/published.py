@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-What the documents that providers publish have in common: paths with names in braces, and the types
-of JSON.
-"""
+"""Code shared by the validators of published API descriptions: path templates and JSON types."""
 
 import json
 import os
@@ -22,7 +19,7 @@ class Published:
 
 
 def matcher(path):
-    """Of a request's path, with a group for each name."""
+    """Returns a function that matches request paths against a template, with one group per {name}."""
     names = re.sub(r"\\{(\w+)\\}", r"(?P<\1>[^/]+)", re.escape(path))
     return re.compile(names + r"\Z").match
 
@@ -33,7 +30,7 @@ def is_of_type(value, name):
 
 
 def judge_body(request, schema, judge):
-    """What is wrong with a request's body; there must be none without a schema."""
+    """Yields the violations of a request's body. Without a schema, the request must have no body."""
     if not schema:
         if request.body:
             yield "the document has no body there"

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Whether a request is signed with this key: botocore signs the same request, and the two must agree.
+"""Verifies an AWS request signature by signing the same request with botocore.
 
-libcurl 7.88 leaves the port out of the host that it signs (curl 9550), which shows only on other
-ports than 443, where no real EC2 is: such a signature counts as well.
+libcurl 7.88 omits the port from the signed host (curl 9550). That matters only for ports other than 443, which
+the real EC2 does not use, so such a signature is accepted too.
 """
 
 import datetime
@@ -17,7 +16,7 @@ MOST_SKEW = 15 * 60
 
 
 class Signature:
-    """What a request says of its own signature; raises ValueError when it says nothing useful."""
+    """The signature fields of a request. Raises ValueError if they are missing or malformed."""
 
     def __init__(self, request):
         found = AUTHORIZATION.fullmatch(request.headers.get("authorization", ""))
@@ -55,6 +54,6 @@ class Signature:
                           data=request.body, headers={**headers, "Host": host})
         copy.context["timestamp"] = self.stamp
         signer = SigV4Auth(Credentials(self.key, secret), self.service, self.region)
-        # botocore signs every header of the request, and only those that the request names are in.
+        # botocore signs all headers, so the copy contains only those that the request lists as signed.
         text = signer.string_to_sign(copy, signer.canonical_request(copy))
         return signer.signature(text, copy)

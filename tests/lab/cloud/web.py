@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-HTTP/1.1 on sockets, plain or over TLS, connections kept; and the faults of the wire. Written for
-this emulator, because a server of the library would neither drip nor cut.
+"""An HTTP/1.1 server with keep-alive, optional TLS, and transport faults. The standard library's server cannot send
+a response slowly or truncate it.
 """
 
 import contextlib
@@ -30,7 +29,7 @@ ALIEN_XML = b'<?xml version="1.0"?><weather><sky>cloudy</sky></weather>'
 
 
 class Unreadable(Exception):
-    """Not a request: the connection ends, after an answer if there is one."""
+    """The input is not a valid request. The connection is closed, after the error response if one is given."""
 
     def __init__(self, answer=None):
         super().__init__("unreadable")
@@ -71,7 +70,7 @@ def read_body(file, headers, method, strict):
 
 
 def read_request(file, peer, strict):
-    """strict: a body must have a length. AWS's own example of a PUT to IMDS has none."""
+    """Reads a request. If strict, a body needs a length; AWS's own example of a PUT to IMDS has none."""
     lines = read_head(file)
     try:
         method, target, version = lines[0].split(" ")
@@ -101,7 +100,7 @@ def head_of(answer, length, keeps):
 
 @contextlib.contextmanager
 def inside(path):
-    """In the network namespace of a file; a socket that is made there stays there."""
+    """Enters the network namespace at path. Sockets created inside remain in that namespace."""
     if not path:
         yield
         return
@@ -116,7 +115,7 @@ def inside(path):
 
 
 class Listener:
-    """Answers by answer(request, wire), where wire sends what a fault wants otherwise."""
+    """Serves requests by calling answer(request, wire), where wire applies the transport faults."""
 
     def __init__(self, address, port, answer, faults=None, contexts=None, only=None, netns=None):
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
@@ -128,7 +127,7 @@ class Listener:
         self.address, self.port = self.socket.getsockname()[:2]
         self.answer = answer
         self.faults = faults
-        self.contexts = contexts  # the right and the wrong one; None: no TLS
+        self.contexts = contexts  # for the valid and the wrong certificate; None without TLS
         self.only = only
         threading.Thread(target=self.loop, daemon=True).start()
 
@@ -172,7 +171,7 @@ class Listener:
                 connection.close()
 
     def exchange(self, connection, file, peer):
-        """One request and its answer; false when the connection is to end."""
+        """Serves one request. Returns False if the connection must be closed."""
         try:
             request = read_request(file, peer, bool(self.contexts))
         except Unreadable as error:
@@ -188,7 +187,7 @@ class Listener:
             return request.keeps
         return self.spoil(connection, request, answer, fault)
 
-    # The faults of the wire.
+    # Transport faults.
 
     def spoil(self, connection, request, answer, fault):
         name = fault.name
@@ -235,7 +234,7 @@ class Listener:
         return False
 
     def hang(self, connection, fault):
-        """Until the other side gives up or the fault is cleared."""
+        """Blocks until the peer disconnects or the fault is cleared."""
         while self.faults.holds(fault):
             readable, _, _ = select.select([connection], [], [], 0.2)
             if readable:

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""A module a provider; provider.py is what they share."""
+"""One module per provider. provider.py contains their base class."""

@@ -1,18 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Amazon EC2, version 2016-11-15, read from the service model that botocore carries
-(data/ec2/2016-11-15/service-2.json: names of parameters and of elements), by which every request is
-judged (ec2_model.py), and the guide
-(docs.aws.amazon.com/AWSEC2/latest: APIReference, errors; UserGuide: instance metadata). The
-signature is checked with botocore's signer (signature.py). A private address has one Elastic IP: the
-next takes its place, and without PrivateIpAddress that is the interface's first.
- A private
-address belongs to one interface of its VPC, and only a secondary one moves. ReplaceRoute wants a route that
-is there, and else answers InvalidParameterValue (getmoto/moto 6425).
+"""Amazon EC2, API version 2016-11-15.
 
-Settings: instance-bytes=N (what an instance takes in a list, at least), checked=NAMES (instances whose
-interface has the source/destination check on; with + between them), terminating=NAME (an instance that
-is shutting-down).
+Sources: botocore's service model (data/ec2/2016-11-15/service-2.json: parameter and element names), against which
+every request is validated (ec2_model.py), and docs.aws.amazon.com/AWSEC2/latest (APIReference: errors; UserGuide:
+instance metadata). Signatures are verified with botocore's signer (signature.py).
+
+A private address has at most one Elastic IP, and a new association replaces it. Without PrivateIpAddress, the
+interface's first address is used. A private address belongs to one interface in its VPC, and only secondary
+addresses can move. ReplaceRoute returns InvalidParameterValue if the route does not exist (getmoto/moto 6425).
+
+Settings: instance-bytes=N (minimum size of an instance in a list), checked=NAMES (instances with the
+source/destination check enabled, joined by +), terminating=NAME (an instance in the state shutting-down).
 """
 
 import re
@@ -77,8 +75,8 @@ class Aws(Provider):
     def __init__(self, *args):
         super().__init__(*args)
         self.region = self.settings.get("region", self.region)
-        self.private = {}  # addresses of interfaces, by the Elastic IP that leads there
-        self.second = {}  # servers that the second table's routes lead to, by address
+        self.private = {}  # the private address of each associated Elastic IP
+        self.second = {}  # the target server of each route in the second table
         self.model = None
         self.keys = {self.settings.get("key", "AKIALABLABLABLABLAB0"):
                      (self.settings.get("secret", "lab/secret+key"), None)}
@@ -117,7 +115,7 @@ class Aws(Provider):
     def permissions(self, request: Request) -> list[str]:
         return ["ec2:" + self.form(request).get("Action", "")]
 
-    # Forms.
+    # Form parameters.
 
     def form(self, request):
         return dict(parse_qsl(request.body.decode("ascii", "replace"), keep_blank_values=True))
@@ -235,7 +233,7 @@ class Aws(Provider):
                 return element("return", "true")
         raise Refusal("no-association")
 
-    # Private addresses, and routes to addresses of no net.
+    # Private addresses, and routes to addresses outside the subnets.
 
     def interface(self, server, request):
         held = [a.ip for a in self.account.addresses.values()
@@ -289,7 +287,7 @@ class Aws(Provider):
         return element("return", "true")
 
     def targets(self, table, request):
-        """Servers by the address that a table's route leads to them."""
+        """Returns the target server of each route in the table, by destination address."""
         if table not in TABLES:
             raise Refusal("no-table", f"The routeTable ID '{table}' does not exist")
         if table == TABLES[1]:
@@ -463,7 +461,7 @@ class Aws(Provider):
 
 
 def element(name, value):
-    """XML of text, of a dictionary, or of a list of XML."""
+    """Returns an XML element whose content is text, a dictionary, or a list of XML fragments."""
     if isinstance(value, dict):
         value = "".join(element(key, item) for key, item in value.items())
     elif isinstance(value, list):

@@ -1,14 +1,19 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Azure Resource Manager, read from learn.microsoft.com/rest/api/compute/virtual-machines (instance view, list,
-start, power off: 202 without a body, skipShutdown; list: nextLink with $skiptoken) and the codes PowerState/...
-of azure-libraries-for-java; the login of a service principal from learn.microsoft.com/entra/identity-platform
-(v2-oauth2-client-creds-grant-flow), the managed identity from the instance metadata service's reference. Of no
-document: the order of the statuses, and the words of a machine that is being changed. Networks: the samples of
-learn.microsoft.com/rest/api/virtualnetwork (public-ip-addresses, network-interfaces: create or update takes the
-whole interface, and If-Match). Settings: own=NAMES (machines with a public address of their own, + between them),
-capitals=1 (a public address names its owner in upper case), second-nic=primary (the second interface is also the
-primary one), server-region=NAME (of the interfaces).
+"""Azure Resource Manager.
+
+Sources: learn.microsoft.com/rest/api/compute/virtual-machines (instance view, list, start, power off: 202 without
+a body, skipShutdown; list: nextLink with $skiptoken); azure-libraries-for-java (the PowerState/... codes);
+learn.microsoft.com/entra/identity-platform (v2-oauth2-client-creds-grant-flow: service principal login); the
+instance metadata service's reference (managed identity); and the samples of
+learn.microsoft.com/rest/api/virtualnetwork (public-ip-addresses; network-interfaces: an update takes the whole
+interface, and If-Match).
+
+Undocumented, and therefore assumed: the order of the statuses, and the message for a machine that is being
+changed.
+
+Settings: own=NAMES (machines with their own public address, joined by +), capitals=1 (a public address names its
+owner in upper case), second-nic=primary (the second interface is also the primary one), server-region=NAME (the
+region of the interfaces).
 """
 
 import base64
@@ -56,13 +61,13 @@ class Azure(Provider):
     def __init__(self, *args):
         super().__init__(*args)
         self.project = self.settings.get("project", "lab-project")
-        self.places = {}  # the number of the configuration that has an address
+        self.places = {}  # for each address, the index of its IP configuration
         self.tokens = {}
-        self.audience = ""  # of the API, which is not the public cloud's
+        self.audience = ""  # the API's token audience, which differs from the public cloud's
         self.failed = set()  # IDs of half-applied actions, and names of their servers
 
     def server_id(self, name, number):
-        return name  # the API goes by names
+        return name  # the API identifies resources by name
 
     def error(self, status, code, words):
         return json_answer(status, {"error": {"code": code, "message": words}})
@@ -237,7 +242,7 @@ class Azure(Provider):
         return json_answer(200, self.interface(self.server_of_nic(name)))
 
     def differences(self, request, server):
-        """What a PUT gives and takes: pairs of a configuration's number and an address."""
+        """Returns the addresses that a PUT adds and removes, as pairs of a configuration index and an address."""
         old, new = self.interface(server), request.json()
         pairs = []
         if "if-match" not in request.headers:
@@ -281,7 +286,7 @@ class Azure(Provider):
     # Logins.
 
     def files(self, origin):
-        """The service principal, as the command line's tools read it from the environment."""
+        """Returns the service principal as the environment variables that Azure's command-line tools read."""
         self.audience = f"{origin}/azure/"
         self.secret = secrets.token_urlsafe(30) + "~+/"
         return {"azure-principal": f"AZURE_AUTHORITY_HOST={origin}/azure/\nAZURE_TENANT_ID={TENANT}\n"

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-DigitalOcean, read from its published OpenAPI document (github.com/digitalocean/openapi, 7c1300c:
-resources/reserved_ips, reserved_ipv6, droplets, actions, shared) and its metadata reference
-(docs.digitalocean.com/reference/api/metadata). A list of droplets has those with a GPU alone or the
-others alone (type); the setting gpu=NAMES says which they are. Of issues, not of the document: the words of a
-pending event (doctl 493, terraform-provider-digitalocean 1034). Of neither, and plausible: the
-refusal to switch off what is off.
+"""DigitalOcean.
+
+Sources: its OpenAPI document (github.com/digitalocean/openapi, 7c1300c: resources/reserved_ips, reserved_ipv6,
+droplets, actions, shared) and its metadata reference (docs.digitalocean.com/reference/api/metadata). The message
+for a pending event comes from bug reports (doctl 493, terraform-provider-digitalocean 1034). The error for
+powering off a droplet that is already off is assumed.
+
+A list contains either the GPU droplets or the others, depending on type. The setting gpu=NAMES names the former.
 """
 
 import time
@@ -60,7 +61,7 @@ class Digitalocean(Provider):
         return json_answer(status, {"id": code, "message": words,
                                     "request_id": "4d9d8375-3c56-4925-a3e7-eb137fed17e9"})
 
-    # Shapes.
+    # Response formats.
 
     def droplet(self, server, request):
         return {"id": server.id, "name": server.name, "memory": 1024, "vcpus": 1, "disk": 25,
@@ -197,7 +198,7 @@ class Digitalocean(Provider):
         action, word = self.look(ident, request)
         return json_answer(200, {"action": self.action(action, word, action.verb, "droplet")})
 
-    # What a droplet can ask about itself.
+    # The metadata service.
 
     def metadata(self, server, request):
         held = {":" in a.ip: a.ip for a in self.account.owned_by(server)}

@@ -1,21 +1,25 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Google Compute Engine v1, read from docs.cloud.google.com/compute/docs/reference/rest/v1
-(instances.addAccessConfig, deleteAccessConfig, start, stop, reset; addresses; zoneOperations get
-and wait; errors) and its metadata server's reference. An interface has at most one access
-configuration (terraform-google-vm 111); its name is what its maker called it, "external-nat" from
-gcloud, "External NAT" from the console, and to delete one by a wrong name is answered with 200
-(doitintl/kubeip 59): here the operation then ends with an error, which is a guess. An instance with local
-SSDs stops only when the request says what becomes of their data (instances.stop). A service account logs
-in as developers.google.com/identity/protocols/oauth2/service-account has it.
+"""Google Compute Engine v1.
 
-An alias range belongs to one interface, whose ranges are written as a whole with the fingerprint that was read
-(instances.updateNetworkInterface: 400 without it, 412 when it is old). Routes have names; nothing replaces one.
-fields= is a partial response (cloud.google.com/compute/docs/api/performance).
+Sources: docs.cloud.google.com/compute/docs/reference/rest/v1 (instances.addAccessConfig, deleteAccessConfig,
+start, stop, reset; addresses; zoneOperations get and wait; errors), the metadata server's reference,
+developers.google.com/identity/protocols/oauth2/service-account (login), and
+cloud.google.com/compute/docs/api/performance (partial responses with fields=).
 
-Settings: no-forward=NAMES (instances that may not forward), key=1 (serve writes the JSON key of a service account into gcp-key.json), access-config=NAME, ephemeral=NAMES and local-ssd=NAMES (instances that have such an external
-address, or disk; with + between them), tier=NAME (of the addresses), host-project=NAME (that owns the network),
-twin=RANGE (an alias range of an instance in another network), rival=RANGE (a better route to an IP address).
+An interface has at most one access configuration (terraform-google-vm 111). Its name depends on the tool that
+created it: "external-nat" for gcloud, "External NAT" for the console. Deleting one by a wrong name returns 200
+(doitintl/kubeip 59); that the operation then fails is assumed. An instance with local SSDs stops only if the
+request says whether to discard their data (instances.stop).
+
+An alias range belongs to one interface. An interface's ranges are replaced as a whole, with the fingerprint that
+was read (instances.updateNetworkInterface: 400 without it, 412 if it is stale). Routes have names, and cannot be
+replaced.
+
+Settings: no-forward=NAMES (instances without IP forwarding), key=1 (serve writes a service account's JSON key to
+gcp-key.json), access-config=NAME, ephemeral=NAMES and local-ssd=NAMES (instances with an ephemeral external
+address or a local SSD, joined by +), tier=NAME (the network tier of the addresses), host-project=NAME (the
+project that owns the network), twin=RANGE (an alias range of an instance in another network), rival=RANGE (a
+preferred route to an IP address).
 """
 
 import base64
@@ -81,7 +85,7 @@ class Gcp(Provider):
         self.document = Discovery.of_environment("GCP_DISCOVERY")
         self.project = self.settings.get("project", "lab-project")
         self.by_hand = self.settings.get("access-config", "external-nat")
-        self.names = {}  # of the access configurations that requests made, by address
+        self.names = {}  # names of the access configurations that requests created, by address
         self.tokens = {}
         self.tier = self.settings.get("tier", "PREMIUM")
         self.host = self.settings.get("host-project", self.project)
@@ -90,7 +94,7 @@ class Gcp(Provider):
         self.named = {}  # the names of routes, by address
 
     def server_id(self, name, number):
-        return name  # the API goes by names
+        return name  # the API identifies resources by name
 
     def address_id(self, ip, number):
         return f"address-{number}"
@@ -120,7 +124,7 @@ class Gcp(Provider):
                 or region not in (None, self.region):
             raise Refusal("no-route")
 
-    # Shapes.
+    # Response formats.
 
     def url(self, *parts):
         return PREFIX + "/".join(("projects", self.project) + parts)
@@ -164,7 +168,7 @@ class Gcp(Provider):
                 "zone": self.url("zones", self.zone), "networkInterfaces": [decoy] * self.second_nic + [nic]}
 
     def aliases(self, server, request=None):
-        """The one that each instance has for itself, and those that move."""
+        """Returns the instance's fixed alias range, followed by the movable ones that it holds."""
         own = {"ipCidrRange": f"10.8.{server.number}.0/24", "subnetworkRangeName": "pods"}
         return [own] + [{"ipCidrRange": f"{a.ip}/32"} for a in self.account.addresses.values()
                         if a.internal and (self.owner(a, request) if request else a.owner) is server]
@@ -274,7 +278,7 @@ class Gcp(Provider):
                                        "aliasIpRanges": [{"ipCidrRange": self.settings.get("twin", "10.7.0.0/24")}]}]}
 
     def differences(self, request):
-        """Addresses that a request's ranges give to the instance, and those that they take."""
+        """Returns the addresses that the request's alias ranges add to the instance, and those that they remove."""
         server = self.account.server(request.params["name"])
         before = [a["ipCidrRange"] for a in self.aliases(server)]
         after = [a.get("ipCidrRange") for a in request.json().get("aliasIpRanges", [])]
@@ -337,7 +341,7 @@ class Gcp(Provider):
                 or value.get("network") != self.network \
                 or not value.get("nextHopInstance", "").startswith(place):
             raise Refusal("invalid")
-        if address.owner:  # the API takes it, and traffic then goes both ways
+        if address.owner:  # the API accepts it, and traffic is then split between both routes
             self.note(self.name, f"POST {request.path}: a second route to {address.ip}")
             raise Refusal("exists")
         server = self.account.server(value["nextHopInstance"].removeprefix(place))
@@ -407,7 +411,7 @@ class Gcp(Provider):
     # The login of a service account.
 
     def files(self, origin):
-        """Its JSON key, as the console gives it away."""
+        """Returns the service account's JSON key, as downloaded from the console."""
         if not self.settings.get("key"):
             return {}
         from cryptography.hazmat.primitives import serialization
@@ -488,7 +492,7 @@ class Gcp(Provider):
 
 
 def masked(value, mask):
-    """The part of a value that a mask like "kind,items/*/name" leaves."""
+    """Returns the part of a value that a mask such as "kind,items/*/name" selects."""
     if isinstance(value, list):
         return [masked(item, mask) for item in value]
     if mask == "*":

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Hetzner Cloud, read from the OpenAPI form of docs.hetzner.cloud (MaximilianKoestler/hcloud-openapi,
-2026-02) and from hetznercloud/hcloud-go (hcloud/error.go, schema/, metadata/client.go). The words
-of "locked": hetzner-cloud-plugin 92. "Already assigned" is taken as: to this very server, since
-the controllers of hetzner move an address from server to server with one assign.
+"""Hetzner Cloud.
+
+Sources: the OpenAPI form of docs.hetzner.cloud (MaximilianKoestler/hcloud-openapi, 2026-02),
+hetznercloud/hcloud-go (hcloud/error.go, schema/, metadata/client.go), and hetzner-cloud-plugin 92 (the message
+for "locked").
+
+"Already assigned" is assumed to mean assigned to the same server, because Hetzner's controllers move an address
+between servers with a single assign.
 """
 
 import time
@@ -58,7 +61,7 @@ class Hetzner(Provider):
     def signs(self, request):
         return [("X-Correlation-Id", "3185e93fbd66587d")]
 
-    # Shapes.
+    # Response formats.
 
     def floating_ip(self, address, request):
         owner = self.owner(address, request)

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Linode (Akamai) v4, read from linode/linodego (instances.go, retries.go, errors.go, recorded
-traffic test/integration/fixtures: 400 "Linode busy.", 404 "Not found", 401 "Invalid Token",
-X-Ratelimit-Limit) and techdocs.akamai.com (linode-api, metadata-service-api: a token first, text
-unless JSON is asked for). shutdown asks the guest, as the API has nothing harder. Of no document:
-the refusal to stop what is not running.
+"""Linode (Akamai) v4.
+
+Sources: linode/linodego (instances.go, retries.go, errors.go, and the recorded traffic in
+test/integration/fixtures: 400 "Linode busy.", 404 "Not found", 401 "Invalid Token", X-Ratelimit-Limit) and
+techdocs.akamai.com (linode-api; metadata-service-api: a token is required, and responses are text unless JSON is
+requested).
+
+shutdown depends on the guest, because the API has no hard power-off. The error for stopping an instance that is
+not running is assumed.
 """
 
 import json
@@ -104,7 +107,7 @@ class Linode(Provider):
     def reboot(self, request, ident):
         return self.turn(request, ident, "reset")
 
-    # Addresses: all linodes must keep a public one.
+    # Addresses. Every Linode must keep a public address.
 
     @route("show", "GET", "/networking/ips/{ip}")
     def show(self, request, ip):

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-OpenStack, read from the API references and samples of openstack/keystone (api-ref/source/v3,
-samples auth-application-credential-id-request, auth-password-*), openstack/neutron-lib
-(api-ref/source/v2/floatingips.inc and samples, exceptions/l3.py, api/faults.py), openstack/neutron
-(services/revisions: 412) and openstack/nova (api-ref/source/servers*.inc, doc/api_samples/servers,
-doc/source/user/metadata.rst). The database changes at once, the data plane follows: status. The
-409 for a machine in the wrong state has the words of php-opencloud 261.
+"""OpenStack.
+
+Sources: the API references and samples of openstack/keystone (api-ref/source/v3, samples
+auth-application-credential-id-request, auth-password-*), openstack/neutron-lib (api-ref/source/v2/floatingips.inc
+and samples, exceptions/l3.py, api/faults.py), openstack/neutron (services/revisions: 412) and openstack/nova
+(api-ref/source/servers*.inc, doc/api_samples/servers, doc/source/user/metadata.rst). The message of the 409 for a
+machine in the wrong state comes from php-opencloud 261.
+
+The database changes immediately. The data plane follows later, as the status field shows.
 """
 
 import re
@@ -57,7 +59,7 @@ class Openstack(Provider):
         self.application = (self.settings.get("application-id", "lab-application"),
                             self.settings.get("application-secret", "lab-application-secret"))
         self.domain = self.settings.get("domain", "Default")
-        self.fixed = {}  # of a port, by the floating address that leads there
+        self.fixed = {}  # the fixed address of each associated floating address
         self.user = (self.settings.get("user", "lab-user"),
                      self.settings.get("password", "lab-password"),
                      self.settings.get("project", "lab-project"))
@@ -120,7 +122,7 @@ class Openstack(Provider):
             [("X-Subject-Token", token), ("Vary", "X-Auth-Token")])
 
     def catalog(self, base):
-        """As clouds have it: what is not public leads nowhere from here."""
+        """Returns the service catalog. As in real clouds, only the public endpoints are reachable."""
         def service(kind, name, path):
             urls = [("internal", self.region, "http://192.0.2.253" + path),
                     ("public", self.region, base + path),
@@ -188,7 +190,7 @@ class Openstack(Provider):
         return json_answer(200, {"floatingip": self.floatingip(address, request)})
 
     def choose(self, address, server, wanted):
-        """The port's address that the floating one is to lead to."""
+        """Selects the port's fixed address with which the floating address is associated."""
         fixed = [server.ip, f"198.18.0.{server.number}"][:int(self.settings.get("fixed", 1))]
         if not wanted and len(fixed) > 1:
             raise Refusal("invalid", f"Port {server.nic} has multiple fixed IPv4 addresses. Must "
@@ -202,7 +204,7 @@ class Openstack(Provider):
         self.fixed[address.ip] = wanted
 
     def associate(self, request, address, server):
-        """The database at once; the hook and the status after the delay."""
+        """Updates the database immediately. The hook runs and the status changes after the delay."""
         account = self.account
         outcome, other = self.outcome(request)
         if other:

@@ -1,15 +1,21 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-A BMC that speaks Redfish, read from DMTF's mockup public-rackmount1 (DMTF/Redfish-Mockup-Server:
-the shapes of ServiceRoot, Systems, ComputerSystem, SessionService) and DSP0266 (sessions: POST
-gives X-Auth-Token and Location, DELETE ends one; errors: @Message.ExtendedInfo; actions: target,
-@Redfish.AllowableValues or @Redfish.ActionInfo).
+"""A Redfish BMC.
 
-Settings: systems=N (the first N servers), allowable=WORDS, action-info=1 (instead of
-AllowableValues), reset-status=CODE of a reset that was accepted (200, 202 or 204), moved=CODE (the root
-without a slash behind it, and the reset at its usual place, are answered with this status and where they
-are; DSP0266 has the root as /redfish/v1/), session-uri=body|id|alias (a new session is named only by
-@odata.id, only by Id, or by a Location on another host name), quiet=1 (PowerState has no transitional values).
+Sources: DMTF's mockup public-rackmount1 (DMTF/Redfish-Mockup-Server: ServiceRoot, Systems, ComputerSystem,
+SessionService) and DSP0266 (sessions: POST returns X-Auth-Token and Location, DELETE ends one; errors:
+@Message.ExtendedInfo; actions: target, @Redfish.AllowableValues or @Redfish.ActionInfo).
+
+Settings:
+
+    systems=N          manages the first N servers
+    allowable=WORDS    the allowed reset types
+    action-info=1      lists them in ActionInfo instead of AllowableValues
+    reset-status=CODE  the status of an accepted reset: 200, 202 or 204
+    moved=CODE         redirects with this status: the root without a trailing slash (DSP0266 defines it as
+                       /redfish/v1/), and the reset action at its usual path
+    session-uri=body|id|alias
+                       identifies a new session only by @odata.id, only by Id, or by a Location on another host
+    quiet=1            PowerState has no transitional values
 """
 
 import base64

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Scaleway Instance v1, read from scaleway/scaleway-sdk-go (api/instance/v1/instance_sdk.go and its
-recorded traffic testdata/test-instance-helpers; scw/errors.go and errors_test.go;
-instance_metadata_sdk.go). The refusals by state are "invalid_request_error" with HTTP 400
-("server should be running": errors_test.go; "server is being stopped or rebooted":
-hashicorp/terraform 9473), also for poweroff (api.scaleway.com 49). ?name= matches a part of a name
-(SDK: "server1" also finds "server100"). Total counts are in X-Total-Count. poweroff archives a server,
-which leaves its hypervisor, and stop_in_place keeps it there ("stopped in place"): with the setting
-full=1 an archived one finds no other. An IPv6 flexible IP has a prefix and no address.
+"""Scaleway Instance v1.
+
+Sources: scaleway/scaleway-sdk-go (api/instance/v1/instance_sdk.go and its recorded traffic in
+testdata/test-instance-helpers; scw/errors.go and errors_test.go; instance_metadata_sdk.go).
+
+A request in the wrong state returns "invalid_request_error" with HTTP 400 ("server should be running":
+errors_test.go; "server is being stopped or rebooted": hashicorp/terraform 9473), also for poweroff
+(api.scaleway.com 49). ?name= matches substrings (SDK: "server1" also finds "server100"). Total counts are in
+X-Total-Count. An IPv6 flexible IP has a prefix instead of an address.
+
+poweroff archives a server, which releases its hypervisor; stop_in_place keeps it ("stopped in place"). With the
+setting full=1, no hypervisor is available to restart an archived server.
 """
 
 import time
@@ -63,7 +66,7 @@ class Scaleway(Provider):
         if zone != self.zone:
             raise Refusal("no-route", f"zone {zone} has nothing of this account")
 
-    # Shapes.
+    # Response formats.
 
     def ip(self, address, request):
         owner = self.owner(address, request)

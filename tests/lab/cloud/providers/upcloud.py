@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-UpCloud 1.3, read from developers.upcloud.com/1.3 (8 servers, 10 IP addresses), the recorded
-traffic in UpCloudLtd/upcloud-go-api (upcloud/service/fixtures: attachmodifyreleasefloatingip-
-address, createstartstopserver, createrestartserver) and upcloud/error_codes.go: PATCH answers 202;
-a detached address has neither "server" nor "mac"; stop answers 200 with the server still started;
-a restart passes through maintenance. The metadata's form: upcloud.com/docs, metadata service.
+"""UpCloud 1.3.
+
+Sources: developers.upcloud.com/1.3 (8 servers, 10 IP addresses), UpCloudLtd/upcloud-go-api
+(upcloud/error_codes.go, and the recorded traffic in upcloud/service/fixtures:
+attachmodifyreleasefloatingipaddress, createstartstopserver, createrestartserver), and upcloud.com/docs (metadata
+service).
+
+PATCH returns 202. A detached address has neither "server" nor "mac". stop returns 200 while the server is still
+started. A restart passes through the state maintenance.
 """
 
 import base64
@@ -55,7 +58,7 @@ class Upcloud(Provider):
         if request.headers.get("authorization") != f"Basic {basic}":
             super().authenticate(request)
 
-    # Shapes.
+    # Response formats.
 
     def ip_address(self, address, request):
         value = {"access": "public", "address": address.ip, "floating": "yes",

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""
-Vultr v2, read from vultr/govultr (reserved_ip.go, instance.go, meta.go, listOptions.go; start
-restarts a running machine, says instance.go) and vultr.com/metadata. The words of "already
-attached", and that a detach is still worked on after its 204: terraform-provider-vultr 77, 322;
-the form of errors: 348. The rate limit has no headers. Nothing tells what a reading shows while a
-detach is worked on: the old owner, or with the setting early-free=1 nobody.
+"""Vultr v2.
+
+Sources: vultr/govultr (reserved_ip.go, instance.go, meta.go, listOptions.go; according to instance.go, start
+restarts a running machine), vultr.com/metadata, and terraform-provider-vultr 77 and 322 (the "already attached"
+message; a detach continues after its 204) and 348 (the error format). The rate limit has no headers.
+
+No source says what a read shows during a detach. It shows the old owner here, or no owner with the setting
+early-free=1.
 """
 
 import base64
@@ -40,7 +42,7 @@ class Vultr(Provider):
     def error(self, status, code, words):
         return json_answer(status, {"error": words, "status": status})
 
-    # Shapes.
+    # Response formats.
 
     def reserved_ip(self, address, request):
         owner = self.owner(address, request)
@@ -141,7 +143,7 @@ class Vultr(Provider):
     @route("on", "POST", "/v2/instances/{ident}/start")
     def start(self, request, ident):
         server = self.account.server(ident)
-        if server.busy and server.busy.verb == "on":  # the boot begins anew
+        if server.busy and server.busy.verb == "on":  # restarts the boot
             server.busy.outcome = "ignored"
             server.busy = None
         return self.turn(request, ident, "reset" if server.power == "on" else "on")
