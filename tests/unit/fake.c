@@ -214,7 +214,7 @@ int fake_teardown(void **state)
 	return scratch_teardown(&scratch);
 }
 
-/* The order of main_run() and main() in ocf/agent_main.c. */
+/* Calls the steps in the same order as main_run() and main() in ocf/agent_main.c. */
 static int fake_run(struct call *call, const struct agent *agent, const struct action *action)
 {
 	int r = call_init(call, agent, action->name);
@@ -272,7 +272,7 @@ void fake_put(struct fake *fake, const char *name, enum role_state state)
 		thing++;
 	assert_true(thing < fake->things + FAKE_THINGS);
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		if (!strcmp(names[i], name)) /* a name that outlives the configuration's */
+		if (!strcmp(names[i], name)) /* a static string, which outlives the configuration */
 			*thing = (struct fake_thing){names[i], state};
 	assert_non_null(thing->name);
 }

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Plays a server to a kind of check: the check receives the given bytes, and what it sends is kept.
- */
+/* Simulates a server for a health check: feeds it the given bytes, and records what it sends. */
 #pragma once
 
 #include <stdbool.h>
@@ -13,20 +11,19 @@
 struct scripted {
 	struct outcome outcome; /* code NONE: the check waits for more */
 	struct buf sent;	/* everything the check has sent */
-	bool secured;		/* it has asked for TLS, which begins at once */
-	uint16_t second;	/* the port of the second connection that it has asked for, or 0 */
+	bool secured;		/* it has requested TLS; the handshake completes immediately */
+	uint16_t second;	/* the port of the second connection that it requested, or 0 */
 };
 
 #define SCRIPTED_INIT ((struct scripted){.outcome = OUTCOME_INIT, .sent = BUF_INIT})
 
 struct scripted_manner {
-	size_t piece; /* bytes sent at a time; 0: all at once */
-	bool ends;    /* the connection ends after them */
-	const char *
-		second; /* sent over the second connection once the check opens it; then that ends */
+	size_t piece;	    /* bytes sent at a time; 0: all at once */
+	bool ends;	    /* the connection closes after the bytes */
+	const char *second; /* sent over the second connection when the check opens it; then EOF */
 };
 
-/* Sends the bytes. The pattern of the check or of its URL (may be NULL) is compiled. */
+/* Runs the check against the bytes. Compiles the pattern of the check or of url (may be NULL). */
 void scripted_run(const struct check *check, const struct check_url *url, const void *bytes,
 		  size_t length, struct scripted_manner manner, struct scripted *ret_scripted);
 void scripted_release(struct scripted *scripted);

@@ -35,7 +35,7 @@ void bytes_recorded(struct netlink_bytes *bytes, const char *name)
 	(void)snprintf(path, sizeof(path), "tests/fuzz/corpus/netlink/%s", name);
 	stream = fopen(path, "rbe");
 	assert_non_null(stream);
-	/* The corpus has a byte for the fuzz target in front. */
+	/* Skips the first byte, which selects the parser in the fuzz target. */
 	assert_int_equal(fgetc(stream), 0);
 	bytes->length = fread(bytes->bytes, 1, sizeof(bytes->bytes), stream);
 	assert_int_equal(fclose(stream), 0);

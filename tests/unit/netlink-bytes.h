@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Netlink messages for tests: made up, or recorded from a kernel (the fuzz corpus).
- */
+/* Netlink messages for tests: constructed, or recorded from a kernel (the fuzz corpus). */
 #pragma once
 
 #include <linux/netlink.h>
@@ -17,16 +15,16 @@ struct netlink_bytes {
 	size_t length;
 };
 
-/* Begins a message of that type with a copy of its protocol header; add with mnl_attr_put(). */
+/* Starts a message with a copy of its protocol header. Add attributes with mnl_attr_put(). */
 struct nlmsghdr *bytes_begin(struct netlink_bytes *bytes, unsigned int type, const void *header,
 			     size_t header_size);
 
-/* A recorded datagram by its name in tests/fuzz/corpus/netlink; fails the test if there is none. */
+/* Loads a recorded datagram from tests/fuzz/corpus/netlink. Fails the test if it does not exist. */
 void bytes_recorded(struct netlink_bytes *bytes, const char *name);
 
 /*
- * Calls the reader with the message and every shorter one, each in a block of just its size, so
- * that a sanitizer sees a step beyond. Fails the test when the whole message is not read, or when
- * one without its last attribute's end makes the reader return anything but 0 and -EBADMSG.
+ * Calls the parser with the message and with every truncation of it, each in an allocation of the
+ * exact size so that a sanitizer detects overruns. Fails the test if the whole message is rejected,
+ * or if a truncated one returns anything other than 0 or -EBADMSG.
  */
 void bytes_shorten(const struct nlmsghdr *message, int (*read)(const struct nlmsghdr *message));

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A registry in place of the real one: hetzner, and a provider that stands in no file of the agents. What an agent
- * does with new_provider it does with every new one, out of its table and its row alone.
+ * Replaces the provider registry with hetzner and a provider that the agents' sources never
+ * mention. An agent that handles new_provider therefore handles any new provider from only its
+ * table and its registry row.
  */
 #pragma once
 

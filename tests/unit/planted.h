@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Mistakes that are planted into sound files of tests/unit/command/, one at a time, and what is to be
- * said of each. The head of tests/unit/command/mistakes has the form.
+ * Injects mistakes into the valid files of tests/unit/command/, one at a time, with the expected
+ * finding for each. The header of tests/unit/command/mistakes describes the format.
  */
 #pragma once
 
@@ -12,14 +12,17 @@
 #define PLANTED_CHANGES 6
 
 struct planted {
-	char subject[32], rule[64]; /* the words behind the @ */
+	char subject[32], rule[64]; /* the words after the @ */
 	struct buf from[PLANTED_CHANGES], to[PLANTED_CHANGES];
 	size_t changes;
 	struct buf text, remedy; /* expected */
 };
 
-/* Calls judge for each block of the file; returns how many there were. */
+/* Calls judge for each block of the file. Returns the number of blocks. */
 size_t planted_each(const char *name, void (*judge)(const struct planted *planted));
 
-/* The file, with the changes of planted; NULL: as it is. Fails the test where they don't fit. */
+/*
+ * Reads the file and applies the changes of planted (may be NULL). Fails the test if they do not
+ * match.
+ */
 void planted_read(const char *name, const struct planted *planted, struct buf *text);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The surroundings of rsync/daemon/role_change.c: a clock, a cluster, a source and a target that a
- * test moves. The tree, its token and the ledger are real.
+ * The environment of rsync/daemon/role_change.c: a clock, a cluster, a source and a target, all
+ * controlled by the test. The replicated directory, its token and the state file are real.
  */
 #pragma once
 
@@ -58,14 +58,14 @@ struct world {
 	bool quorate;
 };
 
-/* cmocka's fixtures; *state is the struct world: a tree with a file, quorum, the second 1000. */
+/* cmocka's fixtures. *state is a struct world with one file, with quorum, and at time 1000 s. */
 int world_setup(void **state);
 int world_teardown(void **state);
 
 void world_at(long long second);
 
-/* The state that the other node sends. */
+/* Delivers a state message from the other node. */
 void world_other(struct world *w, enum message_role role, uint64_t generation, uint64_t sequence);
 
-/* The copy of this node is a whole one of this generation. */
+/* Gives this node a complete copy of that generation. */
 void world_own(struct world *w, uint64_t generation, uint64_t sequence);

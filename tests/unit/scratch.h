@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * What a test may dirty: a directory of its own, the environment, and what it says on stderr.
+ * Isolation for a test: a private directory, a clean environment, and capturing of stderr.
  *
- * scratch_setup() and scratch_teardown() are cmocka's fixtures around each test; *state is the
- * struct scratch. The setup takes away every variable of OCF, Pacemaker and the log, so that a test
- * finds the same environment everywhere, and points QUORATE_RUNDIR into the directory.
+ * scratch_setup() and scratch_teardown() are cmocka's fixtures; *state is the struct scratch. The
+ * setup removes all OCF, Pacemaker and logging variables, so that a test has the same environment
+ * everywhere, and points QUORATE_RUNDIR into the directory.
  */
 #pragma once
 
@@ -14,27 +14,27 @@
 
 struct scratch {
 	char directory[SCRATCH_PATH_MAX];
-	char path[SCRATCH_PATH_MAX]; /* of scratch_path() */
+	char path[SCRATCH_PATH_MAX]; /* the result of scratch_path() */
 };
 
 int scratch_setup(void **state);
 int scratch_teardown(void **state);
 
-/* DIRECTORY/name, until the next call. */
+/* Returns DIRECTORY/name, valid until the next call. */
 const char *scratch_path(struct scratch *scratch, const char *name);
 
-/* Writes a file of that name; fails the test when it cannot. */
+/* Writes a file in the directory. Fails the test on error. */
 void scratch_write(struct scratch *scratch, const char *name, const char *text);
 
-/* How many files of the directory have a name with this piece in it; "" counts all. */
+/* Returns the number of files whose name contains piece; "" counts all. */
 size_t scratch_count(struct scratch *scratch, const char *piece);
 
 struct capture {
 	int saved, file; /* descriptors */
 };
 
-/* From here on stderr goes into memory ... */
+/* Starts capturing stderr. */
 struct capture capture_begin(void);
 
-/* ... until now: what came, cut at size. */
+/* Stops capturing, and copies the output to text, truncated to size. */
 void capture_end(struct capture *capture, char *text, size_t size);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A set of big files (rsync/target/big_files.h) that brings nothing, with facts that the test sets.
+ * A fake of rsync/target/big_files.h that transfers nothing, and reports the state that the test
+ * sets.
  */
 #pragma once
 

@@ -13,7 +13,7 @@
 #include "daemon/blocking_job.h"
 #include "daemon/loop.h"
 
-/* A blocking job that ends when a byte comes. */
+/* A blocking job that finishes when it reads a byte. */
 struct scene {
 	struct loop *loop;
 	int go[2], over[2];
@@ -120,7 +120,7 @@ static void test_abandoned(void **state)
 	close_scene(&scene);
 }
 
-/* It is abandoned somewhere around its end, before the loop heard of it: released once. */
+/* A job that is abandoned around its completion, before the loop is notified, is released once. */
 static void test_abandoned_at_its_end(void **state)
 {
 	for (int i = 0; i < 200; i++) {

@@ -50,7 +50,7 @@ static void test_add(void **state)
 	assert_string_equal(buf.data, "and again");
 }
 
-/* Every length around the sizes at which the room grows. */
+/* Every length around the sizes at which the buffer grows. */
 static void test_grow(void **state)
 {
 	AUTO_BUF struct buf one = BUF_INIT, formatted = BUF_INIT;
@@ -76,7 +76,7 @@ static void test_no_memory(void **state)
 	AUTO_BUF struct buf buf = BUF_INIT;
 
 	buf_adds(&buf, "kept");
-	buf_add(&buf, "", SIZE_MAX - 16); /* more than any room can be doubled up to */
+	buf_add(&buf, "", SIZE_MAX - 16); /* doubling the capacity would overflow */
 	assert_int_equal(buf_error(&buf), -ENOMEM);
 	buf_adds(&buf, "not added");
 	assert_string_equal(buf.data, "kept");

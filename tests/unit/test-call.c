@@ -25,7 +25,7 @@ static struct call begin(struct fake *fake, const char *action)
 	return call;
 }
 
-/* The name of the record of an instance, without directory. */
+/* Copies the base name of an instance's record file. */
 static void file_of(struct fake *fake, const char *instance, char name[512])
 {
 	struct call call;
@@ -77,7 +77,7 @@ static void test_file_names(void **state)
 	}
 }
 
-/* Names that differ anywhere have records that differ, and all of them are file names. */
+/* Different instance names map to different, valid file names. */
 static void test_long_names(void **state)
 {
 	static const char fill[] = "x/";
@@ -109,10 +109,10 @@ static void test_long_instance(void **state)
 		memcpy(instance + i, "é", 2);
 	fake_let("OCF_RESOURCE_INSTANCE", instance);
 	call = begin(fake, "start");
-	assert_int_equal(strlen(call.instance), sizeof(call.instance) - 2); /* no half character */
+	assert_int_equal(strlen(call.instance), sizeof(call.instance) - 2); /* whole characters */
 }
 
-/* What is left for the action when so much is its timeout, in milliseconds. */
+/* Returns the milliseconds that an action may use with this timeout. */
 static int allowed(struct fake *fake, const char *action, const char *timeout)
 {
 	struct call call;
@@ -131,7 +131,7 @@ static void test_deadline(void **state)
 	assert_in_range(allowed(fake, "start", "4000"), 2001, 3000);
 	assert_in_range(allowed(fake, "start", "100"), 0, 75);
 	assert_in_range(allowed(fake, "start", "1"), 0, 1);
-	/* Without one, and with Pacemaker's word for none, that of the metadata. */
+	/* If the timeout is missing, empty or 0, the metadata's applies. */
 	assert_in_range(allowed(fake, "start", NULL), 17000, 18000);
 	assert_in_range(allowed(fake, "start", ""), 17000, 18000);
 	assert_in_range(allowed(fake, "start", "0"), 17000, 18000);
@@ -174,7 +174,7 @@ static void test_check_level(void **state)
 		fake_let("OCF_CHECK_LEVEL", bad[i]);
 		assert_int_equal(call_init(&call, &fake->agent, "validate-all"), -EINVAL);
 		assert_int_equal(call.fault.kind, FAULT_ARGS);
-		call = begin(fake, "monitor"); /* goes on with the lightest */
+		call = begin(fake, "monitor"); /* continues with the lowest level */
 		assert_int_equal(call.check_level, 0);
 		call = begin(fake, "stop");
 		call = begin(fake, "start");
@@ -279,7 +279,7 @@ static void test_changes(void **state)
 	expect_change(&call, "secret");
 	fake_let("name", "b");
 	expect_change(&call, "name");
-	/* Of what is recorded and no longer given. */
+	/* A parameter that is recorded but no longer set. */
 	scratch_write(fake->scratch, "fake-web.state",
 		      "param.name=b\nparam.size=1\nparam.secret=/x\n");
 	fake_let("secret", NULL);

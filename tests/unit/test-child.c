@@ -103,7 +103,7 @@ static void test_streams(void **state)
 	close_scene(&scene);
 }
 
-/* A child that waits for its input, and gets another owner meanwhile. */
+/* A child that waits for its input, and changes its owner in the meantime. */
 static void test_later(void **state)
 {
 	static char input[200001];
@@ -124,7 +124,7 @@ static void test_later(void **state)
 	assert_int_equal(scene.done, 0);
 	assert_int_equal(second.done, 1);
 	assert_int_equal(second.said[0].length, sizeof(input) - 1 + strlen("before\n"));
-	/* One that has ended before it gets anything, and one that gets nothing. */
+	/* A child that exits before it receives input, and one that receives none. */
 	scene.child = NULL;
 	assert_int_equal(child_start(scene.loop, &plan, &scene.child, &fault), 0);
 	assert_int_equal(kill(child_pid(scene.child), SIGKILL), 0);
@@ -141,7 +141,7 @@ static void test_later(void **state)
 	close_scene(&scene);
 }
 
-/* More than the pipes hold, both ways at once; and a child that does not want all of it. */
+/* More data than the pipes hold, in both directions; and a child that does not read all of it. */
 static void test_much(void **state)
 {
 	static char input[700001];
@@ -204,7 +204,7 @@ static void test_not_there(void **state)
 	close_scene(&scene);
 }
 
-/* Whoever starts it is killed: the child goes with it, and nobody had to do anything. */
+/* A child dies with its killed parent, without any cleanup code. */
 static void test_mortal(void **state)
 {
 	int ends[2];

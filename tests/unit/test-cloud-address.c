@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Who has an address, and how it comes here, over a fake API: api_run() and its neighbours are this
- * file's, and answer out of a script. The tables are the providers' own.
+ * Finding an address's owner and moving the address here. This file replaces api_run() and related
+ * functions with scripted responses. The providers' tables are the real ones.
  */
 
 #include <errno.h>
@@ -23,11 +23,11 @@
 #include "text/json.h"
 
 struct answer {
-	const char *asked; /* what the filled path and body must have in them */
+	const char *asked; /* text that the expanded path and body must contain */
 	const char *text;
 };
 
-/* The script: answers in the order in which they are asked for. */
+/* The script: the responses, in the order of the requests. */
 static struct {
 	const struct answer *answers;
 	size_t count, used;
@@ -96,7 +96,7 @@ const char *cloud_text_at(const struct cloud *cloud, const json_t *answer, const
 	return json_text_at(answer, filled.data, text, VARIABLE_MAX);
 }
 
-/* A cloud that has learned that it is n1, and the address's name. */
+/* Returns a cloud that has already identified this server as n1, and resolved the address. */
 static struct cloud with(const struct cloud_provider *provider,
 			 const struct cloud_address_api *address, const struct cloud_config *config,
 			 const char *ip)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Finding a server, its state and asking for another one, over a fake API: api_run() and its
- * neighbours are this file's, and answer out of a script.
+ * Finding a server, reading its power state and changing it. This file replaces api_run() and
+ * related functions with scripted responses.
  */
 
 #include <errno.h>
@@ -30,12 +30,12 @@
 #define UUID "0a1b2c3d-0000-4000-8000-00000000000a"
 
 struct answer {
-	const char *asked; /* what the filled path must have in it */
+	const char *asked; /* text that the expanded path must contain */
 	int result;
 	const char *text;
 };
 
-/* The script: answers in the order in which they are asked for. */
+/* The script: the responses, in the order of the requests. */
 static struct {
 	const struct answer *answers;
 	size_t count, used;
@@ -178,7 +178,9 @@ static void test_by_name(void **state)
 	assert_string_equal(cloud.variables.server, "8");
 }
 
-/* A list has servers of one kind: without the other a running server would be absent. */
+/*
+ * A list contains one type of server. All types must be listed, or a running one would seem absent.
+ */
 static void test_kinds(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
@@ -197,7 +199,7 @@ static void test_kinds(void **state)
 	assert_int_equal(select_plug(&cloud, "web", &is), -EEXIST);
 }
 
-/* Where the API's filter has no capitals; a server that is called so exactly is meant before others. */
+/* For APIs whose filter ignores case. An exact match takes precedence. */
 static void test_capitals(void **state)
 {
 	static const char both[] = "{\"droplets\":[{\"id\":7,\"name\":\"WEB\"},"
@@ -230,7 +232,7 @@ static void test_twins(void **state)
 	       {"page=2", 0, "{\"droplets\":[{\"id\":8,\"name\":\"web\",\"status\":\"off\"}]}"},
 	       NO_GPUS);
 	assert_int_equal(select_plug(&cloud, "web", &is), -EEXIST);
-	/* The same one on two pages is one. */
+	/* A server that appears on two pages counts once. */
 	SCRIPT({"page=1", 0,
 		"{\"droplets\":[{\"id\":5,\"name\":\"x\"},{\"id\":7,\"name\":\"web\",\"status\":\"off\"}],"
 		"\"links\":{\"pages\":{\"next\":\"https://a/?page=2\"}}}"},
@@ -240,7 +242,7 @@ static void test_twins(void **state)
 	assert_int_equal(is, POWER_OFF);
 }
 
-/* An id that is not there is not in the list either; one that can't be asked is not absent. */
+/* An ID is absent only if the list lacks it too. A failed query does not mean absent. */
 static void test_absent(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
@@ -319,7 +321,7 @@ static void test_pages(void **state)
 	SCRIPT({"page=1", 0,
 		"{\"servers\":[{\"id\":1}],\"meta\":{\"pagination\":{\"next_page\":1}}}"});
 	assert_int_equal(list(&cloud_hetzner, &n), -ELOOP);
-	/* A link that is not understood does not end the list. */
+	/* An unparsable next-page link is an error, not the end of the list. */
 	SCRIPT({"limit=500", 0,
 		"{\"servers\":[],\"servers_links\":[{\"rel\":\"next\",\"href\":\"https://c/?after=1\"}]}"});
 	assert_int_equal(list(&cloud_openstack, &n), -EBADMSG);
@@ -327,7 +329,7 @@ static void test_pages(void **state)
 	assert_int_equal(list(&cloud_linode, &n), -ELOOP);
 }
 
-/* EC2's tokens are hundreds of characters; one that is cut would end the list early. */
+/* EC2's page tokens are hundreds of characters long. A truncated one would end the list early. */
 static void test_long_page(void **state)
 {
 	char text[VARIABLE_PAGE_MAX + 200], token[VARIABLE_PAGE_MAX + 1];
@@ -466,7 +468,7 @@ static void test_cycle(void **state)
 	assert_int_equal(cycle(&cloud_vultr), -ENOTSUP);
 }
 
-/* What an id looks like, by whether the server itself is asked for first. */
+/* A name is recognized as an ID if the server is queried directly before the list. */
 static void test_ids(void **state)
 {
 	static const struct {
@@ -498,7 +500,7 @@ static void test_ids(void **state)
 	}
 }
 
-/* What every table must have. */
+/* The fields that every provider's table must set. */
 static void test_tables(void **state)
 {
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++) {
@@ -525,7 +527,7 @@ static void test_tables(void **state)
 	assert_null(cloud_provider_find("nosuch"));
 }
 
-/* ADDRESSES() is the row of the providers that have the requests for it. */
+/* ADDRESSES() must mark exactly the providers that define address requests. */
 static void test_addresses(void **state)
 {
 	const char *const *name = cloud_address_names;

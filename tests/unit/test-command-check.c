@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * One mistake at a time is planted into a sound cluster, and is the only thing that is found. The
+ * Injects one mistake at a time into a valid cluster, and expects it to be the only finding. The
  * cluster and the mistakes are files in tests/unit/command/.
  */
 
@@ -47,7 +47,7 @@ static void read_metadata(struct agent_catalog *catalog)
 	}
 }
 
-/* NULL: the sound cluster. */
+/* Checks the cluster with that mistake, or the valid cluster if it is NULL. */
 static void check(const struct planted *mistake, struct findings *findings)
 {
 	CLEANUP(check_input_release)
@@ -108,7 +108,10 @@ static void test_mistakes(void **state)
 	"<action name='monitor' depth='10' timeout='40s'/>"                                        \
 	"<action name='monitor' depth='20' timeout='50s'/></actions></resource-agent>"
 
-/* The only monitor of an agent that advises three depths; finding is NULL where it has time enough. */
+/*
+ * Checks the only monitor of an agent that recommends three depths. finding is NULL if the timeout
+ * suffices.
+ */
 static void expect_level(const char *level, const char *timeout, const char *finding)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;

@@ -50,7 +50,7 @@ static void read_one(struct plan *plan, const char *name, const char *node)
 			 0);
 }
 
-/* The words of a command line; returns whether they want crm. */
+/* Reads the command line. Returns whether it selects crm. */
 static bool read_words(struct plan *plan)
 {
 	AUTO_BUF struct buf words = BUF_INIT;

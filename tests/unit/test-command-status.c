@@ -19,7 +19,7 @@
 #include "planted.h"
 #include "text/json.h"
 
-/* NULL: the sound cluster. */
+/* Summarizes the cluster with that change, or the healthy cluster if it is NULL. */
 static json_t *summarize(const struct planted *planted)
 {
 	AUTO_BUF struct buf monitor = BUF_INIT, configuration = BUF_INIT, daemons = BUF_INIT;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Client and server of the control socket, each against the real other: the server runs in a child.
+ * Tests the real client and server of the control socket against each other. The server runs in a
+ * child process.
  */
 
 #include <errno.h>
@@ -43,7 +44,7 @@ static void answer_kept(void *data)
 	server_answer(TAKE(serving->kept), 0, "at last\n");
 }
 
-/* "keep" is answered by the request after it, or at the latest by the timer of "soon". */
+/* "keep" is answered when the next request arrives, or at the latest by the timer of "soon". */
 static void handle(struct server_request *request, const char *line, void *data)
 {
 	struct serving *serving = data;
@@ -112,7 +113,7 @@ static int ask(const char *path, const char *request, long long milliseconds, st
 	return control_ask(path, request, &deadline, answer, fault);
 }
 
-/* A client of its own making: connects and sends these bytes. */
+/* Connects without the client library, and sends these bytes. */
 static int connect_raw(const char *path, const char *bytes)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
@@ -160,7 +161,7 @@ static void test_nobody(void **state)
 	assert_int_equal(ask(path, "ping", 20000, &answer, &fault), -ESRCH);
 	pid = serve(path);
 	end(pid);
-	/* The socket of a dead one is in nobody's way. */
+	/* The stale socket of a dead server does not block a new one. */
 	assert_int_equal(ask(path, "ping", 20000, &answer, &fault), -ESRCH);
 	pid = serve(path);
 	assert_int_equal(ask(path, "ping", 20000, &answer, &fault), 0);
@@ -170,7 +171,7 @@ static void test_nobody(void **state)
 	end(pid);
 }
 
-/* So many ask a stopped one that its queue is full: connecting, too, ends at the deadline. */
+/* When the backlog of a stopped server is full, connecting also times out at the deadline. */
 static void test_full_queue(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
@@ -186,7 +187,7 @@ static void test_full_queue(void **state)
 	end(pid);
 }
 
-/* As many as are served at once sit there and say half a word; one more is asked for nothing. */
+/* Stalled clients do not delay the others until they occupy every slot. */
 static void test_many_clients(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
@@ -207,7 +208,7 @@ static void test_many_clients(void **state)
 	end(pid);
 }
 
-/* Whoever goes away while the answer is being made is missed by nobody. */
+/* A client that disconnects while its response is being prepared does no harm. */
 static void test_client_goes_away(void **state)
 {
 	const char *path = scratch_path(*state, "socket");

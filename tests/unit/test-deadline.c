@@ -27,7 +27,7 @@ static void test_passes(void **state)
 	assert_int_equal(deadline_left(&deadline), 0);
 }
 
-/* Rounded down, the last part of a millisecond would be a busy loop. */
+/* Rounding down would cause a busy loop during the last fraction of a millisecond. */
 static void test_rounds_up(void **state)
 {
 	struct deadline deadline = {.at = deadline_now() + 900000};

@@ -15,7 +15,7 @@
 static const struct {
 	const char *bytes;
 	size_t length;
-	const char *text; /* NULL: no text */
+	const char *text; /* NULL: rejected as not text */
 } decode_cases[] = {
 #define CASE(bytes_, text_)                                                                        \
 	{                                                                                          \

@@ -32,7 +32,7 @@ static int end_of(struct call *call, const char *action, enum fault_kind kind)
 	return exit_code(call, -EIO);
 }
 
-/* What judges the configuration may ban a node, or stop the resource on all of them. */
+/* Actions that validate the configuration may ban a node, or stop the resource everywhere. */
 static void test_code(void **state)
 {
 	static const int codes[] = {OCF_ERR_GENERIC,	OCF_ERR_GENERIC, OCF_ERR_ARGS,
@@ -60,7 +60,10 @@ static void test_code_that_bans_nobody(void **state)
 		assert_int_equal(exit_code(&call, code), OCF_ERR_GENERIC);
 }
 
-/* What was never started and lacks its prerequisites is not here; after a look that failed it may be. */
+/*
+ * A probe without its prerequisites reports "not running" if nothing was started. A failed
+ * observation does not.
+ */
 static void test_code_of_a_probe(void **state)
 {
 	struct call call = {.fault = FAULT_INIT, .record = RECORD_INIT, .probe = true};
@@ -77,7 +80,7 @@ static void test_code_of_a_probe(void **state)
 	record_release(&call.record);
 }
 
-/* What the end of an action says on stderr, where the log does not go. */
+/* Captures what the end of an action prints on stderr, excluding the log. */
 static void end(struct scratch *scratch, const char *reason, int code, char said[1024])
 {
 	struct capture capture = capture_begin();
@@ -145,7 +148,7 @@ static void test_level(void **state)
 	}
 }
 
-/* Pacemaker keeps 128 bytes, and half a character would spoil its XML. */
+/* Pacemaker keeps 128 bytes, and a partial character would corrupt its XML. */
 static void test_cut(void **state)
 {
 	const size_t prefix = strlen("ocf-exit-reason:");

@@ -56,7 +56,7 @@ static void test_cut(void **state)
 	memset(text, 'x', sizeof(text) - 1);
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "%s", text);
 	assert_int_equal(strlen(fault.reason), FAULT_REASON_MAX - 1);
-	/* 255 bytes hold 127 of these and a half, which must go. */
+	/* 255 bytes hold 127 and a half of these; the half must be dropped. */
 	for (size_t i = 0; i + 1 < sizeof(text); i += 2)
 		memcpy(text + i, "é", 2);
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "%s", text);

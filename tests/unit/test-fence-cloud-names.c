@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A new provider needs its table and its row in the registry, and no line in fence_cloud: the parameter
- * provider offers it, and it has a fence agent of its own name.
+ * A new provider needs only its table and its registry row, and no change in fence_cloud. The
+ * parameter provider then accepts it, and it gets its own fence agent name.
  */
 
 #include <errno.h>
@@ -66,7 +66,7 @@ static void test_has_a_name(void **state)
 	assert_false(agent.variant(2, &variant));
 }
 
-/* Its parameters are those that its table asks for. */
+/* Its parameters are those that its table requires. */
 static void test_has_parameters(void **state)
 {
 	static const char *const last[] = {"missing_as_off", "token_file", "token",

@@ -69,7 +69,7 @@ static void test_lines(void **state)
 	assert_null(fence_input_get("power-timeout", &input));
 }
 
-/* Names that nothing reads, in their order, and the first line that is no pair. */
+/* Unknown names are reported in order, and so is the first line that is not NAME=VALUE. */
 static void test_unknown(void **state)
 {
 	static const struct {
@@ -141,7 +141,7 @@ static void test_read(void **state)
 	assert_int_equal(fence_input_read(&input, 999, &soon, &fault), -EBADF);
 }
 
-/* fence_input_take() over words; what it overwrites, it overwrites in copies. */
+/* Calls fence_input_take() on copies of the arguments, because it overwrites them. */
 static int take(struct fence_input *input, struct fault *fault, const char *const *argv)
 {
 	int argc = 0;

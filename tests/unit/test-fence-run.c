@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * The actions of a fence agent over a fake device with two plugs: what it answers is a script.
- */
+/* Tests the actions of a fence agent against a scripted fake device with two plugs. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -22,9 +20,9 @@
 
 struct plug {
 	enum fence_state state;
-	int switches_after; /* looks from a request until the state is there; -1: never */
+	int switches_after; /* status polls from a request until the state changes; -1: never */
 	enum fence_state wanted;
-	int left; /* looks until then; -1: nothing is under way */
+	int left; /* polls remaining until then; -1: no change in progress */
 	int asked;
 };
 
@@ -34,7 +32,7 @@ struct device {
 	struct fence fence;
 	struct fence_ops ops;
 	struct plug plugs[DEVICE_PLUGS];
-	int answer; /* of ask */
+	int answer; /* the result of a power request */
 	int status_error, cycle_result, checks, closed;
 	bool was_off[DEVICE_PLUGS];
 	char said[512]; /* on stdout */
@@ -122,7 +120,7 @@ static int setup(void **state)
 	return 0;
 }
 
-/* Runs an action on plugs with so many milliseconds; the exit code. */
+/* Runs an action on the plugs with this timeout. Returns the exit code. */
 static int act(const char *action, const char *plug, long long milliseconds)
 {
 	char name[] = "/tmp/fence-run.XXXXXX";
@@ -177,7 +175,7 @@ static void test_several(void **state)
 	assert_int_equal(act("status", "a,b", 300), FENCE_FAILED);
 }
 
-/* The device accepts and does nothing. */
+/* The device accepts the request but does nothing. */
 static void test_liar(void **state)
 {
 	device.plugs[0].switches_after = -1;
@@ -212,7 +210,7 @@ static void test_reboot(void **state)
 	assert_int_equal(device.fence.fault.kind, FAULT_NONE);
 }
 
-/* A node that stays off is fenced as well. */
+/* A node that cannot be powered on again still counts as fenced. */
 static int refuse_on(struct fence *fence, const char *name, enum fence_state wanted)
 {
 	if (wanted == FENCE_ON)

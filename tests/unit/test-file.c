@@ -73,11 +73,11 @@ static void test_replace_fails(void **state)
 	assert_int_equal(file_replace(scratch_path(*state, "none/file"), "new", 3), -ENOENT);
 	assert_int_equal(mkdir(scratch_path(*state, "directory"), 0700), 0);
 	assert_int_equal(file_replace(scratch_path(*state, "directory"), "new", 3), -EISDIR);
-	/* Nothing is left of the attempt. */
+	/* The failed attempt leaves no file. */
 	assert_int_equal(scratch_count(*state, ""), 1);
 }
 
-/* What a killed writer left is no obstacle, and goes with the file. */
+/* The temporary file of a killed writer does no harm, and is removed with the file. */
 static void test_remove(void **state)
 {
 	scratch_write(*state, "file" FILE_NEW, "half of it");

@@ -14,7 +14,7 @@
 #define GRACE 300000
 #define INTERVAL 60000
 
-/* Every combination that the agent can come to, and what becomes of it. */
+/* Every combination that the agent can observe, and the resulting state. */
 static void test_reach(void **state)
 {
 	static const struct {
@@ -25,7 +25,7 @@ static void test_reach(void **state)
 		int result;
 		enum role_state wanted;
 	} rows[] = {
-		/* The API has spoken: nothing else counts. */
+		/* The API has answered, which overrides everything else. */
 		{ADDRESS_UNKNOWN, HEALTH_API_OURS, false, -1, 0, ROLE_ACTIVE},
 		{ADDRESS_UNKNOWN, HEALTH_API_OURS, false, 10, 0, ROLE_ACTIVE},
 		{ADDRESS_UNKNOWN, HEALTH_API_OURS, true, 10, 0, ROLE_ACTIVE},
@@ -35,22 +35,25 @@ static void test_reach(void **state)
 		{ADDRESS_UNKNOWN, HEALTH_API_NOT_OURS, false, -1, 0, ROLE_ABSENT},
 		{ADDRESS_HELD, HEALTH_API_NOT_OURS, true, 10, 0, ROLE_ABSENT},
 		{ADDRESS_NOT_HELD, HEALTH_API_NOT_OURS, true, 10, 0, ROLE_ABSENT},
-		/* It was not asked: its last answer is young, and the metadata service does not contradict. */
+		/*
+		 * The API was not queried: its last result is recent, and the metadata service
+		 * agrees.
+		 */
 		{ADDRESS_HELD, HEALTH_API_NOT_ASKED, true, 10, 0, ROLE_ACTIVE},
 		{ADDRESS_UNKNOWN, HEALTH_API_NOT_ASKED, true, 10, 0, ROLE_ACTIVE},
 		{ADDRESS_UNKNOWN, HEALTH_API_NOT_ASKED, false, 10, 0, ROLE_ABSENT},
 		{ADDRESS_NOT_HELD, HEALTH_API_NOT_ASKED, false, 10, 0, ROLE_ABSENT},
-		/* It fails, and by the metadata service we hold the address. */
+		/* The API fails, but the metadata service shows the address here. */
 		{ADDRESS_HELD, HEALTH_API_FAILED, false, -1, 0, ROLE_ACTIVE},
 		{ADDRESS_HELD, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE},
 		{ADDRESS_HELD, HEALTH_API_FAILED, false, 10, 0, ROLE_ACTIVE},
-		/* It fails, and its last answer stands for as long as the grace. */
+		/* The API fails, and its last result remains valid during the grace period. */
 		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, 0, 0, ROLE_DEGRADED},
 		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, GRACE, 0, ROLE_DEGRADED},
 		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, true, 10, 0, ROLE_DEGRADED},
 		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
-		/* There is no answer that counts. */
+		/* There is no valid result. */
 		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
 		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
 		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, false, GRACE + 1, HEALTH_UNKNOWN, 0},
@@ -74,7 +77,7 @@ static void test_reach(void **state)
 	}
 }
 
-/* No grace at all forgives no failure. */
+/* With a grace period of 0, no API failure is tolerated. */
 static void test_no_grace(void **state)
 {
 	const struct health_view view = {.api = HEALTH_API_FAILED,

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * A new provider needs its table and its row in the registry, and no line in floatip.
- */
+/* A new provider needs only its table and its registry row, and no change in floatip. */
 
 #include <errno.h>
 #include <setjmp.h>

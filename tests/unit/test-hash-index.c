@@ -11,7 +11,7 @@
 
 #define MANY 1000
 
-/* How many positions it names for that hash, the wanted one among them. */
+/* Returns the number of candidates for that hash, which must include the wanted one. */
 static size_t named(const struct hash_index *lookup, uint64_t hash, size_t wanted, size_t count)
 {
 	size_t steps = 0;
@@ -72,7 +72,7 @@ static void test_order_and_removal(void **state)
 	assert_int_equal(named(&lookup, 5, 2, MANY), 3);
 }
 
-/* As an array does whose item is taken out. */
+/* Positions shift as in an array from which an item is removed. */
 static void test_gap(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;

@@ -151,7 +151,7 @@ static void test_same(void **state)
 
 	assert_true(inet_same(&a, &b));
 	assert_false(inet_same(&a, &c));
-	/* The bytes of 0.0.0.0 and :: are the same, the addresses are not. */
+	/* 0.0.0.0 and :: have the same bytes, but are different addresses. */
 	a = inet_of("::");
 	b = inet_of("0.0.0.0");
 	assert_false(inet_same(&a, &b));

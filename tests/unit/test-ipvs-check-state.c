@@ -59,7 +59,9 @@ static void test_first_outcome_decides(void **state)
 	begin_alive(&tested, &seed);
 }
 
-/* alpha: rise successes for the first time, too, and soon; a failure decides at once. */
+/*
+ * With alpha, the first result also needs rise successes, in quick succession. One failure decides.
+ */
 static void test_alpha(void **state)
 {
 	struct check alpha = seed;
@@ -130,7 +132,10 @@ static void test_slow_server_is_not_silent(void **state)
 		(void)hear(&tested, 5000, 900, OUTCOME_OK);
 		check_state_probe_began(&tested, AT(5000));
 	}
-	/* 900 ms are usual: a second probe would begin after 3.6 s, which is never. */
+	/*
+	 * The usual response takes 900 ms, so a second probe would start after 3.6 s, after the
+	 * timeout.
+	 */
 	assert_true(check_state_next(&tested) > AT(5000 + 3000));
 	assert_true(check_state_next(&tested) <= AT(5000 + 5000));
 }
@@ -205,13 +210,13 @@ static void test_weight(void **state)
 	assert_int_equal(check_state_update(&tested, AT(9001), MS, &outcome), CHECK_STATE_SAME);
 	assert_int_equal(tested.weight, 50);
 	assert_true(tested.percent);
-	/* a failure that does not count yet leaves the weight alone */
+	/* A failure below the threshold does not change the weight. */
 	check_state_probe_began(&tested, AT(9100));
 	assert_int_equal(hear(&tested, 9101, 1, OUTCOME_REFUSED), CHECK_STATE_SAME);
 	assert_int_equal(tested.weight, 50);
 }
 
-/* A thousand checks of a 1 s interval: no 10 ms has more than twice its share. */
+/* With 1000 checks per second, no 10 ms slot gets more than twice its share. */
 static void test_spread(void **state)
 {
 	const struct check check = {.interval = 1000};

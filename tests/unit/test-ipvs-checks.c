@@ -92,7 +92,9 @@ static void test_ftp(void **state)
 #define FTP_BEFORE "220 b\r\n331 who\r\n230 in\r\n200 binary\r\n"
 #define FTP_SAID "USER joe\r\nPASS x\r\nTYPE I\r\nPASV\r\nRETR /a\r\n"
 
-/* A file comes over a second connection, to the port of the checked server that its answer names. */
+/*
+ * The file is fetched over a second connection, to the checked server's port named in its response.
+ */
 static void test_ftp_file(void **state)
 {
 	static const struct {
@@ -327,11 +329,11 @@ static void test_dns(void **state)
 	dns_receives(&check, "\x81\x80", "\x7f", 1, OUTCOME_DAMAGED);
 	dns_receives(&no_record, "\x81\x80", "", 0, OUTCOME_OK);
 	dns_receives(&no_record, "\x81\x85", "", 0, OUTCOME_STATUS);		/* refused */
-	dns_receives(&check, "\x01\x00", a, sizeof(a) - 1, OUTCOME_NONE);	/* a question */
+	dns_receives(&check, "\x01\x00", a, sizeof(a) - 1, OUTCOME_NONE);	/* a query */
 	answer_bytes(&check, "\0\0\x81\x80\0\1\0\1\0\0\0\0", 12, OUTCOME_NONE); /* another id */
 }
 
-/* A truncated answer is asked for again over TCP, where a message has its length in front. */
+/* After a truncated response, the query is repeated over TCP, with a length prefix. */
 static void test_dns_stream(void **state)
 {
 	static const char txt[] = "\xc0\x0c\x00\x10\x00\x01\x00\x00\x00\x00\x00\x04\x03"
@@ -390,14 +392,13 @@ static void test_ping(void **state)
 	assert_int_equal(exchange_begin(&exchange, &kind_ping, &target), EXCHANGE_OPEN);
 	assert_int_equal(exchange.out.length, 16);
 	memcpy(reply, exchange.out.data, 16);
-	assert_int_equal(exchange_receive(&exchange, reply, 16),
-			 EXCHANGE_OPEN); /* our own question */
+	assert_int_equal(exchange_receive(&exchange, reply, 16), EXCHANGE_OPEN); /* our own query */
 	reply[0] = 0;
 	assert_int_equal(exchange_receive(&exchange, reply, 15), EXCHANGE_OPEN);
 	assert_int_equal(exchange_receive(&exchange, "\x4f", 1), EXCHANGE_OPEN);
 	reply[15] ^= 1;
 	assert_int_equal(exchange_receive(&exchange, reply, 16),
-			 EXCHANGE_OPEN); /* another one's answer */
+			 EXCHANGE_OPEN); /* a response to another query */
 	reply[15] ^= 1;
 	assert_int_equal(exchange_receive(&exchange, reply, 16), EXCHANGE_DONE);
 	assert_int_equal(exchange.outcome.code, OUTCOME_OK);

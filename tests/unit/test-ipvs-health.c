@@ -192,7 +192,7 @@ static void test_wanted(void **state)
 	assert_string_equal(want(&service, none, &quorum, &text), "service 2:0 3:1");
 	assert_string_equal(want(&service, one, &quorum, &text), "service 1:2 2:0");
 	assert_string_equal(want(&service, out, &quorum, &text), "service 1:2");
-	/* The fallback serves alone. */
+	/* Only the fallback serves. */
 	service.quorum = 3;
 	assert_string_equal(want(&service, one, &quorum, &text), "service 2:0 3:1");
 	service.fallback_count = 0;

@@ -130,7 +130,7 @@ static void test_receive(void **state)
 		/* headers are not the body */
 		{"HTTP/1.0 200 OK\r\nX: is bad\r\n\r\nwell", "is bad", false, true,
 		 OUTCOME_CONTENT},
-		/* would take for ever without a bound */
+		/* would backtrack indefinitely without a limit */
 		{"HTTP/1.0 200 OK\r\n\r\naaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!",
 		 "^(a+)+$", false, true, OUTCOME_CONTENT},
 	};
@@ -168,7 +168,7 @@ static void test_request(void **state)
 	scripted_release(&scripted);
 }
 
-/* Headers without end, interim answers without end, and a line without end. */
+/* Endless headers, endless interim responses, and an endless line. */
 static void test_bounds(void **state)
 {
 	const struct check check = {.kind = CHECK_HTTP};

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * keepalived's configuration, as files have it that have served for years.
- */
+/* Parsing of keepalived configurations, including the irregularities of long-lived files. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -24,12 +22,12 @@
 #include "balancer/source.h"
 #include "lvs/ipvs_text.h"
 
-/* What most cases have around the lines that they are about. */
+/* The surrounding lines that most cases share. */
 #define SERVICE "virtual_server 192.0.2.10 80 {\n lb_algo rr\n protocol TCP\n"
 #define SERVER " real_server 10.0.0.21 80 {\n weight 1\n }\n"
 #define CHECK(text) SERVICE " real_server 10.0.0.21 80 {\n" text "\n}\n}\n"
 
-/* "tcp 192.0.2.10:80 rr > 10.0.0.21:80*1", a service a line. */
+/* Prints one line per service: "tcp 192.0.2.10:80 rr > 10.0.0.21:80*1". */
 static void print_table(struct buf *out, const struct intent *intent)
 {
 	char text[IPVS_KEY_TEXT_MAX];
@@ -70,7 +68,7 @@ static void print_check(struct buf *out, const struct check *c)
 		buf_addf(out, " <%s>", c->command[i]);
 }
 
-/* remark: one that must be there; NULL: there must be none. */
+/* remark must be among the warnings; NULL means that there must be none. */
 struct taken {
 	const char *text, *table, *remark;
 };
@@ -105,7 +103,7 @@ static void read_taken(const struct taken *rows, size_t count)
 
 #define USUAL "tcp 192.0.2.10:80 rr > 10.0.0.21:80*1"
 
-/* A word that keepalived does not know is passed over, and so is what stands in its block. */
+/* A keyword that keepalived does not know is skipped, together with its block. */
 static void test_unknown_words(void **state)
 {
 	static const struct taken rows[] = {
@@ -127,7 +125,7 @@ static void test_unknown_words(void **state)
 	read_taken(rows, ARRAY_SIZE(rows));
 }
 
-/* What holds where nothing is written, and where something wrong is. */
+/* The defaults that apply if a setting is missing or invalid. */
 static void test_standards(void **state)
 {
 	static const struct taken rows[] = {
@@ -147,7 +145,7 @@ static void test_standards(void **state)
 		{SERVICE " persistence_timeout 0\n" SERVER "}\n", USUAL, NULL},
 		{SERVICE " persistence_granularity 255.255.255.0\n" SERVER "}\n",
 		 "tcp 192.0.2.10:80 rr 360/24 > 10.0.0.21:80*1", NULL},
-		/* With gaps, and all clients as one. */
+		/* A non-contiguous mask, and one that treats all clients as one. */
 		{SERVICE " persistence_granularity 255.0.255.0\n" SERVER "}\n",
 		 "tcp 192.0.2.10:80 rr 360/16 > 10.0.0.21:80*1", NULL},
 		{SERVICE " persistence_granularity 0.0.0.0\n" SERVER "}\n",
@@ -232,7 +230,7 @@ static void test_definitions(void **state)
 	read_taken(rows, ARRAY_SIZE(rows));
 }
 
-/* Lines for one host alone, which is named as keepalived names it. */
+/* Lines that apply to only one host, identified as keepalived identifies it. */
 static void test_conditions(void **state)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -252,7 +250,7 @@ static void test_conditions(void **state)
 	assert_string_equal(out.data, "tcp 192.0.2.10:80 rr > 10.0.0.1:80*1 10.0.0.4:80*1");
 }
 
-/* Text as editors and people leave it. */
+/* Variations in formatting and line endings. */
 static void test_spellings(void **state)
 {
 	static const struct taken rows[] = {
@@ -287,7 +285,7 @@ static void test_spellings(void **state)
 	read_taken(rows, ARRAY_SIZE(rows));
 }
 
-/* What comes twice is merged, and what does not fit is left out. */
+/* Duplicates are merged, and incompatible entries are skipped. */
 static void test_twice(void **state)
 {
 	static const struct taken rows[] = {
@@ -313,7 +311,7 @@ static void test_twice(void **state)
 	read_taken(rows, ARRAY_SIZE(rows));
 }
 
-/* Among many a service or a server is found by its key, also behind one that was left out. */
+/* Among many services and servers, each is found by its key, even after a skipped one. */
 static void test_twice_among_many(void **state)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -333,7 +331,7 @@ static void test_twice_among_many(void **state)
 		assert_int_equal(intent.services[i].server_count, 40);
 }
 
-/* text: within a real_server; checks: of it, in their order. */
+/* text is the content of a real_server; checks are its expected checks, in order. */
 static void read_checks(const char *text, const char *const *checks, const char *remark)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -385,7 +383,7 @@ static void test_checks(void **state)
 		    "f:9: HTTP_GET is ignored, as in keepalived: it has no url");
 }
 
-/* Without misc_timeout a program has delay_loop, and its words are read as a shell's. */
+/* Without misc_timeout, the timeout is delay_loop. The arguments are split as in a shell. */
 static void test_programs(void **state)
 {
 	read_checks("MISC_CHECK {\nmisc_path \"/bin/echo 'a b' 3\"\n}",
@@ -417,12 +415,12 @@ static int run(const char *const *command)
 	return WEXITSTATUS(status);
 }
 
-/* The program that reads a tracked file, run with what the file may have. */
+/* Runs the program that reads a tracked file against the possible contents of that file. */
 static void test_tracked_file(void **state)
 {
 	static const struct {
 		const char *text, *weight;
-		int status; /* 0 alive, 1 dead, else a weight and 2 */
+		int status; /* 0: up, 1: down, otherwise the weight plus 2 */
 	} rows[] = {
 		{"0\n", "weight 2", 0},		{"3\n", "weight 2", 18},
 		{"-9\n", "weight 2", 2},	{"words", "weight 2", 0},
@@ -451,7 +449,9 @@ static void test_tracked_file(void **state)
 	}
 }
 
-/* Patterns, files relative to the including one, and what keepalived includes not. */
+/*
+ * Glob patterns, paths relative to the including file, and files that keepalived does not include.
+ */
 static void test_includes(void **state)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -481,7 +481,7 @@ static void test_includes(void **state)
 	assert_non_null(strstr(intent.remarks[1], "main.conf:3: cannot include"));
 }
 
-/* What keepalived refuses, and what cannot be done: all of it at once. */
+/* Settings that keepalived rejects, and unsupported ones, are all reported together. */
 static void test_problems(void **state)
 {
 	static const char text[] = SERVICE " delay_loop\n quorum\n"

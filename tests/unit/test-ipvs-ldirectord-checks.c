@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The checks that ldirectord has and keepalived lacks: NNTP, SIP, RADIUS, PostgreSQL; and what it does
- * otherwise with HTTP, DNS and plain text.
+ * The checks that only ldirectord has (NNTP, SIP, RADIUS, PostgreSQL), and its differences from
+ * keepalived for HTTP, DNS and plain text.
  */
 
 #include <md5.h>
@@ -20,7 +20,7 @@
 struct talk {
 	struct check check;
 	const char *answer;
-	size_t length; /* 0: that of the text */
+	size_t length; /* 0: the length of the text */
 	bool ends;
 	enum outcome_code want;
 };
@@ -70,7 +70,7 @@ static void test_lines(void **state)
 	run(talks, ARRAY_SIZE(talks));
 }
 
-/* A datagram is an answer when it has the question's Call-ID. */
+/* A datagram is a response only if it has the request's Call-ID. */
 static void test_sip_datagram(void **state)
 {
 	const struct check check = {.kind = CHECK_SIP, .login = "joe@example.org"};
@@ -90,7 +90,7 @@ static void test_sip_datagram(void **state)
 	assert_int_equal(exchange.outcome.code, OUTCOME_OK);
 }
 
-/* Signs an answer as a server does that knows the secret. */
+/* Signs a response as a server that knows the secret would. */
 static void radius_answer(uint8_t code, const struct buf *question, const char *secret,
 			  uint8_t answer[20])
 {
@@ -112,14 +112,14 @@ static void test_radius(void **state)
 	static const struct {
 		const char *secret;
 		uint8_t code;
-		enum outcome_code want; /* NONE: it is no answer */
+		enum outcome_code want; /* NONE: not accepted as a response */
 	} rows[] = {{"shared", 2, OUTCOME_OK},
 		    {"shared", 3, OUTCOME_STATUS},
 		    {"shared", 11, OUTCOME_STATUS},
 		    {"other", 2, OUTCOME_NONE}};
 
 	for (size_t i = 0; i < 2 * ARRAY_SIZE(rows); i++) {
-		const bool status = i % 2; /* of the server, with the secret alone */
+		const bool status = i % 2; /* Status-Server: only the secret */
 		const struct check check = {.kind = CHECK_RADIUS,
 					    .login = status ? NULL : "joe",
 					    .password = status ? "shared" :
@@ -140,7 +140,7 @@ static void test_radius(void **state)
 	}
 }
 
-/* A message: its type, its length with itself, its content. */
+/* A message: its type, its length (including the length field), and its content. */
 #define M(type, length, content) type "\0\0\0" length content
 #define LOGIN_OK M("R", "\10", "\0\0\0\0")
 #define READY M("Z", "\5", "I")
@@ -184,7 +184,7 @@ static void test_pgsql(void **state)
 	run(talks, ARRAY_SIZE(talks));
 }
 
-/* TLS is asked for first. What a server sends behind its answer is not read as the secured talk. */
+/* TLS is requested first. Bytes that follow the server's reply must not be treated as encrypted. */
 static void test_pgsql_tls(void **state)
 {
 	static const struct {
@@ -217,7 +217,7 @@ static void test_pgsql_tls(void **state)
 
 #define NONCE "abcdefghijklmnopqrstuvwx"
 
-/* Against values of another implementation (Python's hashlib). */
+/* Compared with values from another implementation (Python's hashlib). */
 static void test_pgsql_proof(void **state)
 {
 	static const char challenge[] = "r=" NONCE "SERVER,s=MDEyMzQ1Njc4OWFiY2RlZg==,i=4096";
@@ -265,7 +265,7 @@ static void test_moved(void **state)
 	run(talks, ARRAY_SIZE(talks));
 }
 
-/* Where the content matters, a new place on the same server is asked, over a new connection. */
+/* If the content is checked, a redirect to the same server is followed over a new connection. */
 static void test_follow(void **state)
 {
 	static const char *const places[] = {"/a/login?x", "http://www.example.org/a/login?x",
@@ -278,7 +278,7 @@ static void test_follow(void **state)
 		struct target target = {.check = &check, .url = &url, .port = 8080};
 		char answer[200];
 
-		/* Never looked at before the body, but it makes the body matter. */
+		/* Not dereferenced before the body arrives; it only enables the content check. */
 		target.pattern = (const struct pattern *)&check;
 		assert_int_equal(exchange_begin(&exchange, &kind_http, &target), EXCHANGE_OPEN);
 		(void)snprintf(answer, sizeof(answer), MOVED "%s\r\n\r\n", places[i]);

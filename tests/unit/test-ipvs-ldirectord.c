@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Configurations of ldirectord: each gives the table and the checks that ldirectord 1.186 makes of it.
+ * Each ldirectord configuration must yield the table and the checks that ldirectord 1.186 creates
+ * from it.
  */
 
 #include <errno.h>
@@ -77,7 +78,9 @@ static void print_intent(struct buf *out, const struct intent *intent)
 	}
 }
 
-/* want: the whole intent. remark: a part of one, or NULL: there is none. */
+/*
+ * want is the whole intent. remark is part of an expected warning, or NULL if there must be none.
+ */
 static void reads(const char *text, const char *want, const char *remark)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -98,7 +101,9 @@ static void reads(const char *text, const char *want, const char *remark)
 
 #define WEB "virtual=10.0.0.1:80\n\treal=10.0.0.2:80 masq\n"
 
-/* Each of the two timeouts is the other's default, in the service before in the file. */
+/*
+ * Each of the two timeouts defaults to the other. The service's settings precede the global ones.
+ */
 static void test_timeouts(void **state)
 {
 	static const struct {
@@ -129,7 +134,7 @@ static void test_timeouts(void **state)
 	}
 }
 
-/* A port without service= gets the check that ldirectord has for it, and none stays unchecked. */
+/* Without service=, a port gets ldirectord's default check for it. No port is left unchecked. */
 static void test_ports(void **state)
 {
 	static const struct {
@@ -308,7 +313,7 @@ static void test_virtuals(void **state)
 		reads(rows[i].text, rows[i].want, rows[i].remark);
 }
 
-/* The ways in which a line may end, begin, and be remarked upon. */
+/* Variations in line endings, indentation and comments. */
 static void test_lines(void **state)
 {
 	static const char *const texts[] = {
@@ -371,7 +376,7 @@ static void test_problems(void **state)
 	assert_int_equal(intent.problem_count, ARRAY_SIZE(want));
 }
 
-/* execute= names another configuration; files that name each other are read once. */
+/* execute= names another configuration. Files that refer to each other are read only once. */
 static void test_execute(void **state)
 {
 	const struct scratch *scratch = *state;
@@ -444,7 +449,7 @@ static void see(const struct keyword *keyword, void *data)
 	assert_true(keyword->use == KEYWORD_TAKEN || keyword->note);
 }
 
-/* Each keyword that is listed is read, and each has its place. */
+/* Every listed keyword is parsed, and belongs to a block. */
 static void test_keywords(void **state)
 {
 	struct seen seen = {.count = 0};

@@ -18,7 +18,7 @@ static bool look_up(const char *name, struct inet *ret_address, void *data)
 	return !strcmp(name, "web1") && !inet_parse("192.0.2.9", ret_address);
 }
 
-/* Whether the list has the server, as the director asks. */
+/* Returns whether the list contains the server, using the director's lookup. */
 static bool is_out(const struct overrides *list, const char *text, uint16_t port)
 {
 	struct inet address;
@@ -27,7 +27,7 @@ static bool is_out(const struct overrides *list, const char *text, uint16_t port
 	return overrides_find(list, &address, port) != NULL;
 }
 
-/* An empty file that is called like a server takes it out. */
+/* An empty file named after a server takes it out of service. */
 static void test_files(void **state)
 {
 	static const char *const files[] = {"192.0.2.7",	"192.0.2.8:80", "[2001:db8::7]",
@@ -57,7 +57,7 @@ static void test_files(void **state)
 	overrides_release(&list);
 }
 
-/* A server that is quiescent stays in the table, as ldirectord has it; by hand it leaves. */
+/* A quiescent server stays in the table, as with ldirectord. A manual override removes it. */
 static void test_quiescent(void **state)
 {
 	for (int i = 0; i < 4; i++) {

@@ -14,7 +14,7 @@
 
 #define SCRAMBLE "12345678abcdefghijkl"
 
-/* Of "secret" with that scramble, computed by another program. */
+/* The proof for "secret" with that scramble, computed by another program. */
 #define NATIVE_PROOF                                                                               \
 	"\x4f\x15\x22\xd6\xeb\x54\x73\x7e\xda\x41\x3b\x3e\x21\x9c\xa6\xca"                         \
 	"\xeb\xe3\xdf\x2c"
@@ -30,7 +30,7 @@ static void packet(struct buf *to, uint8_t sequence, const void *bytes, size_t l
 	mysql_packet_add(to, sequence, &payload);
 }
 
-/* capabilities: their lower half's upper byte decides on TLS (0x0800). */
+/* Builds the server's greeting. The capability flag 0x0800 offers TLS. */
 static void greeting(struct buf *to, const char *version, bool tls)
 {
 	AUTO_BUF struct buf g = BUF_INIT;
@@ -53,7 +53,7 @@ static void accepted(struct buf *to, uint8_t sequence)
 	packet(to, sequence, "\0\0\0\2\0\0\0", 7);
 }
 
-/* One row of two columns, the first always "1"; NULL: SQL's NULL; "": no row at all. */
+/* One row of two columns, the first always "1". value NULL is an SQL NULL; "" means no row. */
 static void result(struct buf *to, const char *column, const char *value)
 {
 	const char *const names[] = {"a", column};
@@ -144,7 +144,7 @@ static void test_login(void **state)
 	accepted(&answer, 2);
 	hear(&check, &answer, OUTCOME_OK, &scripted);
 	assert_memory_equal(scripted.sent.data + 36, "joe\0\x14", 5);
-	/* the farewell: COM_QUIT */
+	/* the check ends with COM_QUIT */
 	assert_memory_equal(scripted.sent.data + scripted.sent.length - 5, "\1\0\0\0\1", 5);
 	scripted_release(&scripted);
 	buf_clear(&answer);
@@ -168,7 +168,7 @@ static void test_other_plugins(void **state)
 	packet(&answer, 4, "\1\3", 2);
 	accepted(&answer, 5);
 	expect(&check, &answer, OUTCOME_OK);
-	/* the server wants the password itself: not over a plain connection */
+	/* the server requests the cleartext password, which is refused without TLS */
 	packet(&full, 4, "\1\4", 2);
 	expect(&check, &full, OUTCOME_STATUS);
 	greeting(&ed, "5.5.5-10.11.6-MariaDB", false);
@@ -193,7 +193,7 @@ static void test_tls(void **state)
 		     &scripted);
 	assert_true(scripted.secured);
 	assert_int_equal(scripted.outcome.code, OUTCOME_NONE);
-	/* 36 bytes ask for TLS; the login comes after it, as number 2 */
+	/* the 36-byte TLS request is followed by the login, with sequence number 2 */
 	assert_memory_equal(scripted.sent.data, "\x20\0\0\1", 4);
 	assert_int_equal(scripted.sent.data[36 + 3], 2);
 	scripted_release(&scripted);
@@ -215,7 +215,7 @@ static void test_role_and_lag(void **state)
 	} cases[] = {
 		{"0", OUTCOME_OK, 100},	    {"3", OUTCOME_OK, 70},
 		{"10", OUTCOME_OK, 1},	    {"11", OUTCOME_CONTENT, 0},
-		{NULL, OUTCOME_CONTENT, 0}, {"", OUTCOME_OK, 100}, /* no replica at all */
+		{NULL, OUTCOME_CONTENT, 0}, {"", OUTCOME_OK, 100}, /* not a replica */
 		{"-1", OUTCOME_CONTENT, 0}, {"99999999999999999999", OUTCOME_CONTENT, 0},
 	};
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -259,14 +259,14 @@ static void test_query(void **state)
 		result(&answer, "b", cases[i].value);
 		expect(&check, &answer, cases[i].want);
 	}
-	/* a server that asks for a file of ours gets none */
+	/* a server's request for a local file is refused */
 	buf_clear(&answer);
 	buf_add(&answer, head.data, head.length);
 	packet(&answer, 1, "\xfb/etc/passwd", 12);
 	expect(&check, &answer, OUTCOME_DAMAGED);
 }
 
-/* SHA1(p) ^ SHA1(s, SHA1(SHA1(p))), and its SHA256 cousin, computed with openssl. */
+/* SHA1(p) ^ SHA1(s, SHA1(SHA1(p))) and the SHA256 variant, computed with openssl. */
 static void test_proofs(void **state)
 {
 	static const uint8_t scramble[] = SCRAMBLE;

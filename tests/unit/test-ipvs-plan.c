@@ -66,7 +66,7 @@ static void test_equal_checks_run_once(void **state)
 	assert_int_equal(planned(&scene), 2);
 	scene.servers[1][0].server.port = 81;
 	assert_int_equal(planned(&scene), 3);
-	/* a port of its own makes them equal again */
+	/* an explicit port makes the checks identical again */
 	scene.check.port = 8080;
 	assert_int_equal(planned(&scene), 2);
 }

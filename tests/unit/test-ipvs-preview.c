@@ -53,7 +53,7 @@ static void test_rules(void **state)
 		 "-a -f 7 -r 10.0.0.2:0 -i -w 1 --tun-type gue --tun-port 5555 --tun-csum\n"
 		 "-a -f 7 -r 10.0.0.3:0 -i -w 1 --tun-type gre --tun-nocsum\n"
 		 "-a -f 7 -r 10.0.0.4:0 -i -w 1 --tun-type gue --tun-port 5555 --tun-remcsum\n"},
-		/* ipvsadm takes thresholds and does not print them */
+		/* ipvsadm accepts thresholds but does not print them */
 		{"service 4 7 0 - 0 rr - 0 0 32\nserver 10.0.0.2 0 0 1 100 50 0 0 0\n",
 		 "-A -f 7 -s rr\n-a -f 7 -r 10.0.0.2:0 -m -w 1 -x 100 -y 50\n"},
 	};
@@ -118,7 +118,7 @@ static void check_difference(const struct running *running)
 	assert_string_equal(text.data, running->difference);
 }
 
-/* What the director knows of the servers holds; what is not its own is left alone. */
+/* The director's server states apply, and services that it does not own are ignored. */
 static void test_difference(void **state)
 {
 	static const struct running rows[] = {

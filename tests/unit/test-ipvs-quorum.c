@@ -15,26 +15,26 @@ static const struct step {
 	struct quorum_state_view view; /* connected, quorate, holds, expired */
 	enum quorum_state want;
 } steps[] = {
-	/* no corosync, for however long */
+	/* Corosync is not running, for any length of time */
 	{{false, false, false, false}, QUORUM_STATE_NONE},
 	{{false, false, false, true}, QUORUM_STATE_NONE},
-	/* connected, but own messages have not come back yet */
+	/* connected, but this node's messages have not come back yet */
 	{{true, true, false, false}, QUORUM_STATE_DOUBT},
 	{{true, true, true, false}, QUORUM_STATE_HELD},
-	/* a ring that forms anew is no loss */
+	/* forming a new ring is not a loss of quorum */
 	{{true, true, false, false}, QUORUM_STATE_DOUBT},
 	{{true, true, false, false}, QUORUM_STATE_DOUBT},
 	{{true, true, true, false}, QUORUM_STATE_HELD},
-	/* a frozen corosync is */
+	/* a frozen Corosync is a loss */
 	{{true, true, false, false}, QUORUM_STATE_DOUBT},
 	{{true, true, false, true}, QUORUM_STATE_LOST},
 	{{true, true, false, false}, QUORUM_STATE_LOST},
 	{{true, true, true, false}, QUORUM_STATE_HELD},
-	/* quorate=0 needs no doubt, and quorum alone is not enough to return */
+	/* quorate=0 is an immediate loss, and quorate=1 is not enough to recover */
 	{{true, false, true, false}, QUORUM_STATE_LOST},
 	{{true, true, false, false}, QUORUM_STATE_LOST},
 	{{true, true, true, false}, QUORUM_STATE_HELD},
-	/* the end of corosync; a new one */
+	/* Corosync exits and is restarted */
 	{{false, false, false, false}, QUORUM_STATE_LOST},
 	{{true, true, false, false}, QUORUM_STATE_LOST},
 	{{true, true, true, false}, QUORUM_STATE_HELD},
@@ -50,7 +50,7 @@ static void test_quorum_states(void **state)
 	}
 }
 
-/* Corosync runs, and has no quorum from the start: the cluster's majority is elsewhere. */
+/* Corosync is running but has never had quorum: the majority of the cluster is elsewhere. */
 static void test_start_without_quorum(void **state)
 {
 	const struct quorum_state_view view = {.connected = true};
@@ -66,7 +66,9 @@ static struct inet inet(const char *text)
 	return parsed;
 }
 
-/* By the node's own addresses, or by the intent's, which take precedence. */
+/*
+ * Servers are mapped to nodes by the nodes' addresses, or by the intent's, which take precedence.
+ */
 static void test_node_addresses(void **state)
 {
 	struct inet one[] = {inet("10.0.0.1"), inet("10.9.0.1")}, two[] = {inet("10.0.0.2")};

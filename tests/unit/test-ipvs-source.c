@@ -111,7 +111,7 @@ static void test_keepalived(void **state)
 	assert_string_equal(intent.services[0].file, "tests/kernel/configs/keepalived.d/mail.conf");
 	assert_int_equal(intent.services[0].line, 2);
 	assert_string_equal(intent.services[0].quorum_down[0], "/bin/echo");
-	/* the directory, too: a file may come */
+	/* the directory is tracked too, because a file may be added */
 	assert_string_equal(intent.files[1], "tests/kernel/configs/keepalived.d");
 	assert_string_equal(intent.files[2], "tests/kernel/configs/keepalived.d/mail.conf");
 	assert_null(intent.files[3]);
@@ -176,7 +176,7 @@ static void read_wrong(const struct wrong *rows, size_t count)
 	}
 }
 
-/* Each fault is one sentence that names the place. */
+/* Each error is one message that names its location. */
 static void test_wrong_ldirectord(void **state)
 {
 	static const struct wrong rows[] = {
@@ -206,7 +206,7 @@ static void test_wrong_ldirectord(void **state)
 	read_wrong(rows, ARRAY_SIZE(rows));
 }
 
-/* A server may have a name, which has no address before it is looked up. */
+/* A server may be given by name, and has no address until that is resolved. */
 static void test_names(void **state)
 {
 	static const char *const texts[] = {
@@ -233,7 +233,7 @@ static void test_names(void **state)
 	}
 }
 
-/* A file that includes itself ends. */
+/* A file that includes itself does not loop. */
 static void test_include_itself(void **state)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -248,7 +248,7 @@ static void test_include_itself(void **state)
 	assert_non_null(strstr(fault.reason, "the file includes itself"));
 }
 
-/* Files as editors save them: with a byte-order mark, in UTF-16, with the line ends of any system. */
+/* Files as editors save them: with a byte-order mark, in UTF-16, and with any line endings. */
 static void test_saved(void **state)
 {
 	static const struct {
@@ -303,7 +303,7 @@ static void test_saved(void **state)
 	}
 }
 
-/* UTF-16 without its mark cannot be told from a damaged file. */
+/* UTF-16 without a byte-order mark is indistinguishable from a damaged file. */
 static void test_no_text(void **state)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -317,7 +317,7 @@ static void test_no_text(void **state)
 	assert_non_null(strstr(fault.reason, "not a text file: save it as UTF-8"));
 }
 
-/* Which of the two formats it is. */
+/* Detection of the file's format. */
 static void test_format(void **state)
 {
 	static const char *const keepalived[] = {
@@ -345,7 +345,7 @@ static void test_format(void **state)
 	assert_string_equal(intent.problems[0], "f:5: 'include that\"' is not NAME = VALUE");
 }
 
-/* A person gets all problems, and the log one sentence. */
+/* The administrator gets a list of all problems, and the log gets one message. */
 static void test_all_problems(void **state)
 {
 	static const char text[] =

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The director's table against a kernel that is a table in memory: the kernel ends with what is wanted,
- * services of others stay, and the file names a service before the kernel has it.
+ * Tests the director's table against an in-memory kernel. The kernel must end up with the desired
+ * table, other owners' services must remain, and a service must be recorded in the file before it
+ * is created.
  */
 
 #include <errno.h>
@@ -29,12 +30,12 @@
 #define TWO "server 192.0.2.8 80 0 1 0 0 0 0 0\n"
 #define OTHER "service 4 0 6 192.0.2.9 443 rr - 0 0 32\n"
 
-/* What the calls of the kernel below work on. */
+/* The state of the fake kernel. */
 static struct {
 	struct ipvs_table has;
 	const char *path;   /* of the file */
 	int dumps, changes; /* so far */
-	int error;	    /* of the next changes, or 0 */
+	int error;	    /* returned by the next changes, or 0 */
 	struct log log;
 } kernel;
 
@@ -158,7 +159,7 @@ static void test_set(void **state)
 	assert_int_equal(set(&table, WEB ONE, &changes), 0);
 	assert_int_equal(changes, 2);
 	expect(OTHER WEB ONE, WEB);
-	/* The kernel's table is certain: nothing is read, and nothing changed. */
+	/* The kernel's table is known, so nothing is read or changed. */
 	assert_int_equal(set(&table, WEB ONE, &changes), 0);
 	assert_int_equal(changes, 0);
 	assert_int_equal(kernel.dumps, 1);
@@ -188,12 +189,12 @@ static void test_one_server(void **state)
 	assert_true(table_set_server(&table, &heavy.services->key, heavy.services->servers, NULL));
 	expect(WEB TWO, WEB);
 	assert_int_equal(kernel.changes, 2 + 3);
-	/* What is so already is no change; a service that is not wanted has no servers. */
+	/* Setting the current value is not a change. An unwanted service accepts no servers. */
 	assert_true(table_set_server(&table, &heavy.services->key, heavy.services->servers, NULL));
 	assert_int_equal(kernel.changes, 2 + 3);
 	assert_false(table_set_server(&table, &two.services->key, two.services->servers,
 				      two.services->servers));
-	/* What is wanted has followed. */
+	/* The desired table was updated too. */
 	assert_int_equal(set(&table, WEB TWO, &changes), 0);
 	assert_int_equal(changes, 0);
 	ipvs_table_release(&heavy);
@@ -222,7 +223,7 @@ static void test_error(void **state)
 	end(&table);
 }
 
-/* A daemon that was killed has left its services, and the file that names them. */
+/* A killed daemon has left its services, and the file that lists them. */
 static void test_left(void **state)
 {
 	struct table table;

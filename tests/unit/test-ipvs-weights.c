@@ -62,7 +62,7 @@ static void test_reason(void **state)
 	scene.results[0] = result_of(true, false, OUTCOME_NO_WEIGHT, false);
 	(void)look(&scene, NULL, false, MS);
 	assert_int_equal(scene.state.code, OUTCOME_REFUSED);
-	/* Dead for another reason now: since when it is dead stays. */
+	/* The server is now down for another reason; the time at which it went down is kept. */
 	scene.results[0].code = OUTCOME_SILENT;
 	weights_update_reason(&scene.planned, scene.results, &scene.state);
 	assert_int_equal(scene.state.code, OUTCOME_SILENT);
@@ -115,7 +115,7 @@ static void test_without_node_or_address(void **state)
 	assert_true(scene.state.known && !scene.state.alive);
 	assert_int_equal(scene.state.code, OUTCOME_NODE);
 	assert_string_equal(scene.state.reason, "web1 is not a cluster member");
-	/* back with its node, as its checks have it */
+	/* when its node returns, its checks decide again */
 	scene.state.missing = NULL;
 	scene.results[0].alive = false;
 	assert_int_equal(look(&scene, NULL, false, 3), WEIGHTS_SAME);
@@ -166,7 +166,7 @@ static void test_slow_start(void **state)
 	scene_set(&scene, 1);
 	scene.service.slow_start = 10000;
 	(void)look(&scene, NULL, false, 1 * MS);
-	/* alive from the beginning: nothing to be slow for */
+	/* up from the start, so there is no slow start */
 	assert_int_equal(scene.state.weight, -1);
 	scene.results[0].alive = false;
 	(void)look(&scene, NULL, false, 2 * MS);
@@ -241,7 +241,7 @@ static void test_overrides(void **state)
 	/* The fields of a later release. */
 	assert_int_equal(overrides_parse("drain 192.0.2.7 0 5 60 by=admin why=\n", &later), 0);
 	assert_int_equal(later.count, 1);
-	add(&list, OVERRIDE_NONE, "192.0.2.7"); /* all of the address */
+	add(&list, OVERRIDE_NONE, "192.0.2.7"); /* clears all ports of the address */
 	assert_int_equal(list.count, 1);
 	assert_int_equal(found(&list, "192.0.2.7:80"), OVERRIDE_NONE);
 }
@@ -274,15 +274,15 @@ static void test_overrides_damaged(void **state)
 
 		buf_addf(&text, "%sdrain 192.0.2.9 0 5 60\n", bad[i]);
 		assert_int_equal(overrides_parse(text.data, &list), -EINVAL);
-		assert_int_equal(list.count, 1); /* the good line counts */
+		assert_int_equal(list.count, 1); /* the valid line is kept */
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(servers); i++)
 		assert_int_equal(override_parse_server(servers[i], &address, &port), -EINVAL);
 }
 
 /*
- * Connections are distributed by weight; those to the first server carry five times as many bytes.
- * The bytes become 3 to 7 all the same, within 5 %.
+ * Connections are distributed by weight, and those to the first server carry five times as many
+ * bytes. The traffic still converges to a ratio of 3 to 7, within 5 %.
  */
 static void test_balance(void **state)
 {
@@ -314,7 +314,9 @@ static void test_balance(void **state)
 	assert_true(share > 0.3 * 0.95 && share < 0.3 * 1.05);
 }
 
-/* Without traffic nothing changes, nor by a dead server or a counter that begins anew. */
+/*
+ * The weights do not change without traffic, for a server that is down, or when a counter resets.
+ */
 static void test_balance_stays(void **state)
 {
 	struct balance balances[3] = {{0}};

@@ -45,7 +45,7 @@ static void handle(struct server_request *request, const char *line, void *data)
 	server_answer(request, -EINVAL, "no");
 }
 
-/* Returns when it has its own environment: a session of its own, with the mark. */
+/* Starts a process in its own session with the keeper's marker, and waits until it has executed. */
 static void start_loose(const struct keeper *keeper)
 {
 	const char *const argv[] = {"/bin/sleep", "4711", NULL};
@@ -171,7 +171,7 @@ static void test_silent(void **state)
 	assert_int_equal(kill(pid, SIGSTOP), 0);
 	assert_int_equal(look(&keeper, 100, &fault), KEEPER_SILENT);
 	assert_non_null(strstr(fault.reason, "is stopped by a signal"));
-	/* SIGCONT lets it hear the SIGTERM: it ends in good order. */
+	/* SIGCONT lets it handle the SIGTERM, so it exits cleanly. */
 	assert_int_equal(end(&keeper, 20000), 0);
 	assert_int_equal(reap(pid), 0);
 }
@@ -189,7 +189,7 @@ static void test_deaf(void **state)
 	assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
 }
 
-/* It was killed, and what it had started runs on in a session of its own. */
+/* The daemon was killed, and a process that it started still runs in its own session. */
 static void test_leftovers(void **state)
 {
 	struct keeper keeper;
@@ -210,7 +210,7 @@ static void test_leftovers(void **state)
 	assert_int_equal(scratch_count(*state, ""), 0);
 }
 
-/* Never is there a moment without a daemon that answers, even for a monitor at the worst one. */
+/* During a renewal, a daemon answers at every moment, whenever a monitor runs. */
 static void test_succession(void **state)
 {
 	struct keeper keeper;
@@ -239,7 +239,9 @@ static void test_succession(void **state)
 	assert_int_equal(scratch_count(*state, ""), 0);
 }
 
-/* Neither a file with somebody's number in it nor a lock that its holder lost names anybody. */
+/*
+ * A stale PID in a file, or a lock that is no longer held, never causes a process to be signalled.
+ */
 static void test_strangers_live(void **state)
 {
 	struct keeper keeper;
@@ -262,7 +264,7 @@ static void test_strangers_live(void **state)
 	(void)reap(stranger);
 }
 
-/* The program is a script that says that it is ready, with what arguments, and ends. */
+/* The daemon is a script that records its arguments, reports readiness and exits. */
 static void test_ensure(void **state)
 {
 	const struct deadline deadline = deadline_in(20000);
@@ -282,7 +284,7 @@ static void test_ensure(void **state)
 	assert_int_equal(chmod(scratch_path(*state, "program"), 0755), 0);
 	pid = begin(&keeper, MUTE);
 	assert_int_equal(keeper_ensure(&keeper, "program", base, &deadline, &fault), 0);
-	assert_int_equal(reap(pid), 0); /* it was ended for its silence */
+	assert_int_equal(reap(pid), 0); /* it was terminated because it did not respond */
 	pid = begin(&keeper, 0);
 	assert_int_equal(keeper_ensure(&keeper, "program", base, &deadline, &fault), 0);
 	assert_int_equal(waitpid(pid, NULL, WNOHANG), 0);

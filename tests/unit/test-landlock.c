@@ -27,7 +27,9 @@ static void need_landlock(void)
 		skip();
 }
 
-/* The exit status of a script that runs in the scratch directory and may write to inside/ there. */
+/*
+ * Returns the exit status of a script that runs in the scratch directory and may write to inside/.
+ */
 static int run(struct scratch *scratch, const char *script)
 {
 	const char *const argv[] = {"/bin/sh", "-c", script, NULL};

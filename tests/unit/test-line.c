@@ -56,7 +56,7 @@ static void test_apostrophes(void **state)
 	char text[16];
 
 	line_set_apostrophes("can't, 'x'", text, sizeof(text));
-	assert_string_equal(text, "can\u2019t, \u2019x"); /* the last one has no room */
+	assert_string_equal(text, "can\u2019t, \u2019x"); /* the last one does not fit */
 	line_set_apostrophes("", text, sizeof(text));
 	assert_string_equal(text, "");
 }

@@ -40,7 +40,7 @@ static void test_take(void **state)
 	assert_int_equal(take(path, 0, &other), -ETIMEDOUT);
 	assert_int_equal(other, -1);
 	(void)close(fd);
-	/* A deadline that has passed is no obstacle where nobody has to be waited for. */
+	/* An expired deadline does not matter if the lock is free. */
 	assert_int_equal(take(path, -1000, &fd), 0);
 	(void)close(fd);
 	assert_int_equal(scratch_count(*state, ""), 1);
@@ -58,7 +58,7 @@ static void test_waits_until_the_deadline(void **state)
 	(void)close(fd);
 }
 
-/* Holds the lock in a child until told, by the pipe, to end. */
+/* Starts a child that holds the lock until it is told to exit through the pipe. */
 static pid_t hold(const char *path, int *ret_end)
 {
 	int ready[2], end[2], fd = -1;
@@ -114,7 +114,7 @@ static void test_killed_holder(void **state)
 	assert_int_equal(waitpid(child, NULL, 0), child);
 }
 
-/* The last descriptor of the process goes to the lock, so that none is left for a watch. */
+/* The lock uses the process's last free descriptor, so that none is left for inotify. */
 static void test_without_inotify(void **state)
 {
 	const char *path = scratch_path(*state, "lock");

@@ -22,7 +22,7 @@ static void let(const char *name, const char *value)
 	assert_int_equal(setenv(name, value, 1), 0);
 }
 
-/* What a line at this level says on stderr. */
+/* Captures what a log line at this level prints on stderr. */
 static void say(int level, bool quiet, char *text, size_t size)
 {
 	struct capture capture = capture_begin();
@@ -141,7 +141,7 @@ static void test_tag(void **state)
 	assert_memory_equal(log.tag, "vip(two lines)[", 15);
 }
 
-/* A person at a terminal reads it there, whatever the cluster's settings are. */
+/* Messages go to the terminal if there is one, whatever the cluster's log settings are. */
 static void test_terminal(void **state)
 {
 	AUTO_CLOSE int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);

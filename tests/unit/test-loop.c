@@ -151,7 +151,7 @@ static void test_signal(void **state)
 	assert_int_equal(kill(getpid(), SIGUSR1), 0);
 	loop_run(scene->loop);
 	assert_int_equal(scene->signalled, SIGUSR1);
-	/* With the loop, writing where nobody reads is an error and no end. */
+	/* With a loop, writing to a closed pipe returns an error instead of raising SIGPIPE. */
 	(void)close(scene->pipe[0]);
 	assert_int_equal(write(scene->pipe[1], "x", 1), -1);
 	assert_int_equal(errno, EPIPE);
@@ -161,12 +161,15 @@ static void gap(long long milliseconds, void *data)
 {
 	struct scene *scene = data;
 
-	/* Before anything else that waits. */
+	/* The stall is reported before any pending event. */
 	assert_int_equal(scene->ready, 0);
 	scene->gap = milliseconds;
 }
 
-/* A child stops this process again and again; on a busy machine a single time may fall between two rounds. */
+/*
+ * Starts a child that stops this process repeatedly, because on a busy machine a single stop may
+ * fall between two iterations.
+ */
 static pid_t freezer(int milliseconds)
 {
 	const pid_t victim = getpid();
@@ -198,7 +201,7 @@ static void test_gap(void **state)
 	pid_t pid;
 
 	assert_int_equal(loop_on_gap(scene->loop, 300, gap, scene), 0);
-	/* Nothing happens for longer than that, which is no gap. */
+	/* Being idle for longer than the threshold is not a stall. */
 	assert_int_equal(loop_timer_set(&scene->timer, 400), 0);
 	loop_run(scene->loop);
 	scene->gap = -1;
@@ -226,7 +229,7 @@ static void unwatch(void *data)
 	fired(scene);
 }
 
-/* Both are due in the same round: what the first takes away must not be called. */
+/* Both are due in the same iteration. A handler that the first one removes must not be called. */
 static void test_taken_away_in_the_same_round(void **state)
 {
 	struct scene *scene = *state;

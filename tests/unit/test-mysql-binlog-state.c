@@ -38,7 +38,9 @@ static void test_texts(void **state)
 	}
 }
 
-/* The old writer, 1, and the new one, 2: which has transactions of its own, and from where on. */
+/*
+ * The old primary (1) and the new one (2): which has errant transactions, and from which position.
+ */
 static void test_two(void **state)
 {
 	static const struct {
@@ -47,16 +49,22 @@ static void test_two(void **state)
 	} rows[] = {
 		{"0-1-102", "0-1-102", "0-1-102", "0-1-102", false},
 		{"0-1-105", "0-1-102", "0-1-102", "0-1-102", true},
-		/* their number is past mine: by the position alone they would have everything */
+		/*
+		 * their sequence number is higher, so the positions would suggest they have
+		 * everything
+		 */
 		{"0-1-105", "0-1-102,0-2-150", "0-1-102", "0-1-102", true},
 		{"0-1-102", "0-1-102,0-2-150", "0-1-102", "0-1-102", false},
-		/* the last common one is another server's */
+		/* the last common transaction is from another server */
 		{"0-1-105,0-2-90", "0-1-80,0-2-120", "0-2-90", "0-1-80,0-2-90", true},
 		{"0-1-105,0-2-110", "0-1-105,0-2-108,0-3-120", "0-2-108", "0-1-105,0-2-108", true},
-		/* domains are apart */
+		/* domains are compared separately */
 		{"1-1-50,2-2-40", "1-1-48,2-2-60", "1-1-48,2-2-40", "1-1-48,2-2-40", true},
 		{"1-1-50,2-2-40", "1-1-70,2-2-60", "1-1-50,2-2-40", "1-1-50,2-2-40", false},
-		/* they have no entry of server 1: there is no answer, and nothing is undone */
+		/*
+		 * they have no entry for server 1, so the result is unknown and nothing is rolled
+		 * back
+		 */
 		{"0-1-105", "0-2-150", NULL, NULL, false},
 	};
 
@@ -80,7 +88,7 @@ static void test_two(void **state)
 	}
 }
 
-/* Whether others have transactions of server 1 that it has lost itself. */
+/* Whether other servers contain transactions of server 1 that it has lost. */
 static void test_behind(void **state)
 {
 	static const struct {
@@ -105,7 +113,7 @@ static void test_behind(void **state)
 	}
 }
 
-/* Of each domain, the server takes the last entry for the last transaction. */
+/* The server treats the last entry of each domain as that domain's last transaction. */
 static void test_order(void **state)
 {
 	AUTO_BINLOG_STATE struct binlog_state binlog_state = BINLOG_STATE_INIT;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Whether a binary log contains a database from the beginning, by the bytes of its events. */
+/* Detecting from its events whether a binary log covers a database since its creation. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -42,7 +42,7 @@ static void a_database_is_created_in_the_log_or_older(void **state)
 	assert_int_equal(search.begun, BINLOG_FILE_TIME);
 	assert_false(search.cut);
 
-	begin(&log, 1); /* a later file's list of earlier transactions is no sign of a purge */
+	begin(&log, 1); /* a later file's list of earlier transactions does not indicate a purge */
 	binlog_file_add_query(&log, "news", "CREATE DATABASE /*!32312 IF NOT EXISTS*/ news");
 	assert_int_equal(scan(&search, &log), 0);
 	assert_true(binlog_has_all(&search));

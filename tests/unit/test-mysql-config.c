@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Names of nodes in the lists that Pacemaker gives.
- */
+/* Node names in the lists that Pacemaker passes. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -34,7 +32,9 @@ static void nothing_has_no_names(void **state)
 	assert_false(config_names("db", ""));
 }
 
-/* Names of 60 characters, as clouds make them: the reason must not be cut behind the seventeenth. */
+/*
+ * Cloud host names have 60 characters. The error must not be truncated after the seventeenth name.
+ */
 static void too_many_nodes_are_refused_as_that(void **state)
 {
 	AUTO_BUF struct buf list = BUF_INIT;

@@ -45,14 +45,14 @@ static const struct {
 	{pair, "b", {"b 0-1-5 !"}, ELECTION_INCOMPLETE, NULL},
 	{pair, "b", {"b 0-1-5 ^"}, ELECTION_INCOMPLETE, NULL},
 	{pair, "b", {NULL}, ELECTION_INCOMPLETE, NULL},
-	/* The last writer, truncated by its recovery, can't decide alone. */
+	/* The last primary cannot decide alone if its crash recovery has truncated its log. */
 	{pair, "a", {"a 0-1-5 ?"}, ELECTION_INCOMPLETE, NULL},
 	{pair, "a", {"a 0-1-5 ?", "b 0-1-6"}, ELECTION_BEHIND, "b"},
-	/* The writer was alone in sync: no other may be elected. */
+	/* The primary was the only in-sync node, so no other may be elected. */
 	{alone, "b", {"b 0-1-5"}, ELECTION_EXCLUDED, NULL},
 	{alone, "a", {"a 0-1-5"}, ELECTION_WON, "a"},
 	{alone, "a", {"a 0-1-5", "b 0-1-9"}, ELECTION_BEHIND, "b"},
-	/* Three: two must vote, whichever has applied more. */
+	/* Three nodes: two must vote, regardless of which has applied more. */
 	{full, "b", {"b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
 	{full, "b", {"b 0-1-5", "b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
 	{full, "b", {"b 0-1-5", "c 0-1-5 !"}, ELECTION_INCOMPLETE, NULL},
@@ -63,7 +63,9 @@ static const struct {
 	{full, "b", {"b 0-1-5", "c 0-2-5"}, ELECTION_DIVERGED, NULL},
 	{full, "b", {"b 0-1-5", "x 0-1-9"}, ELECTION_INCOMPLETE, NULL},
 	{full, "b", {"b -", "c 0-1-6", "a 0-1-7"}, ELECTION_BEHIND, "a"},
-	/* c rejoins, may have acknowledged, and is not in sync yet: its vote is needed. */
+	/*
+	 * c is rejoining. It is not in sync yet but may have acknowledged, so its vote is needed.
+	 */
 	{"epoch=7 writer=a sync=a,b acks=a,b,c", "b", {"b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
 	{"epoch=7 writer=a sync=a,b acks=a,b,c", "b", {"b 0-1-5", "c 0-1-6"}, ELECTION_BEHIND, "c"},
 	{"epoch=7 writer=a sync=a,b acks=a,b,c",
@@ -97,7 +99,7 @@ static void test_decide(void **state)
 	}
 }
 
-/* Before the first writer all nodes are equal, and one may be missing. */
+/* Before the first promotion all nodes are equal, and one may be missing. */
 static void test_the_first(void **state)
 {
 	struct node_names nodes = {.count = 0};
@@ -158,9 +160,9 @@ static void test_ledger_text(void **state)
 	static const char *const bad[] = {
 		"",
 		"epoch=1",
-		"epoch=1 writer=a sync=b acks=b",   /* the writer is not in sync */
+		"epoch=1 writer=a sync=b acks=b",   /* the primary is not in sync */
 		"epoch=1 writer=a sync=a,b acks=a", /* in sync, but may not acknowledge */
-		"epoch=0 writer=a sync=a acks=a",   /* a writer before the first */
+		"epoch=0 writer=a sync=a acks=a",   /* a primary in epoch 0 */
 		"epoch=1 writer= sync=a acks=a",
 		"epoch=1 writer=a sync=a,a acks=a",
 		"epoch=1 writer=a sync=a, acks=a",

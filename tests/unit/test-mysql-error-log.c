@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Why a server ended during its start, by its error log. */
+/* Extracting from the error log why a server exited during startup. */
 
 #include <setjmp.h>
 #include <stdarg.h>

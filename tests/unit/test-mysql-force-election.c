@@ -34,7 +34,7 @@ static const struct {
 	int wanted;
 	const char *next;
 } plans[] = {
-	/* The last writer was alone in sync, and is lost. */
+	/* The last primary was the only in-sync node, and is lost. */
 	{alone, {"b 0-1-5", "c 0-1-6"}, 0, "epoch=8 writer=c sync=c acks=b,c"},
 	{alone, {"b 0-1-6", "c 0-1-6"}, 0, "epoch=8 writer=b sync=b,c acks=b,c"},
 	{alone, {"b 0-1-6", "c 0-1-6 following"}, 0, "epoch=8 writer=b sync=b,c acks=b,c"},
@@ -42,7 +42,7 @@ static const struct {
 	/* Two of three are lost. */
 	{full, {"b 0-1-5"}, 0, "epoch=8 writer=b sync=b acks=b"},
 	{full, {"b 0-1-5", "c 0-1-6 down"}, 0, "epoch=8 writer=b sync=b acks=b"},
-	/* No commit need be lost. */
+	/* A regular election is possible, so forcing one is refused. */
 	{full, {"b 0-1-5", "c 0-1-6"}, -EALREADY, NULL},
 	{full, {"b 0-1-5", "c 0-1-6 writer"}, -EALREADY, NULL},
 	{alone, {"a 0-1-5", "c 0-1-6"}, -EALREADY, NULL},

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Format 1 of what the agent stores and sends, as the first release writes it. Every release reads it, and
- * each line with fields that a later one has added: a cluster has both while it is upgraded. These texts
- * stay as they are.
+ * Format 1 of the agent's stored state and messages. Every release must read these texts, also with
+ * fields that a later release has added, because a cluster contains both during an upgrade. Do not
+ * change them.
  */
 
 #include <errno.h>

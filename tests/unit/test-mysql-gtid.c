@@ -76,7 +76,7 @@ static void test_parse(void **state)
 	}
 }
 
-/* Numbers are compared, all domains count, and one number by two servers means two histories. */
+/* Sequence numbers are compared in all domains. One number from two servers means divergence. */
 static void test_compare(void **state)
 {
 	static const struct {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* A server's logs in a directory of its user, who replaces them by other files. */
+/* Opening a server's logs in a directory whose owner can replace them with other files. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -23,7 +23,7 @@
 	"\xfe"                                                                                     \
 	"bin"
 
-static const uid_t user = 65534; /* another one than that of the test */
+static const uid_t user = 65534; /* differs from the test's user */
 
 /* The server's user can enter its log directory. */
 static int setup(void **state)
@@ -56,7 +56,7 @@ static void names_are_beside_the_index(void **state)
 	assert_string_equal(here, "relay.000001");
 }
 
-/* First a log, then a file that the user could not read without the agent. */
+/* A real log is accepted; a file that the server's user could not read itself is not. */
 static void another_users_file_is_no_log(void **state)
 {
 	struct scratch *scratch = *state;

@@ -26,7 +26,7 @@
 #define RECOVER_EVERY 300
 #define RECOVER_TURNS 120
 
-/* Failures are rarer than work, so that there are commits to lose. */
+/* Failures are rarer than commits, so that there are commits to lose. */
 static const struct {
 	void (*happens)(struct world *, struct node *);
 	unsigned network, administration; /* weights in the two kinds of walk */

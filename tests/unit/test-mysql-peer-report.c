@@ -44,7 +44,7 @@ static void test_report(void **state)
 	assert_string_equal(text.data, REPORT);
 }
 
-/* The report with one word replaced by another. */
+/* Copies the report, with one word replaced. */
 static void replaced(char text[600], const char *word, const char *by)
 {
 	const char *at = strstr(REPORT, word);
@@ -53,7 +53,7 @@ static void replaced(char text[600], const char *word, const char *by)
 	(void)snprintf(text, 600, "%.*s%s%s", (int)(at - REPORT), REPORT, by, at + strlen(word));
 }
 
-/* A watcher gets the others' reports before its own server has shown what product it is. */
+/* A watcher can receive reports before it knows whether its own server is MariaDB or MySQL. */
 static void test_product_by_position(void **state)
 {
 	static const char uuid[] = "received=3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5";

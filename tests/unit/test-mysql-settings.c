@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Which settings would cost commits, by options as servers print them and as people write them. */
+/* Detecting settings that risk losing commits, in a server's output and in option files. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -16,7 +16,7 @@ static const struct settings_scope mysql = {.flavour = GTID_MYSQL, .replicates =
 
 #define GOOD "--log-bin=b --log-slave-updates --sync-binlog=1 --binlog-format=ROW "
 
-/* Expects the sentences about the options to begin with these words, separated by '|'. */
+/* Expects the messages about the options to start with these words, separated by '|'. */
 static void expect(const struct settings_scope *scope, const char *options, const char *wanted)
 {
 	AUTO_ROWS struct rows settings = ROWS_INIT;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Any text stays one SQL string, and any name one name. */
+/* Quoting: any text remains one SQL string, and any name one identifier. */
 
 #include <setjmp.h>
 #include <stdarg.h>

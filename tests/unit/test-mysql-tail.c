@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* The end of MySQL's binary log that another server lacks, by the bytes of its events. */
+/* Finding the tail of a MySQL binary log that another server lacks, from its events. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -34,7 +34,7 @@ static void add_gtid(struct buf *log, uint64_t number)
 	binlog_file_add(log, GTID, body, sizeof(body));
 }
 
-/* A change of rows; returns where it begins. */
+/* Adds a transaction that changes rows. Returns its offset. */
 static size_t add_commit(struct buf *log, uint64_t number)
 {
 	const size_t at = log->length;
@@ -76,7 +76,7 @@ static void the_tail_begins_behind_what_the_other_has(void **state)
 	assert_string_equal(tail.to, UUID ":4");
 	assert_int_equal(find(&log, "", &tail), 0);
 	assert_int_equal(tail.begin, head);
-	/* one that the other has behind one that it lacks: nothing can be cut off */
+	/* a transaction that the other has follows one that it lacks, so nothing can be cut off */
 	assert_int_equal(find(&log, UUID ":1:4", &tail), 0);
 	assert_int_equal(tail.count, 0);
 }
@@ -94,7 +94,7 @@ static void what_recovery_cannot_roll_back_is_told(void **state)
 	binlog_file_add_query(&log, "", "BEGIN");
 	assert_int_equal(find(&log, UUID ":1", &tail), 0);
 	assert_false(tail.lasting);
-	binlog_file_add_query(&log, "", "COMMIT"); /* as a MyISAM table has it */
+	binlog_file_add_query(&log, "", "COMMIT"); /* as logged for a MyISAM table */
 	assert_int_equal(find(&log, UUID ":1", &tail), 0);
 	assert_true(tail.lasting);
 	assert_int_equal(find(&log, UUID ":1-3", &tail), 0);
@@ -114,7 +114,7 @@ static void damaged_and_foreign_logs_are_refused(void **state)
 
 	binlog_file_start(&log);
 	(void)add_commit(&log, 1);
-	log.length -= 5; /* cut in an event */
+	log.length -= 5; /* truncated inside an event */
 	assert_int_equal(find(&log, "", &tail), 0);
 	assert_int_equal(tail.count, 1);
 	for (size_t i = 0; i < 2; i++) {

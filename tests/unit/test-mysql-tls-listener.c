@@ -47,7 +47,7 @@ static int knock(void)
 	return connect(fd, (struct sockaddr *)&address, sizeof(address)) ? -1 : fd;
 }
 
-/* 0 when the connection is made and its first message has come. */
+/* Connects as a node. Returns 0 once the first message has arrived. */
 static int be_a_node(const char *secret)
 {
 	const struct tls_psk_plan plan = {.secret = secret, .timeout = 60000};
@@ -61,7 +61,7 @@ static int be_a_node(const char *secret)
 	return r || tls_psk_receive(tls, &kind, piece, &length, &fault) || strcmp(piece, "hello");
 }
 
-/* Sends the beginning of a TLS record, a byte now and then, until the other end closes. */
+/* Sends the start of a TLS record, one byte at a time, until the peer closes the connection. */
 static int be_slow(void)
 {
 	const char head[] = {0x16, 3, 1, 2, 0, 1, 0, 1, (char)0xfc, 3, 3};
@@ -120,7 +120,7 @@ static void silent_ones_hold_up_nobody(void **state)
 		attr_close(&strangers[i]);
 }
 
-/* One client after the other: each ends before the next one connects. */
+/* The clients run in sequence: each exits before the next one connects. */
 static void a_handshake_has_one_deadline(void **state)
 {
 	const struct log log = {.tag = "door"};

@@ -63,7 +63,7 @@ static void test_signs(void **state)
 	expect(&v, WRITE_FENCE_STOP_WRITES, -1);
 }
 
-/* A fence that has begun goes on, whether quorum comes back or not. */
+/* Once the fence has started, it completes even if quorum returns. */
 static void test_bound(void **state)
 {
 	struct write_fence_view v = well;
@@ -111,7 +111,9 @@ static void test_peer_reports(void **state)
 	assert_int_equal(reports.count, 3);
 	assert_string_equal(peer_reports_writer(&reports)->report.vote.node, "db1");
 	assert_int_equal(peer_reports_epoch(&reports), 7);
-	/* A new watcher replaces the earlier one of its node, whose end is reported later. */
+	/*
+	 * A new watcher replaces the previous one of its node, whose departure is reported later.
+	 */
 	take(&reports, 1, 12,
 	     "node=db1 state=detached epoch=8" TAIL
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
@@ -125,7 +127,7 @@ static void test_peer_reports(void **state)
 	peer_reports_release(&reports);
 }
 
-/* A report without a question keeps the mark of the answer before it. */
+/* An unsolicited report keeps the request ID of the previous answer. */
 static void test_answer_stays(void **state)
 {
 	struct peer_reports reports = {.count = 0};

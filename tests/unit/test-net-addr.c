@@ -31,7 +31,7 @@ static struct inet inet_of(const char *text)
 	return inet;
 }
 
-/* The recorded dump: how many there are. */
+/* Parses the recorded dump. Returns the number of addresses. */
 static size_t recorded(struct addr addrs[ADDRS_MAX])
 {
 	struct netlink_bytes bytes;
@@ -118,7 +118,7 @@ static void test_flags_and_lifetimes(void **state)
 	assert_int_equal(addr_read(message, &addr), 0);
 	assert_int_equal(addr.flags, IFA_F_PERMANENT);
 	assert_int_equal(addr.valid, ADDR_FOREVER);
-	/* The 8 bits of the header are not all of them. */
+	/* The header holds only 8 of the flags; IFA_FLAGS holds all. */
 	mnl_attr_put_u32(message, IFA_FLAGS, IFA_F_NOPREFIXROUTE);
 	mnl_attr_put(message, IFA_CACHEINFO, sizeof(life), &life);
 	mnl_attr_put_u32(message, IFA_RT_PRIORITY, 77);
@@ -139,7 +139,7 @@ static void test_hostile(void **state)
 	struct netlink_bytes bytes;
 	struct nlmsghdr *message = bytes_begin(&bytes, RTM_NEWADDR, &header, sizeof(header));
 
-	/* Neither address. */
+	/* Neither IFA_LOCAL nor IFA_ADDRESS. */
 	assert_int_equal(addr_read(message, &addr), -EBADMSG);
 	/* An IPv6 address in an IPv4 message. */
 	mnl_attr_put(message, IFA_LOCAL, 16, "0123456789abcdef");

@@ -38,7 +38,7 @@ static struct inet inet_of(const char *text)
 	return inet;
 }
 
-/* In a block of just its size, so that a sanitizer sees a step beyond. */
+/* Parses from an allocation of the exact size, so that a sanitizer detects an overrun. */
 static int read_packet(const struct link *link, const struct packet *packet, size_t length,
 		       struct claim *claim)
 {
@@ -114,13 +114,13 @@ static void test_odd_arp(void **state)
 
 	refuse_arp(1, 32);   /* another hardware type */
 	refuse_arp(2, 0x86); /* another protocol */
-	refuse_arp(4, 5);    /* lengths of other addresses */
+	refuse_arp(4, 5);    /* wrong address lengths */
 	refuse_arp(4, 255);
 	refuse_arp(5, 16);
-	refuse_arp(7, 0); /* no operation, and RARP's */
+	refuse_arp(7, 0); /* invalid operations: 0, and RARP's */
 	refuse_arp(7, 3);
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length, &claim), -ENOMSG);
-	/* A reply from 0.0.0.0 is no claim. */
+	/* A reply from 0.0.0.0 is not a claim. */
 	packet = announced(&ethernet, "0.0.0.0", ANNOUNCE_REPLY);
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length, &claim), -ENOMSG);
 }
@@ -152,13 +152,13 @@ static void test_solicitation(void **state)
 	struct packet packet;
 	struct claim claim;
 
-	/* DAD: the sender wants the target. */
+	/* A DAD solicitation claims the target address. */
 	probe_build(&ethernet, &address, NULL, &packet);
 	assert_claim(&ethernet, &packet, "2001:db8::10", from, true);
-	/* Any other: the sender has the source. */
+	/* Any other solicitation claims its source address. */
 	probe_build(&ethernet, &address, &source, &packet);
 	assert_claim(&ethernet, &packet, "2001:db8::7", ethernet.address, false);
-	/* A link that does not name the sender, and no option either. */
+	/* The sender is unknown if neither the link layer nor an option identifies it. */
 	probe_build(&infiniband, &address, NULL, &packet);
 	assert_int_equal(read_packet(&infiniband, &packet, packet.length, &claim), -ENOMSG);
 }
@@ -191,16 +191,16 @@ static void test_odd_neighbours(void **state)
 	assert_int_equal(read_changed(47, 1, false), -ENOMSG);	/* a wrong checksum */
 	assert_int_equal(read_changed(0, 0x45, true), -ENOMSG); /* IPv4 */
 	assert_int_equal(read_changed(6, 17, true), -ENOMSG);	/* UDP */
-	assert_int_equal(read_changed(7, 64, true), -ENOMSG);	/* from beyond a router */
-	assert_int_equal(read_changed(40, 134, true), -ENOMSG); /* a router's advertisement */
-	assert_int_equal(read_changed(41, 1, true), -ENOMSG);	/* a code */
+	assert_int_equal(read_changed(7, 64, true), -ENOMSG);	/* forwarded by a router */
+	assert_int_equal(read_changed(40, 134, true), -ENOMSG); /* a router advertisement */
+	assert_int_equal(read_changed(41, 1, true), -ENOMSG);	/* a nonzero code */
 	assert_int_equal(read_changed(5, 23, true), -ENOMSG);	/* too short for the target */
-	assert_int_equal(read_changed(5, 33, true), -ENOMSG);	/* longer than what came */
+	assert_int_equal(read_changed(5, 33, true), -ENOMSG);	/* longer than the packet */
 	assert_int_equal(read_changed(4, 255, false), -ENOMSG);
 	assert_int_equal(read_changed(65, 0, true), -ENOMSG); /* an option of length 0 */
 	assert_int_equal(read_changed(65, 2, true), -ENOMSG); /* one that is longer than the rest */
 	assert_int_equal(read_changed(5, 25, true), -ENOMSG); /* half an option */
-	/* Another option than the address: then the sender's address counts. */
+	/* Without a link-layer address option, the frame's source address is used. */
 	assert_int_equal(read_changed(64, 14, true), 0);
 }
 

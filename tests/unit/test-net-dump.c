@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Requests and dumps against a kernel that is played here: sendto() and recvfrom() of this program
- * stand before the C library's.
+ * Tests requests and dumps against a scripted kernel. This program overrides the C library's
+ * sendto() and recvfrom().
  */
 
 #include <errno.h>
@@ -21,21 +21,21 @@
 #include "net/addr.h"
 #include "net/netlink.h"
 
-/* One thing that the played kernel does when it is asked for a datagram. */
+/* The scripted kernel's response to one recvfrom(). */
 struct move {
-	int error;		/* recvfrom() fails with it; 0: the rest counts */
+	int error;		/* errno of recvfrom(); 0: the other fields apply */
 	uint32_t from;		/* port of the sender; 0 is the kernel */
 	unsigned int addresses; /* messages in the datagram, 192.0.2.1 and so on */
 	unsigned int flags;	/* of each of them */
-	bool done;		/* NLMSG_DONE behind them */
+	bool done;		/* followed by NLMSG_DONE */
 	bool stale;		/* with the sequence number of an earlier request */
-	size_t claimed;		/* the datagram's length, where it does not fit */
+	size_t claimed;		/* the reported length, for a datagram that does not fit */
 };
 
 struct play {
 	const struct move *moves;
 	size_t next, count;
-	uint32_t sequence; /* of the request seen last */
+	uint32_t sequence; /* of the most recent request */
 	int requests;
 };
 
@@ -104,7 +104,7 @@ ssize_t recvfrom(int fd, void *bytes, size_t length, int flags, struct sockaddr 
 	return (ssize_t)(move->claimed ? move->claimed : used);
 }
 
-/* Lists the addresses of the played kernel: what addr_list() returned, and how many. */
+/* Lists the scripted kernel's addresses. Returns the result of addr_list(), and the count. */
 static int list(const struct move *moves, size_t count, long long milliseconds, struct fault *fault,
 		size_t *ret_count)
 {
@@ -130,7 +130,7 @@ static void test_two_datagrams(void **state)
 	assert_int_equal(play.requests, 1);
 }
 
-/* What came before it was clear that the tables had changed is forgotten. */
+/* An interrupted dump is repeated, and its partial results are discarded. */
 static void test_asked_for_again(void **state)
 {
 	static const struct move moves[] = {

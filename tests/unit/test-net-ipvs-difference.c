@@ -19,7 +19,7 @@
 #define TWO "server 10.0.0.2 80 0 1 0 0 0 0 0\n"
 #define MAIL "service 4 0 6 192.0.2.1 25 rr - 0 0 32\n"
 
-/* The changes as lines, each a sentence. */
+/* Returns the changes as text, one per line. */
 static const char *changes_of(const char *have, const char *want, const char *owned,
 			      struct buf *text)
 {
@@ -45,7 +45,7 @@ static void test_rows(void **state)
 	} rows[] = {
 		{"", "", "", ""},
 		{WEB ONE TWO, WEB ONE TWO, "", ""},
-		/* Another order is no difference. */
+		/* Order does not matter. */
 		{WEB ONE TWO MAIL, MAIL WEB TWO ONE, "", ""},
 		{"", WEB ONE, "",
 		 "tcp 192.0.2.1:80 is missing\n"
@@ -54,7 +54,7 @@ static void test_rows(void **state)
 		{WEB ONE, WEB TWO, "",
 		 "tcp 192.0.2.1:80: server 10.0.0.2:80 is missing\n"
 		 "tcp 192.0.2.1:80: server 10.0.0.1:80 should not be in the table\n"},
-		/* A service of others, and one that this resource had before. */
+		/* A service of another owner, and one that this resource owned previously. */
 		{MAIL ONE WEB, WEB, "", ""},
 		{MAIL ONE WEB, WEB, MAIL, "tcp 192.0.2.1:25 should not be in the table\n"},
 		{"", "", MAIL, ""},
@@ -72,7 +72,7 @@ static void test_rows(void **state)
 		{"service 4 0 6 192.0.2.1 80 wrr - 1 60 24\n",
 		 "service 4 0 6 192.0.2.1 80 wrr - 1 61 24\n", "",
 		 "tcp 192.0.2.1:80 differs from the configuration\n"},
-		/* Masks of as many bits, one with gaps. */
+		/* Two masks with the same number of bits, one of them non-contiguous. */
 		{"service 4 0 6 192.0.2.1 80 wrr - 1 60 16 host_mask=00ff00ff\n",
 		 "service 4 0 6 192.0.2.1 80 wrr - 1 60 16\n", "",
 		 "tcp 192.0.2.1:80 differs from the configuration\n"},
@@ -84,9 +84,9 @@ static void test_rows(void **state)
 		 "tcp 192.0.2.1:80: server 10.0.0.1:80 differs from the configuration\n"},
 		{WEB "server 10.0.0.1 80 3 1 0 0 0 0 0\n", WEB ONE, "",
 		 "tcp 192.0.2.1:80: server 10.0.0.1:80 differs from the configuration\n"},
-		/* A server that is this host is another kind to the kernel. */
+		/* The kernel reports a different forwarding method for a local server. */
 		{WEB "server 10.0.0.1 80 1 1 0 0 0 0 0\n", WEB ONE, "", ""},
-		/* The tunnel of a server without tunnel. */
+		/* Tunnel settings are ignored for a server that does not use a tunnel. */
 		{WEB "server 10.0.0.1 80 0 1 0 0 1 5 0\n", WEB ONE, "", ""},
 		{WEB "server 10.0.0.1 80 2 1 0 0 0 0 0\n", WEB "server 10.0.0.1 80 2 1 0 0 2 0 0\n",
 		 "", "tcp 192.0.2.1:80: server 10.0.0.1:80 differs from the configuration\n"},
@@ -101,7 +101,7 @@ static void test_rows(void **state)
 				    rows[i].changes);
 }
 
-/* Any two tables of some servers: the changes, made, lead from the one to the other. */
+/* For any two random tables, applying the changes turns the first into the second. */
 static void test_changes_lead_there(void **state)
 {
 	srand(7);

@@ -41,7 +41,7 @@ static int read_sync(const struct nlmsghdr *message)
 	return ipvs_read_sync(message, &sync);
 }
 
-/* Calls the reader for each message of a recording, and with each shortened. */
+/* Calls the parser for each message of a recording, and for each truncation of it. */
 static size_t recorded(const char *name, int (*read)(const struct nlmsghdr *message),
 		       int (*take)(const struct nlmsghdr *message, void *data), void *data)
 {
@@ -198,7 +198,7 @@ static void test_batch_answers(void **state)
 	assert_int_equal(
 		netlink_batch_read(message, bytes.length, message->nlmsg_seq - 1, 2, errors), 1);
 	assert_int_equal(errors[1], -EEXIST);
-	/* Of another protocol. */
+	/* A message of another protocol. */
 	assert_int_equal(
 		netlink_batch_read(message, bytes.length, message->nlmsg_seq - 2, 2, errors), 0);
 	assert_int_equal(
@@ -216,16 +216,16 @@ static void test_batch_answers(void **state)
 static void test_text(void **state)
 {
 	static const char *const wrong[] = {
-		"server 10.0.0.1 80 0 1 0 0 0 0 0\n", /* of no service */
+		"server 10.0.0.1 80 0 1 0 0 0 0 0\n", /* a server without a service */
 		"service 4 0 6 192.0.2.1 80 wrr - 1 300 33\n",
 		"service 4 0 6 2001:db8::1 80 wrr - 1 300 32\n",
 		"service 5 0 6 192.0.2.1 80 wrr - 1 300 32\n",
-		"service 4 0 6 192.0.2.1 80 wrr - 1 300 32", /* cut */
+		"service 4 0 6 192.0.2.1 80 wrr - 1 300 32", /* truncated */
 		"service 4 0 6 192.0.2.1 80 wrr - 1 300 32 1\n",
 		"nonsense\n",
 		"\n",
 	};
-	/* As the first release writes it, and with fields that a later one has added. */
+	/* The original format, and the same with fields that a later release has added. */
 	static const char *const right[] = {
 		"service 4 0 6 10.1.0.100 80 wrr - 0 0 32\nserver 10.2.1.2 80 0 2 0 0 0 0 0\n",
 		"service 4 0 6 10.1.0.100 80 wrr - 0 0 32 owner=web\n"

@@ -151,7 +151,7 @@ static void test_hostile(void **state)
 	assert_int_equal(link.index, 99);
 }
 
-/* A name without NUL and longer than any, a broadcast address of another length. */
+/* An unterminated, overlong name, and a broadcast address of the wrong length. */
 static void test_odd_attributes(void **state)
 {
 	struct netlink_bytes bytes;

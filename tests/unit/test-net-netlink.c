@@ -18,7 +18,7 @@
 
 struct tally {
 	int taken;
-	int answer; /* what take returns */
+	int answer; /* the callback's return value */
 };
 
 static int take(const struct nlmsghdr *message, void *data)
@@ -33,7 +33,7 @@ static int read_all(const struct netlink_bytes *bytes, uint32_t sequence, struct
 		    bool *interrupted, struct fault *fault)
 {
 	const struct netlink_sink sink = {.take = take, .data = tally};
-	/* In a block of just its size, so that a sanitizer sees a step beyond. */
+	/* An allocation of the exact size lets a sanitizer detect an overrun. */
 	unsigned char *copy = malloc(bytes->length);
 	int r;
 
@@ -266,7 +266,7 @@ static void test_strings(void **state)
 	netlink_string(NULL, sizeof(text), text);
 	assert_string_equal(text, "");
 	message = bytes_begin(&bytes, 99, &header, sizeof(header));
-	/* Without NUL, and as long as the room without it. */
+	/* An unterminated string, and one that fills the buffer. */
 	mnl_attr_put(message, 1, 2, "ab");
 	netlink_string(attr, sizeof(text), text);
 	assert_string_equal(text, "ab");
@@ -289,7 +289,7 @@ static void test_grow(void **state)
 	assert_true(room >= 1000);
 }
 
-/* The kernel takes a NOOP and sends no answer. */
+/* The kernel accepts a NOOP and does not reply. */
 static void test_deadline(void **state)
 {
 	const struct deadline deadline = deadline_in(30);
@@ -304,7 +304,7 @@ static void test_deadline(void **state)
 	assert_string_equal(fault.reason, "the kernel did not reply in time");
 }
 
-/* An answer that is there already is read, however late it is. */
+/* A reply that is already queued is read even after the deadline. */
 static void test_a_deadline_long_passed(void **state)
 {
 	const struct deadline deadline = {.at = 1};
@@ -314,7 +314,7 @@ static void test_a_deadline_long_passed(void **state)
 	const struct rtgenmsg *header;
 
 	assert_int_equal(netlink_open(&netlink, NETLINK_ROUTE, &deadline, &fault), 0);
-	/* No such request: refused before any privilege is asked for. */
+	/* An unknown request is rejected before privileges are checked. */
 	header = netlink_begin(&netlink, RTM_MAX + 100, 0, sizeof(*header));
 	assert_int_equal(header->rtgen_family, 0);
 	assert_int_equal(netlink_attempt(&netlink, done, &fault), NETLINK_DONE_ALREADY);

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Announcements and probes byte for byte. The checksums were computed by another program.
- */
+/* Checks the exact bytes of announcements and probes. Another program computed the checksums. */
 
 #include <errno.h>
 #include <linux/if.h>
@@ -214,7 +212,7 @@ static void test_checksum_of_odd_lengths(void **state)
 	assert_int_equal(packet_checksum(packet.bytes, packet.length), 0);
 	packet.bytes[47] ^= 1;
 	assert_int_not_equal(packet_checksum(packet.bytes, packet.length), 0);
-	/* One more byte counts as the upper half of a word. */
+	/* An odd trailing byte counts as the upper half of a word. */
 	packet.bytes[47] ^= 1;
 	memcpy(longer, packet.bytes, packet.length);
 	longer[packet.length] = 0x01;
@@ -235,7 +233,7 @@ static void test_links_that_speak(void **state)
 	assert_false(packet_link_speaks(&link));
 }
 
-/* An unknown kind of link has only its broadcast address. */
+/* On an unknown link type, multicast falls back to the broadcast address. */
 static void test_groups_elsewhere(void **state)
 {
 	const struct inet group = packet_all_nodes();
@@ -246,7 +244,7 @@ static void test_groups_elsewhere(void **state)
 	assert_hex(address, 1, "00");
 }
 
-/* The longest hardware address that a struct link can have must not run over. */
+/* The longest hardware address that a struct link can hold must not overflow the packet. */
 static void test_the_longest_address(void **state)
 {
 	const struct inet four = inet_of("192.0.2.10"), six = inet_of("2001:db8::10");

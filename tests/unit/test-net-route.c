@@ -283,7 +283,7 @@ static void test_recorded(void **state)
 	route = find(routes, count, "198.51.101.0/24");
 	assert_int_equal(route->index, eth0);
 	assert_true(inet_same(&route->gateway, &gateway));
-	/* A gateway of the other family, in a table beyond the header's. */
+	/* A gateway of the other family, in a table whose ID is passed as an attribute. */
 	route = find(routes, count, "198.51.102.0/24");
 	assert_true(inet_same(&route->gateway, &six));
 	assert_int_equal(route->table, 77);
@@ -340,7 +340,7 @@ static void test_hostile(void **state)
 	assert_int_equal(refuse_with(RTA_DST, "0123456789abcdef", 16), -EBADMSG);
 	assert_int_equal(refuse_with(RTA_GATEWAY, "", 0), -EBADMSG);
 	assert_int_equal(refuse_with(RTA_OIF, "\1", 1), -EBADMSG);
-	/* A family in 2 bytes, then too little of an address. */
+	/* A 2-byte family, followed by a truncated address. */
 	assert_int_equal(refuse_with(RTA_VIA, "\12\0abcd", 6), -EBADMSG);
 	assert_int_equal(refuse_with(RTA_VIA, "\12", 1), -EBADMSG);
 	/* A family that is unknown here. */
@@ -377,7 +377,7 @@ static void test_hostile_hops(void **state)
 	hops.hop.rtnh_len = sizeof(hops) + 1;
 	assert_int_equal(refuse_with(RTA_MULTIPATH, &hops, sizeof(hops)), -EBADMSG);
 	hops.hop.rtnh_len = sizeof(hops);
-	/* An attribute that reaches beyond the hop is none. */
+	/* An attribute that extends past the end of the hop is ignored. */
 	hops.attr.nla_len = 9;
 	assert_int_equal(refuse_with(RTA_MULTIPATH, &hops, sizeof(hops)), 0);
 	hops.attr.nla_len = 7;

@@ -78,7 +78,7 @@ static void test_recorded(void **state)
 	assert_false(rule_list_has(&list, &wanted));
 }
 
-/* The rule with the mark looks up table 78, but not for everybody. */
+/* The rule with the mark also selects table 78, but only for marked packets. */
 static void test_other_selectors(void **state)
 {
 	struct rule items[RULES_MAX];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * No cluster runs here, so that the tool fails or is missing: whatever it is, it is told in one
- * sentence that names the tool.
+ * No cluster is running, so the tool fails or is missing. Either way, the error message must name
+ * the tool.
  */
 
 #include <setjmp.h>

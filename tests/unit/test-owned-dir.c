@@ -122,7 +122,7 @@ static void test_remove(void **state)
 	assert_int_equal(scratch_count(*state, ""), 0);
 }
 
-/* Deeper than there are descriptors for: an error, and no crash. */
+/* A directory deeper than the descriptor limit causes an error, not a crash. */
 static void test_remove_deep(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
@@ -172,7 +172,7 @@ static void test_link_into_closed_directory(void **state)
 	assert_int_equal(owned_file_open(scratch_path(*state, "closed/file"), STRANGER, &fd),
 			 -EPERM);
 
-	/* The caller has its own permissions and settings back. */
+	/* The caller's permissions and settings are restored. */
 	assert_int_equal(prctl(PR_GET_PDEATHSIG, &death_signal), 0);
 	assert_int_equal(death_signal, SIGTERM);
 	assert_int_equal(chmod(scratch_path(*state, "closed"), 0755), 0);

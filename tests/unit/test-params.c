@@ -54,7 +54,7 @@ static const struct param every_params[] = {
 	{.name = NULL},
 };
 
-/* The parameters together: a string "odd" is wrong with a number that is even. */
+/* A check across parameters: the string "odd" cannot be combined with an even number. */
 static int every_check(const void *config, struct fault *fault)
 {
 	const struct every *every = config;
@@ -108,7 +108,7 @@ static void read_badly(const char *const *values, const char *reason)
 	assert_null(config);
 	assert_int_equal(fault.kind, FAULT_CONFIGURED);
 	assert_string_equal(fault.reason, reason);
-	/* Nobody may want to know why. */
+	/* The fault may be NULL. */
 	assert_int_equal(params_read(&every_agent, values_source, values, &config, NULL), -EINVAL);
 }
 
@@ -229,12 +229,12 @@ static void test_wrong(void **state)
 			   cases[i][2]);
 }
 
-/* Whatever a value is, the sentence about it is a line of whole characters. */
+/* For any value, the error message is one line of complete characters. */
 static void test_hostile_text(void **state)
 {
 	read_badly(VALUES("string", "x", "integer", "a\nb\x1b[31m\xff"),
 		   "integer must be a whole number from -5 to 100, not 'a b [31m?'");
-	/* The 40 bytes that are shown end within a character. */
+	/* The 40 bytes that are shown end inside a character. */
 	read_badly(VALUES("string", "x", "integer", "xäöüäöüäöüäöüäöüäöüäöüäöü"),
 		   "integer must be a whole number from -5 to 100, not 'xäöüäöüäöüäöüäöüäöüä?'");
 }

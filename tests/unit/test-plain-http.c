@@ -58,7 +58,7 @@ static void test_read(void **state)
 	}
 }
 
-/* A server for one connection, that answers so; waits for the client's end when it answers nothing. */
+/* A server for one connection. Without a response to send, it waits until the client closes. */
 struct server {
 	char host[32];
 	pid_t pid;
@@ -78,7 +78,7 @@ static void serve(int listener, const char *answer, size_t times)
 	_exit(0);
 }
 
-/* A socket with a port of its own, which refuses connections until it listens. */
+/* Binds a socket to a free port, which refuses connections until it listens. */
 static int server_bind(char host[32])
 {
 	struct sockaddr_in name = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};

@@ -22,7 +22,7 @@
 
 #define SOME (PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_SYS_RESOURCE) | PRIVILEGE(CAP_AUDIT_READ))
 
-/* What the kernel says of the process behind that name. */
+/* Returns the value of a field of /proc/PID/status. */
 static uint64_t told(const char *status, const char *name)
 {
 	const char *line = strstr(status, name);
@@ -31,7 +31,7 @@ static uint64_t told(const char *status, const char *name)
 	return strtoull(line + strlen(name), NULL, 16);
 }
 
-/* The status of a child that was started with that limit. */
+/* Starts a child with that limit, and returns its /proc/self/status. */
 static void launched(const struct privileges *most, struct buf *status)
 {
 	const char *const argv[] = {"/bin/cat", "/proc/self/status", NULL};
@@ -63,7 +63,7 @@ static void test_limited_child(void **state)
 	launched(&most, &after);
 	assert_int_equal(told(after.data, "CapEff:"), told(before.data, "CapEff:") & SOME);
 	assert_int_equal(told(after.data, "NoNewPrivs:"), told(before.data, "NoNewPrivs:"));
-	if (!geteuid()) /* who is not root can't, and starts nothing that could have more */
+	if (!geteuid()) /* only root can drop them, and other users have none to pass on */
 		assert_int_equal(told(after.data, "CapBnd:"), told(before.data, "CapBnd:") & SOME);
 }
 
@@ -76,7 +76,7 @@ static void test_sealed_child(void **state)
 	assert_int_equal(told(status.data, "NoNewPrivs:"), 1);
 }
 
-/* 0, or the number of what was not as it should be. */
+/* Returns 0, or the number of the check that failed. */
 static int be_alone(void)
 {
 	static const struct privileges most = {.alone = true};
@@ -90,7 +90,7 @@ static int be_alone(void)
 		return 2;
 	if (prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) != 1)
 		return 3;
-	/* All else goes on. */
+	/* Other system calls still work. */
 	if (file_read("/proc/self/status", 65536, &status) || told(status.data, "CapPrm:"))
 		return 4;
 	return 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The daemons here are shell scripts: what they say at descriptor 3 is the whole of the protocol.
+ * The daemons in these tests are shell scripts. The protocol consists only of what they write to
+ * descriptor 3.
  */
 
 #include <errno.h>
@@ -67,7 +68,10 @@ static void test_ready(void **state)
 	assert_non_null(strstr(text.data, "/\n/dev/null\n/dev/null\n1 "));
 	assert_null(strstr(text.data, "leaked"));
 	assert_non_null(strstr(text.data, "/lock kept\nown\n"));
-	/* It lives; it and its child carry the lock's path, and go by that. */
+	/*
+	 * It is running. It and its child have the lock's path in their environment, and are found
+	 * by it.
+	 */
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), 0);
 	(void)snprintf(mark, sizeof(mark), READY_OF_VARIABLE "=%s", lock);
 	assert_int_equal(mark_end(mark, &deadline), 0);
@@ -111,7 +115,7 @@ static void test_no_word(void **state)
 	expect_no_children();
 }
 
-/* What it had started already ends with it, although it stands in a session of its own. */
+/* On a timeout its children are terminated too, even in their own session. */
 static void test_too_late(void **state)
 {
 	struct fault fault;
@@ -122,7 +126,7 @@ static void test_too_late(void **state)
 			 -ETIMEDOUT);
 	assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 0), 0);
 	assert_int_equal(fault.kind, FAULT_TIMEOUT);
-	while (waitpid(-1, NULL, 0) > 0) /* ends: nothing lives */
+	while (waitpid(-1, NULL, 0) > 0) /* returns, because all of them have exited */
 		;
 	expect_no_children();
 }
@@ -137,7 +141,7 @@ static void test_not_there(void **state)
 	assert_int_equal(fault.kind, FAULT_INSTALLED);
 }
 
-/* The daemon's side, in a child of ours with the pipe at descriptor 3. */
+/* Runs the daemon's side in a child, with the pipe as descriptor 3. */
 static void say(const struct fault *fault, char word[400])
 {
 	int ends[2];

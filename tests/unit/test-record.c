@@ -73,7 +73,7 @@ static void test_drop(void **state)
 	assert_int_equal(record.count, 0);
 }
 
-/* Beyond the few that are searched one by one. */
+/* More entries than the linear search handles. */
 static void test_many(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
@@ -117,7 +117,7 @@ static void test_print(void **state)
 	assert_string_equal(record_get(&again, "empty"), "");
 }
 
-/* What is whole counts, whatever stands around it; half a value would be another address. */
+/* Complete lines are kept among damaged ones. A truncated value could be a different address. */
 static void test_damage(void **state)
 {
 	static const char text[] = "\n=\n=value\nno equals sign\nbad key=1\nfirst=1\nfirst=2\n"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * For how long a daemon goes on without proof of quorum. The bounds are corosync's: a ring without a lost
- * node forms after token + consensus, with a second loss after twice that.
+ * How long a daemon continues without proof of quorum. The limits follow from Corosync: a new ring
+ * forms token + consensus after a node is lost, or after twice that if a second node is lost.
  */
 
 #include <setjmp.h>
@@ -26,7 +26,7 @@ static const struct row {
 	const struct ring_timing *timing;
 	struct ring_doubt doubt;
 	long long now;	/* since the proof */
-	long long wait; /* -1: the time is over */
+	long long wait; /* -1: expired */
 } rows[] = {
 	{"a ring forms", &usual, {.proof = PROOF}, 8030, 10030},
 	{"another node dies meanwhile", &usual, {.proof = PROOF}, 2 * 8030 + 500, 1500},
@@ -81,7 +81,7 @@ static void test_rule(void **state)
 	}
 }
 
-/* The time that is named is the time that counts: no look is early, none comes back for nothing. */
+/* The returned wait is exact: the check after it is neither too early nor needless. */
 static void test_waits_end(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {

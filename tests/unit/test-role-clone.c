@@ -56,7 +56,7 @@ static void expect_recorded(struct fake *fake, const char *key, const char *want
 	assert_string_equal(fake_recorded(fake, key, text), wanted);
 }
 
-/* To where a test begins, without what was told on the way. */
+/* Brings the instance into a test's initial role, and discards the score updates. */
 static void bring(struct fake *fake, bool promoted)
 {
 	expect(fake, "start", OCF_SUCCESS, NULL);
@@ -150,7 +150,7 @@ static void test_monitor_of_every_state(void **state)
 		scratch_write(fake->scratch, "fake-web.state", record);
 		fake_put(fake, "a", cases[i].is);
 		assert_int_equal(fake_act(fake, "monitor"), cases[i].code);
-		/* A record without a role is none to be kept. */
+		/* A record without a role is not kept. */
 		if (!cases[i].role)
 			expect_recorded(fake, "score", "");
 		fake_let("CRM_meta_interval", NULL);
@@ -159,7 +159,7 @@ static void test_monitor_of_every_state(void **state)
 	}
 }
 
-/* Pacemaker would be late to promote an instance whose recurring monitor ended with something else than 0. */
+/* Pacemaker would delay promoting an instance whose recurring monitor last returned nonzero. */
 static void test_standby_that_lags(void **state)
 {
 	struct fake *fake = *state;
@@ -262,7 +262,7 @@ static void test_reconcile_while_locked(void **state)
 	expect_told(fake, "web-degraded=a is worn web-degraded=- ");
 }
 
-/* From anything, a start ends unpromoted. */
+/* From any state, a start results in an unpromoted instance. */
 static void test_start_from_every_state(void **state)
 {
 	struct fake *fake = *state;
@@ -303,7 +303,7 @@ static void test_score_on_change_only(void **state)
 	expect(fake, "monitor", OCF_FAILED_PROMOTED, "a is broken");
 	expect_told(fake, "web=-960 ");
 	expect_recorded(fake, "score", "-960");
-	/* The cluster may have forgotten it by the time of a probe. */
+	/* A probe resends it, because the cluster may have lost it. */
 	fake_let("CRM_meta_interval", NULL);
 	expect(fake, "monitor", OCF_FAILED_PROMOTED, "a is broken");
 	expect(fake, "monitor", OCF_FAILED_PROMOTED, "a is broken");
@@ -330,7 +330,7 @@ static void test_score_is_not_taken(void **state)
 	expect(fake, "stop", OCF_SUCCESS, "cannot update");
 }
 
-/* A monitor without the lock does not write over what another action does meanwhile. */
+/* A monitor without the lock does not overwrite the changes of a concurrent action. */
 static void test_monitor_beside_other_actions(void **state)
 {
 	struct deadline soon = deadline_in(1000);
@@ -379,7 +379,7 @@ static void test_promote_fails(void **state)
 	expect_recorded(fake, "role", "standby");
 	expect_told(fake, "");
 	expect(fake, "monitor", OCF_SUCCESS, NULL);
-	/* A half that stays is shown as what it is. */
+	/* If the rollback fails too, the monitor reports the half-promoted instance. */
 	fake->stand_by = generic;
 	expect(fake, "promote", OCF_ERR_GENERIC, "reason:activate of a fails\n");
 	expect(fake, "monitor", OCF_FAILED_PROMOTED, "a is broken");
@@ -410,16 +410,16 @@ static void test_demote_of_nothing(void **state)
 
 	expect(fake, "demote", OCF_NOT_RUNNING, "a is not here");
 	bring(fake, true);
-	fake_put(fake, "a", ROLE_ABSENT); /* it vanished, and its record is here */
+	fake_put(fake, "a", ROLE_ABSENT); /* the service is gone, but its record exists */
 	expect(fake, "demote", OCF_SUCCESS, NULL);
 	assert_int_equal(unlink(scratch_path(fake->scratch, "fake-web.state")), 0);
-	fake_put(fake, "a", ROLE_ACTIVE); /* it is here, and its record has vanished */
+	fake_put(fake, "a", ROLE_ACTIVE); /* the service is running, but its record is gone */
 	expect(fake, "demote", OCF_SUCCESS, NULL);
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 	expect(fake, "monitor", OCF_SUCCESS, NULL);
 }
 
-/* The stop of an orphan is cannot update that it was a clone: its score goes all the same. */
+/* The stop of an orphan is not told that it was a clone, but still deletes its score. */
 static void test_stop_of_an_orphan(void **state)
 {
 	struct fake *fake = *state;

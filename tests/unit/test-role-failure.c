@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * What goes wrong on the way: functions of the agent, its surroundings, the run directory.
- */
+/* Failures of the agent's functions, of its environment, and of the run directory. */
 
 #include <errno.h>
 #include <poll.h>
@@ -61,7 +59,7 @@ static void test_activate_fails(void **state)
 	expect(fake, "start", OCF_ERR_INSTALLED, "activate of a fails");
 }
 
-/* The half that could not be taken back is known to the next stop, whatever its parameters are. */
+/* The next stop cleans up what the rollback could not, whatever its parameters are. */
 static void test_rollback_fails(void **state)
 {
 	struct fake *fake = *state;
@@ -86,7 +84,7 @@ static void test_check_host_fails(void **state)
 	expect(fake, "start", OCF_ERR_INSTALLED, "check of a fails");
 	assert_string_equal(fake->doings, "enter(a) check(a) ");
 	assert_int_equal(records(fake), 0);
-	/* Only a start asks for it. */
+	/* Only a start requires it. */
 	expect(fake, "monitor", OCF_NOT_RUNNING, NULL);
 	expect(fake, "stop", OCF_SUCCESS, NULL);
 }
@@ -105,7 +103,7 @@ static void test_halt_fails(void **state)
 	assert_int_equal(records(fake), 0);
 }
 
-/* A halt that says it worked is not believed. */
+/* The success of a halt is verified. */
 static void test_still_here_after_stop(void **state)
 {
 	struct fake *fake = *state;
@@ -135,7 +133,7 @@ static void test_look_fails(void **state)
 	assert_int_equal(records(fake), 1);
 }
 
-/* The place where it could be (a network namespace) is gone, or cannot be entered. */
+/* The network namespace in which the service could run is gone, or cannot be entered. */
 static void test_enter_fails(void **state)
 {
 	struct fake *fake = *state;
@@ -173,7 +171,7 @@ static void test_secret_fails(void **state)
 	expect(fake, "stop", OCF_SUCCESS, NULL);
 }
 
-/* Without a place for the record nothing is started, and a stop stops all the same. */
+/* Without a run directory for the record, start fails but stop still works. */
 static void test_no_run_directory(void **state)
 {
 	struct fake *fake = *state;
@@ -233,7 +231,10 @@ static void test_record_is_lost(void **state)
 	}
 }
 
-/* Another action, in a child: holds the lock, writes its record after a while and ends. */
+/*
+ * Simulates a concurrent action: a child holds the lock, writes its record after a delay, and
+ * exits.
+ */
 static pid_t another_action(struct fake *fake, const char *record, int milliseconds)
 {
 	struct deadline soon = deadline_in(1000);
@@ -258,7 +259,7 @@ static pid_t another_action(struct fake *fake, const char *record, int milliseco
 	return child;
 }
 
-/* What it wrote while we waited counts, not what was there before. */
+/* The record is read after the lock is acquired, so the other action's changes apply. */
 static void test_waits_for_its_turn(void **state)
 {
 	struct fake *fake = *state;

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Parameters that are wrong, or other ones than at start.
- */
+/* Parameters that are invalid, or differ from those of the start. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -56,7 +54,7 @@ static void test_never_started(void **state)
 	assert_int_equal(scratch_count(fake->scratch, ".state"), 0);
 }
 
-/* What runs is known by its record. */
+/* A running instance is identified by its record. */
 static void test_wrong_while_running(void **state)
 {
 	struct fake *fake = *state;
@@ -76,7 +74,7 @@ static void test_wrong_while_running(void **state)
 	assert_int_equal(scratch_count(fake->scratch, ".state"), 0);
 }
 
-/* With nothing to go by, a stop of something that was started cannot say that nothing is left. */
+/* If both the parameters and the record are invalid, stop cannot verify that nothing is left. */
 static void test_wrong_then_and_now(void **state)
 {
 	struct fake *fake = *state;
@@ -92,8 +90,8 @@ static void test_wrong_then_and_now(void **state)
 }
 
 /*
- * A node that is upgraded later than the others: neither the parameters nor the record of a later
- * release are all understood, and what runs goes on.
+ * A node that is upgraded after the others understands neither all parameters nor the whole record
+ * of the later release. A running instance must keep running.
  */
 static void test_monitor_of_a_later_release(void **state)
 {
@@ -113,7 +111,7 @@ static void test_monitor_of_a_later_release(void **state)
 	expect(fake, "monitor", OCF_NOT_RUNNING, "reason:a is not here\n");
 }
 
-/* What says which thing it is is enough, be it of now or of then. */
+/* The parameters that identify the service suffice, whether current or recorded. */
 static void test_salvage(void **state)
 {
 	static const char said[] =
@@ -153,14 +151,14 @@ static void test_start_with_others(void **state)
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 	assert_int_equal(fake_state(fake, "b"), ROLE_ACTIVE);
 	assert_string_equal(fake_recorded(fake, "param.name", text), "b");
-	/* The same value by another name, and a default that is written, are no change. */
+	/* Using an alias, or setting a default explicitly, is not a change. */
 	fake_let("name", NULL);
 	fake_let("title", "b");
 	fake_let("size", "1");
 	expect(fake, "start", OCF_SUCCESS, NULL);
 }
 
-/* What can be reloaded makes no other thing of it: nothing is ended for its sake. */
+/* A change of a reloadable parameter does not make it another service, so nothing is stopped. */
 static void test_reloadable_change(void **state)
 {
 	static const char *const actions[] = {"start", "promote", "demote", "promote", "stop"};
@@ -191,7 +189,7 @@ static void test_start_cannot_end_the_other(void **state)
 	assert_string_equal(fake_recorded(fake, "param.name", text), "a");
 }
 
-/* The other one was ended, ours did not come to life: nothing is here, and nothing recorded. */
+/* The previous service was stopped and the new one failed to start: nothing runs or is recorded. */
 static void test_start_fails_after_the_other(void **state)
 {
 	struct fake *fake = *state;
@@ -217,7 +215,7 @@ static void test_stop_with_others(void **state)
 	assert_int_equal(fake_state(fake, "b"), ROLE_ABSENT);
 }
 
-/* Each is tried, and one that stays is enough to fail, with its own reason. */
+/* Both are stopped. If either remains, the stop fails with that one's reason. */
 static void test_stop_fails_for_one_of_two(void **state)
 {
 	static const char *const names[] = {"a", "b"};
@@ -259,7 +257,7 @@ static void expect_recorded(struct fake *fake, const char *name, const char *rol
 	assert_string_equal(fake_recorded(fake, "role", text), role);
 }
 
-/* After a change, demote comes with the new parameters: they count from then on. */
+/* After a change, demote gets the new parameters, which apply from then on. */
 static void test_demote_with_others(void **state)
 {
 	struct fake *fake = *state;
@@ -270,7 +268,7 @@ static void test_demote_with_others(void **state)
 					  "enter(b) stand_by(b) look(b) ");
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 	expect_recorded(fake, "b", "standby");
-	/* And stop comes with the old ones. */
+	/* The following stop gets the old ones. */
 	fake_let("name", "a");
 	expect(fake, "stop", OCF_SUCCESS, NULL);
 	assert_string_equal(fake->doings, "enter(b) halt(b) look(b) enter(a) halt(a) look(a) ");

@@ -52,7 +52,9 @@ static void test_life(void **state)
 	assert_string_equal(fake_scores(fake, text), "");
 }
 
-/* What check_host has seen reaches those who follow at once, and nobody after a change. */
+/*
+ * The view of check_host is passed to the steps that directly follow, and discarded after a change.
+ */
 static void test_view(void **state)
 {
 	struct fake *fake = *state;
@@ -95,7 +97,7 @@ static void test_monitor_of_every_state(void **state)
 			assert_string_equal(fake->said, "");
 		recurring(false);
 		assert_int_equal(fake_act(fake, "monitor"), wanted[i].code);
-		/* A probe that finds nothing has nothing to complain about. */
+		/* A probe that finds nothing reports no exit reason. */
 		assert_int_equal(!!*fake->said, wanted[i].said && i != ROLE_ABSENT);
 		assert_int_equal(fake_state(fake, "a"), every_state[i]);
 		assert_string_equal(fake->doings, "enter(a) look(a) ");
@@ -155,7 +157,7 @@ static void test_reload(void **state)
 	assert_int_equal(fake_act(fake, "reload-agent"), OCF_SUCCESS);
 }
 
-/* What the record knows is what a stop takes down: a reload must not make it forget. */
+/* A reload must keep the recorded parameters, because stop takes down what they name. */
 static void test_reload_of_what_is_fixed(void **state)
 {
 	struct fake *fake = *state;
@@ -171,7 +173,7 @@ static void test_reload_of_what_is_fixed(void **state)
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 }
 
-/* Warnings on the way are not the reason of an end that is good. */
+/* Warnings during a successful action do not become its exit reason. */
 static void test_success_gives_no_reason(void **state)
 {
 	static const char *const actions[] = {"start",	 "monitor", "reload-agent",
@@ -197,7 +199,7 @@ static void test_optional_functions(void **state)
 		assert_int_equal(fake_act(fake, actions[i]), OCF_SUCCESS);
 }
 
-/* Not what Pacemaker does with a primitive, but what ocf-tester does. */
+/* Pacemaker never promotes or demotes a primitive, but ocf-tester does. */
 static void test_promote_and_demote(void **state)
 {
 	struct fake *fake = *state;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The big files of a target, with pulls whose results the test sets: which file comes next, and
- * what is owed.
+ * Tests a target's queue of big files with scripted transfers: which file is next, and which are
+ * outstanding.
  */
 
 #include <errno.h>
@@ -179,7 +179,7 @@ struct measured {
 	uint64_t size;
 };
 
-/* The source answers with these sizes, and names no other file. */
+/* The source reports these sizes, and lists no other file. */
 static void measure(const struct measured *files, size_t count)
 {
 	struct pull *pull = pulls;
@@ -229,7 +229,7 @@ static int world_teardown(void **state)
 	return 0;
 }
 
-/* The smallest first, and a huge one beside it. */
+/* The smallest file goes first, and a huge one runs in parallel. */
 static void test_order(void **state)
 {
 	static const struct measured files[] = {
@@ -266,7 +266,7 @@ static void test_room(void **state)
 	assert_in_range(timer->due, 1, 1000);
 }
 
-/* A file that is coming takes room that no other one can have. */
+/* A running transfer reserves its disk space. */
 static void test_promised_room(void **state)
 {
 	static const struct measured files[] = {{"film", 700 * MB}, {"image", 2 * GB}};
@@ -281,8 +281,8 @@ static void test_promised_room(void **state)
 }
 
 /*
- * The sequence is that before the first file that is owed; a file that is added again has a later
- * one.
+ * The reported sequence precedes the first outstanding file. A file that is added again gets a
+ * later one.
  */
 static void test_sequence(void **state)
 {
@@ -335,7 +335,7 @@ static void test_too_many(void **state)
 		big_files_add(w->big_files, name, BIG_FILES_DIFFERS, NULL);
 	}
 	assert_int_equal(facts(w).owed, BIG_FILES_MAX + 1);
-	measure(NULL, 0); /* all are the same by now */
+	measure(NULL, 0); /* all files are now up to date */
 	assert_int_equal(again, 1);
 	assert_int_equal(facts(w).owed, 0);
 }

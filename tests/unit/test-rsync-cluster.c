@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * When a daemon has the states of all others, and may weigh its own copy among them.
- */
+/* When a daemon knows the states of all others, so that it may rank its own copy. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -181,7 +179,7 @@ static void test_all_states(void **state)
 	assert_false(w->cluster.introduced);
 	sends_state(w, 2, 200);
 	assert_true(w->cluster.introduced);
-	joins(w, 3); /* a later one is no reason to take the score back */
+	joins(w, 3); /* a node that joins later does not withdraw the score */
 	assert_true(w->cluster.introduced);
 	sends_state(w, 3, 300);
 	assert_int_equal(w->introductions, 1);
@@ -205,7 +203,7 @@ static void test_connection_lost(void **state)
 	assert_false(w->cluster.introduced);
 }
 
-/* Its release may send what this one does not understand. */
+/* A member with another release may send messages that this one cannot parse. */
 static void test_silent_member(void **state)
 {
 	struct world *w = *state;

@@ -92,7 +92,7 @@ static void test_source(void **state)
 	}
 }
 
-/* A deployment may empty or replace the directory; an unmounted tree is refused. */
+/* A deployment may empty or replace the directory, but an unmounted one is refused. */
 static void test_served(void **state)
 {
 	static const struct {
@@ -128,9 +128,7 @@ static void test_target(void **state)
 	struct guard_view view = {.there = true, .empty = true, .token = true, .generation = 4};
 	struct fault fault = FAULT_INIT;
 
-	/*
-		 * A pass repairs an older or empty copy; a tree without its token is another tree.
-		 */
+	/* A pass repairs an older or empty copy. A directory without its token is not that copy. */
 	assert_int_equal(guard_check_target(&limits, &view, 5, &fault), 0);
 	view.token = false;
 	assert_int_equal(guard_check_target(&limits, &view, 5, &fault), -ESTALE);
@@ -182,7 +180,7 @@ static void test_look(void **state)
 	assert_false(view.there);
 }
 
-/* Through a link in the place of the own directory nothing is read or written. */
+/* Nothing is read or written through a symbolic link that replaces .quorate. */
 static void test_link(void **state)
 {
 	struct scratch *scratch = *state;
@@ -202,7 +200,7 @@ static void test_link(void **state)
 	assert_int_equal(scratch_count(scratch, ""), 1);
 }
 
-/* A site weighs more than a stock page, and than any number of excluded files. */
+/* A site outranks a default page, and any number of excluded files. */
 static void test_weigh(void **state)
 {
 	const struct rsync_config config = {.exclude = "*.local /cache/"};
@@ -255,7 +253,7 @@ static void test_ledger(void **state)
 	assert_true(read.source && read.whole && read.conflicts);
 	assert_int_equal(read.in_step, 1700000000);
 	assert_int_equal(read.source_until, 1700000001);
-	/* As the first release wrote it. */
+	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nend=1\n");
@@ -265,7 +263,7 @@ static void test_ledger(void **state)
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nlater=a release's\nend=1\n");
 	assert_int_equal(ledger_load(scratch_path(scratch, "ledger"), &read, &fault), 0);
-	/* A damaged ledger must not pass for an empty one. */
+	/* A damaged state file must not be mistaken for an empty one. */
 	scratch_write(scratch, "ledger", "generation=7\nsequence=8\n");
 	assert_int_equal(ledger_load(scratch_path(scratch, "ledger"), &read, &fault), -EBADMSG);
 	scratch_write(scratch, "ledger", "");

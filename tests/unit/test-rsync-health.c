@@ -58,7 +58,7 @@ static void test_judged(void **state)
 		{{.source = true, .quorate = true}, ROLE_DEGRADED, true},
 		{{.source = true, .serving = true},
 		 ROLE_ACTIVE,
-		 false}, /* in doubt the source goes on serving */
+		 false}, /* the source keeps serving while quorum is uncertain */
 		{{.source = true, .quorate = true, .serving = true, .sick = true, .text = "x"},
 		 ROLE_BROKEN,
 		 true},

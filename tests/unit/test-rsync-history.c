@@ -58,7 +58,7 @@ static void test_arrivals(void **state)
 	history_release(&history);
 }
 
-/* The size of the tree before the deletions waited counts, and not what has come since. */
+/* The limit uses the directory's size before the deletions were held, not later additions. */
 static void test_shrinks(void **state)
 {
 	struct history history = {.source_until = 0};

@@ -104,7 +104,7 @@ static void test_state(void **state)
 	assert_string_equal(d.state.error, "no   way");
 }
 
-/* A message with bytes cut off or changed is refused, unless its paths are still fit. */
+/* A truncated or modified message is rejected, unless its paths are still valid. */
 static void test_foreign(void **state)
 {
 	AUTO_CHANGES struct changes sent = CHANGES_INIT(10);

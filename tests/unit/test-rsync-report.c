@@ -27,7 +27,7 @@ static void heard_seen(enum change_kind kind, const char *path, void *data)
 	(void)snprintf(heard->text + length, sizeof(heard->text) - length, "%c%s|", kind, path);
 }
 
-/* In pieces of a given length, since a pipe may deliver any. */
+/* Feeds the text in chunks of the given length, since a pipe may split it anywhere. */
 static void hear(const char *text, bool errors, struct report *report, struct heard *heard,
 		 size_t piece)
 {
@@ -180,7 +180,7 @@ static void test_outcomes(void **state)
 	} rows[] = {
 		{0, false, false, false, OUTCOME_DONE},
 		{0, false, true, false, OUTCOME_PARTIAL}, /* in an earlier run */
-		{0, true, false, false, OUTCOME_DONE},	  /* it was done before the signal */
+		{0, true, false, false, OUTCOME_DONE},	  /* it finished before the signal */
 		{23, false, false, false, OUTCOME_PARTIAL},
 		{24, false, false, false, OUTCOME_DONE},
 		{23, false, false, true, OUTCOME_SPACE},

@@ -72,7 +72,10 @@ static void assert_refused(const struct world *w, int result, const char *why)
 	assert_null(w->change.source);
 }
 
-/* With a generation that no node has had; answered when the source serves and not before. */
+/*
+ * The generation is higher than any node's, and the request is answered only once the source
+ * serves.
+ */
 static void test_promoted(void **state)
 {
 	struct world *w = *state;
@@ -96,7 +99,8 @@ static void test_promoted(void **state)
 }
 
 /*
- * A daemon that is killed between the two leaves a tree that is newer than its ledger, never older.
+ * A daemon that is killed between the two writes leaves a token that is newer than the state file,
+ * never older.
  */
 static void test_token_before_ledger(void **state)
 {
@@ -127,7 +131,7 @@ static void test_waits(void **state)
 	w->target.facts.busy = true;
 	role_change_step(&w->change);
 	assert_int_equal(w->change.role, ROLE_PROMOTING);
-	world_at(1003); /* the pass that runs is abandoned */
+	world_at(1003); /* the running pass is abandoned */
 	role_change_step(&w->change);
 	assert_int_equal(w->change.role, ROLE_SOURCE);
 	assert_null(w->follower.target);
@@ -175,10 +179,7 @@ static void test_refused(void **state)
 	promote(w);
 	assert_refused(w, -ESTALE, "newer copy");
 	assert_int_equal(token(w), 0);
-	/*
-		 * Pacemaker has had the time for the new scores, and promotes this node
-		 * nevertheless.
-		 */
+	/* Pacemaker has had time to see the new scores, and still promotes this node. */
 	w->cluster.changed = 985;
 	promote(w);
 	assert_int_equal(w->change.role, ROLE_SOURCE);
@@ -211,7 +212,7 @@ static void test_announces(void **state)
 	assert_false(w->source.ops->announce(&changes, w->source.data));
 }
 
-/* The demotion waits for the targets; when they have everything no copies need to be kept. */
+/* The demotion waits for the targets. Once they are up to date, no conflicts need to be saved. */
 static void test_demoted(void **state)
 {
 	struct world *w = *state;
@@ -311,7 +312,7 @@ static void test_steps_down(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	world_other(w, MESSAGE_SOURCE, 6,
-		    1); /* of the same generation: neither steps down by itself */
+		    1); /* same generation: neither source steps down automatically */
 	role_change_step(&w->change);
 	assert_int_equal(w->change.role, ROLE_SOURCE);
 	world_other(w, MESSAGE_SOURCE, 7, 1);
@@ -357,7 +358,7 @@ static void test_lost(void **state)
 	assert_string_equal(w->copy.text, "the tree was unmounted");
 	role_change_step(&w->change);
 	assert_null(w->change.source);
-	role_change_resume(&w->change); /* a lost tree is not served again */
+	role_change_resume(&w->change); /* a lost directory is not served again */
 	assert_null(w->change.source);
 }
 

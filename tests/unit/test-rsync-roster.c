@@ -29,10 +29,7 @@ static void test_source(void **state)
 	assert_null(roster_source(&roster));
 	send_state(&roster, 2, MESSAGE_SOURCE, 5, 1, 0);
 	assert_int_equal(roster_source(&roster)->node, 2);
-	/*
-		 * A new source was promoted before the old one stepped down: the higher generation
-		 * counts.
-		 */
+	/* A new source was promoted before the old one stepped down. The higher generation wins. */
 	send_state(&roster, 3, MESSAGE_SOURCE, 6, 0, 0);
 	assert_int_equal(roster_source(&roster)->node, 3);
 	send_state(&roster, 2, MESSAGE_SOURCE, 6, 1, 0);
@@ -54,7 +51,7 @@ static void test_score(void **state)
 	assert_int_equal(roster_score(&roster, 1), 10);
 	send_state(&roster, 1, MESSAGE_TARGET, 7, 40, MESSAGE_WHOLE);
 	send_state(&roster, 2, MESSAGE_TARGET, 7, 41, MESSAGE_WHOLE);
-	send_state(&roster, 3, MESSAGE_TARGET, 7, 99, 0); /* a higher sequence, but not whole */
+	send_state(&roster, 3, MESSAGE_TARGET, 7, 99, 0); /* a higher sequence, but incomplete */
 	send_state(&roster, 4, MESSAGE_TARGET, 6, 500, MESSAGE_WHOLE);
 	assert_int_equal(roster_score(&roster, 2), 25);
 	assert_int_equal(roster_score(&roster, 1), 20);
@@ -66,7 +63,7 @@ static void test_score(void **state)
 	assert_int_equal(roster_score(&roster, 4), 1000);
 	send_state(&roster, 2, MESSAGE_TARGET, 7, 41, MESSAGE_WHOLE | MESSAGE_SICK);
 	assert_true(roster_score(&roster, 2) < 0);
-	/* A tree that the guard refuses must not keep the others from being promoted. */
+	/* A directory that the guard rejects must not keep the others from being promoted. */
 	assert_int_equal(roster_better(&roster, 2), 3);
 	assert_int_equal(roster_better(&roster, 1), 1);
 	assert_int_equal(roster_score(&roster, 1), 20);
@@ -98,8 +95,8 @@ static void test_score_under_load(void **state)
 }
 
 /*
- * No node was ever the source: the tree with the most content wins, and of equal ones that of the
- * lower id.
+ * If there has never been a source, the directory with the most content wins, then the lower node
+ * ID.
  */
 static void test_first(void **state)
 {
@@ -119,7 +116,7 @@ static void test_first(void **state)
 	assert_false(roster_is_first(&roster, 2));
 }
 
-/* A person has accepted this tree: it gets a higher score than the source. */
+/* The administrator has accepted this directory, so it gets a higher score than the source. */
 static void test_accepted(void **state)
 {
 	struct roster roster = {.count = 0};

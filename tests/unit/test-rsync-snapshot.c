@@ -18,7 +18,7 @@
 #include "rsync/target/snapshot.h"
 #include "scratch.h"
 
-/* The last piece of the link's target. */
+/* Returns the last component of the link's target. */
 static const char *current(struct scratch *scratch, const char *name)
 {
 	static char target[512];
@@ -42,7 +42,7 @@ static void test_life(void **state)
 	AUTO_ARGV struct argv argv = ARGV_INIT, few = ARGV_INIT;
 	struct fault fault = FAULT_INIT;
 
-	/* A directory that is there becomes the first snapshot. */
+	/* An existing directory becomes the first snapshot. */
 	assert_int_equal(mkdir(www, 0755), 0);
 	scratch_write(scratch, "www/f", "0");
 	assert_int_equal(snapshot_prepare(www, &fault), 0);

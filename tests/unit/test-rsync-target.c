@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * A target with passes whose results the test sets: when the next one begins, and what it brings.
- */
+/* Tests a target with scripted passes: when the next pass starts, and what it transfers. */
 
 #include <errno.h>
 #include <setjmp.h>
@@ -101,7 +99,7 @@ bool hooks_due(const struct hooks *hooks)
 	return false;
 }
 
-/* The target has two. */
+/* Captures the target's two timers. */
 void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(void *), void *data)
 {
 	*timer = (struct loop_timer){.fire = fire, .data = data};
@@ -189,7 +187,7 @@ static void passed(const struct target_facts *facts, bool full, void *data)
 	whole_copies += full && facts->whole;
 }
 
-/* Whole, in step, and nothing to do until the interval is over. */
+/* A complete, in-sync target that is idle until the interval expires. */
 static int world_setup(void **state)
 {
 	static const struct target_ops ops = {.passed = passed};
@@ -246,10 +244,7 @@ static void test_batch(void **state)
 	assert_false(retry->set);
 }
 
-/*
- * Neither changes nor failures keep the target from a comparison of the whole tree in each
- * interval.
- */
+/* Neither changes nor failures prevent the full comparison in each interval. */
 static void test_interval(void **state)
 {
 	struct world *w = *state;
@@ -298,10 +293,7 @@ static void test_came_back(void **state)
 	assert_waits(verify, INTERVAL);
 }
 
-/*
- * A file that is written under another name and renamed may vanish during the pass: the next one
- * begins at once.
- */
+/* A temporary file may be renamed during the pass. The next pass then starts immediately. */
 static void test_renamed_meanwhile(void **state)
 {
 	struct world *w = *state;
@@ -315,7 +307,7 @@ static void test_renamed_meanwhile(void **state)
 	assert_true(facts(w).in_step);
 }
 
-/* After repeated failures new changes wait as well: 1 s, 2, 4. */
+/* After repeated failures, new changes are delayed too: by 1, 2 and 4 s. */
 static void test_waits(void **state)
 {
 	static const enum outcome outcomes[] = {OUTCOME_PARTIAL, OUTCOME_NETWORK};
@@ -386,7 +378,7 @@ static void test_refused(void **state)
 	assert_true(facts(w).in_step);
 }
 
-/* A big file is still to come: the copy is not whole, but the next passes are batches. */
+/* With a big file outstanding, the copy is incomplete, but the next passes are batches. */
 static void test_owes(void **state)
 {
 	struct world *w = *state;
@@ -410,7 +402,7 @@ static void test_owes(void **state)
 	assert_int_equal(facts(w).sequence, 3);
 }
 
-/* A copy is reported as whole when its last big file has come, once. */
+/* A copy is reported as complete once, when its last big file has arrived. */
 static void test_whole_later(void **state)
 {
 	whole_copies = 0;
@@ -427,8 +419,8 @@ static void test_whole_later(void **state)
 	scripted_big_files.ops->changed(false, scripted_big_files.data);
 	assert_int_equal(whole_copies, 1);
 	assert_false(the_pass.runs);
-	scripted_big_files.ops->changed(
-		true, scripted_big_files.data); /* there were more than it can hold */
+	scripted_big_files.ops->changed(true,
+					scripted_big_files.data); /* the queue has overflowed */
 	assert_true(the_pass.runs && the_pass.order.full);
 	ends_with(OUTCOME_DONE);
 }
@@ -438,7 +430,7 @@ static void answered(int result, const struct fault *fault, void *data)
 	*(int *)data = result;
 }
 
-/* "sync" is answered when the big files are here, too, or can't come. */
+/* "sync" is answered only after the big files have arrived or failed. */
 static void test_sync(void **state)
 {
 	struct world *w = *state;
@@ -488,7 +480,7 @@ static void test_no_convergence(void **state)
 	assert_true(facts(w).in_step);
 }
 
-/* With a limit of bandwidth big files pause during a pass. */
+/* With a bandwidth limit, big files pause during a pass. */
 static void test_pause(void **state)
 {
 	struct world *w = *state;

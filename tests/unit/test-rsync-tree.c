@@ -81,14 +81,14 @@ static void watch_open(struct watch *w, const char *exclude)
 		skip(); /* needs CAP_SYS_ADMIN */
 	assert_int_equal(r, 0);
 	watch_settle(w);
-	/* Before the end of the scan a change could go unseen. */
+	/* Changes during the scan could be missed, so a full comparison is announced. */
 	assert_true(w->changes.full);
 	tree_describe(w->tree, &facts);
 	assert_false(facts.scanning);
 	changes_clear(&w->changes);
 }
 
-/* The text for the kind of watcher. */
+/* Selects the expectation for the current kind of watcher. */
 static const char *either(const struct watch *w, const char *inotify, const char *fanotify)
 {
 	return w->fanotify ? fanotify : inotify;
@@ -160,7 +160,7 @@ static void test_files(void **state)
 	expect(w, "+link +fifo");
 	assert_int_equal(chmod(scratch_path(scratch, "old"), 0600), 0);
 	expect(w, "+old");
-	/* A file that is being written is a change when it is closed. */
+	/* A file that is being written is reported when it is closed. */
 	fd = open(scratch_path(scratch, "slow"), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
 	assert_int_equal(write(fd, "x", 1), 1);
 	expect(w, "");
@@ -180,7 +180,7 @@ static void test_directories(void **state)
 	expect(w, "/d /d/e +d/e/f");
 	scratch_write(scratch, "d/e/f", "2");
 	expect(w, "+d/e/f");
-	/* After a rename the watches below count under the new name. */
+	/* After a rename, changes inside the directory are reported under its new name. */
 	move(w, "d", "g");
 	expect(w, "-d /g /g/e +g/e/f");
 	scratch_write(scratch, "g/e/f", "3");
@@ -221,7 +221,7 @@ static void test_swap(void **state)
 	expect(w, "+a/2 +b/1");
 }
 
-/* A directory that is moved out causes no changes there; moved in again, its content is listed. */
+/* A directory that is moved out is no longer watched. When it returns, its content is listed. */
 static void test_in_and_out(void **state)
 {
 	struct watch *w = *state;
@@ -261,7 +261,7 @@ static void test_excluded(void **state)
 	expect(w, "+a");
 }
 
-/* More directories than a step takes, and each of them is watched. */
+/* More directories than one step scans; each of them must be watched. */
 static void test_many(void **state)
 {
 	struct watch *w = *state;
@@ -277,7 +277,7 @@ static void test_many(void **state)
 	assert_watches(w, 601);
 	tree_describe(w->tree, &facts);
 	if (!w->fanotify)
-		assert_in_range(facts.memory, 601 * 40, 601 * 80); /* bytes a directory */
+		assert_in_range(facts.memory, 601 * 40, 601 * 80); /* bytes per directory */
 	for (int i = 0; i < 600; i++) {
 		(void)snprintf(name, sizeof(name), "d%d/f", i);
 		scratch_write(scratch, name, "");
@@ -294,7 +294,9 @@ static void test_many(void **state)
 	assert_watches(w, 1);
 }
 
-/* The kernel's queue is shorter than the burst: everything may have changed, and all is watched. */
+/*
+ * A burst overflows the kernel's queue: a full comparison is announced, and everything is watched.
+ */
 static void test_overflow(void **state)
 {
 	struct watch *w = *state;
@@ -347,8 +349,8 @@ static void test_lost(void **state)
 }
 
 /*
- * The mark is on the whole filesystem: changes beside the tree are left out, also where the name
- * begins alike.
+ * The fanotify mark covers the whole filesystem. Changes outside the directory are ignored, even
+ * under a name with the same prefix.
  */
 static void test_beside(void **state)
 {
@@ -422,7 +424,7 @@ static void test_replaced(void **state)
 	assert_replaced(w, true);
 }
 
-/* The watcher reports no replacement of a tree that has more names than the table holds. */
+/* No replacement is reported for a directory with more top-level names than the table holds. */
 static void test_top_entries_limit(void **state)
 {
 	struct top_entries entries = TOP_ENTRIES_INIT;

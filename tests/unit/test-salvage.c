@@ -75,7 +75,7 @@ static void test_some(void **state)
 	expect(VALUES("which", "192.0.2.1", "size", "many", "where", "here"), "here", 7, 0);
 	expect(VALUES("which", "192.0.2.1", "refused", "1", "where", "here", "least", "-1"), "here",
 	       7, 0);
-	/* Each is right, and the two are not right together: the first counts. */
+	/* Both values are valid, but not together. The first one is kept. */
 	expect(VALUES("which", "192.0.2.1", "least", "50", "size", "20"), "", 20, 0);
 	expect(VALUES("which", "192.0.2.1", "least", "50", "size", "60"), "", 60, 50);
 }

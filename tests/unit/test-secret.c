@@ -77,7 +77,9 @@ static void test_value(void **state)
 	assert_int_equal(secret_value(&SECRET_INIT, "A", &(struct secret){.text = NULL}), -ENOENT);
 }
 
-/* What reading the file comes to; the reason names it, and never shows it. */
+/*
+ * Returns the result of reading the file. An error must name the file, and never show its content.
+ */
 static int read_with(struct scratch *scratch, mode_t mode, struct fault *fault)
 {
 	AUTO_SECRET struct secret secret = SECRET_INIT;
@@ -124,7 +126,7 @@ struct saved {
 	const char *bytes;
 	size_t length;
 	const char *password; /* NULL: refused */
-	const char *word;     /* of the refusal or of the doubt */
+	const char *word;     /* expected in the error or the warning */
 };
 
 #define SAVED(bytes_, ...)                                                                         \

@@ -32,7 +32,7 @@ static int run(const char *script, long long milliseconds, struct buf *output, i
 	return spawn_run(argv, &deadline, output, status);
 }
 
-/* Nobody is left that we would have to wait for. */
+/* No child process remains to be reaped. */
 static void expect_no_children(void)
 {
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
@@ -54,7 +54,7 @@ static void test_status(void **state)
 	expect_no_children();
 }
 
-/* stdout goes into a file, stderr comes back; the user is another one where we may choose. */
+/* stdout goes to a file and stderr is returned. As root, the child runs as another user. */
 static void test_plan(void **state)
 {
 	static const char *const argv[] = {"/bin/sh", "-c", "id -u; id -G; echo said >&2", NULL};
@@ -90,7 +90,7 @@ static void test_not_there(void **state)
 	expect_no_children();
 }
 
-/* All that was written before the end is read, also when the end is seen first. */
+/* All output is read, even if the exit is noticed first. */
 static void test_much_output(void **state)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
@@ -118,7 +118,7 @@ static void test_deaf_child(void **state)
 {
 	int status = 0;
 
-	/* A loaded machine may end the child before it has become deaf. */
+	/* On a loaded machine, the child may be terminated before it ignores SIGTERM. */
 	for (long long patience = 50; status != SIGKILL && patience < 60000; patience *= 4) {
 		const long long before = deadline_now();
 
@@ -132,20 +132,20 @@ static void test_deaf_child(void **state)
 	expect_no_children();
 }
 
-/* Output without end must not keep the deadline from being seen. */
+/* Endless output must not delay the deadline. */
 static void test_endless_output(void **state)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = -1;
 
-	/* A loaded machine may not have begun the child within the first of them. */
+	/* On a loaded machine, the child may not have started before the first deadline. */
 	for (long long patience = 50; !output.length && patience < 60000; patience *= 4)
 		assert_int_equal(run("exec cat /dev/zero", patience, &output, &status), -ETIMEDOUT);
 	assert_in_range(output.length, 1, SPAWN_OUTPUT_MAX);
 	expect_no_children();
 }
 
-/* A grandchild that keeps the pipe is not waited for, and what the child wrote is there. */
+/* A grandchild that holds the pipe is not waited for, and the child's output is returned. */
 static void test_kept_pipe(void **state)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
@@ -161,7 +161,7 @@ static void test_kept_pipe(void **state)
 	assert_int_equal(kill(left, SIGKILL), 0);
 }
 
-/* A closed stdout is no end: the child counts. */
+/* Closing stdout does not end the wait; only the child's exit does. */
 static void test_closed_output(void **state)
 {
 	int status = -1;
@@ -201,13 +201,13 @@ static void test_surroundings(void **state)
 	assert_non_null(strstr(output.data, "\nas it is\n"));
 	assert_non_null(strstr(output.data, "\nleader\n"));
 	assert_non_null(strstr(output.data, "\nSigBlk: 0000000000000000\n"));
-	/* The C library keeps two signals beyond these for itself, and ignores them. */
+	/* The C library reserves and ignores two higher signals. */
 	ignored = strstr(output.data, "\nSigIgn: ");
 	assert_non_null(ignored);
 	assert_int_equal(strtoull(ignored + 9, NULL, 16) & 0x7fffffff, 0);
 }
 
-/* Whose children are reaped by the kernel cannot learn how they ended: that is no success. */
+/* With SIGCHLD ignored, the exit status is lost. That must not count as success. */
 static void test_ignored_children(void **state)
 {
 	int status = 0;
@@ -217,7 +217,7 @@ static void test_ignored_children(void **state)
 	(void)signal(SIGCHLD, SIG_DFL);
 }
 
-/* Each waits until the other runs: one after the other, neither would end. */
+/* Each child waits for the other, so they finish only if they run concurrently. */
 static void test_two_at_once(void **state)
 {
 	static const char *const words[] = {

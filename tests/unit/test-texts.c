@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A walk of awkward texts through all that is written: sentences (which come to logs, terminals and
- * the cluster's XML), requests, JSON, records and file names.
+ * Passes awkward texts through every kind of output: messages (which reach logs, terminals and the
+ * CIB), requests, JSON, records and file names.
  */
 
 #include <errno.h>
@@ -54,11 +54,11 @@ static const char *const awkward[] = {
 	"caf\xe9",
 	"M\xc3\xbcller \xe2\x82\xac \xf0\x9f\x98\x80",
 	"\302\23331m",		     /* a control sequence in one character */
-	"\xef\xbf\xbf \xef\xbf\xbe", /* characters that XML has not */
+	"\xef\xbf\xbf \xef\xbf\xbe", /* characters that XML forbids */
 	"a=b,c;d",
 };
 
-/* One line that is text for a terminal and for XML. */
+/* Expects one line that is safe for a terminal and for XML. */
 static void expect_sentence(const char *writer, const char *text)
 {
 	AUTO_BUF struct buf xml = BUF_INIT;
@@ -107,7 +107,7 @@ static void say_outcome(const char *text, struct buf *said)
 	buf_adds(said, outcome.reason);
 }
 
-/* What a file has that ends with a line feed, without that. */
+/* Reads a file that must end with a line feed, and removes that. */
 static void take_line(const char *path, struct buf *said)
 {
 	assert_int_equal(file_read(path, 65536, said), 0);
@@ -160,7 +160,7 @@ static void test_sentences(void **state)
 		}
 }
 
-/* What is read again is the same, or was refused. */
+/* A value is either rejected or read back unchanged. */
 static void test_records(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(awkward); i++) {
@@ -212,7 +212,7 @@ static void test_json(void **state)
 	}
 }
 
-/* Each name is a file of its own in the run directory. */
+/* Each name maps to a separate file in the run directory. */
 static void test_file_names(void **state)
 {
 	static const struct param none[] = {{.name = NULL}};
@@ -238,7 +238,7 @@ static void test_file_names(void **state)
 	}
 }
 
-/* Whether a configuration with that check is taken. */
+/* Returns whether a configuration with that check is accepted. */
 static bool is_taken(const struct check *check)
 {
 	struct intent intent = INTENT_INIT;
@@ -271,7 +271,7 @@ static size_t lines(const struct scripted *scripted)
 	return count;
 }
 
-/* A check says as many lines as without the text, and an HTTP request has its three words. */
+/* The text must not add lines to a request, and an HTTP request line keeps its three words. */
 static void test_requests(void **state)
 {
 	static const struct {
@@ -309,7 +309,7 @@ static void test_requests(void **state)
 	}
 }
 
-/* What ldirectord's callback is told is one word, whatever the file is called. */
+/* ldirectord's callback receives the file name as one argument, whatever it contains. */
 static void test_command(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(awkward); i++) {

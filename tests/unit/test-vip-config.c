@@ -71,7 +71,7 @@ static void test_defaults(void **state)
 	params_release(&table, config);
 }
 
-/* Every parameter of IPaddr2, at its default, is taken. */
+/* Every parameter of IPaddr2 is accepted with its default value. */
 static void test_of_other_agents(void **state)
 {
 	struct vip_config *config = good(VALUES(
@@ -101,7 +101,10 @@ static void test_nic_and_label(void **state)
 		{"eth0:web", "db", "eth0", "db"},
 		{"", "web", NULL, "web"},
 		{"enp3s0f1np1", "abc", "enp3s0f1np1", "abc"},
-		/* An alternative name counts nothing: the label goes behind the real one. */
+		/*
+		 * The length of an alternative name does not matter: the label is appended to the
+		 * real name.
+		 */
 		{"a-rather-long-alternative-name", "web", "a-rather-long-alternative-name", "web"},
 	};
 	char name[128];
@@ -249,7 +252,7 @@ static void test_proto(void **state)
 		"proto must be kernel, boot, static, dhcp, ra or 0 to 255, not '256'");
 }
 
-/* Every piece of a parameter is read or refused: none is skipped. */
+/* Every item of a parameter is either parsed or rejected, never skipped. */
 static void test_routing(void **state)
 {
 	static const char *const taken[][2] = {

@@ -105,7 +105,7 @@ static void test_link(void **state)
 	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is also on lo");
 }
 
-/* Without the parameter nic, the place where start put each address. */
+/* Without the parameter nic, each address is expected where start added it. */
 static void test_homes(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10 192.0.2.11"));
@@ -129,7 +129,7 @@ static void test_homes(void **state)
 	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is on eth0, not on eth1");
 }
 
-/* Without a prefix in the parameters, the one that start has chosen. */
+/* Without a prefix length in the parameters, the one that start chose is expected. */
 static void test_home_prefix(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10"));
@@ -144,7 +144,7 @@ static void test_home_prefix(void **state)
 	expect(&scene, given, ROLE_ACTIVE, "");
 }
 
-/* The kernel takes IPv6 addresses away with the link: the link is named first. */
+/* The kernel removes IPv6 addresses when the link goes down, so the error names the link first. */
 static void test_missing_with_its_link(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10 2001:db8::10"));
@@ -167,7 +167,7 @@ static void test_missing_with_its_link(void **state)
 	       "eth0 is down, and 2 of 2 addresses are missing: 192.0.2.10 ...");
 }
 
-/* What a promotable instance has left on lo is no standby of its own any more, and not nothing. */
+/* An address that a promotable instance has left on lo counts as neither a standby nor absent. */
 static void test_left_on_loopback(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10"));
@@ -226,7 +226,7 @@ static void test_deprecated(void **state)
 	expect(&scene, asked, ROLE_DEGRADED,
 	       "2001:db8::10 expires in 60 s: its lifetime was changed outside the cluster");
 	scene.addr_items[0].valid = ADDR_FOREVER;
-	/* A worse finding replaces the sentence. */
+	/* A more serious finding replaces the message. */
 	scene.link_items[1].flags &= ~(unsigned int)IFF_UP;
 	expect(&scene, not, ROLE_BROKEN, "eth0 is down");
 }
@@ -257,7 +257,7 @@ static void test_carrier(void **state)
 	scene.link_items[3].lower = 77;
 	scene.link_items[3].flags |= IFF_UP | IFF_LOWER_UP | IFF_RUNNING;
 	expect(&scene, config, ROLE_ACTIVE, "");
-	/* Of a link that is gone since nothing can be said. */
+	/* A link that has since been removed is not evaluated. */
 	scene.links.count = 3;
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
@@ -275,7 +275,7 @@ static void test_loopback_never_has_carrier(void **state)
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
 
-/* A real server's address on the loopback is no place where it serves. */
+/* A real server's address on the loopback interface does not count as active. */
 static void test_standby(void **state)
 {
 	AUTO_VIP struct vip_config *config =

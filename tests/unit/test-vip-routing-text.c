@@ -125,7 +125,7 @@ static void test_refused_routes(void **state)
 	assert_int_equal(read_route(text, AF_INET, &r), -EINVAL);
 	assert_int_equal(routing_read_route("default\0dev eth0", 16, AF_INET, &r), -EINVAL);
 	assert_string_equal(r.device, "untouched");
-	/* Only so many bytes are read. */
+	/* Only the given number of bytes is parsed. */
 	assert_int_equal(routing_read_route("default, nonsense", 7, AF_INET, &r), 0);
 }
 
@@ -149,7 +149,7 @@ static void test_print_route(void **state)
 		assert_int_equal(read_route(cases[i][0], AF_INET, &r), 0);
 		routing_print_route(&r, &text);
 		assert_string_equal(text.data, cases[i][1]);
-		/* Whatever family the reader would have guessed. */
+		/* The result does not depend on the family that the parser assumes. */
 		assert_int_equal(read_route(text.data, AF_INET6, &again), 0);
 		assert_int_equal(again.route.to.family, r.route.to.family);
 		assert_int_equal(again.route.scope, r.route.scope);

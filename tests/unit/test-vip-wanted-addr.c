@@ -72,7 +72,7 @@ static struct addr choose(struct scene *scene, const struct vip_config *config)
 	return list.items[0];
 }
 
-/* What of a host comes and goes by itself must not ban it. */
+/* Expects an error that does not ban the node, since the host's state may be temporary. */
 static void refuse(struct scene *scene, const struct vip_config *config, int error,
 		   const char *reason)
 {
@@ -170,7 +170,7 @@ static void test_by_name(void **state)
 	assert_int_equal(wanted.inet.prefix, 29);
 	expect_broadcast(&wanted, "203.0.113.7");
 	assert_int_equal(choose(&scene, mask).inet.prefix, 24);
-	/* While a link is down it has no routes, but the addresses that make them. */
+	/* A link that is down has no routes, but still has the addresses that they derive from. */
 	scene.addr_items[scene.snapshot.addrs.count++] = vip_addr(3, "203.0.113.200/24", "eth1");
 	assert_int_equal(choose(&scene, bare).inet.prefix, 24);
 	scene.addr_items[0].index = 2;
@@ -225,7 +225,7 @@ static void test_on_loopback(void **state)
 	expect_broadcast(&wanted, "");
 }
 
-/* No route of the main table leads there. */
+/* The main table has no route to a loopback address. */
 static void test_of_the_loopback(void **state)
 {
 	AUTO_VIP struct vip_config *four = vip_given(VALUES("ip", "127.0.0.3"));

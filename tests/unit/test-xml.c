@@ -48,7 +48,7 @@ static void test_values(void **state)
 	expect("<a><b><c>1</c></b></a>", "a.b", NULL);
 }
 
-/* One item is a list as well; other names are one when there are two of them. */
+/* A single <item> becomes a list. Other elements become lists only if they are repeated. */
 static void test_lists(void **state)
 {
 	expect("<a><item>1</item></a>", "a.item[0]", "1");
@@ -82,7 +82,7 @@ static void test_damaged(void **state)
 	}
 }
 
-/* No file is read and no entity grows. */
+/* External entities are not read, and entities are not expanded. */
 static void test_entities(void **state)
 {
 	static const char *const hostile[] = {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Parameters given in a test: VALUES("ip", "192.0.2.1", "nic", "eth0") is the context of
- * values_source(), a param_source of ocf/params.h. The first of a name
- * counts; VALUES(NULL) gives none.
+ * Parameters for tests. VALUES("ip", "192.0.2.1", "nic", "eth0") is the context for
+ * values_source(), a param_source of ocf/params.h. The first value of a name wins. VALUES(NULL)
+ * sets no parameters.
  */
 #pragma once
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A configuration of the vip agent out of VALUES(...) (values.h), and addresses and links to go
- * with it. A value that is refused fails the test.
+ * Builds a configuration of the vip agent from VALUES(...) (values.h), and matching addresses and
+ * links. An invalid value fails the test.
  */
 #pragma once
 
