@@ -2,17 +2,19 @@
 /*
  * hear NETNS LINK [-k] [-t SECONDS] ADDRESS... -- VARIABLE=VALUE... PROGRAM ARGUMENT...
  *
- * When do the neighbours learn of the addresses? Runs the program and listens on LINK in the named
- * network namespace NETNS until every ADDRESS was announced, with -k ends the program then, waits
- * for its end, and prints microseconds since the moment before its exec:
+ * Measures when neighbours learn of the addresses. Runs the program, and listens on LINK in the
+ * network namespace NETNS until every ADDRESS has been announced. With -k it then terminates the
+ * program. After the program has exited, it prints three times, in microseconds since the exec:
  *
- *	FIRST LAST END    the first announcement of all; the first one of the address that came
- *	                  last; the end of the program
+ * 	FIRST LAST END    the earliest announcement; the first announcement of the last
+ * 	                  address; the program's exit
  *
  * An announcement is an ARP packet whose sender and target are the address, or a neighbour
- * advertisement for it. ARP probes (sender 0.0.0.0) and neighbour solicitations are none. The times
- * are those that the kernel gave the packets as they came in, whatever this process was doing.
- * Exits 1 when not everything was heard within SECONDS (30), or with the program's own failure.
+ * advertisement for it. ARP probes (sender 0.0.0.0) and neighbour solicitations do not count. The
+ * times are the kernel's receive timestamps, so the scheduling of this process does not affect
+ * them.
+ *
+ * Exits 1 if an address was not announced within SECONDS (default 30), or if the program failed.
  */
 #include <errno.h>
 #include <linux/if_ether.h>
@@ -42,12 +44,12 @@
 #include "net/netns.h"
 #include "tests/bench/job.h"
 
-#define QUEUE (32 * 1024 * 1024) /* bytes that the socket may hold between two looks */
-#define PACE 5			 /* milliseconds between them */
+#define QUEUE (32 * 1024 * 1024) /* bytes that the socket may buffer between two reads */
+#define PACE 5			 /* milliseconds between two reads */
 
 struct watched {
 	struct inet inet;
-	long long heard; /* ns of CLOCK_REALTIME, 0: not yet */
+	long long heard; /* CLOCK_REALTIME in ns; 0 if not announced yet */
 };
 
 struct hearing {
@@ -86,7 +88,7 @@ static int listen_on(const char *netns, const char *link)
 	return TAKE_FD(fd);
 }
 
-/* What the packet announces, if anything. */
+/* Extracts the address that the packet announces. Returns false if it is not an announcement. */
 static bool announced(int protocol, const unsigned char *bytes, size_t length,
 		      struct inet *ret_inet)
 {
@@ -133,7 +135,7 @@ static void take(struct hearing *hearing, const struct inet *inet, long long at)
 	}
 }
 
-/* Takes all that has come in. What is older than the program is somebody else's. */
+/* Reads all queued packets, and ignores those received before the program started. */
 static void hear(struct hearing *hearing)
 {
 	unsigned char bytes[256];
@@ -162,8 +164,8 @@ static void hear(struct hearing *hearing)
 }
 
 /*
- * The socket isn't waited for: to be woken by every packet would take the processor away from who
- * sends them, and the kernel has noted when they came.
+ * Reads the socket periodically instead of polling it. Waking up for every packet would take CPU
+ * time from the sender, and the kernel records the arrival times anyway.
  */
 static int run(struct hearing *hearing, char **words, const struct deadline *deadline)
 {
@@ -204,7 +206,7 @@ static int usage(void)
 	return EXIT_FAILURE;
 }
 
-/* The words up to "--": options and addresses. The number of words taken, or a negative errno. */
+/* Parses the options and addresses before "--". Returns the number of arguments used, or -errno. */
 static int read_words(struct hearing *hearing, char **words, long long *ret_seconds)
 {
 	int i;

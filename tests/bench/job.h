@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A command to be measured: words like those of a shell's simple command, VARIABLE=VALUE... before
- * PROGRAM ARGUMENT... The variables are its whole environment, set without the exec that env(1)
- * would add. Its output goes to /dev/null, its complaints to ours.
+ * A command to be measured, given as in a shell: VARIABLE=VALUE... PROGRAM ARGUMENT... The
+ * variables are its entire environment, and are set without the extra exec of env(1). Its stdout
+ * goes to /dev/null, and it inherits stderr.
  */
 #pragma once
 
@@ -19,7 +19,10 @@ struct job {
 	char **argv; /* borrowed */
 };
 
-/* Parts the words, which end with NULL: 0, -EINVAL without a program, -E2BIG. */
+/*
+ * Splits the NULL-terminated words into environment and arguments. Returns 0, -EINVAL if the
+ * program is missing, or -E2BIG.
+ */
 static inline int job_read(char **words, struct job *ret_job)
 {
 	size_t room = sizeof(ret_job->environment) / sizeof(ret_job->environment[0]), count = 0;
@@ -34,7 +37,7 @@ static inline int job_read(char **words, struct job *ret_job)
 	return *words ? 0 : -EINVAL;
 }
 
-/* Starts the command by vfork and exec, the cheapest way there is. 0, or a negative errno. */
+/* Starts the command with vfork and exec, which is cheapest. Returns 0 or -errno. */
 static inline int job_spawn(const struct job *job, pid_t *ret_pid)
 {
 	posix_spawn_file_actions_t files;
@@ -56,9 +59,9 @@ static inline int job_spawn(const struct job *job, pid_t *ret_pid)
 }
 
 /*
- * Starts it by fork and exec. After vfork(2) the largest memory of the command that wait4(2) tells
- * is at least that of the process that started it; after fork(2) it is the command's own, where it
- * has more than the few pages that a fork copies.
+ * Starts the command with fork and exec, for measuring memory. After vfork(2), the peak RSS that
+ * wait4(2) reports is at least the parent's. After fork(2) it is the command's own, provided that
+ * this exceeds the few pages that fork copies.
  */
 static inline int job_fork(const struct job *job, pid_t *ret_pid)
 {

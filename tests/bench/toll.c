@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * toll [-f] [-j JOBS]: what commands cost. Reads them from stdin, a line each, the words separated
- * by tabs:
+ * toll [-f] [-j JOBS]: measures the cost of commands. Reads one command per line from stdin, with
+ * tabs between the words:
  *
- *	LABEL VARIABLE=VALUE... PROGRAM ARGUMENT...
+ * 	LABEL VARIABLE=VALUE... PROGRAM ARGUMENT...
  *
- * runs them in that order, JOBS (1) at a time, and prints a line as each ends:
+ * Runs them in that order, JOBS (default 1) at a time, and prints a line when each exits:
  *
- *	LABEL CPU WALL RSS STATUS
+ * 	LABEL CPU WALL RSS STATUS
  *
- * CPU and WALL are microseconds, CPU being that of the command and of all its descendants that were
- * waited for; RSS is the largest of them in KiB, exact with -f only, which starts the commands by
- * fork (see job.h); STATUS is the exit status, or 128 and the signal.
- * What a command leaves behind in the background becomes ours: a line of a LABEL alone waits for
- * all of that and prints its sum.
+ * CPU and WALL are in microseconds. CPU includes all descendants that were waited for. RSS is the
+ * peak of the largest process in KiB; it is exact only with -f, which starts the commands with fork
+ * (see job.h). STATUS is the exit status, or 128 plus the signal number.
+ *
+ * toll adopts the background processes that a command leaves. A line with only a LABEL waits for
+ * all of them and prints their total.
  */
 #include <errno.h>
 #include <signal.h>
@@ -44,7 +45,7 @@ struct toll {
 	struct running jobs[JOBS_MAX];
 	size_t limit, count;
 	bool forks;
-	/* What was left behind since the last line of a label alone. */
+	/* The cost of the adopted processes since the last line with only a label. */
 	long long left_cpu;
 	long left_rss;
 };
@@ -63,7 +64,7 @@ static struct running *toll_find(struct toll *toll, pid_t pid)
 	return NULL;
 }
 
-/* Waits for one child: 0, -ECHILD when there is none, or another negative errno. */
+/* Waits for one child. Returns 0, -ECHILD if there is none, or another -errno. */
 static int toll_wait(struct toll *toll)
 {
 	struct rusage usage;

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""What a configuration of Pacemaker has, a fact a line, without the names that a shell gives to its parts.
+"""Prints a Pacemaker configuration as one fact per line, without the IDs that pcs or crmsh generate.
 
-cib_facts.py FILE
+    cib_facts.py FILE
 """
 
 import sys
@@ -28,7 +28,7 @@ def primitive(element, promotable):
     kind = ":".join(filter(None, (element.get(n) for n in ("class", "provider", "type"))))
     yield f"is {kind}"
     yield from pairs(element, "instance_attributes", "meta_attributes")
-    # pcs adds all operations of the agent, of which these never run.
+    # pcs adds all of the agent's operations, including these, which never run.
     idle = ("reload", "reload-agent") if promotable else ("reload", "reload-agent", "promote", "demote")
     for op in (op for op in element.iter("op") if op.get("name") not in idle):
         words = [op.get("name"), seconds(op.get("interval", "0")), "timeout=" + seconds(op.get("timeout", ""))]

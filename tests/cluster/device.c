@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A quorum device that votes for this node, and takes its time for it whenever the ring has changed, as a
- * real one does until its server has dropped the dead node's connection:
+ * A quorum device that votes for this node, but only after a delay whenever the ring has changed. A
+ * real device does the same until its server has dropped the connection of the dead node.
  *
- *	device MILLISECONDS
+ * 	device MILLISECONDS
  *
- * Corosync holds the synchronization of the ring meanwhile, and with it all messages.
+ * During the delay, Corosync suspends the ring's synchronization and delivers no messages.
  */
 
 #include <poll.h>

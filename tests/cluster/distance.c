@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Distance for TCP, where the kernel has no netem: listens on PORT, passes on to SERVER on this host,
- * and keeps every byte back for as long as its client is away, in both directions.
+ * Adds latency to TCP connections on kernels without netem. Listens on PORT, forwards to SERVER on
+ * this host, and delays the data in both directions.
  *
- *	distance PORT SERVER FILE
+ * 	distance PORT SERVER FILE
  *
- * FILE has lines "LAST-OCTET MILLISECONDS", read again whenever something has come; who is not in it
- * is next door. What is on its way when the host dies is lost with it, as on a wire.
+ * FILE contains lines "LAST-OCTET MILLISECONDS", and is read again whenever data arrives. Clients
+ * that it does not list are not delayed. Data in transit is lost if the host dies.
  */
 
 #include <arpa/inet.h>
@@ -26,7 +26,7 @@
 
 #include "base/num.h"
 
-#define DISTANCE_BYTES (256U << 10) /* on the way in one direction, as much as a wire holds */
+#define DISTANCE_BYTES (256U << 10) /* limit for the data in transit in one direction */
 #define DISTANCE_PARTS 1024
 
 struct distance_part {
@@ -34,7 +34,7 @@ struct distance_part {
 	size_t length;
 };
 
-/* One direction: a ring of bytes, and of the parts in which they came. */
+/* One direction: a ring buffer of bytes, and one of the chunks in which they arrived. */
 struct distance_way {
 	int from, to;
 	char bytes[DISTANCE_BYTES];
@@ -75,7 +75,7 @@ static int distance_of(const struct distance_line *line)
 	return found;
 }
 
-/* false at the end of the connection */
+/* Receives data, to be forwarded after the delay. Returns false if the connection has ended. */
 static bool distance_take(struct distance_way *way, int delay)
 {
 	const size_t at = (way->first + way->filled) % DISTANCE_BYTES;

@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""The command blocks of the documentation, and what a cluster made of them.
+"""Extracts the command blocks of the documentation, and verifies their effect on a cluster.
 
-examples.py blocks DIR FILE...   writes the text of each block into DIR/NUMBER and prints an index:
-                                 NUMBER|FILE:LINE|SCENE|TOOL|NODES|REASON
-examples.py runs METADATA SECONDS        waits on a cluster's node until all of its resources run, are
-                                         monitored, and have their time-outs and constraints
-examples.py stopped METADATA SECONDS     waits until nothing runs
-                                         Both print what is still wrong when the time is over.
+    examples.py blocks DIR FILE...           writes the text of each block into DIR/NUMBER and prints an index:
+                                             NUMBER|FILE:LINE|SCENE|TOOL|NODES|REASON
+    examples.py runs METADATA SECONDS        waits, on a cluster node, until all resources are running and
+                                             monitored, and have their timeouts and constraints
+    examples.py stopped METADATA SECONDS     waits until no resource is running
 
-A scene is a section of a page, or a man page's whole EXAMPLE section; its blocks follow each other.
-TOOL is pcs, crm or any. NODES is every where the block begins with "# on every node", else one.
-REASON is why it is not run, from a comment: <!-- not run: REASON --> before a block, or .\\" not run: REASON
-before all those of a man page.
+On a timeout, runs and stopped print the remaining problems.
+
+A scene is a section of a page, or the EXAMPLE section of a man page; its blocks run in order. TOOL is pcs, crm or
+any. NODES is "every" if the block starts with "# on every node", and otherwise "one". REASON explains why a block
+is not run. It comes from a comment: <!-- not run: REASON --> before a block, or .\\" not run: REASON before the
+blocks of a man page.
 """
 
 import re
@@ -20,7 +21,7 @@ import sys
 import time
 import xml.etree.ElementTree as xml
 
-# What other programs write into a page, between <!-- NAME --> and <!-- /NAME -->.
+# Generated parts of a page, between <!-- NAME --> and <!-- /NAME -->.
 GENERATED = re.compile(r"<!-- (demo|rounds|bench \w+) -->")
 DIAGRAM = "a Mermaid diagram"
 WELL = ("0", "8", "190", "191")
@@ -41,7 +42,7 @@ class Block:
 
 
 def markdown(path, lines):
-    """Indented blocks, and fenced ones."""
+    """Finds the indented and the fenced code blocks."""
     scene, reason, block, fence, generated = f"{path}:1", "", None, None, None
     for number, line in enumerate(lines, 1):
         if generated:
@@ -77,7 +78,7 @@ def markdown(path, lines):
 
 
 def item(lines, number):
-    """Whether an indented line goes on with a paragraph or an item of a list."""
+    """Returns whether an indented line continues a paragraph or a list item."""
     return bool(lines[number - 2].strip())
 
 
@@ -86,7 +87,7 @@ def unroff(line):
 
 
 def manual(path, lines):
-    """What stands between .EX and .EE, or .nf and .fi, or behind .B in the section of examples."""
+    """Finds the text between .EX and .EE, between .nf and .fi, or after .B in the examples section."""
     inside, reason, block = False, "", None
     for number, line in enumerate(lines, 1):
         if line.startswith(".SH"):
@@ -121,13 +122,13 @@ def blocks(directory, paths):
 
 
 def seconds(text):
-    """Of a time as Pacemaker takes it: 20s, 2min, 500ms, 20."""
+    """Converts a Pacemaker duration (20s, 2min, 500ms, 20) to seconds."""
     number, unit = re.fullmatch(r"([\d.]+)\s*(\w*)", text).groups()
     return float(number) * {"ms": 0.001, "min": 60, "m": 60, "h": 3600}.get(unit, 1)
 
 
 def advised(directory, primitive):
-    """The metadata's time-outs, by action, and whether there is a monitor for Promoted."""
+    """Returns the timeouts that the agent's metadata recommends, by action."""
     root = xml.parse(f"{directory}/{primitive.get('type')}.xml").getroot()
     return {a.get("name"): seconds(a.get("timeout")) for a in root.iter("action")}
 
@@ -156,7 +157,7 @@ def judge_constraints(root):
 
 
 def instances(root):
-    """(resource, node) of what runs, and those that a recurring monitor has found well."""
+    """Returns the running (resource, node) pairs, and those for which a recurring monitor has succeeded."""
     running, watched = set(), set()
     for node in root.iter("node_state"):
         for resource in node.iter("lrm_resource"):
@@ -192,7 +193,7 @@ def judge_running(directory, root):
 
 
 def wait(judge, directory, limit):
-    """One process that asks again and again costs a tenth of one for each question."""
+    """Polls from one process, which costs a tenth of starting a process for each query."""
     end = time.monotonic() + limit
     while True:
         cib = subprocess.run(["cibadmin", "--query"], stdout=subprocess.PIPE, check=True).stdout

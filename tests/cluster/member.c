@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A daemon that does nothing but stand in a cluster and tell what it sees:
+ * A minimal daemon that joins a cluster and reports what it observes:
  *
- *	member serve GROUP SOCKET      one line an event on stdout, until SIGTERM
- *	member ask SOCKET REQUEST      send TEXT | burst COUNT BYTES | holds | members | digest |
- *	                               attribute VALUE
- *	member quorum MILLISECONDS     asks once, as an agent does: yes, no, or the sentence of why not
- *	member nodes                   ID NAME ADDRESS of every node, with * for its own
+ * 	member serve GROUP SOCKET      prints one line per event, until SIGTERM
+ * 	member ask SOCKET REQUEST      send TEXT | burst COUNT BYTES | holds | members | digest |
+ * 	                               attribute VALUE
+ * 	member quorum MILLISECONDS     queries once, as an agent does; prints yes, no or the error
+ * 	member nodes                   prints ID NAME ADDRESS of every node; * marks the local one
  */
 
 #include <errno.h>
@@ -35,7 +35,7 @@ struct member {
 	struct quorum *quorum;
 	struct server *server;
 	struct attribute attribute;
-	unsigned long long digest; /* of all bursts' messages, in order */
+	unsigned long long digest; /* of all burst messages, in delivery order */
 	long long count, left, size;
 	struct loop_timer again;
 };
@@ -83,7 +83,7 @@ static void signs(unsigned set, const struct quorum_view *view, void *data)
 	       quorum_holds(member->quorum) ? "holds" : "does not hold", view->member_count);
 }
 
-/* As fast as it is taken; where the queue is full, the rest follows. */
+/* Sends messages as fast as they are accepted. If the queue is full, it continues later. */
 static void burst(void *data)
 {
 	struct member *member = data;

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Clients that try to write at every server all the time, and note what they were told of:
+ * Clients that continuously try to write to every server, and log the results:
  *
- *	writers FILE EACH PAUSE NAME=ADDRESS[:PORT]...
+ * 	writers FILE EACH PAUSE NAME=ADDRESS[:PORT]...
  *
- * EACH connections a server insert row after row into app.t (id, node), with PAUSE milliseconds
- * between a commit and the next try, until SIGTERM or SIGKILL. For every commit that a server has
- * said yes to, FILE gets a line "MILLISECONDS NAME ID MICROSECONDS GTID WAITED": when the answer came, and
- * when the server gave it, by its own clock, both since 1970; the commit's number ("0 -" for both
- * when the server's second answer got lost); and for how many milliseconds the client had waited. The lines
- * are in the order in which the answers came. An id is never tried twice.
+ * EACH connections per server insert rows into app.t (id, node), with PAUSE milliseconds between a
+ * commit and the next attempt, until SIGTERM or SIGKILL. An id is never used twice. For every
+ * acknowledged commit, a line is appended to FILE, in the order of arrival:
  *
- * FILE.refused gets a line "MILLISECONDS NAME ID ERROR TEXT" for every commit that did not succeed on a
- * connection over which others had: its server was the writer, and is none, or is gone.
+ * 	MILLISECONDS NAME ID MICROSECONDS GTID WAITED
  *
- * Who acknowledged before whom is told by the second time only: an answer that was on its way when a
- * link was cut comes when it is healed, however long its server is dead by then. So an answer is waited
- * for, while another connection goes on in its place.
+ * MILLISECONDS is when the acknowledgement arrived, and MICROSECONDS is when the server sent it, by
+ * the server's clock; both are Unix times. MICROSECONDS and GTID come from a second result, and are
+ * "0 -" if that was lost. WAITED is the client's waiting time in milliseconds.
+ *
+ * If a commit fails on a connection that has committed before, the server has stopped being the
+ * primary or is down. FILE.refused then gets a line "MILLISECONDS NAME ID ERROR TEXT".
+ *
+ * Only the server's time shows the order of acknowledgements: one that was in transit when a link
+ * was cut arrives after the link is restored, even if its server has died since. A connection
+ * therefore keeps waiting for a late result, while a new connection replaces it.
  */
 
 #include <errno.h>
@@ -37,13 +40,13 @@
 
 #define WRITERS_EACH_MAX 64
 #define WRITERS_CONNECT_MS 1000
-#define WRITERS_ANSWER_MS 4000 /* a server without power says nothing at all */
-#define WRITERS_LATE_MS 40000  /* that a kernel goes on sending what a server had said */
+#define WRITERS_ANSWER_MS 4000 /* a server that has lost power sends no error */
+#define WRITERS_LATE_MS 40000  /* how long a kernel retransmits a server's response */
 #define WRITERS_REFUSED_MS 20
 
-/* What all writers share. */
+/* State shared by all connections. */
 struct writers_desk {
-	pthread_mutex_t lock; /* of the file */
+	pthread_mutex_t lock; /* serializes writes to the files */
 	int file, refused, pause;
 	atomic_llong next;
 };
@@ -54,7 +57,7 @@ struct writers_job {
 	unsigned port;
 };
 
-/* A connection; it is late once it has got a successor. */
+/* A connection. It is late once another connection has replaced it. */
 struct writers_line {
 	struct writers_job *job;
 	MYSQL mysql;
@@ -82,7 +85,7 @@ static void writers_note(struct writers_line *line, int file, long long id, cons
 	length = snprintf(text, sizeof(text), "%lld %s %lld %.300s\n", writers_now(),
 			  line->job->name, id, what);
 	if (write(file, text, (size_t)length) != length)
-		abort(); /* what is not noted would not be missed */
+		abort(); /* the loss of an unlogged commit would go unnoticed */
 	(void)pthread_mutex_unlock(&desk->lock);
 }
 
@@ -105,7 +108,10 @@ static void writers_spawn(struct writers_job *job)
 	(void)pthread_detach(thread);
 }
 
-/* What the library waits for, or MYSQL_WAIT_TIMEOUT, which ends its call. */
+/*
+ * Waits for the events that the library wants. Returns them, or MYSQL_WAIT_TIMEOUT, which aborts
+ * the library's call.
+ */
 static int writers_wait(struct writers_line *line, int wanted, int milliseconds)
 {
 	struct pollfd polled = {.fd = mysql_get_socket(&line->mysql)};
@@ -117,7 +123,7 @@ static int writers_wait(struct writers_line *line, int wanted, int milliseconds)
 	return wanted & (MYSQL_WAIT_READ | MYSQL_WAIT_WRITE);
 }
 
-/* An answer: whoever waits for it for too long makes room for a successor first. */
+/* Waits for a result. If it is late, starts a replacement connection and keeps waiting. */
 static int writers_await(struct writers_line *line, int wanted)
 {
 	struct pollfd polled = {.fd = mysql_get_socket(&line->mysql), .events = POLLIN};
@@ -145,7 +151,10 @@ static bool writers_connect(struct writers_line *line)
 	return connected;
 }
 
-/* The server's clock, in the second answer to a statement: the first one was a yes by then. */
+/*
+ * Reads the server's time and the GTID from the statement's second result. The first result has
+ * already acknowledged the commit.
+ */
 static void writers_read_clock(struct writers_line *line, char answered[72])
 {
 	MYSQL_RES *result = NULL;
@@ -167,7 +176,7 @@ static void writers_read_clock(struct writers_line *line, char answered[72])
 	mysql_free_result(result);
 }
 
-/* Until the server refuses, or is gone. */
+/* Inserts rows until a commit fails or the connection is replaced. */
 static void writers_insert(struct writers_line *line)
 {
 	struct writers_desk *desk = line->job->desk;
@@ -216,7 +225,7 @@ static void *writers_work(void *given)
 	return NULL;
 }
 
-/* "NAME=ADDRESS:PORT" */
+/* Parses "NAME=ADDRESS[:PORT]". */
 static int writers_read(struct writers_job *job, const char *text)
 {
 	long long port = 3306;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Prints the resources and constraints of a CIB, a line each and sorted, whichever tool has made them."""
+"""Prints the resources and constraints of a CIB as sorted lines that are the same for pcs and crmsh."""
 
 import sys
 import xml.etree.ElementTree as xml
@@ -11,7 +11,7 @@ def values(node, kind):
 
 
 def operations(primitive, promotable):
-    """Those that Pacemaker runs: pcs also makes those of roles that a primitive never has."""
+    """Lists the operations that Pacemaker runs. pcs also creates some for roles that a primitive never has."""
     for op in primitive.iter("op"):
         name = op.get("name")
         if not promotable and (name in ("promote", "demote") or op.get("role")):

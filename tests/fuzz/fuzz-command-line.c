@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Command lines, one word per input line: an accepted one satisfies its command's table.
+ * Fuzzes command lines, one argument per input line. An accepted command line must satisfy its
+ * command's table.
  */
 
 #include <errno.h>

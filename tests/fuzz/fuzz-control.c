@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The control socket: whatever comes, a request or an answer is understood within its bounds, and
- * no piece of it is understood otherwise than the whole.
+ * Fuzzes the control socket's protocol. A parsed request or response must lie within the input, and
+ * no prefix of the input may parse differently from the whole.
  */
 
 #include <errno.h>

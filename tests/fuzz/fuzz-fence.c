@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The input of fence agents. The first byte of the input chooses:
+ * Fuzzes the input of fence agents. The first byte selects the parser:
  *
- *	0	the text on standard input, read as parameters
- *	1	words between line feeds, as arguments
- *	2	the value of plug, under an action that needs it
- *	3	a URI that a BMC names
- *	4	pcmk_host_map and pcmk_host_list
- *	5	the output of cibadmin
- *	6	an AWS credentials file
- *	7	the headers and the body of a BMC's login response
+ * 	0	standard input, read as parameters
+ * 	1	arguments, separated by line feeds
+ * 	2	the value of plug, for an action that needs it
+ * 	3	a URI returned by a BMC
+ * 	4	pcmk_host_map and pcmk_host_list
+ * 	5	the output of cibadmin
+ * 	6	an AWS credentials file
+ * 	7	the headers and the body of a BMC's login response
  */
 
 #include <stdint.h>

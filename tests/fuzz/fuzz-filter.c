@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Patterns of paths and hooks: any text is refused with a sentence or read, whatever it is compared
- * with; the input is a pattern, a line feed and a path.
+ * Fuzzes the patterns of paths and hooks. The input is a pattern, a line feed and a path. A pattern
+ * is either rejected with an error message, or can be matched against any path.
  */
 
 #include <stdbool.h>

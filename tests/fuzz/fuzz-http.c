@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * An answer of a metadata service, and the headers of an API: what is read lies inside of what came.
+ * Fuzzes the responses of metadata services and the headers of API responses. The parsed parts must
+ * lie within the input.
  */
 
 #include <errno.h>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The image of a route as a record keeps it: what is read is written as the same, and shows a route.
+ * Fuzzes the form in which a record stores a route. An accepted image must be written back
+ * unchanged, and must describe a route.
  */
 
 #include <stdint.h>

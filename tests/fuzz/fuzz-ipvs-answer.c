@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The answers of real servers to each kind of check: every exchange ends with an outcome, keeps no
- * more than its bound, and gives the reason in one clean line. The first byte chooses the check, the
- * second the size of the pieces.
+ * Fuzzes the responses of real servers to each type of health check. Every exchange must end with
+ * an outcome, stay within its buffer limit, and give its reason as one printable line. The first
+ * byte selects the check, and the second the size of the received chunks.
  */
 
 #include <stdbool.h>
@@ -73,7 +73,7 @@ static void demand(bool holds)
 		abort();
 }
 
-/* Does the prober's part; TLS begins at once. */
+/* Acts as the prober. A TLS handshake completes immediately. */
 static enum exchange_progress fuzz_carry(struct exchange *exchange, enum exchange_progress progress)
 {
 	buf_clear(&exchange->out);
@@ -83,7 +83,7 @@ static enum exchange_progress fuzz_carry(struct exchange *exchange, enum exchang
 	return fuzz_carry(exchange, exchange_receive(exchange, "", 0));
 }
 
-/* Only an answer with the id of its question is parsed. */
+/* Copies the ID of the DNS query into the response, which is otherwise ignored. */
 static void fuzz_echo_id(const struct exchange *exchange, uint8_t *bytes, size_t size)
 {
 	if (exchange->kind == &kind_dns && size >= 2)
@@ -123,7 +123,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		const size_t length = size - at < piece ? size - at : piece;
 
 		aside |= exchange.second_port != 0;
-		/* Once there is a second connection, every other piece comes over it. */
+		/* If there is a second connection, every other chunk arrives on it. */
 		progress = aside && (at / piece) % 2 ?
 				   exchange_receive_second(&exchange, copy + at, length, 0) :
 				   exchange_receive(&exchange, copy + at, length);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A configuration of ldirectord or keepalived: it gives a complete intent, or one sentence.
+ * Fuzzes ldirectord and keepalived configurations. The result must be a complete intent or an error
+ * message.
  */
 
 #include <stdint.h>
@@ -37,7 +38,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	int r;
 
 	buf_add(&text, data, size);
-	/* The input must not choose files of this machine. */
+	/* The input must not make the parser open files on this machine. */
 	if (strstr(text.data, "include") || strstr(text.data, "execute") ||
 	    strlen(text.data) != size)
 		return 0;

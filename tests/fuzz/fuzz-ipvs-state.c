@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * What the director reads and cannot trust: the prober's results, and the file of overrides.
- */
+/* Fuzzes the director's untrusted input: the prober's results and the file of manual overrides. */
 
 #include <errno.h>
 #include <stdbool.h>
@@ -35,7 +33,7 @@ static void fuzz_gauge(const uint8_t *data, size_t size)
 	demand(!strpbrk(result.reason, "\r\n\x1b"));
 }
 
-/* What was read is written and read again the same. */
+/* Accepted overrides must survive a round trip through the file format. */
 static void fuzz_manual(const char *text)
 {
 	AUTO_OVERRIDES struct overrides list = OVERRIDES_INIT;

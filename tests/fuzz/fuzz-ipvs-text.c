@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * A virtual server's table as text: what was read is written and read again the same.
- */
+/* Fuzzes the text form of an IPVS table. An accepted table must survive a round trip. */
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A path, a NUL, and a JSON text: whatever the path finds is a scalar that fits, and a room that is
- * too small for it gets nothing.
+ * Fuzzes JSON lookups. The input is a path, a NUL and a JSON text. A result must be a scalar that
+ * fits the buffer, and a buffer that is too small must receive nothing.
  */
 
 #include <stdbool.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The ledger and the status of the rsync agent: each that was read is written and read again
- * without a difference.
+ * Fuzzes the state file and the status of the rsync agent. Accepted input must survive a round
+ * trip.
  */
 
 #include <stdbool.h>

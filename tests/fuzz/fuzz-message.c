@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A message between nodes: whatever the bytes, its paths are fit to be ones, and changes that were
- * read are written and read again without a difference.
+ * Fuzzes the rsync agent's messages between nodes. An accepted message must contain only valid
+ * paths, and its changes must survive a round trip.
  */
 
 #include <stdbool.h>

@@ -23,7 +23,7 @@ static void demand(bool holds)
 		abort();
 }
 
-/* Only single quotes and backslashes before one are ever written. */
+/* The only quoting in the output is single quotes, and a backslash before a single quote. */
 static void demand_words(const char *line, size_t length)
 {
 	bool quoted = false;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * What other nodes and the processes for full copies send: heads of messages, requests, and lines
- * of progress.
+ * Fuzzes the input from other nodes and from the processes that make full copies: message headers,
+ * requests and progress lines.
  */
 
 #include <stdbool.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Two positions of one flavour, separated by a line feed. What is parsed is printed so that it can
- * be parsed again, and the order is consistent. As binlog states, the common part is a part of
- * both.
+ * Fuzzes GTID positions. The input is two positions of one flavour, separated by a line feed. A
+ * parsed position must survive a round trip, and comparisons must be consistent. For binlog states,
+ * the common part must be contained in both.
  */
 
 #include <stdbool.h>

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * Options as a server prints them: whatever they are, each broken rule is reported once, in order.
- */
+/* Fuzzes the options that a server prints. Each violated rule must be reported once, in order. */
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A server's answers about its state. The input is three results one after the other, each as
- * lines: names, then cells, between tabs; a result ends with an empty line; a cell \N is NULL.
+ * Fuzzes a server's status query results. The input is three consecutive results. Each is a line of
+ * column names followed by rows, with tabs between the cells, and ends with an empty line. The cell
+ * \N is NULL.
  */
 
 #include <stdbool.h>

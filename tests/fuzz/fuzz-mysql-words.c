@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The texts that nodes exchange and store: reports and questions of the watchers, a watcher's
- * answer to its agent, ledgers, state files.
+ * Fuzzes the texts that nodes exchange and store: the watchers' reports and queries, a watcher's
+ * response to its agent, replication states and state files.
  */
 
 #include <stdbool.h>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The readers of foreign bytes on the network floor. The first byte of the input chooses:
+ * Fuzzes the parsers of netlink messages and network packets. The first byte selects the input:
  *
- *	0	a netlink datagram, whose messages go to every reader
- *	1, 2	an ARP packet, a neighbour discovery packet on Ethernet
- *	3, 4	the same on IP over InfiniBand
+ * 	0	a netlink datagram, whose messages are passed to every parser
+ * 	1, 2	an ARP packet, or a neighbour discovery packet, on Ethernet
+ * 	3, 4	the same on IP over InfiniBand
  *
- * A neighbour discovery packet gets a right checksum first: no fuzzer finds one.
+ * The checksum of a neighbour discovery packet is corrected first, because no fuzzer would find it.
  */
 
 #include <linux/if_arp.h>
@@ -115,7 +115,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (!size)
 		return 0;
-	/* Aligned, as a receive buffer is, and of just that size. */
+	/* Aligned like a receive buffer, and exactly as large as the input. */
 	copy = malloc(size > 1 ? size - 1 : 1);
 	if (!copy)
 		return 0;

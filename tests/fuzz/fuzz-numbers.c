@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Numbers, durations, addresses and lists of them out of one text: whatever is taken can be
- * written, and is the same when it is read again.
+ * Fuzzes numbers, durations, addresses and lists of them. An accepted value must survive a round
+ * trip.
  */
 
 #include <errno.h>

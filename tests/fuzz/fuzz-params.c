@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Parameters of the vip agent, "name=value" in pieces that end with a NUL. A configuration is read
- * whole or not at all, and what is wrong is told in one clean line.
+ * Fuzzes the parameters of the vip agent, given as NUL-terminated "name=value" strings. A
+ * configuration is accepted completely or not at all, and an error is one printable line.
  */
 
 #include <errno.h>
@@ -29,8 +29,8 @@ static const struct agent table = {
 };
 
 struct pieces {
-	const char *text; /* ends with a NUL */
-	size_t size;	  /* without that */
+	const char *text; /* NUL-terminated */
+	size_t size;	  /* excluding the NUL */
 };
 
 static const char *pieces_find(const char *name, const void *context)

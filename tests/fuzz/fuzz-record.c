@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The record of an instance: whatever its file holds, what was understood is written so that it is
- * understood again.
+ * Fuzzes the record of an instance. An accepted record must be written in a form that can be parsed
+ * again.
  */
 
 #include <stdbool.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The output of rsync: in one piece or byte by byte it gives the same report, and every path in
- * that is one that a set of changes may hold.
+ * Fuzzes the output of rsync. Parsing it at once and byte by byte must give the same report, and
+ * every reported path must be valid in a set of changes.
  */
 
 #include <stdbool.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The words of routes and rules (the vip agent's parameters, and its record): a route that was read
- * is written so that it is read again as the same, whatever family the reader would guess.
+ * Fuzzes routes and rules, as written in the vip agent's parameters and record. An accepted route
+ * must survive a round trip, whichever address family the parser would assume.
  */
 
 #include <stdbool.h>

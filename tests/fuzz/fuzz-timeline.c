@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A log: no step is before the loss of its node, and whatever names it has, the picture is XML.
+ * Fuzzes the logs that quorate timeline reads. No step may precede the loss of its node, and the
+ * chart must be well-formed XML whatever names the log contains.
  */
 
 #include <stdint.h>

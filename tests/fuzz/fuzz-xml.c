@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * XML: refused, or an object with the root element as its one member, of nothing but objects, arrays
- * and texts.
+ * Fuzzes the conversion of XML. The input is rejected, or yields an object whose only member is the
+ * root element, and which contains only objects, arrays and strings.
  */
 
 #include <errno.h>

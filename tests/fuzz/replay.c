@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The main of a fuzz target where no fuzzer is: feeds it the files that the arguments name, and the
- * empty input before them. Each input is announced, so that the last line names the culprit.
+ * The main of a fuzz target that is built without libFuzzer. It runs the empty input, and then each
+ * file named in the arguments. Each name is printed first, so the last line identifies a crash.
  */
 
 #include <stdint.h>
@@ -32,7 +32,7 @@ static int replay_file(const char *path)
 	size = fread(all, 1, REPLAY_MAX, stream);
 	if (ferror(stream) || !feof(stream))
 		return -1;
-	/* In a block of just its size, so that the sanitizers see a step beyond its end. */
+	/* An allocation of the exact size lets the sanitizers detect a read past the end. */
 	input = malloc(size ? size : 1);
 	if (!input)
 		return -1;

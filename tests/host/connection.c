@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * connection serve|call tcp|udp FILE ADDRESS PORT: one end of a connection, and how it ended.
+ * connection serve|call tcp|udp FILE ADDRESS PORT: holds one end of a connection, and records how
+ * it ended.
  *
- * serve binds ADDRESS and waits for the other end, call connects to it. Either prints the process id
- * of the one that goes on in the background, as soon as the other end can call or the connection
- * stands, and returns. When the connection ends, FILE gets one word: the name of the error that the
- * owner of the socket was told (ECONNRESET), or "closed".
+ * serve binds ADDRESS and waits for a peer; call connects to it. As soon as it is listening or
+ * connected, the program prints the PID of a background process that holds the socket, and exits.
+ * When the connection ends, that process writes one word to FILE: the name of the socket's error
+ * (such as ECONNRESET), or "closed".
  */
 #include <errno.h>
 #include <netdb.h>
@@ -48,7 +49,7 @@ static int open_socket(char **argv, bool serves)
 	return fd;
 }
 
-/* A datagram's sender becomes the other end of a connected UDP socket. */
+/* Waits for a datagram, and connects the UDP socket to its sender. */
 static int accept_udp(int fd)
 {
 	struct sockaddr_storage from;

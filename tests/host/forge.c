@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/*
- * forge NIC HEX: sends one frame, link header and all, out of the NIC. Blanks in HEX are skipped.
- */
+/* forge NIC HEX: sends one raw frame, including its link header. Spaces in HEX are ignored. */
 #include <ctype.h>
 #include <errno.h>
 #include <linux/if_packet.h>
@@ -14,7 +12,7 @@
 
 #define FRAME_MAX 1514
 
-/* The value of a hexadecimal digit, 16 for any other character. */
+/* Returns the value of a hexadecimal digit, or 16 for any other character. */
 static unsigned int digit(char c)
 {
 	static const char digits[] = "0123456789abcdef";
@@ -23,7 +21,7 @@ static unsigned int digit(char c)
 	return at ? (unsigned int)(at - digits) : 16;
 }
 
-/* How many bytes; 0 for anything but pairs of digits. */
+/* Returns the number of decoded bytes, or 0 if the text is not pairs of hexadecimal digits. */
 static size_t decode(const char *hex, unsigned char bytes[FRAME_MAX])
 {
 	size_t count = 0;

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * hear FILE NIC: writes every ARP packet and neighbour solicitation or advertisement that arrives at
- * the NIC into FILE, a line each. Prints the process id of the listener in the background, once
- * nothing can be missed any more, and returns.
+ * hear FILE NIC: logs every ARP packet, neighbour solicitation and neighbour advertisement that
+ * arrives on NIC to FILE, one per line. Prints the PID of the background listener and exits as soon
+ * as that is capturing.
  *
- *	WHEN KIND SOURCE TARGET FROM SAYS TO FLAGS
+ * 	WHEN KIND SOURCE TARGET FROM SAYS TO FLAGS
  *
- * WHEN     seconds since 1970 as the kernel took the frame, to compare with a shell's EPOCHREALTIME
- * KIND     request, reply (ARP), na, ns (ICMPv6; with a right checksum and hop limit 255, else bad)
+ * WHEN     the kernel's receive time in Unix seconds, comparable with a shell's EPOCHREALTIME
+ * KIND     request, reply (ARP), na, ns (ICMPv6), or bad if the checksum or hop limit is wrong
  * SOURCE   ARP: sender's protocol address; ICMPv6: source address
  * TARGET   ARP: target's protocol address; ICMPv6: target
- * FROM     hardware address in the frame
- * SAYS     hardware address in the packet: ARP: sender's; ICMPv6: of the link-layer option, or -
- * TO       hardware address that the frame was sent to
- * FLAGS    of an advertisement, R S and O in this order; -: none
+ * FROM     source hardware address of the frame
+ * SAYS     hardware address in the packet: the ARP sender's, or the link-layer option, or -
+ * TO       destination hardware address of the frame
+ * FLAGS    an advertisement's flags R, S and O, in this order; - for none
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -37,7 +37,7 @@
 #define HARDWARE_TEXT 18
 
 struct frame {
-	unsigned char pad[2]; /* the IP header behind Ethernet's 14 bytes is aligned then */
+	unsigned char pad[2]; /* aligns the IP header after the 14-byte Ethernet header */
 	unsigned char bytes[FRAME_MAX];
 	size_t length;
 	struct timespec when;
@@ -89,7 +89,7 @@ static void print_arp(FILE *file, const struct frame *frame)
 	print_hardware(file, frame, arp->sender_hardware, "-");
 }
 
-/* RFC 4443, section 2.3: over both addresses, the length, the next header and the message. */
+/* RFC 4443, section 2.3: covers both addresses, the length, the next header and the message. */
 static bool checksum_is_right(const struct ip6_hdr *ip, size_t length)
 {
 	const unsigned char *bytes = (const unsigned char *)ip;
@@ -137,7 +137,7 @@ static void print_neighbour(FILE *file, const struct frame *frame)
 		       *flags ? flags : "-");
 }
 
-/* Takes one frame with its time; false for one that this host sent. */
+/* Receives one frame with its timestamp. Returns false for a frame that this host sent. */
 static bool take(int fd, struct frame *frame)
 {
 	union {

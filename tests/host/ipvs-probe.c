@@ -2,8 +2,8 @@
 /*
  * ipvs-probe KIND ADDRESS PORT [NAME=VALUE]...
  *
- * Makes one probe of a check and prints its code, weight and reason: "OK 70% lag 3 s". times=N makes
- * so many at once and prints a line for each code with its count; the last line is then "took MS".
+ * Runs one health check, and prints its code, weight and reason: "OK 70% lag 3 s". times=N runs N
+ * checks concurrently, and prints a line with the count of each code, followed by "took MS".
  */
 
 #include <signal.h>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The network floor by hand, for tests/host/test-net: net-call VERB ARGUMENT...
+ * net-call VERB ARGUMENT...: calls the network library, for tests/host/test-net.
  *
- * Prints what the call returned, and the fault's sentence. Exits 0 when the call returned 0 or a
- * positive outcome, which is printed as `outcome N`.
+ * Prints the call's result and its error message. Exits 0 if the call returned 0 or a positive
+ * outcome, which is printed as `outcome N`.
  */
 
 #include <errno.h>
@@ -67,7 +67,7 @@ static int scene_link(struct scene *scene, int i, struct link *ret_link)
 	return link_by_name(&scene->netlink, name, &scene->fault, ret_link);
 }
 
-/* The addresses from argument i on: owned by the caller. */
+/* Parses the arguments from index i on as addresses. The caller frees the result. */
 static struct inet *scene_inets(const struct scene *scene, int i, size_t *ret_count)
 {
 	struct inet *list = calloc((size_t)scene->argc + 1, sizeof(*list));
@@ -132,7 +132,7 @@ static int call_addresses(struct scene *scene)
 	return r;
 }
 
-/* everything: all dumps over one socket, the first of them filtered by the kernel */
+/* everything: runs all dumps on one socket; the kernel filters the first */
 static int call_everything(struct scene *scene)
 {
 	AUTO_ROUTE_LIST struct route_list routes = ROUTE_LIST_INIT;
@@ -157,7 +157,7 @@ static int call_everything(struct scene *scene)
 	return r;
 }
 
-/* look NAME: what a monitor does */
+/* look NAME: makes the queries of a monitor */
 static int call_look(struct scene *scene)
 {
 	AUTO_ADDR_LIST struct addr_list list = ADDR_LIST_INIT;
@@ -301,7 +301,8 @@ static int call_announce(struct scene *scene)
 }
 
 /*
- * The addresses, each asked for on each of the links, NAME[,NAME...]. Both are the caller's, also after a failure.
+ * Builds a probe for each address on each of the links NAME[,NAME...]. The caller frees both
+ * arrays, also after a failure.
  */
 static int scene_questions(struct scene *scene, const struct link_list *links,
 			   const struct inet *source, struct inet **ret_addresses,
@@ -421,7 +422,7 @@ static int call_netns(struct scene *scene)
 static const struct verb {
 	const char *name;
 	int (*call)(struct scene *scene);
-	int least; /* arguments */
+	int least; /* minimum number of arguments */
 } verbs[] = {
 	{"link", call_link, 1},	      {"links", call_links, 0},
 	{"set-up", call_set_up, 1},   {"addresses", call_addresses, 0},

@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * rsync-pass serve NAME=VALUE...			a source's module on 127.0.0.1 until SIGTERM
- * rsync-pass source NAME=VALUE...		the same with a watched tree; prints what it would announce
- * rsync-pass full|allowed|conflicts NAME=VALUE...	one full pass from there
- * rsync-pass batch NAME=VALUE... -- +PATH -PATH /PATH...	one batch
- * rsync-pass prewarmed NAME=VALUE... -- +PATH...	the same by a prewarmed rsync, which waits for SIGUSR1
+ * Runs parts of the rsync agent's daemon without a cluster.
  *
- * The parts of the rsync agent's daemon without a cluster. NAME=VALUE are parameters of the agent,
- * of which directory is the tree of this side; address is the source's in place of 127.0.0.1;
- * generation=N, known=N, files=N, since=N and gone=N are those of struct pass_order, and peer is
- * that of struct setting. "ready" on stdout means that the module serves; a pass prints its result
- * in one line and runs its hooks.
+ *	rsync-pass serve NAME=VALUE...
+ *		serves a source's module on 127.0.0.1 until SIGTERM
+ *	rsync-pass source NAME=VALUE...
+ *		also watches the directory, and prints the changes that it would announce
+ *	rsync-pass full|allowed|conflicts NAME=VALUE...
+ *		runs one full pass from that module
+ *	rsync-pass batch NAME=VALUE... -- +PATH -PATH /PATH...
+ *		runs one batch
+ *	rsync-pass prewarmed NAME=VALUE... -- +PATH...
+ *		runs the batch with a prewarmed rsync, after SIGUSR1
+ *
+ * NAME=VALUE are the agent's parameters; directory is the local directory. In addition, address
+ * replaces 127.0.0.1 as the source's address; generation, known, files, since and gone set the
+ * fields of struct pass_order; and peer sets that of struct setting. A source prints "ready" when
+ * the module is served. A pass prints its result in one line and runs its hooks.
  */
 
 #include <signal.h>
@@ -46,11 +52,11 @@ struct here {
 	struct log log;
 	long long generation, known, files, since, gone, refilled;
 	struct history history;
-	struct loop_timer poll; /* until the hooks are done */
+	struct loop_timer poll; /* waits for the hooks to finish */
 	struct pass_order order;
 	struct prewarmed *prewarmed; /* NULL: none */
 	struct source *source;
-	bool begun; /* the pass of the prewarmed rsync */
+	bool begun; /* the prewarmed rsync's pass has started */
 	int status;
 };
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * rsync-target NAME=VALUE...	a target of the rsync agent that follows the module at 127.0.0.1
+ * rsync-target NAME=VALUE...: runs a target of the rsync agent, without a cluster, that replicates
+ * from the module at 127.0.0.1. NAME=VALUE are the agent's parameters.
  *
- * Without a cluster: messages come over stdin. A line "+PATH", "-PATH" or "/PATH" is a change, and tabs
- * separate several in one message; "full" announces a full comparison;
- * "tell" prints the state of the target in one line. It ends with stdin. NAME=VALUE are parameters
- * of the agent.
+ * Messages are read from stdin, until end of file. "+PATH", "-PATH" and "/PATH" are changes, and
+ * tabs separate several in one message. "full" announces a full comparison. "tell" prints the state
+ * of the target in one line.
  */
 
 #include <poll.h>

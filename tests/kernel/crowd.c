@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Many TCP connections that stay open:
+ * Servers and clients for many long-lived connections:
  *
- *	crowd serve PORT...		echoes whatever comes, for ever
- *	crowd sctp PORT...		the same over SCTP
- *	crowd web BODY PORT...		answers whatever comes with a page, and closes; in one process,
- *					which a server that is asked a thousand times a second had better be
- *	crowd open ADDRESS PORT COUNT	makes COUNT connections and prints "open N"; for each line on
- *					stdin a byte goes over each, as often as the line says (1), and
- *					"alive N" says how many came back within ten seconds, each time
+ * 	crowd serve PORT...		echoes all data
+ * 	crowd sctp PORT...		the same over SCTP
+ * 	crowd web BODY PORT...		answers any request with a page, and closes; it uses
+ * 					one process, to sustain 1000 requests per second
+ * 	crowd open ADDRESS PORT COUNT	opens COUNT connections and prints "open N"; for each
+ * 					line on stdin, sends a byte over each connection as
+ * 					often as the line says (default 1), and prints
+ * 					"alive N", the number always echoed within 10 s
  */
 
 #include <arpa/inet.h>
@@ -34,7 +35,7 @@ struct crowd {
 	nfds_t count;
 	int listeners;
 	int protocol;
-	char page[512]; /* an answer by HTTP; empty: an echo */
+	char page[512]; /* the HTTP response; empty for an echo server */
 };
 
 static void crowd_add(struct crowd *crowd, int fd)
@@ -67,7 +68,7 @@ static int crowd_listen(const struct crowd *crowd, const char *port)
 	return fd;
 }
 
-/* False: the connection is over. */
+/* Serves one read. Returns false if the connection has ended. */
 static bool crowd_answer(const struct crowd *crowd, int fd)
 {
 	char bytes[4096];
@@ -101,7 +102,7 @@ static int crowd_serve(struct crowd *crowd, char **ports)
 	return 1;
 }
 
-/* Sends a byte over each connection; how many have answered in time. */
+/* Sends a byte over each connection. Returns the number that answered in time. */
 static nfds_t crowd_ask(struct crowd *crowd)
 {
 	const struct deadline deadline = deadline_in(10000);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * harm HOW PORT: a server that means harm to whoever asks it, a process a connection:
+ * harm HOW PORT: a misbehaving server, with one process per connection. HOW selects its response:
  *
- *	headers		an answer by HTTP whose headers never end
- *	body		one whose body is a gigabyte
- *	drip		one whose body comes by a byte a second
- *	reset		a reset once something was asked
- *	noise		bytes of no sense without end, in place of anything
- *	mute		nothing
+ * 	headers		an HTTP response with endless headers
+ * 	body		an HTTP response with a body of one gigabyte
+ * 	drip		an HTTP response whose body arrives at one byte per second
+ * 	reset		a TCP reset after the request
+ * 	noise		endless meaningless bytes
+ * 	mute		no response
  */
 
 #include <netinet/in.h>

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * common/lvs/ipvs on the command line, in the caller's network namespace:
+ * A command-line front end for common/lvs/ipvs, in the caller's network namespace:
  *
- *	ipvs-call show			the kernel's table as lvs/ipvs_text.h prints it
- *	ipvs-call apply WANT [OWNED]	makes the kernel's table that of the file; prints what was not
- *					so, and "N changes"
- *	ipvs-call force WANT		the same as if the kernel's table were empty
- *	ipvs-call stats			"KEY SERVER CONNECTIONS BYTES-IN BYTES-OUT ACTIVE INACTIVE"
- *	ipvs-call sync ROLE LINK ID [GROUP [PORT [TTL]]], unsync ROLE, syncs
- *	ipvs-call timeouts TCP FIN UDP
- *	ipvs-call await SERVER:PORT 0|1 STEP SECONDS
- *					microseconds until no service has that server, or one has it, by
- *					a look every STEP milliseconds; after SECONDS it gives up
- *	ipvs-call cost COUNT		instructions of a change when COUNT are made at once, of a dump,
- *					of one that is found among COUNT, of one that is known
+ * 	ipvs-call show			prints the kernel's table in the format of ipvs_text.h
+ * 	ipvs-call apply WANT [OWNED]	makes the kernel's table match the file; prints the
+ * 					differences and "N changes"
+ * 	ipvs-call force WANT		the same, assuming that the kernel's table is empty
+ * 	ipvs-call stats			"KEY SERVER CONNECTIONS BYTES-IN BYTES-OUT ACTIVE INACTIVE"
+ * 	ipvs-call sync ROLE LINK ID [GROUP [PORT [TTL]]], unsync ROLE, syncs
+ * 	ipvs-call timeouts TCP FIN UDP
+ * 	ipvs-call await SERVER:PORT 0|1 STEP SECONDS
+ * 					prints the microseconds until that server is in no service
+ * 					(0) or in one (1); polls every STEP ms, for at most SECONDS
+ * 	ipvs-call cost COUNT		prints the instructions per change in a batch of COUNT, for
+ * 					a dump, for finding one change among COUNT servers, and for
+ * 					applying a single known change
  */
 
 #include <errno.h>
@@ -215,7 +216,7 @@ static void call_weigh(struct call *call, const char *name, struct ipvs_table *h
 	       (call_spent() - before) / (long long)(changes.count ? changes.count : 1), r);
 }
 
-/* Servers that die and return, one after the other: changes that are known, each sent alone. */
+/* Measures single changes that need no comparison: each server in turn goes down and up. */
 static int call_single(struct call *call, struct ipvs_service *service)
 {
 	struct ipvs_change change = {.command = IPVS_CMD_SET_DEST, .service = service};

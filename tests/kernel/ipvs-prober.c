@@ -2,13 +2,15 @@
 /*
  * ipvs-prober KIND FIRST COUNT PORT SECONDS [NAME=VALUE]...
  *
- * Lets the prober of ipvs check COUNT servers, at FIRST and the addresses behind it, for so long,
- * and prints every change ("4012 10.2.1.7 dead L4CON": milliseconds since the start), and at the
- * end what it cost:
- *	probes N failures N nanoseconds N rss N
- * nanoseconds is the prober's time on the CPU, user and system, which in the laboratory counts
- * instructions; rss its resident memory in KiB. NAMEs: interval timeout retry fall rise (numbers), path
- * digest receive.
+ * Runs the prober of ipvs for SECONDS against COUNT servers at consecutive addresses from FIRST.
+ * Prints every state change with the milliseconds since the start ("4012 10.2.1.7 dead L4CON"), and
+ * finally the cost:
+ *
+ * 	probes N failures N nanoseconds N rss N
+ *
+ * nanoseconds is the prober's user and system CPU time, which equals instructions in the virtual
+ * machine. rss is its resident memory in KiB. NAME is interval, timeout, retry, fall or rise
+ * (numbers), or path, digest or receive.
  */
 
 #include <arpa/inet.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * spent [-m] PROGRAM ARGUMENT...: runs it and prints the nanoseconds of CPU that it took, from its exec to
- * its end. In the virtual machine that is instructions. With -m: the most memory that it had, in KiB.
+ * spent [-m] PROGRAM ARGUMENT...: runs the program and prints its CPU time from exec to exit in
+ * nanoseconds, which equals instructions in the virtual machine. With -m, prints its peak memory in
+ * KiB instead.
  */
 
 #include <stdio.h>
@@ -28,7 +29,7 @@ int main(int argc, char **argv)
 		(void)execv(argv[1 + memory], argv + 1 + memory);
 		_exit(127);
 	}
-	/* The clock of a process that has ended lasts until somebody waits for it. */
+	/* The CPU clock of a process remains readable until the process is reaped. */
 	if (pid < 0 || waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT) ||
 	    clock_getcpuclockid(pid, &clock) || clock_gettime(clock, &spent))
 		return 1;

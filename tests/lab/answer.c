@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * answer: tells everyone who asks which node this is (see question.h), until it is killed.
+ * answer: replies to each query with the name of this node (see question.h), until it is killed.
  *
- * It listens on all addresses, those that come later too, and answers from the very address that
- * was asked: the client takes no answer from another one.
+ * It listens on all addresses, including those added later. It replies from the address that was
+ * queried, because the client accepts no other source.
  */
 #include <errno.h>
 #include <netinet/in.h>
@@ -49,7 +49,7 @@ static int socket_open(int family)
 	return TAKE_FD(fd);
 }
 
-/* The control message names the address that was asked; sent back, it sets the answer's source. */
+/* Reuses the control message, which names the queried address, to set the reply's source. */
 static void turn_around(struct msghdr *message)
 {
 	struct cmsghdr *control = CMSG_FIRSTHDR(message);
@@ -84,7 +84,7 @@ static void answer_one(int fd, const char *node)
 	(void)snprintf(answer.node, sizeof(answer.node), "%s", node);
 	data.iov_base = &answer;
 	data.iov_len = sizeof(answer);
-	/* An address that has just left this node cannot answer any more, and should not. */
+	/* This fails, as it should, if the address has just left this node. */
 	(void)sendmsg(fd, &message, 0);
 }
 

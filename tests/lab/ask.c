@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * ask [-p MS] ADDRESS...: asks every address which node it is (see question.h), every 20 or MS ms,
- * and prints what changes, until it is killed or its stdout is closed. A line is one of
+ * ask [-p MS] ADDRESS...: queries which node holds each address (see question.h), every MS ms
+ * (default 20). Prints the changes until it is killed or its stdout is closed:
  *
- *	AT ADDRESS NODE GAP     NODE answers, GAP ms after the answer before it (0 for the first):
- *	                        printed for the first answer, another node, and after a silence
- *	AT ADDRESS - -          silent: no answer since AT
+ * 	AT ADDRESS NODE GAP     NODE answered, GAP ms after the previous answer (0 if none);
+ * 	                        printed for the first answer, a new node, and after an outage
+ * 	AT ADDRESS - -          outage: no answer since AT
  *
- * AT is in ms since 1970, so that it can be compared with the clock of a shell; gaps are taken from
- * the monotonic clock.
+ * AT is Unix time in ms, comparable with a shell's clock. Gaps are measured with the monotonic
+ * clock.
  */
 #include <errno.h>
 #include <netdb.h>
@@ -29,13 +29,13 @@
 #include "tests/lab/question.h"
 
 #define TARGETS_MAX 8
-#define SILENCE 150 /* ms without an answer that are worth a line */
+#define SILENCE 150 /* ms without an answer that count as an outage */
 
 struct target {
 	const char *address;
 	int fd;
-	long long answered; /* ms, monotonic; 0: never yet */
-	long long at;	    /* the same moment in ms since 1970 */
+	long long answered; /* ms, monotonic; 0 before the first answer */
+	long long at;	    /* the same moment as Unix time in ms */
 	bool silent;
 	char node[sizeof(((struct answer *)NULL)->node)];
 };
@@ -72,7 +72,7 @@ static int target_open(const char *address)
 	return fd < 0 ? -errno : fd;
 }
 
-/* Nobody there is an error of the socket, and exactly what is being measured. */
+/* Send errors are ignored, because an unreachable address is what is being measured. */
 static void target_ask(const struct target *target, uint64_t number)
 {
 	const struct question question = {.number = number};
@@ -127,7 +127,7 @@ static int pace_open(long long ms)
 	return TAKE_FD(fd);
 }
 
-/* Returns 0 when the reader of our lines has gone. */
+/* Runs the queries. Returns 0 when the reader of stdout has exited. */
 static int watch(struct target *targets, size_t count, int pace)
 {
 	struct pollfd polled[TARGETS_MAX + 2] = {{.fd = pace, .events = POLLIN}};

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * How soon what is written into one tree is in another, seen from a host that sees both.
+ * Measures the replication delay between two directories, from a host that can access both.
  *
- *	lag plant TREE DIRECTORIES FILES	makes TREE/dN, LAG_FILES of 2 KiB in each, and as many as
- *						FILES in TREE/flat; times are the same for all
- *	lag one SOURCE TARGET COUNT DIRECTORIES	changes one file after the other; a line of milliseconds for
- *						each: from the end of the write to its new name
- *	lag burst SOURCE TARGET COUNT		rewrites COUNT files of SOURCE/flat; milliseconds from the
- *						last write until all are the same
- *	lag rewrite SOURCE TARGET COUNT RATE	as many rewrites of one size into one file, RATE a second;
- *						"same" or "lost" when the trees had 10 s to agree
+ * 	lag plant TREE DIRECTORIES FILES	creates TREE/dN, each with LAG_FILES files of 2 KiB,
+ * 						and FILES files in TREE/flat, all with one mtime
+ * 	lag one SOURCE TARGET COUNT DIRECTORIES	changes COUNT files in turn; prints for each the ms
+ * 						from the end of the write until the target has it
+ * 	lag burst SOURCE TARGET COUNT		rewrites COUNT files in SOURCE/flat; prints the ms
+ * 						from the last write until all are replicated
+ * 	lag rewrite SOURCE TARGET COUNT RATE	rewrites one file COUNT times with the same size,
+ * 						RATE times a second; prints "same", or "lost" if
+ * 						the copies still differ after 10 s
  *
- * Trees are as planted. Gives up after 180 s with 1.
+ * The directories must have been created by plant. Exits with 1 after 180 s without a result.
  */
 
 #include <errno.h>
@@ -30,11 +31,11 @@
 #include "base/file.h"
 #include "base/num.h"
 
-#define LAG_FILES 50 /* in a planted directory */
+#define LAG_FILES 50 /* per directory that plant creates */
 #define LAG_SIZE 2048
-#define LAG_TIME 1700000000 /* when planted files were changed, by their own word */
+#define LAG_TIME 1700000000 /* mtime of the files that plant creates */
 #define PATIENCE_MS 180000
-#define PAUSE_MS 150 /* between two changes: they are to be told one by one */
+#define PAUSE_MS 150 /* between two changes, so that each is announced separately */
 
 static int write_file(const char *path, const char *text)
 {
@@ -93,7 +94,7 @@ static void pause_until(const struct deadline *deadline)
 		(void)poll(NULL, 0, deadline_left(deadline));
 }
 
-/* Until the file has this content; inotify wakes, since polling would cost what is measured. */
+/* Waits until the file has this content. Uses inotify, because polling would distort the result. */
 static int await(const char *directory, const char *path, const char *text)
 {
 	const struct deadline deadline = deadline_in(PATIENCE_MS);

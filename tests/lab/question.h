@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * What the asking client and the answering node say to each other: one UDP datagram each way.
- *
- * A question is its number; the answer repeats the number and names the node. Numbers are in the
- * byte order of the machine, since both sides are always on the same one.
+ * The protocol between ask and answer: one UDP datagram in each direction. A query contains a
+ * number; the reply repeats it and names the node. Numbers are in host byte order, because both
+ * sides always run on the same machine.
  */
 #pragma once
 
 #include <stdint.h>
 
 #define QUESTION_PORT 2007
-#define QUESTION_PACE 20 /* ms between two questions */
+#define QUESTION_PACE 20 /* ms between two queries */
 
 struct question {
 	uint64_t number;
@@ -18,5 +17,5 @@ struct question {
 
 struct answer {
 	uint64_t number;
-	char node[32]; /* ends with 0 */
+	char node[32]; /* NUL-terminated */
 };

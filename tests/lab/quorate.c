@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * quorate: exits 0 when corosync reports quorum for this node's partition, and 1 without quorum or an answer.
+ * quorate: exits 0 if Corosync reports quorum for this node's partition, and 1 without quorum or a
+ * response.
  *
- * Each connection costs corosync three megabytes that it fills with zeros; corosync-quorumtool makes several, and
- * a wait for quorum asks many times.
+ * It replaces corosync-quorumtool in polling loops. Corosync zeroes three megabytes for each
+ * connection, and that tool opens several.
  */
 #include <stdint.h>
 #include <stdlib.h>
