@@ -22,7 +22,7 @@ login=(token_file=/etc/quorate/cloud.token ca_file=/etc/quorate/cloud.pem
 	api_url=https://192.0.2.254/digitalocean)
 faults=(poweroff cut corosync pacemaker)
 holders_seen=0 # the most nodes that had the address at the same moment
-phases=()      # of the last round: detection, fencing, assignment, answer; milliseconds
+phases=()      # of the last round, in ms: detection, fencing, assignment, answer
 
 events()
 {

@@ -26,7 +26,7 @@
 
 emulated="api_url=https://192.0.2.254/digitalocean ca_file=/etc/quorate/cloud.pem"
 
-# led_fence NAME: a wrapper script for that fence agent.
+# led_fence NAME: creates a wrapper script for that fence agent.
 led_fence()
 {
 	local way="sed '/^action=metadata/!s/^action=.*/action=validate-all/'"
@@ -224,7 +224,7 @@ comes_to()
 	}
 }
 
-# As a person removes resources: they are stopped first.
+# Removes the resources as an administrator would: they are stopped first.
 remove_all()
 {
 	at crm_attribute --name stop-all-resources --update true && comes_to stopped && at sh -ec '
@@ -234,7 +234,7 @@ remove_all()
 		crm_resource --cleanup --quiet'
 }
 
-# run_row TOOL SCENE: the blocks of the scene for that tool; those for neither go with the first one.
+# run_row TOOL SCENE: runs the scene's blocks for that tool. Blocks that use neither tool run with the first one.
 run_row()
 {
 	local tool=$1 number where scene its nodes reason made=''

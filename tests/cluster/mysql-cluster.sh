@@ -18,17 +18,17 @@
 # shellcheck source-path=SCRIPTDIR source=cloud-cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cloud-cluster.sh"
 
-export LC_ALL=C # sort and comm go through a million numbers
+export LC_ALL=C # speeds up sort and comm, which process a million numbers
 nodes=(n1 n2 n3)
 fenced=yes
-monitors="2s 1s" # of a replica, of the writer
+monitors="2s 1s" # monitor intervals of a replica and of the primary
 retire=5s
-clients=${CLIENTS:-2 10} # connections a server, and milliseconds of rest
+clients=${CLIENTS:-2 10} # connections per server, and ms between commits
 writer=none
 server=mariadbd # the name of a server's process
 binary=         # of the server, if it is not the system's
-writing= # the client's process
-acks=    # file of what was acknowledged
+writing= # PID of the client
+acks=    # the file that lists the acknowledged commits
 labs_made=0
 
 disk()
@@ -40,7 +40,7 @@ disk()
 first_database()
 {
 	lab exec n1 -- bash -euo pipefail -c "
-		unset TMPDIR # another user's server would write there
+		unset TMPDIR # the server runs as another user, and would try to write there
 		install -d -o mysql -g mysql /var/log/db /var/log/tmp
 		mariadb-install-db --no-defaults --user=mysql --datadir=/var/log/db --tmpdir=/var/log/tmp \
 			--skip-test-db --auth-root-authentication-method=socket
@@ -57,7 +57,7 @@ first_database()
 		END"
 }
 
-# Temporary tables are named after process ids, which are the same on all nodes: each has a tmpdir.
+# Each node needs its own tmpdir: temporary tables are named after PIDs, which are the same on all nodes.
 settings_of()
 {
 	printf '%s\n' '[mysqld]' server-id="${1#n}" log-bin=binlog relay-log=relay tmpdir=/var/log/tmp \
@@ -307,7 +307,7 @@ set_up_databases()
 
 database_up()
 {
-	export LAB_FENCES=$BUILD/fence LAB_FIRMWARE=2 TOKEN=500 # rounds are many: loss is seen in 2.6 s
+	export LAB_FENCES=$BUILD/fence LAB_FIRMWARE=2 TOKEN=500 # for many rounds; a lost node is detected in 2.6 s
 	cluster_up hard_agent
 	set_up_databases
 	((check_failed == 0)) || database_done

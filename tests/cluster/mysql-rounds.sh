@@ -28,9 +28,9 @@
 EVIDENCE=${EVIDENCE:-$BUILD/log/mysql}
 results=${RESULTS:-}
 readonly long_silence=30000 # ms
-readonly margin=1000 # ms that a commit may wait beyond the ring's own time: the machine is busy
-marked=0 # acknowledged commits when the break was done
-judge=: # what else a round must be
+readonly margin=1000 # ms that a commit may wait beyond the ring's formation, on a busy machine
+marked=0 # number of acknowledged commits when the failure was injected
+judge=: # an additional check for each round
 faults=() # of this round
 lost=0    # acknowledged commits that were missing, over all rounds
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 #
-# Out of rounds ("NAME|GOOD|ACKNOWLEDGED|LOST|CLASHES|SILENT MS|MS", of any number of clusters, in any
-# order): a table in Markdown, a row a name, in the order in which they come first.
+# Converts the results of rounds ("NAME|GOOD|ACKNOWLEDGED|LOST|CLASHES|SILENT MS|MS", from any number of clusters, in
+# any order) to a Markdown table, with one row per name in order of first appearance.
 
 BEGIN { FS = "|" }
 
@@ -14,7 +14,7 @@ BEGIN { FS = "|" }
 	lost[$1] += $4
 	two[$1] += $5 > 0
 	took[$1] += $7
-	# Kept in order.
+	# Insertion sort.
 	for (i = count[$1]; i > 1 && silent[$1, i - 1] > $6; i--)
 		silent[$1, i] = silent[$1, i - 1]
 	silent[$1, i] = $6 + 0

@@ -23,7 +23,7 @@ nodes=()
 tool=
 recipe=
 work=
-hands= # functions in place of what a person does in a program
+hands= # shell functions that replace interactive steps
 
 lab()
 {

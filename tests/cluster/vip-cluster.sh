@@ -248,7 +248,7 @@ print_scene()
 	at crm_mon -1 -r
 }
 
-# listen_for SECONDS CMD...: listen, for check.
+# listen_for SECONDS CMD...: a wrapper of listen for use with check.
 listen_for()
 {
 	listen "$@" || {

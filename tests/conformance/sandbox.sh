@@ -37,7 +37,7 @@ is_first_scene() {
 
 # Installed files and persistent data remain visible, but writes to them are discarded with the sandbox.
 sandbox_overlay() {
-	[[ ${KERNEL_LAB:-} != machine ]] || return 0 # which nothing outlives
+	[[ ${KERNEL_LAB:-} != machine ]] || return 0 # the virtual machine is discarded anyway
 	mkdir -p "$WORK/over$1/up" "$WORK/over$1/work"
 	mount -t overlay -o "lowerdir=$1,upperdir=$WORK/over$1/up,workdir=$WORK/over$1/work" overlay "$1"
 }

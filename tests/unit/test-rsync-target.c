@@ -419,8 +419,7 @@ static void test_whole_later(void **state)
 	scripted_big_files.ops->changed(false, scripted_big_files.data);
 	assert_int_equal(whole_copies, 1);
 	assert_false(the_pass.runs);
-	scripted_big_files.ops->changed(true,
-					scripted_big_files.data); /* the queue has overflowed */
+	scripted_big_files.ops->changed(true, scripted_big_files.data); /* the queue is full */
 	assert_true(the_pass.runs && the_pass.order.full);
 	ends_with(OUTCOME_DONE);
 }
