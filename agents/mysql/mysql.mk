@@ -1,2 +1,2 @@
-# Its headers only: the library is loaded when SQL is spoken, and --as-needed leaves it out here.
+# Only for the headers: libmariadb is loaded on demand, and --as-needed drops it from the link.
 mysql_PKGS := libmariadb

@@ -1,4 +1,4 @@
 fence_cloud_PKGS := jansson
-# An agent for each provider, by the name that the provider's file gives it. Names of upstream's
-# fence-agents (fence_aws, fence_gce, fence_openstack) are left alone.
+# One agent per provider, with the name that the provider's file defines. The names of upstream's
+# fence-agents (fence_aws, fence_gce, fence_openstack) are not used.
 fence_cloud_ALSO := $(sort $(shell sed -n 's/.*\.name = "\(fence_[a-z_]*\)".*/\1/p' common/cloud/*.c))

@@ -1,2 +1,2 @@
-# fence_redfish is the name of upstream's agent, whose parameters these are.
+# The name fence_redfish belongs to upstream's agent, whose parameters this one accepts.
 fence_quorate_redfish_PKGS := jansson
