@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "floatip/config.h"
@@ -40,6 +41,8 @@ void unassigned_clear(const struct call *call, const struct floatip_config *conf
 {
 	char path[PATH_MAX];
 
-	if (unassigned_is_set(call, config) && unassigned_path(call, path))
+	/* Without a marker, a start that was killed may still have left the temporary file. */
+	if (unassigned_path(call, path) &&
+	    (access(path, F_OK) < 0 || unassigned_is_set(call, config)))
 		file_remove(path);
 }
