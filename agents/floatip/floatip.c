@@ -336,8 +336,8 @@ static int floatip_cannot_tell(struct call *call)
 	return -EIO;
 }
 
-static int floatip_look_at_cloud(struct call *call, const struct floatip_config *config,
-				 enum role_state *ret_state)
+static int floatip_check_cloud(struct call *call, const struct floatip_config *config,
+			       enum role_state *ret_state)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	struct health_view view = {.grace = config->api_grace, .metadata = ADDRESS_UNKNOWN};
@@ -402,7 +402,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	const char *interface = floatip_interface(c);
 	char ip[INET_TEXT_MAX];
 	bool there, has_let_go;
-	int r = local_address_look(call, c, &there);
+	int r = local_address_find(call, c, &there);
 
 	if (r)
 		return r;
@@ -410,7 +410,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	if (has_let_go)
 		*ret_state = interface && there ? ROLE_BROKEN : ROLE_ABSENT;
 	else
-		r = floatip_look_at_cloud(call, c, ret_state);
+		r = floatip_check_cloud(call, c, ret_state);
 	if (!r && *ret_state == ROLE_ABSENT && !strcmp(call->action, "stop"))
 		floatip_end_session(call);
 	if (r || has_let_go)

@@ -101,7 +101,7 @@ int local_address_remove(struct call *call, const struct floatip_config *config)
 	return r < 0 ? r : 0;
 }
 
-int local_address_look(struct call *call, const struct floatip_config *config, bool *ret_there)
+int local_address_find(struct call *call, const struct floatip_config *config, bool *ret_there)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list list = ADDR_LIST_INIT;

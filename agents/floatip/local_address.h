@@ -23,4 +23,4 @@ const char *local_address_mac(const struct call *call, const struct floatip_conf
 			      char mac[LINK_ADDRESS_TEXT_MAX]);
 
 /* Sets *ret_there if the host has the address, or if no interface is configured. Returns 0 or -errno. */
-int local_address_look(struct call *call, const struct floatip_config *config, bool *ret_there);
+int local_address_find(struct call *call, const struct floatip_config *config, bool *ret_there);

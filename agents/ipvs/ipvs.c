@@ -243,7 +243,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		return r;
 	ipvs_release(findings);
 	findings->sync[0] = '\0';
-	*view = (struct health_view){.daemon = keeper_look(&paths.keeper, &patience, &fault),
+	*view = (struct health_view){.daemon = keeper_ping(&paths.keeper, &patience, &fault),
 				     .daemon_reason = findings->daemon.reason,
 				     .restarted_ago = ipvs_restarted_ago(call),
 				     .probe = call->probe,

@@ -190,7 +190,7 @@ static int context_take_view(const struct context *ctx, struct view *view,
 		       0;
 }
 
-int context_look(struct context *ctx)
+int context_observe(struct context *ctx)
 {
 	const int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
 
@@ -199,7 +199,7 @@ int context_look(struct context *ctx)
 	return r;
 }
 
-int context_look_within(struct context *ctx, pid_t server, long long ms)
+int context_observe_within(struct context *ctx, pid_t server, long long ms)
 {
 	const struct deadline whole = ctx->deadline;
 	int r;
@@ -207,7 +207,7 @@ int context_look_within(struct context *ctx, pid_t server, long long ms)
 	ctx->deadline = deadline_within(&whole, ms);
 	r = context_connect(ctx, server);
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	ctx->deadline = whole;
 	return r;
 }

@@ -29,7 +29,7 @@ struct context {
 	char password[256]; /* of the replication user */
 	struct sql *sql;    /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct view view;	   /* local server state from the last context_look() */
+	struct view view;	   /* local server state from the last context_observe() */
 	struct node_state state;   /* read from the state file */
 	bool tainted;		   /* see ledger/taint.h */
 	struct watermark mark;	   /* loaded before the view, so it is never newer than that */
@@ -89,10 +89,10 @@ bool context_is_dual_primary(const struct context *ctx);
 int context_connect(struct context *ctx, pid_t server);
 
 /* Reads the state of the local server into ctx->view. */
-int context_look(struct context *ctx);
+int context_observe(struct context *ctx);
 
 /* Connects and reads the server state, within the given time and the deadline. */
-int context_look_within(struct context *ctx, pid_t server, long long ms);
+int context_observe_within(struct context *ctx, pid_t server, long long ms);
 
 /* Executes a statement on the local server and discards the result. */
 int context_execute(struct context *ctx, const char *format, ...) PRINTF_LIKE(2, 3);

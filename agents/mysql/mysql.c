@@ -33,7 +33,7 @@ static int mysql_begin(struct context *ctx, struct call *call, const struct mysq
 	const int r = context_open(ctx, call, config);
 
 	(void)signal(SIGPIPE, SIG_IGN);
-	return r || !server ? r : context_look_within(ctx, server, patience_ms);
+	return r || !server ? r : context_observe_within(ctx, server, patience_ms);
 }
 
 /* The action succeeds without a watcher; the next monitor reports its absence. */

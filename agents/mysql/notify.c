@@ -188,8 +188,8 @@ static int notify_connect(struct context *ctx, pid_t server)
 	int r;
 
 	if (!context_has_role(ctx, "standby"))
-		return context_look_within(ctx, server, deadline_left(&ctx->deadline));
-	r = context_look_within(ctx, server, silent ? NOTIFY_SILENT_MS : NOTIFY_REPLICA_MS);
+		return context_observe_within(ctx, server, deadline_left(&ctx->deadline));
+	r = context_observe_within(ctx, server, silent ? NOTIFY_SILENT_MS : NOTIFY_REPLICA_MS);
 	(void)timer_track(ctx->call, RECORD_SILENT, r == -ETIMEDOUT);
 	return r;
 }

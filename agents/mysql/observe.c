@@ -56,14 +56,14 @@ static int observe_server(struct observation *o)
 	struct context *ctx = &o->ctx;
 	const struct deadline patience = deadline_within(&ctx->deadline, observe_patience(o));
 	const int r = o->occasion != OCCASION_ACTION && context_is_clustered(ctx) ?
-			      watcher_client_look(ctx->call, &patience, o->server, &ctx->view) :
+			      watcher_client_poll(ctx->call, &patience, o->server, &ctx->view) :
 			      -ESRCH;
 
 	o->watched = r != -ESRCH;
 	if (o->watched)
 		return r;
 	*ctx->fault = FAULT_INIT;
-	return context_look_within(ctx, o->server, deadline_left(&patience));
+	return context_observe_within(ctx, o->server, deadline_left(&patience));
 }
 
 static int observe_test_table(struct observation *o)

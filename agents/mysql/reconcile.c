@@ -149,7 +149,7 @@ static int reconcile_replica(struct observation *o)
 	int r = context_read_ledger(ctx);
 
 	if (!r)
-		r = context_look_within(ctx, o->server, CONTEXT_PEER_MS);
+		r = context_observe_within(ctx, o->server, CONTEXT_PEER_MS);
 	if (!r && (ctx->view.settled || ctx->view.applying || !ctx->view.has_source ||
 		   ctx->ledger.forced))
 		r = proof_publish(ctx);
@@ -176,7 +176,7 @@ static int reconcile_replica(struct observation *o)
 static int reconcile_stray_primary(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	int r = context_look_within(ctx, o->server, CONTEXT_PEER_MS);
+	int r = context_observe_within(ctx, o->server, CONTEXT_PEER_MS);
 
 	log_line(&ctx->call->log, LOG_WARNING, "this replica accepts writes: making it read-only");
 	if (!r)

@@ -75,12 +75,12 @@ static int watcher_client_find(const struct call *call, const struct deadline *d
 	struct fault fault = FAULT_INIT;
 
 	if (keeper_init(keeper, call->record_path) ||
-	    keeper_look(keeper, &ping, &fault) != KEEPER_ANSWERS)
+	    keeper_ping(keeper, &ping, &fault) != KEEPER_ANSWERS)
 		return -ESRCH;
 	return 0;
 }
 
-int watcher_client_look(struct call *call, const struct deadline *deadline, pid_t server,
+int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
 			struct view *view)
 {
 	const int left = deadline_left(deadline) - WATCHER_CLIENT_MARGIN_MS;

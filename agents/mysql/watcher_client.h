@@ -31,7 +31,7 @@ int watcher_client_end(struct call *call);
  * Gets a fresh view through the daemon's connection. Returns 0, an error of sql_open() with the
  * call's fault set, or -ESRCH if the daemon is absent, unresponsive or watching a different server.
  */
-int watcher_client_look(struct call *call, const struct deadline *deadline, pid_t server,
+int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
 			struct view *view);
 
 /*

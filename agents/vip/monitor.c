@@ -209,7 +209,7 @@ int monitor_observe(struct call *call, const struct vip_config *config, enum rol
 	if (state == ROLE_STANDBY && realserver_verify(call, config, snapshot, placements))
 		state = ROLE_BROKEN;
 	if (state == ROLE_ACTIVE && routing_wanted(config))
-		r = routing_look(call, config, snapshot);
+		r = routing_verify(call, config, snapshot);
 	if (!r && state == ROLE_ACTIVE)
 		r = source_label_verify(call, config, &snapshot->netlink);
 	if (r > 0)

@@ -606,8 +606,8 @@ int routing_remove(struct call *call, const struct vip_config *config, struct sn
 	return r < 0 ? r : 0;
 }
 
-static int routing_look_route(struct call *call, struct snapshot *snapshot, const char *name,
-			      const struct routing_route *wanted)
+static int routing_verify_route(struct call *call, struct snapshot *snapshot, const char *name,
+				const struct routing_route *wanted)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = routing_is_there(call, snapshot, &wanted->route);
@@ -620,8 +620,8 @@ static int routing_look_route(struct call *call, struct snapshot *snapshot, cons
 	return ROUTING_MISSING;
 }
 
-static int routing_look_rule(struct call *call, struct snapshot *snapshot,
-			     const struct rule *wanted)
+static int routing_verify_rule(struct call *call, struct snapshot *snapshot,
+			       const struct rule *wanted)
 {
 	AUTO_RULE_LIST struct rule_list list = RULE_LIST_INIT;
 	char text[INET_TEXT_MAX];
@@ -636,7 +636,7 @@ static int routing_look_rule(struct call *call, struct snapshot *snapshot,
 	return ROUTING_MISSING;
 }
 
-int routing_look(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
+int routing_verify(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
 {
 	struct routing_list list;
 	struct routing_route source;
@@ -646,12 +646,12 @@ int routing_look(struct call *call, const struct vip_config *config, struct snap
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve(call, config, snapshot, &list.routes[i]);
 		if (!r)
-			r = routing_look_route(call, snapshot, "routes", &list.routes[i]);
+			r = routing_verify_route(call, snapshot, "routes", &list.routes[i]);
 	}
 	for (size_t i = 0; !r && i < list.rule_count; i++)
-		r = routing_look_rule(call, snapshot, &list.rules[i]);
+		r = routing_verify_rule(call, snapshot, &list.rules[i]);
 	for (size_t n = 0; !r && !routing_read_source(config, n, &source); n++) {
-		r = routing_look_route(call, snapshot, "src", &source);
+		r = routing_verify_route(call, snapshot, "src", &source);
 		if (r == ROUTING_MISSING)
 			(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 					"src: no route to %s has the source address %s",

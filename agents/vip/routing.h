@@ -44,4 +44,4 @@ enum routing_outcome {
 };
 
 /* Checks that all routes, rules and source addresses exist. Returns 0, ROUTING_MISSING or -errno. */
-int routing_look(struct call *call, const struct vip_config *config, struct snapshot *snapshot);
+int routing_verify(struct call *call, const struct vip_config *config, struct snapshot *snapshot);

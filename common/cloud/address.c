@@ -17,7 +17,7 @@
 #include "text/json.h"
 
 #define ADDRESS_PAGES_MAX 100
-#define ADDRESS_LOOKS_AGAIN 2
+#define ADDRESS_REREADS 2
 #define ADDRESS_ASK_AGAIN_MS 4000 /* a change without visible effect is repeated after this time */
 
 static int address_missing(const struct cloud *cloud, struct fault *fault)
@@ -237,8 +237,8 @@ static int address_check_moves(const struct cloud *cloud, const json_t *answer, 
  * Reads the owner. A response without our address does not prove that it is free, so the request is
  * repeated. If a list lacks it three times, the account does not have it.
  */
-static int address_look(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner,
-			bool *ret_locked)
+static int address_read_owner(struct cloud *cloud, struct fault *fault,
+			      enum address_owner *ret_owner, bool *ret_locked)
 {
 	const struct cloud_address_api *api = cloud->address;
 
@@ -258,7 +258,7 @@ static int address_look(struct cloud *cloud, struct fault *fault, enum address_o
 		if (api->absent_is_free && json_at(answer, api->lists))
 			return address_read(cloud, answer, false, fault, ret_owner, ret_locked);
 		lacking += api->lists && json_at(answer, api->lists) != NULL;
-		if (lacking > ADDRESS_LOOKS_AGAIN)
+		if (lacking > ADDRESS_REREADS)
 			return address_missing(cloud, fault);
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response does not contain %s",
 				cloud->provider->title, cloud->variables.ip);
@@ -275,7 +275,7 @@ int address_show(struct cloud *cloud, struct fault *fault, enum address_owner *r
 
 	do {
 		(void)address_turn(cloud, &places);
-		r = address_look(cloud, fault, ret_owner, &locked);
+		r = address_read_owner(cloud, fault, ret_owner, &locked);
 	} while (!r && *ret_owner == ADDRESS_OURS && cloud->traffic == CLOUD_ARRIVES && *places);
 	return r;
 }
@@ -285,7 +285,7 @@ int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner
 	for (int looks = 0;; looks++) {
 		int r = address_show(cloud, fault, ret_owner);
 
-		if (r || *ret_owner == ADDRESS_OURS || looks == ADDRESS_LOOKS_AGAIN)
+		if (r || *ret_owner == ADDRESS_OURS || looks == ADDRESS_REREADS)
 			return r;
 		r = cloud_pause(cloud, cloud->provider->poll_ms, fault);
 		if (r)
@@ -416,7 +416,7 @@ static int address_make_sure(struct cloud *cloud, struct fault *fault)
 
 		if (!r)
 			break;
-		if (r > 0 && looks == ADDRESS_LOOKS_AGAIN)
+		if (r > 0 && looks == ADDRESS_REREADS)
 			return address_hindered(cloud, fault);
 		if (r > 0)
 			r = cloud_pause(cloud, cloud->provider->poll_ms, fault);
@@ -456,7 +456,7 @@ static int address_survey(struct cloud *cloud, bool first, const struct address_
 			  struct fault *fault, enum address_owner *owner, bool *ret_locked)
 {
 	const struct cloud_address_api *api = cloud->address;
-	int r = address_look(cloud, fault, owner, ret_locked);
+	int r = address_read_owner(cloud, fault, owner, ret_locked);
 
 	if (!r && *owner == ADDRESS_OURS)
 		cloud->assigned = true;
@@ -526,7 +526,7 @@ static int address_check_places(struct cloud *cloud, struct fault *fault)
 
 	(void)address_turn(cloud, &places);
 	while (!r && address_turn(cloud, &places)) {
-		r = address_look(cloud, fault, &owner, &locked);
+		r = address_read_owner(cloud, fault, &owner, &locked);
 		if (!r && cloud->traffic == CLOUD_BLOCKED)
 			r = fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
 				      cloud->obstruction.reason);
@@ -564,7 +564,7 @@ int address_release(struct cloud *cloud, struct fault *fault)
 
 	for (unsigned int looks = 0;; looks++) {
 		struct fault said = FAULT_INIT;
-		int r = address_look(cloud, fault, &owner, &locked);
+		int r = address_read_owner(cloud, fault, &owner, &locked);
 
 		if (!r && owner == ADDRESS_FREE && asking.aborted && cloud->address->optimistic) {
 			owner = ADDRESS_OURS;

@@ -13,7 +13,7 @@
 #include "http/http.h"
 #include "text/json.h"
 
-#define CLOUD_FIRST_LOOK_MS 50LL
+#define CLOUD_FIRST_POLL_MS 50LL
 #define CLOUD_BUSY_MOST_MS 8000LL
 
 /* Returns the first required parameter that is not set, or NULL. */
@@ -118,7 +118,7 @@ void cloud_close(struct cloud *cloud)
 
 long long cloud_poll_ms(const struct cloud *cloud, unsigned int looks)
 {
-	const long long sooner = CLOUD_FIRST_LOOK_MS << (looks < 8 ? looks : 8);
+	const long long sooner = CLOUD_FIRST_POLL_MS << (looks < 8 ? looks : 8);
 
 	return sooner < cloud->provider->poll_ms ? sooner : cloud->provider->poll_ms;
 }

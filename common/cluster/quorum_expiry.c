@@ -28,7 +28,7 @@ static long long expiry_now(void)
 	return deadline_now() / 1000000;
 }
 
-static void expiry_look(void *data)
+static void expiry_poll(void *data)
 {
 	struct quorum_expiry *expiry = data;
 	long long wait;
@@ -65,7 +65,7 @@ static void expiry_question_done(void *data)
 	}
 	free(question);
 	(void)loop_timer_set(&expiry->ask, EXPIRY_ASK_MS);
-	expiry_look(expiry);
+	expiry_poll(expiry);
 }
 
 /* Checks that corosync responds. A check that cannot be started counts as unanswered. */
@@ -85,7 +85,7 @@ static void expiry_ask(void *data)
 		free(question);
 		(void)loop_timer_set(&expiry->ask, EXPIRY_ASK_MS);
 	}
-	expiry_look(expiry);
+	expiry_poll(expiry);
 }
 
 /* Reading corosync's timeouts -------------------------------------------------------------- */
@@ -111,7 +111,7 @@ static void expiry_reading_done(void *data)
 		(void)loop_timer_set(&expiry->read.timer, expiry->outdated ? 0 : EXPIRY_READ_MS);
 	}
 	free(reading);
-	expiry_look(expiry);
+	expiry_poll(expiry);
 }
 
 static void expiry_read(void *data)
@@ -170,7 +170,7 @@ void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*
 {
 	*expiry = (struct quorum_expiry){
 		.expired = expired, .data = data, .timing = RING_TIMING_UNKNOWN};
-	loop_timer_init(&expiry->end, loop, expiry_look, expiry);
+	loop_timer_init(&expiry->end, loop, expiry_poll, expiry);
 	loop_timer_init(&expiry->ask, loop, expiry_ask, expiry);
 	retry_init(&expiry->read, loop, EXPIRY_RETRY_MS, EXPIRY_RETRY_MAX_MS, expiry_read, expiry);
 }

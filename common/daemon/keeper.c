@@ -151,7 +151,7 @@ static bool keeper_answers(const struct keeper *keeper, const struct deadline *d
 	return !r && !strcmp(answer.data, expected);
 }
 
-enum keeper_state keeper_look(const struct keeper *keeper, const struct deadline *deadline,
+enum keeper_state keeper_ping(const struct keeper *keeper, const struct deadline *deadline,
 			      struct fault *fault)
 {
 	pid_t before = keeper_holder(keeper), pid = before;
@@ -300,7 +300,7 @@ int keeper_ensure(const struct keeper *keeper, const char *name, const char *bas
 	struct fault silence = FAULT_INIT;
 	int r;
 
-	if (keeper_look(keeper, &patience, &silence) == KEEPER_ANSWERS)
+	if (keeper_ping(keeper, &patience, &silence) == KEEPER_ANSWERS)
 		return 0;
 	r = keeper_end(keeper, deadline, fault);
 	if (!r)

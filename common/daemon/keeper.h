@@ -10,7 +10,7 @@
  *
  *	keeper_init(&keeper, call->record_path);
  *	agent:   keeper_ensure(&keeper, "quorate-rsync", call->record_path, &deadline, &fault)
- *	         keeper_look(&keeper, &deadline, &fault) == KEEPER_ANSWERS
+ *	         keeper_ping(&keeper, &deadline, &fault) == KEEPER_ANSWERS
  *	         keeper_end(&keeper, &deadline, &fault)
  *	daemon:  keeper_hold(&keeper, &fd, &fault)		before anything else
  *
@@ -64,7 +64,7 @@ int keeper_succeed(const struct keeper *keeper, int *fd, struct fault *fault);
 pid_t keeper_holder(const struct keeper *keeper);
 
 /* Pings the daemon and returns its state. Unless it answers, the fault holds an exit reason. */
-enum keeper_state keeper_look(const struct keeper *keeper, const struct deadline *deadline,
+enum keeper_state keeper_ping(const struct keeper *keeper, const struct deadline *deadline,
 			      struct fault *fault);
 
 /*

@@ -25,7 +25,7 @@
 
 #define MAIN_INPUT_MS 10000
 #define MAIN_TYPING_MS 600000
-#define MAIN_LOOK_MS 15000 /* below the 20 s that Pacemaker gives a monitor */
+#define MAIN_POLL_MS 15000 /* below the 20 s that Pacemaker gives a monitor */
 #define MAIN_DISABLED_MS 3600000
 #define MAIN_ALARM_AFTER_MS (FENCE_OVERRUN_MS + 2000)
 #define MAIN_FAILURES_LOGGED 10
@@ -150,9 +150,9 @@ static long long main_time(const struct fence *fence, const struct fence_input *
 		return MAIN_DISABLED_MS;
 	if (main_switches(fence->action))
 		return c->power_timeout;
-	return c->login_timeout + c->shell_timeout > MAIN_LOOK_MS ?
+	return c->login_timeout + c->shell_timeout > MAIN_POLL_MS ?
 		       c->login_timeout + c->shell_timeout :
-		       MAIN_LOOK_MS;
+		       MAIN_POLL_MS;
 }
 
 static int main_delay(struct fence *fence)

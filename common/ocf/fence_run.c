@@ -15,8 +15,8 @@
 
 #define RUN_PLUGS_MAX 32
 #define RUN_PLUG_NAME_MAX 128
-#define RUN_FIRST_LOOK_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
-#define RUN_LAST_LOOK_MS 1000 /* time of the final poll before the deadline */
+#define RUN_FIRST_POLL_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
+#define RUN_LAST_POLL_MS 1000 /* time of the final poll before the deadline */
 #define RUN_RETRY_MS 1000LL   /* first retry delay after a lost or failed request */
 #define RUN_RETRY_MOST_MS 16000LL     /* limit of that delay, which doubles */
 #define RUN_PATIENCE_LEAST_MS 10000LL /* minimum wait before repeating an accepted request */
@@ -136,7 +136,7 @@ static int run_not_found(struct run *run, const struct run_plug *plug)
 }
 
 /* Reads the state. An absent plug is off only with missing_as_off, and only if it exists nowhere. */
-static int run_look(struct run *run, struct run_plug *plug, enum fence_state *ret_state)
+static int run_read_state(struct run *run, struct run_plug *plug, enum fence_state *ret_state)
 {
 	struct fence *fence = run->fence;
 	int r = run_ops(run)->status(fence, plug->name, ret_state);
@@ -301,7 +301,7 @@ static enum fence_state run_wanted(enum run_goal goal)
 static int run_step(struct run *run, struct run_plug *plug, enum run_goal goal)
 {
 	enum fence_state state;
-	int r = run_look(run, plug, &state);
+	int r = run_read_state(run, plug, &state);
 
 	if (r)
 		return r;
@@ -359,8 +359,8 @@ static int run_too_late(struct run *run, enum fence_state wanted)
 static long long run_interval(const struct run *run, unsigned int looks, bool asked)
 {
 	const struct fence_config *c = fence_config(run->fence);
-	const long long last = deadline_left(&run->fence->deadline) - RUN_LAST_LOOK_MS;
-	long long interval = run_doubled(RUN_FIRST_LOOK_MS, looks, c->status_sleep);
+	const long long last = deadline_left(&run->fence->deadline) - RUN_LAST_POLL_MS;
+	long long interval = run_doubled(RUN_FIRST_POLL_MS, looks, c->status_sleep);
 
 	if (looks && interval < run->fence->poll_least && interval < last)
 		interval = run->fence->poll_least < last ? run->fence->poll_least : last;
@@ -464,7 +464,7 @@ static int run_status(struct run *run)
 	for (size_t i = 0; !r && i < run->count; i++) {
 		enum fence_state state;
 
-		r = run_look(run, &run->plugs[i], &state);
+		r = run_read_state(run, &run->plugs[i], &state);
 		if (!r && state == FENCE_CHANGING)
 			r = fault_set(&run->fence->fault, FAULT_GENERIC, -EBUSY, "%.60s is %s",
 				      *run->plugs[i].name ? run->plugs[i].name : "it",
@@ -484,7 +484,7 @@ static int run_find_plugs(struct run *run, const char *text)
 	int r = run_parse_plugs(run, text);
 
 	for (size_t i = 0; !r && i < run->count; i++)
-		r = run_look(run, &run->plugs[i], &state);
+		r = run_read_state(run, &run->plugs[i], &state);
 	return r;
 }
 

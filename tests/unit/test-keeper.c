@@ -108,7 +108,7 @@ static enum keeper_state look(const struct keeper *keeper, long long millisecond
 	struct deadline deadline = deadline_in(milliseconds);
 
 	*fault = FAULT_INIT;
-	return keeper_look(keeper, &deadline, fault);
+	return keeper_ping(keeper, &deadline, fault);
 }
 
 static int end(const struct keeper *keeper, long long milliseconds)

@@ -232,9 +232,9 @@ static void test_promotion_timing(void **state)
 	struct promotion_timing timing;
 
 	promotion_timing_begin(&timing, deadline_now() - 30000000);
-	promotion_timing_note(&timing, PHASE_LOOK);
+	promotion_timing_note(&timing, PHASE_OBSERVE);
 	promotion_timing_note(&timing, PHASE_LEDGER);
-	assert_in_range(timing.milliseconds[PHASE_LOOK], 30, 1000);
+	assert_in_range(timing.milliseconds[PHASE_OBSERVE], 30, 1000);
 	timing.milliseconds[PHASE_DRAIN] = 77;
 	promotion_timing_print(&timing, 9, &text);
 	assert_true(!strncmp(text.data, "9@", 2));

@@ -74,8 +74,8 @@ void pull_pause(const struct pull *pull, bool pause)
 {
 }
 
-int guard_look(const struct rsync_config *config, const struct guard_anchor *anchor,
-	       struct guard_view *ret_view, struct fault *fault)
+int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
+		  struct guard_view *ret_view, struct fault *fault)
 {
 	return 0;
 }

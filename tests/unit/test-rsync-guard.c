@@ -153,30 +153,30 @@ static void test_look(void **state)
 
 	assert_int_equal(guard_prepare(scratch->directory, &fault), 0);
 	assert_int_equal(guard_prepare(scratch->directory, &fault), 0);
-	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
+	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 	assert_true(view.there && !view.token && !view.moved && !view.mounted);
 	assert_true(guard_is_empty(scratch->directory, &nothing));
 	assert_int_equal(guard_write_token(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_set_anchor(scratch->directory, &anchor), 0);
-	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
+	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 	assert_true(view.token && view.generation == 12 && !view.moved);
 	assert_false(guard_is_empty(scratch->directory, &nothing));
 	anchor.inode++;
-	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
+	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 	assert_true(view.moved);
 	assert_int_equal(guard_prepare(scratch->directory, &fault), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
 		scratch_write(scratch, ".quorate/generation", damaged[i]);
-		assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
+		assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 		assert_false(view.token);
 	}
 	/* A later release may add fields. */
 	scratch_write(scratch, ".quorate/generation", "generation=12 tree=3f-1\n");
-	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
+	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 	assert_true(view.token && view.generation == 12);
 	config.directory = scratch_path(scratch, "nosuch");
-	assert_int_equal(guard_look(&config, &anchor, &view, &fault), 0);
+	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 	assert_false(view.there);
 }
 
@@ -196,7 +196,7 @@ static void test_link(void **state)
 	assert_int_equal(guard_prepare(tree, &fault), -ELOOP);
 	assert_non_null(strstr(fault.reason, "tree/.quorate is a symbolic link"));
 	assert_int_equal(guard_write_token(tree, 12, &fault), -ELOOP);
-	assert_int_equal(guard_look(&config, &anchor, &view, &fault), -ELOOP);
+	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), -ELOOP);
 	assert_int_equal(scratch_count(scratch, ""), 1);
 }
 

@@ -68,7 +68,7 @@ int copy_process_connect(struct copy_process *process)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESRCH,
 				 "cannot make a full copy: the database server is not running");
 	r = context_connect(ctx, server);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 void copy_process_report(struct copy_process *process, bool now, const char *peer,

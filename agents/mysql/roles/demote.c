@@ -31,11 +31,11 @@
 static int demote_await_acknowledgements(struct context *ctx)
 {
 	long long waiting = 0; /* the deadline may cut the last query short */
-	int r = context_look(ctx);
+	int r = context_observe(ctx);
 
 	while (!r && (waiting = ctx->view.semi_waiting) && !deadline_passed(&ctx->deadline)) {
 		(void)poll(NULL, 0, DEMOTE_POLL_MS);
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	}
 	if (waiting && (!r || r == -ETIMEDOUT))
 		r = fault_set(
@@ -142,13 +142,13 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 			r = demote_kill_clients(ctx);
 	}
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	return !r && ctx->view.semi_waiting ? -EBUSY : r;
 }
 
 static int demote_in_order(struct context *ctx, pid_t server)
 {
-	int r = context_look(ctx);
+	int r = context_observe(ctx);
 
 	if (!r && context_is_clustered(ctx) && context_is_primary(ctx) &&
 	    primary_publish_events(ctx)) {
@@ -160,7 +160,7 @@ static int demote_in_order(struct context *ctx, pid_t server)
 	if (!r)
 		r = demote_await_replica(ctx);
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	if (!r && ctx->view.semi_waiting)
 		r = -EBUSY;
 	return r ? r : semisync_end_writer(ctx);

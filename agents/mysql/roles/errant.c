@@ -345,5 +345,5 @@ int errant_rollback(struct context *ctx, const struct view *primary)
 		log_line(&ctx->call->log, LOG_WARNING,
 			 "rolled back errant transactions %s to %s on this node", tail.from,
 			 tail.to);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }

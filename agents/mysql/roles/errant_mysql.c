@@ -82,5 +82,5 @@ int errant_mysql_forget(struct context *ctx, const struct view *primary)
 		log_line(&ctx->call->log, LOG_WARNING,
 			 "removed %" PRIu64 " errant maintenance statements from the GTID history",
 			 harmless);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }

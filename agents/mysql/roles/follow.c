@@ -74,11 +74,11 @@ bool follow_primary_answers(struct context *ctx)
 static int follow_await(struct context *ctx, bool (*holds)(const struct context *), long long ms)
 {
 	const struct deadline patience = deadline_within(&ctx->deadline, ms);
-	int r = context_look(ctx);
+	int r = context_observe(ctx);
 
 	while (!r && !holds(ctx) && !deadline_passed(&patience)) {
 		(void)poll(NULL, 0, FOLLOW_POLL_MS);
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	}
 	return r;
 }
@@ -140,7 +140,7 @@ static int follow_stop_replication(struct context *ctx)
 	}
 	if (!r)
 		r = replica_restore_durability(ctx);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 static bool follow_has_errant(const struct context *ctx, const struct view *theirs)

@@ -81,7 +81,7 @@ static int in_sync_observe_node(struct context *ctx, const struct config_node *n
 		(void)node_names_add(&facts->stopped, node->name);
 	if (r)
 		return 0;
-	r = context_look(ctx);
+	r = context_observe(ctx);
 	if (r)
 		return r;
 	if (in_sync_is_unfit(ctx, &theirs))
@@ -98,7 +98,7 @@ static int in_sync_observe_node(struct context *ctx, const struct config_node *n
 static int in_sync_observe(struct context *ctx, long long patience_ms, struct sync_facts *facts,
 			   struct gtid_set *position)
 {
-	int r = context_look(ctx);
+	int r = context_observe(ctx);
 
 	facts->waits = ctx->view.semi_writer;
 	if (!r && gtid_unite(position, &ctx->view.executed))

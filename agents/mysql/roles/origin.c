@@ -53,7 +53,7 @@ struct origin_data {
 };
 
 /* The query opens every table, and MariaDB would log the truncation of each MEMORY table. */
-static int origin_look(struct context *ctx, struct origin_data *data)
+static int origin_query(struct context *ctx, struct origin_data *data)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_execute(ctx, "SET sql_log_bin=0");
@@ -73,7 +73,7 @@ static int origin_look(struct context *ctx, struct origin_data *data)
 static int origin_declare_purged(struct context *ctx)
 {
 	struct origin_data data = {.names = 0};
-	int r = ctx->view.executed.count ? 0 : origin_look(ctx, &data);
+	int r = ctx->view.executed.count ? 0 : origin_query(ctx, &data);
 
 	if (r || !data.names)
 		return r;
@@ -84,7 +84,7 @@ static int origin_declare_purged(struct context *ctx)
 	r = context_execute(ctx,
 			    "SET GLOBAL gtid_purged='%08" PRIx32 "-0000-0000-0000-000000000000:1'",
 			    data.mark);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 /*
@@ -129,7 +129,7 @@ int origin_declare(struct context *ctx)
 	now = rows_get(&rows, 0, "state");
 	if (r || !now || *now || !rows_true(&rows, 0, "log"))
 		return r;
-	r = origin_look(ctx, &data);
+	r = origin_query(ctx, &data);
 	if (r || !data.names)
 		return r;
 	if (ctx->ledger.epoch)
@@ -143,7 +143,7 @@ int origin_declare(struct context *ctx)
 		 "existing databases predate the binary log; setting its initial position to %s",
 		 state.data);
 	r = context_execute(ctx, "SET GLOBAL gtid_binlog_state='%s'", state.data);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 /* Returns whether a history contains the last transactions of a position. */
@@ -175,7 +175,7 @@ static bool origin_is_strange(const struct context *ctx, const struct view *thei
 static int origin_refuse(struct context *ctx, const char *other)
 {
 	struct origin_data data = {.names = 0};
-	int r = origin_look(ctx, &data);
+	int r = origin_query(ctx, &data);
 
 	if (r)
 		return r;

@@ -144,7 +144,7 @@ static int primary_restart_history(struct context *ctx)
 		return r;
 	r = primary_mark_gap(ctx);
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	next = ctx->ledger;
 	ledger_set_floor(&next, &ctx->view.executed);
 	if (!r)
@@ -168,7 +168,7 @@ int primary_publish_events(struct context *ctx)
 	if (!r)
 		r = context_require_quorum(ctx);
 	if (!r) /* the write fence may have disabled the events in the meantime */
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	if (r || ctx->view.read_only || !context_is_primary(ctx) || context_other_primary(ctx))
 		return r;
 	next = ctx->ledger;
@@ -203,7 +203,7 @@ static int primary_connect(struct context *ctx)
 	ctx->deadline = whole;
 	if (r)
 		sql_close(&ctx->sql);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 int primary_reconcile(struct context *ctx, bool thorough)

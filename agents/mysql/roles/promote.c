@@ -198,7 +198,7 @@ static int promote_elect(struct context *ctx, struct promotion_timing *timing)
 	votes_ask_watchers(ctx, &votes);
 	r = promote_catch_up(ctx, &votes, &voters, timing);
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	promotion_timing_note(timing, PHASE_DRAIN);
 	if (!r && (ctx->view.errant || !gtid_covers(&ctx->view.executed, &ctx->view.received)))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
@@ -219,7 +219,7 @@ int promote_server(struct context *ctx)
 	int r;
 
 	promotion_timing_begin(&timing, ctx->call->begun);
-	promotion_timing_note(&timing, PHASE_LOOK);
+	promotion_timing_note(&timing, PHASE_OBSERVE);
 	r = context_require_quorum(ctx);
 	if (!r)
 		r = context_read_ledger(ctx);

@@ -8,9 +8,9 @@
 #include "base/buf.h"
 
 enum promotion_phase {
-	PHASE_LOOK,   /* load the configuration and run record, query the local server */
-	PHASE_LEDGER, /* read the replication state, confirm quorum */
-	PHASE_FREEZE, /* stop the local receiver */
+	PHASE_OBSERVE, /* load the configuration and run record, query the local server */
+	PHASE_LEDGER,  /* read the replication state, confirm quorum */
+	PHASE_FREEZE,  /* stop the local receiver */
 	PHASE_VOTES,
 	PHASE_DRAIN, /* apply the relay log, catch up with the most advanced voter */
 	PHASE_EPOCH, /* write the epoch, configure semi-synchronous replication */

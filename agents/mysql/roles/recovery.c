@@ -166,7 +166,7 @@ int recovery_restart_writer(struct context *ctx)
 	if (!r)
 		r = context_connect(ctx, process_find(ctx->config));
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	return r || !recovery_was_writer(ctx) ? r : proof_publish(ctx);
 }
 

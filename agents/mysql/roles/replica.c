@@ -74,7 +74,7 @@ int replica_freeze(struct context *ctx)
 		r = replica_kill_receiver(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->stop_io);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 static void replica_keep_setting(struct context *ctx, const char *key, long long value)
@@ -225,15 +225,15 @@ static void replica_log_progress(struct context *ctx, const struct gtid_set *wan
  * Reconnects if the server stalled (a busy disk) and the timeout closed the connection. Retries
  * until the deadline or until the server exits.
  */
-static int replica_look_again(struct context *ctx)
+static int replica_observe_again(struct context *ctx)
 {
-	int r = context_look(ctx);
+	int r = context_observe(ctx);
 
 	if (r != -ETIMEDOUT || deadline_passed(&ctx->deadline))
 		return r;
 	*ctx->fault = FAULT_INIT;
 	r = context_connect(ctx, process_find(ctx->config));
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 /*
@@ -256,7 +256,7 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 		if (r != -ETIMEDOUT || deadline_passed(&whole))
 			break;
 		*ctx->fault = FAULT_INIT;
-		r = replica_look_again(ctx);
+		r = replica_observe_again(ctx);
 		if (!r && context_is_action(ctx, "promote"))
 			r = sessions_unblock_applier(ctx);
 		if (!r)
@@ -296,7 +296,7 @@ static int replica_end_delay(struct context *ctx)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
 				 "cannot apply the relay log: a replication delay is set");
 	r = context_execute(ctx, "%s", ctx->dialect->stop_all);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 int replica_drain(struct context *ctx)
@@ -330,7 +330,7 @@ int replica_drain(struct context *ctx)
 	}
 	if (!restored)
 		restored = replica_stop_applier(ctx);
-	return restored ? restored : context_look(ctx);
+	return restored ? restored : context_observe(ctx);
 }
 
 int replica_attach(struct context *ctx, const struct config_node *node,
@@ -385,5 +385,5 @@ int replica_fetch(struct context *ctx, const struct config_node *voter,
 		r = replica_wait(ctx, position, true);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }

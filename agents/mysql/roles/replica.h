@@ -4,7 +4,7 @@
  *
  * MariaDB purges relay logs whenever START SLAVE finds both threads stopped. So the applier is
  * started before the receiver is stopped, and relay logs from before a restart are replayed from
- * their files before any START SLAVE. Each function expects ctx->view as context_look() left it,
+ * their files before any START SLAVE. Each function expects ctx->view as context_observe() left it,
  * and leaves a new one.
  */
 #pragma once

@@ -108,7 +108,7 @@ static int standby_await_event(struct context *ctx)
 		if (r || !log || *log)
 			break;
 		(void)poll(NULL, 0, STANDBY_POLL_MS);
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	}
 	return r;
 }
@@ -139,7 +139,7 @@ static int standby_prepare_election(struct context *ctx)
 	int r;
 
 	*ctx->fault = FAULT_INIT;
-	r = context_look(ctx);
+	r = context_observe(ctx);
 	if (!r && ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger))
 		r = replica_drain(ctx);
 	if (!r)
@@ -289,7 +289,7 @@ int standby_start(struct context *ctx)
 	if (!r && clustered)
 		r = standby_load_copied_position(ctx);
 	if (!r)
-		r = context_look(ctx);
+		r = context_observe(ctx);
 	return r || !clustered ? r : standby_join_cluster(ctx);
 }
 

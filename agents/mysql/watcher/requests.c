@@ -148,7 +148,7 @@ static void requests_wait(struct requests *r, struct server_request *request,
 		requests_ask(r);
 }
 
-static void requests_look(struct requests *r, struct server_request *request, const char *number)
+static void requests_poll(struct requests *r, struct server_request *request, const char *number)
 {
 	long long milliseconds;
 
@@ -170,7 +170,7 @@ void requests_handle(struct server_request *request, const char *line, void *dat
 	struct requests *r = data;
 
 	if (!strncmp(line, "look ", 5))
-		requests_look(r, request, line + 5);
+		requests_poll(r, request, line + 5);
 	else if (!strcmp(line, "copy yes") || !strcmp(line, "copy no"))
 		requests_copy(r, request, line[5] == 'y');
 	else if (!strcmp(line, "release"))

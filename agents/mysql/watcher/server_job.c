@@ -90,13 +90,13 @@ static int server_job_connect(struct server_job *job)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESRCH,
 				 "no server is running on the data directory");
 	if (ctx->sql && !dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect)) {
-		r = context_look(ctx);
+		r = context_observe(ctx);
 		if (!r || r == -ETIMEDOUT)
 			return r;
 	}
 	*ctx->fault = FAULT_INIT;
 	r = context_connect(ctx, server);
-	return r ? r : context_look(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 static int server_job_tend(struct server_job *job)
@@ -122,7 +122,7 @@ static int server_job_tend(struct server_job *job)
 }
 
 /* The state is reloaded after the query, so that it is at least as new as the view. */
-int server_job_look(struct server_job *job)
+int server_job_poll(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	const pid_t known = job->server;
@@ -140,9 +140,9 @@ int server_job_look(struct server_job *job)
 	return r;
 }
 
-int server_job_look_with_ledger(struct server_job *job)
+int server_job_poll_with_ledger(struct server_job *job)
 {
-	int r = server_job_look(job);
+	int r = server_job_poll(job);
 
 	if (r)
 		return r;

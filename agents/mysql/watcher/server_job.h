@@ -49,10 +49,10 @@ int server_job_start(struct loop *loop, struct server_job *job, struct blocking_
  * The remaining functions implement act(). This one finds the server and reads its status and state
  * file. Returns -ESRCH without a server, or the result of sql_open().
  */
-int server_job_look(struct server_job *job);
+int server_job_poll(struct server_job *job);
 
-/* Like server_job_look(), and also reads the cluster's replication state if available. */
-int server_job_look_with_ledger(struct server_job *job);
+/* Like server_job_poll(), and also reads the cluster's replication state if available. */
+int server_job_poll_with_ledger(struct server_job *job);
 
 /* Refuses writes and waits for pending commits. Returns 0 or -errno. */
 int server_job_stop_writes(struct server_job *job);

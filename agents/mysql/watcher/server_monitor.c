@@ -31,7 +31,7 @@ bool server_monitor_writes(const struct server_monitor *m)
 	return m->pid && m->seen && !m->view.read_only;
 }
 
-bool server_monitor_is_looking(const struct server_monitor *m)
+bool server_monitor_is_polling(const struct server_monitor *m)
 {
 	return m->job != NULL;
 }
@@ -102,7 +102,7 @@ static void server_monitor_died(int fd, short events, void *data)
 	(void)waitpid(m->pid, NULL, WNOHANG); /* a child, if the watcher has started it */
 	server_monitor_forget(m);
 	m->ops->died(m->data);
-	server_monitor_look(m, SERVER_MONITOR_LOOK_MS);
+	server_monitor_poll(m, SERVER_MONITOR_POLL_MS);
 }
 
 static void server_monitor_watch(struct server_monitor *m, struct server_job *job)
@@ -193,7 +193,7 @@ static void server_monitor_take(struct server_monitor *m, struct server_job *job
 	}
 }
 
-static void server_monitor_looked(struct server_job *job, void *data)
+static void server_monitor_polled(struct server_job *job, void *data)
 {
 	struct server_monitor *m = data;
 
@@ -205,12 +205,12 @@ static void server_monitor_looked(struct server_job *job, void *data)
 	m->ops->looked(job, m->data);
 	if (m->again || m->request_count) {
 		m->again = false;
-		server_monitor_look(m, m->request_count ? deadline_left(&m->requests[0].deadline) :
-							  SERVER_MONITOR_LOOK_MS);
+		server_monitor_poll(m, m->request_count ? deadline_left(&m->requests[0].deadline) :
+							  SERVER_MONITOR_POLL_MS);
 	}
 }
 
-void server_monitor_look(struct server_monitor *m, long long milliseconds)
+void server_monitor_poll(struct server_monitor *m, long long milliseconds)
 {
 	const struct deadline deadline = deadline_in(milliseconds);
 	struct server_job *job;
@@ -221,8 +221,8 @@ void server_monitor_look(struct server_monitor *m, long long milliseconds)
 	job = server_job_new(&m->env->call, &deadline);
 	if (!job)
 		return;
-	job->act = m->with_ledger ? server_job_look_with_ledger : server_job_look;
-	job->done = server_monitor_looked;
+	job->act = m->with_ledger ? server_job_poll_with_ledger : server_job_poll;
+	job->done = server_monitor_polled;
 	job->data = m;
 	job->server = m->pid;
 	job->ctx.sql = TAKE(m->sql);
@@ -238,17 +238,17 @@ void server_monitor_look(struct server_monitor *m, long long milliseconds)
 		log_line(&m->env->log, LOG_ERR, "cannot start a thread to query the server");
 }
 
-void server_monitor_look_with_ledger(struct server_monitor *m, long long milliseconds)
+void server_monitor_poll_with_ledger(struct server_monitor *m, long long milliseconds)
 {
 	m->with_ledger = true;
-	server_monitor_look(m, milliseconds);
+	server_monitor_poll(m, milliseconds);
 }
 
 void server_monitor_answer(struct server_monitor *m, const struct peer_question *question)
 {
 	if (m->question_count < SERVER_JOB_QUESTIONS)
 		m->questions[m->question_count++] = *question;
-	server_monitor_look(m, SERVER_MONITOR_LOOK_MS);
+	server_monitor_poll(m, SERVER_MONITOR_POLL_MS);
 }
 
 void server_monitor_request(struct server_monitor *m, struct server_request *request,
@@ -261,7 +261,7 @@ void server_monitor_request(struct server_monitor *m, struct server_request *req
 	m->requests[m->request_count++] =
 		(struct server_monitor_request){request, deadline_in(milliseconds)};
 	if (!m->job)
-		server_monitor_look(m, milliseconds);
+		server_monitor_poll(m, milliseconds);
 }
 
 void server_monitor_set_read_only(struct server_monitor *m, struct sql **sql)

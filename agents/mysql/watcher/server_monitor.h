@@ -13,7 +13,7 @@ struct environment;
 struct server_request;
 
 #define SERVER_MONITOR_REQUESTS 8   /* maximum number of pending requests */
-#define SERVER_MONITOR_LOOK_MS 2000 /* timeout of a background poll */
+#define SERVER_MONITOR_POLL_MS 2000 /* timeout of a background poll */
 
 struct server_monitor_ops {
 	/* Called after a poll. The job lists the questions that it answers. */
@@ -69,9 +69,9 @@ void server_monitor_init(struct server_monitor *monitor, struct environment *env
 			 const struct server_monitor_ops *ops, void *data);
 
 /* Starts a poll, or queues one if a poll is running. */
-void server_monitor_look(struct server_monitor *monitor, long long milliseconds);
-void server_monitor_look_with_ledger(struct server_monitor *monitor, long long milliseconds);
-bool server_monitor_is_looking(const struct server_monitor *monitor);
+void server_monitor_poll(struct server_monitor *monitor, long long milliseconds);
+void server_monitor_poll_with_ledger(struct server_monitor *monitor, long long milliseconds);
+bool server_monitor_is_polling(const struct server_monitor *monitor);
 
 /* Polls the server to answer another node's question. */
 void server_monitor_answer(struct server_monitor *monitor, const struct peer_question *question);

@@ -53,7 +53,7 @@ struct watcher {
  * The server monitor ------------------------------------------------------------------------------
  */
 
-static void watcher_looked(const struct server_job *job, void *data)
+static void watcher_polled(const struct server_job *job, void *data)
 {
 	struct watcher *w = data;
 	const long long epoch = w->monitor.state.ledger.epoch;
@@ -149,8 +149,8 @@ static void watcher_reported(void *data)
 
 	if (server_monitor_writes(&w->monitor) &&
 	    peer_reports_epoch(&w->link.reports) > w->monitor.state.ledger.epoch &&
-	    !server_monitor_is_looking(&w->monitor))
-		server_monitor_look(&w->monitor, SERVER_MONITOR_LOOK_MS);
+	    !server_monitor_is_polling(&w->monitor))
+		server_monitor_poll(&w->monitor, SERVER_MONITOR_POLL_MS);
 	requests_check(&w->requests);
 }
 
@@ -162,7 +162,7 @@ static void watcher_quorum_changed(unsigned signs, void *data)
 	if (write_fence_take_signs(&w->fence, signs))
 		watcher_report_failure(w, "this node was the primary when quorum was lost");
 	if (signs & (QUORUM_BACK | QUORUM_LEFT) && server_monitor_writes(&w->monitor))
-		server_monitor_look_with_ledger(&w->monitor, WATCHER_LEDGER_MS);
+		server_monitor_poll_with_ledger(&w->monitor, WATCHER_LEDGER_MS);
 	write_fence_step(&w->fence);
 }
 
@@ -201,12 +201,12 @@ static void watcher_writes_stopped(struct sql **sql, void *data)
 
 	server_monitor_set_read_only(&w->monitor, sql);
 	cluster_link_send(&w->link);
-	server_monitor_look(&w->monitor, SERVER_MONITOR_LOOK_MS);
+	server_monitor_poll(&w->monitor, SERVER_MONITOR_POLL_MS);
 }
 
 static void watcher_restarted(void *data)
 {
-	server_monitor_look(&((struct watcher *)data)->monitor, SERVER_MONITOR_LOOK_MS);
+	server_monitor_poll(&((struct watcher *)data)->monitor, SERVER_MONITOR_POLL_MS);
 }
 
 /*
@@ -229,7 +229,7 @@ static void watcher_copy_complete(void *data)
 	watcher_request_restart(w);
 }
 
-static void watcher_request_look(struct server_request *request, long long milliseconds, void *data)
+static void watcher_request_poll(struct server_request *request, long long milliseconds, void *data)
 {
 	server_monitor_request(&((struct watcher *)data)->monitor, request, milliseconds);
 }
@@ -239,7 +239,7 @@ static void watcher_request_release(struct server_request *request, void *data)
 	struct watcher *w = data;
 
 	w->monitor.release = true;
-	server_monitor_request(&w->monitor, request, SERVER_MONITOR_LOOK_MS);
+	server_monitor_request(&w->monitor, request, SERVER_MONITOR_POLL_MS);
 }
 
 static void watcher_request_reinit(struct server_request *request, bool start, void *data)
@@ -295,8 +295,8 @@ static void watcher_ticked(void *data)
 	w->ticked = true;
 	watcher_request_restart(w);
 	write_fence_step(&w->fence);
-	if (!server_monitor_is_looking(&w->monitor))
-		server_monitor_look(&w->monitor, SERVER_MONITOR_LOOK_MS);
+	if (!server_monitor_is_polling(&w->monitor))
+		server_monitor_poll(&w->monitor, SERVER_MONITOR_POLL_MS);
 }
 
 /*
@@ -342,7 +342,7 @@ static int watcher_begin(struct watcher *w, const char *base, struct fault *faul
 
 static void watcher_init_parts(struct watcher *w)
 {
-	static const struct server_monitor_ops monitor = {.looked = watcher_looked,
+	static const struct server_monitor_ops monitor = {.looked = watcher_polled,
 							  .died = watcher_server_died,
 							  .annotate = watcher_annotate};
 	static const struct write_fence_ops fence = {.read = watcher_facts,
@@ -350,7 +350,7 @@ static void watcher_init_parts(struct watcher *w)
 						     .begun = watcher_fence_begun,
 						     .stopped = watcher_writes_stopped,
 						     .restarted = watcher_restarted};
-	static const struct requests_ops requests = {.look = watcher_request_look,
+	static const struct requests_ops requests = {.look = watcher_request_poll,
 						     .copy = watcher_request_copy,
 						     .release = watcher_request_release,
 						     .reinit = watcher_request_reinit,

@@ -285,7 +285,7 @@ static void daemon_ready(void *data)
 }
 
 /* Reports readiness once the score is known, since the agent's start queries it next. */
-static void daemon_look_ready(struct daemon *d)
+static void daemon_check_ready(struct daemon *d)
 {
 	if (cluster_is_quorate(&d->cluster) && d->cluster.introduced)
 		daemon_ready(d);
@@ -296,7 +296,7 @@ static void daemon_introduced(void *data)
 	struct daemon *d = data;
 
 	publish_score(&d->publish);
-	daemon_look_ready(d);
+	daemon_check_ready(d);
 }
 
 /*
@@ -310,7 +310,7 @@ static void daemon_quorum(unsigned signs, void *data)
 	if (signs & (QUORUM_LOST | QUORUM_GONE | QUORUM_EXPIRED))
 		role_change_suspend(&d->role_change);
 	if (signs & QUORUM_BACK) {
-		daemon_look_ready(d);
+		daemon_check_ready(d);
 		publish_state(&d->publish);
 		/* Messages are totally ordered, so a new source's state arrives before this node's own. */
 		(void)loop_timer_set(&d->resume, DAEMON_RESUME_MS);

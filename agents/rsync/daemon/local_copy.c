@@ -89,7 +89,7 @@ bool local_copy_check(struct local_copy *copy)
 	const struct guard_anchor none = {.set = false};
 	struct fault fault = FAULT_INIT;
 	struct guard_view view;
-	int r = guard_look(config, &none, &view, &fault);
+	int r = guard_inspect(config, &none, &view, &fault);
 
 	view.empty = guard_is_empty(config->directory, &copy->instance->filter);
 	if (copy->damaged)

@@ -234,7 +234,7 @@ static uint64_t requests_generation(const struct requests *q)
 	struct guard_view view = {.token = false};
 	struct fault fault = FAULT_INIT;
 
-	if (q->copy->damaged && !guard_look(q->instance->config, &none, &view, &fault))
+	if (q->copy->damaged && !guard_inspect(q->instance->config, &none, &view, &fault))
 		return view.generation;
 	return q->copy->ledger.generation ? q->copy->ledger.generation : q->copy->ledger.highest;
 }

@@ -35,7 +35,7 @@
 #define MODULE_RSYNC "/usr/bin/rsync"
 #define MODULE_STUNNEL "/usr/bin/stunnel"
 #define MODULE_PROBE_MS 10
-#define MODULE_LOOK_MS 5000    /* interval of checks for abandoned connections */
+#define MODULE_POLL_MS 5000    /* interval of checks for abandoned connections */
 #define MODULE_STEADY_MS 60000 /* running this long resets the count of failures */
 
 struct module {
@@ -209,7 +209,7 @@ static void module_probe_answered(int fd, short events, void *data)
 		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
 		return;
 	}
-	(void)loop_timer_set(&m->look, MODULE_LOOK_MS);
+	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
 	m->ops->ready(m->data);
 }
 
@@ -229,7 +229,7 @@ static void module_follow_secrets(struct module *m)
 			 fault.reason);
 }
 
-static void module_look(void *data)
+static void module_poll(void *data)
 {
 	struct module *m = data;
 
@@ -237,7 +237,7 @@ static void module_look(void *data)
 		return;
 	module_follow_secrets(m);
 	(void)connections_end_left(&m->connections, child_pid(m->child));
-	(void)loop_timer_set(&m->look, MODULE_LOOK_MS);
+	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
 }
 
 /* Fills in the listening address. Returns its length. */
@@ -387,7 +387,7 @@ int module_start(const struct setting *setting, const struct inet *address,
 			     .probe = -1};
 	report_init(&m->report, NULL, NULL);
 	loop_timer_init(&m->timer, setting->loop, ssh ? module_ready_at_once : module_fire, m);
-	loop_timer_init(&m->look, setting->loop, module_look, m);
+	loop_timer_init(&m->look, setting->loop, module_poll, m);
 	buf_addf(&m->conf, "%s" PROTOCOL_CONF, setting->base);
 	buf_addf(&m->tls_conf, "%s" MODULE_TLS_CONF, setting->base);
 	buf_addf(&m->secrets, "%s" MODULE_SECRETS, setting->base);

@@ -98,11 +98,11 @@ static void source_lose(struct source *s, const struct fault *fault)
 }
 
 /* Checks the directory at the configured path. Returns an enum guard_served, or -errno with the fault set. */
-static int source_look(const struct source *s, struct fault *fault)
+static int source_check_directory(const struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->setting->config;
 	struct guard_view view;
-	int r = guard_look(config, &s->anchor, &view, fault);
+	int r = guard_inspect(config, &s->anchor, &view, fault);
 
 	if (r)
 		return r;
@@ -146,7 +146,7 @@ static void source_mark(void *data)
 	struct fault fault = FAULT_INIT;
 
 	s->unmarked = 0;
-	if (source_look(s, &fault) == GUARD_UNMARKED &&
+	if (source_check_directory(s, &fault) == GUARD_UNMARKED &&
 	    guard_mark(s->setting->config->directory, s->generation, &fault))
 		s->ops->failing(&fault, s->data);
 }
@@ -158,7 +158,7 @@ static void source_mark(void *data)
 static bool source_has_tree(struct source *s)
 {
 	struct fault fault = FAULT_INIT;
-	int r = source_look(s, &fault);
+	int r = source_check_directory(s, &fault);
 
 	if (r == GUARD_UNMARKED) {
 		source_expect_mark(s);
@@ -461,7 +461,7 @@ static int source_open(struct source *s, struct fault *fault)
 	int r = source_open_tree(s, fault); /* before the module, so that no change is missed */
 
 	if (!r)
-		r = guard_look(config, &s->anchor, &view, fault);
+		r = guard_inspect(config, &s->anchor, &view, fault);
 	if (r)
 		return r;
 	s->generation = view.generation;

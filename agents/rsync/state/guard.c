@@ -105,7 +105,7 @@ static bool guard_is_remounted(int fd, dev_t device, const struct guard_anchor *
 	return device != anchor->device || guard_mount(fd) != anchor->mount;
 }
 
-static int guard_look_at(int fd, const struct guard_anchor *anchor, struct guard_view *view)
+static int guard_inspect_open(int fd, const struct guard_anchor *anchor, struct guard_view *view)
 {
 	struct stat st, parent;
 
@@ -118,8 +118,8 @@ static int guard_look_at(int fd, const struct guard_anchor *anchor, struct guard
 }
 
 /* If the directory was removed, its parent shows whether the mount is still the same. */
-static void guard_look_above(const char *directory, const struct guard_anchor *anchor,
-			     struct guard_view *view)
+static void guard_inspect_parent(const char *directory, const struct guard_anchor *anchor,
+				 struct guard_view *view)
 {
 	AUTO_FREE char *above = strdup(directory);
 	char *slash = above ? strrchr(above, '/') : NULL;
@@ -135,8 +135,8 @@ static void guard_look_above(const char *directory, const struct guard_anchor *a
 					  guard_is_remounted(fd, st.st_dev, anchor));
 }
 
-int guard_look(const struct rsync_config *config, const struct guard_anchor *anchor,
-	       struct guard_view *ret_view, struct fault *fault)
+int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
+		  struct guard_view *ret_view, struct fault *fault)
 {
 	AUTO_CLOSE int fd = open(config->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	struct guard_view view = {.there = fd >= 0};
@@ -145,9 +145,9 @@ int guard_look(const struct rsync_config *config, const struct guard_anchor *anc
 	if (fd < 0 && errno != ENOENT && errno != ENOTDIR)
 		r = -errno;
 	if (fd >= 0)
-		r = guard_look_at(fd, anchor, &view);
+		r = guard_inspect_open(fd, anchor, &view);
 	else if (!r)
-		guard_look_above(config->directory, anchor, &view);
+		guard_inspect_parent(config->directory, anchor, &view);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot inspect %s: %s",
 				 config->directory, strerror(-r));

@@ -40,8 +40,8 @@ struct guard_view {
  * Inspects the directory. Returns 0, even if it is missing, or -errno with the fault set if it cannot be
  * read.
  */
-int guard_look(const struct rsync_config *config, const struct guard_anchor *anchor,
-	       struct guard_view *ret_view, struct fault *fault);
+int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
+		  struct guard_view *ret_view, struct fault *fault);
 
 /* Returns whether the directory is missing or contains only excluded entries. */
 bool guard_is_empty(const char *directory, const struct filter *filter);

@@ -310,7 +310,7 @@ static int big_files_may_write(const struct big_files *b, struct fault *fault)
 {
 	const struct guard_anchor none = {.set = false};
 	struct guard_view view;
-	int r = guard_look(b->setting->config, &none, &view, fault);
+	int r = guard_inspect(b->setting->config, &none, &view, fault);
 
 	return r ? r : guard_check_target(b->setting->config, &view, b->known, fault);
 }

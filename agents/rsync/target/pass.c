@@ -33,7 +33,7 @@
 
 /* A batch starts at PASS_SELECT. */
 enum pass_step {
-	PASS_LOOK, /* lists the differences by size and time */
+	PASS_SCAN, /* lists the differences by size and time */
 	PASS_ADOPT,
 	PASS_SAMPLE, /* chooses files to compare by content */
 	PASS_COMPARE,
@@ -205,7 +205,7 @@ static void pass_check_first_copy(struct pass *p, size_t extra)
 	pass_note(p, OUTCOME_LIMIT, reason);
 }
 
-static void pass_looked(const struct pull_result *result, void *data)
+static void pass_scanned(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
 	const size_t extra = p->here;
@@ -222,12 +222,12 @@ static void pass_looked(const struct pull_result *result, void *data)
 	pass_pulled(result, p);
 }
 
-static enum pass_step pass_look(struct pass *p)
+static enum pass_step pass_scan(struct pass *p)
 {
-	static const struct pull_ops ops = {.seen = pass_differs, .done = pass_looked};
+	static const struct pull_ops ops = {.seen = pass_differs, .done = pass_scanned};
 
 	p->compared = entry_now();
-	pass_pull(p, PULL_LOOK, NULL, &ops);
+	pass_pull(p, PULL_SCAN, NULL, &ops);
 	return PASS_ADOPT;
 }
 
@@ -569,7 +569,7 @@ static enum pass_step pass_become_full(struct pass *p)
 	changes_move(&p->transfer.moved, &moved);
 	if (pass_open_install(p, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
-	return PASS_LOOK;
+	return PASS_SCAN;
 }
 
 static enum pass_step pass_guard(struct pass *p)
@@ -608,7 +608,7 @@ static bool pass_continues(const struct pass *p)
 static void pass_run(void *data)
 {
 	static enum pass_step (*const steps[PASS_END])(struct pass *) = {
-		[PASS_LOOK] = pass_look,	 [PASS_ADOPT] = pass_adopt,
+		[PASS_SCAN] = pass_scan,	 [PASS_ADOPT] = pass_adopt,
 		[PASS_SAMPLE] = pass_sample,	 [PASS_COMPARE] = pass_compare,
 		[PASS_MERGE] = pass_merge,	 [PASS_SELECT] = pass_select,
 		[PASS_CLEAR] = pass_clear,	 [PASS_COPY] = pass_copy,
@@ -718,7 +718,7 @@ static int pass_prepare(struct pass *p, struct fault *fault)
 	int r = config->mode == CONFIG_SNAPSHOT ? snapshot_prepare(config->directory, fault) : 0;
 
 	if (!r)
-		r = guard_look(config, &none, &view, fault);
+		r = guard_inspect(config, &none, &view, fault);
 	if (!r)
 		r = guard_check_target(config, &view, p->order.known, fault);
 	buf_adds(&p->into, config->directory);
@@ -738,7 +738,7 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 			   .order = *order,
 			   .done = done,
 			   .data = data,
-			   .step = order->full ? PASS_LOOK : PASS_SELECT,
+			   .step = order->full ? PASS_SCAN : PASS_SELECT,
 			   .into = BUF_INIT,
 			   .differences = CHANGES_INIT(CHANGES_UNLIMITED),
 			   .sample = CHANGES_INIT(CHANGES_UNLIMITED),

@@ -24,7 +24,7 @@ struct pull;
 
 struct pull_result {
 	enum outcome outcome;
-	uint64_t files;	  /* PULL_LOOK: paths in the source's directory */
+	uint64_t files;	  /* PULL_SCAN: paths in the source's directory */
 	uint64_t created; /* those that are missing here */
 	long long milliseconds;
 	char reason[256]; /* the error, or "" */

@@ -16,12 +16,12 @@
 
 bool pull_has_list(const struct pull_order *order)
 {
-	return order->kind != PULL_LOOK;
+	return order->kind != PULL_SCAN;
 }
 
 static bool pull_is_dry(const struct pull_order *order, const struct pull_run *run)
 {
-	return run->manner == PULL_SIZING || order->kind == PULL_LOOK ||
+	return run->manner == PULL_SIZING || order->kind == PULL_SCAN ||
 	       order->kind == PULL_COMPARE || order->kind == PULL_MEASURE;
 }
 
@@ -51,7 +51,7 @@ static void pull_argv_kind(const struct pull_order *order, const struct pull_run
 		/* Without -r, a listed directory comes without its contents. -ii lists unchanged paths too. */
 		[PULL_PATHS] = {"--ignore-missing-args", "--force", "--sparse", "-ii",
 				"--info=stats1"},
-		[PULL_LOOK] = {"--recursive", "--stats", "--delete", "--force"},
+		[PULL_SCAN] = {"--recursive", "--stats", "--delete", "--force"},
 		[PULL_COMPARE] = {"--ignore-missing-args", "--force"},
 		[PULL_MEASURE] = {"--ignore-missing-args", "--force"},
 	};

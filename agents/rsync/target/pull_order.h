@@ -18,7 +18,7 @@ struct setting;
 
 enum pull_kind {
 	PULL_PATHS,   /* transfers the listed paths into the staging directory */
-	PULL_LOOK,    /* dry run of the whole directory, with deletions */
+	PULL_SCAN,    /* dry run of the whole directory, with deletions */
 	PULL_COMPARE, /* dry run of the listed paths by content (checksums) */
 	PULL_MEASURE, /* dry run of the listed paths, reporting the sizes to transfer */
 };

@@ -42,10 +42,10 @@ void sync_request_passed(struct sync_request *sync, const struct pass_result *re
 		return;
 	}
 	sync->stage = SYNC_OWED;
-	sync_request_look(sync, big_files);
+	sync_request_update(sync, big_files);
 }
 
-void sync_request_look(struct sync_request *sync, const struct big_files_facts *big_files)
+void sync_request_update(struct sync_request *sync, const struct big_files_facts *big_files)
 {
 	struct fault fault = FAULT_INIT;
 

@@ -35,4 +35,4 @@ void sync_request_passed(struct sync_request *sync, const struct pass_result *re
 			 const struct big_files_facts *big_files);
 
 /* Called when the state of the large files has changed. */
-void sync_request_look(struct sync_request *sync, const struct big_files_facts *big_files);
+void sync_request_update(struct sync_request *sync, const struct big_files_facts *big_files);

@@ -81,7 +81,7 @@ static bool target_in_step(const struct target *t)
 }
 
 /* Records when the target fell out of sync. */
-static void target_look_at_step(struct target *t)
+static void target_note_sync_state(struct target *t)
 {
 	if (target_in_step(t)) {
 		t->out_since = 0;
@@ -98,7 +98,7 @@ static void target_set_error(struct target *t, const char *text)
 }
 
 /* Makes the paths of the pass pending again. Later messages about them take precedence. */
-static void target_take_back(struct target *t)
+static void target_requeue(struct target *t)
 {
 	changes_add_all(&t->running, &t->pending);
 	changes_release(&t->pending);
@@ -147,7 +147,7 @@ static void target_failed(struct target *t, const struct pass_result *result)
 
 	if (t->running_full)
 		t->full_due = true;
-	target_take_back(t);
+	target_requeue(t);
 	if (result->outcome == OUTCOME_STOPPED) /* the source has changed or gone */
 		return;
 	t->failures++;
@@ -174,7 +174,7 @@ static void target_report(struct target *t, const struct pass_result *result)
 
 	if (t->setting->hooks && hooks_due(t->setting->hooks))
 		t->ops->hooks(t->data);
-	target_look_at_step(t);
+	target_note_sync_state(t);
 	target_describe(t, &facts);
 	full = t->unreported && facts.whole;
 	/* The daemon writes the token now; only from then on may the guard expect it. */
@@ -188,7 +188,7 @@ static void target_report(struct target *t, const struct pass_result *result)
 	if (result)
 		sync_request_passed(&t->sync, result, &outstanding);
 	else
-		sync_request_look(&t->sync, &outstanding);
+		sync_request_update(&t->sync, &outstanding);
 }
 
 /*
@@ -274,9 +274,9 @@ static void target_refused(struct target *t, const struct fault *fault)
 	big_files_pause(t->big_files, false);
 	t->sick = true;
 	t->full_due = true;
-	target_take_back(t);
+	target_requeue(t);
 	target_set_error(t, fault->reason);
-	target_look_at_step(t);
+	target_note_sync_state(t);
 	target_describe(t, &facts);
 	t->ops->passed(&facts, false, t->data);
 	if (t->sync.stage != SYNC_NONE)
@@ -317,7 +317,7 @@ static void target_resume_deferred(struct target *t)
 	t->resuming = true;
 	changes_add_all(&t->running, &t->deferred);
 	changes_clear(&t->deferred);
-	target_take_back(t);
+	target_requeue(t);
 }
 
 static void target_kick(struct target *t)
@@ -366,7 +366,7 @@ static void target_kick(struct target *t)
 		target_refused(t, &fault);
 	else
 		t->sick = false;
-	target_look_at_step(t);
+	target_note_sync_state(t);
 }
 
 /* A large file has arrived or failed. */
@@ -513,7 +513,7 @@ void target_follow(struct target *target, const struct target_source *source,
 		t->full_due = true;
 	if (source->sequence > t->latest)
 		t->latest = source->sequence;
-	target_look_at_step(t);
+	target_note_sync_state(t);
 	target_kick(t);
 }
 
@@ -531,7 +531,7 @@ void target_notify(struct target *target, const struct message *changes)
 	t->sync.overtaken = true;
 	if (!changes->full)
 		message_take_changes(changes, &t->pending);
-	target_look_at_step(t);
+	target_note_sync_state(t);
 	/* The two halves of a rename may be in different pieces. */
 	if (changes->more)
 		(void)loop_timer_set(&t->retry, TARGET_DEFER_MS);
@@ -545,7 +545,7 @@ void target_notify_sequence(struct target *target, uint64_t sequence)
 		return;
 	target->latest = sequence;
 	target->full_due = true;
-	target_look_at_step(target);
+	target_note_sync_state(target);
 	target_kick(target);
 }
 
