@@ -145,6 +145,11 @@ static void lookup_filter(struct local_daemons *daemons, const char *name)
 	daemons->count = kept;
 }
 
+const char *lookup_advice(int error)
+{
+	return error == -EACCES && geteuid() ? "; run this command as root" : "";
+}
+
 int lookup_some(const struct command_line *line, const char *operand,
 		struct local_daemons *ret_daemons)
 {
@@ -159,7 +164,8 @@ int lookup_some(const struct command_line *line, const char *operand,
 		return command_usage_error(line, "invalid resource name '%s'", name);
 	r = lookup_all(line->program->kind, ret_daemons);
 	if (r)
-		return command_fail(line, "cannot read %s: %s", call_run_directory(), strerror(-r));
+		return command_fail(line, "cannot read %s: %s%s", call_run_directory(),
+				    strerror(-r), lookup_advice(r));
 	if (name)
 		lookup_filter(ret_daemons, name);
 	if (ret_daemons->count)

@@ -60,6 +60,9 @@ int lookup_some(const struct command_line *line, const char *operand,
 int lookup_one(const struct command_line *line, const char *operand,
 	       struct local_daemon *ret_daemon);
 
+/* Returns the fix to append to an error (-errno) in finding or querying a daemon, or "". */
+const char *lookup_advice(int error);
+
 void lookup_complete(const struct command_line *line, struct buf *candidates);
 void lookup_release(struct local_daemons *daemons);
 

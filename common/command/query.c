@@ -23,7 +23,8 @@ static int query_ask(const struct command_line *line, const struct local_daemon 
 	struct fault fault = FAULT_INIT;
 	const int r = control_ask(daemon->keeper.socket, request, &deadline, answer, &fault);
 
-	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
+	return r ? command_fail(line, "%s%s", *fault.reason ? fault.reason : strerror(-r),
+				lookup_advice(r)) :
 		   COMMAND_OK;
 }
 
@@ -83,6 +84,24 @@ void query_print_versions(const struct command_line *line)
 		query_print_version(line, &daemons.items[i]);
 }
 
+static int query_fail_stale(const struct command_line *line, const struct local_daemon *daemon)
+{
+	(void)fflush(stdout);
+	return command_fail(
+		line, "cannot determine the state of %s on all nodes: a node is not responding",
+		daemon->name);
+}
+
+static bool query_has_stale_node(const json_t *status)
+{
+	const json_t *nodes = json_object_get(status, "nodes");
+
+	for (size_t i = 0; i < json_array_size(nodes); i++)
+		if (json_is_true(json_object_get(json_array_get(nodes, i), "stale")))
+			return true;
+	return false;
+}
+
 static int query_print_json(const struct command_line *line, const struct local_daemon *daemon,
 			    const struct buf *answer)
 {
@@ -98,7 +117,9 @@ static int query_print_json(const struct command_line *line, const struct local_
 	if (json_object_update(json, status))
 		return command_fail(line, "cannot parse the status of %s: not a JSON object",
 				    daemon->name);
-	return command_print_json(line, json, line->program->kind->json_flags);
+	if (command_print_json(line, json, line->program->kind->json_flags))
+		return COMMAND_FAILED;
+	return query_has_stale_node(status) ? query_fail_stale(line, daemon) : COMMAND_OK;
 }
 
 int query_status(const struct command_line *line, const struct local_daemon *daemon)
@@ -114,7 +135,9 @@ int query_status(const struct command_line *line, const struct local_daemon *dae
 	if (json)
 		return query_print_json(line, daemon, &text);
 	query_describe_version(line, daemon, &text);
-	return command_print(line, &text);
+	if (command_print(line, &text))
+		return COMMAND_FAILED;
+	return strstr(text.data, QUERY_STALE) ? query_fail_stale(line, daemon) : COMMAND_OK;
 }
 
 static int query_status_once(const struct command_line *line)

@@ -10,11 +10,17 @@
 
 #define QUERY_ANSWER_MS 10000 /* for requests that a daemon answers immediately */
 
+/* Marks an unresponsive node in the text of a status. In JSON, its element of "nodes" has "stale": true. */
+#define QUERY_STALE ", not responding (last role: "
+
 /* Prints the answer, which may take up to the given time. */
 int query_print(const struct command_line *line, const struct local_daemon *daemon,
 		const char *request, long long milliseconds);
 
-/* Prints the status followed by the version; with --json, an object that includes "version" and "installed". */
+/*
+ * Prints the status followed by the version; with --json, an object that includes "version" and "installed".
+ * Fails after printing it if a node is unresponsive, because the status is then incomplete.
+ */
 int query_status(const struct command_line *line, const struct local_daemon *daemon);
 
 /* The command "status [--json] [--watch] [RESOURCE]", for all resources unless one is named. */

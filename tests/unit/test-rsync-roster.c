@@ -138,12 +138,30 @@ static void test_bounded(void **state)
 	assert_int_equal(roster_highest(&roster), ROSTER_MAX);
 }
 
+static void test_stale(void **state)
+{
+	struct roster roster = {.count = 0};
+	uint64_t queried;
+
+	send_state(&roster, 1, MESSAGE_SOURCE, 1, 5, MESSAGE_RESPONDS);
+	send_state(&roster, 2, MESSAGE_TARGET, 1, 5, 0); /* an earlier release */
+	send_state(&roster, 3, MESSAGE_TARGET, 1, 5, MESSAGE_RESPONDS);
+	queried = roster.updates;
+	send_state(&roster, 1, MESSAGE_SOURCE, 1, 5, MESSAGE_RESPONDS);
+	assert_false(roster_is_stale(roster_find(&roster, 1), queried));
+	assert_false(roster_is_stale(roster_find(&roster, 2), queried));
+	assert_true(roster_is_stale(roster_find(&roster, 3), queried));
+	send_state(&roster, 3, MESSAGE_TARGET, 1, 5, MESSAGE_RESPONDS);
+	assert_false(roster_is_stale(roster_find(&roster, 3), queried));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_source),	cmocka_unit_test(test_score),
 		cmocka_unit_test(test_first),	cmocka_unit_test(test_accepted),
 		cmocka_unit_test(test_bounded), cmocka_unit_test(test_score_under_load),
+		cmocka_unit_test(test_stale),
 	};
 
 	return cmocka_run_group_tests_name("rsync-roster", tests, NULL, NULL);

@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "base/num.h"
+#include "command/query.h"
 #include "text/json.h"
 
 /*
@@ -134,7 +135,7 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		 status_semis[r->semi], count);
 	status_position(r, text);
 	if (status_is_stale(s, entry))
-		buf_addf(text, ", not responding (last role: %s)", state_traits(r->state)->name);
+		buf_addf(text, QUERY_STALE "%s)", state_traits(r->state)->name);
 	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
 	if (r->waiting)

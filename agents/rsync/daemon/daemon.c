@@ -235,6 +235,9 @@ static void daemon_state(const struct roster_entry *before, const struct message
 	publish_score_soon(&d->publish);
 	role_change_step(&d->role_change);
 	role_change_follow(&d->role_change);
+	if (now->state.flags & MESSAGE_QUERY)
+		publish_state(&d->publish);
+	requests_check(&d->requests);
 }
 
 static void daemon_changes(const struct message *changes, void *data)
@@ -258,6 +261,7 @@ static void daemon_members(bool source_left, uint64_t generation, void *data)
 	if (source_left || !roster_source(&d->cluster.roster))
 		publish_score(&d->publish);
 	role_change_follow(&d->role_change);
+	requests_check(&d->requests);
 }
 
 static void daemon_connection(enum peers_state state, void *data)
@@ -373,6 +377,7 @@ static void daemon_renewal(void *data)
 		return;
 	}
 	handover_begin(&d->handover);
+	requests_close(&d->requests);
 	server_leave(&d->server, &d->handover);
 	role_change_pause(&d->role_change);
 	publish_close(&d->publish); /* keeps the score in Pacemaker unchanged */
@@ -420,6 +425,7 @@ static void daemon_connect_parts(struct daemon *d)
 					.renewed = handover_take("number"),
 					.data = d};
 	publish_open(&d->publish, instance, &d->cluster, &publish_ops, d);
+	requests_open(&d->requests);
 	local_copy_begin(&d->copy);
 	follower_open(&d->follower);
 	role_change_open(&d->role_change);
@@ -481,6 +487,7 @@ static void daemon_end(struct daemon *d)
 	loop_timer_clear(&d->resume);
 	loop_timer_clear(&d->unready);
 	loop_timer_clear(&d->renewal);
+	requests_close(&d->requests);
 	server_close(&d->server);
 	setup_end(&d->instance);
 }

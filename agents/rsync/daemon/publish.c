@@ -123,6 +123,7 @@ static void publish_print_state(struct publish *p, struct buf *bytes)
 	}
 	state.flags = view.flags | (status->pending || status->lag ? MESSAGE_DIRTY : 0) |
 		      (status->held ? MESSAGE_HELD : 0) | (status->sick ? MESSAGE_SICK : 0);
+	state.flags |= MESSAGE_RESPONDS | (p->querying ? MESSAGE_QUERY : 0);
 	state.pending = (uint32_t)status->pending;
 	state.lag = (uint32_t)status->lag;
 	(void)snprintf(state.error, sizeof(state.error), "%.120s", status->text);
@@ -142,7 +143,15 @@ void publish_state(struct publish *p)
 		cluster_note_own(p->cluster, &message);
 	if (cluster_send(p->cluster, bytes.data, bytes.length) == -ENOBUFS)
 		(void)loop_timer_set(&p->state_soon, PUBLISH_SCORE_MS);
+	else
+		p->querying = false;
 	publish_score_soon(p);
+}
+
+void publish_query(struct publish *p)
+{
+	p->querying = true;
+	publish_state(p);
 }
 
 void publish_state_soon(struct publish *p)

@@ -35,6 +35,7 @@ struct publish {
 	struct loop_timer state_soon, score_soon, tick;
 	struct attribute score, lag, pending, generation;
 	unsigned int lagging_ticks; /* consecutive ones with a lasting replication lag */
+	bool querying;		    /* the next state message carries MESSAGE_QUERY */
 };
 
 void publish_open(struct publish *publish, struct instance *instance, struct cluster *cluster,
@@ -46,6 +47,9 @@ void publish_state(struct publish *publish);	  /* to the other nodes, now */
 void publish_state_soon(struct publish *publish); /* together with other changes */
 void publish_score(struct publish *publish);	  /* to Pacemaker, now */
 void publish_score_soon(struct publish *publish); /* once the roster has stopped changing */
+
+/* Publishes the state now, and requests that of every other node. */
+void publish_query(struct publish *publish);
 
 /* Sends all attributes again, after Pacemaker has restarted and lost them. */
 void publish_attributes_again(struct publish *publish);

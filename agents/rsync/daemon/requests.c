@@ -12,7 +12,7 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "base/num.h"
-#include "daemon/server.h"
+#include "command/query.h"
 #include "rsync/config.h"
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/follower.h"
@@ -26,6 +26,8 @@
 #include "rsync/state/receipts.h"
 #include "rsync/target/target.h"
 #include "text/json.h"
+
+#define REQUESTS_STATES_MS 2000 /* timeout for the other nodes' states */
 
 static void requests_answer(struct server_request *request, int result, const char *text,
 			    const struct fault *fault)
@@ -84,7 +86,7 @@ static void requests_print_content(struct buf *text, const struct roster_entry *
 			 (unsigned long long)GUARD_WEIGHT_FILES(e->sequence));
 }
 
-static void requests_status_text(struct requests *q, struct buf *text)
+static void requests_status_text(struct requests *q, uint64_t updates, struct buf *text)
 {
 	struct source_facts source = {.serving = false};
 	const struct status status = requests_describe(q);
@@ -106,33 +108,39 @@ static void requests_status_text(struct requests *q, struct buf *text)
 		 "LAG", "PENDING");
 	for (size_t i = 0; i < q->cluster->roster.count; i++) {
 		const struct roster_entry *e = &q->cluster->roster.entries[i];
+		const bool stale = roster_is_stale(e, updates);
 
 		buf_addf(text, "%c %-16s %-7s %10llu %10llu %7us %8u",
 			 e->node == q->instance->nodes.own ? '*' : ' ',
-			 setup_node_name(q->instance, e->node), requests_role(e->state.role),
+			 setup_node_name(q->instance, e->node),
+			 stale ? "unknown" : requests_role(e->state.role),
 			 (unsigned long long)e->generation,
 			 (unsigned long long)requests_sequence(e), e->state.lag, e->state.pending);
+		if (stale)
+			buf_addf(text, QUERY_STALE "%s)", requests_role(e->state.role));
 		requests_print_content(text, e);
 		requests_print_flags(text, e->state.flags);
 		buf_addf(text, "%s%s\n", e->state.error[0] ? ": " : "", e->state.error);
 	}
 }
 
-static json_t *requests_node_json(const struct requests *q, const struct roster_entry *e)
+static json_t *requests_node_json(const struct requests *q, const struct roster_entry *e,
+				  uint64_t updates)
 {
 	const uint32_t flags = e->state.flags;
 
-	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o}", "id",
+	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b}", "id",
 			 (json_int_t)e->node, "generation", (json_int_t)e->generation, "sequence",
 			 (json_int_t)requests_sequence(e), "lag", (json_int_t)e->state.lag,
 			 "pending", (json_int_t)e->state.pending, "whole",
 			 !!(flags & MESSAGE_WHOLE), "dirty", !!(flags & MESSAGE_DIRTY), "held",
 			 !!(flags & MESSAGE_HELD), "sick", !!(flags & MESSAGE_SICK), "node",
 			 json_line(setup_node_name(q->instance, e->node)), "role",
-			 requests_role(e->state.role), "error", json_line(e->state.error));
+			 requests_role(e->state.role), "error", json_line(e->state.error), "stale",
+			 roster_is_stale(e, updates));
 }
 
-static void requests_status_json(struct requests *q, struct buf *text)
+static void requests_status_json(struct requests *q, uint64_t updates, struct buf *text)
 {
 	const struct status s = requests_describe(q);
 	struct source_facts source = {.serving = false};
@@ -144,8 +152,8 @@ static void requests_status_json(struct requests *q, struct buf *text)
 	if (q->follower->target)
 		target_describe(q->follower->target, &target);
 	for (size_t i = 0; i < q->cluster->roster.count; i++)
-		if (json_array_append_new(nodes,
-					  requests_node_json(q, &q->cluster->roster.entries[i])))
+		if (json_array_append_new(
+			    nodes, requests_node_json(q, &q->cluster->roster.entries[i], updates)))
 			json_release(&nodes);
 	json_print_new(
 		json_pack(
@@ -164,19 +172,71 @@ static void requests_status_json(struct requests *q, struct buf *text)
 		JSON_COMPACT, text);
 }
 
-static void requests_status(struct server_request *request, const char *line, struct requests *q)
+static void requests_answer_status(struct requests *q, const struct requests_waiting *waiting)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	publish_state(q->publish); /* also refreshes this node's own row */
-	if (strstr(line, "--json"))
-		requests_status_json(q, &text);
+	if (waiting->json)
+		requests_status_json(q, waiting->updates, &text);
 	else
-		requests_status_text(q, &text);
+		requests_status_text(q, waiting->updates, &text);
 	if (buf_error(&text))
-		server_answer(request, -ENOMEM, strerror(ENOMEM));
+		server_answer(waiting->request, -ENOMEM, strerror(ENOMEM));
 	else
-		server_answer(request, 0, text.data);
+		server_answer(waiting->request, 0, text.data);
+}
+
+static bool requests_must_wait(const struct requests *q, const struct requests_waiting *waiting)
+{
+	for (size_t i = 0; i < q->cluster->roster.count; i++)
+		if (roster_is_stale(&q->cluster->roster.entries[i], waiting->updates))
+			return !deadline_passed(&waiting->deadline);
+	return false;
+}
+
+void requests_check(struct requests *q)
+{
+	loop_timer_clear(&q->late);
+	while (q->waiting_count && !requests_must_wait(q, q->waiting)) {
+		const struct requests_waiting oldest = *q->waiting;
+
+		memmove(q->waiting, q->waiting + 1, --q->waiting_count * sizeof(*q->waiting));
+		requests_answer_status(q, &oldest);
+	}
+	if (q->waiting_count)
+		(void)loop_timer_set(&q->late, deadline_left(&q->waiting->deadline));
+}
+
+static void requests_late(void *data)
+{
+	requests_check(data);
+}
+
+void requests_open(struct requests *q)
+{
+	loop_timer_init(&q->late, q->instance->loop, requests_late, q);
+}
+
+void requests_close(struct requests *q)
+{
+	loop_timer_clear(&q->late);
+	q->waiting_count = 0;
+}
+
+static void requests_status(struct server_request *request, const char *line, struct requests *q)
+{
+	if (q->waiting_count == ARRAY_SIZE(q->waiting)) {
+		server_answer(request, -EBUSY, "too many concurrent requests");
+		return;
+	}
+	q->waiting[q->waiting_count++] = (struct requests_waiting){
+		.request = request,
+		.json = strstr(line, "--json"),
+		.updates = q->cluster->roster.updates,
+		.deadline = deadline_in(REQUESTS_STATES_MS),
+	};
+	publish_query(q->publish); /* also refreshes this node's own row */
+	requests_check(q);
 }
 
 static void requests_synced(int result, const struct fault *fault, void *data)

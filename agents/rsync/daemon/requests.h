@@ -4,14 +4,29 @@
  */
 #pragma once
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/deadline.h"
+#include "daemon/loop.h"
+#include "daemon/server.h"
+
 struct cluster;
 struct follower;
 struct instance;
 struct local_copy;
 struct publish;
 struct role_change;
-struct server_request;
 struct status;
+
+/* A status request that waits for the other nodes to respond. */
+struct requests_waiting {
+	struct server_request *request;
+	bool json;
+	uint64_t updates; /* see roster_is_stale() */
+	struct deadline deadline;
+};
 
 struct requests {
 	struct instance *instance;
@@ -29,8 +44,19 @@ struct requests {
 	/* number of the renew request that started this program, or -1 */
 	long long renewed;
 	void *data;
-	struct server_request *sync; /* the pending sync request */
+	struct server_request *sync;			 /* the pending sync request */
+	struct requests_waiting waiting[SERVER_CLIENTS]; /* oldest first */
+	size_t waiting_count;
+	struct loop_timer late;
 };
+
+void requests_open(struct requests *requests);
+
+/* Forgets the waiting requests. Call it before closing the server, which frees them. */
+void requests_close(struct requests *requests);
+
+/* Answers the status requests that need not wait any longer. Call it when the roster has changed. */
+void requests_check(struct requests *requests);
 
 /* Answers a request, immediately or later. data is the struct requests. */
 void requests_handle(struct server_request *request, const char *line, void *data);

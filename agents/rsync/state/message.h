@@ -6,7 +6,7 @@
  *	changes	part of the source's changes, at most MESSAGE_MAX bytes. Each has the next sequence
  *		number, so that a receiver detects a gap. A full one has no paths: anything may have
  *		changed.
- *	state	a node's state, sent when it changes and every few seconds.
+ *	state	a node's state, sent when it changes and in response to MESSAGE_QUERY.
  */
 #pragma once
 
@@ -41,6 +41,8 @@ enum message_role {
 #define MESSAGE_ADDRESSED 128U /* the source's certificate was issued for its address */
 #define MESSAGE_STALLED 256U   /* transfers to this target are failing */
 #define MESSAGE_COVERED 512U   /* a mount on this target covers paths of the source */
+#define MESSAGE_QUERY 1024U    /* requests a state message from every other node */
+#define MESSAGE_RESPONDS 2048U /* the sender responds to MESSAGE_QUERY; earlier releases do not */
 
 struct message_state {
 	enum message_role role;

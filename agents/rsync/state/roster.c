@@ -28,7 +28,13 @@ void roster_update(struct roster *roster, uint32_t node, uint32_t pid,
 					       .pid = pid,
 					       .generation = message->generation,
 					       .sequence = message->sequence,
-					       .state = message->state};
+					       .state = message->state,
+					       .update = ++roster->updates};
+}
+
+bool roster_is_stale(const struct roster_entry *entry, uint64_t updates)
+{
+	return entry->state.flags & MESSAGE_RESPONDS && entry->update <= updates;
 }
 
 void roster_remove(struct roster *roster, uint32_t node, uint32_t pid)

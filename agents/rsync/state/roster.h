@@ -18,11 +18,13 @@ struct roster_entry {
 	uint32_t node, pid; /* identify the daemon */
 	uint64_t generation, sequence;
 	struct message_state state;
+	uint64_t update; /* the roster's number of updates when this state was stored */
 };
 
 struct roster {
 	struct roster_entry entries[ROSTER_MAX];
 	size_t count;
+	uint64_t updates;
 };
 
 /* Stores a node's latest state. Nodes beyond ROSTER_MAX are ignored. */
@@ -33,6 +35,12 @@ void roster_update(struct roster *roster, uint32_t node, uint32_t pid,
 void roster_remove(struct roster *roster, uint32_t node, uint32_t pid);
 
 const struct roster_entry *roster_find(const struct roster *roster, uint32_t node);
+
+/*
+ * Returns whether the node owes a response to a MESSAGE_QUERY that was sent when the roster had received
+ * that many updates. A hung daemon stays in the roster, so its last state proves nothing.
+ */
+bool roster_is_stale(const struct roster_entry *entry, uint64_t updates);
 
 /*
  * Returns the source with the highest generation. Returns NULL if there is none, or if two share that
