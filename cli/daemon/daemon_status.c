@@ -133,6 +133,8 @@ static const char *daemon_status_rsync_problem(const json_t *status, const json_
 {
 	const json_t *source = daemon_status_role(status, "source");
 
+	if (daemon_status_flag(node, "stale"))
+		return "its daemon is not responding";
 	if (daemon_status_flag(node, "held"))
 		return "deletions are held on it";
 	if (!daemon_status_is_replicating(DAEMON_RSYNC, status, node))

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "base/num.h"
+#include "cli/daemon/daemon_health.h"
 #include "cli/daemon/daemon_status.h"
 #include "cli/status/summary.h"
 #include "text/json.h"
@@ -103,7 +104,7 @@ static json_t *entry_address(struct entry *entry)
 }
 
 /* Counts a service's real servers and lists those that are down. */
-static json_t *entry_service(struct entry *entry, const json_t *service)
+static json_t *entry_service(const json_t *service)
 {
 	const json_t *servers = json_object_get(service, "servers");
 	const char *name = json_string_value(json_object_get(service, "service"));
@@ -125,8 +126,6 @@ static json_t *entry_service(struct entry *entry, const json_t *service)
 				json_pack("{s:O, s:O}", "server", json_object_get(server, "server"),
 					  "reason", json_object_get(server, "reason")));
 	}
-	if (name && (!alive || json_is_false(json_object_get(service, "quorum"))))
-		entry_condition(entry, false, "too few real servers for %s", name);
 	return json_pack("{s:s?, s:i, s:i, s:o}", "service", name, "alive", (int)alive, "count",
 			 (int)count, "dead", dead);
 }
@@ -136,13 +135,32 @@ static json_t *entry_balancer(struct entry *entry)
 	const json_t *services = json_object_get(entry->daemon, "services");
 	json_t *list = json_array();
 
-	if (json_is_true(json_object_get(entry->daemon, "cut_off")))
-		entry_condition(entry, false, "this node cannot reach any real server");
 	for (size_t i = 0; i < json_array_size(services); i++)
-		(void)json_array_append_new(list,
-					    entry_service(entry, json_array_get(services, i)));
+		(void)json_array_append_new(list, entry_service(json_array_get(services, i)));
 	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", entry_node(entry),
 			 "standbys", entry_nodes(entry, "Unpromoted"), "services", list);
+}
+
+/*
+ * A hung daemon leaves its node attributes unchanged, so they never prove that a copy is in sync. They are
+ * the only source of the lag on a node that runs no daemon.
+ */
+static json_t *entry_copy(const struct entry *entry, const char *node)
+{
+	const json_t *report =
+		daemon_health_node(entry->daemon, state_node(entry->input->state, node));
+	const json_t *current = daemon_status_flag(report, "stale") ? NULL : report;
+
+	if (!entry->daemon)
+		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
+				 entry_attribute(entry, node, "-lag"), "pending",
+				 entry_attribute(entry, node, "-pending"), "in_sync");
+	return json_pack("{s:s, s:O?, s:O?, s:o}", "node", node, "lag",
+			 json_object_get(current, "lag"), "pending",
+			 json_object_get(current, "pending"), "in_sync",
+			 current ? json_boolean(!daemon_status_replica_problem(
+					   DAEMON_RSYNC, entry->daemon, current)) :
+				   json_null());
 }
 
 static json_t *entry_directory(struct entry *entry)
@@ -150,37 +168,26 @@ static json_t *entry_directory(struct entry *entry)
 	AUTO_JSON json_t *nodes = entry_nodes(entry, "Unpromoted");
 	json_t *copies = json_array();
 
-	for (size_t i = 0; i < json_array_size(nodes); i++) {
-		const char *node = json_string_value(json_array_get(nodes, i));
-
+	for (size_t i = 0; i < json_array_size(nodes); i++)
 		(void)json_array_append_new(
-			copies, json_pack("{s:s, s:o, s:o}", "node", node, "lag",
-					  entry_attribute(entry, node, "-lag"), "pending",
-					  entry_attribute(entry, node, "-pending")));
-	}
+			copies, entry_copy(entry, json_string_value(json_array_get(nodes, i))));
 	return json_pack("{s:s, s:s, s:o, s:o}", "resource", entry->id, "directory",
 			 entry_parameter(entry, "directory"), "node", entry_node(entry), "copies",
 			 copies);
 }
 
 /* Every watcher receives the reports of all nodes, so the local one knows each replica's lag. */
-static json_t *entry_replica(struct entry *entry, const char *name)
+static json_t *entry_replica(const struct entry *entry, const char *name)
 {
 	const json_t *report = daemon_status_node(entry->daemon, name);
 
-	if (json_object_get(entry->daemon, "nodes") && !report)
-		entry_condition(entry, false, "no status report from %s", name);
-	if (json_integer_value(json_object_get(report, "errant")) > 0)
-		entry_condition(entry, false, "errant transactions on %s", name);
 	return json_pack("{s:s, s:O?, s:O?}", "node", name, "lag", json_object_get(report, "lag"),
 			 "in_sync", json_object_get(report, "in_sync"));
 }
 
 static json_t *entry_database(struct entry *entry)
 {
-	const json_t *error = json_object_get(entry->daemon, "error");
-	const json_t *copy = json_object_get(entry->daemon, "copy");
-	const json_t *reports = json_object_get(entry->daemon, "nodes");
+	const char *copy = daemon_status_text(entry->daemon, "copy");
 	AUTO_JSON json_t *nodes = entry_nodes(entry, "Unpromoted");
 	json_t *replicas = json_array();
 
@@ -188,19 +195,8 @@ static json_t *entry_database(struct entry *entry)
 		(void)json_array_append_new(
 			replicas,
 			entry_replica(entry, json_string_value(json_array_get(nodes, i))));
-	for (size_t i = 0; i < json_array_size(reports); i++) {
-		const json_t *report = json_array_get(reports, i);
-
-		if (daemon_status_flag(report, "stale"))
-			entry_condition(entry, false, "not responding on %s",
-					daemon_status_text(report, "node"));
-	}
-	if (json_string_length(error))
-		entry_condition(entry, false, "local server: %s", json_string_value(error));
-	if (json_string_length(copy))
-		entry_condition(entry, true, "copy: %s", json_string_value(copy));
-	if (json_is_true(json_object_get(entry->daemon, "fenced")))
-		entry_condition(entry, false, "writes are blocked on this node");
+	if (*copy)
+		entry_condition(entry, true, "copy: %s", copy);
 	return json_pack("{s:s, s:o, s:o}", "resource", entry->id, "node", entry_node(entry),
 			 "replicas", replicas);
 }
@@ -263,6 +259,16 @@ static void entry_check_instance(struct entry *entry, const struct state_instanc
 				instance->pending ? instance->pending : instance->role, node);
 }
 
+static void entry_check_daemon(struct entry *entry)
+{
+	AUTO_JSON json_t *problems =
+		daemon_health_problems(entry->resource, entry->id, entry->daemon);
+
+	entry->well &= problems != NULL;
+	for (size_t i = 0; i < json_array_size(problems); i++)
+		entry_condition(entry, false, "%s", json_string_value(json_array_get(problems, i)));
+}
+
 /* Adds the conditions of all instances. Returns whether the entry is disabled. */
 static bool entry_check(struct entry *entry)
 {
@@ -288,9 +294,7 @@ static bool entry_check(struct entry *entry)
 		entry_condition(entry, true, "%zu of %zu instances stopped", stopped, count);
 	if (!disabled && running && entry_is_promotable(entry) && !entry->resource->promoted)
 		entry_condition(entry, false, "not promoted");
-	if (json_is_string(entry->daemon))
-		entry_condition(entry, false, "cannot determine its state on this node: %s",
-				json_string_value(entry->daemon));
+	entry_check_daemon(entry);
 	entry->well &= running || disabled;
 	return disabled;
 }

@@ -156,7 +156,9 @@ static void screen_copies(const json_t *copies, struct buf *text)
 		else if (seconds || pending || json_is_false(json_object_get(copy, "in_sync")))
 			buf_addf(text, " %lld s behind", seconds);
 		else
-			buf_adds(text, " in sync");
+			buf_adds(text, json_is_true(json_object_get(copy, "in_sync")) ?
+					       " in sync" :
+					       " no lag reported");
 		if (pending)
 			buf_addf(text, " with %lld paths pending", pending);
 	}

@@ -11,15 +11,13 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "cli/cluster/live.h"
-#include "cli/cluster/program.h"
-#include "cli/daemon/daemon_status.h"
+#include "cli/daemon/daemon_health.h"
 #include "cli/outcome.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "text/json.h"
 
 #define STATUS_TIME_MS 30000
-#define STATUS_DAEMON_MS 5000 /* a hung daemon must not hide the rest of the status */
 #define STATUS_EVERY_MS 2000
 
 static int status_refuse(const char *reason)
@@ -28,57 +26,12 @@ static int status_refuse(const char *reason)
 	return OUTCOME_UNREADABLE;
 }
 
-/* Returns the status of a resource's local daemon, or a string with the reason why it is unavailable. */
-static json_t *status_query_daemon(const struct state_instance *instance, enum daemon_agent agent)
-{
-	static const char *const programs[DAEMON_NONE] = {[DAEMON_MYSQL] = "quorate-mysql",
-							  [DAEMON_RSYNC] = "quorate-rsync",
-							  [DAEMON_IPVS] = "quorate-ipvs"};
-	const struct deadline deadline = deadline_in(STATUS_DAEMON_MS);
-	char path[COMMAND_PATH_MAX] = "";
-	const char *const ipvs[] = {path, "-r", instance->id, "status", "--json", NULL};
-	const char *const others[] = {path, "status", "--json", instance->id, NULL};
-	const char *name = programs[agent];
-	AUTO_BUF struct buf text = BUF_INIT;
-	struct fault fault = FAULT_INIT;
-	json_t *json = NULL;
-
-	if (command_sibling(name, path) || access(path, X_OK))
-		(void)snprintf(path, sizeof(path), "%s", name);
-	if (program_read(agent == DAEMON_IPVS ? ipvs : others, &deadline, &fault, &text) ||
-	    json_read(text.data, text.length, &fault, &json))
-		return json_line(fault.reason);
-	return json;
-}
-
-/* Pacemaker does not know about real servers or replication lag; the daemons on this node do. */
-static json_t *status_query_daemons(const struct cluster_state *state,
-				    const struct deadline *deadline)
-{
-	json_t *daemons = json_object();
-	char local[256] = "";
-
-	for (size_t i = 0; i < state->instance_count; i++) {
-		const struct state_instance *instance = &state->instances[i];
-		const enum daemon_agent agent = daemon_agent_of(instance->agent);
-
-		if (!instance->running || agent == DAEMON_NONE)
-			continue;
-		if (!*local)
-			live_node(deadline, local);
-		if (!strcmp(instance->node, local))
-			(void)json_object_set_new(daemons, instance->id,
-						  status_query_daemon(instance, agent));
-	}
-	return daemons;
-}
-
 static int status_read(json_t **ret_summary, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(STATUS_TIME_MS);
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_JSON json_t *daemons = NULL;
+	AUTO_DAEMON_REPORTS struct daemon_reports daemons = DAEMON_REPORTS_INIT;
 	long long now;
 	int r = state_read(NULL, &deadline, fault, &state);
 
@@ -88,8 +41,9 @@ static int status_read(json_t **ret_summary, struct fault *fault)
 		fault_prefix(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
-	daemons = status_query_daemons(&state, &deadline);
-	*ret_summary = summary_make(&(const struct status_input){&state, &cib, daemons});
+	for (size_t i = 0; i < state.count; i++)
+		daemon_reports_add(&daemons, &state.resources[i], &deadline);
+	*ret_summary = summary_make(&(const struct status_input){&state, &cib, daemons.by_id});
 	return *ret_summary ? 0 : -ENOMEM;
 }
 

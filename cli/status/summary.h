@@ -9,7 +9,7 @@
  *	fencing    enabled, devices: resource, agent, node
  *	addresses  resource, ip, node
  *	balancers  resource, node, standbys, services: service, alive, count, dead: server, reason
- *	trees      resource, directory, node (the source), copies: node, lag, pending
+ *	trees      resource, directory, node (the source), copies: node, lag, pending, in_sync
  *	databases  resource, node (the primary), replicas: node, lag, in_sync
  *	others     resource, agent
  *	failures   resource, node, task, reason, degraded, well
@@ -27,8 +27,7 @@
 struct status_input {
 	const struct cluster_state *state;
 	const struct cib *cib;
-	/* By resource: its local daemon's status, or a string with the reason why it is unavailable. */
-	const json_t *daemons;
+	const json_t *daemons; /* by_id of struct daemon_reports */
 };
 
 /* Returns a new reference, or NULL if memory runs out. */

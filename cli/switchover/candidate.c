@@ -36,7 +36,7 @@ static int candidate_check_node(const struct move *move, struct fault *fault)
 }
 
 /*
- * An rsync target reports its own lag, so a hung one appears to be in sync. The evidence is that it
+ * An rsync target reports its own lag, which omits changes that it has not received yet. The evidence is that it
  * reaches the sequence number that the source had when the check started.
  */
 static int candidate_await_target(const struct move *move, const char *id, const char *node,

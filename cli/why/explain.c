@@ -8,7 +8,10 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "cli/daemon/daemon_health.h"
+#include "cli/daemon/daemon_status.h"
 #include "cli/why/diagnosis.h"
+#include "text/json.h"
 
 static void evidence_release(struct evidence *evidence)
 {
@@ -145,6 +148,49 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	cause_suggest_status(diagnosis, "quorate status");
 }
 
+static void explain_daemon(const struct diagnosis *diagnosis, const char *id, const json_t *status)
+{
+	AUTO_JSON json_t *problems = daemon_health_problems(diagnosis->resource, id, status);
+	struct findings *findings = diagnosis->findings;
+
+	if (!problems)
+		findings->error = -ENOMEM;
+	if (!json_array_size(problems))
+		return;
+	findings->rule = json_is_string(status) ? "cannot-determine" : "unhealthy";
+	findings_add(findings, "%s", id);
+	for (size_t i = 0; i < json_array_size(problems); i++)
+		findings_more(findings, "%s %s", i ? ";" : ":",
+			      json_string_value(json_array_get(problems, i)));
+	cause_suggest_status(diagnosis, "quorate status");
+}
+
+/* Pacemaker regards a hung instance as running until its monitor fails. */
+static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_reports *daemons,
+			    struct buf *notes)
+{
+	const struct state_resource *resource = diagnosis->resource;
+	const json_t *last = NULL;
+
+	if (!resource->running || daemon_agent_of(resource->instances->agent) == DAEMON_NONE)
+		return;
+	daemon_reports_add(daemons, resource, diagnosis->evidence->deadline);
+	STATE_EACH(instance, resource) {
+		const json_t *status = json_object_get(daemons->by_id, instance->id);
+
+		/* The instances of an anonymous clone share one id. */
+		if (!status || status == last)
+			continue;
+		explain_daemon(diagnosis, instance->id, status);
+		last = status;
+	}
+	if (!last)
+		buf_addf(
+			notes,
+			"Only Pacemaker's last results for %s were checked; run this command on a node where it is running to query its daemon.\n",
+			diagnosis->id);
+}
+
 /* crm_mon lists no instance of a resource that the scheduler ignores as invalid. */
 static size_t explain_unlisted(const struct evidence *evidence, const char *name,
 			       struct findings *findings)
@@ -167,8 +213,8 @@ static size_t explain_unlisted(const struct evidence *evidence, const char *name
 	return count;
 }
 
-int explain(const struct cib *cib, const char *name, const struct deadline *deadline,
-	    struct fault *fault, struct explanation *explanation)
+int explain(const struct cib *cib, const char *name, struct daemon_reports *daemons,
+	    const struct deadline *deadline, struct fault *fault, struct explanation *explanation)
 {
 	AUTO_SCHEDULE struct schedule unlimited = SCHEDULE_INIT;
 	CLEANUP(evidence_release)
@@ -196,6 +242,8 @@ int explain(const struct cib *cib, const char *name, const struct deadline *dead
 			continue;
 		count++;
 		explain_resource(&diagnosis, explanation);
+		if (daemons)
+			explain_daemons(&diagnosis, daemons, &explanation->active);
 	}
 	count += explain_unlisted(&evidence, name, findings);
 	findings->resource = explanation->stopping.resource = NULL;

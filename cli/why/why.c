@@ -7,6 +7,7 @@
 #include "cli/check/report.h"
 #include "cli/cluster/live.h"
 #include "cli/completion.h"
+#include "cli/daemon/daemon_health.h"
 #include "cli/outcome.h"
 #include "cli/why/explain.h"
 #include "text/json.h"
@@ -45,12 +46,15 @@ static int why_run(const struct command_line *line)
 	const struct deadline deadline = deadline_in(WHY_TIME_MS);
 	AUTO_EXPLANATION struct explanation explanation = EXPLANATION_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
+	AUTO_DAEMON_REPORTS struct daemon_reports daemons = DAEMON_REPORTS_INIT;
+	const char *file = command_value(line, "cib");
 	struct fault fault = FAULT_INIT;
 	long long now;
 
 	explanation.findings.crm = findings_prefer_crm();
-	if (live_cib(command_value(line, "cib"), &deadline, &fault, &cib, &now) ||
-	    explain(&cib, line->operands[0], &deadline, &fault, &explanation)) {
+	if (live_cib(file, &deadline, &fault, &cib, &now) ||
+	    explain(&cib, line->operands[0], file ? NULL : &daemons, &deadline, &fault,
+		    &explanation)) {
 		(void)command_fail(line, "%s", fault.reason);
 		return OUTCOME_UNREADABLE;
 	}

@@ -15,8 +15,10 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "cli/daemon/daemon_health.h"
 #include "cli/why/explain.h"
 #include "planted.h"
+#include "text/json.h"
 
 #define TIME_MS 600000
 
@@ -29,7 +31,7 @@ static int run(const struct planted *planted, const char *name, struct fault *fa
 
 	planted_read("sound.xml", planted, &text);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	return explain(&cib, name, &deadline, fault, explanation);
+	return explain(&cib, name, NULL, &deadline, fault, explanation);
 }
 
 static void test_sound(void **state)
@@ -78,12 +80,44 @@ static void test_causes(void **state)
 	assert_true(planted_each("causes", expect) >= 35);
 }
 
+/* The subject is the resource, and the changes apply to the daemons' reports. */
+static void expect_of_daemon(const struct planted *planted)
+{
+	const struct deadline deadline = deadline_in(TIME_MS);
+	AUTO_DAEMON_REPORTS struct daemon_reports daemons = {.node = "elsewhere"};
+	AUTO_EXPLANATION struct explanation explanation = EXPLANATION_INIT;
+	AUTO_BUF struct buf text = BUF_INIT, reports = BUF_INIT;
+	const struct findings *findings = &explanation.findings;
+	AUTO_CIB struct cib cib = CIB_INIT;
+
+	planted_read("sound.xml", NULL, &text);
+	planted_read("status.json", planted, &reports);
+	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
+	assert_int_equal(json_read(reports.data, reports.length, NULL, &daemons.by_id), 0);
+	assert_int_equal(explain(&cib, planted->subject, &daemons, &deadline, NULL, &explanation),
+			 0);
+	assert_int_equal(findings->count, strcmp(planted->rule, "none") != 0);
+	if (!findings->count) {
+		assert_non_null(strstr(explanation.active.data, planted->text.data));
+		return;
+	}
+	assert_string_equal(findings->items[0].text.data, planted->text.data);
+	assert_string_equal(findings->items[0].rule, planted->rule);
+	assert_string_equal(findings->items[0].remedy.data, planted->remedy.data);
+}
+
+static void test_daemons(void **state)
+{
+	assert_true(planted_each("daemons", expect_of_daemon) >= 6);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_sound),
 		cmocka_unit_test(test_unknown_resource),
 		cmocka_unit_test(test_causes),
+		cmocka_unit_test(test_daemons),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
