@@ -154,12 +154,8 @@ void findings_node_attribute_fix(const struct cib *cib, const char *node, const 
 				 struct buf *command)
 {
 	shell_format(command, "crm_attribute --node %s --name %s --delete", node, name);
-	XML_EACH(state, cib->status, "node_state")
-		if (xml_has(state, "uname", node) &&
-		    cib_true(cib_value(cib, xml_first(state, "transient_attributes"),
-				       "instance_attributes", name),
-			     false))
-			buf_adds(command, " --lifetime reboot");
+	if (xml_enclosing(cib_node_flag(cib, node, name), "transient_attributes"))
+		buf_adds(command, " --lifetime reboot");
 }
 
 void findings_release(struct findings *findings)

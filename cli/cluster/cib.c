@@ -87,9 +87,40 @@ const char *cib_value(const struct cib *cib, const xmlNode *node, const char *se
 	return xml_get(cib_pair(cib, node, set, name), "value");
 }
 
+const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char *name)
+{
+	const xmlNode *owners[2] = {NULL, NULL};
+
+	XML_EACH(state, cib->status, "node_state")
+		if (xml_has(state, "uname", node))
+			owners[0] = xml_first(state, "transient_attributes");
+	XML_EACH(entry, cib_section(cib, "nodes"), "node")
+		if (xml_has(entry, "uname", node))
+			owners[1] = entry;
+	for (size_t i = 0; i < ARRAY_SIZE(owners); i++) {
+		const xmlNode *pair = cib_pair(cib, owners[i], "instance_attributes", name);
+
+		if (cib_true(xml_get(pair, "value"), false))
+			return pair;
+	}
+	return NULL;
+}
+
+const xmlNode *cib_option_pair(const struct cib *cib, const char *name)
+{
+	return cib_pair(cib, cib_section(cib, "crm_config"), "cluster_property_set", name);
+}
+
 const char *cib_option(const struct cib *cib, const char *name)
 {
-	return cib_value(cib, cib_section(cib, "crm_config"), "cluster_property_set", name);
+	return xml_get(cib_option_pair(cib, name), "value");
+}
+
+const xmlNode *cib_placement_strategy(const struct cib *cib)
+{
+	const xmlNode *pair = cib_option_pair(cib, "placement-strategy");
+
+	return xml_has(pair, "value", "default") ? NULL : pair;
 }
 
 const char *cib_fencing_option(const struct cib *cib, const char *name)

@@ -50,6 +50,10 @@ const xmlNode *cib_section(const struct cib *cib, const char *name);
 const char *cib_option(const struct cib *cib, const char *name);
 const char *cib_fencing_option(const struct cib *cib, const char *name);
 
+/* Return the <nvpair> of a cluster option, and that which enables placement by utilization; or NULL. */
+const xmlNode *cib_option_pair(const struct cib *cib, const char *name);
+const xmlNode *cib_placement_strategy(const struct cib *cib);
+
 /* Return the inherited value, or NULL if it is not set. */
 const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
 			  const char *name);
@@ -70,6 +74,9 @@ const xmlNode *cib_pair(const struct cib *cib, const xmlNode *node, const char *
 			const char *name);
 const char *cib_value(const struct cib *cib, const xmlNode *node, const char *set,
 		      const char *name);
+
+/* Returns the <nvpair> that sets a node's boolean attribute to true, preferring a transient one; or NULL. */
+const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char *name);
 
 /* Iterates over the resource's <op> elements, then over those of its template that it does not override. */
 #define CIB_EACH_OPERATION(op, cib, resource)                                                      \

@@ -14,6 +14,7 @@ static bool cause_option(const struct diagnosis *diagnosis, const char *option)
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
 		     diagnosis->id, diagnosis_goal(diagnosis), option);
 	findings_add_fix(diagnosis->findings, "crm_attribute --name %s --update false", option);
+	settings_add(diagnosis->settings, cib_option_pair(diagnosis->evidence->cib, option));
 	return true;
 }
 

@@ -124,6 +124,8 @@ static void cause_report_dependency(const struct diagnosis *diagnosis, const str
 		      root->direct->running ? "promoted" : "running");
 	if (root->resource != root->direct)
 		findings_more(findings, " because of %s", root->resource->id);
+	if (!root->resource->running && search_memo(diagnosis->evidence, root->resource)->starts)
+		findings_more(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
 

@@ -19,9 +19,25 @@ struct evidence {
 	struct schedule schedule;
 	struct links links;
 	const struct deadline *deadline; /* for further simulations */
-	struct schedule *unlimited;	 /* the last simulation that ignored utilization, if any */
+	struct schedule *unlimited;	 /* the last simulation that ignored utilization; owned */
 	struct dependency_memo *memo;	 /* by resource of the state; owned */
 };
+
+/*
+ * Completes evidence of which cib, deadline and optionally schedule are set. Returns 0, or -errno with the
+ * fault set. Release it in either case.
+ */
+int evidence_read(struct evidence *evidence, struct fault *fault);
+void evidence_release(struct evidence *evidence);
+
+/* The options, node attributes and constraints that a suggested fix removes. */
+struct settings {
+	const xmlNode *items[64]; /* further ones are found again when the fix is verified */
+	size_t count;
+};
+
+/* Either argument may be NULL. */
+void settings_add(struct settings *settings, const xmlNode *element);
 
 /* What the search through dependencies has learned about a resource. */
 struct dependency_memo {
@@ -37,6 +53,8 @@ struct diagnosis {
 	const xmlNode *element; /* its <primitive>, or the <bundle> that creates it */
 	bool promotion;		/* it is running; the question is why it is not promoted */
 	struct findings *findings;
+	struct settings
+		*settings; /* filled by causes that do not simulate their fix; may be NULL */
 };
 
 struct cause {
@@ -52,6 +70,9 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 
 /* Returns "start" or "be promoted". */
 const char *diagnosis_goal(const struct diagnosis *diagnosis);
+
+/* Adds exactly one finding: the first cause that applies, or that none can be determined. */
+void diagnosis_explain(const struct diagnosis *diagnosis);
 
 /* Tries the tables above, which need neither other resources nor further simulations. */
 bool diagnosis_own_cause(const struct diagnosis *diagnosis);

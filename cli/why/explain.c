@@ -3,67 +3,17 @@
 #include "cli/why/explain.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
 #include "base/fault.h"
 #include "cli/daemon/daemon_health.h"
 #include "cli/daemon/daemon_status.h"
 #include "cli/why/diagnosis.h"
+#include "cli/why/verify.h"
 #include "text/json.h"
 
-static void evidence_release(struct evidence *evidence)
-{
-	state_release(&evidence->state);
-	schedule_release(&evidence->schedule);
-	links_release(&evidence->links);
-	free(evidence->memo);
-}
-
-static int evidence_read(struct evidence *evidence, struct fault *fault)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = state_read(evidence->cib, evidence->deadline, fault, &evidence->state);
-
-	xml_print(xmlDocGetRootElement(evidence->cib->document), NULL, NULL, &text);
-	if (!r)
-		r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
-	if (r) {
-		fault_prefix(fault, "cannot determine the state of the cluster: ");
-		return r;
-	}
-	evidence->memo = calloc(evidence->state.count + 1, sizeof(*evidence->memo));
-	if (!evidence->memo || links_read(evidence->cib, &evidence->links))
-		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	return 0;
-}
-
-static void explain_inactive(const struct diagnosis *diagnosis)
-{
-	const xmlNode *blocked = schedule_blocked(&diagnosis->evidence->schedule, diagnosis->id);
-	struct findings *findings = diagnosis->findings;
-
-	if (diagnosis_own_cause(diagnosis) || cause_dependency(diagnosis) ||
-	    cause_simulated(diagnosis) || cause_unclean_node(diagnosis))
-		return;
-	if (xml_get(blocked, "reason")) {
-		findings->rule = "blocked";
-		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->id, diagnosis_goal(diagnosis),
-			     xml_get_or(blocked, "action", ""), schedule_node(blocked),
-			     xml_get(blocked, "reason"));
-	} else {
-		findings->rule = "unexplained";
-		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->id,
-			     diagnosis->promotion ? "promoted" : "running",
-			     deadline_passed(diagnosis->evidence->deadline) ?
-				     " within the time limit" :
-				     "");
-	}
-	findings_add_fix(findings, "crm_simulate --live-check --show-scores");
-	cause_add_excluded_nodes(diagnosis);
-}
+/* Each verification runs the scheduler, and an entire cluster may be stopped. */
+#define EXPLAIN_VERIFIED_MAX 16
 
 /* Returns an action that takes the last serving instance out of service, or NULL. */
 static const xmlNode *explain_last_stop(const struct diagnosis *diagnosis)
@@ -129,6 +79,22 @@ static void explain_instances(const struct diagnosis *serving, struct findings *
 	findings->resource = NULL;
 }
 
+static void explain_inactive(const struct diagnosis *inactive, struct explanation *explanation)
+{
+	struct settings settings = {.count = 0};
+	struct diagnosis diagnosis = *inactive;
+
+	diagnosis.settings = &settings;
+	diagnosis_explain(&diagnosis);
+	if (!settings.count)
+		return;
+	if (explanation->verified++ < EXPLAIN_VERIFIED_MAX)
+		verify_fix(&diagnosis);
+	else
+		findings_add_fix(diagnosis.findings, "quorate why %s   # checks for further causes",
+				 diagnosis.id);
+}
+
 static void explain_resource(const struct diagnosis *diagnosis, struct explanation *explanation)
 {
 	AUTO_BUF struct buf reasons = BUF_INIT;
@@ -138,7 +104,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 		explain_active(diagnosis, explanation);
 		explain_instances(diagnosis, &explanation->instances);
 	} else {
-		explain_inactive(diagnosis);
+		explain_inactive(diagnosis, explanation);
 	}
 	cause_add_degraded(diagnosis, &reasons);
 	if (!reasons.length)
@@ -216,22 +182,14 @@ static size_t explain_unlisted(const struct evidence *evidence, const char *name
 int explain(const struct cib *cib, const char *name, struct daemon_reports *daemons,
 	    const struct deadline *deadline, struct fault *fault, struct explanation *explanation)
 {
-	AUTO_SCHEDULE struct schedule unlimited = SCHEDULE_INIT;
-	CLEANUP(evidence_release)
-	struct evidence evidence = {.cib = cib, .deadline = deadline, .unlimited = &unlimited};
+	CLEANUP(evidence_release) struct evidence evidence = {.cib = cib, .deadline = deadline};
 	struct findings *findings = &explanation->findings;
 	const int r = evidence_read(&evidence, fault);
 	size_t count = 0;
 
-	if (r)
+	if (r) {
+		fault_prefix(fault, "cannot determine the state of the cluster: ");
 		return r;
-	/* crm_mon does not mark a bundle as promotable. */
-	for (size_t i = 0; i < evidence.state.count; i++) {
-		const struct cib_resource *primitive =
-			cib_find(cib, evidence.state.resources[i].id);
-
-		if (primitive && xml_is(primitive->node->parent, "bundle"))
-			evidence.state.resources[i].promotable = primitive->promotable;
 	}
 	for (size_t i = 0; i < evidence.state.count; i++) {
 		const struct diagnosis diagnosis =

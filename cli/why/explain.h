@@ -16,6 +16,7 @@ struct explanation {
 		stopping; /* for active resources that Pacemaker is about to stop or demote */
 	struct findings instances; /* for active clones with a failed or lost instance */
 	struct buf active;	   /* where the other resources are running, one line each */
+	size_t verified;	   /* resources whose fix needed a simulation */
 };
 
 #define EXPLANATION_INIT ((struct explanation){.active = BUF_INIT})

@@ -20,6 +20,7 @@ struct exclusion {
 	const char *node;
 	const char *rule; /* NULL, or a more specific rule than no-node */
 	struct buf reason, fix;
+	const xmlNode *setting; /* that the fix removes, or NULL */
 };
 
 static void exclusion_release(struct exclusion *exclusion)
@@ -42,6 +43,7 @@ static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *
 		buf_addf(&exclusion->reason, "in %s", status);
 		findings_node_attribute_fix(diagnosis->evidence->cib, name, status,
 					    &exclusion->fix);
+		exclusion->setting = cib_node_flag(diagnosis->evidence->cib, name, status);
 	} else if (!strcmp(status, "offline") && xml_has(node, "type", "member")) {
 		buf_adds(&exclusion->reason, status);
 		shell_format(&exclusion->fix, "%s cluster start %s",
@@ -73,6 +75,7 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 		shell_format(&exclusion->fix, "attrd_updater --query --all --name %s", name);
 		return;
 	}
+	exclusion->setting = location;
 	if (!strncmp(id, "cli-ban-", strlen("cli-ban-")))
 		shell_format(&exclusion->fix, "crm_resource --clear --resource %s",
 			     xml_get_or(location, "rsc", diagnosis->id));
@@ -212,6 +215,7 @@ struct exclusions {
 	size_t candidates, excluded;
 	const char *rule;
 	struct buf reasons, fixes;
+	struct settings settings;
 };
 
 static void exclusions_release(struct exclusions *all)
@@ -226,7 +230,8 @@ static struct exclusions exclusions_find(const struct diagnosis *diagnosis)
 
 	XML_EACH(node, state_section(&diagnosis->evidence->state, "nodes"), "node") {
 		CLEANUP(exclusion_release)
-		struct exclusion one = {xml_get_or(node, "name", ""), NULL, BUF_INIT, BUF_INIT};
+		struct exclusion one = {xml_get_or(node, "name", ""), NULL, BUF_INIT, BUF_INIT,
+					NULL};
 
 		if (!exclusion_is_candidate(diagnosis, node))
 			continue;
@@ -238,6 +243,7 @@ static struct exclusions exclusions_find(const struct diagnosis *diagnosis)
 		all.rule = one.rule ? one.rule : all.rule;
 		buf_addf(&all.reasons, "%s %s: %s", all.excluded++ ? ";" : "", one.node,
 			 one.reason.data);
+		settings_add(&all.settings, one.setting);
 		if (one.fix.length)
 			buf_addf(&all.fixes, "%s\n", one.fix.data);
 	}
@@ -266,6 +272,8 @@ static bool cause_no_node(const struct diagnosis *diagnosis)
 	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->id,
 		     diagnosis_goal(diagnosis), all.reasons.data);
 	findings_add_commands(diagnosis->findings, &all.fixes);
+	if (diagnosis->settings)
+		*diagnosis->settings = all.settings;
 	return true;
 }
 

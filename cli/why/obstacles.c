@@ -158,12 +158,10 @@ static bool trial_activates(struct trial *trial, size_t omitted)
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
 static bool trial_lacks_capacity(struct trial *trial)
 {
-	const struct cib *cib = trial->diagnosis->evidence->cib;
-	const xmlNode *strategy = cib_pair(cib, cib_section(cib, "crm_config"),
-					   "cluster_property_set", "placement-strategy");
+	const xmlNode *strategy = cib_placement_strategy(trial->diagnosis->evidence->cib);
 	struct schedule *unlimited = trial->diagnosis->evidence->unlimited;
 
-	if (!strategy || xml_has(strategy, "value", "default"))
+	if (!strategy)
 		return false;
 	trial->found = (struct obstacles){{strategy}, 1};
 	if (trial_succeeded(trial, unlimited))

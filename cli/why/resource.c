@@ -18,6 +18,7 @@ static void cause_report_option(const struct diagnosis *diagnosis, const char *e
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->id, effect,
 		     xml_get_or(pair, "name", ""), xml_get_or(pair, "value", ""), cib_owner(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
+	settings_add(diagnosis->settings, pair);
 }
 
 static bool cause_disabled(const struct diagnosis *diagnosis)

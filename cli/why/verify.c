@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/why/verify.h"
+
+#include <errno.h>
+
+#include "base/fault.h"
+#include "cli/why/scope.h"
+
+#define VERIFY_ROUNDS 8
+
+/* The cluster after the fixes that have been suggested so far. */
+struct outcome {
+	struct cib cib;
+	struct evidence evidence;
+	struct settings settings;
+};
+
+struct omission {
+	const struct settings *settings;
+	struct scope scope;
+};
+
+static bool verify_omits(const xmlNode *element, const void *context)
+{
+	const struct omission *omission = context;
+
+	for (size_t i = 0; i < omission->settings->count; i++)
+		if (element == omission->settings->items[i])
+			return true;
+	return scope_excludes(&omission->scope, element);
+}
+
+/* Prints the part of the fixed CIB that affects the resource. With utilization, all resources do. */
+static void verify_print(const struct diagnosis *diagnosis, struct buf *text)
+{
+	const struct cib *cib = diagnosis->evidence->cib;
+	struct omission omission = {.settings = diagnosis->settings};
+
+	if (!cib_placement_strategy(cib) && scope_find(cib, diagnosis->element, &omission.scope))
+		text->error = -ENOMEM;
+	else
+		xml_print(xmlDocGetRootElement(cib->document), verify_omits, &omission, text);
+	scope_release(&omission.scope);
+}
+
+/* Returns 0 if the fix activates the resource, 1 with a complete outcome if not, or -errno with the fault set. */
+static int verify_simulate(const struct diagnosis *diagnosis, struct fault *fault,
+			   struct outcome *outcome)
+{
+	struct evidence *evidence = &outcome->evidence;
+	AUTO_BUF struct buf text = BUF_INIT;
+	int r;
+
+	*evidence =
+		(struct evidence){.cib = &outcome->cib, .deadline = diagnosis->evidence->deadline};
+	verify_print(diagnosis, &text);
+	r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
+	if (r)
+		return r;
+	if (schedule_activation(&evidence->schedule, diagnosis->id, diagnosis->promotion) &&
+	    !schedule_is_stuck(&evidence->schedule, diagnosis->id))
+		return 0;
+	r = cib_parse(text.data, text.length, fault, &outcome->cib);
+	if (!r)
+		r = evidence_read(evidence, fault);
+	if (!r && !state_resource(&evidence->state, diagnosis->id))
+		r = fault_set(fault, FAULT_GENERIC, -ENOENT,
+			      "Pacemaker would create no instance of it");
+	return r ? r : 1;
+}
+
+/* Appends the first cause in the outcome to the last finding. Returns the diagnosis that found it. */
+static struct diagnosis verify_add_cause(const char *id, struct outcome *outcome,
+					 struct findings *findings)
+{
+	AUTO_FINDINGS struct findings next = {.crm = findings->crm};
+	struct diagnosis diagnosis = diagnosis_of(
+		&outcome->evidence, state_resource(&outcome->evidence.state, id), &next);
+
+	diagnosis.settings = &outcome->settings;
+	diagnosis_explain(&diagnosis);
+	diagnosis.findings = findings;
+	if (next.error) {
+		findings->error = next.error;
+	} else {
+		findings_more(findings, ". After that is fixed, %s", next.items->text.data);
+		findings_add_commands(findings, &next.items->remedy);
+	}
+	return diagnosis;
+}
+
+void verify_fix(const struct diagnosis *diagnosis)
+{
+	struct outcome outcomes[VERIFY_ROUNDS] = {0};
+	struct diagnosis current = *diagnosis;
+	struct fault fault = FAULT_INIT;
+	size_t used = 0;
+	int r = 1;
+
+	while (r > 0 && current.settings->count) {
+		r = used < VERIFY_ROUNDS ?
+			    verify_simulate(&current, &fault, &outcomes[used++]) :
+			    fault_set(&fault, FAULT_GENERIC, -E2BIG, "there are too many causes");
+		if (r > 0)
+			current = verify_add_cause(diagnosis->id, &outcomes[used - 1],
+						   diagnosis->findings);
+	}
+	if (r < 0)
+		findings_more(diagnosis->findings,
+			      "; cannot determine whether this fix is sufficient: %s",
+			      fault.reason);
+	while (used--) {
+		evidence_release(&outcomes[used].evidence);
+		cib_release(&outcomes[used].cib);
+	}
+}
