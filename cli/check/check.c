@@ -56,7 +56,7 @@ static int check_read_cib(struct check *check, struct findings *findings, struct
 	int r = live_cib(check->cib, &check->input.deadline, fault, &check->input.cib,
 			 &check->input.now);
 
-	if (!r || check->cib ||
+	if (r != -ENOTCONN || check->cib ||
 	    live_cib(CHECK_STOPPED_CIB, &check->input.deadline, &stopped, &check->input.cib,
 		     &check->input.now))
 		return r;

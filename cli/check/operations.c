@@ -26,15 +26,19 @@ static const char *operation_role(const xmlNode *op)
 	return cib_is_promoted(xml_get(op, "role")) ? "Promoted" : NULL;
 }
 
+/* Pacemaker accepts more notations than duration_parse(), so an unknown one does not prove a missing monitor. */
 static bool operation_recurs(const xmlNode *op)
 {
-	return xml_has(op, "name", "monitor") && duration_parse(xml_get(op, "interval")) > 0;
+	return xml_has(op, "name", "monitor") &&
+	       duration_parse(xml_get_or(op, "interval", "0")) != 0;
 }
 
 static bool operation_is_on(const struct cib *cib, const xmlNode *op)
 {
 	const char *enabled = xml_get(op, "enabled");
 
+	if (!enabled && cib_is_conditional(cib, op, "meta_attributes", "enabled"))
+		return true;
 	return cib_true(enabled ? enabled : cib_value(cib, op, "meta_attributes", "enabled"), true);
 }
 
@@ -104,7 +108,7 @@ static void operation_twice(const struct operations *of)
 		     other = xml_next(other, "op")) {
 			const long long interval = duration_parse(xml_get(op, "interval"));
 
-			if (!operation_recurs(op) || !operation_recurs(other) ||
+			if (!operation_recurs(op) || !operation_recurs(other) || interval < 0 ||
 			    duration_parse(xml_get(other, "interval")) != interval)
 				continue;
 			findings_add(
@@ -156,15 +160,18 @@ static const xmlNode *operation_like(const struct operations *of, const xmlNode 
 	return NULL;
 }
 
+/* Returns the operation's timeout, or NULL if it depends on a rule. */
 static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 {
-	const char *own = xml_get(op, "timeout");
+	const xmlNode *const owners[] = {op, cib_section(cib, "op_defaults")};
+	const char *timeout = xml_get(op, "timeout");
 
-	if (!own)
-		own = cib_value(cib, op, "meta_attributes", "timeout");
-	if (!own)
-		own = cib_value(cib, cib_section(cib, "op_defaults"), "meta_attributes", "timeout");
-	return own ? own : OPERATION_TIMEOUT;
+	for (size_t i = 0; !timeout && i < ARRAY_SIZE(owners); i++) {
+		if (cib_is_conditional(cib, owners[i], "meta_attributes", "timeout"))
+			return NULL;
+		timeout = cib_value(cib, owners[i], "meta_attributes", "timeout");
+	}
+	return timeout ? timeout : OPERATION_TIMEOUT;
 }
 
 static bool operation_matters(const struct operations *of, const xmlNode *recommended)
@@ -216,7 +223,7 @@ static void operation_short(const struct operations *of)
 		const char *wanted = xml_get_or(recommended, "timeout", "");
 		const bool recurs = !strcmp(xml_get_or(recommended, "name", ""), "monitor");
 
-		if (!operation_matters(of, recommended) || (recurs && !op) ||
+		if (!operation_matters(of, recommended) || (recurs && !op) || !timeout ||
 		    duration_parse(timeout) < 0 ||
 		    duration_parse(timeout) >= duration_parse(wanted))
 			continue;

@@ -87,6 +87,18 @@ const char *cib_value(const struct cib *cib, const xmlNode *node, const char *se
 	return xml_get(cib_pair(cib, node, set, name), "value");
 }
 
+bool cib_is_conditional(const struct cib *cib, const xmlNode *node, const char *set,
+			const char *name)
+{
+	XML_EACH(reference, node, set) {
+		const xmlNode *one = cib_resolve(cib, reference);
+
+		if (xml_first(one, "rule") && cib_pair_in(cib, one, name))
+			return true;
+	}
+	return false;
+}
+
 const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char *name)
 {
 	const xmlNode *owners[2] = {NULL, NULL};

@@ -75,6 +75,10 @@ const xmlNode *cib_pair(const struct cib *cib, const xmlNode *node, const char *
 const char *cib_value(const struct cib *cib, const xmlNode *node, const char *set,
 		      const char *name);
 
+/* Returns whether a rule restricts one of the node's sets that contain the name, so that its value is unknown. */
+bool cib_is_conditional(const struct cib *cib, const xmlNode *node, const char *set,
+			const char *name);
+
 /* Returns the <nvpair> that sets a node's boolean attribute to true, preferring a transient one; or NULL. */
 const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char *name);
 

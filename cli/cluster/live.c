@@ -23,7 +23,7 @@ static int live_query(const char *file, const struct deadline *deadline, struct 
 		      struct buf *text)
 {
 	static const char *const argv[] = {"cibadmin", "--query", NULL};
-	const struct program_call call = {.argv = argv, .cib_file = file};
+	const struct program_call call = {.argv = argv, .cib_file = file, .pacemaker = true};
 
 	return program_run(&call, deadline, fault, text);
 }

@@ -12,6 +12,7 @@
 
 #include "base/fault.h"
 #include "base/file.h"
+#include "cli/cluster/connection.h"
 #include "host/spawn.h"
 
 #define PROGRAM_OUTPUT_MAX (256U << 20) /* bytes */
@@ -119,6 +120,10 @@ int program_run(const struct program_call *call, const struct deadline *deadline
 		return fault_set(fault, FAULT_TIMEOUT, r, "%s timed out", name);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot run %s: %s", name, strerror(-r));
+	if (call->pacemaker && !call->cib_file && WIFEXITED(status))
+		r = connection_explain(WEXITSTATUS(status), fault);
+	if (r)
+		return r;
 	return status ? program_failed(name, status, errors, fault) : 0;
 }
 

@@ -4,6 +4,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/buf.h"
@@ -15,12 +16,13 @@ struct program_call {
 	const char *const *argv; /* argv[0] is searched for in PATH and in the sbin directories */
 	const char *cib_file;	 /* the CIB that a Pacemaker tool reads; NULL: the cluster's */
 	struct buf *errors;	 /* receives standard error; may be NULL */
+	bool pacemaker; /* it is one of Pacemaker's tools, and connects to the cluster unless cib_file is set */
 };
 
 /*
  * Runs a program and appends its standard output. Returns 0, or one of these with the fault set: -ENOENT
  * if it is not installed, -EIO if its exit status is not 0 (the output is still appended), -ETIMEDOUT,
- * -EFBIG.
+ * -EFBIG; for one of Pacemaker's tools also the results of connection_explain().
  */
 int program_run(const struct program_call *call, const struct deadline *deadline,
 		struct fault *fault, struct buf *output);

@@ -304,7 +304,7 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 {
 	static const char *const argv[] = {"crm_mon",	    "--output-as=xml",	    "--inactive",
 					   "--include=all", "--exclude=operations", NULL};
-	struct program_call call = {.argv = argv};
+	struct program_call call = {.argv = argv, .pacemaker = true};
 	AUTO_BUF struct buf input = BUF_INIT, text = BUF_INIT;
 	AUTO_CLOSE int file = -1;
 	char path[PROGRAM_FILE_MAX];
