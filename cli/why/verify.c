@@ -31,16 +31,27 @@ static bool verify_omits(const xmlNode *element, const void *context)
 	return scope_excludes(&omission->scope, element);
 }
 
-/* Prints the part of the fixed CIB that affects the resource. With utilization, all resources do. */
+/* A resource that needs capacity competes with all others, whether or not constraints connect them. */
+static bool verify_needs_capacity(const struct scope *scope)
+{
+	XML_EACH(resource, cib_section(scope->cib, "resources"), NULL)
+		XML_ALL(element, scope_excludes(scope, resource) ? NULL : resource)
+			if (xml_is(element, "utilization"))
+				return cib_placement_strategy(scope->cib) != NULL;
+	return false;
+}
+
+/* Prints the part of the fixed CIB that affects the resource. */
 static void verify_print(const struct diagnosis *diagnosis, struct buf *text)
 {
 	const struct cib *cib = diagnosis->evidence->cib;
 	struct omission omission = {.settings = diagnosis->settings};
 
-	if (!cib_placement_strategy(cib) && scope_find(cib, diagnosis->element, &omission.scope))
-		text->error = -ENOMEM;
-	else
-		xml_print(xmlDocGetRootElement(cib->document), verify_omits, &omission, text);
+	/* Without a scope, everything is printed. */
+	if (!scope_find(cib, diagnosis->element, &omission.scope) &&
+	    verify_needs_capacity(&omission.scope))
+		scope_release(&omission.scope);
+	xml_print(xmlDocGetRootElement(cib->document), verify_omits, &omission, text);
 	scope_release(&omission.scope);
 }
 
