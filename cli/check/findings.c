@@ -134,9 +134,8 @@ void findings_deletion_fix(const xmlNode *element, struct buf *command)
 	if (cib_is_resource(owner))
 		shell_format(command, "crm_resource --resource %s --meta --delete-parameter %s",
 			     xml_get_or(owner, "id", ""), name);
-	else if (xml_is(owner, "crm_config") || xml_is(owner, "rsc_defaults"))
-		shell_format(command, "crm_attribute --type %s --name %s --delete",
-			     cib_owner(element), name);
+	else if (xml_is(owner, "crm_config"))
+		shell_format(command, "crm_attribute --type crm_config --name %s --delete", name);
 	else
 		shell_format(command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, xml_get_or(element, "id", ""));
