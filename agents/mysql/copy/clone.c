@@ -48,7 +48,10 @@ static int clone_build_statement(const struct context *ctx, const struct config_
 	return buf_error(text);
 }
 
-/* The statement blocks its connection, so a second one reads the progress. */
+/*
+ * Reports the progress of CLONE, which is read over a second connection because CLONE blocks its
+ * own.
+ */
 static void clone_report_progress(struct copy_process *process, struct context *observer,
 				  const char *donor)
 {

@@ -37,7 +37,7 @@ int copy_process_open(struct copy_process *process);
 /* Connects to the local server and reads its state. Returns 0 or -errno. */
 int copy_process_connect(struct copy_process *process);
 
-/* Writes a line of progress, at most one a second unless now is set. */
+/* Writes a progress line to stdout: at most one per second, unless `now` is set. */
 void copy_process_report(struct copy_process *process, bool now, const char *peer,
 			 const char *phase, const long long counts[2]);
 
@@ -55,7 +55,10 @@ struct copy_status {
 
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
-/* A joiner's request, "backup RESOURCE NODE". Its parser returns 0 or -EINVAL. */
+/*
+ * The request that the receiving node sends to the donor: "backup RESOURCE NODE". Its parser
+ * returns 0 or -EINVAL.
+ */
 struct copy_request {
 	char resource[200], node[NODE_NAME_MAX];
 };

@@ -60,8 +60,9 @@ static bool donor_copies(const FTSENT *entry)
 }
 
 /*
- * mariadb-backup runs as root and follows links, so it would send files that the server itself
- * can't read.
+ * Returns whether the entry is a symbolic link to another user's file that is not world-readable.
+ * mariadb-backup may run as root and follows links, so it would send a file that the server itself
+ * cannot read.
  */
 static bool donor_is_foreign(const FTSENT *entry, uid_t user)
 {
@@ -137,7 +138,10 @@ static int donor_prepare(const char *spare, const struct passwd *user, struct bu
 		       0;
 }
 
-/* Streams a backup as user (NULL: root). It is consistent as of the end of the stream. */
+/*
+ * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
+ * the end of the stream.
+ */
 static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const char *peer,
 			   const char *spare, const struct passwd *user, long long counts[2])
 {

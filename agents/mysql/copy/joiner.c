@@ -27,17 +27,21 @@
 #include "mysql/server/sql.h"
 
 #define JOINER_CONNECT_MS 5000
-#define JOINER_DONOR_MS 60000 /* for a donor to catch up with the primary */
+#define JOINER_DONOR_MS 60000 /* time for a donor to catch up with the primary */
 #define JOINER_SPARE (64LL << 20)
-#define JOINER_SPARE_PART 20 /* 1/20 of the size, for recovery and for a low estimate */
+/*
+ * Require 1/20 more space than the estimated size, for crash recovery and in case the estimate is
+ * low.
+ */
+#define JOINER_SPARE_PART 20
 #define JOINER_INFO_LIMIT 65536
 
 struct joiner {
 	struct copy_process process;
 	struct staging staging;
 	const struct config_node *donor;
-	struct binlog_state binlog_state; /* the donor's, before the copy started */
-	struct gtid_set had;		  /* the donor's position at that time */
+	struct binlog_state binlog_state; /* the donor's binlog state before the copy started */
+	struct gtid_set had;		  /* the donor's position before the copy started */
 	struct gtid_set written; /* the primary's position after local replication stopped */
 	long long counts[2];	 /* bytes received, and the estimated total */
 };
@@ -240,7 +244,7 @@ static int joiner_check_room(struct joiner *c, const char *text)
 		needed >> 20, c->staging.datadir, room >> 20);
 }
 
-/* Writes the bytes to mbstream. If it has exited, its error message becomes the fault. */
+/* Writes the bytes to mbstream. If mbstream has exited, its error message becomes the fault. */
 static int joiner_unpack(struct worker *unpack, const char *bytes, size_t length,
 			 struct fault *fault)
 {

@@ -20,7 +20,10 @@
 #include "mysql/config.h"
 #include "ocf/record.h"
 
-#define STAGING_SWAPPING "swapping" /* in root: "data" may be the old data directory */
+/*
+ * Marker file in the staging directory: while it exists, "data" may be the previous data directory.
+ */
+#define STAGING_SWAPPING "swapping"
 #define STAGING_KEPT "quorate.errant-"
 
 /*
@@ -28,9 +31,9 @@
  * possibly its parent directory.
  */
 struct staging_place {
-	int above, root;	  /* root is -1 if it does not exist */
-	const char *name;	  /* name of the data directory in above */
-	char copy[NAME_MAX + 16]; /* name of root in above */
+	int above, root;  /* the data directory's parent, and the staging directory (or -1) */
+	const char *name; /* name of the data directory in its parent */
+	char copy[NAME_MAX + 16]; /* name of the staging directory in that parent */
 };
 
 static int staging_failed(struct fault *fault, const char *path)
@@ -77,8 +80,8 @@ bool staging_is_complete(const struct staging *s)
 }
 
 /*
- * Returns whether an exchange was interrupted, for example by a power failure. The staging
- * directory then holds the previous data and must not be removed.
+ * Returns whether the exchange of the data directory with the copy was interrupted, for example by
+ * a power failure. The staging directory then holds the previous data and must not be removed.
  */
 static bool staging_is_cut(const struct staging *s)
 {
@@ -150,7 +153,10 @@ static int staging_make(struct staging_place *place)
 	return r || !mkdirat(place->root, "data", 0700) ? r : -errno;
 }
 
-/* Changes the owner of the top directory last, so that only root can modify it until then. */
+/*
+ * Gives the staging directory and its contents the owner and mode in `like`. The top directory
+ * comes last, so that only root can modify it until then.
+ */
 static int staging_hand_over(const struct staging_place *place, const struct stat *like)
 {
 	AUTO_CLOSE int wanted = -1, data = -1;
@@ -246,7 +252,7 @@ void staging_forget(const struct mysql_config *config)
 
 	if (staging_init(&s, config, &fault) || staging_open(&s, &place) || place.root < 0)
 		return;
-	/* In this order: staging_finish() renames the first one to the second. */
+	/* Remove "wanted" first: a concurrent staging_finish() renames it to the other file. */
 	(void)unlinkat(place.root, "wanted", 0);
 	if (!owned_dir_enter(place.root, "data", &data))
 		(void)unlinkat(data, STAGING_COPIED, 0);
@@ -273,7 +279,7 @@ struct staging_carried {
 	int from, to;
 };
 
-/* A file that can't be linked stays in the old directory. */
+/* Hard-links one file into the new data directory. On failure, it remains only in the old one. */
 static void staging_carry(const char *name, void *data)
 {
 	const struct staging_carried *carried = data;

@@ -2,14 +2,15 @@
 /*
  * The staging directory, in which a full copy is assembled before it replaces the data directory.
  *
- *	DATADIR.copy/          exists while a copy is in progress
- *	DATADIR.copy/data      replaces the data directory atomically (RENAME_EXCHANGE)
- *	DATADIR.copy/wanted    exists until this node resumes replication
- *	DATADIR.before-TIME/   the previous data; only the latest is kept
+ * 	DATADIR.copy/          exists while a copy is in progress
+ * 	DATADIR.copy/data      replaces the data directory atomically (RENAME_EXCHANGE)
+ * 	DATADIR.copy/wanted    exists until this node resumes replication
+ * 	DATADIR.before-TIME/   the previous data; only the latest is kept
  *
  * A copy started before this node resumed replication may lack commits that the node has
  * acknowledged since. staging_forget() therefore removes `wanted` before replication starts.
- * staging_finish() completes a copy by renaming `wanted` to data/quorate.copied, which then fails.
+ * staging_finish() completes a copy by renaming `wanted` to data/quorate.copied, and that rename
+ * fails if the file is gone.
  */
 #pragma once
 
@@ -23,7 +24,8 @@ struct log;
 struct mysql_config;
 struct record;
 
-#define STAGING_COPIED "quorate.copied" /* a record: from, position, lineage */
+/* key=value lines: from (the donor), position and lineage (binlog state). */
+#define STAGING_COPIED "quorate.copied"
 #define STAGING_PATH (PATH_MAX + 64)
 
 struct staging {

@@ -17,7 +17,10 @@ static void tls_listener_remove(struct tls_listener *listener, size_t place)
 		(listener->count - place) * sizeof(listener->clients[0]));
 }
 
-/* Logs at info level only, because any host that reaches the port can cause this message. */
+/*
+ * Closes a client's connection and logs why. Uses info level only, because any host that reaches
+ * the port can cause this message.
+ */
 static void tls_listener_close_client(struct tls_listener *listener, size_t place, const char *why)
 {
 	struct tls_listener_client *client = &listener->clients[place];
@@ -84,7 +87,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int 
 		for (size_t i = 0; i < count; i++)
 			polled[i + 1] = (struct pollfd){.fd = listener->clients[i].fd,
 							.events = listener->clients[i].wanted};
-		/* clients are in the order of their deadlines */
+		/* The first client is the oldest, so it has the earliest deadline. */
 		if (poll(polled, count + 1,
 			 count ? deadline_left(&listener->clients[0].deadline) : -1) < 0)
 			continue;

@@ -21,7 +21,7 @@ struct tls_listener_client {
 };
 
 struct tls_listener {
-	int fd; /* listening and non-blocking; owned */
+	int fd; /* the non-blocking listening socket; owned */
 	struct tls_psk_plan plan;
 	const struct log *log;
 	struct tls_listener_client clients[TLS_LISTENER_CLIENTS]; /* oldest first */

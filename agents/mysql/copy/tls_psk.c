@@ -26,8 +26,8 @@ struct tls_psk {
 };
 
 /*
- * The secret is the pre-shared key. The library passes only ssl to this callback, so the secret is
- * attached to that.
+ * Copies the secret into `key` as the pre-shared key. Returns its length, or 0 on failure. OpenSSL
+ * passes no user data to its callbacks, so the secret is attached to the SSL object.
  */
 static unsigned tls_psk_key(SSL *ssl, unsigned char *key, unsigned room)
 {

@@ -15,7 +15,7 @@
 #include "base/fault.h"
 #include "host/launch.h"
 
-#define WORKER_TAIL 4096 /* bytes of its error output that are searched */
+#define WORKER_TAIL 4096 /* bytes at the end of stderr that are searched for an error message */
 
 static void worker_close(int *fd)
 {

@@ -29,7 +29,7 @@ enum worker_stream {
 };
 
 /*
- * Starts the program as user (NULL: the current user). argv[0] must be absolute and outlive the
+ * Starts the program as `user` (NULL: the current user). argv[0] must be absolute and outlive the
  * worker. Returns 0, or -errno with the fault set.
  */
 int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
