@@ -56,8 +56,9 @@ static const char *election_missing(const struct ledger *ledger, const struct el
 }
 
 /*
- * Only a member of sync can have written a later state, and a running node shows its stored copy.
- * Returns a member that must be running before the state can be trusted, or NULL.
+ * If the replication state may be outdated, returns a member of the in-sync set that has not
+ * answered; otherwise NULL. Only such a member can have written a later state, and its stored copy
+ * is visible only while it is running.
  */
 static const char *election_unconfirmed(const struct ledger *ledger,
 					const struct election_vote *votes, size_t count,
@@ -76,7 +77,10 @@ static bool election_reaches_floor(const struct ledger *ledger, const struct gti
 	return !gtid_parse(&floor, ledger->floor) && gtid_covers(position, &floor);
 }
 
-/* Returns the vote that contains all others, preferring best; NULL with the fault set if none does. */
+/*
+ * Returns the vote that contains all others, preferring `best` on a tie; NULL with the fault set if
+ * none does.
+ */
 static const struct election_vote *election_best(const struct ledger *ledger,
 						 const struct election_vote *best,
 						 const struct election_vote *votes, size_t count,

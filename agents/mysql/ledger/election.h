@@ -28,9 +28,13 @@ struct fault;
 
 struct election_vote {
 	char node[NODE_NAME_MAX];
-	long long epoch; /* the latest that the voter knows */
-	bool frozen;	 /* the voter cannot receive any more */
-	bool partial;	 /* last primary, but recovery may have discarded commits: not (a) */
+	long long epoch; /* the latest epoch that the voter knows */
+	bool frozen;	 /* the voter cannot receive any more transactions */
+	/*
+	 * The voter was the last primary, but crash recovery may have discarded some of its
+	 * commits, so its vote alone does not complete an election.
+	 */
+	bool partial;
 	struct gtid_set received; /* owned */
 };
 
@@ -43,8 +47,9 @@ enum election_outcome {
 };
 
 /*
- * The votes must include the candidate's. For WON and BEHIND, *ret_best is the most advanced vote
- * (the candidate's on a tie). The fault explains the other outcomes.
+ * Decides whether `candidate` may become the primary. The votes must include its own. For WON and
+ * BEHIND, *ret_best is the most advanced vote (the candidate's on a tie). The fault explains the
+ * other outcomes.
  */
 enum election_outcome election_decide(const struct ledger *ledger, const char *candidate,
 				      const struct election_vote *votes, size_t count,

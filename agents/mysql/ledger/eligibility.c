@@ -27,7 +27,10 @@ bool eligibility_may_vote(const struct data_facts *f)
 
 	if (verdict == DATA_VERIFIED || verdict == DATA_ERRANT)
 		return true;
-	/* What a node held in an earlier epoch was collected by the election that ended it. */
+	/*
+	 * A node that is behind may still vote if it last replicated in an earlier epoch: the
+	 * election that ended that epoch collected every commit that the node held.
+	 */
 	return verdict == DATA_BEHIND && f->datadir->epoch == f->mark_epoch &&
 	       strcmp(f->ledger->writer, f->node) != 0 &&
 	       !ledger_counts_on(f->ledger, f->node, f->datadir);

@@ -3,7 +3,8 @@
  * Decides whether a data directory still holds what the cluster expects of its node. No I/O.
  *
  * The replication state names nodes, but commits are in data directories, which administrators
- * replace, restore and write to. The evidence is the node's watermark (ledger/watermark.h).
+ * replace, restore and write to. The evidence is the node's watermark, the position that its data
+ * is known to have reached (ledger/watermark.h).
  */
 #pragma once
 
@@ -13,18 +14,19 @@ struct ledger;
 
 enum data_verdict {
 	DATA_VERIFIED,
-	DATA_UNKNOWN,  /* has never replicated in this cluster */
-	DATA_REPLACED, /* other files, and the final position of the previous ones is unknown */
-	DATA_BEHIND,   /* lacks transactions that this node is expected to hold */
-	DATA_ERRANT,   /* complete, but also contains transactions written on this replica */
-	DATA_TAINTED,  /* the tables may differ from the position (ledger/taint.h) */
+	DATA_UNKNOWN, /* has never replicated in this cluster */
+	/* The files were replaced, and the final position of the previous ones is unknown. */
+	DATA_REPLACED,
+	DATA_BEHIND,  /* lacks transactions that this node is expected to hold */
+	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
+	DATA_TAINTED, /* the tables may differ from the position (ledger/taint.h) */
 };
 
 struct data_facts {
 	const char *node;
-	const struct ledger *ledger;  /* the cluster's state */
+	const struct ledger *ledger;  /* the cluster's replication state */
 	const struct ledger *datadir; /* from quorate.state; epoch 0 without that file */
-	bool marked;		      /* the node has a watermark; the next three describe it */
+	bool marked; /* the node has a watermark; the three fields below are then valid */
 	long long mark_epoch;
 	bool same_files, contains_mark;
 	bool errant, tainted;

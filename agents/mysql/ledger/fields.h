@@ -2,7 +2,10 @@
 /* Parses space-separated KEY=VALUE fields in a fixed order. */
 #pragma once
 
-/* Consumes the next field. Returns its value, or NULL if its key differs. */
+/*
+ * Consumes the next field and returns its value. Returns NULL if the field does not start with
+ * `key`.
+ */
 char *fields_take(char **text, const char *key);
 
 /* Consumes a numeric field. Returns -EINVAL for a different key or an invalid number. */

@@ -70,7 +70,10 @@ void ledger_print(const struct ledger *ledger, struct buf *text)
 	node_names_print(&ledger->acks, text);
 }
 
-/* The values are passed to Pacemaker's tools and read back from their quoted output. */
+/*
+ * Copies the next field's value. Double quotes are rejected, because the value is passed to
+ * Pacemaker's tools and read back from their quoted output.
+ */
 static int ledger_take_field(char **text, const char *key, char field[LEDGER_FIELD_MAX])
 {
 	const char *value = fields_take(text, key);

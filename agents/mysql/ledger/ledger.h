@@ -23,63 +23,76 @@ struct gtid_set;
 
 #define LEDGER_FIELD_MAX 2048
 
-/* The evidence that no later version exists. Set by ledger_resolve(), never stored. */
+/*
+ * How certain it is that no later version of the replication state exists. Set by ledger_resolve(),
+ * never stored.
+ */
 enum ledger_trust {
-	LEDGER_CURRENT,	 /* announced in the running cluster */
+	LEDGER_CURRENT,	 /* this is the latest version */
 	LEDGER_DOUBTFUL, /* a node that is down may know a later version */
 };
 
 struct ledger {
-	long long epoch;	    /* incremented by every promotion */
-	long long revision;	    /* incremented by every write; 0: written without a version */
+	long long epoch;    /* incremented by every promotion */
+	long long revision; /* incremented by every write; 0 if the source has no revision field */
 	char writer[NODE_NAME_MAX]; /* the primary; "" in epoch 0 */
 	struct node_names sync, acks;
-	bool forced;		       /* the administrator accepted the data that acks now hold */
+	/*
+	 * Set by force-election: the administrator has accepted the data on the nodes in `acks` as
+	 * complete.
+	 */
+	bool forced;
 	char floor[LEDGER_FIELD_MAX];  /* a position that the next primary must contain, or "" */
 	char events[LEDGER_FIELD_MAX]; /* the disabled events (roles/events.h); "" if unknown */
 	enum ledger_trust trust;
 };
 
 /*
- * The short form, "epoch=7 writer=db1 sync=db1,db2 acks=db1,db2", which every release reads from the
- * CIB option and from quorate.state. The parser skips further fields. It returns 0, or -EINVAL and
- * leaves *ledger unchanged.
+ * Parse and print the short form, "epoch=7 writer=db1 sync=db1,db2 acks=db1,db2", which every
+ * release reads from the CIB option and from quorate.state. The parser skips further fields. It
+ * returns 0, or -EINVAL and leaves *ledger unchanged.
  */
 int ledger_parse(struct ledger *ledger, const char *text);
 void ledger_print(const struct ledger *ledger, struct buf *text);
 
-/* The full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-". */
+/*
+ * Parse and print the full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-".
+ */
 int ledger_parse_full(struct ledger *ledger, const char *text);
 void ledger_print_full(const struct ledger *ledger, struct buf *text);
 
-/* Returns whether both agree in the fields of the short form. */
+/* Returns whether two states have the same epoch, primary, `sync` and `acks`. */
 bool ledger_same(const struct ledger *a, const struct ledger *b);
 
-/* Returns whether a has a later version (epoch, then revision) than b. */
+/* Returns whether `a` is a later version than `b`, comparing the epoch, then the revision. */
 bool ledger_is_newer(const struct ledger *a, const struct ledger *b);
 
-/* Sets the floor, or clears it if the position does not fit. */
+/* Sets the position that the next primary must contain, or clears it if its text is too long. */
 void ledger_set_floor(struct ledger *ledger, const struct gtid_set *position);
 
-/* Returns the state of epoch 0. */
+/* Returns the replication state before the first promotion (epoch 0). */
 struct ledger ledger_first(const struct node_names *configured);
 
-/* Returns the next epoch: node is the primary and the only member of sync, the voters are in acks. */
+/*
+ * Returns the replication state after the promotion of `node`: the next epoch, with `node` as the
+ * primary and only member of `sync`, and with it and the voters in `acks`.
+ */
 struct ledger ledger_elect(const struct ledger *ledger, const char *node,
 			   const struct node_names *voters);
 
 /*
- * Add a replica to acks, add it to sync, and remove it from both; ledger/sync_plan.h decides when.
- * Return 0, or -EPERM if writer is not the primary, node is the primary, or a joining node is not in
- * acks.
+ * ledger_admit() adds the replica `node` to `acks`, ledger_join() adds it to `sync`, and
+ * ledger_leave() removes it from both; ledger/sync_plan.h decides when. Each returns 0, or -EPERM
+ * if `writer` is not the primary, `node` is the primary, or a joining node is not in `acks`.
  */
 int ledger_admit(struct ledger *ledger, const char *writer, const char *node);
 int ledger_join(struct ledger *ledger, const char *writer, const char *node);
 int ledger_leave(struct ledger *ledger, const char *writer, const char *node);
 
 /*
- * Returns whether this replica's relay log may hold the only replicated copy of a commit, and must be
- * applied before it is purged. own is the state in which the node last started replicating. That can
- * be the previous epoch: a replica reconnects to a re-elected primary without the agent.
+ * Returns whether this replica's relay log may hold the only replicated copy of a commit, and must
+ * be applied before it is purged. `own` is the replication state in which the node last started
+ * replicating. That can be the previous epoch: a replica reconnects to a re-elected primary without
+ * the agent.
  */
 bool ledger_counts_on(const struct ledger *ledger, const char *node, const struct ledger *own);

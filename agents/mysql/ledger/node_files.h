@@ -3,7 +3,7 @@
  * A resource's files in /var/lib/quorate, named mysql-RESOURCE.SUFFIX. They are outside the data
  * directory so that restoring the data does not restore them. QUORATE_STATEDIR overrides the place.
  *
- * instance is OCF_RESOURCE_INSTANCE. All functions return 0 or -errno.
+ * `instance` is OCF_RESOURCE_INSTANCE. All functions return 0 or -errno.
  */
 #pragma once
 
@@ -14,9 +14,12 @@ struct deadline;
 
 int node_files_read(const char *instance, const char *suffix, struct buf *text);
 
-/* Replaces the file atomically. If durable, it is on disk when this returns. */
+/* Replaces the file atomically. If `durable` is set, the file is on disk when this returns. */
 int node_files_write(const char *instance, const char *suffix, const struct buf *text,
 		     bool durable);
 
-/* Serializes writers that do not hold the instance lock. Closing the descriptor unlocks. */
+/*
+ * Takes a lock that serializes updates by processes that do not hold the instance lock. Closing the
+ * descriptor unlocks.
+ */
 int node_files_lock(const char *instance, const struct deadline *deadline, int *ret_fd);

@@ -18,7 +18,9 @@ void node_state_print(const struct node_state *state, struct buf *text)
 	buf_addf(text, "\nstate=%s partial=%d\n", state_traits(state->state)->name, state->partial);
 }
 
-/* Later releases may append lines. */
+/*
+ * Returns whether the text ends with a line feed. Later releases may append further complete lines.
+ */
 static bool text_ends_a_line(const char *text)
 {
 	return text[strlen(text) - 1] == '\n';

@@ -13,20 +13,24 @@
 #include "mysql/ledger/state_machine.h"
 
 struct node_state {
-	struct ledger ledger; /* last known to this node */
+	struct ledger ledger; /* the replication state last known to this node */
 	enum server_state state;
-	bool partial; /* see election.h; until the node follows a primary of a later epoch */
+	/*
+	 * Crash recovery may have discarded acknowledged commits (see election.h); cleared when the
+	 * node next follows a primary or is promoted.
+	 */
+	bool partial;
 };
 
 void node_state_print(const struct node_state *state, struct buf *text);
 int node_state_parse(struct node_state *state, const char *text);
 
-#define NODE_STATE_FILE                                                                            \
-	"quorate.state" /* in the data directory, or in a copy that will replace it */
+/* The file's name in the data directory, or in a full copy that will replace that directory. */
+#define NODE_STATE_FILE "quorate.state"
 
 /*
- * Read and durably write the file in dir. load returns 0, -ENOENT if the file is missing, -EINVAL
- * if it is corrupt, or another -errno.
+ * Read and durably write quorate.state in the directory `dir`. node_state_load() returns 0, -ENOENT
+ * if the file is missing, -EINVAL if it is corrupt, or another -errno.
  */
 int node_state_load(struct node_state *state, int dir);
 int node_state_save(const struct node_state *state, int dir);

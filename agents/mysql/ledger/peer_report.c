@@ -68,7 +68,10 @@ static int peer_report_parse_pair(char *pair, uint32_t *ret_node, long long *ret
 	return 0;
 }
 
-/* This text is only displayed. It is limited to characters that need no quoting. */
+/*
+ * Parses the promotion timing, which is only displayed. It is limited to characters that need no
+ * quoting.
+ */
 static int peer_report_parse_promotion(struct peer_report *report, const char *promotion)
 {
 	if (!promotion || !*promotion || strlen(promotion) >= sizeof(report->promotion))
@@ -96,7 +99,7 @@ static int peer_report_parse_sync(struct peer_report *report, const char *sync)
 	return sync ? node_names_parse(&report->sync, sync, strlen(sync)) : -EINVAL;
 }
 
-/* The fields that identify the node and count in an election. */
+/* Parses the fields that identify the node and count in an election. */
 static int peer_report_parse_vote(struct peer_report *report, char **text)
 {
 	long long partial = 0, settled = 0, sequence = 0;

@@ -24,32 +24,33 @@
 /* The semi-synchronous replication role that the server reports. */
 enum semisync_role {
 	SEMISYNC_OFF,
-	SEMISYNC_WRITER,  /* commits wait */
-	SEMISYNC_REPLICA, /* it acknowledges */
+	SEMISYNC_WRITER,  /* its commits wait for an acknowledgement */
+	SEMISYNC_REPLICA, /* it acknowledges the commits of its source */
 };
 
 struct peer_question {
-	uint32_t node; /* 0: none */
+	uint32_t node; /* Corosync ID of the node that asks; 0: no question */
 	long long number;
 };
 
 struct peer_report {
-	struct election_vote
-		vote; /* frozen is not sent: it follows from the state and from settled */
+	/* vote.frozen is not sent, but derived from `state` and `settled`. */
+	struct election_vote vote;
 	enum server_state state;
-	bool settled; /* see server/view.h */
+	/* The position includes every commit that the node acknowledged (server/view.h). */
+	bool settled;
 	uint32_t ring_node;
 	uint64_t ring_seq;
 	struct peer_question asked;
 	long long lag;	  /* seconds, or PEER_REPORT_LAG_UNKNOWN */
-	long long errant; /* transactions that were written on this replica */
+	long long errant; /* number of transactions that were written on this replica */
 	bool copying; /* waits for a full copy, and acknowledges nothing before its next start */
 	enum semisync_role semi;
-	long long waiting; /* commits without an acknowledgement yet */
-	struct node_names
-		sync; /* as this node knows the set; the primary's report is authoritative */
-	char promotion
-		[PEER_REPORT_PROMOTION_MAX]; /* how it became the primary (roles/promotion_timing.h), or "-" */
+	long long waiting; /* number of commits that wait for an acknowledgement */
+	/* The in-sync set as this node knows it; the primary's report is authoritative. */
+	struct node_names sync;
+	/* The timing of this node's promotion (roles/promotion_timing.h), or "-". */
+	char promotion[PEER_REPORT_PROMOTION_MAX];
 };
 
 void peer_report_release(struct peer_report *report);

@@ -24,7 +24,10 @@ void ledger_copies_add_stored(struct ledger_copies *copies, const char *node,
 		copies->stored = *ledger;
 }
 
-/* Returns whether the promotion that the CIB option claims after latest cannot have happened. */
+/*
+ * The CIB option names a later epoch than `latest`. Returns whether the other evidence shows that
+ * this promotion never happened.
+ */
 static bool resolve_refutes_option(const struct ledger_copies *copies, const struct ledger *latest)
 {
 	const char *claimed = copies->option.writer;
@@ -63,7 +66,7 @@ struct ledger ledger_resolve(const struct ledger_copies *copies)
 	if (!latest->revision)
 		return resolve_unversioned(copies);
 	if (option->epoch > latest->epoch) {
-		/* This data directory took part in that epoch, so it is not an edit. */
+		/* This data directory took part in the option's epoch, so that epoch is genuine. */
 		if (option->epoch == copies->datadir.epoch)
 			return resolve_as(option, LEDGER_CURRENT);
 		if (!resolve_refutes_option(copies, latest))

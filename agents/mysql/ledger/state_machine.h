@@ -9,18 +9,18 @@ enum server_state {
 	STATE_DETACHED,	 /* read-only; neither receives nor applies */
 	STATE_FOLLOWING, /* replicates from the primary */
 	STATE_FROZEN,	 /* applies its relay log, but receives and acknowledges nothing */
-	STATE_DRAINED,	 /* frozen, and the relay log is applied */
+	STATE_DRAINED,	 /* like STATE_FROZEN, with the whole relay log applied */
 	STATE_ELECTED,	 /* has written the new epoch, and is still read-only */
 	STATE_WRITER,	 /* the primary */
 	STATE_RETIRING,	 /* a primary that is stopping its writes */
-	STATE_DIVERGED,	 /* its positions contradict each other */
+	STATE_DIVERGED,	 /* the server's GTID positions contradict each other */
 	STATE_COUNT,
 };
 
 struct state_traits {
 	const char *name;
 	bool writes; /* clients may commit */
-	bool votes;  /* its position cannot advance */
+	bool votes;  /* the server receives no transactions, so it can vote in an election */
 };
 
 const struct state_traits *state_traits(enum server_state state);

@@ -18,7 +18,7 @@
 #define STORE_POLL_MS 5
 #define STORE_POLL_MAX_MS 320
 
-/* The instances of a clone ("db:0", "db:1") share one state. */
+/* Builds the name RESOURCE-quorate-KIND. The instances of a clone ("db:0", "db:1") share it. */
 static const char *store_name(const struct ledger_store *store, const char *kind,
 			      char name[STORE_NAME_MAX])
 {
@@ -27,7 +27,11 @@ static const char *store_name(const struct ledger_store *store, const char *kind
 	return name;
 }
 
-/* With that variable set, attrd_updater of Pacemaker 2.1.5 ignores -A and queries one node. */
+/*
+ * Returns the command that queries an attribute on all nodes. It unsets
+ * OCF_RESKEY_CRM_meta_on_node, with which attrd_updater of Pacemaker 2.1.5 ignores -A and queries
+ * one node.
+ */
 static struct tool store_query(const char *name)
 {
 	return (struct tool){.argv = {"/usr/bin/env", "-u", "OCF_RESKEY_CRM_meta_on_node",
@@ -87,7 +91,10 @@ int ledger_store_read(const struct ledger_store *store, struct ledger_copies *co
 	struct ledger own;
 	int r;
 
-	/* The file is written after the announcement, so it is read before it. */
+	/*
+	 * An update sets the node attributes first and the file second. Reading in the opposite
+	 * order keeps the file from appearing newer than the attributes.
+	 */
 	if (!ledger_store_load(store->instance, &own))
 		ledger_copies_add_stored(copies, store->self, &own);
 	r = tools_run(&tools, store->deadline, store->fault);
@@ -100,7 +107,10 @@ int ledger_store_read(const struct ledger_store *store, struct ledger_copies *co
 	return store_read_attribute(store, "stored", copies, ledger_copies_add_stored);
 }
 
-/* attrd_updater returns before the update is delivered; attrd applies it only on delivery. */
+/*
+ * Polls until the node attributes of all members show the new state. attrd_updater returns before
+ * its update is delivered to the cluster, and pacemaker-attrd applies it only on delivery.
+ */
 static int store_await_delivery(const struct ledger_store *store, const struct node_names *members,
 				const struct ledger *ledger)
 {

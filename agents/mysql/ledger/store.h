@@ -29,22 +29,34 @@ struct ledger_store {
 	struct fault *fault;
 };
 
-/* Adds the announced and stored copies and the option to *copies. Changes nothing. */
+/* Reads all three kinds of copies of the replication state into *copies. Changes nothing. */
 int ledger_store_read(const struct ledger_store *store, struct ledger_copies *copies);
 
-/* Increments the revision, and returns after the cluster has delivered it for all members. */
+/*
+ * Increments the revision and sets the state as a private node attribute of every node in
+ * `members`. Returns after pacemaker-attrd has applied all of these updates.
+ */
 int ledger_store_announce(const struct ledger_store *store, const struct node_names *members,
 			  struct ledger *ledger);
 
 int ledger_store_write_option(const struct ledger_store *store, const struct ledger *ledger);
 
-/* Shows this node's stored copy to the other nodes, or withdraws it if ledger is NULL. */
+/*
+ * Publishes this node's stored copy in a private node attribute, for the other nodes to read.
+ * Deletes the attribute if `ledger` is NULL.
+ */
 int ledger_store_offer(const struct ledger_store *store, const struct ledger *ledger);
 
-/* Read and write this node's file, without tools. save returns 1 if the file changed. */
+/*
+ * Read and write this node's copy in /var/lib/quorate, without running Pacemaker's tools.
+ * ledger_store_save() returns 1 if the file changed.
+ */
 int ledger_store_load(const char *instance, struct ledger *ret_ledger);
 int ledger_store_save(const char *instance, const struct ledger *ledger);
 
-/* Calls add for every valid value in the output of "attrd_updater -Q -A", which it modifies. */
+/*
+ * Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it
+ * modifies.
+ */
 void ledger_store_parse(char *output, struct ledger_copies *copies,
 			void (*add)(struct ledger_copies *, const char *, const struct ledger *));

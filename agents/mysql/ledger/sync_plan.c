@@ -13,8 +13,9 @@ bool sync_plan_may_commit_alone(const struct ledger *ledger, const struct sync_f
 }
 
 /*
- * Every running server is admitted: it may reconnect and acknowledge without its agent. Returns
- * whether a node has left.
+ * Updates the set of nodes that may acknowledge commits. Every running server is added, because it
+ * may reconnect and acknowledge without any action of its agent. Returns whether a node was
+ * removed.
  */
 static bool sync_plan_acks(struct ledger *next, const struct sync_facts *facts)
 {
@@ -39,7 +40,10 @@ struct sync_plan sync_plan_make(const struct ledger *ledger, const struct sync_f
 {
 	struct sync_plan plan = {.ledger = *ledger};
 	struct ledger *next = &plan.ledger;
-	/* A node that leaves may be the only replica with a commit, so the others must prove theirs. */
+	/*
+	 * A removed node may have been the only replica that held some commit. The others then stay
+	 * in sync only if they have caught up.
+	 */
 	const bool left = sync_plan_acks(next, facts);
 
 	for (size_t i = 0; i < next->acks.count; i++) {
@@ -53,7 +57,10 @@ struct sync_plan sync_plan_make(const struct ledger *ledger, const struct sync_f
 			node_names_remove(&next->sync, node);
 		if (!usable || facts->on_hold)
 			continue;
-		/* Joining takes two plans: commits must wait before the position is compared. */
+		/*
+		 * A replica joins in two steps: commits first start to wait for acknowledgements,
+		 * and a later call adds the replica if it has caught up since.
+		 */
 		if (caught_up && facts->waits)
 			(void)ledger_join(next, next->writer, node);
 		plan.waits |= caught_up ||

@@ -2,8 +2,9 @@
 /*
  * Decides the primary's next replication state from what it has observed. No I/O.
  *
- * Removing a replica from sync is always safe. Removing it from acks is safe only when it can no
- * longer acknowledge. The caller stores the planned state before it changes the server.
+ * Removing a replica from `sync` (the nodes that may be promoted) is always safe. Removing it from
+ * `acks` (the nodes that may acknowledge commits) is safe only when it can no longer acknowledge.
+ * The caller stores the planned state before it changes the server.
  */
 #pragma once
 
@@ -34,5 +35,8 @@ struct sync_plan {
 
 struct sync_plan sync_plan_make(const struct ledger *ledger, const struct sync_facts *facts);
 
-/* Returns whether no replica can be holding an election outside the primary's partition. */
+/*
+ * Returns whether commits may stop waiting for acknowledgements. That is safe only if no replica
+ * outside the primary's partition can be holding an election.
+ */
 bool sync_plan_may_commit_alone(const struct ledger *ledger, const struct sync_facts *facts);

@@ -14,7 +14,7 @@ struct fault;
 struct tool {
 	const char *argv[TOOL_ARGUMENTS];
 	const char *name; /* for messages; NULL: argv[0] */
-	bool query;	  /* "no such object" is an answer: the output is then empty */
+	bool query;	  /* treat "no such object" as success, with empty output */
 	struct buf output;
 	struct spawn spawn;
 	int result;
@@ -26,8 +26,8 @@ struct tools {
 };
 
 /*
- * Runs the tools concurrently. One whose reply is lost is repeated until the deadline, so each must
- * be idempotent. Returns 0, or -errno with the fault set.
+ * Runs the tools concurrently. A tool that does not finish within 10 s is run again until the
+ * deadline, so each must be idempotent. Returns 0, or -errno with the fault set.
  */
 int tools_run(struct tools *tools, const struct deadline *deadline, struct fault *fault);
 void tools_release(struct tools *tools);
@@ -35,8 +35,8 @@ void tools_release(struct tools *tools);
 #define AUTO_TOOLS CLEANUP(tools_release)
 
 /*
- * Lists the members of this node's partition; in a cluster too large for the list, the preferred ones
- * come first. Returns 0, -EPERM without quorum, or another -errno, with the fault set.
+ * Lists the members of this node's partition; in a cluster too large for the list, the nodes in
+ * `preferred` come first. Returns 0, -EPERM without quorum, or another -errno, with the fault set.
  */
 int tools_read_members(const struct node_names *preferred, const struct deadline *deadline,
 		       struct fault *fault, struct node_names *ret_members);
