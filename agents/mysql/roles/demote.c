@@ -21,8 +21,8 @@
 #define DEMOTE_GRACE_MS 1000 /* time for running writes to finish */
 #define DEMOTE_POLL_MS 20
 #define DEMOTE_PEER_MS 500
-#define DEMOTE_FINAL                                                                               \
-	"final_position" /* in the record: a replica had received this at the demotion */
+/* Key in the run record: the primary's position when its demotion completed. */
+#define DEMOTE_FINAL "final_position"
 
 /*
  * A commit that waits for its acknowledgement must get it: if its client were killed, the commit
@@ -53,8 +53,8 @@ static int demote_kill_clients(struct context *ctx)
 }
 
 /*
- * The statement may block on a lock. After one second, another connection kills the clients that
- * hold it.
+ * Makes the server read-only. That may block on a client's lock; after one second, a new connection
+ * kills the clients and tries again.
  */
 static int demote_refuse_writes(struct context *ctx, pid_t server)
 {

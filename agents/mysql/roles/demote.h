@@ -27,7 +27,8 @@ int demote_server(struct context *ctx);
 int demote_stop_writes(struct context *ctx, pid_t server);
 
 /*
- * Stores the final position of a demoted primary that is about to stop and so cannot vote. Returns 0,
- * or -errno with the fault set.
+ * Saves the final position of a demoted primary in the replication state, as the minimum for the
+ * next primary. Called before a stop, because a stopped node cannot vote. Returns 0, or -errno with
+ * the fault set.
  */
 int demote_publish_position(struct context *ctx);

@@ -19,7 +19,7 @@ struct context;
 /* Returns whether the other node is promoted first when both are unpromoted. */
 bool dual_primary_is_second(const struct context *ctx);
 
-/* The other node. */
+/* Returns the other of the two nodes. */
 const struct config_node *dual_primary_other(const struct context *ctx);
 
 /* Sets the GTID domain and auto-increment variables. Call before enabling writes. */
@@ -32,11 +32,12 @@ int dual_primary_set_numbers(struct context *ctx);
  */
 int dual_primary_join(struct context *ctx);
 
-/* A primary replicates from the other primary, if there is one. Returns 0 or -errno. */
+/* Makes this primary replicate from the other node, if that accepts writes. Returns 0 or -errno. */
 int dual_primary_follow(struct context *ctx);
 
 /*
- * Makes the second primary the first, in a new epoch, because Pacemaker has stopped the other node or
- * because that node no longer acknowledges. Returns 0, or -errno with the fault set.
+ * Starts a new epoch in which this node takes over as the first primary, because Pacemaker has
+ * stopped the other node (`stopped`) or because that node no longer acknowledges. Returns 0, or
+ * -errno with the fault set.
  */
 int dual_primary_lead(struct context *ctx, bool stopped);

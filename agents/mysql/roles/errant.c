@@ -49,7 +49,7 @@ static int errant_run(struct context *ctx, const struct spawn_plan *plan)
 	return 0;
 }
 
-/* The mariadb-binlog command line: options, then the files that contain the tail. */
+/* The mariadb-binlog command line: options, then the files that contain the errant transactions. */
 struct errant_command {
 	const char *argv[ERRANT_ARGUMENTS + 1];
 	char *files[ERRANT_ARGUMENTS];
@@ -86,8 +86,8 @@ static int errant_add_files(struct context *ctx, const struct errant_home *home,
 }
 
 /*
- * Writes the tail to output as SQL. Runs mariadb-binlog as the server's user, with how as an
- * additional option.
+ * Writes the errant transactions (`tail`) to `output` as SQL. Runs mariadb-binlog as the server's
+ * user, with `how` as an additional option.
  */
 static int errant_read(struct context *ctx, const struct errant_home *home,
 		       const struct relay *tail, const char *how, int output)
@@ -112,7 +112,7 @@ static int errant_read(struct context *ctx, const struct errant_home *home,
 	return r ? r : errant_run(ctx, &plan);
 }
 
-/* Copies a file of the binary log. */
+/* Saves one binary log file as quorate.errant-TIME.binlog. `why` is the reason that is logged. */
 static int errant_copy(struct context *ctx, const struct errant_home *home, const char *from,
 		       const char *why)
 {
@@ -135,7 +135,7 @@ static int errant_copy(struct context *ctx, const struct errant_home *home, cons
 	return 0;
 }
 
-/* Copies the indexed files starting at first, or only the last file if first is NULL. */
+/* Saves the binary log files from `first` onwards, or only the last file if `first` is NULL. */
 static int errant_copy_files(struct context *ctx, const struct errant_home *home, const char *first,
 			     const char *why)
 {
@@ -158,8 +158,8 @@ static int errant_copy_files(struct context *ctx, const struct errant_home *home
 }
 
 /*
- * Saves the tail as SQL. If a table name could escape from a comment and inject a statement, copies
- * the files instead.
+ * Saves the errant transactions as SQL. If a table name could escape from a comment and inject a
+ * statement, copies the binary log files instead.
  */
 static int errant_save(struct context *ctx, const struct errant_home *home,
 		       const struct relay *tail)
@@ -171,7 +171,7 @@ static int errant_save(struct context *ctx, const struct errant_home *home,
 	if (tail->unprintable)
 		return errant_copy_files(ctx, home, tail->file, ERRANT_UNPRINTABLE);
 	r = errant_create(ctx, home, "sql", &path, &fd);
-	if (!r) /* with the rows as comments */
+	if (!r) /* --verbose adds the changed rows as comments */
 		r = errant_read(ctx, home, tail, "--verbose", fd);
 	if (!r && fsync(fd) < 0)
 		r = errant_failed(ctx, path, -errno);
@@ -223,7 +223,11 @@ static int errant_undo(struct context *ctx, const struct errant_home *home,
 		r = errant_no_memory(ctx);
 	if (!r && lseek(fd, 0, SEEK_SET) < 0)
 		r = errant_failed(ctx, path, -errno);
-	if (!r) /* a flashback is not logged, so it can be neither resumed nor repeated */
+	/*
+	 * Mark the data as tainted until the flashback is complete: it is not logged, so an
+	 * interrupted one can be neither resumed nor repeated.
+	 */
+	if (!r)
 		r = proof_taint(ctx, true);
 	if (!r) {
 		const char *const argv[] = {
@@ -242,7 +246,7 @@ static int errant_undo(struct context *ctx, const struct errant_home *home,
 	return r;
 }
 
-/* Resets the server's history to the common position. */
+/* Resets the server's GTID history to the last position that it shares with the primary. */
 static int errant_forget(struct context *ctx, const struct view *writer,
 			 const struct gtid_set *common)
 {
@@ -280,7 +284,7 @@ static int errant_find_common(struct context *ctx, const struct view *primary,
 	return 0;
 }
 
-/* Returns why flashback cannot undo the tail, or NULL. */
+/* Returns why flashback cannot undo the errant transactions, or NULL. */
 static const char *errant_obstacle(const struct relay *tail, const char *image)
 {
 	if (tail->interleaved)
@@ -294,7 +298,10 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 	return NULL;
 }
 
-/* A monitor's timeout must not cut a flashback short, so it leaves data changes to the restart. */
+/*
+ * Saves errant data changes and, if possible, undoes them. A monitor returns -ESTALE instead, which
+ * leaves them to the following restart: its short timeout could interrupt a flashback.
+ */
 static int errant_remove(struct context *ctx, const struct errant_home *home,
 			 const struct relay *tail, const char *image)
 {

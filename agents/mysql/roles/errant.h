@@ -14,8 +14,9 @@ struct context;
 struct view;
 
 /*
- * Saves the transactions of a stopped server that theirs lacks. If theirs is empty, copies the last
- * binary log file. Returns 0, even if there is nothing to save, or -errno with the fault set.
+ * Saves those transactions of the stopped local server that are missing from `theirs`, the history
+ * of the other nodes. If `theirs` is empty, copies the last binary log file. Returns 0, even if
+ * there is nothing to save, or -errno with the fault set.
  */
 int errant_keep(struct context *ctx, const struct binlog_state *theirs);
 

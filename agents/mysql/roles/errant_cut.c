@@ -53,7 +53,7 @@ static int errant_cut_copy(int fd, int log, uint64_t from, uint64_t to)
 	return 0;
 }
 
-/* Saves the file header and the tail as a self-contained binary log. */
+/* Saves the file header and the errant transactions as a self-contained binary log. */
 static int errant_cut_keep(struct context *ctx, const struct errant_home *home, int log,
 			   const struct mysql_tail *tail)
 {
@@ -98,8 +98,9 @@ static int errant_cut_shorten(const struct errant_home *home, const char *path, 
 }
 
 /*
- * Truncates the tail and discards the server UUID. Otherwise the server would reuse the removed
- * GTIDs, and a node that received the originals could not tell them apart.
+ * Truncates the log before the errant transactions, and discards the server UUID. Otherwise the
+ * server would reuse the removed GTIDs, and a node that received the originals could not tell them
+ * apart.
  */
 static int errant_cut_off(struct context *ctx, const struct errant_home *home, const char *name,
 			  const struct mysql_tail *tail)

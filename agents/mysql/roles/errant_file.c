@@ -16,7 +16,7 @@
 #include "mysql/server/sql.h"
 
 #define ERRANT_INDEX "quorate.binlog" /* holds the path of the binary log's index */
-#define ERRANT_NAMES 99		      /* maximum number of files per second */
+#define ERRANT_NAMES 99 /* limit of the counter in file names with the same timestamp */
 
 int errant_no_memory(struct context *ctx)
 {

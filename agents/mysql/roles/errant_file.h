@@ -34,8 +34,8 @@ int errant_create(struct context *ctx, const struct errant_home *home, const cha
 int errant_prepare(struct context *ctx);
 
 /*
- * Reads the stored path into index, which home->logs then points to. Returns -ENOENT without a
- * fault if this node was never the primary.
+ * Reads the path that errant_prepare() stored into `index`, which home->logs then points to.
+ * Returns -ENOENT without a fault if this node was never the primary.
  */
 int errant_find_logs(struct context *ctx, struct errant_home *home, struct buf *index);
 

@@ -14,10 +14,16 @@
 #include "ocf/call.h"
 
 #define ERRANT_MYSQL_SYNTAX_ERROR 1064
-#define ERRANT_MYSQL_FILES                                                                         \
-	4 /* errant transactions are detected within seconds, so they are recent */
+/*
+ * Number of binary log files to search. Errant transactions are detected within seconds, so they
+ * are in the newest files.
+ */
+#define ERRANT_MYSQL_FILES 4
 
-/* Counts the maintenance statements that are not in known, newest file first, up to wanted. */
+/*
+ * Counts the maintenance statements in the binary logs whose GTIDs are not in `known`. Reads the
+ * newest file first, and stops once it has found `wanted` of them.
+ */
 static int errant_mysql_count(struct context *ctx, const struct gtid_set *known, uint64_t wanted,
 			      uint64_t *ret_count)
 {

@@ -74,7 +74,7 @@ int events_list_disabled(struct context *ctx, struct ledger *next)
 	return 0;
 }
 
-/* "USER@HOST"; a MariaDB role has an empty host. */
+/* Appends a definer, given as "USER@HOST", in quoted form. A MariaDB role has an empty host. */
 static void events_add_definer(struct buf *text, const char *definer)
 {
 	const char *at = strrchr(definer, '@');

@@ -17,7 +17,10 @@ struct ledger;
 /* Sets next->events from the local server, which must be the primary. */
 int events_list_disabled(struct context *ctx, struct ledger *next);
 
-/* Enables the events of a new primary, and its scheduler if the agent has held that back. */
+/*
+ * Enables the events of a new primary. Also turns the event scheduler on if the agent turned it off
+ * when it started the server.
+ */
 int events_enable(struct context *ctx);
 
 /* Disables the events of a server that is not the primary. */

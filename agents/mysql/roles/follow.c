@@ -21,7 +21,8 @@
 #include "ocf/call.h"
 
 #define FOLLOW_CONNECT_MS 5000
-#define FOLLOW_BRIEF_MS 1000 /* for the applier, while other operations wait for this one */
+/* A short wait for the replication threads, because other operations wait for this one. */
+#define FOLLOW_BRIEF_MS 1000
 #define FOLLOW_POLL_MS 10
 #define FOLLOW_ADMIT_MS 5000
 #define FOLLOW_ADMIT_POLL_MS 100
@@ -103,7 +104,11 @@ static bool follow_has_caught_up(const struct context *ctx)
 	return !ctx->view.receiving || proof_verdict(ctx) == DATA_VERIFIED;
 }
 
-/* A backup may hold its locks for hours, and STOP SLAVE would wait for them too. */
+/*
+ * Waits briefly for the applier to finish the relay log. Outside a start, returns -EAGAIN if a
+ * client's lock blocks it (a backup may hold locks for hours, and STOP SLAVE would wait too), or if
+ * `drains` is set and it has not finished.
+ */
 static int follow_await_applier(struct context *ctx, bool drains)
 {
 	int r = follow_await(ctx, follow_is_idle, FOLLOW_BRIEF_MS);
@@ -119,7 +124,10 @@ static int follow_await_applier(struct context *ctx, bool drains)
 			     "the relay log is still being applied");
 }
 
-/* Stops replication. A relay log that the cluster counts on is applied first, if that is possible. */
+/*
+ * Stops replication. If the relay log may hold the only replicated copy of a commit, it is applied
+ * first, if possible.
+ */
 static int follow_stop_replication(struct context *ctx)
 {
 	const bool drains = ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger) &&
@@ -182,9 +190,10 @@ static int follow_verify_history(struct context *ctx, const struct view *theirs)
 }
 
 /*
- * Crash recovery may have cut off transactions that other nodes received. MariaDB discards events
- * with its own server_id unless it acknowledges, so the primary must admit this node first. A
- * notification does not wait for that, because the primary may be notified later.
+ * Waits until the primary allows this node to acknowledge commits, if the node must fetch back its
+ * own transactions that crash recovery cut off. MariaDB discards events with its own server_id
+ * unless it is a semi-synchronous replica. A notification does not wait, because the primary may be
+ * notified later.
  */
 static int follow_await_admission(struct context *ctx, const struct view *theirs)
 {
@@ -210,7 +219,10 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "the primary has just changed");
 }
 
-/* The primary is queried after replication has stopped, or its newest commits would seem errant. */
+/*
+ * Stops replication, verifies the history and points the server at the primary. The primary is
+ * queried after replication has stopped, or its newest commits would seem errant.
+ */
 static int follow_configure(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_VIEW struct view theirs = {.lag = 0};
@@ -224,16 +236,21 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 		r = follow_await_admission(ctx, &theirs);
 	if (!r)
 		r = follow_verify_history(ctx, &theirs);
-	if (!r) /* left on, it would make the applier wait for acknowledgements */
+	/* Left enabled, semi-synchronous commits would block the applier. */
+	if (!r)
 		r = semisync_end_writer(ctx);
 	if (r)
 		return r;
-	staging_forget(ctx->config); /* an older copy may lack what this node acknowledges next */
+	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
+	staging_forget(ctx->config);
 	ctx->state.partial = false;
 	r = source_aim(ctx, primary,
 		       context_is_dual_primary(ctx) ? source_position_of_writer(ctx, &theirs) :
 						      NULL);
-	/* Saved before the receiver starts: the relay log counts from its first event. */
+	/*
+	 * Save the new epoch before the receiver starts, so that after a crash the relay log is
+	 * known to belong to it.
+	 */
 	if (!r)
 		r = context_save_state(ctx, STATE_FOLLOWING);
 	gtid_release(&ctx->view.received); /* the relay log is purged */
@@ -243,7 +260,10 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	return r ? r : proof_publish(ctx);
 }
 
-/* A receiver that cannot reach the primary keeps trying, which is not a failure of this node. */
+/*
+ * Starts replication with `statement`, and waits for the connection. A receiver that cannot reach
+ * the primary keeps trying, which is not a failure of this node.
+ */
 static int follow_start(struct context *ctx, const char *statement)
 {
 	const struct view *v = &ctx->view;
@@ -271,7 +291,10 @@ static int follow_start(struct context *ctx, const char *statement)
 	return 0;
 }
 
-/* Returns whether replication, as it is, makes or keeps the data complete. */
+/*
+ * Returns whether the current replication setup can stay: the server has no errant transactions,
+ * and its data is complete or will be once it has caught up.
+ */
 static bool follow_converges(const struct context *ctx, const struct view *theirs)
 {
 	const enum data_verdict verdict = proof_verdict(ctx);

@@ -22,7 +22,10 @@ static bool in_sync_is_connected(const struct context *ctx, const struct view *t
 	       context_has_source(theirs, config_find_node(&ctx->nodes, ctx->self));
 }
 
-/* ctx->view must be newer than theirs, or replicated transactions would appear errant. */
+/*
+ * Returns whether the replica is writable, filters or cannot replicate, or has errant transactions.
+ * ctx->view must be newer than `theirs`, or replicated transactions would appear errant.
+ */
 static bool in_sync_is_unfit(const struct context *ctx, const struct view *theirs)
 {
 	if (context_is_dual_primary(ctx))
@@ -31,7 +34,10 @@ static bool in_sync_is_unfit(const struct context *ctx, const struct view *their
 	       theirs->io_error == VIEW_SOURCE_FATAL || view_has_errant(theirs, &ctx->view);
 }
 
-/* A relay log is enough, except on a node that will accept writes as soon as it is in sync. */
+/*
+ * Returns whether the replica holds `position`. Having it in the relay log is enough, except on a
+ * second primary, which will accept writes as soon as it is in sync.
+ */
 static bool in_sync_has(const struct context *ctx, const struct view *theirs,
 			const struct gtid_set *position)
 {
@@ -40,7 +46,10 @@ static bool in_sync_has(const struct context *ctx, const struct view *theirs,
 	return gtid_covers(joins_as_primary ? &theirs->executed : &theirs->received, position);
 }
 
-/* Queries the node until it has the position. Returns the result of the first query. */
+/*
+ * Polls a connected replica until it holds `position` or `patience_ms` have passed. Returns the
+ * result of the first query.
+ */
 static int in_sync_query(struct context *ctx, const struct config_node *node,
 			 const struct gtid_set *position, long long patience_ms,
 			 struct view *theirs)
@@ -134,8 +143,8 @@ static int in_sync_observe_cluster(struct context *ctx, struct sync_facts *facts
 }
 
 /*
- * A node that waits for a full copy, or was removed from node_list and stopped, can never vote. It
- * would block every election if it stayed in acks.
+ * Treats a node as stopped if it waits for a full copy, or was removed from node_list and has no
+ * watcher. Such a node cannot vote, and would block every election if it stayed in `acks`.
  */
 static void in_sync_observe_watchers(struct context *ctx, struct sync_facts *facts)
 {
@@ -166,7 +175,10 @@ static void in_sync_log(const struct context *ctx, const struct node_names *befo
 		 "the in-sync set is now %s", names.data);
 }
 
-/* The cluster may have split while the state was written, so membership is checked again. */
+/*
+ * Lets commits proceed without acknowledgements. The cluster may have split while the state was
+ * written, so membership is checked again.
+ */
 static int in_sync_release(struct context *ctx, struct sync_facts *facts)
 {
 	const int r = in_sync_observe_cluster(ctx, facts);
@@ -179,7 +191,10 @@ static int in_sync_release(struct context *ctx, struct sync_facts *facts)
 			  watcher_client_release(ctx->call, &ctx->deadline);
 }
 
-/* Returns 1 if commits have just started to wait, so that another pass can add replicas. */
+/*
+ * Plans and applies one update of the in-sync set. Returns 1 if commits have just started to wait
+ * for acknowledgements, so that another pass can add replicas.
+ */
 static int in_sync_pass(struct context *ctx, struct sync_facts facts, long long patience_ms)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(ctx->view.executed.flavour);

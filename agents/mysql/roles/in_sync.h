@@ -9,12 +9,13 @@
 
 struct context;
 
-#define IN_SYNC_MONITOR_MS 1000 /* for a replica to catch up, in a monitor */
-#define IN_SYNC_NOTIFY_MS 2000	/* the same in a notification */
+#define IN_SYNC_MONITOR_MS 1000 /* how long a monitor waits for a replica to catch up */
+#define IN_SYNC_NOTIFY_MS 2000	/* how long a notification waits for that */
 
 /*
- * known holds what the caller knows: stalled, overdue, on_hold, stopped and starting. Stalled commits
- * are released even without ctx->sql, through the watcher. Does nothing unless the replication state
- * names this node as the primary. Returns 0, or -errno with the fault set.
+ * Updates the in-sync set. The caller sets these fields of `known`: stalled, overdue, on_hold,
+ * stopped and starting. Stalled commits are released even without ctx->sql, through the watcher.
+ * Does nothing unless the replication state names this node as the primary. Returns 0, or -errno
+ * with the fault set.
  */
 int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long long patience_ms);

@@ -52,7 +52,10 @@ struct origin_data {
 	uint32_t mark;	 /* fingerprint of their names and AUTO_INCREMENT counters */
 };
 
-/* The query opens every table, and MariaDB would log the truncation of each MEMORY table. */
+/*
+ * Counts and fingerprints the user databases and tables. Binary logging is off meanwhile: the query
+ * opens every table, and MariaDB would log the truncation of each MEMORY table.
+ */
 static int origin_query(struct context *ctx, struct origin_data *data)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
@@ -69,7 +72,10 @@ static int origin_query(struct context *ctx, struct origin_data *data)
 	return r ? r : context_execute(ctx, "SET sql_log_bin=1");
 }
 
-/* MySQL accepts as purged a transaction that no server has ever written. */
+/*
+ * MySQL: represents pre-existing data by a synthetic transaction in gtid_purged, whose UUID is
+ * derived from the data's fingerprint.
+ */
 static int origin_declare_purged(struct context *ctx)
 {
 	struct origin_data data = {.names = 0};
@@ -191,8 +197,9 @@ static int origin_refuse(struct context *ctx, const char *other)
 }
 
 /*
- * A restored backup knows only its last transaction. It takes the earlier history from the primary, or
- * it would later, as the primary, mistake older copies of the same data for foreign ones.
+ * Copies the earlier GTID history from the primary into a restored backup, which knows only its
+ * last transaction. Otherwise this node, once promoted, would mistake older copies of the same data
+ * for unrelated data.
  */
 static int origin_inherit_history(struct context *ctx, const struct binlog_state *primary)
 {
@@ -310,7 +317,9 @@ enum origin_rank origin_rank(struct context *ctx)
 	return rank;
 }
 
-/* Returns whether another node needs these logs: it is behind, but not empty. */
+/*
+ * Returns whether another node needs this server's binary logs, because it is behind but not empty.
+ */
 static bool origin_is_needed(struct context *ctx)
 {
 	bool needed = false;
@@ -359,8 +368,9 @@ static int origin_is_whole(struct context *ctx, const struct logfile_set *logs)
 }
 
 /*
- * Links the log under another name, since the server purges only its own. The file is linked by its
- * descriptor, and only if the server's user owns it: that user can replace any name there.
+ * Preserves a binary log by a hard link under another name, which the server will not purge. The
+ * file is linked by its descriptor, and only if the server's user owns it: that user can replace
+ * any name there.
  */
 static int origin_link(const char *path, uid_t user)
 {
@@ -401,7 +411,10 @@ static int origin_keep(struct context *ctx, const struct logfile_set *logs)
 	return r;
 }
 
-/* The server briefly refuses to purge logs that crash recovery may still need. */
+/*
+ * Starts a new binary log and purges all older ones. Retries, because the server briefly refuses to
+ * purge logs that crash recovery may still need.
+ */
 static int origin_purge(struct context *ctx)
 {
 	AUTO_ROWS struct rows last = ROWS_INIT, logs = ROWS_INIT;

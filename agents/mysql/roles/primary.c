@@ -21,18 +21,32 @@
 #include "mysql/timer.h"
 #include "ocf/call.h"
 
-/* Keys of the record. */
-#define PRIMARY_WAITING "waiting_since"	  /* timer: commits are waiting, */
-#define PRIMARY_ACKED "waiting_acked"	  /* and view.semi_acked has had this value throughout */
-#define PRIMARY_MISSING "missing_since"	  /* timer: an in-sync replica is disconnected */
-#define PRIMARY_RELEASED "released_since" /* timer: stalled commits were released */
-#define PRIMARY_HOLD "hold_since" /* timer: they were released twice within PRIMARY_HOLD_MS */
+/* Keys of the resource's run record. Those that end in "_since" are timers (timer.h). */
+#define PRIMARY_WAITING "waiting_since"	  /* since when commits wait without progress */
+#define PRIMARY_ACKED "waiting_acked"	  /* epoch and count of acknowledged commits at that time */
+#define PRIMARY_MISSING "missing_since"	  /* since when an in-sync replica is disconnected */
+#define PRIMARY_RELEASED "released_since" /* when stalled commits were last released */
+/*
+ * When stalled commits were released for the second time within PRIMARY_HOLD_MS; no replica may
+ * join for that long afterwards.
+ */
+#define PRIMARY_HOLD "hold_since"
 
 #define PRIMARY_HOLD_MS 20000
-#define PRIMARY_RESERVE_MS 6000 /* of ack_timeout, for detecting a stall and storing the state */
-#define PRIMARY_SECOND_MS 2000	/* the second of two primaries lets the first one act first */
+/*
+ * Part of ack_timeout that is reserved for detecting a stall and storing the new replication state.
+ */
+#define PRIMARY_RESERVE_MS 6000
+/*
+ * Extra wait on the second of two primaries, so that both do not react to a stall at the same time.
+ */
+#define PRIMARY_SECOND_MS 2000
 #define PRIMARY_CONNECT_MS 1000
-#define PRIMARY_GAP 1000000000U /* more transactions than can pass before a reset is detected */
+/*
+ * Size of the GTID gap that is logged after RESET MASTER; more transactions than can be committed
+ * before the reset is detected.
+ */
+#define PRIMARY_GAP 1000000000U
 
 static long long primary_patience(const struct context *ctx)
 {
@@ -110,8 +124,9 @@ static bool primary_track(struct context *ctx, struct sync_facts *facts)
 }
 
 /*
- * After RESET MASTER the server reuses GTIDs, and a replica would skip the new transactions as known.
- * A gap in the history makes the server refuse every replica that has not taken a full copy.
+ * After RESET MASTER the server reuses GTIDs, and a replica would skip the new transactions as
+ * known. This logs a gap in the GTID history, which makes the server refuse every replica that has
+ * not taken a full copy.
  */
 static int primary_mark_gap(struct context *ctx)
 {
@@ -158,7 +173,10 @@ int primary_publish_events(struct context *ctx)
 	struct ledger listed = ctx->ledger, next;
 	int r;
 
-	/* The query waits for a CREATE EVENT, which may itself be waiting for a replica. */
+	/*
+	 * Use a short timeout: the query can block on a CREATE EVENT, which may itself be waiting
+	 * for a replica.
+	 */
 	ctx->deadline = deadline_within(&whole, PRIMARY_CONNECT_MS);
 	r = events_list_disabled(ctx, &listed);
 	ctx->deadline = whole;
@@ -190,7 +208,10 @@ static int primary_release(struct context *ctx, const struct sync_facts *facts)
 	return 0;
 }
 
-/* Keeps ctx->view if it fails: a stalled account statement can block every new login. */
+/*
+ * Connects to the local server unless already connected. If that fails, ctx->view is kept: a
+ * stalled account statement, such as GRANT, can block every new login, and must still be released.
+ */
 static int primary_connect(struct context *ctx)
 {
 	const struct deadline whole = ctx->deadline;
@@ -212,7 +233,10 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	struct sync_facts facts = {.stalled = false};
 	int r;
 
-	/* Querying a hung replica now would only postpone the release. */
+	/*
+	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
+	 * delay their release.
+	 */
 	if (primary_track(ctx, &facts) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.stalled && primary_is_complete(ctx))
@@ -234,7 +258,10 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		r = primary_publish_events(ctx);
 	if (r || !ctx->refused.count)
 		return r;
-	/* Established replication connections outlive the account, so nothing else shows this. */
+	/*
+	 * Report a refused login: established replication connections survive a change of the
+	 * account, so nothing else reveals it before a failover.
+	 */
 	return fault_set(
 		ctx->fault, FAULT_GENERIC, -EACCES,
 		"%s denies access to replication_user, which a failover needs; check the account and the password file",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Repairs on a running primary. The functions need the instance lock unless they are const. */
+/* Repairs on a running primary. Functions that take a non-const context need the instance lock. */
 #pragma once
 
 #include <stdbool.h>
@@ -13,9 +13,9 @@ long long primary_stalled_for(const struct context *ctx);
 bool primary_needs_repair(const struct context *ctx);
 
 /*
- * Releases stalled commits and maintains the in-sync set. Connects only if there is work. thorough:
- * also verify the replicas and the copies of the state when nothing appears wrong. Returns 0, or
- * -errno with the fault set.
+ * Releases stalled commits and maintains the in-sync set. Connects only if there is work. If
+ * `thorough` is set, verifies the replicas and the copies of the replication state even when
+ * nothing appears wrong. Returns 0, or -errno with the fault set.
  */
 int primary_reconcile(struct context *ctx, bool thorough);
 

@@ -47,7 +47,10 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 		       r;
 }
 
-/* Retries until the deadline if a node's watcher responds but its server is slow to vote. */
+/*
+ * Collects the votes and decides the election. Retries until the deadline if a node's watcher
+ * responds but its server is slow to vote.
+ */
 static int promote_vote(struct context *ctx, struct votes *votes,
 			enum election_outcome *ret_outcome, const struct election_vote **ret_best)
 {
@@ -93,8 +96,8 @@ static int promote_catch_up(struct context *ctx, struct votes *votes, struct nod
 }
 
 /*
- * In dual-primary mode, one node is promoted first and the other joins it. Until then, their
- * positions may differ.
+ * Returns whether this node is the one of two primaries to be promoted first; the other joins it
+ * later. Drops the other node's position from the votes, because the two may differ until then.
  */
 static bool promote_is_first(struct context *ctx, struct votes *votes)
 {
@@ -133,7 +136,10 @@ static int promote_forget_source(struct context *ctx)
 				   ctx->dialect->semi_slave);
 }
 
-/* The server can no longer receive or apply anything, so its position is final. */
+/*
+ * Starts a new epoch and makes the server writable. The server can no longer receive or apply
+ * anything, so its position is final.
+ */
 static int promote_become_writer(struct context *ctx, const struct node_names *voters,
 				 struct promotion_timing *timing)
 {
@@ -145,7 +151,7 @@ static int promote_become_writer(struct context *ctx, const struct node_names *v
 	ctx->state.partial = false;
 	if (!r)
 		r = proof_reset(ctx, &ctx->view, &ctx->view);
-	if (!r && ctx->tainted) /* after force-election, these tables are the reference */
+	if (!r && ctx->tainted) /* after force-election, this node's data is authoritative */
 		r = proof_taint(ctx, false);
 	if (!r)
 		r = promote_forget_source(ctx);
@@ -164,7 +170,7 @@ static int promote_become_writer(struct context *ctx, const struct node_names *v
 	return r;
 }
 
-/* Records the timing for quorate-mysql status. */
+/* Saves the duration of each promotion phase in the run record, for quorate-mysql status. */
 static void promote_keep_timing(struct context *ctx, const struct promotion_timing *timing)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -174,7 +180,10 @@ static void promote_keep_timing(struct context *ctx, const struct promotion_timi
 		call_keep(ctx->call, "office", text.data);
 }
 
-/* The position of a replica that was stopped by hand is complete only after its relay log. */
+/*
+ * Checks that the data is complete. If replication was stopped by hand, the missing transactions
+ * may be in the relay log, so that is applied first.
+ */
 static int promote_verify_data(struct context *ctx)
 {
 	const bool behind = proof_verdict(ctx) == DATA_BEHIND && !ctx->view.applying &&

@@ -19,7 +19,7 @@ enum promotion_phase {
 };
 
 struct promotion_timing {
-	long long last; /* nanoseconds of deadline_now() */
+	long long last; /* when the previous phase ended, from deadline_now() */
 	long long milliseconds[PHASE_COUNT];
 };
 

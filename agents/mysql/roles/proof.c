@@ -77,7 +77,10 @@ int proof_require(struct context *ctx)
 		ctx->self, eligibility_explain(verdict));
 }
 
-/* Stores the mark with these positions; a NULL durable keeps the previous durable position. */
+/*
+ * Stores the watermark with the given positions. If `durable` is NULL, the previous durable
+ * position is kept.
+ */
 static int proof_save(const struct context *ctx, struct watermark mark,
 		      const struct gtid_set *position, const struct gtid_set *durable,
 		      const struct watermark *previous)
@@ -118,7 +121,10 @@ static bool proof_position_is_reliable(const struct context *ctx)
 	return context_is_primary(ctx) && !directories_disk_is_full(ctx->config);
 }
 
-/* A restart removes a filter, but not its effect. A failure is retried at the next call. */
+/*
+ * Marks the data as tainted if replication runs with a filter: a restart removes the filter, but
+ * the filtered transactions stay missing. A failure is retried at the next call.
+ */
 static void proof_record_filter(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;

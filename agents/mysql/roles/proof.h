@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Compares the local server with the node's watermark, and maintains the watermark.
- * ledger/eligibility.h makes the decisions. All functions use ctx->view.
+ * Compares the local server with the node's watermark (the position that its data is known to have
+ * reached, ledger/watermark.h), and maintains the watermark. ledger/eligibility.h makes the
+ * decisions. All functions use ctx->view.
  */
 #pragma once
 
@@ -22,24 +23,34 @@ long long proof_errant(const struct context *ctx);
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
 int proof_require(struct context *ctx);
 
-/* Marks the data as tainted, or accepts them again. Returns 0, or -errno with the fault set. */
+/*
+ * Creates or removes the marker that the tables may differ from the GTID history (ledger/taint.h).
+ * Returns 0, or -errno with the fault set.
+ */
 int proof_taint(struct context *ctx, bool tainted);
 
-/* Raises the watermark to the position of verified data, or taints filtered data. Needs no lock. */
+/*
+ * Raises the watermark to the server's position if the data is verified. Marks the data as tainted
+ * if replication runs with a filter. Needs no lock.
+ */
 void proof_advance(const struct context *ctx);
 
-/* Records the final position of verified data, when the server can receive nothing more. */
+/*
+ * Stores the server's final position as an exact watermark, if the data is verified. Call it when
+ * the server can receive no more transactions.
+ */
 void proof_seal(const struct context *ctx);
 
 /*
- * Starts a new watermark for the current files: they count as complete when they contain what the
- * server in required has executed. primary is a view of the primary. Returns 0, or -errno with the
- * fault set.
+ * Replaces the watermark: the current data files count as complete once they contain every
+ * transaction in required->executed. `primary` is a snapshot of the primary's status. Returns 0, or
+ * -errno with the fault set.
  */
 int proof_reset(struct context *ctx, const struct view *required, const struct view *primary);
 
 /*
- * Tells the other nodes whether this server may vote (view.settled). Call it only when no unapplied
- * relay log from before the server's start remains. Returns 0, or -errno with the fault set.
+ * Sets relay_log_purge, from which the other nodes read whether this server may vote (`settled` in
+ * server/view.h). Call it only when no unapplied relay log from before the server's start remains.
+ * Returns 0, or -errno with the fault set.
  */
 int proof_publish(struct context *ctx);

@@ -26,7 +26,7 @@
 #define RECOVERY_HOLD_MS 15000 /* longest wait for another node to be elected */
 #define RECOVERY_AWAIT_POLL_MS 50
 
-/* Collects the histories of the nodes that respond. */
+/* Merges the GTID histories of all other nodes that respond into `theirs`. */
 static void recovery_ask_peers(struct context *ctx, struct binlog_state *theirs)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -54,7 +54,7 @@ static bool recovery_was_writer(const struct context *ctx)
 
 /*
  * Returns whether another node has since been promoted. An earlier release records that only in the
- * CIB option, which counts if the node that it names accepts writes.
+ * CIB option, which is trusted if the node that it names accepts writes.
  */
 static bool recovery_is_replaced(struct context *ctx)
 {
@@ -121,9 +121,10 @@ static int recovery_drop_errant(struct context *ctx)
 }
 
 /*
- * Recovery as a replica discards unacknowledged commits, and sometimes acknowledged ones. That is
- * safe only after an election has collected every acknowledged commit; until then, this server may
- * hold the only copy. In dual-primary mode, the other node fetches this node's transactions.
+ * Selects the crash recovery mode. Recovery as a replica discards unacknowledged commits, and
+ * sometimes acknowledged ones. That is safe only after an election has collected every acknowledged
+ * commit; until then, this server may hold the only copy. In dual-primary mode, the other node
+ * fetches this node's transactions.
  */
 static enum process_role recovery_choose_role(struct context *ctx)
 {
@@ -170,7 +171,10 @@ int recovery_restart_writer(struct context *ctx)
 	return r || !recovery_was_writer(ctx) ? r : proof_publish(ctx);
 }
 
-/* Otherwise the server starts before the election, and votes. */
+/*
+ * Returns whether the restart should wait for another node to be elected. If not, the server starts
+ * before the election and votes in it.
+ */
 static bool recovery_awaits_election(struct context *ctx)
 {
 	return ctx->config->rejoin != REJOIN_MANUAL && votes_elect_another(ctx);
@@ -219,7 +223,10 @@ bool recovery_await(struct call *call, const struct deadline *deadline)
 	return true;
 }
 
-/* Returns -EPERM without quorum, because this partition's state may be out of date. */
+/*
+ * Reads the replication state. Returns -EPERM without quorum, because this partition's copy may be
+ * out of date.
+ */
 static int recovery_consult(struct context *ctx)
 {
 	const int r = context_require_quorum(ctx);
@@ -227,7 +234,10 @@ static int recovery_consult(struct context *ctx)
 	return r ? r : context_read_ledger(ctx);
 }
 
-/* While Corosync hangs, Pacemaker's tools still report the old quorum and replication state. */
+/*
+ * Returns whether another server accepts writes. Queries the servers directly: while Corosync
+ * hangs, Pacemaker's tools still report the old quorum and replication state.
+ */
 static bool recovery_sees_primary(struct context *ctx)
 {
 	bool seen = false;
@@ -245,8 +255,8 @@ static bool recovery_sees_primary(struct context *ctx)
 }
 
 /*
- * Reads the replication state after the check whether another node can be elected, since that
- * election may have taken place in between.
+ * After finding that no other node can be elected, the loop reads the replication state once more
+ * before it starts the server, because an election may have finished in the meantime.
  */
 int recovery_run(struct context *ctx)
 {

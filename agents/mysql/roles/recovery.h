@@ -20,8 +20,8 @@ struct context;
 
 /*
  * Returns true if the watcher will start the stopped server, or false if the caller must call
- * recovery_start_server(). ctx->ledger must be current. starts is set in a start action, which also
- * launches the watcher.
+ * recovery_start_server(). ctx->ledger must be current. `starts` is set in a start action, which
+ * also launches the watcher.
  */
 bool recovery_defer(struct context *ctx, bool starts);
 
@@ -34,7 +34,7 @@ bool recovery_is_for_start(struct context *ctx);
 /* Returns whether the watcher is recovering the server. The instance counts as unpromoted. */
 bool recovery_waits(struct call *call);
 
-/* Waits until the watcher has finished. False after the deadline. */
+/* Waits until the watcher has finished recovering the server. Returns false at the deadline. */
 bool recovery_await(struct call *call, const struct deadline *deadline);
 
 /*

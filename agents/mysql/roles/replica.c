@@ -26,14 +26,18 @@
 #include "ocf/call.h"
 #include "ocf/record.h"
 
-#define REPLICA_RELAX_FROM 500 /* backlog, in transactions, that relaxes durability */
+/*
+ * With at least this many unapplied transactions, syncing to disk is relaxed while they are
+ * applied.
+ */
+#define REPLICA_RELAX_FROM 500
 #define REPLICA_POLL_MS 20
 #define REPLICA_WAIT_MS 1000
 #define REPLICA_NO_RELAY_LOG 1872 /* ER_REPLICA_AM_INIT_REPOSITORY */
 
 /*
- * Record keys for the original settings during a drain. They are saved first because a killed drain
- * cannot restore them.
+ * Run record keys for the server settings that are changed while relay logs are applied. The
+ * original values are saved first, so that a later action can restore them if this one is killed.
  */
 #define REPLICA_SYNC_BINLOG "drain.sync_binlog"
 #define REPLICA_FLUSH_LOG "drain.flush_log"
@@ -56,7 +60,8 @@ static int replica_kill_receiver(struct context *ctx)
 	if (r || rows_count(&rows) != 1) /* other channels are not ours */
 		return r;
 	if (context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
-		*ctx->fault = FAULT_INIT; /* it may have exited; STOP SLAVE decides */
+		/* The thread may have exited; STOP SLAVE reports real errors. */
+		*ctx->fault = FAULT_INIT;
 	(void)poll(NULL, 0, REPLICA_POLL_MS);
 	return 0;
 }
@@ -85,7 +90,7 @@ static void replica_keep_setting(struct context *ctx, const char *key, long long
 	call_keep(ctx->call, key, text);
 }
 
-/* The value before the change, or -1. */
+/* Returns the original value of a server setting from the run record, or -1 if none is saved. */
 static long long replica_kept_setting(const struct context *ctx, const char *key)
 {
 	const char *text = record_get(&ctx->call->record, key);
@@ -200,7 +205,10 @@ static int replica_stop_applier(struct context *ctx)
 	return r;
 }
 
-/* Uses the last view. A drain that finishes within one interval logs nothing. */
+/*
+ * Logs the progress of applying the relay logs, based on ctx->view. Logs nothing if they are
+ * applied quickly.
+ */
 static void replica_log_progress(struct context *ctx, const struct gtid_set *wanted,
 				 struct progress *progress)
 {
@@ -222,8 +230,8 @@ static void replica_log_progress(struct context *ctx, const struct gtid_set *wan
 }
 
 /*
- * Reconnects if the server stalled (a busy disk) and the timeout closed the connection. Retries
- * until the deadline or until the server exits.
+ * Refreshes ctx->view. Reconnects if the server stalled (a busy disk) and the timeout closed the
+ * connection. Retries until the deadline or until the server exits.
  */
 static int replica_observe_again(struct context *ctx)
 {
@@ -237,8 +245,8 @@ static int replica_observe_again(struct context *ctx)
 }
 
 /*
- * Waits in intervals to detect a stopped applier early. Ignores locally written transactions, which
- * no applier delivers.
+ * Waits until `wanted` is applied, in short intervals to detect a stopped applier early. Ignores
+ * locally written transactions, which no applier delivers.
  */
 static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool receives)
 {
@@ -271,7 +279,10 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 	return r;
 }
 
-/* A restored MySQL backup has no relay logs; the watermark shows whether it lacks anything. */
+/*
+ * Starts applying the relay logs. A restored MySQL backup has none, which is not an error here: the
+ * comparison with the watermark shows whether it lacks transactions.
+ */
 static int replica_start_applier(struct context *ctx)
 {
 	int r;
@@ -285,7 +296,11 @@ static int replica_start_applier(struct context *ctx)
 	return 0;
 }
 
-/* MariaDB's replay of the relay log removes the delay. MySQL would discard the relay log with it. */
+/*
+ * Prepares a delayed replica for applying its relay log now. On MariaDB, replication is stopped,
+ * and the replay that follows removes the delay. On MySQL this fails, because removing the delay
+ * would discard the relay log.
+ */
 static int replica_end_delay(struct context *ctx)
 {
 	int r;
@@ -303,7 +318,7 @@ int replica_drain(struct context *ctx)
 {
 	struct fault fault;
 	int r = replica_restore_durability(ctx),
-	    restored; /* a drain that was killed may have relaxed it */
+	    restored; /* a killed action may have left the settings relaxed */
 
 	if (!r)
 		r = replica_end_delay(ctx);
@@ -342,8 +357,9 @@ int replica_attach(struct context *ctx, const struct config_node *node,
 }
 
 /*
- * A voter that received more may have applied less. It refuses to send until its binary log reaches
- * this server's position, which never happens if its applier has failed.
+ * Waits until the voter has applied as much as this server. A voter that received more may have
+ * applied less, and refuses to act as a source until its binary log reaches this server's position,
+ * which never happens if its applier has failed.
  */
 static int replica_await_voter(struct context *ctx, const struct config_node *voter)
 {

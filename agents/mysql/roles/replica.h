@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Replica operations on the local server: freeze, drain, fetch.
+ * Replica operations on the local server: freeze (stop receiving), drain (apply the relay logs) and
+ * fetch (copy missing transactions from another replica).
  *
  * MariaDB purges relay logs whenever START SLAVE finds both threads stopped. So the applier is
  * started before the receiver is stopped, and relay logs from before a restart are replayed from
- * their files before any START SLAVE. Each function expects ctx->view as context_observe() left it,
- * and leaves a new one.
+ * their files before any START SLAVE. Each function expects a current ctx->view, from
+ * context_observe().
  */
 #pragma once
 
@@ -24,16 +25,22 @@ int replica_freeze(struct context *ctx);
  */
 int replica_drain(struct context *ctx);
 
-/* Restores the durability settings after a drain that was killed. */
+/*
+ * Restores sync_binlog and innodb_flush_log_at_trx_commit if replica_drain() has relaxed them, also
+ * in an earlier action that was killed.
+ */
 int replica_restore_durability(struct context *ctx);
 
 /*
- * Starts replicating from the node. theirs is its position in dual-primary mode if the positions
- * differ, otherwise NULL.
+ * Starts replicating from the node. In dual-primary mode, `theirs` is that node's position if it
+ * differs from the local one; otherwise it is NULL.
  */
 int replica_attach(struct context *ctx, const struct config_node *node,
 		   const struct gtid_set *theirs);
 
-/* After a drain, fetches and applies missing transactions from the voter, then detaches. */
+/*
+ * Replicates from `voter` until `position` is applied, then stops replication. Call replica_drain()
+ * first.
+ */
 int replica_fetch(struct context *ctx, const struct config_node *voter,
 		  const struct gtid_set *position);

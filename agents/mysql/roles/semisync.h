@@ -10,8 +10,8 @@
 struct context;
 
 /*
- * Sets the timeout and the other settings with which a commit could return unacknowledged. Returns 0,
- * or -errno with the fault set.
+ * Sets the wait point, the timeout and related variables so that no commit returns without an
+ * acknowledgement. Returns 0, or -errno with the fault set.
  */
 int semisync_configure_writer(struct context *ctx);
 

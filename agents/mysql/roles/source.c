@@ -30,7 +30,7 @@ const struct gtid_set *source_position_of_writer(const struct context *ctx, stru
 	return &theirs->executed;
 }
 
-/* The position that both have in common, domain by domain. Returns 0 or -ENOMEM. */
+/* Computes the lower of two positions in each GTID domain that both have. Returns 0 or -ENOMEM. */
 static int source_common_position(const struct gtid_set *a, const struct gtid_set *b,
 				  struct gtid_set *ret_shared)
 {
@@ -67,11 +67,15 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	gtid_print(theirs ? &shared : &ctx->view.executed, &text);
 	sql_quote(&quoted, text.data);
-	if (theirs) /* transactions in its own domain do not conflict */
+	/*
+	 * Strict mode would reject a position that is behind this server's binary log in its own
+	 * domain.
+	 */
+	if (theirs)
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=0");
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", quoted.data);
-	if (!r) /* also for a server that the agent has not started */
+	if (!r) /* enable strict mode even if the agent did not start the server */
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 	return r;
 }
@@ -94,7 +98,10 @@ static void source_ssl(const struct mysql_config *c, const char *word, struct bu
 			 c->ssl_verify == CONFIG_TRUE);
 }
 
-/* The statement contains the password, so it is sent only over the local socket. */
+/*
+ * Sets the replication source. The statement contains the password, so it is sent only over the
+ * local socket.
+ */
 static int source_point_at(struct context *ctx, const struct config_node *node)
 {
 	const bool maria = ctx->dialect->gtid == GTID_MARIADB;

@@ -9,8 +9,8 @@ struct view;
 
 /*
  * Makes the node the replication source and purges the relay logs. Replication must be stopped, and
- * stays stopped. theirs is the node's position in dual-primary mode if the positions differ,
- * otherwise NULL. Returns 0, or -errno with the fault set.
+ * stays stopped. In dual-primary mode, `theirs` is that node's position if it differs from the
+ * local one; otherwise it is NULL. Returns 0, or -errno with the fault set.
  */
 int source_aim(struct context *ctx, const struct config_node *node, const struct gtid_set *theirs);
 

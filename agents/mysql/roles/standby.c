@@ -54,7 +54,10 @@ int standby_request_copy(struct context *ctx)
 	log_line(&ctx->call->log, LOG_WARNING, "%s: a full copy of another node is needed",
 		 ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
-	/* The primary stops counting on a node that reports a copy, so it must not acknowledge. */
+	/*
+	 * Stop acknowledging first: once this node reports that it waits for a copy, elections no
+	 * longer require its vote.
+	 */
 	r = replica_freeze(ctx);
 	if (!r)
 		r = semisync_set_replica(ctx, false);
@@ -89,8 +92,9 @@ static bool standby_is_refused(const struct context *ctx)
 }
 
 /*
- * The server shows a receiver as connected as soon as it has sent its request, which the primary
- * may still refuse. After the first event it shows the name of the primary's log.
+ * Waits for the first event from the primary. The server shows a receiver as connected as soon as
+ * it has sent its request, which the primary may still refuse. After the first event it shows the
+ * name of the primary's log.
  */
 static int standby_await_event(struct context *ctx)
 {
@@ -144,9 +148,13 @@ static int standby_prepare_election(struct context *ctx)
 		r = replica_drain(ctx);
 	if (!r)
 		r = proof_publish(ctx);
-	if (r && r != -ESTALE) /* errant transactions can be repaired once there is a primary */
+	/* -ESTALE (errant transactions) can be repaired later, once there is a primary. */
+	if (r && r != -ESTALE)
 		return r;
-	/* Both of two primaries may just have started; the second one decides in its next monitor. */
+	/*
+	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
+	 * unelectable until its next monitor, so that the first is promoted first.
+	 */
 	context_set_flag(ctx, RECORD_UNELECTABLE,
 			 r || dual_primary_is_second(ctx) || !standby_may_be_promoted(ctx));
 	if (ctx->fault->kind != FAULT_NONE) {
@@ -181,7 +189,10 @@ static int standby_follow_or_wait(struct context *ctx)
 	return r;
 }
 
-/* Reads the replication state, and refuses data that it would be wrong to repair or replace. */
+/*
+ * Reads the replication state. Fails if the data directory is from a later epoch than the
+ * cluster's: it may belong to another cluster, and must not be repaired or replaced.
+ */
 static int standby_read_ledger(struct context *ctx)
 {
 	const int r = context_read_ledger(ctx);
@@ -201,12 +212,18 @@ static int standby_join_cluster(struct context *ctx)
 	if (!r && !ctx->state.ledger.epoch)
 		r = origin_declare(ctx);
 	if (!r &&
-	    !ctx->ledger.epoch) /* it can then vote even if it never reaches the first primary */
+	    /*
+	 * Store a watermark now, so that this node can vote even if it never connects to the first
+	 * primary.
+	 */
+	    !ctx->ledger.epoch)
 		r = proof_reset(ctx, &ctx->view, &ctx->view);
 	return r ? r : standby_follow_or_wait(ctx);
 }
 
-/* The copy replaces the state file too, so it is reloaded. */
+/*
+ * Installs a completed full copy, if there is one, and reloads the quorate.state that came with it.
+ */
 static int standby_install_copy(struct context *ctx)
 {
 	struct staging *staging = calloc(1, sizeof(*staging));
@@ -222,8 +239,8 @@ static int standby_install_copy(struct context *ctx)
 }
 
 /*
- * A copy has no binary log, so the server gets its position and binlog state before it follows a
- * primary.
+ * A newly installed full copy has no binary log, so the server gets its position and binlog state
+ * before it follows a primary.
  */
 static int standby_load_copied_position(struct context *ctx)
 {

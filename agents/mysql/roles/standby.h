@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Starts a server as a replica. It installs a completed full copy, if any, then follows the primary
- * or waits for an election or a full copy. The resource's record carries state to the next action.
+ * or waits for an election or a full copy. The resource's run record carries state to the next
+ * action.
  */
 #pragma once
 
@@ -10,13 +11,16 @@
 struct config_node;
 struct context;
 
-/* Returns 0 or -errno with the fault set. */
+/* Starts the server read-only, as described above. Returns 0, or -errno with the fault set. */
 int standby_start(struct context *ctx);
 
 /* Like standby_start(), for a server that is already running when the node joins the cluster. */
 int standby_adopt_running(struct context *ctx);
 
-/* Moves the fault into the record, from where monitors report it. An empty fault clears it. */
+/*
+ * Saves the fault's message in the run record, so that later monitors report it, and clears the
+ * fault. If no fault is set, removes the saved message.
+ */
 void standby_keep_problem(struct context *ctx);
 
 /*
@@ -32,15 +36,16 @@ bool standby_may_discard_data(const struct context *ctx);
 int standby_request_copy(struct context *ctx);
 
 /*
- * Follows the primary; the first time, only if it contains this server's data. Returns the result
- * of follow_primary(), or -EEXIST for pre-existing databases, which are never replaced.
+ * Starts replicating from the primary. A node that has never replicated first checks that the
+ * primary contains its data. Returns the result of follow_primary(), or -EEXIST for pre-existing
+ * databases, which are never replaced.
  */
 int standby_join_writer(struct context *ctx, const struct config_node *writer);
 
 /* Returns whether a promotion would succeed and, in epoch 0, no other node is ahead. */
 bool standby_may_be_promoted(struct context *ctx);
 
-/* Returns whether the record asks for a full copy. */
+/* Returns whether a full copy was requested for this node, according to the run record. */
 bool standby_waits_for_copy(const struct context *ctx);
 
 /* Tells the watcher to start the full copy, or to cancel it once replication has resumed. */

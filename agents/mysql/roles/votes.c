@@ -14,8 +14,9 @@
 #include "ocf/call.h"
 
 /*
- * Pacemaker lists the nodes that are up, so a node that was just fenced is not waited for. The
- * watcher's environment is from an earlier action and does not count.
+ * Returns whether Pacemaker's notification variables list the node as available, so that a node
+ * that was just fenced is not waited for. In the watcher, these variables are from an earlier
+ * action and are ignored.
  */
 static bool votes_is_node_up(const struct context *ctx, const char *node)
 {
@@ -46,7 +47,7 @@ static struct election_vote *votes_find(struct votes *votes, const char *node)
 	return NULL;
 }
 
-/* Stores the view's position as the node's vote, replacing any earlier vote. */
+/* Takes view->received as the node's vote, replacing any earlier vote. */
 static struct election_vote *votes_add(struct votes *votes, const char *node, long long epoch,
 				       bool frozen, struct view *view)
 {
@@ -72,8 +73,8 @@ static const struct peer_report *votes_report(const struct votes *votes, const c
 }
 
 /*
- * A read-only server without waiting commits: other nodes have received whatever it has
- * acknowledged.
+ * Returns whether the server is "quiet": read-only, with no commit that could wait for a replica. A
+ * replica that is still connected to it can receive no further commit to acknowledge.
  */
 static bool votes_is_quiet(const struct view *view)
 {
@@ -82,7 +83,7 @@ static bool votes_is_quiet(const struct view *view)
 
 /*
  * Returns whether the receiver can get no further acknowledged commits: it is stopped,
- * disconnected, or connected to a quiet server.
+ * disconnected, or connected to a read-only server without waiting commits.
  */
 static bool votes_is_frozen(const struct votes *votes, const struct view *view)
 {
@@ -94,7 +95,11 @@ static bool votes_is_frozen(const struct votes *votes, const struct view *view)
 	return !view->receiving;
 }
 
-/* The floor and an in-sync candidate both contain the transactions of all earlier epochs. */
+/*
+ * On MySQL, a voter's own transactions are errant unless it wrote them as an earlier primary. Those
+ * are recognized because the replication state's minimum position (`floor`) and this in-sync
+ * candidate both contain all transactions of earlier epochs.
+ */
 int votes_view_voter(struct context *ctx, const struct config_node *node,
 		     const struct deadline *deadline, struct view *ret_view)
 {
@@ -113,7 +118,8 @@ int votes_view_voter(struct context *ctx, const struct config_node *node,
 
 /*
  * Queries the server's current position. The vote counts if the server can receive no further
- * acknowledged commits and is settled (server/view.h).
+ * acknowledged commits and its position includes all that it has acknowledged (`settled` in
+ * server/view.h).
  */
 static void votes_ask_server(struct context *ctx, const struct config_node *node,
 			     struct votes *votes)
@@ -134,7 +140,10 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 		(void)node_names_add(&votes->errant, node->name);
 	if (votes_is_quiet(&view))
 		votes_add_quiet(votes, node);
-	/* The watcher has just verified the data; the variable shows the agent's last result. */
+	/*
+	 * The watcher's report is newer than relay_log_purge, which shows the agent's last check of
+	 * the data, so a negative report takes precedence.
+	 */
 	if (report && report->state != STATE_DOWN && view.settled && !report->settled) {
 		view.settled = false;
 		votes->late = true;
@@ -197,9 +206,9 @@ static bool votes_needs(const struct context *ctx, const struct config_node *nod
 }
 
 /*
- * A vote must be taken after its source became quiet. The last primary is therefore queried first,
- * and a node that was queried before its source is queried again. After a missed notification, that
- * source can be a former primary.
+ * A replica's vote is final only if it is taken after the replica's source has stopped committing.
+ * The last primary is therefore queried first, and a node that was queried before its source is
+ * queried again. After a missed notification, that source can be a former primary.
  */
 static void votes_ask_servers(struct context *ctx, struct votes *votes)
 {
@@ -264,7 +273,7 @@ bool votes_elect_another(struct context *ctx)
 	const struct election_vote *best = NULL;
 	bool elected = false;
 
-	votes_ask_others(ctx, &votes); /* directly, because this runs in the watcher */
+	votes_ask_others(ctx, &votes); /* query the servers directly: this may run in the watcher */
 	for (size_t i = 0; !elected && i < ctx->ledger.sync.count; i++) {
 		const char *node = ctx->ledger.sync.names[i];
 		const enum election_outcome outcome = election_decide(

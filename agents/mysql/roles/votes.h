@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Collects votes from all watchers concurrently, then from each server whose watcher gave none. */
+/*
+ * Collects the votes (GTID positions) for an election: from all watchers concurrently, then over
+ * SQL from each server whose watcher supplied none.
+ */
 #pragma once
 
 #include <stdbool.h>
@@ -37,8 +40,8 @@ int votes_view_voter(struct context *ctx, const struct config_node *node,
 int votes_collect(struct context *ctx, struct votes *votes);
 
 /*
- * Returns whether the others can elect one of them without the vote of this node, whose server is
- * down. ctx->dialect selects the format of positions.
+ * Returns whether the other nodes can elect a primary without the vote of this node, whose server
+ * is down. ctx->dialect selects the format of positions.
  */
 bool votes_elect_another(struct context *ctx);
 
