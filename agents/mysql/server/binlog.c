@@ -36,7 +36,9 @@ static bool binlog_word(const char **text, const char *end, const char *word)
 	return true;
 }
 
-/* The server writes CREATE DATABASE with the new database as the current one. */
+/*
+ * Notes a CREATE DATABASE statement. The server logs it with the new database as the default one.
+ */
 static void binlog_take(struct binlog_search *search, const struct binlog_query *query)
 {
 	const char *text = query->text, *end = text + query->text_length;

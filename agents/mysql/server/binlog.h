@@ -43,17 +43,21 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs,
 bool binlog_has_all(const struct binlog_search *search);
 
 struct binlog_sequence {
-	struct gtid_set *position; /* borrowed; raised by each later transaction of its domains */
-	bool advanced;		   /* there was such a transaction */
-	bool gap;		   /* one of them was not the next in its domain */
+	/* Borrowed; advanced by each later transaction that is read in one of its domains. */
+	struct gtid_set *position;
+	bool advanced; /* at least one transaction has advanced `position` */
+	bool gap;      /* one of those transactions skipped a sequence number */
 };
 
-/* Reads one open file from the event at offset. Returns as binlog_scan(). */
+/*
+ * Checks one open file for gaps, starting with the event at `offset`. Returns the same as
+ * binlog_scan().
+ */
 int binlog_follow_file(struct binlog_sequence *sequence, int fd, uint64_t offset);
 
 /*
- * Reads from that offset of the named file to the end of the log. Returns 0, or -errno with the
- * fault set: -ENOENT if that file was purged.
+ * Checks the binary log for gaps, from `offset` in `file` to the end of the log. Returns 0, or
+ * -errno with the fault set: -ENOENT if that file was purged.
  */
 int binlog_follow(struct binlog_sequence *sequence, const struct logfile_set *logs,
 		  const char *file, uint64_t offset, struct fault *fault);

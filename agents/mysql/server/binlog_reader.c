@@ -32,7 +32,7 @@ uint64_t binlog_u64(const uint8_t *bytes)
 	return binlog_u32(bytes) | (uint64_t)binlog_u32(bytes + 4) << 32;
 }
 
-/* Makes length bytes at the reader's position available. Returns 0 or -errno. */
+/* Loads `length` bytes at the reader's position into the buffer. Returns 0 or -errno. */
 static int binlog_reader_peek(struct binlog_reader *reader, size_t length,
 			      const uint8_t **ret_bytes)
 {
@@ -180,7 +180,10 @@ static bool binlog_query_take(struct binlog_query *query, const char *keyword)
 	return true;
 }
 
-/* A restart empties a MEMORY table, and the server logs that when a client first opens it. */
+/*
+ * Returns whether the server itself generated this TRUNCATE. A restart empties a MEMORY table, and
+ * the server logs that when a client first opens it.
+ */
 static bool binlog_query_is_implicit(const struct binlog_query *query)
 {
 	static const char *const comments[] = {

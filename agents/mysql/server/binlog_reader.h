@@ -41,13 +41,13 @@ struct binlog_event {
 	uint32_t server;   /* server_id of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
-	size_t length;	     /* of body, at most BINLOG_BODY_MAX */
+	size_t length;	     /* length of `body`, at most BINLOG_BODY_MAX */
 };
 
 struct binlog_reader {
 	int fd;		   /* borrowed; its file offset is not used */
-	uint64_t size;	   /* of the file at the first read; later additions are ignored */
-	uint64_t position; /* of the next event; 0 before the first read */
+	uint64_t size;	   /* file size at the first read; later additions are ignored */
+	uint64_t position; /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
 	uint64_t buffer_start, buffer_end; /* the range of the file that is in the buffer */
 };
@@ -62,7 +62,7 @@ struct binlog_reader {
  */
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event);
 
-/* Continues at the event at that offset, if that is further on. Call it after the first read. */
+/* Skips forward to the event at `offset`; never moves backward. Call it after the first read. */
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset);
 void binlog_reader_release(struct binlog_reader *reader);
 

@@ -44,7 +44,7 @@ int binlog_state_put(struct binlog_state *state, const struct binlog_state_end *
 	return 0;
 }
 
-/* "DOMAIN-SERVER-SEQUENCE" */
+/* Parses one GTID, "DOMAIN-SERVER-SEQUENCE". */
 static int binlog_state_read(char *text, struct binlog_state_end *end)
 {
 	long long domain, server, sequence;
@@ -86,7 +86,9 @@ uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain
 	return end ? end->sequence : 0;
 }
 
-/* Returns whether the history was recorded only after that transaction, and so cannot list it. */
+/*
+ * Returns whether the history in `state` starts after the transaction `end`, and so cannot list it.
+ */
 static bool binlog_state_starts_after(const struct binlog_state *state,
 				      const struct binlog_state_end *end)
 {

@@ -32,26 +32,29 @@ struct binlog_state {
 #define BINLOG_STATE_INIT ((struct binlog_state){.ends = NULL})
 
 /*
- * Adds the entries of a text, a binlog state or a position. Returns 0, -EINVAL (nothing was added),
- * -E2BIG or -ENOMEM.
+ * Parses `text`, which is a binlog state or a GTID position, and adds its entries. Returns 0,
+ * -EINVAL (nothing was added), -E2BIG or -ENOMEM.
  */
 int binlog_state_add(struct binlog_state *state, const char *text);
 int binlog_state_put(struct binlog_state *state, const struct binlog_state_end *end);
 void binlog_state_release(struct binlog_state *state);
 
-/* The last transaction of that server in the domain; 0 when the history has none. */
+/* Returns the last sequence number that `server` wrote in `domain`, or 0 if it wrote none. */
 uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain, uint32_t server);
 
-/* Returns whether mine is provably ahead of theirs for a server that both list. */
+/*
+ * Returns whether `mine` has transactions that `theirs` lacks. Transactions from before the start
+ * of the history in `theirs` are ignored.
+ */
 bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlog_state *theirs);
 
-/* Returns whether theirs has more transactions of that server than mine. */
+/* Returns whether `theirs` has later transactions from the server ID `server` than `mine`. */
 bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog_state *theirs,
 			    uint32_t server);
 
 /*
- * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if theirs does not list a server
- * of mine because its binary logs started later.
+ * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if `theirs` does not list a
+ * server ID that `mine` lists, because its binary logs started later.
  */
 int binlog_state_common(const struct binlog_state *mine, const struct binlog_state *theirs,
 			struct gtid_set *ret_common);

@@ -16,7 +16,10 @@ static const char *const dialect_mariadb_options[] = {
 	NULL,
 };
 
-/* loose: the option exists only with the plugin. MySQL 9 has no plugins with the old names. */
+/*
+ * The "loose" prefix is needed because the option exists only if its plugin is loaded. MySQL 9 no
+ * longer has the plugins with the old (master/slave) names.
+ */
 static const char *const dialect_mysql_options[] = {
 	"--skip-replica-start",
 	"--super-read-only=1",

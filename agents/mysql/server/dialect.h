@@ -19,17 +19,26 @@ struct fault;
 struct dialect {
 	const char *name;
 	enum gtid_flavour gtid;
-	const char *const *options; /* for every start; ends with NULL */
-	const char *logins;	    /* plugins for which another server may request the password */
-	const char *positions;	    /* selects executed, applied, lineage and identity */
-	const char *events;   /* selects db, name, definer, status, charset and collation_name */
+	const char *const *options; /* server options for every start; ends with NULL */
+	/* Authentication plugins that are allowed when logging in to another node. */
+	const char *logins;
+	const char *positions; /* query with the columns executed, applied, lineage and identity */
+	/*
+	 * Query for the scheduled events, with the columns db, name, definer, status, charset and
+	 * collation_name.
+	 */
+	const char *events;
 	const char *channels; /* replication status, one row per channel */
 	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
-	const char *wait;	    /* a function of position and seconds; 0 when it is applied */
-	const char *refuse, *allow; /* disable and enable writes */
-	const char *semi_master, *semi_slave; /* prefixes of variables */
+	/*
+	 * Name of the SQL function (position, seconds) that waits for a position and returns 0 once
+	 * it is applied.
+	 */
+	const char *wait;
+	const char *refuse, *allow;	      /* statements that disable and enable writes */
+	const char *semi_master, *semi_slave; /* prefixes of the semi-synchronous variables */
 	const char *forever; /* the largest timeout of semi-synchronous replication */
-	/* Names of columns in the result of channels. */
+	/* Names of columns in the result of the `channels` statement. */
 	const char *source_host, *source_port, *io_running, *sql_running, *lag, *received;
 };
 

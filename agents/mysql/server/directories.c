@@ -44,7 +44,7 @@ static int directories_step(int *dir, const char *name)
 }
 
 /*
- * Creates a directory owned by user, and its parents. On error, path is truncated after the
+ * Creates a directory owned by `user`, and its parents. On error, `path` is truncated after the
  * component that failed.
  */
 static int directories_make_one(char *path, const struct passwd *user)

@@ -33,8 +33,8 @@ void error_log_name(const char *option, char path[PATH_MAX])
 }
 
 /*
- * The user owns the directory and can replace the file. O_NONBLOCK: a pipe without a reader would
- * block the start.
+ * Opens an existing log. The server's user owns the directory and can replace the file, so links
+ * are checked, and O_NONBLOCK keeps a FIFO without a reader from blocking the start.
  */
 static int error_log_open_old(const char *path, const struct passwd *user, struct stat *st,
 			      struct fault *fault)

@@ -51,7 +51,10 @@ static int gtid_append(struct gtid_set *set, const struct gtid_range *range)
 	return 0;
 }
 
-/* Sorts and merges overlapping or adjacent ranges, keeping the server that ends later. */
+/*
+ * Sorts and merges overlapping or adjacent ranges, keeping the server ID of the range that ends
+ * later.
+ */
 static void gtid_settle(struct gtid_set *set)
 {
 	size_t kept = 0;
@@ -246,7 +249,9 @@ void gtid_print(const struct gtid_set *set, struct buf *text)
 	}
 }
 
-/* The range of the set that contains the number, or NULL. */
+/*
+ * Returns the range of the set that has the same source as `like` and contains `number`, or NULL.
+ */
 static const struct gtid_range *gtid_find(const struct gtid_set *set, const struct gtid_range *like,
 					  uint64_t number)
 {
@@ -268,7 +273,7 @@ static const struct gtid_range *gtid_find(const struct gtid_set *set, const stru
 	return &set->ranges[low - 1];
 }
 
-/* Two servers wrote the same number, so the histories differ. */
+/* Returns whether both ranges end at the same sequence number, written by different servers. */
 static bool gtid_conflicts(const struct gtid_range *a, const struct gtid_range *b)
 {
 	return a->to == b->to && a->server != b->server;
@@ -321,7 +326,7 @@ int gtid_unite(struct gtid_set *set, const struct gtid_set *other)
 	return 0;
 }
 
-/* The parts of the range that theirs lacks. */
+/* Appends to `left` the parts of `range` that `theirs` lacks. */
 static int gtid_subtract(const struct gtid_range *range, const struct gtid_set *theirs,
 			 struct gtid_set *left)
 {

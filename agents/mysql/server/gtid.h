@@ -29,7 +29,7 @@ enum gtid_flavour {
 
 struct gtid_range {
 	char source[GTID_SOURCE_MAX];
-	uint32_t domain, server; /* MariaDB: of the last transaction */
+	uint32_t domain, server; /* MariaDB: the domain, and its last transaction's server ID */
 	uint64_t from, to;	 /* inclusive; MariaDB: from is 1 */
 };
 
@@ -54,7 +54,7 @@ enum gtid_order {
  */
 int gtid_parse(struct gtid_set *set, const char *text);
 
-/* Detects the format of a position. Returns the given flavour if the text is empty. */
+/* Detects the format of a position. Returns `other` if the text is empty. */
 enum gtid_flavour gtid_flavour_of(const char *text, enum gtid_flavour other);
 
 /* Appends the text in the server's own format. */
@@ -63,23 +63,23 @@ void gtid_release(struct gtid_set *set);
 
 enum gtid_order gtid_compare(const struct gtid_set *a, const struct gtid_set *b);
 
-/* Returns whether a contains b. */
+/* Returns whether `a` contains every transaction of `b`. */
 bool gtid_covers(const struct gtid_set *a, const struct gtid_set *b);
 
 /*
- * Adds other to the set. Returns 0, -ENOMEM, or -ESTALE without changes if they conflict in a
- * MariaDB domain.
+ * Adds the transactions of `other` to the set. Returns 0, -ENOMEM, or -ESTALE without changes if
+ * they conflict in a MariaDB domain.
  */
 int gtid_unite(struct gtid_set *set, const struct gtid_set *other);
 
 /*
- * Computes the transactions in mine that theirs lacks. In a MariaDB domain, a last transaction from
- * a different server counts as missing. Returns 0 or -ENOMEM.
+ * Computes the transactions in `mine` that `theirs` lacks. In a MariaDB domain, a last transaction
+ * from a different server counts as missing. Returns 0 or -ENOMEM.
  */
 int gtid_errant(const struct gtid_set *mine, const struct gtid_set *theirs,
 		struct gtid_set *ret_errant);
 
-/* The number of transactions, at most GTID_NUMBER_MAX. */
+/* Returns the number of transactions, at most GTID_NUMBER_MAX. */
 uint64_t gtid_size(const struct gtid_set *set);
 
 #define AUTO_GTID CLEANUP(gtid_release)

@@ -51,7 +51,10 @@ static void tail_end_group(struct mysql_tail *tail, struct tail_group *group, bo
 	*group = (struct tail_group){.errant = false};
 }
 
-/* Starts a transaction. A known one resets the tail, because it must not be truncated. */
+/*
+ * Starts a transaction. If it is in `known`, the errant transactions found so far are forgotten,
+ * because the log must not be truncated before it.
+ */
 static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, const uint8_t *body,
 			     uint64_t at, const struct gtid_set *known)
 {

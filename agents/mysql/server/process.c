@@ -42,12 +42,13 @@
 #define PROCESS_ENVIRONMENT_LIMIT (1U << 20)
 #define PROCESS_ARGUMENTS_MAX 128
 #define PROCESS_APPLIERS 4
-#define PROCESS_UNSETTLED "--relay-log-purge=0" /* see settled in server/view.h */
+/* The server may not vote yet; see `settled` in server/view.h. */
+#define PROCESS_UNSETTLED "--relay-log-purge=0"
 #define PROCESS_HOLD_EVENTS "--loose-event-scheduler=OFF"
 #define PROCESS_POLL_MS 500
 #define PROCESS_GREETING_MS 100
 #define PROCESS_ADDRESS_MAX 112
-#define PROCESS_NOTIFY_FD 3	 /* in the server */
+#define PROCESS_NOTIFY_FD 3	 /* descriptor of the notification socket in the server process */
 #define PROCESS_OPEN_FILES 32768 /* LimitNOFILE of mariadb.service */
 #define PROCESS_NOTIFIES "STATUS=Server "
 
@@ -100,7 +101,7 @@ bool process_holds_events(pid_t server)
 
 /*
  * A server that was just started does not hold the lock yet, and the action that started it may
- * have been killed. It is known by the agent's option for the data directory.
+ * have been killed. This finds such a server by the --datadir option on its command line.
  */
 static pid_t process_find_starting(const struct mysql_config *config)
 {
@@ -326,7 +327,7 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 	return a->error;
 }
 
-/* A server that was just started. */
+/* A server process that was just spawned, and the descriptors that show its progress. */
 struct process_launch {
 	pid_t pid;
 	int notify, log;
@@ -335,8 +336,9 @@ struct process_launch {
 };
 
 /*
- * Lets two messages through, each of which a server sends once: "READY=1...", and MySQL's first,
- * "STATUS=Server startup...". The kernel drops the others without an error for the server.
+ * Attaches a socket filter that passes only two sd_notify(3) messages, each of which a server sends
+ * once: "READY=1...", and MySQL's first, "STATUS=Server startup...". The kernel drops the others
+ * without an error for the server.
  */
 static int process_filter(int fd)
 {
@@ -354,9 +356,9 @@ static int process_filter(int fd)
 }
 
 /*
- * The server reports here that it is ready (sd_notify(3)). It inherits the socket, so that the
- * address exists for as long as the server: MySQL logs an error for each message that it cannot
- * send. The kernel chooses an abstract address, which needs no file.
+ * Creates the socket on which the server reports that it is ready (sd_notify(3)). It inherits the
+ * socket, so that the address exists for as long as the server: MySQL logs an error for each
+ * message that it cannot send. The kernel chooses an abstract address, which needs no file.
  */
 static int process_listen(char name[PROCESS_ADDRESS_MAX])
 {
@@ -429,7 +431,10 @@ static void process_raise_file_limit(void)
 	(void)setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-/* A server that stays in Pacemaker's unit still works, so a failure is only logged. */
+/*
+ * Moves the server into its own systemd scope. A server that stays in Pacemaker's unit still works,
+ * so a failure is only logged.
+ */
 static void process_enter_scope(pid_t server, const struct deadline *deadline)
 {
 	char resource[PROCESS_RESOURCE_MAX], description[PROCESS_RESOURCE_MAX + 48];
@@ -470,7 +475,7 @@ static bool process_is_ready(struct process_launch *launch)
 	return false;
 }
 
-/* A descriptor, or -1 when no server listens. */
+/* Connects to the server's UNIX socket. Returns a descriptor, or -1 if no server listens. */
 static int process_connect(const struct mysql_config *c)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -482,8 +487,9 @@ static int process_connect(const struct mysql_config *c)
 }
 
 /*
- * For a server that was built without sd_notify(3). MariaDB listens while it still reads its options,
- * and greets clients when it is ready. MySQL greets them before it refuses an option.
+ * Returns whether the server sends its greeting to a new connection, the readiness test for a
+ * server built without sd_notify(3). A successful connect is not enough: MariaDB listens while it
+ * still reads its options. MySQL can greet clients and then still exit on an invalid option.
  */
 static bool process_greets(const struct mysql_config *c)
 {
@@ -590,7 +596,7 @@ static bool process_wait(int fd, int milliseconds)
 	return r > 0;
 }
 
-/* Removes the files of a killed server, unless another one uses them. */
+/* Removes the socket and PID file that a killed server left, unless another server uses them. */
 static int process_remove_files(const struct mysql_config *config)
 {
 	AUTO_CLOSE int fd = process_connect(config);
@@ -614,7 +620,7 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 				 "cannot open a pidfd for the server process");
 	if (fd < 0)
 		return process_remove_files(config);
-	/* A server without the lock has no open data and needs no clean shutdown. */
+	/* A server that has not locked the data files yet needs no clean shutdown. */
 	if (!kill && process_find_locked(config)) {
 		(void)syscall(SYS_pidfd_send_signal, fd, SIGTERM, NULL, 0);
 		if (process_wait(fd,

@@ -27,7 +27,9 @@ pid_t process_find(const struct mysql_config *config);
 /* Returns the PID and resource name of another resource's server on the data directory, or 0. */
 pid_t process_find_foreign(const struct mysql_config *config, char resource[PROCESS_RESOURCE_MAX]);
 
-/* Return whether the agent started that server, and whether it did so with hold_events. */
+/*
+ * Return whether the agent started that server, and whether it turned the event scheduler off then.
+ */
 bool process_is_ours(pid_t server);
 bool process_holds_events(pid_t server);
 
@@ -55,16 +57,17 @@ enum process_role {
 
 /*
  * Starts the server read-only, without replication. Returns when it is ready, when it exits (the
- * fault quotes its log), or at the deadline, which kills it. name identifies this node in replica
- * lists. hold_events turns the event scheduler off. Under systemd, the server gets a scope of its own.
+ * fault quotes its log), or at the deadline, which kills it. `name` identifies this node in replica
+ * lists. `hold_events` turns the event scheduler off. Under systemd, the server gets a scope of its
+ * own.
  */
 int process_start(const struct mysql_config *config, enum process_role role, bool hold_events,
 		  const char *name, const struct deadline *deadline, struct fault *fault);
 
 /*
  * Sends SIGTERM and waits for the server to exit. Sends SIGKILL when less than PROCESS_KILL_MS
- * remains, or immediately if kill is set. Returns 0, even without a server, or -ETIMEDOUT with the
- * fault set.
+ * remains, or immediately if `kill` is set. Returns 0, even without a server, or -ETIMEDOUT with
+ * the fault set.
  */
 #define PROCESS_KILL_MS 3000
 int process_stop(const struct mysql_config *config, bool kill, const struct deadline *deadline,

@@ -95,8 +95,8 @@ static void relay_take_tail(struct relay *relay, const char *text)
 }
 
 /*
- * A transaction whose sequence number is taken may be skipped only if the server has executed that
- * very transaction. Otherwise an errant one has taken its number.
+ * A transaction whose sequence number the server has already reached may be skipped only if the
+ * server has executed that very transaction. Otherwise an errant one has taken its number.
  */
 static int relay_skip(struct relay *relay, const char *text)
 {
@@ -132,7 +132,10 @@ static int relay_take(struct relay *relay)
 	return r == -ESTALE ? relay_skip(relay, text) : r;
 }
 
-/* The names of database and table, each after its length. mariadb-binlog prints them unquoted. */
+/*
+ * Returns whether the database or table name in a table map event contains control characters,
+ * which mariadb-binlog would print unescaped. Each name follows a length byte.
+ */
 static bool relay_is_unprintable(const struct binlog_event *map)
 {
 	size_t at = RELAY_MAP_HEADER;
@@ -219,7 +222,10 @@ int relay_read(struct relay *relay, const struct logfile_set *logs, const struct
 	return r;
 }
 
-/* Finds the last file that starts with a known transaction: the tail starts in it, or after it. */
+/*
+ * Searches backward for the last file that starts with a transaction in relay->known, then scans
+ * forward from there: the errant transactions start in that file or a later one.
+ */
 static int relay_scan_back(struct relay *relay, const struct logfile_set *logs, char **names,
 			   size_t count, struct fault *fault)
 {

@@ -33,44 +33,53 @@ struct relay_group {
 };
 
 struct relay {
-	struct gtid_set received;  /* owned: executed, and the complete transactions of the files */
-	bool undrained;		   /* some of them are unapplied */
-	char file[RELAY_NAME_MAX]; /* file of the first one, as named in the index */
-	uint64_t position;	   /* its byte offset */
+	/* Owned; the executed transactions plus the complete ones in the files. */
+	struct gtid_set received;
+	bool undrained; /* the files contain unapplied (or errant) transactions */
+	/* The file that contains the first of them, as named in the index. */
+	char file[RELAY_NAME_MAX];
+	uint64_t position; /* the byte offset of that transaction */
 	struct relay_group group;
-	const struct binlog_state *executed; /* if set, a GTID collision fails with -ESTALE */
+	/*
+	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
+	 * taken the sequence number of one in the relay log.
+	 */
+	const struct binlog_state *executed;
 
 	/*
-	 * For binary logs: transactions missing from this state form the tail; received stays
-	 * empty.
+	 * Set to scan a binary log instead: the transactions that this history lacks are errant,
+	 * and form the "tail" that the fields below describe. `received` stays empty.
 	 */
 	const struct binlog_state *known;
-	uint64_t count;	      /* transactions of the tail */
-	uint64_t maintenance; /* those among them that change no data */
-	bool interleaved;     /* a known transaction follows one of them */
-	bool statements;      /* contains statements, which flashback cannot undo */
+	uint64_t count;	      /* number of errant transactions */
+	uint64_t maintenance; /* number of errant transactions that change no data */
+	bool interleaved;     /* a transaction in `known` follows an errant one */
+	bool statements;      /* the tail contains statements, which flashback cannot undo */
 	bool unprintable;     /* control characters in a table name could inject SQL */
-	bool before;	      /* a known transaction precedes it */
+	bool before;	      /* a transaction in `known` precedes the first errant one */
 	char from[64], to[64];
 };
 
 void relay_release(struct relay *relay);
 
 /*
- * Reads one open file; name is its name in the index. received must begin as a copy of executed.
- * 0, -EINVAL for what is no log, -EOPNOTSUPP for an encrypted one, -ENOMEM. A damaged tail ends the
- * file without an error.
+ * Scans one open file; `name` is its entry in the index. relay->received must start as a copy of
+ * the server's executed position. Returns 0, -EINVAL if the file is not a log, -EOPNOTSUPP if it is
+ * encrypted, or -ENOMEM. A damaged last event ends the file without an error.
  */
 int relay_scan(struct relay *relay, const char *name, int fd);
 
 /*
- * Reads all files of the index, in its order. 0 (also without an index: nothing was received), or
- * -errno with the fault set.
+ * Scans all relay logs in the order of their index. Returns 0 (also if there is no index, because
+ * nothing was received), or -errno with the fault set.
  */
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,
 	       const struct binlog_state *history, struct fault *fault);
 
-/* Reads the files of a binary log from the one in which the tail starts. As relay_read(). */
+/*
+ * Scans a binary log for the trailing transactions that `known` lacks. Returns 0, or -errno with
+ * the fault set.
+ */
 int relay_read_tail(struct relay *relay, const struct logfile_set *logs,
 		    const struct binlog_state *known, struct fault *fault);
 

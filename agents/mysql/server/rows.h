@@ -34,7 +34,7 @@ size_t rows_count(const struct rows *rows); /* excluding the column names */
 /* Returns a cell, or NULL if it is SQL NULL or missing. Column names are case-insensitive. */
 const char *rows_get(const struct rows *rows, size_t row, const char *column);
 
-/* Returns a cell as an integer, or fallback if it is missing or not an integer. */
+/* Returns a cell as an integer, or `fallback` if it is missing or not an integer. */
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback);
 
 /* Returns whether a cell is "Yes", "ON" or "1". */

@@ -338,7 +338,10 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 
 static bool settings_applies(const struct setting_rule *rule, const struct settings_scope *scope)
 {
-	/* The option file cannot show a missing plugin, so that warning is not a repetition. */
+	/*
+	 * The clone plugin is checked even if only required settings are: the earlier check of the
+	 * option file cannot detect that it is missing.
+	 */
 	if (scope->needed && !rule->needed && rule->of != SETTING_CLONE)
 		return false;
 	switch (rule->of) {

@@ -30,13 +30,13 @@ struct settings_scope {
 struct setting_rule {
 	const char *name, *also; /* the variable, and its alias or NULL */
 	const char *fallback[2]; /* the defaults of MariaDB and of MySQL; NULL: unknown */
-	int (*meets)(const char *value,
-		     const char *wanted); /* value NULL: there is no such variable */
+	/* Returns whether the rule is met; `value` is NULL if the variable does not exist. */
+	int (*meets)(const char *value, const char *wanted);
 	const char *wanted;
 	enum {
 		SETTING_SERVER,	 /* all servers */
 		SETTING_REPLICA, /* servers that replicate */
-		SETTING_GTID,	 /* likewise, but the default depends on the release */
+		SETTING_GTID,	 /* servers that replicate; the default depends on the release */
 		SETTING_MYSQL,	 /* running MySQL servers that replicate */
 		SETTING_CLONE,	 /* running MySQL servers with resync=clone */
 		SETTING_REMOTE,
@@ -45,7 +45,7 @@ struct setting_rule {
 	const char *explanation; /* follows "NAME is VALUE: " */
 };
 
-/* Returns the next violated rule after last (NULL: from the start), or NULL if there is none. */
+/* Returns the next violated rule after `last` (NULL: from the start), or NULL if there is none. */
 const struct setting_rule *settings_next_unmet(const struct setting_rule *last,
 					       const struct rows *settings,
 					       const struct settings_scope *scope);

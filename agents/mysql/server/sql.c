@@ -97,7 +97,7 @@ static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline
 	return came & wanted ? came & wanted : wanted;
 }
 
-/* Continues a started call until it ends; status is what the start returned. */
+/* Completes a non-blocking library call. `status` is the result of its *_start() function. */
 #define SQL_FINISH(sql, deadline, status, cont, ret_value)                                         \
 	for (int sql_turns = 0; (status) && sql_turns < SQL_LAST_TURNS; sql_turns += (sql)->over)  \
 	(status) = (sql)->lib.cont((ret_value), (sql)->mysql, sql_wait((sql), (status), (deadline)))
@@ -308,7 +308,7 @@ void sql_quote(struct buf *buf, const char *text)
 	buf_adds(buf, "'");
 }
 
-/* Copies a name that is quoted already. */
+/* Copies an identifier that is already in backquotes. Returns the text after it. */
 static const char *sql_copy_name(struct buf *buf, const char *text)
 {
 	const char *end = text + 1;
@@ -333,7 +333,10 @@ void sql_quote_identifier(struct buf *buf, const char *name)
 	sql_quote_bytes(buf, name, strlen(name));
 }
 
-/* Returns the text after the name. A name cannot end with a space. */
+/*
+ * Appends the unquoted identifier at the start of `text` in backquotes, without trailing spaces.
+ * Returns the text after it.
+ */
 static const char *sql_quote_name(struct buf *buf, const char *text, const char *end)
 {
 	const size_t length = strcspn(text, end);

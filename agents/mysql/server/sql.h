@@ -21,15 +21,15 @@ struct fault;
 struct sql;
 
 struct sql_target {
-	const char *socket; /* a UNIX socket; NULL: host and port */
+	const char *socket; /* path of a UNIX socket; if NULL, `host` and `port` are used */
 	const char *host;   /* an address or a name */
 	int port;
-	const char *user,
-		*password;	 /* NULL: from the option file, or the name of the process's user */
-	const char *option_file; /* its section [client]; NULL: none is read */
-	const char *logins; /* plugins for which a server may request the password; NULL: any */
-	bool tls;	    /* use TLS; without a CA it is optional */
-	bool named;	    /* the certificate must name the host */
+	/* If NULL, taken from the option file; `user` defaults to the process's user name. */
+	const char *user, *password;
+	const char *option_file; /* file whose [client] section is read; NULL: none */
+	const char *logins;	 /* allowed authentication plugins, comma-separated; NULL: any */
+	bool tls;		 /* use TLS; without a CA it is optional */
+	bool named;		 /* the certificate must name the host */
 	const char *ca, *certificate, *key;
 };
 
@@ -40,20 +40,22 @@ struct sql_target {
 #define SQL_UNKNOWN_VARIABLE 1193
 
 /*
- * Returns 0 with *ret_sql owned by the caller. -ETIMEDOUT: the server did not answer by the
- * deadline. -ECONNREFUSED: no server listens. -EUSERS: all connections are taken, the
- * administrator's too. -EACCES: wrong user or password. -EPERM: the password would not stay secret:
- * the server requests the password itself, or has no TLS. -ENOENT: libmariadb is missing.
- * -EREMOTEIO: any other error.
+ * Connects and logs in. Returns 0 with *ret_sql owned by the caller, or one of the following
+ * errors.
+ *
+ * -ETIMEDOUT: the server did not answer by the deadline. -ECONNREFUSED: no server listens. -EUSERS:
+ * all connections are in use, including the one reserved for administrators. -EACCES: wrong user or
+ * password. -EPERM: the password could be exposed, because the server requests it in clear text or
+ * offers no TLS. -ENOENT: libmariadb is missing. -EREMOTEIO: any other error.
  */
 int sql_open(const struct sql_target *target, const struct deadline *deadline, struct fault *fault,
 	     struct sql **ret_sql);
 void sql_close(struct sql **sql);
 
 /*
- * Executes one statement; rows (may be NULL) gets its result. Returns 0; -ETIMEDOUT or -ECONNRESET,
- * after which the connection cannot be used; -EREMOTEIO for an error of the server, whose number is
- * sql_error().
+ * Executes one statement; `rows` (may be NULL) receives its result. Returns 0; -ETIMEDOUT or
+ * -ECONNRESET, after which the connection cannot be used; -EREMOTEIO for an error of the server,
+ * whose number is sql_error().
  */
 int sql_ask(struct sql *sql, const struct deadline *deadline, struct fault *fault,
 	    struct rows *rows, const char *format, ...) PRINTF_LIKE(5, 6);
@@ -62,7 +64,7 @@ unsigned sql_error(const struct sql *sql);
 /* Returns the peer PID of a UNIX socket connection, otherwise 0. */
 pid_t sql_owner(const struct sql *sql);
 
-/* The server's version: "10.11.19-MariaDB-...", "8.4.3". */
+/* Returns the server's version, such as "10.11.19-MariaDB-...", "8.4.3". */
 const char *sql_version(const struct sql *sql);
 
 /* Appends the text as an SQL string with its quotes. */

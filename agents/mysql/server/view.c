@@ -176,7 +176,10 @@ int view_read(struct view *view, const struct dialect *dialect, const struct row
 	return r;
 }
 
-/* With WHERE instead of LIKE, MariaDB would wait for any account statement, even a stalled one. */
+/*
+ * Reads status variables. With WHERE instead of LIKE, MariaDB would wait for any account statement,
+ * even a stalled one.
+ */
 static int view_ask_status(struct sql *sql, const struct deadline *deadline, struct fault *fault,
 			   struct rows *rows, const char *pattern)
 {
@@ -318,7 +321,10 @@ bool view_has_errant(const struct view *replica, const struct view *primary)
 
 	if (replica->executed.flavour == GTID_MYSQL)
 		return view_find_errant(replica, primary, &errant) || errant.count;
-	/* A restored former primary reuses its own GTIDs, so only its position shows a local write. */
+	/*
+	 * A restored former primary reuses GTIDs with its own server ID, so comparing the histories
+	 * can miss its local writes; replica->errant reveals them.
+	 */
 	return (replica->errant && !replica->applying) ||
 	       !view_contains(primary, &replica->executed) ||
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);

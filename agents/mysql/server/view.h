@@ -17,32 +17,38 @@ struct sql;
 #define VIEW_SOURCE_FATAL 1236 /* io_error: the source cannot send the requested transactions */
 
 /*
- * settled is relay_log_purge. The agent starts a server with it off, and turns it on when the
- * server's position includes every commit that the node has acknowledged (roles/proof.h). Only the
- * local agent can establish that; the variable lets the other nodes read the result over SQL.
+ * `settled` says whether the server may vote in an election. It is the value of relay_log_purge:
+ * the agent starts a server with that variable off, and turns it on when the server's position
+ * includes every commit that the node has acknowledged (roles/proof.h). Only the local agent can
+ * establish that; the variable lets the other nodes read the result over SQL.
  */
 struct view {
 	char identity[GTID_SOURCE_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
 	bool read_only;
 	bool settled;
-	bool saturated;			      /* max_connections is reached */
-	bool durable;			      /* commits survive a power failure */
-	bool has_source;		      /* replication is configured */
-	bool receiving, connecting, applying; /* the replication threads */
-	bool filtered;			      /* replication skips some transactions */
-	bool delayed;			      /* the applier waits on purpose */
-	bool semi_old;			      /* MySQL: the plugins with the old names are loaded */
-	bool semi_writer;		      /* commits require an acknowledgement */
-	bool semi_replica;		      /* the receiver acknowledges */
-	long long semi_clients;		      /* connected replicas that acknowledge */
-	long long semi_waiting;		      /* commits that are waiting */
-	long long semi_acked;		      /* commits acknowledged so far */
-	long long lag;			      /* seconds, or VIEW_LAG_UNKNOWN */
+	bool saturated;	 /* max_connections is reached */
+	bool durable;	 /* commits survive a power failure */
+	bool has_source; /* replication is configured */
+	/*
+	 * The receiver (I/O thread) is connected or is connecting; the applier (SQL thread) is
+	 * running.
+	 */
+	bool receiving, connecting, applying;
+	bool filtered;		/* replication skips some transactions */
+	bool delayed;		/* a replication delay (MASTER_DELAY) is configured */
+	bool semi_old;		/* MySQL: the plugins with the old names are loaded */
+	bool semi_writer;	/* commits require an acknowledgement */
+	bool semi_replica;	/* the receiver acknowledges */
+	long long semi_clients; /* connected replicas that acknowledge */
+	long long semi_waiting; /* commits that are waiting */
+	long long semi_acked;	/* commits acknowledged so far */
+	long long lag;		/* seconds, or VIEW_LAG_UNKNOWN */
 	long long io_error, sql_error;
 	long long connections, max_connections;
 	long long event_changes; /* CREATE, ALTER and DROP EVENT statements so far */
 	long long own;		 /* MySQL: executed transactions that originated on this server */
-	long long errant;	 /* set by view_separate_errant() */
+	/* Number of transactions written on this replica (view_separate_errant()). */
+	long long errant;
 	char source_host[256];
 	int source_port;
 	char error[256];		  /* the last replication error */
@@ -50,13 +56,13 @@ struct view {
 	struct gtid_set received;	  /* executed, or in the relay log */
 	struct gtid_set applied;	  /* MariaDB: committed by the applier */
 	struct gtid_set relayed;	  /* applied, or in the relay log */
-	struct binlog_state binlog_state; /* MariaDB: the history of executed */
+	struct binlog_state binlog_state; /* MariaDB: the last GTID of each server ID */
 	bool conflict;			  /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
-	long long peers_hash; /* config_peers_hash() of its parameters */
+	long long peers_hash; /* config_peers_hash() of the watcher's parameters */
 	bool outdated;	      /* another node reports a different replication state */
-	bool no_primary;      /* the node that the state names as primary accepts no writes */
+	bool no_primary;      /* the primary in the replication state accepts no writes */
 	bool blocked;	      /* the applier has a backlog and makes no progress */
 	char copy[256];	      /* why the last attempt at a full copy failed */
 };
@@ -73,30 +79,42 @@ void view_release(struct view *view);
 int view_take(struct view *view, const struct dialect *dialect, struct sql *sql,
 	      const struct deadline *deadline, struct fault *fault);
 
-/* Adds connections, saturated and event_changes. Returns as view_take(). */
+/*
+ * Fills in the fields `connections`, `saturated` and `event_changes`. Returns the same as
+ * view_take().
+ */
 int view_take_counters(struct view *view, struct sql *sql, const struct deadline *deadline,
 		       struct fault *fault);
 
 /*
- * Counts the transactions that were written on a MariaDB replica, and removes them from received. They
- * take the sequence numbers of the primary's next transactions, and must not pass for those. Returns 0
- * or -ENOMEM.
+ * Counts the transactions that were written on a MariaDB replica, and removes them from
+ * view->received. They take the sequence numbers of the primary's next transactions, and must not
+ * be mistaken for those. Returns 0 or -ENOMEM.
  */
 int view_separate_errant(struct view *view);
 
-/* The same for a MySQL replica. known must contain everything that it wrote as a primary. */
+/*
+ * Like view_separate_errant(), for a MySQL replica. `known` must contain every transaction that
+ * this server wrote as a primary.
+ */
 int view_separate_unknown(struct view *view, const struct gtid_set *known);
 
-/* Returns whether the server has received these very transactions, not just as many. */
+/*
+ * Returns whether the server has received the transactions of `position`, and not different ones
+ * with the same sequence numbers.
+ */
 bool view_contains(const struct view *view, const struct gtid_set *position);
 
-/* The same for a position as text; false if that is invalid. */
+/* Like view_contains(), for a position given as text. Returns false if the text is invalid. */
 bool view_contains_text(const struct view *view, const char *position);
 
-/* Returns whether the replica has executed transactions that a later view of the primary lacks. */
+/*
+ * Returns whether the replica has executed transactions that the primary lacks. The snapshot
+ * `primary` must have been taken after `replica`.
+ */
 bool view_has_errant(const struct view *replica, const struct view *primary);
 
-/* MySQL: finds those transactions. Returns 0 or -ENOMEM. */
+/* MySQL: computes the transactions that view_has_errant() detects. Returns 0 or -ENOMEM. */
 int view_find_errant(const struct view *replica, const struct view *primary,
 		     struct gtid_set *errant);
 

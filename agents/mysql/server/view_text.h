@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A view as text, in the answers of the watcher to the agent. The lines are those of a record
- * (ocf/record.h), so an agent of another release ignores the fields that it does not know.
+ * Converts a snapshot of the server's status to and from the text that the watcher sends to the
+ * agent. The text consists of key=value lines (ocf/record.h), so an agent of another release
+ * ignores the fields that it does not know.
  */
 #pragma once
 
@@ -10,7 +11,10 @@
 #include "base/buf.h"
 #include "mysql/server/view.h"
 
-/* server is the process of the view. Returns 0 or -ENOMEM. */
+/*
+ * Appends the snapshot as text. `server` is the PID of the server it describes. Returns 0 or
+ * -ENOMEM.
+ */
 int view_print(const struct view *view, pid_t server, struct buf *text);
 
 /*
