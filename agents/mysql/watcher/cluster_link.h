@@ -19,7 +19,7 @@ struct cluster_link_ops {
 	 * Fills in this node's report, except for the ring and the question. Returns 0 or -errno.
 	 */
 	int (*report)(struct peer_report *report, void *data);
-	/* The format of positions. */
+	/* Returns the GTID format (MariaDB or MySQL) of the local server. */
 	enum gtid_flavour (*flavour)(void *data);
 	/* Another node asks for a new report. */
 	void (*asked)(const struct peer_question *question, void *data);
@@ -34,7 +34,7 @@ struct cluster_link {
 	const struct cluster_link_ops *ops;
 	void *data;
 	struct peers *peers;   /* NULL without a cluster */
-	struct quorum *quorum; /* as above */
+	struct quorum *quorum; /* NULL without a cluster */
 	struct peer_reports reports;
 };
 
@@ -42,16 +42,25 @@ struct cluster_link {
 int cluster_link_open(struct cluster_link *link, struct environment *env,
 		      const struct cluster_link_ops *ops, void *data, struct fault *fault);
 
-/* Broadcasts this node's report, once per question if any are given. */
+/*
+ * Broadcast this node's report. cluster_link_answer() sends it once for each question from a node,
+ * or once if there are none.
+ */
 void cluster_link_send(struct cluster_link *link);
 void cluster_link_answer(struct cluster_link *link, const struct peer_question *questions,
 			 size_t count);
 
-/* Requests new reports from all nodes. number must be unique. Returns 0 or -errno. */
+/*
+ * Requests new reports from all nodes. `number` identifies this question and must be unique.
+ * Returns 0 or -errno.
+ */
 int cluster_link_ask(struct cluster_link *link, long long number);
 bool cluster_link_all_answered(const struct cluster_link *link, long long number);
 
-/* Returns whether the report answers that question in the current ring, and so counts as a vote. */
+/*
+ * Returns whether the report answers this node's question `number` in the current Corosync
+ * membership, and so counts as a vote.
+ */
 bool cluster_link_is_answer(const struct cluster_link *link, const struct peer_report *report,
 			    long long number);
 

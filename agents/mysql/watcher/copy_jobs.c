@@ -23,7 +23,10 @@
 #define COPY_JOBS_LINE_MAX 512
 #define COPY_JOBS_PREPARE "prepare" /* a phase without progress counters */
 
-/* To read all files of the server, and to change to its user. */
+/*
+ * The capabilities that a copy process needs to read all of the server's files and switch to its
+ * user.
+ */
 static const struct privileges copy_job_privileges = {
 	.capabilities = PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_DAC_OVERRIDE) |
 			PRIVILEGE(CAP_DAC_READ_SEARCH) | PRIVILEGE(CAP_FOWNER) |
@@ -36,13 +39,13 @@ struct copy_job {
 	struct copy_jobs *jobs;
 	const char *name; /* subcommand */
 	struct child *child;
-	bool active; /* it reports progress */
+	bool active; /* a transfer is in progress */
 	struct copy_status status;
 	struct progress progress;
 	struct buf line; /* incomplete input line */
 	char error[256];
 	struct retry retry;
-	uint64_t password; /* hash of the one that the child was given */
+	uint64_t password; /* hash of the password that the child was given */
 };
 
 struct copy_jobs {
@@ -50,8 +53,9 @@ struct copy_jobs {
 	const struct copy_jobs_ops *ops;
 	void *data;
 	struct copy_job donor, joiner;
-	bool wanted;   /* a full copy has been requested */
-	bool complete; /* reported to Pacemaker, which will restart the instance */
+	bool wanted; /* a full copy has been requested */
+	/* The copy has been received, and waits for Pacemaker to restart the instance. */
+	bool complete;
 };
 
 static void copy_job_print(const struct copy_job *job, struct buf *text)

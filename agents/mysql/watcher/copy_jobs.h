@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Supervises the full copy processes (copy/copy_process.h): a permanent donor, and a joiner while a
- * copy is requested.
+ * Supervises the full copy processes (copy/copy_process.h): a permanent donor, which sends copies
+ * to other nodes, and a joiner, which runs while this node needs a copy.
  */
 #pragma once
 
@@ -14,10 +14,10 @@ struct copy_status;
 struct environment;
 
 struct copy_jobs_ops {
-	void (*complete)(void *data); /* the next start installs the copy */
+	void (*complete)(void *data); /* a copy was received; the next start installs it */
 };
 
-/* Returns 0 with *ret_jobs, which is NULL with resync=none; -ENOMEM. */
+/* Creates the supervisor. Returns 0 or -ENOMEM. *ret_jobs is not set with resync=none. */
 int copy_jobs_open(struct environment *env, const struct copy_jobs_ops *ops, void *data,
 		   struct copy_jobs **ret_jobs);
 
@@ -33,12 +33,12 @@ bool copy_jobs_is_wanted(const struct copy_jobs *jobs);
 /* Returns why the last attempt at a wanted copy failed, or "". */
 const char *copy_jobs_error(const struct copy_jobs *jobs);
 
-/* Repeats a failed attempt now. jobs must not be NULL. */
+/* Retries a failed full copy immediately. `jobs` must not be NULL. */
 void copy_jobs_retry(struct copy_jobs *jobs);
 
 /* Returns the progress of the copy that this node is receiving, or NULL. */
 const struct copy_status *copy_jobs_receiving(const struct copy_jobs *jobs);
 
-/* Appends the progress of both, if there is any. */
+/* Appends the progress of the copies that this node is receiving or sending, if any. */
 void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text);
 void copy_jobs_close(struct copy_jobs **jobs);

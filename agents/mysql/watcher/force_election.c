@@ -26,7 +26,10 @@ static bool force_election_has_voted(const struct peer_report *reports, size_t c
 	return false;
 }
 
-/* Simulates a regular election. Without a primary, all voters count as frozen. */
+/*
+ * Returns whether a primary exists or a regular election would succeed. Without a primary, no node
+ * can receive more commits, so every position counts as final.
+ */
 static bool force_election_is_needless(const struct ledger *ledger,
 				       const struct peer_report *reports, size_t count,
 				       struct fault *fault)
@@ -176,7 +179,10 @@ static int force_election_confirm(const char *instance, const struct ledger *led
 	return r;
 }
 
-/* The command does not know node_list, so it takes the CIB option's word for it. */
+/*
+ * Reads the replication state. This command has no access to node_list, so it uses the nodes in the
+ * CIB option instead.
+ */
 static int force_election_read(const struct ledger_store *store, struct ledger *ret_ledger)
 {
 	struct ledger_copies copies = {.primary = NULL};
@@ -187,7 +193,10 @@ static int force_election_read(const struct ledger_store *store, struct ledger *
 	return r;
 }
 
-/* Reads the state again, because the administrator may have taken a long time to confirm. */
+/*
+ * Writes the new replication state, unless the current one has changed. Reads that again first,
+ * because the administrator may have taken a long time to confirm.
+ */
 static int force_election_write(const struct ledger_store *store, const struct ledger *before,
 				struct ledger *next)
 {
@@ -200,7 +209,10 @@ static int force_election_write(const struct ledger_store *store, const struct l
 	if (!r && !ledger_same(before, &now))
 		r = fault_set(store->fault, FAULT_GENERIC, -ESTALE,
 			      "another node was promoted in the meantime: nothing was changed");
-	/* Without the missing nodes' copies, their epoch is unknown; the new one must be later. */
+	/*
+	 * The missing nodes may have stored a later epoch. Skip far ahead, so that the new one is
+	 * later still.
+	 */
 	if (before->trust != LEDGER_CURRENT)
 		next->epoch += FORCE_ELECTION_EPOCH_GAP;
 	if (!r)

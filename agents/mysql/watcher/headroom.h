@@ -15,5 +15,5 @@ struct headroom {
 	long long raised;     /* the limit that was set; 0: none */
 };
 
-/* Returns the limit to set, or 0 to leave it. No I/O. */
+/* Returns the new value of max_connections, or 0 to leave it unchanged. No I/O. */
 long long headroom_plan(struct headroom *headroom, const struct view *view);

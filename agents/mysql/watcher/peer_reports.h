@@ -9,7 +9,8 @@
 struct peer_entry {
 	uint32_t node, pid; /* Corosync's identifiers for the watcher */
 	struct peer_report report;
-	long long answered; /* the latest of this node's questions that it has answered, or 0 */
+	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
+	long long answered;
 };
 
 struct peer_reports {
@@ -31,11 +32,11 @@ void peer_reports_note_answer(struct peer_reports *reports, uint32_t node, long 
 void peer_reports_drop(struct peer_reports *reports, uint32_t node, uint32_t pid);
 void peer_reports_release(struct peer_reports *reports);
 
-/* The node's entry, or NULL. */
+/* Returns the entry of the named node, or NULL. */
 const struct peer_entry *peer_reports_find(const struct peer_reports *reports, const char *name);
 
 /* Returns the writable node with the latest epoch, or NULL. */
 const struct peer_entry *peer_reports_writer(const struct peer_reports *reports);
 
-/* The latest epoch of all reports. */
+/* Returns the highest epoch in any report. */
 long long peer_reports_epoch(const struct peer_reports *reports);

@@ -82,7 +82,10 @@ int refresh_run(void)
 		r = setenv("OCF_RESKEY_replication_passwd", password.data, 1);
 	if (!r)
 		r = call_load(&call);
-	/* The probe that may resume a fenced primary must find the lock free. */
+	/*
+	 * Skip the refresh after the write fence has stopped this primary: the probe that may make
+	 * it writable again needs the instance lock.
+	 */
 	if (!r && record_get(&call.record, "role") && !record_get(&call.record, RECORD_FENCED))
 		r = role_monitor(&call);
 	call_release(&call);

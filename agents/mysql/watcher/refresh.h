@@ -17,13 +17,15 @@ struct environment;
 struct refresh {
 	struct environment *env;
 	struct child *child;
-	uint64_t seen, handled; /* hashes of the situation: at the last tick, and at the last run */
-	long long started;	/* environment_now() of the last run */
+	/* situation_hash() at the last tick, and when the last refresh started. */
+	uint64_t seen, handled;
+	long long started; /* environment_now() of the last run */
 };
 
 /*
- * Called every second. Starts a refresh when the situation has changed and then stayed the same for a
- * tick, which keeps it out of the way of a failover, or when the last one is interval_ms old.
+ * Called every second with a hash of the cluster's situation. Starts a refresh when the hash has
+ * changed and then stayed the same for one second, which keeps it out of the way of a failover.
+ * Also starts one if the last refresh is `interval_ms` old.
  */
 void refresh_tick(struct refresh *refresh, uint64_t situation, long long interval_ms);
 

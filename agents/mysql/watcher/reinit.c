@@ -15,8 +15,9 @@
 
 #define REINIT_POLL_MS 500
 #define REINIT_ANSWER_MS 10000
-#define REINIT_BUSY_MS 60000	 /* for the instance lock */
-#define REINIT_RESTART_MS 600000 /* for the resource to restart with the new data */
+#define REINIT_BUSY_MS 60000 /* how long to wait for the instance lock */
+/* How long to wait for the resource to restart with the new data. */
+#define REINIT_RESTART_MS 600000
 #define REINIT_CATCHING_UP "catching up with the primary"
 #define REINIT_IN_SYNC "in sync"
 
@@ -78,7 +79,10 @@ void reinit_answer(struct server_request *request, bool start, const struct serv
 	server_answer(request, buf_error(&text), text.data);
 }
 
-/* Repeats the request while the lock is busy or, once the copy has started, the watcher restarts. */
+/*
+ * Sends a request to the watcher. The initial request is retried while the instance lock is busy; a
+ * progress request is retried while the watcher is restarting.
+ */
 static int reinit_ask(const char *socket, bool start, struct buf *answer, struct fault *fault)
 {
 	const struct deadline patience = deadline_in(start ? REINIT_BUSY_MS : REINIT_RESTART_MS);

@@ -14,9 +14,12 @@ struct copy_jobs;
 struct server_monitor;
 struct server_request;
 
-/* The watcher's side. start: record a new request; otherwise only report the stage. */
+/*
+ * Answers a reinit request in the watcher. If `start` is set, requests a new full copy; otherwise
+ * only reports the progress.
+ */
 void reinit_answer(struct server_request *request, bool start, const struct server_monitor *monitor,
 		   struct copy_jobs *copies);
 
-/* The command's side. Returns the exit status: 0 when the new data are in sync, otherwise 1. */
+/* Runs the command. Returns the exit status: 0 when the new data are in sync, otherwise 1. */
 int reinit_run(const char *socket);

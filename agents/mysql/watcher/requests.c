@@ -20,7 +20,10 @@ static void requests_drop_baseline(struct requests *r)
 		gtid_release(&r->baseline[--r->baseline_count].received);
 }
 
-/* Saves these positions. Transactions missing from the primary's next report are errant. */
+/*
+ * Saves the nodes' current positions. A transaction in them that is missing from the primary's next
+ * report is errant.
+ */
 static void requests_keep_baseline(struct requests *r)
 {
 	const struct peer_reports *reports = &r->link->reports;
@@ -92,7 +95,11 @@ static void requests_ask(struct requests *r)
 			     cluster_link_ask(r->link, r->number) ? 0 : REQUESTS_REPORTS_MS);
 }
 
-/* A status needs two questions: the baseline is from the first one. */
+/*
+ * Ends a round of reports and answers the waiting requests. A status request waits for two rounds:
+ * positions from the first are compared with the primary's from the second, to find errant
+ * transactions.
+ */
 static void requests_end_question(void *data)
 {
 	struct requests *r = data;

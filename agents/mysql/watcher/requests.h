@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The requests over the watcher's socket: of the agent ("look MS", "quorum", "votes", "copy yes",
- * "copy no", "release", "recover", "recovering") and of the administrator ("status", "status --json",
- * "reinit", "reinit progress").
+ * Handles the requests on the watcher's control socket, from the agent ("look MS", "quorum",
+ * "votes", "copy yes", "copy no", "release", "recover", "recovering") and from the administrator
+ * ("status", "status --json", "reinit", "reinit progress").
  *
  * "votes" and "status" ask the watchers of all nodes for new reports first.
  */
@@ -27,7 +27,10 @@ struct requests_ops {
 	void (*reinit)(struct server_request *request, bool start, void *data);
 	int (*recover)(void *data);
 	bool (*is_recovering)(void *data);
-	/* Fills in what is not in the reports. copy lives as long as the status. */
+	/*
+	 * Fills in the status fields that do not come from the nodes' reports. `copy` is storage
+	 * for the full copy's progress text, and lives as long as `status`.
+	 */
 	void (*status)(struct status *status, struct buf *copy, void *data);
 };
 
@@ -41,9 +44,9 @@ enum requests_answer {
 struct requests_waiting {
 	struct server_request *request;
 	enum requests_answer answer;
-	bool asked;	 /* covered by the outstanding question */
-	int round;	 /* questions completed since it arrived */
-	long long first; /* the number of the first of them, or 0 */
+	bool asked; /* the outstanding question to all nodes was sent after this request arrived */
+	int round;  /* number of questions to all nodes that were completed for this request */
+	long long first; /* the identifier of the first such question, or 0 */
 };
 
 struct requests {
@@ -53,16 +56,18 @@ struct requests {
 	void *data;
 	struct requests_waiting waiting[REQUESTS_MAX];
 	size_t count;
-	long long number;	/* the outstanding question; 0: none */
-	struct loop_timer late; /* ends the question without the missing reports */
-	struct status_baseline baseline[NODE_NAMES_MAX]; /* from the previous question */
+	long long number;	/* identifier of the outstanding question to all nodes; 0: none */
+	struct loop_timer late; /* stops waiting for nodes that have not reported */
+	struct status_baseline baseline[NODE_NAMES_MAX]; /* the nodes' previous positions */
 	size_t baseline_count;
 };
 
 void requests_init(struct requests *requests, struct environment *env, struct cluster_link *link,
 		   const struct requests_ops *ops, void *data);
 
-/* server_open()'s callback; data is the struct. */
+/*
+ * Handles one request line. This is the callback for server_open(); `data` is the struct requests.
+ */
 void requests_handle(struct server_request *request, const char *line, void *data);
 
 /* Answers the waiting requests if all nodes have reported. */

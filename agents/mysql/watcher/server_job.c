@@ -109,7 +109,7 @@ static int server_job_tend(struct server_job *job)
 	job->verdict = proof_verdict(ctx);
 	job->may_vote = proof_may_vote(ctx);
 	job->errant = proof_errant(ctx);
-	if (!job->question_count) /* a vote does not wait for the disk */
+	if (!job->question_count) /* skip this file write while a node waits for a vote */
 		proof_advance(ctx);
 	if (limit) {
 		log_line(&ctx->call->log, LOG_WARNING,
@@ -121,7 +121,10 @@ static int server_job_tend(struct server_job *job)
 	return job->release && ctx->ledger.sync.count == 1 ? semisync_set_writer(ctx, false) : 0;
 }
 
-/* The state is reloaded after the query, so that it is at least as new as the view. */
+/*
+ * The stored replication state is reloaded after the query, so that it is at least as new as the
+ * snapshot of the server.
+ */
 int server_job_poll(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
@@ -159,8 +162,8 @@ int server_job_stop_writes(struct server_job *job)
 	if (!r)
 		r = demote_stop_writes(ctx, job->server);
 	/*
-	 * No client waits any more. Left on, the plugin would stop the server from applying as a
-	 * replica.
+	 * No commit is waiting any more. If semi-synchronous commits stayed enabled, they would
+	 * block the applier once this server is a replica.
 	 */
 	return r ? r : semisync_end_writer(ctx);
 }

@@ -20,26 +20,31 @@ struct loop;
 #define SERVER_JOB_QUESTIONS 8
 
 struct server_job {
-	struct context ctx;	   /* its fault is call.fault */
-	struct call call;	   /* a copy, which owns nothing but its fault */
-	pid_t server;		   /* server PID, updated by a poll; 0: none */
-	int pidfd;		   /* owned; set if a poll finds a new server, otherwise -1 */
-	bool release;		   /* look: turn semi-synchronous replication off first */
-	struct headroom headroom;  /* look: passed in and out */
-	struct skips skips;	   /* look: passed in and out */
-	enum data_verdict verdict; /* look: the results of roles/proof.h */
+	struct context ctx; /* ctx.fault points to call.fault */
+	struct call call;   /* a shallow copy of the watcher's call, with its own fault */
+	pid_t server;	    /* server PID, updated by a poll; 0: none */
+	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
+	/* For a poll: also turn semi-synchronous replication off, to release stalled commits. */
+	bool release;
+	struct headroom headroom;  /* read and updated by a poll */
+	struct skips skips;	   /* read and updated by a poll */
+	enum data_verdict verdict; /* result of a poll, like the next two (roles/proof.h) */
 	bool may_vote;
 	long long errant;
-	struct peer_question questions[SERVER_JOB_QUESTIONS]; /* answered by this poll */
+	/* Requests for a report that this poll answers. */
+	struct peer_question questions[SERVER_JOB_QUESTIONS];
 	size_t question_count;
-	int result;			    /* of act() */
+	int result;			    /* return value of act() */
 	int (*act)(struct server_job *job); /* runs in the thread */
-	/* Runs on the loop. The job frees what this does not take. */
+	/*
+	 * Called in the event loop after act(). Whatever it does not take from the job is then
+	 * freed.
+	 */
 	void (*done)(struct server_job *job, void *data);
 	void *data;
 };
 
-/* A job with that call's configuration; NULL when there is no memory. */
+/* Allocates a job with the configuration of `call`. Returns NULL if out of memory. */
 struct server_job *server_job_new(const struct call *call, const struct deadline *deadline);
 
 /* Starts the job and takes ownership, even on failure. Returns 0 or -errno. */

@@ -64,7 +64,7 @@ int server_monitor_report(const struct server_monitor *m, bool retiring, struct 
 	report->sync = m->ledger.sync;
 	if (!m->seen)
 		return 0;
-	/* The last view of a server that no longer answers proves nothing. */
+	/* A server that no longer answers must not vote with its last known position. */
 	report->settled = !m->result && m->may_vote && v->settled;
 	report->errant = m->errant;
 	report->vote.frozen = report->settled && state_traits(report->state)->votes;
@@ -99,7 +99,7 @@ static void server_monitor_died(int fd, short events, void *data)
 	(void)clock_gettime(CLOCK_REALTIME, &now);
 	m->died = (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 	log_line(&m->env->log, LOG_INFO, "server process %d has exited", (int)m->pid);
-	(void)waitpid(m->pid, NULL, WNOHANG); /* a child, if the watcher has started it */
+	(void)waitpid(m->pid, NULL, WNOHANG); /* reap the server if the watcher started it */
 	server_monitor_forget(m);
 	m->ops->died(m->data);
 	server_monitor_poll(m, SERVER_MONITOR_POLL_MS);
@@ -134,8 +134,8 @@ static void server_monitor_reply(struct server_monitor *m, struct server_request
 }
 
 /*
- * A request is answered only by a look that started after it, because the agent may just have changed
- * the server. After a timeout it gets another look, until its own deadline.
+ * A request is answered only by a poll that started after it, because the agent may just have
+ * changed the server. After a timeout it waits for another poll, until its own deadline.
  */
 static void server_monitor_reply_all(struct server_monitor *m)
 {
@@ -150,7 +150,9 @@ static void server_monitor_reply_all(struct server_monitor *m)
 	m->request_count = kept;
 }
 
-/* Compares a new view with the previous one. */
+/*
+ * Detects stalled commits and a blocked applier by comparing a new snapshot with the previous one.
+ */
 static void server_monitor_track(struct server_monitor *m, struct view *next)
 {
 	const struct view *last = &m->view;

@@ -19,7 +19,10 @@ struct server_monitor_ops {
 	/* Called after a poll. The job lists the questions that it answers. */
 	void (*looked)(const struct server_job *job, void *data);
 	void (*died)(void *data);
-	/* Completes a new view with state from other modules of the watcher. */
+	/*
+	 * Completes a new snapshot of the server with information from other modules of the
+	 * watcher.
+	 */
 	void (*annotate)(void *data);
 };
 
@@ -36,7 +39,7 @@ struct server_monitor {
 
 	struct blocking_job *job; /* the running poll */
 	bool again;		  /* another poll is queued */
-	bool release;		  /* the next one releases stalled commits */
+	bool release;		  /* the next poll releases stalled commits */
 	struct headroom headroom;
 	struct skips skips;
 	bool with_ledger; /* the next poll also reads the replication state */
@@ -44,23 +47,27 @@ struct server_monitor {
 	size_t question_count;
 	struct server_monitor_request requests[SERVER_MONITOR_REQUESTS];
 	size_t request_count;
-	size_t served; /* requests that preceded the running look */
+	size_t served; /* number of requests that arrived before the running poll started */
 
 	struct sql *sql; /* cached between polls */
 	pid_t pid;	 /* 0: no server */
 	int pidfd;
-	double died; /* in seconds since 1970; 0: never */
+	double died; /* when the server last exited, in seconds since 1970; 0: never */
 
 	/* Results of the last poll. */
-	bool seen; /* the view describes the current process */
+	bool seen; /* `view` describes the current server process */
 	struct view view;
 	struct node_state state;
-	struct ledger ledger; /* this node's stored copy */
+	struct ledger ledger; /* this node's copy of the replication state */
 	enum data_verdict verdict;
 	bool may_vote;
 	long long errant;
 	bool stalled; /* commits are waiting, and none was acknowledged for a while */
-	long long acked_at, applied_at; /* environment_now() of the last progress, or of idleness */
+	/*
+	 * When a commit was last acknowledged, and when the applier last advanced, from
+	 * environment_now(). Having nothing to do counts as progress.
+	 */
+	long long acked_at, applied_at;
 	int result;
 	struct fault fault;
 };
@@ -76,7 +83,7 @@ bool server_monitor_is_polling(const struct server_monitor *monitor);
 /* Polls the server to answer another node's question. */
 void server_monitor_answer(struct server_monitor *monitor, const struct peer_question *question);
 
-/* Answers the agent's monitor with a view that is newer than its request. */
+/* Answers the agent's monitor with a snapshot of the server that is taken after the request. */
 void server_monitor_request(struct server_monitor *monitor, struct server_request *request,
 			    long long milliseconds);
 
@@ -84,7 +91,7 @@ void server_monitor_request(struct server_monitor *monitor, struct server_reques
 bool server_monitor_writes(const struct server_monitor *monitor);
 
 /*
- * Fills in the server fields of the local report. retiring is set while writes are being stopped.
+ * Fills in the server fields of the local report. `retiring` is set while writes are being stopped.
  * Returns 0 or -ENOMEM.
  */
 int server_monitor_report(const struct server_monitor *monitor, bool retiring,

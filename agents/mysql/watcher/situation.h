@@ -8,7 +8,7 @@
 struct peer_reports;
 struct server_monitor;
 
-/* Sets outdated and no_primary in the monitor's view. */
+/* Sets `outdated` and `no_primary` in monitor->view, from the reports of the other nodes. */
 void situation_annotate(struct server_monitor *monitor, const struct peer_reports *reports);
 
 /* Returns a hash of everything that can change the result of the agent's monitor. */

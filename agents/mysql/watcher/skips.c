@@ -28,8 +28,9 @@ static int skips_count(struct context *ctx, const char *pattern, long long *ret_
 }
 
 /*
- * The counters are read last, so that they include every statement that affected the position. Without
- * row format, a replica does not log a transaction that changes nothing, and gaps are normal.
+ * Reads the end of the binary log and the statement counters. The counters are read last, so that
+ * they include every statement that affected the position. Without row format, a replica does not
+ * log a transaction that changes nothing, and gaps are normal.
  */
 static int skips_read(struct context *ctx, struct skips *now, struct rows *variables)
 {
@@ -56,7 +57,10 @@ static int skips_read(struct context *ctx, struct skips *now, struct rows *varia
 	return 0;
 }
 
-/* The applier logs a transaction before it counts it, so its position is never legitimately ahead. */
+/*
+ * Returns whether gtid_slave_pos is ahead of the binary log, which indicates a skip: the applier
+ * logs a transaction before it updates that position.
+ */
 static bool skips_applier_is_ahead(const struct gtid_set *applied, const struct gtid_set *logged)
 {
 	for (size_t i = 0; i < applied->count; i++)
@@ -94,7 +98,7 @@ static int skips_scan(const struct skips *last, struct skips *now, struct contex
 		return r;
 	log_line(&ctx->call->log, LOG_ERR,
 		 "this replica has skipped transactions of the primary after %s", last->position);
-	ctx->view.filtered = true; /* for a monitor that has already looked for the marker */
+	ctx->view.filtered = true; /* a running monitor may already have checked the taint marker */
 	return proof_taint(ctx, true);
 }
 
@@ -114,8 +118,9 @@ int skips_check(struct skips *skips, struct context *ctx, pid_t server)
 		return r;
 	}
 	/*
-	 * Removing errant transactions replaces the log twice under the same name, while the server is
-	 * not settled. An offset and a position from that time may belong to different files.
+	 * Removing errant transactions replaces the log twice under the same name, while
+	 * view.settled is false. An offset and a position from that time may belong to different
+	 * files.
 	 */
 	if (!ctx->view.settled || last.resets != skips->resets)
 		*skips->file = '\0';

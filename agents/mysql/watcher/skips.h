@@ -3,8 +3,9 @@
  * Detects transactions that an administrator made a MariaDB replica skip, with sql_slave_skip_counter or
  * gtid_slave_pos. They leave a gap in the sequence numbers of its binary log.
  *
- * Both need a START SLAVE, so the log is read only after one, until the next transaction is in it. That
- * also keeps a gap in the primary's own numbers from tainting every replica.
+ * Both methods need a START SLAVE, so the binary log is scanned only from such a statement until
+ * the next transaction is logged. That also keeps a gap in the primary's own numbers from tainting
+ * every replica.
  */
 #pragma once
 

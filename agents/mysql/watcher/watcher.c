@@ -30,7 +30,10 @@
 #define WATCHER_TICK_MS 1000	/* polling interval */
 #define WATCHER_LEDGER_MS 10000 /* timeout of a poll that reads the replication state */
 
-/* The daemon's components. They are independent, except that requests reads the link's reports. */
+/*
+ * The daemon's components. They are independent, except that `requests` reads the reports in
+ * `link`.
+ */
 struct watcher {
 	struct environment env;
 	struct keeper keeper;
@@ -45,8 +48,8 @@ struct watcher {
 	struct requests requests;
 	struct refresh refresh;
 	bool copied; /* a full copy waits for the restart that installs it */
-	bool ticked; /* the next look to finish is the one of this second */
-	char promotion[PEER_REPORT_PROMOTION_MAX]; /* how this node became the primary */
+	bool ticked; /* a tick has occurred; the next completed poll may start a refresh */
+	char promotion[PEER_REPORT_PROMOTION_MAX]; /* the timing of this node's promotion */
 };
 
 /*
@@ -71,7 +74,10 @@ static void watcher_polled(const struct server_job *job, void *data)
 	w->ticked = false;
 }
 
-/* A report is dropped while the instance lock is held, which a refresh must not cause. */
+/*
+ * Reports a resource failure to Pacemaker. Cancels any refresh first, because the report is skipped
+ * while the instance lock is held.
+ */
 static void watcher_report_failure(struct watcher *w, const char *why)
 {
 	refresh_cancel(&w->refresh);
@@ -102,7 +108,7 @@ static void watcher_annotate(void *data)
  * The cluster link --------------------------------------------------------------------------------
  */
 
-/* The record contains the timing once the promote action has finished. */
+/* Returns the timing of this node's promotion, which the promote action saves in the run record. */
 static const char *watcher_promotion(struct watcher *w)
 {
 	char epoch[32];
@@ -142,7 +148,7 @@ static void watcher_peers_changed(void *data)
 	requests_check(&((struct watcher *)data)->requests);
 }
 
-/* A primary that may have been replaced checks immediately. */
+/* If another node reports a later epoch, this primary may have been replaced: poll immediately. */
 static void watcher_reported(void *data)
 {
 	struct watcher *w = data;
@@ -213,7 +219,10 @@ static void watcher_restarted(void *data)
  * Copies and requests -----------------------------------------------------------------------------
  */
 
-/* No monitor fails for a complete copy, so this report is repeated until it is delivered. */
+/*
+ * Reports a failure so that Pacemaker restarts the instance, which installs a completed full copy.
+ * No monitor would fail for that reason, so the report is repeated until Pacemaker accepts it.
+ */
 static void watcher_request_restart(struct watcher *w)
 {
 	if (w->copied && !w->failure.delivered)

@@ -7,7 +7,7 @@
 #pragma once
 
 /*
- * Runs until SIGTERM. base is the path prefix of its files (daemon/keeper.h). Returns the exit
+ * Runs until SIGTERM. `base` is the path prefix of its files (daemon/keeper.h). Returns the exit
  * status.
  */
 int watcher_run(const char *base);

@@ -17,9 +17,9 @@
 #include "mysql/watcher/environment.h"
 #include "mysql/watcher/server_job.h"
 
-#define WRITE_FENCE_START_MS 120000	/* for a killed server to recover */
-#define WRITE_FENCE_RECOVERY_MS 3600000 /* for a crashed database */
-#define WRITE_FENCE_SCORE "5"		/* for a primary that may have been replaced */
+#define WRITE_FENCE_START_MS 120000	/* time for a server that the fence killed to restart */
+#define WRITE_FENCE_RECOVERY_MS 3600000 /* time limit of a crash recovery */
+#define WRITE_FENCE_SCORE "5" /* promotion score of a primary that may have been replaced */
 
 enum write_fence_decision write_fence_decide(const struct write_fence_view *view,
 					     long long *ret_wait)
@@ -107,7 +107,8 @@ static void write_fence_stopped(struct server_job *job, void *data)
 
 /*
  * When partitions merge, Pacemaker finds two primaries and keeps the one with the higher score,
- * which must not be this one. The agent restores its score when it differs from the recorded one.
+ * which must not be this one. The low score is also saved in the run record, so that the agent
+ * later notices the difference and restores the normal score.
  */
 static void write_fence_lower_score(struct write_fence *f)
 {
@@ -150,7 +151,7 @@ void write_fence_step(struct write_fence *f)
 	struct write_fence_view view;
 	long long wait = -1;
 
-	/* A low score that is still unsent no longer applies to a primary. */
+	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (write_fence_read(f).writes && f->retiring_since < 0)
 		attribute_release(&f->score);
 	view = write_fence_view(f);
@@ -204,7 +205,10 @@ static void write_fence_restarted(struct server_job *job, void *data)
 	f->ops->restarted(f->data);
 }
 
-/* Restarts the server only if Pacemaker runs it here, as shown by a recorded role. */
+/*
+ * Restarts the killed server, but only if the resource is started on this node, as shown by a role
+ * in the run record.
+ */
 static void write_fence_restart(struct write_fence *f)
 {
 	const struct deadline deadline = deadline_in(WRITE_FENCE_START_MS);

@@ -26,13 +26,13 @@ struct sql;
 /* The inputs of write_fence_decide(). */
 struct write_fence_view {
 	bool writes;	    /* the server accepts writes */
-	bool watched;	    /* there is a cluster: it had quorum once, or Pacemaker runs here */
+	bool watched;	    /* write_fence is enabled, and this node is part of a cluster */
 	bool lost;	    /* corosync reports quorate=0, or is gone */
 	bool expired;	    /* quorum has been unconfirmed for too long */
 	bool replaced;	    /* another node is the primary of a later epoch */
 	bool shut;	    /* the server refuses writes, and no commit waits */
-	long long retiring; /* ms since fencing started; -1: not started */
-	long long bound;    /* time limit in ms */
+	long long retiring; /* ms since the fence started to stop writes; -1: not started */
+	long long bound;    /* ms after which the server is killed (retire_timeout) */
 };
 
 enum write_fence_decision {
@@ -41,13 +41,16 @@ enum write_fence_decision {
 	WRITE_FENCE_KILL,	 /* kill the server and restart it as a replica */
 };
 
-/* *ret_wait: ms after which time alone may change the decision; -1 when it cannot. */
+/*
+ * Decides whether to stop writes or kill the server. *ret_wait is the time in ms after which the
+ * decision may change without any new event, or -1 if it cannot.
+ */
 enum write_fence_decision write_fence_decide(const struct write_fence_view *view,
 					     long long *ret_wait);
 
 /* Inputs from the watcher's other components. */
 struct write_fence_facts {
-	bool writes, lost, expired; /* as above */
+	bool writes, lost, expired; /* as in struct write_fence_view */
 	pid_t server;		    /* 0: none */
 	int pidfd;		    /* -1: none */
 };
@@ -55,7 +58,7 @@ struct write_fence_facts {
 struct write_fence_ops {
 	void (*read)(struct write_fence_facts *facts, void *data);
 	struct sql *(*take_sql)(void *data); /* the cached connection; NULL during a poll */
-	void (*begun)(void *data);	     /* fencing has started */
+	void (*begun)(void *data);	     /* the fence has started to stop writes */
 	/* Writes have stopped. The callback may take ownership of *sql. */
 	void (*stopped)(struct sql **sql, void *data);
 	void (*restarted)(void *data); /* a restart has succeeded or failed */
@@ -65,35 +68,43 @@ struct write_fence {
 	struct environment *env;
 	const struct write_fence_ops *ops;
 	void *data;
-	bool armed;		  /* there was a cluster */
-	bool gone;		  /* corosync is gone */
-	bool replaced;		  /* as above */
-	bool killed;		  /* by the fence; the server's death follows */
-	bool fenced;		  /* writes were stopped, and quorum has not returned */
-	long long retiring_since; /* milliseconds of deadline_now(); -1: it is not retiring */
-	struct blocking_job *job; /* the job that is changing the server */
+	bool armed;    /* Pacemaker started this watcher, or the node has had quorum */
+	bool gone;     /* corosync is gone */
+	bool replaced; /* another node is the primary of a later epoch */
+	bool killed;   /* the fence has sent SIGKILL; the server has not been restarted yet */
+	bool fenced;   /* writes were stopped, and quorum has not returned */
+	/* environment_now() when stopping writes started; -1: not in progress. */
+	long long retiring_since;
+	struct blocking_job *job; /* the running job that stops writes or starts the server */
 	struct attribute score;	  /* the node's promotion score */
-	struct loop_timer timer;  /* for the next decision */
+	struct loop_timer timer;  /* schedules the next write_fence_step() */
 };
 
 void write_fence_init(struct write_fence *fence, struct environment *env,
 		      const struct write_fence_ops *ops, void *data);
 
-/* Decides again, after a change that may matter. */
+/*
+ * Decides whether writes must stop or the server must be killed, and acts on that. Call it whenever
+ * quorum, the epoch or the server's state may have changed.
+ */
 void write_fence_step(struct write_fence *fence);
 
-/* Handles quorum events (cluster/quorum.h). Returns whether quorum returned after fencing. */
+/*
+ * Handles quorum events (cluster/quorum.h). Returns whether quorum has come back after the fence
+ * stopped writes.
+ */
 bool write_fence_take_signs(struct write_fence *fence, unsigned signs);
 
 /* Handles a server exit. If the fence killed it, restarts it and returns true. */
 bool write_fence_server_died(struct write_fence *fence);
 
 /*
- * Starts a server that is down, for the agent (roles/recovery.h). It uses the fence's job, so that
- * one job at a time changes the server. Returns 0, also while a job runs; -errno.
+ * Starts a stopped server on behalf of the agent (roles/recovery.h). It shares the fence's job
+ * slot, so that only one job at a time changes the server. Returns 0, also if a job is already
+ * running, or -errno.
  */
 int write_fence_recover(struct write_fence *fence);
 
-/* Returns whether a job changes the server. */
+/* Returns whether a job is stopping writes or starting the server. */
 bool write_fence_is_busy(const struct write_fence *fence);
 void write_fence_close(struct write_fence *fence);
