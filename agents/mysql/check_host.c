@@ -156,7 +156,10 @@ static struct settings_scope check_host_scope(const struct context *ctx,
 	};
 }
 
-/* Reads and checks the local server's variables. For needed, see struct settings_scope. */
+/*
+ * Reads the local server's variables and checks them. If `needed` is set, checks only the required
+ * settings and plugins.
+ */
 static int check_host_variables(struct context *ctx, bool needed, struct rows *variables)
 {
 	struct settings_scope scope = check_host_scope(ctx, ctx->dialect);

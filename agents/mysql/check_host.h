@@ -11,7 +11,8 @@ struct call;
 struct context;
 
 /*
- * agent.check_host. Logs a warning for each risky setting. Returns 0, or -errno with the fault set.
+ * The agent's check_host callback. Logs a warning for each risky setting. Returns 0, or -errno with
+ * the fault set.
  */
 int check_host(struct call *call, const void *config);
 

@@ -37,7 +37,7 @@ struct mysql_config {
 	int replication_port;
 	bool replication_require_ssl;
 	const char *ssl_ca, *ssl_cert, *ssl_key;
-	int ssl_verify;	    /* enum config_switch */
+	int ssl_verify;	    /* an enum config_switch, or PARAM_UNSET_CHOICE */
 	long max_slave_lag; /* seconds */
 	bool evict_outdated_slaves;
 	const char *reader_attribute;
@@ -51,12 +51,12 @@ struct mysql_config {
 
 extern const struct param mysql_params[];
 
-/* agent.check: validates dependencies and conflicts between parameters. */
+/* The agent's check callback: validates dependencies and conflicts between parameters. */
 int config_check(const void *config, struct fault *fault);
 
 struct config_node {
 	char name[NODE_NAME_MAX];
-	char address[256]; /* where the other nodes connect to its server */
+	char address[256]; /* where the other nodes connect to this node's database server */
 	int port;
 };
 
@@ -85,8 +85,8 @@ bool config_is_dual_primary(const struct config_nodes *nodes);
  */
 int config_dual_primary_number(const struct mysql_config *config, const char *node);
 
-/* The name by which Pacemaker knows this node. */
+/* Gets the name by which Pacemaker knows this node. */
 void config_own_name(char name[NODE_NAME_MAX]);
 
-/* Returns a hash of the parameters by which the nodes reach each other. */
+/* Returns a hash of node_list and the replication credentials, to detect that they have changed. */
 long long config_peers_hash(const struct mysql_config *config);

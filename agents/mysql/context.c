@@ -176,7 +176,10 @@ int context_connect(struct context *ctx, pid_t server)
 	return r;
 }
 
-/* Local transactions are legitimate before the first promotion, and in dual-primary mode. */
+/*
+ * Queries a server's status. On a replica, transactions that were written locally are counted as
+ * errant, except before the first promotion and in dual-primary mode.
+ */
 static int context_take_view(const struct context *ctx, struct view *view,
 			     const struct dialect *dialect, struct sql *sql,
 			     const struct deadline *deadline)
@@ -242,7 +245,11 @@ static struct ledger_store context_store(struct context *ctx)
 	return (struct ledger_store){ctx->call->instance, ctx->self, &ctx->deadline, ctx->fault};
 }
 
-/* A full system disk must not stall the database: the announced copy is still correct. */
+/*
+ * Saves the replication state on this node's disk, and returns whether the file changed. A failure
+ * is only logged: a full system disk must not stall the database, and the copy in the node
+ * attributes is still correct.
+ */
 static bool context_store_ledger(struct context *ctx)
 {
 	const int r = ledger_store_save(ctx->call->instance, &ctx->ledger);
@@ -344,7 +351,10 @@ int context_write_ledger(struct context *ctx, const struct ledger *next)
 		       context_save_state(ctx, STATE_WRITER);
 }
 
-/* The other node's server may use a different password. */
+/*
+ * Extends an "access denied" error with a warning if the password appears to contain unintended
+ * characters.
+ */
 static void context_explain_refusal(struct context *ctx)
 {
 	const char *doubt = secret_warning(ctx->password);
@@ -408,8 +418,8 @@ int context_ask_peer(struct context *ctx, const struct config_node *node,
 }
 
 /*
- * The server waits, until shortly before the deadline, so that the timeout is reported by the
- * server and not by the connection.
+ * Waits until the server has applied `position`. The wait inside the server ends shortly before the
+ * deadline, so that a timeout does not close the connection.
  */
 static int context_wait(struct sql *sql, const struct dialect *dialect,
 			const struct gtid_set *position, const struct deadline *deadline,

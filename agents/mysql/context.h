@@ -3,7 +3,8 @@
  * The context of an action: the local node, its server connection, the other nodes and the
  * replication state. An action creates it when it first needs SQL.
  *
- * The state file is in the data directory, so a copy of the data carries its epoch.
+ * The state file (quorate.state) is in the data directory, so a copy of the data shows in which
+ * epoch it was taken.
  */
 #pragma once
 
@@ -29,24 +30,26 @@ struct context {
 	char password[256]; /* of the replication user */
 	struct sql *sql;    /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct view view;	   /* local server state from the last context_observe() */
-	struct node_state state;   /* read from the state file */
-	bool tainted;		   /* see ledger/taint.h */
-	struct watermark mark;	   /* loaded before the view, so it is never newer than that */
-	struct ledger ledger;	   /* this node's stored copy, until context_read_ledger() */
-	struct node_names holders; /* nodes for which ledger is announced */
-	bool option_stale;	   /* the CIB option differs from ledger */
+	struct view view;	 /* snapshot of the local server, from context_observe() */
+	struct node_state state; /* read from the state file */
+	bool tainted;		 /* see ledger/taint.h */
+	/* The position that the data must contain; loaded before `view`, so never newer. */
+	struct watermark mark;
+	/* The replication state: the local copy, or the cluster's after context_read_ledger(). */
+	struct ledger ledger;
+	struct node_names holders; /* nodes whose node attribute holds this version of `ledger` */
+	bool option_stale;	   /* the cluster option in the CIB differs from `ledger` */
 	struct node_names refused; /* replicas that denied the login in in_sync_reconcile() */
-	struct node_names members; /* from the last context_require_quorum() */
+	struct node_names members; /* cluster members, from context_require_quorum() */
 };
 
-/* Keys of the resource's record (ocf/record.h) that more than one file uses. */
+/* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
 #define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
 #define RECORD_RESYNC "resync"		 /* the node waits for a full copy */
 #define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
 #define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
 #define RECORD_PROBLEM "problem"	 /* why the last repair failed */
-#define RECORD_SILENT "silent_since"	 /* timer: the replica does not answer */
+#define RECORD_SILENT "silent_since"	 /* since when the replica has not answered (timer.h) */
 
 #define CONTEXT_MARGIN_MS 300
 
@@ -57,14 +60,14 @@ struct context {
 int context_open(struct context *ctx, struct call *call, const struct mysql_config *config);
 void context_close(struct context *ctx);
 
-/* Reloads quorate.state, the taint, the watermark and this node's copy of the replication state. */
+/* Reloads from disk: quorate.state, the taint marker, the watermark and the replication state. */
 void context_load_state(struct context *ctx);
 
-/* Return whether this is that action, and whether the record names that role. */
+/* Return whether the current action is `action`, and whether the run record's role is `role`. */
 bool context_is_action(const struct context *ctx, const char *action);
 bool context_has_role(const struct context *ctx, const char *role);
 
-/* Sets or clears a flag in the record. */
+/* Sets or clears a flag in the resource's run record. */
 void context_set_flag(struct context *ctx, const char *key, bool set);
 
 /* Logs the fault and clears it, for a failure that does not end the action. */
@@ -79,7 +82,7 @@ bool context_is_primary(const struct context *ctx);
 /* Returns whether this is a promotable instance with a node_list. */
 bool context_is_clustered(const struct context *ctx);
 
-/* Two nodes that both accept writes (roles/dual_primary.h). */
+/* Returns whether two nodes are configured to accept writes (roles/dual_primary.h). */
 bool context_is_dual_primary(const struct context *ctx);
 
 /*
@@ -91,33 +94,36 @@ int context_connect(struct context *ctx, pid_t server);
 /* Reads the state of the local server into ctx->view. */
 int context_observe(struct context *ctx);
 
-/* Connects and reads the server state, within the given time and the deadline. */
+/* Connects to the local server and reads its state into ctx->view, within `ms` and the deadline. */
 int context_observe_within(struct context *ctx, pid_t server, long long ms);
 
 /* Executes a statement on the local server and discards the result. */
 int context_execute(struct context *ctx, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
- * Resolves the cluster's replication state into ctx->ledger. Under the instance lock, it also updates
- * this node's stored copy.
+ * Reads all copies of the replication state, and puts the latest into ctx->ledger. Under the
+ * instance lock, it also updates this node's stored copy.
  */
 int context_read_ledger(struct context *ctx);
 
 /* Reads ctx->members. Returns -EPERM if this partition has no quorum. */
 int context_require_quorum(struct context *ctx);
 
-/* Withdraws this node's stored copy at a stop. */
+/* Deletes the node attribute that shows this node's stored replication state. Called at a stop. */
 void context_withdraw_ledger(struct context *ctx);
 
-/* Makes next the cluster's state, and repairs stale copies. Call context_require_quorum() first. */
+/*
+ * Makes `next` the cluster's replication state, and updates any outdated copies of it. Call
+ * context_require_quorum() first.
+ */
 int context_write_ledger(struct context *ctx, const struct ledger *next);
 
-/* Writes the state file: this state, with ctx->ledger. */
+/* Writes `state` and ctx->ledger to quorate.state in the data directory. */
 int context_save_state(struct context *ctx, enum server_state state);
 
 /*
- * Queries another node's server as the replication user. Returns 0 and a view that the caller
- * releases, or -errno with the fault set.
+ * Queries another node's server as the replication user. Returns 0 and a snapshot of its status
+ * that the caller releases, or -errno with the fault set.
  */
 int context_view_peer(struct context *ctx, const struct config_node *node,
 		      const struct deadline *deadline, struct view *ret_view);
@@ -136,7 +142,7 @@ int context_await_peer(struct context *ctx, const struct config_node *node,
 /* Like context_await_peer(), for the local server. */
 int context_await_own(struct context *ctx, const struct gtid_set *position);
 
-/* Returns whether the server in the view replicates from that node, which may be NULL. */
+/* Returns whether the server that `view` describes has `node` (may be NULL) as its source. */
 bool context_has_source(const struct view *view, const struct config_node *node);
 
 #define CONTEXT_PEER_MS 2000 /* timeout of one query to another node */

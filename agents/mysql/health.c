@@ -14,7 +14,7 @@
 #define HEALTH_BACKLOG_S 3
 #define HEALTH_LONG_BACKLOG_S 30
 
-/* Sets the reason, and evaluates to true. */
+/* Sets the fault's message, and evaluates to true. */
 #define REPORT(fault, ...) (fault_set(fault, FAULT_GENERIC, 1, __VA_ARGS__) > 0)
 
 static const char *health_recorded(const struct observation *o, const char *key)
@@ -62,7 +62,7 @@ static enum role_state health_without_answer(const struct observation *o, struct
 	return o->patient ? ROLE_LAGGING : ROLE_BROKEN;
 }
 
-/* Failures in any role, which only a restart fixes. */
+/* Detects failures that apply to both roles and that only a restart fixes. */
 static bool health_instance_failed(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
@@ -86,7 +86,10 @@ static bool health_primary_failed(const struct observation *o, struct fault *fau
 
 	if (health_is_stray_primary(o))
 		return REPORT(fault, "the server accepts writes although it has not been promoted");
-	/* A server that the agent has promoted can only have lost its history, not its data. */
+	/*
+	 * If the agent itself started this primary, missing transactions mean that its GTID history
+	 * was reset, not that data was lost. That is repaired without failing the resource.
+	 */
 	if (o->verdict != DATA_VERIFIED && !(o->ours && o->verdict == DATA_BEHIND))
 		return REPORT(fault, "%s", eligibility_explain(o->verdict));
 	if (o->stalled && ctx->ledger.epoch && !health_is_in_sync(ctx))
@@ -173,7 +176,10 @@ static bool health_replica_failed(const struct observation *o, struct fault *fau
 	return false;
 }
 
-/* Problems that reconcile works on. The texts contain no counters: each change starts a transition. */
+/*
+ * Detects replica problems that reconcile.c tries to repair. The messages contain no counters,
+ * because they become a node attribute, and every change of it starts a Pacemaker transition.
+ */
 static bool health_replica_unready(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
@@ -251,7 +257,10 @@ struct role_decision health_decide(const void *config, const void *observation, 
 	if (health_instance_failed(o, fault))
 		return (struct role_decision){.state = ROLE_BROKEN};
 	decision = health_of_role(o, fault);
-	/* A probe and a refresh always compare the stored state with the cluster's. */
+	/*
+	 * A probe and a refresh (a monitor run by the watcher) always request a repair, which
+	 * compares this node's copy of the replication state with the cluster's.
+	 */
 	if (o->occasion != OCCASION_MONITOR ||
 	    ((!o->watched || o->reload) && decision.state != ROLE_BROKEN))
 		decision.repair = true;
@@ -282,7 +291,10 @@ enum health_score health_replica_score(const struct observation *o)
 	return v->lag >= HEALTH_BACKLOG_S || !v->receiving ? SCORE_BACKLOG : SCORE_REPLICA;
 }
 
-/* A replica joins the in-sync set when it has received the floor; readers need it applied. */
+/*
+ * Returns whether the replica has applied the floor, the minimum position in the replication state.
+ * Receiving it is enough to join the in-sync set, but not to serve reads.
+ */
 static bool health_has_applied_floor(const struct context *ctx)
 {
 	AUTO_GTID struct gtid_set floor = GTID_SET_INIT(ctx->view.executed.flavour);

@@ -23,17 +23,21 @@ enum health_score {
 enum health_readers {
 	READERS_NO,
 	READERS_YES,
-	READERS_GRACE, /* complete, but not replicating: keep the readers through a failover */
+	/*
+	 * The data is complete, but the node is not a working in-sync replica: it keeps its read
+	 * clients for a grace period, which covers a failover.
+	 */
+	READERS_GRACE,
 };
 
-/* role_ops.decide. */
+/* The role_ops.decide callback: derives the instance's state from a struct observation. */
 struct role_decision health_decide(const void *config, const void *observation,
 				   struct fault *fault);
 
-/* The part of that decision that concerns the role of a server that has answered. */
+/* Evaluates a server that has answered as a primary or a replica. Part of health_decide(). */
 struct role_decision health_of_role(const struct observation *observation, struct fault *fault);
 
-/* Returns the score of an unpromoted instance. */
+/* Returns the promotion score of an unpromoted instance. */
 enum health_score health_replica_score(const struct observation *observation);
 
 enum health_readers health_readers(const struct observation *observation, enum role_state state);

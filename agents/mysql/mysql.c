@@ -23,7 +23,7 @@
 #include "ocf/agent.h"
 #include "ocf/call.h"
 
-#define MYSQL_STOP_STEP_MS 3000 /* for each step that precedes the shutdown */
+#define MYSQL_STOP_STEP_MS 3000 /* timeout of each step before the server's shutdown */
 
 /* Opens the context, and connects if a server is running. */
 static int mysql_begin(struct context *ctx, struct call *call, const struct mysql_config *config,
@@ -36,7 +36,7 @@ static int mysql_begin(struct context *ctx, struct call *call, const struct mysq
 	return r || !server ? r : context_observe_within(ctx, server, patience_ms);
 }
 
-/* The action succeeds without a watcher; the next monitor reports its absence. */
+/* Starts the watcher daemon. A failure is only logged; the next monitor reports it. */
 static void mysql_start_watcher(struct context *ctx)
 {
 	if (context_is_clustered(ctx) && watcher_client_ensure(ctx->call))
@@ -62,7 +62,7 @@ static int mysql_stand_by(struct call *call, const void *config)
 		standby_update_copy_job(&ctx);
 	if (!server)
 		return r;
-	if (demote) /* also a hung server, within retire_timeout */
+	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
 		return !r && ctx.view.read_only ? 0 : demote_server(&ctx);
 	if (!r && !ctx.view.read_only) {
 		if (start)
@@ -140,7 +140,10 @@ static int mysql_halt(struct call *call, const void *config)
 	return r || !left ? r : watcher_client_end(call);
 }
 
-/* In dual-primary mode, the order of node_list selects the GTID domain of every open session. */
+/*
+ * Rejects a reload that changes the order of node_list in dual-primary mode. The order selects the
+ * GTID domain and auto-increment offset, which open sessions would keep.
+ */
 static int mysql_check_order(struct call *call, const struct mysql_config *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};

@@ -29,6 +29,8 @@ void node_names_print(const struct node_names *nodes, struct buf *text);
 /* Parses comma-separated names, replacing the list. Returns 0 or -EINVAL. */
 int node_names_parse(struct node_names *nodes, const char *text, size_t length);
 
-/* Return whether nodes contains every name of part, and whether both contain the same names. */
+/*
+ * Return whether `nodes` contains every name in `part`, and whether `a` and `b` are equal as sets.
+ */
 bool node_names_include(const struct node_names *nodes, const struct node_names *part);
 bool node_names_equal(const struct node_names *a, const struct node_names *b);

@@ -23,8 +23,8 @@
 
 #define NOTIFY_WAIT_MS 5000
 #define NOTIFY_BRIEF_WAIT_MS 1000 /* while another replica waits for its notification */
-#define NOTIFY_REPLICA_MS 3000	  /* for a replica's server to answer, */
-#define NOTIFY_SILENT_MS 300	  /* and for one that is known to hang */
+#define NOTIFY_REPLICA_MS 3000	  /* how long a replica's server may take to answer */
+#define NOTIFY_SILENT_MS 300	  /* the same limit, if it failed to answer last time */
 
 static const char *notify_value(const char *name)
 {
@@ -46,7 +46,10 @@ static bool notify_lists(const char *list, const char *node)
 	return config_names(notify_value(list), node);
 }
 
-/* The candidate can fetch only what this replica has applied. */
+/*
+ * Disconnects clients whose locks block the applier, if the node being promoted needs transactions
+ * from this replica's relay log. That node can fetch only transactions that have been applied here.
+ */
 static int notify_serve_candidate(struct context *ctx)
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
@@ -66,7 +69,7 @@ static int notify_serve_candidate(struct context *ctx)
 	return needed ? sessions_unblock_applier(ctx) : 0;
 }
 
-/* Stops the receiver before an election. In dual-primary mode the candidate does that itself. */
+/* Stops the receiver before an election. In dual-primary mode, the promote action does that. */
 static int notify_freeze(struct context *ctx)
 {
 	int r;
@@ -80,7 +83,10 @@ static int notify_freeze(struct context *ctx)
 	return r || !notify_is("pre", "promote") ? r : notify_serve_candidate(ctx);
 }
 
-/* The next monitor repeats what is too early here. */
+/*
+ * Starts replicating from the new primary. If either node is not ready yet, the next monitor
+ * retries.
+ */
 static int notify_follow(struct context *ctx)
 {
 	int r = context_read_ledger(ctx);
@@ -181,7 +187,10 @@ static bool notify_await_recovery(const struct context *ctx)
 	       recovery_await(ctx->call, &wait);
 }
 
-/* The whole cluster waits for a notification, and a replica's next monitor makes up for a missed one. */
+/*
+ * Connects to the local server, with a short timeout on a replica: the whole cluster waits for a
+ * notification to finish, and a replica's next monitor makes up for a missed one.
+ */
 static int notify_connect(struct context *ctx, pid_t server)
 {
 	const bool silent = record_get(&ctx->call->record, RECORD_SILENT);
@@ -202,7 +211,10 @@ int notify_run(struct call *call)
 
 	if (!call->config)
 		return -EINVAL;
-	/* Decided without the server, which may hang. Without a record, both roles are possible. */
+	/*
+	 * Skip notifications that do not concern the role in the run record, without querying the
+	 * server, which may hang. If no role is recorded, both are possible.
+	 */
 	if ((context_has_role(&ctx, "standby") || !notify_concerns_primary()) &&
 	    (context_has_role(&ctx, "active") || !notify_concerns_replica()))
 		return 0;

@@ -17,8 +17,9 @@
 #include "ocf/call.h"
 
 /*
- * Pacemaker runs no other operation of the resource during a monitor, and no new transition while such
- * an operation waits. A hung replica is therefore timed over several short monitors.
+ * Pacemaker runs no other operation of the resource during a monitor, and no new transition while
+ * such an operation waits. A monitor therefore waits only briefly for a hung replica, and the time
+ * without an answer is added up across monitors.
  */
 #define OBSERVE_REPLICA_MS 3000
 #define OBSERVE_SILENT_MS 1000
@@ -36,7 +37,10 @@ static enum observe_occasion observe_occasion(const struct call *call)
 	return strcmp(call->action, OBSERVE_REFRESH) ? OCCASION_ACTION : OCCASION_REFRESH;
 }
 
-/* Returns how long to wait for the server. An action needs the rest to deal with a hung one. */
+/*
+ * Returns how long to wait for the server. Actions other than monitor use a quarter of their time,
+ * and keep the rest to deal with a hung server.
+ */
 static long long observe_patience(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
@@ -50,7 +54,10 @@ static long long observe_patience(const struct observation *o)
 							       OBSERVE_REPLICA_MS;
 }
 
-/* The watcher's open connection is cheaper, and works when no connection is free. */
+/*
+ * Queries the local server, preferably through the watcher: its open connection is cheaper than a
+ * new one, and works even if max_connections is exhausted.
+ */
 static int observe_server(struct observation *o)
 {
 	struct context *ctx = &o->ctx;

@@ -13,7 +13,7 @@ enum progress_unit {
 
 struct progress {
 	enum progress_unit unit;
-	long long begun;       /* nanoseconds of deadline_now() */
+	long long begun;       /* start time, from deadline_now() */
 	long long done, total; /* total: 0 while it is unknown */
 	long long told;	       /* when progress_is_due() last returned true */
 	int told_percent;
@@ -21,7 +21,7 @@ struct progress {
 
 struct progress progress_begin(enum progress_unit unit, long long total);
 
-/* Appends the progress at that time. */
+/* Appends the progress as text. `now`, from deadline_now(), is used to compute the rate. */
 void progress_print(const struct progress *progress, long long now, struct buf *text);
 
 /* Returns whether to log another line: every ten percent, and every ten seconds. */

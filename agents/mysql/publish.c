@@ -15,10 +15,10 @@
 #include "ocf/call.h"
 #include "ocf/published.h"
 
-/* Keys of the record. */
+/* Keys of the resource's run record. */
 #define PUBLISH_READER "reader"	      /* the last value of the reader attribute */
-#define PUBLISH_GRACE "grace_since"   /* timer: READERS_GRACE */
-#define PUBLISH_SENT "sent_since"     /* timer: a refresh has sent the attributes */
+#define PUBLISH_GRACE "grace_since"   /* when the reader attribute's grace period started */
+#define PUBLISH_SENT "sent_since"     /* when the attributes were last resent */
 #define PUBLISH_REASON "grace_reason" /* the first warning of the grace period */
 #define PUBLISH_SCORE "rank"	      /* passes this monitor's score to publish_score() */
 
@@ -55,7 +55,10 @@ static bool publish_is_readable(struct call *call, enum health_readers readers)
 	return last && !strcmp(last, "1") && grace < PUBLISH_GRACE_MS;
 }
 
-/* Every new text aborts Pacemaker's transition, so a replica keeps its first one during a failover. */
+/*
+ * During a failover, keeps reporting the replica's first warning instead of later ones. The warning
+ * is a node attribute, and every change of it aborts Pacemaker's transition.
+ */
 static void publish_steady_reason(struct call *call)
 {
 	const char *first = record_get(&call->record, PUBLISH_REASON);
@@ -68,7 +71,10 @@ static void publish_steady_reason(struct call *call)
 		call_keep(call, PUBLISH_REASON, steady ? call->fault.reason : NULL);
 }
 
-/* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
+/*
+ * Returns whether a refresh (a monitor run by the watcher) may update the node attributes. It must
+ * not race with a Pacemaker operation, and leaves a failed primary to Pacemaker's own monitor.
+ */
 static bool publish_may_refresh(const struct observation *o, enum role_state state)
 {
 	if (o->ctx.call->lock < 0 && !o->patient)
@@ -77,7 +83,10 @@ static bool publish_may_refresh(const struct observation *o, enum role_state sta
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
 }
 
-/* A monitor cannot notice without a fork that an attribute was changed by hand. */
+/*
+ * Periodically has the promotion score and the reader attribute sent again, in case they were
+ * changed by hand. A regular monitor does not read them back, because that would need a fork.
+ */
 static void publish_resend(struct call *call, const struct mysql_config *config)
 {
 	char score[sizeof(call->instance) + 8];

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Publishes the result of a monitor: the reader attribute, the promotion score and the watermark. */
+/*
+ * Publishes the result of a monitor: the reader attribute, the promotion score and the watermark
+ * (the position that the data is known to have reached).
+ */
 #pragma once
 
 #include "ocf/role.h"
 
 struct mysql_config;
 
-/* role_ops.publish and role_ops.score. */
+/* The role_ops.publish and role_ops.score callbacks. */
 int publish_result(struct call *call, const void *config, const void *observation,
 		   enum role_state state);
 int publish_score(struct call *call, const void *config, enum role_state state);

@@ -35,14 +35,14 @@ static bool reconcile_is_in_sync(const struct context *ctx, bool no_primary)
 }
 
 /*
- * A probe follows a restart of the cluster stack. If the write fence stopped the primary and no other
- * node was promoted since, a regular election proves that it may resume. Pacemaker promotes no node
- * before it has the probe's result.
+ * Makes a primary writable again after the write fence made it read-only. Runs in the probe that
+ * follows a restart of the cluster stack, and holds a regular election to verify that no other node
+ * was promoted in the meantime. Pacemaker promotes no node before it has the probe's result.
  */
 static int reconcile_resume(struct context *ctx)
 {
 	const struct deadline patience = deadline_within(&ctx->deadline, RECONCILE_QUORUM_MS);
-	/* The running watcher may not have reconnected to Corosync yet, and would fence again. */
+	/* The old watcher may not have reconnected to Corosync yet, and would stop writes again. */
 	int r = watcher_client_renew(ctx->call);
 
 	while (!r && !watcher_client_is_quorate(ctx->call, &patience) &&
@@ -57,7 +57,11 @@ static int reconcile_resume(struct context *ctx)
 	return r;
 }
 
-/* An in-sync node can wait for a copy only after reinit, which must not prevent a failover. */
+/*
+ * Starts or continues a requested full copy. Cancels it after a forced election, and if this node
+ * is in sync (the copy was requested with reinit) and the primary is gone, so that the node can
+ * take part in the failover.
+ */
 static int reconcile_copy(struct context *ctx, bool no_primary)
 {
 	int r = 0;
@@ -77,7 +81,10 @@ static int reconcile_copy(struct context *ctx, bool no_primary)
 	return r;
 }
 
-/* A stopped applier is left to the administrator: backup tools stop it on purpose. */
+/*
+ * Returns whether replication from the primary must be set up or restarted. A stopped applier is
+ * left to the administrator, because backup tools stop it on purpose.
+ */
 static bool reconcile_needs_follow(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
@@ -89,7 +96,10 @@ static bool reconcile_needs_follow(const struct context *ctx)
 	return !v->semi_replica || (v->applying && !node_names_has(&ctx->ledger.sync, ctx->self));
 }
 
-/* A relay log that did not count when the server started may count now, and withholds its vote. */
+/*
+ * Applies a relay log that was left unapplied when the server started, if the cluster now relies on
+ * this node for commits. The node cannot vote in an election until that is done.
+ */
 static void reconcile_relay_log(struct context *ctx)
 {
 	const struct fault reason = *ctx->fault;
@@ -102,7 +112,10 @@ static void reconcile_relay_log(struct context *ctx)
 		*ctx->fault = reason;
 }
 
-/* Returns -ESTALE if only a restart can repair the replica, or report what the administrator must do. */
+/*
+ * Repairs replication from the primary. Returns -ESTALE if the monitor must fail: the restart that
+ * follows either repairs the replica or tells the administrator what to do.
+ */
 static int reconcile_follow(struct context *ctx)
 {
 	const struct config_node *primary = context_other_primary(ctx);
@@ -122,7 +135,11 @@ static int reconcile_follow(struct context *ctx)
 	return 0;
 }
 
-/* Voters that were missing may be back. While there is a primary, the replication error says more. */
+/*
+ * Checks again whether this node can be promoted, since nodes whose votes were missing may be back.
+ * While a primary is running, the replication error is kept, because it is more useful than the
+ * reason why an election would fail.
+ */
 static void reconcile_candidacy(struct context *ctx, bool no_primary)
 {
 	const struct fault replication = *ctx->fault;
@@ -159,7 +176,8 @@ static int reconcile_replica(struct observation *o)
 	    context_has_role(ctx, "active") && context_is_primary(ctx))
 		return reconcile_resume(ctx);
 	if (o->occasion != OCCASION_REFRESH && context_has_role(ctx, "active")) {
-		call_keep(ctx->call, "role", "standby"); /* as this monitor reports to Pacemaker */
+		/* This monitor reports the instance as unpromoted, so record that role. */
+		call_keep(ctx->call, "role", "standby");
 		context_set_flag(ctx, RECORD_FENCED, false);
 	}
 	if (reconcile_is_set(ctx, RECORD_REINIT) || standby_waits_for_copy(ctx))
@@ -184,7 +202,10 @@ static int reconcile_stray_primary(struct observation *o)
 	return r ? r : reconcile_replica(o);
 }
 
-/* Returns -EALREADY if nothing was attempted, so that the last problem still applies. */
+/*
+ * Repairs the primary or the replica. Returns -EALREADY if nothing was attempted; the problem saved
+ * by the last repair then still applies.
+ */
 static int reconcile_role(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
@@ -212,7 +233,7 @@ int reconcile_instance(struct call *call, const void *config, void *observation)
 	    (o->reload ? watcher_client_renew(call) : !o->watched && watcher_client_ensure(call)))
 		o->watcher_fault = call->fault;
 	call->fault = FAULT_INIT;
-	/* The monitor needs time to observe the result. */
+	/* Keep a third of the remaining time, to observe the server again after the repair. */
 	o->ctx.deadline =
 		deadline_within(&o->ctx.deadline, deadline_left(&o->ctx.deadline) * 2LL / 3);
 	r = reconcile_role(o);

@@ -22,7 +22,7 @@
 #define WATCHER_CLIENT_VOTES_MS 2000
 #define WATCHER_CLIENT_MARGIN_MS 20 /* reserved for the reply to arrive */
 
-/* start: keeper_ensure() or keeper_renew(). */
+/* Starts the watcher by calling `start`, which is keeper_ensure() or keeper_renew(). */
 static int watcher_client_start(struct call *call,
 				int (*start)(const struct keeper *, const char *, const char *,
 					     const struct deadline *, struct fault *))
@@ -38,7 +38,10 @@ static int watcher_client_start(struct call *call,
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "%s: %s", call->record_path,
 				 strerror(-r));
-	/* The watcher is the only child that needs the password, which is hidden by now. */
+	/*
+	 * The watcher is the only child that needs the password, so put it back into the
+	 * environment temporarily.
+	 */
 	if (config && config->replication_passwd)
 		(void)setenv("OCF_RESKEY_replication_passwd", config->replication_passwd, 1);
 	r = start(&keeper, WATCHER_CLIENT_PROGRAM, call->record_path, &call->deadline,
@@ -63,11 +66,14 @@ int watcher_client_end(struct call *call)
 	struct keeper keeper;
 
 	if (keeper_init(&keeper, call->record_path))
-		return 0; /* none was ever started */
+		return 0; /* no watcher was ever started */
 	return keeper_end(&keeper, &call->deadline, &call->fault);
 }
 
-/* The daemon responds immediately, even if its server hangs. */
+/*
+ * Pings the watcher, which responds immediately even if the database server hangs. Returns 0, or
+ * -ESRCH if it does not respond.
+ */
 static int watcher_client_find(const struct call *call, const struct deadline *deadline,
 			       struct keeper *keeper)
 {

@@ -28,8 +28,9 @@ int watcher_client_renew(struct call *call);
 int watcher_client_end(struct call *call);
 
 /*
- * Gets a fresh view through the daemon's connection. Returns 0, an error of sql_open() with the
- * call's fault set, or -ESRCH if the daemon is absent, unresponsive or watching a different server.
+ * Queries the server's current status through the daemon's connection. Returns 0, an error of
+ * sql_open() with the call's fault set, or -ESRCH if the daemon is absent, unresponsive or watching
+ * a different server.
  */
 int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
 			struct view *view);
@@ -49,15 +50,15 @@ int watcher_client_release(struct call *call, const struct deadline *deadline);
 /* Requests a restart of the local server (roles/recovery.h). Returns 0 or -errno. */
 int watcher_client_recover(struct call *call, const struct deadline *deadline);
 
-/* Returns whether that restart is in progress. */
+/* Returns whether the watcher is restarting the server, or is stopping its writes. */
 bool watcher_client_is_recovering(const struct call *call);
 
 /* Returns whether this partition is known to have quorum. */
 bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline);
 
 /*
- * Collects fresh reports from all nodes. The caller releases their positions. Returns their number,
- * or 0 without a daemon.
+ * Collects fresh reports from the watchers of all nodes; the caller releases each. Returns the
+ * number of reports, or 0 without a daemon.
  */
 size_t watcher_client_votes(const struct call *call, const struct deadline *deadline,
 			    enum gtid_flavour flavour, struct peer_report reports[NODE_NAMES_MAX]);
