@@ -46,8 +46,9 @@ void context_load_state(struct context *ctx)
 	if (!r)
 		r = node_state_load(&ctx->state, dir);
 	if (r && r != -ENOENT)
-		log_line(&ctx->call->log, LOG_WARNING, "%s/" NODE_STATE_FILE ": %s",
-			 ctx->config->datadir, strerror(-r));
+		log_line(&ctx->call->log, LOG_WARNING,
+			 "cannot read state file %s/" NODE_STATE_FILE ": %s", ctx->config->datadir,
+			 strerror(-r));
 	if (r)
 		ctx->state = (struct node_state){.ledger = ledger_first(&none)};
 	if (!context_is_clustered(ctx))
@@ -311,7 +312,8 @@ int context_save_state(struct context *ctx, enum server_state state)
 	ctx->state.state = state;
 	if (!r)
 		r = node_state_save(&ctx->state, dir);
-	return r ? fault_set(ctx->fault, FAULT_GENERIC, r, "%s/" NODE_STATE_FILE ": %s",
+	return r ? fault_set(ctx->fault, FAULT_GENERIC, r,
+			     "cannot write state file %s/" NODE_STATE_FILE ": %s",
 			     ctx->config->datadir, strerror(-r)) :
 		   0;
 }

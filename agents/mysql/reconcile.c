@@ -67,7 +67,8 @@ static int reconcile_copy(struct context *ctx, bool no_primary)
 	int r = 0;
 
 	if (reconcile_is_set(ctx, RECORD_REINIT)) {
-		(void)fault_set(ctx->fault, FAULT_GENERIC, 0, "quorate-mysql reinit was run");
+		(void)fault_set(ctx->fault, FAULT_GENERIC, 0,
+				"the administrator ran quorate-mysql reinit");
 		r = standby_request_copy(ctx);
 		context_set_flag(ctx, RECORD_REINIT, r != 0);
 	} else if (ctx->ledger.forced || (!standby_may_discard_data(ctx) &&

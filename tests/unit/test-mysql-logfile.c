@@ -87,7 +87,7 @@ static void reading_relay_logs_ends(void **state)
 	make_index(scratch, "relay.1\n", &logs);
 	assert_int_equal(mkfifo(scratch_path(scratch, "relay.1"), 0644), 0);
 	assert_int_equal(relay_read(&relay, &logs, &none, NULL, &fault), -EINVAL);
-	assert_string_equal(fault.reason, "log relay.1: Invalid argument");
+	assert_string_equal(fault.reason, "cannot read log relay.1: Invalid argument");
 }
 
 static void no_index_is_nothing_received(void **state)

@@ -204,7 +204,8 @@ static int joiner_find_donor(struct joiner *c)
 				(void)fault_set(ctx->fault, FAULT_GENERIC, fd,
 						"cannot connect to %s, port %d: %s", node->name,
 						c->process.config->resync_port, strerror(-fd));
-			log_line(&c->process.call.log, LOG_INFO, "skipping a donor: %s",
+			log_line(&c->process.call.log, LOG_INFO,
+				 "skipping a node as the source of the full copy: %s",
 				 ctx->fault->reason);
 			if (!writer)
 				*ctx->fault = FAULT_INIT;

@@ -136,7 +136,7 @@ static int store_await_delivery(const struct ledger_store *store, const struct n
 		if (deadline_passed(store->deadline))
 			return fault_set(
 				store->fault, FAULT_TIMEOUT, -ETIMEDOUT,
-				"cannot update the replication state: pacemaker-attrd did not confirm it in time");
+				"cannot update the replication state: pacemaker-attrd did not confirm the update in time");
 		(void)poll(NULL, 0, pause);
 	}
 }

@@ -194,7 +194,9 @@ int errant_keep(struct context *ctx, const struct binlog_state *theirs)
 	if (r)
 		return r == -ENOENT ? 0 : r;
 	if (!theirs->count)
-		return errant_copy_files(ctx, &home, NULL, "no other node's history is known");
+		return errant_copy_files(
+			ctx, &home, NULL,
+			"cannot identify errant transactions without the GTID history of another node");
 	r = relay_read_tail(&tail, &home.logs, theirs, ctx->fault);
 	return r || !tail.undrained ? r : errant_save(ctx, &home, &tail);
 }
@@ -288,11 +290,11 @@ static int errant_find_common(struct context *ctx, const struct view *primary,
 static const char *errant_obstacle(const struct relay *tail, const char *image)
 {
 	if (tail->interleaved)
-		return "replicated transactions were applied after them";
+		return "replicated transactions were applied after the errant ones";
 	if (tail->unprintable)
 		return ERRANT_UNPRINTABLE;
 	if (tail->statements)
-		return "they contain statements other than row changes";
+		return "the transactions contain statements other than row changes";
 	if (tail->maintenance < tail->count && (!image || strcasecmp(image, "FULL") != 0))
 		return "binlog_row_image is not FULL";
 	return NULL;
@@ -341,7 +343,7 @@ int errant_rollback(struct context *ctx, const struct view *primary)
 	if (!r)
 		r = relay_read_tail(&tail, &home.logs, &primary->binlog_state, ctx->fault);
 	if (!r && (!tail.undrained || tail.count < (uint64_t)ctx->view.errant))
-		r = errant_refuse(ctx, "they were purged from the binary log");
+		r = errant_refuse(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_remove(ctx, &home, &tail, rows_get(&rows, 0, "image"));
 	if (!r)

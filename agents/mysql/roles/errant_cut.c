@@ -118,7 +118,7 @@ static int errant_cut_explain(struct context *ctx, const char *name, int error)
 	return fault_set(ctx->fault, FAULT_GENERIC, error,
 			 "cannot scan binary log %s for errant transactions: %s", name,
 			 error == -EOPNOTSUPP ?
-				 "it is encrypted, or contains anonymous or tagged GTIDs" :
+				 "the log is encrypted, or contains anonymous or tagged GTIDs" :
 				 strerror(-error));
 }
 

@@ -216,7 +216,8 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 	}
 	if (r || ctx->ledger.epoch == epoch)
 		return r;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "the primary has just changed");
+	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+			 "cannot start replication yet: a new promotion has just taken place");
 }
 
 /*

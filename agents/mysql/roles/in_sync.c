@@ -230,7 +230,7 @@ int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long 
 	if (ctx->option_stale)
 		log_line(
 			&ctx->call->log, LOG_WARNING,
-			"restoring the replication state in the CIB: the option was rolled back, edited or deleted");
+			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
 	if (!facts.stalled)
 		in_sync_observe_watchers(ctx, &facts);
 	r = in_sync_observe_cluster(ctx, &facts);

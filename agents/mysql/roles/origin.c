@@ -85,7 +85,7 @@ static int origin_declare_purged(struct context *ctx)
 		return r;
 	log_line(
 		&ctx->call->log, LOG_INFO,
-		"existing databases predate the first GTID; recording them with fingerprint %08" PRIx32,
+		"existing databases predate the first GTID; adding a placeholder transaction for them to gtid_purged, with a UUID that starts with %08" PRIx32,
 		data.mark);
 	r = context_execute(ctx,
 			    "SET GLOBAL gtid_purged='%08" PRIx32 "-0000-0000-0000-000000000000:1'",
@@ -406,7 +406,8 @@ static int origin_keep(struct context *ctx, const struct logfile_set *logs)
 		if (path && *path == '/')
 			r = origin_link(path, logs->user);
 		if (r)
-			(void)fault_set(ctx->fault, FAULT_GENERIC, r, "%s: %s", path, strerror(-r));
+			(void)fault_set(ctx->fault, FAULT_GENERIC, r,
+					"cannot archive binary log %s: %s", path, strerror(-r));
 	}
 	return r;
 }

@@ -210,9 +210,10 @@ static int promote_elect(struct context *ctx, struct promotion_timing *timing)
 		r = context_observe(ctx);
 	promotion_timing_note(timing, PHASE_DRAIN);
 	if (!r && (ctx->view.errant || !gtid_covers(&ctx->view.executed, &ctx->view.received)))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			      "cannot promote %s: received transactions are not applied",
-			      ctx->self);
+		r = fault_set(
+			ctx->fault, FAULT_GENERIC, -EAGAIN,
+			"cannot promote %s: the server has not applied all transactions that it received",
+			ctx->self);
 	if (!r && deadline_now() - ctx->call->begun > PROMOTE_RECHECK_NS)
 		r = context_require_quorum(ctx);
 	if (!r)

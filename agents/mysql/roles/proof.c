@@ -162,8 +162,8 @@ int proof_taint(struct context *ctx, bool tainted)
 
 	if (r)
 		return fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "cannot update the taint marker in %s: %s", ctx->config->datadir,
-				 strerror(-r));
+				 "cannot create or remove quorate.tainted in data directory %s: %s",
+				 ctx->config->datadir, strerror(-r));
 	ctx->tainted = tainted;
 	return 0;
 }
@@ -175,9 +175,10 @@ int proof_reset(struct context *ctx, const struct view *required, const struct v
 	const int r = proof_save(ctx, mark, &required->executed, &required->executed, NULL);
 
 	if (r)
-		return fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "cannot store the data position in /var/lib/quorate: %s",
-				 strerror(-r));
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, r,
+			"cannot store the GTID position of this node in /var/lib/quorate: %s",
+			strerror(-r));
 	watermark_load(&ctx->mark, ctx->call->instance);
 	return 0;
 }

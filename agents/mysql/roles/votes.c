@@ -132,7 +132,9 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 
 	if (r) {
 		votes->late |= r == -ETIMEDOUT && report;
-		log_line(&ctx->call->log, LOG_INFO, "no vote: %s", ctx->fault->reason);
+		log_line(&ctx->call->log, LOG_INFO,
+			 "cannot get the position of a node for the election: %s",
+			 ctx->fault->reason);
 		*ctx->fault = FAULT_INIT;
 		return;
 	}
@@ -151,10 +153,11 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 	frozen = votes_is_frozen(votes, &view);
 	if (!frozen)
 		log_line(&ctx->call->log, LOG_INFO,
-			 "the vote of %s does not count: it is%s%s%s%s%s", node->name,
-			 view.read_only ? "" : " not read-only", view.settled ? "" : " not settled",
-			 view.conflict ? " in conflict" : "",
-			 view.receiving ? " receiving from " : "",
+			 "the vote of %s does not count in the election%s%s%s%s%s", node->name,
+			 view.read_only ? "" : "; its server is not read-only",
+			 view.settled ? "" : "; its data is not verified yet",
+			 view.conflict ? "; its GTID positions contradict each other" : "",
+			 view.receiving ? "; it still replicates from " : "",
 			 view.receiving ? view.source_host : "");
 	(void)votes_add(votes, node->name, ctx->ledger.epoch, frozen, &view);
 }

@@ -513,7 +513,9 @@ static int process_await(const struct mysql_config *c, struct process_launch *la
 		const int came = poll(polled, 2, deadline_left(&turn));
 
 		if (came < 0 && errno != EINTR)
-			return fault_set(fault, FAULT_GENERIC, -errno, "poll: %s", strerror(errno));
+			return fault_set(fault, FAULT_GENERIC, -errno,
+					 "cannot wait for the server to start: %s",
+					 strerror(errno));
 		if (came == 0 ? !launch->notifies && process_greets(c) :
 				polled[0].revents && process_is_ready(launch))
 			return 0;
@@ -575,7 +577,10 @@ int process_start(const struct mysql_config *config, enum process_role role, boo
 				 r == -E2BIG ? "too many options" : strerror(-r));
 	launch.notify = process_listen(address);
 	if (launch.notify < 0)
-		return fault_set(fault, FAULT_GENERIC, -errno, "socket: %s", strerror(errno));
+		return fault_set(
+			fault, FAULT_GENERIC, -errno,
+			"cannot create the socket for the server's readiness notification: %s",
+			strerror(errno));
 	process_raise_file_limit();
 	r = process_spawn(arguments.items, address, &launch, &launch.pid);
 	if (r)

@@ -200,7 +200,9 @@ static int relay_read_named(struct relay *relay, const struct logfile_set *logs,
 	if (r == -EOPNOTSUPP)
 		return fault_set(fault, FAULT_ARGS, r,
 				 "encrypt_binlog must be off: cannot read encrypted log %s", name);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "log %s: %s", name, strerror(-r)) : 0;
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read log %s: %s", name,
+			     strerror(-r)) :
+		   0;
 }
 
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,

@@ -116,7 +116,8 @@ static void cluster_link_message(struct peer from, const void *bytes, size_t len
 	}
 	report.vote.received = GTID_SET_INIT(link->ops->flavour(link->data));
 	if (peer_report_parse(&report, bytes, length)) {
-		log_line(&link->env->log, LOG_WARNING, "received an unknown message from node %u",
+		log_line(&link->env->log, LOG_WARNING,
+			 "ignoring an unrecognized message from the watcher on Corosync node %u",
 			 from.node);
 		return;
 	}

@@ -42,7 +42,8 @@ static bool force_election_is_needless(const struct ledger *ledger,
 
 	for (size_t i = 0; i < count; i++) {
 		if (state_traits(reports[i].state)->writes) {
-			(void)fault_set(fault, FAULT_GENERIC, -EALREADY, "%s accepts writes",
+			(void)fault_set(fault, FAULT_GENERIC, -EALREADY,
+					"no election is needed: %s accepts writes",
 					reports[i].vote.node);
 			return true;
 		}

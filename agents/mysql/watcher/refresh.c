@@ -45,7 +45,8 @@ static void refresh_start(struct refresh *refresh)
 
 	if (ready_find("quorate-mysql", program, &fault) ||
 	    child_start(refresh->env->loop, &plan, &refresh->child, &fault))
-		log_line(&refresh->env->log, LOG_WARNING, "cannot start a refresh: %s",
+		log_line(&refresh->env->log, LOG_WARNING,
+			 "cannot start the background monitor (quorate-mysql refresh): %s",
 			 fault.reason);
 }
 

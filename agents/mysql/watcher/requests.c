@@ -169,7 +169,7 @@ static void requests_copy(struct requests *r, struct server_request *request, bo
 {
 	int error = r->ops->copy(wanted, r->data);
 
-	server_answer(request, error, error ? "resync is none" : "");
+	server_answer(request, error, error ? "full copies are disabled (resync=none)" : "");
 }
 
 void requests_handle(struct server_request *request, const char *line, void *data)

@@ -112,9 +112,10 @@ static int server_job_tend(struct server_job *job)
 	if (!job->question_count) /* skip this file write while a node waits for a vote */
 		proof_advance(ctx);
 	if (limit) {
-		log_line(&ctx->call->log, LOG_WARNING,
-			 "setting max_connections to %lld (configured: %lld)", limit,
-			 job->headroom.configured);
+		log_line(
+			&ctx->call->log, LOG_WARNING,
+			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
+			limit, job->headroom.configured);
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
 			context_log_fault(ctx, LOG_WARNING);
 	}

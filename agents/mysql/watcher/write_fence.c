@@ -81,7 +81,8 @@ static void write_fence_kill(struct write_fence *f, const char *why)
 	log_line(&f->env->log, LOG_WARNING, "killing the server: %s", why);
 	f->killed = true;
 	if (syscall(SYS_pidfd_send_signal, facts.pidfd, SIGKILL, NULL, 0) < 0)
-		log_line(&f->env->log, LOG_ERR, "kill: %s", strerror(errno));
+		log_line(&f->env->log, LOG_ERR, "cannot send SIGKILL to the database server: %s",
+			 strerror(errno));
 }
 
 static void write_fence_stopped(struct server_job *job, void *data)
@@ -243,10 +244,11 @@ static void write_fence_recovered(struct server_job *job, void *data)
 
 	f->job = NULL;
 	if (job->result)
-		log_line(&f->env->log, LOG_WARNING, "cannot recover the server: %s",
+		log_line(&f->env->log, LOG_WARNING,
+			 "cannot restart the database server after its crash: %s",
 			 job->call.fault.reason);
 	else
-		log_line(&f->env->log, LOG_INFO, "the server has recovered");
+		log_line(&f->env->log, LOG_INFO, "restarted the database server after its crash");
 	f->ops->restarted(f->data);
 }
 
