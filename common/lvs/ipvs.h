@@ -24,7 +24,7 @@
  * port.
  */
 struct ipvs_key {
-	int family; /* AF_INET or AF_INET6: of the clients' packets */
+	int family; /* address family of the clients' packets: AF_INET or AF_INET6 */
 	uint32_t fwmark;
 	int protocol; /* IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP */
 	struct inet address;
@@ -50,10 +50,13 @@ struct ipvs_server {
 	uint16_t port;	     /* host order */
 	enum ipvs_forward forward;
 	int weight;
-	uint32_t upper,
-		lower;	      /* connection limit, and level at which scheduling resumes; 0: none */
-	uint8_t tunnel_type;  /* IP_VS_CONN_F_TUNNEL_TYPE_IPIP, _GUE, _GRE */
-	uint16_t tunnel_port; /* GUE: UDP port, host order */
+	/*
+	 * A server with `upper` connections gets no new ones until the number falls below
+	 * `lower`. An `upper` of 0 means no limit.
+	 */
+	uint32_t upper, lower;
+	uint8_t tunnel_type;		       /* IP_VS_CONN_F_TUNNEL_TYPE_IPIP, _GUE, _GRE */
+	uint16_t tunnel_port;		       /* GUE: UDP port, host order */
 	uint16_t tunnel_flags;		       /* IP_VS_TUNNEL_ENCAP_FLAG_* */
 	uint32_t active, inactive, persistent; /* connections; set by the kernel */
 	struct ipvs_stats stats;
@@ -62,9 +65,9 @@ struct ipvs_server {
 struct ipvs_service {
 	struct ipvs_key key;
 	char scheduler[IPVS_NAME_MAX];
-	char engine[IPVS_NAME_MAX]; /* "sip" or "" */
+	char engine[IPVS_NAME_MAX]; /* persistence engine: "sip" or "" */
 	uint32_t flags;		    /* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
-	uint32_t persistence;	    /* seconds, 0 without */
+	uint32_t persistence;	    /* persistence timeout in seconds; 0 if not persistent */
 	/*
 	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
 	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.
@@ -73,13 +76,13 @@ struct ipvs_service {
 	struct ipvs_stats stats;
 	struct ipvs_server *servers; /* owned */
 	size_t count, room;
-	struct hash_index lookup; /* by address and port */
+	struct hash_index lookup; /* index of `servers` by address and port */
 };
 
 struct ipvs_table {
 	struct ipvs_service *services; /* owned, with their servers */
 	size_t count, room;
-	struct hash_index lookup; /* by key */
+	struct hash_index lookup; /* index of `services` by key */
 };
 
 #define IPVS_TABLE_INIT ((struct ipvs_table){.services = NULL})
@@ -98,9 +101,9 @@ struct ipvs_sync {
 	char link[IPVS_NAME_MAX];
 	uint32_t id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
 	uint16_t maximum;  /* maximum packet size; 0: derived from the MTU */
-	struct inet group; /* multicast; family 0: 224.0.0.81 */
-	uint16_t port;	   /* 0: 8848 */
-	uint8_t ttl;	   /* 0: 1 */
+	struct inet group; /* multicast group; family 0 selects the default, 224.0.0.81 */
+	uint16_t port;	   /* 0 selects the default, 8848 */
+	uint8_t ttl;	   /* 0 selects the default, 1 */
 };
 
 /* Idle connection timeouts in seconds. ipvs_set_timeouts() leaves a value of 0 unchanged. */
@@ -109,13 +112,16 @@ struct ipvs_timeouts {
 };
 
 /*
- * Append a copy of a service (without its servers) or of a server. Return it, or NULL if out of
- * memory.
+ * These append a copy of a service (without its servers) or of a server. They return the copy, or
+ * NULL if out of memory.
  */
 struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_service *service);
 struct ipvs_server *ipvs_service_add(struct ipvs_service *service,
 				     const struct ipvs_server *server);
-/* Remove one server, preserving the order of the others, or all servers. */
+/*
+ * ipvs_service_remove() removes one server and keeps the order of the others; ipvs_service_clear()
+ * removes all.
+ */
 void ipvs_service_remove(struct ipvs_service *service, struct ipvs_server *server);
 void ipvs_service_clear(struct ipvs_service *service);
 struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struct ipvs_key *key);

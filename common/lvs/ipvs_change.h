@@ -11,10 +11,11 @@ struct fault;
 struct ipvs;
 
 struct ipvs_change {
-	int command;			    /* IPVS_CMD_NEW_SERVICE ... IPVS_CMD_DEL_DEST */
-	const struct ipvs_service *service; /* borrowed from a table of ipvs_difference() */
-	const struct ipvs_server *server;   /* also borrowed; NULL for a change of the service */
-	int error;			    /* the kernel's answer: 0 or -errno */
+	int command; /* IPVS_CMD_NEW_SERVICE ... IPVS_CMD_DEL_DEST */
+	/* points into one of the tables passed to ipvs_difference() */
+	const struct ipvs_service *service;
+	const struct ipvs_server *server; /* also borrowed; NULL for a change of the service */
+	int error;			  /* the kernel's answer: 0 or -errno */
 };
 
 struct ipvs_changes {
@@ -26,9 +27,9 @@ struct ipvs_changes {
 #define IPVS_CHANGES_INIT ((struct ipvs_changes){.items = NULL})
 
 /*
- * Computes the changes from have to want. Additions and updates precede removals. A service missing
- * from want is removed only if it is in owned, which may be NULL. The changes point into both
- * tables. Returns 0 or -ENOMEM.
+ * Computes the changes that turn the table `have` into `want`. Additions and updates precede
+ * removals. A service missing from `want` is removed only if it is in `owned`, which may be NULL.
+ * The changes point into both tables. Returns 0 or -ENOMEM.
  */
 int ipvs_difference(const struct ipvs_table *have, const struct ipvs_table *want,
 		    const struct ipvs_table *owned, struct ipvs_changes *ret_changes);

@@ -217,7 +217,7 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct faul
 	if (r == -EINVAL)
 		r = fault_set(
 			fault, FAULT_GENERIC, r,
-			"the kernel refused; connection sync does not support services with real servers of another address family");
+			"the kernel rejected the request; connection sync does not support services with real servers of another address family");
 	if (r)
 		fault_prefix(fault, "cannot start %s sync on %s: ", ipvs_role_text(sync->role),
 			     sync->link);

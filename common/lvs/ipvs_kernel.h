@@ -37,7 +37,10 @@ int ipvs_sync_list(struct ipvs *ipvs, struct fault *fault, struct ipvs_sync ret_
 int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fault *fault);
 int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault);
 
-/* Returns whether a running daemon matches the request, in which zeros select kernel defaults. */
+/*
+ * Returns whether a running daemon matches the settings in `wanted`, where 0 stands for the
+ * kernel's default.
+ */
 bool ipvs_sync_fits(const struct ipvs_sync *runs, const struct ipvs_sync *wanted);
 
 /* Returns whether two requested daemons have the same settings, whatever their roles. */

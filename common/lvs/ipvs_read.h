@@ -13,7 +13,10 @@ struct nlmsghdr;
 
 int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_service);
 
-/* family is the service's. It is used if the kernel does not report the server's own. */
+/*
+ * Parses a real server. `family` is the service's address family, which is used if the kernel does
+ * not report the server's own.
+ */
 int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server);
 int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync);
 int ipvs_read_timeouts(const struct nlmsghdr *message, struct ipvs_timeouts *ret_timeouts);

@@ -12,7 +12,10 @@
 
 #define TEXT_ADDRESS "%45s"
 
-/* The positional field holds a prefix length. A non-contiguous mask is added as a named field. */
+/*
+ * A service line stores the persistence mask as a prefix length. A non-contiguous mask cannot be
+ * written that way, so it is appended in this named field.
+ */
 #define TEXT_HOST_MASK " host_mask="
 
 int ipvs_client_bits(const struct ipvs_service *service)
