@@ -17,18 +17,19 @@
 /* One request of an HTTP check; all of them must succeed. */
 struct check_url {
 	const char *path;
-	const char *host;    /* Host header; NULL: that of the check */
+	const char *host;    /* Host header; NULL: use the check's `host` */
 	const char *digest;  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
 	const char *status;  /* "200-299,302"; NULL: 200 to 299 */
-	const char *receive; /* extended regular expression that the body must match, or NULL */
-	bool no_match;	     /* the body must not match receive */
+	const char *receive; /* regular expression (PCRE) that the body must match, or NULL */
+	bool no_match;	     /* the body must not match `receive` */
 };
 
 /* How external programs are called. */
 enum external_style {
-	EXTERNAL_LDIRECTORD, /* appends VIP, VPORT, RIP, RPORT; ldirectord's environment */
-	EXTERNAL_MISC,	     /* keepalived's MISC_CHECK: run as written; exit 0 is healthy */
-	EXTERNAL_DYNAMIC,    /* as MISC, but exit 2 to 255 is healthy with weight = code - 2 */
+	/* the virtual and real addresses and ports are appended as arguments */
+	EXTERNAL_LDIRECTORD,
+	EXTERNAL_MISC,	  /* keepalived's MISC_CHECK: run as written; exit 0 is healthy */
+	EXTERNAL_DYNAMIC, /* as MISC, but exit 2 to 255 is healthy with weight = code - 2 */
 };
 
 struct check {
@@ -40,13 +41,19 @@ struct check {
 	const char *bind_link; /* outgoing interface, or NULL */
 	uint32_t fwmark;       /* mark for the check's packets; 0: none */
 
-	long long interval;	  /* from the start of one check to the next */
-	long long timeout;	  /* for a whole check, including TLS and the body */
-	long long retry_interval; /* replaces interval while the state is changing */
-	long long warmup;	  /* the first check starts at a random time within this period */
-	int fall;		  /* consecutive failures that mark the server down: 1 + retries */
-	int rise;		  /* consecutive successes that mark it up again */
-	bool alpha;		  /* rise also applies before the server is first used */
+	long long interval; /* from the start of one check to the next */
+	long long timeout;  /* for a whole check, including TLS and the body */
+	/*
+	 * A result that contradicts the server's state is rechecked after a quarter of this time,
+	 * limited to 20 to 500 ms.
+	 */
+	long long retry_interval;
+	/* after the first round, checks are staggered over this time; 0: over `interval` */
+	long long warmup;
+	int fall; /* consecutive failures that mark the server down: 1 + retries */
+	int rise; /* consecutive successes that mark the server up again */
+	/* also require `rise` successes before the server is first used */
+	bool alpha;
 
 	bool tls, verify, sni;
 	const char *ca_file, *tls_name; /* CA to verify with; name for SNI and verification */
@@ -54,11 +61,15 @@ struct check {
 	const char *host;		/* HTTP virtual host, or SMTP HELO name */
 	struct check_url *urls;		/* owned by the intent */
 	size_t url_count;
-	/* non-HTTP: name, query or text to send; regex for the response */
+	/*
+	 * For checks other than HTTP: `request` is the name, query or text to send, and `receive`
+	 * is the regular expression that the response must match.
+	 */
 	const char *request, *receive;
-	const char *type;   /* DNS: "A", "SOA" */
-	bool no_record;	    /* DNS: accept any response without an error code */
-	bool hex;	    /* UDP: request and receive are hex; ?? in receive matches any byte */
+	const char *type; /* DNS: "A", "SOA" */
+	bool no_record;	  /* DNS: accept any response without an error code */
+	/* UDP: `request` and `receive` are hexadecimal; ?? in `receive` matches any byte */
+	bool hex;
 	bool require_reply; /* UDP: no reply counts as a failure */
 	bool plain;	    /* TEXT: send the request without appending a line ending */
 	bool stream;	    /* use TCP for a protocol that defaults to UDP */

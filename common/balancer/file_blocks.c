@@ -16,7 +16,10 @@
 
 #define BLOCKS_DEPTH_MAX 16 /* deeper blocks are flattened into their parent */
 
-/* json_line() is the fallback for invalid UTF-8. It also trims trailing spaces. */
+/*
+ * Converts text to a JSON string. json_line() is used only if the text is not valid UTF-8, because
+ * it also trims trailing spaces.
+ */
 static json_t *blocks_text(const char *text)
 {
 	json_t *json = json_string(text);

@@ -8,16 +8,17 @@
  *	services   the virtual services: {"file", "line", "address"}; address is null for a firewall mark
  *	files      the files that were read, starting with this one, and the directories of wildcard includes
  *	syntax     "FILE:LINE: ..." messages from resolving the lines
- *	missing    those of them that name an included file which could not be found
- *	remarks    the same for settings that do not affect the services
- *	problems   the same for settings that ocf:quorate:ipvs rejects
+ *	missing    the messages in "syntax" that name an included file which could not be found
+ *	remarks    "FILE:LINE: ..." messages about settings that do not affect the services
+ *	problems   "FILE:LINE: ..." messages about settings that ocf:quorate:ipvs rejects
  */
 #pragma once
 
 #include <jansson.h>
 
 /*
- * name is used in messages and for relative includes. host is the name that conditional lines
- * are compared with; NULL means this host. Returns 0 with a new reference, or -ENOMEM.
+ * Parses `text` into the JSON object described above. `name` is the file's name, used in messages
+ * and for relative includes. `host` is the name that conditional lines are compared with; NULL
+ * means this host. Returns 0 with a new reference, or -ENOMEM.
  */
 int file_blocks_parse(const char *name, const char *text, const char *host, json_t **ret_file);

@@ -8,8 +8,8 @@
 
 struct inet;
 
-/* Finds the first address of that family for name. Returns 0 or -ENOENT. */
+/* Finds the first address of that family for `name`. Returns 0 or -ENOENT. */
 int hosts_file_find(const char *name, int family, struct inet *ret_address);
 
-/* Like hosts_file_find(), but searches text instead of the file. */
+/* Like hosts_file_find(), but searches `text` instead of /etc/hosts. */
 int hosts_text_find(const char *text, const char *name, int family, struct inet *ret_address);

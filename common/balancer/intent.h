@@ -21,11 +21,13 @@
 struct intent_server {
 	size_t id;	  /* unique across all services and fallbacks; < intent.server_count */
 	const char *name; /* host name if configured by name, otherwise NULL */
-	bool unresolved;  /* name is not resolved yet: the address is zero and gets no traffic */
+	/* `name` is not resolved yet, so the address is zero and the server gets no traffic */
+	bool unresolved;
 	struct ipvs_server server; /* address, port, forwarding, weight, thresholds, tunnel */
 	bool quiescent;		   /* when down, stay in the table with weight 0 */
-	bool alpha;		   /* needs rise successful checks before it is first used */
-	struct check **checks;	   /* all must succeed; without any, the server is always up */
+	bool alpha;		   /* needs check->rise successful checks before it is first used */
+	/* health checks, all of which must succeed; without any, the server is always up */
+	struct check **checks;
 	size_t check_count;
 	const char *const *notify_up, *const *notify_down; /* argv or NULL */
 };
@@ -42,18 +44,27 @@ enum intent_balance {
 };
 
 struct intent_service {
-	struct ipvs_service service;		   /* without servers */
+	/* the service's IPVS settings; its server list is unused */
+	struct ipvs_service service;
 	struct intent_server *servers, *fallbacks; /* owned by the intent */
 	size_t server_count, fallback_count;
-	int quorum;	/* fallbacks are used if the healthy servers weigh less than this; >= 1 */
-	int hysteresis; /* regained at quorum + hysteresis, lost at quorum - hysteresis */
-	bool withdraw;	/* remove the service if it has neither quorum nor a fallback */
+	/*
+	 * the fallbacks are used if the total weight of healthy servers is below this; at least 1
+	 */
+	int quorum;
+	/*
+	 * quorum is regained at a weight of quorum + hysteresis, and lost below quorum - hysteresis
+	 */
+	int hysteresis;
+	/* remove the service from the kernel while it is below `quorum` and has no fallback */
+	bool withdraw;
 	bool omega;	/* also run notify_down and quorum_down at shutdown */
 	bool mark_port; /* in a firewall mark service, servers keep their configured ports */
 	enum intent_balance balance;
 	long long slow_start; /* ramp-up time for the weight of a recovered server; 0: none */
 	const char *const *quorum_up, *const *quorum_down;
-	const char *file; /* file that defines it; NULL: the parameters */
+	/* file that defines the service; NULL if it comes from the resource's parameters */
+	const char *file;
 	int line;
 };
 
@@ -70,28 +81,35 @@ struct intent_known {
 };
 
 struct intent {
-	struct intent_service *services;	    /* owned */
-	size_t service_count, server_count;	    /* ids given to servers */
-	long timeout_tcp, timeout_fin, timeout_udp; /* seconds; 0: the kernel's */
-	bool autoreload;			    /* the files are watched */
-	bool keeps_templates;	  /* the parameter expire_quiescent_template is set */
-	const char *const *files; /* that were read; ends with NULL, or NULL */
-	long long drain_limit;	  /* seconds; 0: none */
-	const char *const *changed, *const *notify; /* argv after a reload, at a change; or NULL */
+	struct intent_service *services; /* owned */
+	/* server_count is the total over all services, including fallbacks */
+	size_t service_count, server_count;
+	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
+	long timeout_tcp, timeout_fin, timeout_udp;
+	bool autoreload;      /* reload when one of `files` changes */
+	bool keeps_templates; /* the parameter expire_quiescent_template is set */
+	/* NULL-terminated list of the configuration files read, or NULL */
+	const char *const *files;
+	long long drain_limit; /* maximum drain time in seconds; 0: unlimited */
+	/*
+	 * Programs to run, as argv or NULL: `changed` after a reload, and `notify` when a server or
+	 * service goes up or down.
+	 */
+	const char *const *changed, *const *notify;
 	struct intent_node *nodes;
 	size_t node_count;
-	bool ignores_membership,
-		/* keep a server whose node has left; keep the services without cluster quorum */
-		ignores_quorum;
-	const char **remarks; /* warnings about settings that have no effect */
+	bool ignores_membership; /* do not mark a server down when its node leaves the cluster */
+	bool ignores_quorum;	 /* keep the services when cluster quorum is lost */
+	const char **remarks;	 /* warnings about settings that have no effect */
 	size_t remark_count;
 	const char **problems; /* "FILE:LINE: ..." for each error in a file */
 	size_t problem_count;
 	struct intent_place *places;			   /* position of each problem */
 	struct intent_known known_services, known_servers; /* used only while parsing */
-	size_t known_of;		   /* index of the service that known_servers covers */
-	void *memory;			   /* allocation pool (balancer/memory.h) */
-	const char *maintenance_directory; /* its files name the servers in maintenance; or NULL */
+	size_t known_of; /* index of the service that known_servers covers */
+	void *memory;	 /* allocation pool (balancer/memory.h) */
+	/* ldirectord's maintenancedir, whose files name the servers to disable; or NULL */
+	const char *maintenance_directory;
 };
 
 #define INTENT_INIT ((struct intent){.services = NULL})

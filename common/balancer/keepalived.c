@@ -371,7 +371,7 @@ static int ka_quorum(struct ka *ka, const struct ka_key *key, const struct ka_li
 	return 0;
 }
 
-/* Parses a keyword that enables an option, regardless of any value after it. */
+/* Parses a keyword that always enables its option, even if a value such as "off" follows. */
 static int ka_on(struct ka *ka, const struct ka_key *key, const struct ka_line *line)
 {
 	if (key->number)

@@ -10,5 +10,5 @@
 
 struct reading;
 
-/* Parses text, the contents of reading->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */
+/* Parses `text`, the contents of reading->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */
 int keepalived_read(struct reading *reading, const char *text);

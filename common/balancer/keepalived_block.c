@@ -74,7 +74,8 @@ static const char *block_similar(const struct ka_type *type, const char *word)
 	for (const struct ka_key *const *keys = type->keys; *keys; keys++)
 		for (const struct ka_key *key = *keys; key->name; key++) {
 			/*
-			 * A keyword contained in the word is a close match: retry in nb_get_retry.
+			 * Treat a keyword that is part of the word as a close match, such as
+			 * "retry" in "nb_get_retry".
 			 */
 			const size_t distance = strlen(key->name) > BLOCK_WORD_MAX ?
 							best :

@@ -14,7 +14,7 @@
 extern const struct ka_type *const ka_types[];
 
 /*
- * Parses the block that follows line. If the { is missing, the block is empty, unless keywords of
+ * Parses the block that follows `line`. If the { is missing, the block is empty, unless keywords of
  * this block type follow. Returns 0 or -errno.
  */
 int ka_block(struct ka *ka, const struct ka_type *type, const struct ka_line *line);
@@ -25,7 +25,7 @@ int ka_file(struct ka *ka, const struct ka_type *type);
 /* Returns the next line of a block that lists values, or NULL at its end. */
 const struct ka_line *ka_next_value(struct ka *ka);
 
-/* Skip a keyword that has no effect: ka_ignore with a warning, ka_pass silently. */
+/* Handlers that skip a keyword that has no effect: ka_ignore with a warning, ka_pass silently. */
 ka_read ka_ignore, ka_pass;
 
 /* Returns the line's single value, or NULL with the fault set if it is missing. */

@@ -195,8 +195,8 @@ static const struct ka_key check_dns[] = {
 };
 
 /*
- * Normalizes hex text to two digits per byte. If any is set, x is a wildcard. Returns false if
- * invalid.
+ * Normalizes hex text to two digits per byte. If `any` is set, the digit x is accepted as a
+ * wildcard. Returns false if the text is invalid.
  */
 static bool check_bytes(const char *text, bool any, struct buf *to)
 {
@@ -295,7 +295,7 @@ static int check_dynamic(struct ka *ka, const struct ka_key *key, const struct k
 	return 0;
 }
 
-/* "USER", or "USER GROUP". */
+/* Parses "user USER" or "user USER GROUP". */
 static int check_user(struct ka *ka, const struct ka_key *key, const struct ka_line *line)
 {
 	if (line->count > 2)
@@ -330,7 +330,7 @@ static int check_tracked(struct ka *ka, const struct ka_key *key, const struct k
 	return 0;
 }
 
-/* "N" or "N reverse". */
+/* Parses the weight of a FILE_CHECK: "N" or "N reverse". */
 static int check_factor(struct ka *ka, const struct ka_key *key, const struct ka_line *line)
 {
 	return ka_factor(ka, key, line, &ka->check->factor);
@@ -380,7 +380,8 @@ const struct ka_type ka_smtp_host_type = TYPE("SMTP_CHECK host", check_link, che
 static const struct check_standard {
 	enum check_kind kind;
 	bool tls;
-	long long retry, delay; /* ms; 0: delay_loop */
+	/* number of retries; delay between them in ms (0: use delay_loop) */
+	long long retry, delay;
 } check_standards[] = {
 	[OF_HTTP] = {CHECK_HTTP, false, 1, 3000},     [OF_SSL] = {CHECK_HTTP, true, 1, 3000},
 	[OF_TCP] = {CHECK_CONNECT, false, 1, 1000},   [OF_SMTP] = {CHECK_SMTP, false, 1, 1000},

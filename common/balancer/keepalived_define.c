@@ -145,7 +145,7 @@ void ka_define_judge(const struct reading *at, struct ka_definitions *definition
 
 struct define_use {
 	const char *value;
-	size_t value_length, length; /* length is that of the reference being replaced */
+	size_t value_length, length; /* lengths of `value` and of the reference that it replaces */
 };
 
 /*
@@ -165,7 +165,7 @@ static bool define_random(const char *name, const char *end, struct define_use *
 	return true;
 }
 
-/* Parses the reference at text, which starts with $. Returns whether it can be expanded. */
+/* Parses the reference at `text`, which starts with $. Returns whether it can be expanded. */
 static bool define_at(const struct ka_definitions *definitions, const char *text,
 		      struct define_use *ret_use)
 {

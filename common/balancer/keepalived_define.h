@@ -25,13 +25,13 @@ struct ka_definitions {
 	struct ka_definition *items;
 	size_t count;
 	const char *host; /* short host name, which @ conditions are compared with */
-	bool judged;	  /* the warning about conditions has been added */
+	bool judged;	  /* the one-time warning about @ conditions has been issued */
 };
 
 /* Initializes the list with keepalived's predefined names. */
 int ka_define_init(const struct reading *at, struct ka_definitions *ret_definitions);
 
-/* Defines name, replacing any previous value. */
+/* Defines `name`, replacing any previous value. */
 int ka_define_set(const struct reading *at, struct ka_definitions *definitions, const char *name,
 		  const char *value);
 
@@ -43,7 +43,7 @@ int ka_define_line(const struct reading *at, struct ka_definitions *definitions,
 void ka_define_judge(const struct reading *at, struct ka_definitions *definitions,
 		     const char **line);
 
-/* Expands the references in line into ret_line. Returns 1, or 0 if there were none. */
+/* Expands the references in `line` into `ret_line`. Returns 1 if it expanded any, otherwise 0. */
 int ka_define_use(const struct reading *at, const struct ka_definitions *definitions,
 		  const char *line, struct buf *ret_line);
 

@@ -63,8 +63,8 @@ static int end_checks(const struct ka_server *from, const struct ka_virtual *vir
 }
 
 /*
- * Merges a duplicate server. The kernel has one entry for both, and any of their checks can fail
- * it.
+ * Merges a duplicate server. The kernel has one entry for both, and it is marked down if a check of
+ * either fails.
  */
 static int end_twice(const struct end *end, const struct ka_server *from,
 		     struct intent_server *there)

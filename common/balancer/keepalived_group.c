@@ -62,7 +62,9 @@ static bool group_end(const char *text, const struct inet *first, struct inet *r
 	return true;
 }
 
-/* Computes the last address of a network. Returns false if first has host bits set. */
+/*
+ * Computes the last address of a network. Returns false if the address `first` has host bits set.
+ */
 static bool group_net(const char *text, const struct inet *first, struct inet *ret_last)
 {
 	const size_t size = inet_size(first->family);

@@ -15,10 +15,10 @@ typedef int ka_read(struct ka *ka, const struct ka_key *key, const struct ka_lin
 struct ka_key {
 	const char *name;
 	ka_read *read;
-	size_t offset;	      /* of the target field, if read needs one */
+	size_t offset;	      /* offset of the field that read() sets, if it needs one */
 	const char *standard; /* description of the default, or NULL */
-	const char *note;     /* why it has no effect */
-	long long number;     /* extra argument, if read needs one */
+	const char *note;     /* for a keyword without effect: the reason; otherwise NULL */
+	long long number;     /* extra argument, if read() needs one */
 };
 
 /* A kind of block, with its keywords. */
@@ -27,7 +27,7 @@ struct ka_type {
 	const struct ka_key *const *keys; /* NULL-terminated; each table ends with an empty row */
 };
 
-/* An open block. */
+/* A block that is being parsed, linked to the block that encloses it. */
 struct ka_level {
 	const struct ka_type *type;
 	const struct ka_level *above;

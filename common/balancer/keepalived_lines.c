@@ -17,7 +17,8 @@
 #include "balancer/memory.h"
 
 #define LINES_FILE_MAX (1U << 20)
-#define LINES_COST 64	    /* bytes charged per line in addition to its text */
+/* bytes that each line counts towards KA_TEXT_MAX, in addition to its text */
+#define LINES_COST 64
 #define LINES_NESTED_MAX 32 /* maximum depth of nested expansion */
 
 struct ka_input {
@@ -61,7 +62,10 @@ static int lines_remember(struct ka_input *in, const char *path)
 	return 0;
 }
 
-/* keepalived continues without such a file, so this is only a warning. Returns 0 or -ENOMEM. */
+/*
+ * Reports an included file that cannot be found. This is only a warning, because keepalived also
+ * continues without it. Returns 0 or -ENOMEM.
+ */
 static int lines_missing(struct ka_input *in, const char *path, const char *reason)
 {
 	struct intent *intent = in->at->intent;
@@ -154,7 +158,10 @@ static bool lines_may_be_empty(const struct ka_input *in, const char *path)
 	return strpbrk(name, "*?[") && directory && !access(directory, R_OK | X_OK);
 }
 
-/* Includes the matching files. If strict is set, no match is an error, as in keepalived. */
+/*
+ * Includes the matching files. If `strict` is set, a pattern that matches no file is an error, as
+ * in keepalived.
+ */
 static int lines_include(struct ka_input *in, const char *pattern, bool strict)
 {
 	const char *slash = in->at->file ? strrchr(in->at->file, '/') : NULL;
@@ -194,7 +201,10 @@ static int lines_include(struct ka_input *in, const char *pattern, bool strict)
 	return r;
 }
 
-/* Returns the pattern of an include line, or NULL. The suffixes r, m, w, b and a make it strict. */
+/*
+ * Returns the pattern of an include line, or NULL. Sets *ret_strict for includer, includem,
+ * includew, includeb and includea.
+ */
 static const char *lines_includes(const char *line, bool *ret_strict)
 {
 	if (strncmp(line, "include", 7) != 0)
@@ -484,7 +494,7 @@ int ka_lines_read(struct reading *reading, const char *text, struct ka_lines *re
 	int r;
 
 	*ret_lines = (struct ka_lines){.count = 0};
-	/* The text may not come from a file, and then no include can refer to it. */
+	/* If the text does not come from a file, no include can refer back to it. */
 	if (stat(reading->file, &in.open[0]))
 		in.open[0] = (struct stat){.st_ino = 0};
 	r = ka_define_init(reading, &in.definitions);

@@ -18,7 +18,7 @@
 #define KA_TEXT_MAX (16U << 20) /* total bytes after expansion; bounds repetitions */
 
 struct ka_line {
-	const char *const *words; /* NULL-terminated; at least one, unless closes is set */
+	const char *const *words; /* NULL-terminated; at least one, unless `closes` is set */
 	size_t count;
 	const char *text; /* the whole line, for keywords with their own quoting rules */
 	bool opens;	  /* followed by a { */
@@ -32,10 +32,9 @@ struct ka_lines {
 	size_t count;
 	const char **files; /* files read, NULL-terminated */
 	size_t file_count;
-	const char *
-		*missing; /* those remarks that name an included file which could not be found */
+	const char **missing; /* the warnings about included files that could not be found */
 	size_t missing_count;
 };
 
-/* Parses text, the contents of reading->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */
+/* Parses `text`, the contents of reading->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */
 int ka_lines_read(struct reading *reading, const char *text, struct ka_lines *ret_lines);

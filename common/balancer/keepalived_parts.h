@@ -37,20 +37,22 @@ struct ka_check {
 	struct reading at;
 	struct check check;
 	struct ka_times times;
-	struct ka_link link, *hosts; /* SMTP_CHECK may name several */
+	/* the check's own settings, and those of SMTP_CHECK's host blocks */
+	struct ka_link link, *hosts;
 	size_t host_count;
 	long long retry_default;
 	long long delay_default;   /* ms before a retry; 0: delay_loop */
 	long long program_timeout; /* ms; 0: the service's delay_loop */
-	long long shortest_reply;  /* bytes, of UDP_CHECK */
+	long long shortest_reply;  /* UDP_CHECK's min_reply_length in bytes */
 	const char *file, *factor; /* FILE_CHECK: the file, and the multiplier for its value */
 };
 
 struct ka_server {
 	struct reading at;
-	struct intent_server server; /* without checks */
+	struct intent_server server; /* its checks are added at the end of parsing */
 	struct ka_times times;
-	bool weighs, method; /* it sets its own weight, its own forwarding method */
+	/* whether the block sets its own weight, and its own forwarding method */
+	bool weighs, method;
 	struct ka_check *checks;
 	size_t check_count;
 };
@@ -65,14 +67,16 @@ struct ka_virtual {
 	long long weight; /* default weight of its servers */
 	struct ka_server *servers;
 	size_t server_count;
-	struct intent_server sorry; /* unset if it has neither address nor name */
-	bool sorry_method;	    /* sorry sets its own forwarding method */
+	/* sorry_server; not configured if it has neither address nor name */
+	struct intent_server sorry;
+	bool sorry_method; /* sorry_server_lvs_method is set */
 };
 
 /* The addresses and marks of a virtual_server_group. */
 struct ka_group {
 	const char *name;
-	struct ipvs_key *keys; /* family 0: a mark that takes the service's family */
+	/* family 0 means a firewall mark that uses the service's address family */
+	struct ipvs_key *keys;
 	size_t key_count;
 };
 
@@ -83,8 +87,9 @@ struct ka_tracked {
 /* The regex of a url block. Its options may come before or after it. */
 struct ka_regex {
 	const char *pattern;
-	char verbs[80], letters[16]; /* "(*UTF)", "im" */
-	long long from, to;	     /* range of offsets for a match; to may be KA_UNSET */
+	char verbs[80], letters[16]; /* regex_options in PCRE2 syntax, such as "(*UTF)" and "im" */
+	/* regex_min_offset and regex_max_offset; `to` may be KA_UNSET */
+	long long from, to;
 };
 
 struct ka {
@@ -105,7 +110,8 @@ struct ka {
 	size_t tracked_count;
 	const char *script_user;
 	size_t server_count; /* total over all services */
-	char left_out[200];  /* why a service was ignored; the error if none remains */
+	/* why a virtual_server was ignored; reported as an error if no service remains */
+	char left_out[200];
 	struct reading left_out_at;
 };
 
@@ -119,7 +125,7 @@ extern const struct ka_type ka_check_types[KA_CHECK_TYPES], ka_url_type, ka_smtp
 
 ka_read ka_read_virtual, ka_read_group;
 
-/* Parses the url block that follows line into ka->url. Warns if it has no path. */
+/* Parses the url block that follows `line` into ka->url. Warns if it has no path. */
 int ka_url(struct ka *ka, const struct ka_line *line);
 
 /* Parses the multiplier of a tracked file: "N" or "N reverse". */

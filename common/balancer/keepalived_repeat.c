@@ -74,7 +74,7 @@ static int repeat_list(const struct reading *at, const char **text, struct ka_re
 	return r;
 }
 
-/* "TO", "FROM, TO" or "FROM, STEP, TO". */
+/* Parses the numbers of ~SEQ: "TO", "FROM, TO" or "FROM, STEP, TO". */
 static int repeat_numbers(const struct reading *at, const char **text, long *from, long *step,
 			  long *to)
 {

@@ -201,6 +201,6 @@ int ka_url(struct ka *ka, const struct ka_line *line)
 	if (!r)
 		r = url_pattern(ka);
 	if (!r && !ka->url->path)
-		reading_remark(&at, "the url is ignored: it has no path");
+		reading_remark(&at, "the url block is ignored: it has no path");
 	return r;
 }

@@ -7,8 +7,8 @@
 
 enum keyword_use {
 	KEYWORD_TAKEN,
-	KEYWORD_REMARKED, /* has no effect; note gives the reason */
-	KEYWORD_REFUSED	  /* an error; note gives the alternative */
+	KEYWORD_REMARKED, /* has no effect; `note` gives the reason */
+	KEYWORD_REFUSED	  /* is rejected; `note` gives the alternative */
 };
 
 struct keyword {
@@ -21,6 +21,6 @@ struct keyword {
 
 typedef void (*keyword_take)(const struct keyword *keyword, void *data);
 
-/* Call take for every keyword, block by block. */
+/* Both functions call take() for every keyword, block by block. */
 void keepalived_keywords(keyword_take take, void *data);
 void ldirectord_keywords(keyword_take take, void *data);

@@ -14,7 +14,10 @@
 
 #define LD_EXECUTED_SIZE (1U << 20) /* maximum size of a file named by execute= */
 
-/* Global options also apply to the services above them, so services are read in a second pass. */
+/*
+ * Global options also apply to services that precede them in the file, so services are read in a
+ * second pass.
+ */
 enum ld_pass {
 	LD_PASS_FILE,
 	LD_PASS_SERVICES

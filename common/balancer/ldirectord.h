@@ -10,5 +10,7 @@
 
 struct reading;
 
-/* Parses text, the contents of reading->file. Returns 0, -EINVAL with the fault set, or -ENOMEM. */
+/*
+ * Parses `text`, the contents of reading->file. Returns 0, -EINVAL with the fault set, or -ENOMEM.
+ */
 int ldirectord_read(struct reading *reading, const char *text);

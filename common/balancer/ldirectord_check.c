@@ -44,7 +44,10 @@ static const struct ld_service {
 	{"none", 0, CHECK_ON, false, false},
 };
 
-/* Returns the protocol selected by service=, or else by the port; NULL if ldirectord has none. */
+/*
+ * Returns the protocol that service= names or, without service=, the one that uses the service's
+ * port. Returns NULL if there is no such protocol.
+ */
 static const struct ld_service *ld_service_of(const struct ld_virtual *v)
 {
 	const uint16_t port = v->service.key.port;
@@ -71,7 +74,8 @@ static bool ld_is_udp(const struct ld_virtual *v)
 }
 
 /*
- * Picks a check for a port that ldirectord would leave unchecked, sending clients to dead servers.
+ * Chooses a UDP or TCP connect check if neither service= nor the port selects a protocol.
+ * ldirectord would run no check then, and keep sending clients to failed servers.
  */
 static void ld_unnamed(const struct ld_virtual *v, struct check *check)
 {
@@ -156,7 +160,7 @@ static int ld_combined(const struct ld_virtual *v, struct check *check)
 			v->checktype.text);
 	reading_remark(
 		&at,
-		"a numeric checktype is treated as negotiate, because a connect check proves less");
+		"a numeric checktype is treated as negotiate: every check uses the service's protocol, whereas ldirectord mixes in plain connect checks");
 	return ld_negotiate(v, check);
 }
 
@@ -211,7 +215,7 @@ static long long ld_timeout(const struct ld_virtual *v, const struct ld_options 
 		return a;
 	case CHECK_LDAP:
 	case CHECK_RADIUS:
-		return a < b ? a : b; /* ldirectord applies both */
+		return a < b ? a : b; /* ldirectord applies both timeouts to these checks */
 	default:
 		return b;
 	}
@@ -328,7 +332,10 @@ static int ld_http(const struct ld_virtual *v, const struct reading *at, const c
 	return 0;
 }
 
-/* Sets a database query. Without a login none is sent; ldirectord would mark all servers down. */
+/*
+ * Sets a database query. Without a login, no query is sent and only the greeting is checked,
+ * whereas ldirectord would mark all servers down.
+ */
 static void ld_query(const struct reading *at, const char *request, struct check *check)
 {
 	if (request && !check->login)
@@ -385,7 +392,8 @@ void ld_check_set_port(const struct ld_virtual *v, const struct reading *at, uin
 
 	if (check->kind == CHECK_HTTP && !check->request) {
 		reading_remark(
-			at, "without request=\"http://...\" a proxy gets only a TCP connect check");
+			at,
+			"service=http_proxy uses only a TCP connect check, because request= is not an http:// URL");
 		check->kind = CHECK_CONNECT;
 	}
 	if (check->port)

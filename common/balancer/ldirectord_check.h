@@ -18,6 +18,6 @@ int ld_check_read(const struct ld_virtual *virtual, const struct ld_options *glo
 int ld_check_set_texts(const struct ld_virtual *virtual, const struct reading *at,
 		       const char *request, const char *receive, struct check *check);
 
-/* Sets the port to check. port is the real server's, or 0 if it has none. */
+/* Sets the port to check. `port` is the real server's, or 0 if it has none. */
 void ld_check_set_port(const struct ld_virtual *virtual, const struct reading *at, uint16_t port,
 		       struct check *check);

@@ -16,9 +16,13 @@ struct ld_option {
 	const char *name;
 	enum ld_scope scope;
 	int (*read)(struct ld *ld, const struct ld_option *option, const char *value);
-	size_t offset;	      /* in ld_virtual for LD_SERVICE options, otherwise in ld_options */
+	/*
+	 * field offset: in struct ld_virtual for LD_SERVICE options, otherwise in struct ld_options
+	 */
+	size_t offset;
 	const char *standard; /* description of the default, or NULL */
-	const char *note;     /* why it is ignored or refused, else its value's format; or NULL */
+	/* why the option is ignored or refused, or else the format of its value; may be NULL */
+	const char *note;
 };
 
 static struct ld_options *ld_options_of(struct ld *ld)

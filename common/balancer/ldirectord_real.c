@@ -17,13 +17,13 @@
 
 #define LD_BLANKS " \t"
 #define LD_PARTS " \t,"
-#define LD_RANGE_MAX 4096 /* servers */
+#define LD_RANGE_MAX 4096 /* maximum number of servers in an address range */
 #define LD_WEIGHT_MAX 65535
 
 /* The real= line being parsed. */
 struct ld_real {
 	const struct ld_virtual *virtual;
-	struct reading at; /* its line */
+	struct reading at; /* position of the line in the file */
 	struct intent_service *service;
 	struct intent_server server;
 	struct check check;
@@ -126,7 +126,7 @@ static int ld_words(struct ld_real *real, const char *const *words)
 	return ld_check_thresholds(real, s);
 }
 
-/* gate|masq|ipip [WEIGHT] ["REQUEST", "ANSWER"] [l:LOWER] [u:UPPER] */
+/* Parses the text after the address: gate|masq|ipip [WEIGHT] ["REQUEST", "ANSWER"] [l:N] [u:N]. */
 static int ld_rest(struct ld_real *real, const char *text)
 {
 	struct intent *intent = real->at.intent;
@@ -195,7 +195,7 @@ static uint32_t ld_host_order(const struct inet *address)
 	return ntohl(bytes);
 }
 
-/* Adds a server for each IPv4 address from first to last. */
+/* Adds a server for each IPv4 address from `first` to `last`. */
 static int ld_addresses(struct ld_real *real, const struct inet *first, const struct inet *last)
 {
 	const uint32_t from = ld_host_order(first), to = ld_host_order(last);

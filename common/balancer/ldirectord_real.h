@@ -9,6 +9,9 @@
 
 struct intent_service;
 
-/* Adds a server or a range of servers; check is the service's. Returns 0 or -errno. */
+/*
+ * Adds a server or a range of servers; `check` is the virtual service's health check. Returns 0 or
+ * -errno.
+ */
 int ld_real_add(const struct ld_virtual *virtual, const struct ld_text *real, bool quiescent,
 		const struct check *check, struct intent_service *service);

@@ -8,7 +8,7 @@
 
 #define LD_UNSET (-1)
 
-/* An option's value and line number. text is NULL if the option is not set. */
+/* An option's value and line number. `text` is NULL if the option is not set. */
 struct ld_text {
 	const char *text;
 	int line;
@@ -17,7 +17,7 @@ struct ld_text {
 /* Options that a virtual service inherits from the global section unless it sets them. */
 struct ld_options {
 	long long checktimeout, negotiatetimeout, checkinterval; /* milliseconds or LD_UNSET */
-	long failurecount, checkcount;				 /* or LD_UNSET */
+	long failurecount, checkcount;				 /* counts, or LD_UNSET */
 	int quiescent;						 /* 0, 1 or LD_UNSET */
 	bool forks;						 /* fork=yes; global only */
 	struct ld_text fallback, fallback6, fallbackcommand;
@@ -26,13 +26,14 @@ struct ld_options {
 struct ld_virtual {
 	struct reading at; /* position of the virtual= line */
 	const char *address;
-	bool six;     /* virtual6 */
+	bool six;     /* the section starts with virtual6= */
 	int protocol; /* IPPROTO_*, or LD_UNSET */
 	bool ops;
 	struct ipvs_service service;
 	struct ld_options own;
 	struct ld_text checktype, service_name, checkcommand, request, receive;
-	const char *virtualhost, *httpmethod, *login, *passwd, *database, *secret; /* or NULL */
+	/* each is NULL if not set */
+	const char *virtualhost, *httpmethod, *login, *passwd, *database, *secret;
 	uint16_t checkport;
 	struct ld_text *reals;
 	size_t real_count;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Parses values as ldirectord does: it extracts the part that it expects and ignores the rest. Here
- * the ignored part causes a warning.
+ * Parses values as ldirectord does: it extracts the part that it expects and ignores the rest.
+ * Unlike ldirectord, this parser warns about the ignored part.
  *
  * Functions that return int return 0, -EINVAL with the fault set, or -ENOMEM.
  */
@@ -32,7 +32,7 @@ int ld_value_quoted(const struct reading *at, const char *name, const char *text
 
 int ld_value_boolean(const struct reading *at, const char *name, const char *text, bool *ret_value);
 
-/* Parses a port number or a name from /etc/services, preferring the entry for protocol. */
+/* Parses a port number or a name from /etc/services, preferring the entry for `protocol`. */
 int ld_value_port(const struct reading *at, const char *text, int protocol, uint16_t *ret_port);
 
 /* Parses an address or a name from /etc/hosts. DNS is not used, because parsing must not block. */

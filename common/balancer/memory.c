@@ -13,7 +13,7 @@ struct memory_piece {
 	max_align_t bytes[];
 };
 
-/* The pool. failed is set once an allocation has failed. */
+/* The pool. `failed` is set once an allocation has failed. */
 struct memory {
 	struct memory_piece *pieces;
 	int failed;
@@ -69,7 +69,7 @@ int memory_grow(struct intent *intent, void *items, size_t count, size_t size)
 	return 0;
 }
 
-/* Copies the next word into to. Returns 0, or -1 for an unclosed quote. */
+/* Copies the next word into the buffer `to`. Returns 0, or -1 for an unclosed quote. */
 static int memory_word(const char **text, char *to)
 {
 	const char *at = *text;

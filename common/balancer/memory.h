@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The allocation pool of an intent.
+ * The memory pool of a parsed configuration (balancer/intent.h).
  *
  * All memory is zeroed and stays valid until intent_release(). On failure the functions return
  * NULL, and memory_error() reports it later.
@@ -15,7 +15,7 @@ void *memory_take(struct intent *intent, size_t size);
 const char *memory_text(struct intent *intent, const char *text, size_t length);
 
 /*
- * Grows an array of count items to hold one more. items is the address of the array's pointer.
+ * Grows an array of `count` items to hold one more. `items` is the address of the array's pointer.
  * Returns 0 or -ENOMEM.
  */
 int memory_grow(struct intent *intent, void *items, size_t count, size_t size);

@@ -125,7 +125,7 @@ int reading_port(const struct reading *reading, const char *text, int protocol, 
 	return 0;
 }
 
-/* Copies the host part into host, and points *ret_port at the port, or sets it to NULL. */
+/* Copies the host part into `host`, and points *ret_port at the port, or sets it to NULL. */
 static int reading_split(const struct reading *reading, const char *text,
 			 char host[HOST_NAME_LENGTH_MAX], const char **ret_port)
 {

@@ -15,11 +15,11 @@ struct fault;
 
 struct reading {
 	struct intent *intent;
-	const char *file; /* NULL while parsing the parameter named by where */
+	const char *file; /* NULL while parsing the parameter named by `where` */
 	int line;
 	const char *where;
 	struct fault *fault;
-	const char *host; /* for keepalived's conditional lines; NULL means this host */
+	const char *host; /* host name for keepalived's @ conditions; NULL means this host */
 };
 
 int reading_fault(const struct reading *reading, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -27,15 +27,15 @@ int reading_fault(const struct reading *reading, const char *format, ...) PRINTF
 /*
  * Lets a parser continue after an error, so that all errors in a file are reported together.
  * reading_fault() records each in the intent, and the first also in the fault. Pass the result of
- * each line or block through this function: it returns 0 for a recorded error, and r otherwise.
- * reading_finish() then rejects the file.
+ * each line or block through this function: it returns 0 for a recorded error, and `r` unchanged
+ * otherwise. reading_finish() then rejects the file.
  */
 int reading_go_on(const struct reading *reading, int r);
 
 /* Adds a warning to the intent: a setting has no effect, or perhaps not the intended one. */
 void reading_remark(const struct reading *reading, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* name is the setting's name, for the error message. */
+/* Parsers for single values. `name` is the setting's name, for the error message. */
 int reading_number(const struct reading *reading, const char *name, const char *text, long min,
 		   long max, long *ret_value);
 
@@ -79,7 +79,9 @@ int reading_protocol(const struct reading *reading, const char *text, int *ret_p
 int reading_command(const struct reading *reading, const char *text,
 		    const char *const **ret_command);
 
-/* Append a service, a server or a check. Return NULL or -ENOMEM if memory is exhausted. */
+/*
+ * These append a service, a server or a check. They return NULL or -ENOMEM if memory is exhausted.
+ */
 struct intent_service *reading_add_service(const struct reading *reading);
 struct intent_server *reading_add_server(const struct reading *reading,
 					 struct intent_service *service, bool fallback);
@@ -115,8 +117,8 @@ bool reading_knows_scheduler(const char *name);
 struct check reading_check_defaults(enum check_kind kind);
 
 /*
- * Completes and validates the intent. Assigns server IDs, and ports to servers without NAT. Rejects
- * duplicate services and servers, mismatched address families and incomplete checks. Skips services
- * that already had a parse error, to avoid follow-up errors.
+ * Completes and validates the parsed configuration. Assigns server IDs, and gives servers without
+ * NAT the service's port. Rejects duplicate services and servers, mismatched address families and
+ * incomplete checks. Skips services that already had a parse error, to avoid follow-up errors.
  */
 int reading_finish(const struct reading *reading);

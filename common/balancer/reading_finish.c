@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* The final validation of an intent. */
+/* The final validation of a parsed configuration. */
 
 #include "balancer/reading.h"
 
@@ -59,9 +59,13 @@ static int finish_check(const struct reading *at, struct check *check)
 	if (registry_has(check->kind, REGISTRY_PROGRAM) && !check->command)
 		return reading_fault(at, "an external check needs a program");
 	if (registry_has(check->kind, REGISTRY_QUERY) && asks && !check->login)
-		return reading_fault(at, "a mysql check with a query needs a login");
+		return reading_fault(
+			at,
+			"a mysql or pgsql check needs a login to run a query or select a database");
 	if (registry_has(check->kind, REGISTRY_TEXT) && !check->request && !check->receive)
-		return reading_fault(at, "this check needs request or receive");
+		return reading_fault(
+			at,
+			"a simpletcp check needs a request to send or a pattern for the response");
 	if (check->interval < 10)
 		return reading_fault(at, "the check interval must be at least 10 ms");
 	if (check->timeout < 1)
@@ -158,7 +162,7 @@ static int finish_end(const struct intent *intent, const struct intent_service *
 	return end;
 }
 
-/* Returns whether one of the first count problems lies within the service's lines. */
+/* Returns whether one of the first `count` parse errors lies within the service's lines. */
 static bool finish_has_problem(const struct intent *intent, const struct intent_service *service,
 			       size_t count)
 {

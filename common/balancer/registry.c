@@ -12,8 +12,8 @@
 const char *const registry_names[] = {REGISTRY(REGISTRY_NAMES) NULL};
 
 /*
- * Omits the check implementations (ipvs/check/kind.c): the agent parses configurations too, and
- * should not link code that only the prober needs.
+ * This table does not refer to the check implementations (ipvs/check/kind.c): the agent parses
+ * configurations too, and should not link code that only the prober needs.
  */
 static const struct {
 	unsigned int traits;

@@ -17,10 +17,14 @@ enum registry_trait {
 	REGISTRY_URLS = 1 << 0,	   /* may have several URLs, each probed separately */
 	REGISTRY_LINES = 1 << 1,   /* line-based protocol: values must not contain line feeds */
 	REGISTRY_PROGRAM = 1 << 2, /* needs a command */
-	REGISTRY_TEXT = 1 << 3,	   /* needs request or receive */
+	REGISTRY_TEXT = 1 << 3,	   /* needs `request` or `receive` */
 	REGISTRY_QUERY = 1 << 4,   /* needs a login for any query */
-	REGISTRY_FILE = 1 << 5,	   /* request names a file: no TLS, anonymous login by default */
-	REGISTRY_BESIDE = 1 << 6,  /* queries a separate agent program, not the service itself */
+	/*
+	 * `request` names a file to fetch; TLS is then unsupported, and the login defaults to
+	 * anonymous
+	 */
+	REGISTRY_FILE = 1 << 5,
+	REGISTRY_BESIDE = 1 << 6, /* queries a separate agent program, not the service itself */
 };
 
 #define REGISTRY(ROW)                                                                              \

@@ -14,7 +14,7 @@
 #include "balancer/memory.h"
 #include "balancer/reading.h"
 
-/* "virtual = ..." or "virtual6=..." */
+/* Returns whether the line starts an ldirectord service: "virtual = ..." or "virtual6=...". */
 static bool source_is_virtual(const char *line)
 {
 	if (strncmp(line, "virtual", 7))

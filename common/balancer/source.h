@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Reads a configuration file of keepalived or ldirectord into an intent. The format is detected from the text.
+ * Reads a configuration file of keepalived or ldirectord into a struct intent. The format is
+ * detected from the text.
  */
 #pragma once
 
@@ -19,6 +20,6 @@ int source_read_file(const char *path, struct intent *ret_intent, struct fault *
 int source_parse(const char *name, const char *text, struct intent *ret_intent,
 		 struct fault *fault);
 
-/* Like source_parse(), as read on another host, whose name selects keepalived's conditional lines. */
+/* Like source_parse(), but evaluates keepalived's @ conditions for the host name `host`. */
 int source_parse_on(const char *host, const char *name, const char *text, struct intent *ret_intent,
 		    struct fault *fault);
