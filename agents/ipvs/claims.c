@@ -32,7 +32,9 @@ static void claim_timeouts(const struct ipvs_config *config, const struct record
 
 	if (!stored ||
 	    sscanf(stored, "%ld %ld %ld", &ret_seconds[0], &ret_seconds[1], &ret_seconds[2]) != 3) {
-		/* An invalid file is reported when the daemon reads it. */
+		/*
+		 * Ignore errors: the daemon reports an invalid configuration file when it reads it.
+		 */
 		if (config->file && configuration_read(config, &intent, &fault))
 			intent_release(&intent);
 		ret_seconds[0] = intent.timeout_tcp;
@@ -109,7 +111,7 @@ static const char *claims_recorded(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-/* Adds the resource's claim, if its record contains one. */
+/* Adds another resource's claim to the list, if its run record contains one. */
 static void claims_add(struct claims *claims, const struct agent *agent,
 		       const struct sibling *sibling)
 {
@@ -162,7 +164,7 @@ int claims_each_service(const char *table_path,
 		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		/* In a damaged file, the lines before the damage count. */
+		/* If the file is damaged, use the services listed before the first invalid line. */
 		if (!file_read(tables.items[i].path, IPVS_TEXT_MAX, &text))
 			(void)ipvs_parse(text.data, &table);
 		for (size_t s = 0; !r && s < table.count; s++)

@@ -2,9 +2,10 @@
 /*
  * Claims: the host-wide kernel state that each ipvs resource on this node depends on.
  *
- * Claims are read from the files that every resource keeps in the run directory: its record
- * (ipvs-NAME.state) and its list of virtual services (ipvs-NAME.table). There is no separate counter
- * that could get out of sync. Hold claims_lock() while changing a claim or the state that it covers.
+ * Claims are read from the files that every resource keeps in the run directory: its run record
+ * (ipvs-NAME.state) and its list of virtual services (ipvs-NAME.table). There is no separate
+ * counter that could get out of sync. Hold claims_lock() while changing a claim or the state that
+ * it covers.
  */
 #pragma once
 
@@ -20,10 +21,16 @@ struct fault;
 struct ipvs_config;
 struct record;
 
-/* Record keys. A resource has a claim while CLAIM_ROLE is set. */
-#define CLAIM_ROLE "side"	  /* "active" or "standby"; demote updates it before "role" */
-#define CLAIM_TIMEOUTS "timeouts" /* "TCP FIN UDP" in seconds; they may come from a file */
-#define CLAIM_SYNC "sync"	  /* set while the resource uses the sync daemon of its role */
+/* Keys in the resource's run record. A resource has a claim while CLAIM_ROLE is set. */
+
+/* "active" or "standby"; a demote updates this key before the record's "role" key */
+#define CLAIM_ROLE "side"
+/*
+ * IPVS connection timeouts as "TCP FIN UDP", in seconds. They are stored because they may come from
+ * a configuration file, which can change later.
+ */
+#define CLAIM_TIMEOUTS "timeouts"
+#define CLAIM_SYNC "sync" /* set while the resource uses the sync daemon of its role */
 
 #define CLAIM_NAME_MAX 64
 #define CLAIM_UNSET (-1L)
@@ -40,11 +47,13 @@ enum claim_setting {
 };
 
 struct claim {
-	char name[CLAIM_NAME_MAX]; /* of the resource, for messages */
+	char name[CLAIM_NAME_MAX]; /* the resource's name, for messages */
 	bool active;
 	bool ignores_quorum;
-	long settings[CLAIM_SETTINGS]; /* CLAIM_UNSET where any value will do */
-	struct ipvs_sync sync;	       /* the sync daemon of its role; link is empty without sync */
+	/* required values; CLAIM_UNSET if the resource accepts any value */
+	long settings[CLAIM_SETTINGS];
+	/* the sync daemon that the role needs; sync.link is empty if connection sync is off */
+	struct ipvs_sync sync;
 };
 
 struct claims {
@@ -55,17 +64,20 @@ struct claims {
 #define CLAIMS_INIT ((struct claims){.items = NULL})
 
 /*
- * Builds a claim from a resource's parameters. The timeouts come from the record if it is given and
- * contains them, and otherwise from the parameters and the configuration file.
+ * Builds a claim from a resource's parameters. The timeouts come from the run record if `record` is
+ * not NULL and contains them, and otherwise from the parameters and the configuration file.
  */
 struct claim claim_make(const struct ipvs_config *config, const struct record *record, bool active);
 
-/* Stores the claim in the record, or removes it if claim is NULL. Returns 0 or -ENOMEM. */
+/*
+ * Stores the claim in the run record, or removes it from there if `claim` is NULL. Returns 0 or
+ * -ENOMEM.
+ */
 int claim_store(const struct claim *claim, struct record *record);
 
 /*
- * Takes the lock that all ipvs resources share. path is any file in the run directory. Returns 0 with
- * a descriptor whose closing releases the lock, or -errno with the fault set.
+ * Takes the lock that all ipvs resources share. `path` is any file in the run directory. Returns 0
+ * with a descriptor whose closing releases the lock, or -errno with the fault set.
  */
 int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
 		struct fault *fault);

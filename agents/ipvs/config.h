@@ -17,8 +17,8 @@ struct ipvs_config {
 	long fwmark;
 	const char *port, *file;
 	bool autoreload;
-	int protocol; /* index into tcp, udp, sctp */
-	int family;   /* of a fwmark: index into ipv4, ipv6 */
+	int protocol; /* 0: tcp, 1: udp, 2: sctp */
+	int family;   /* address family of a fwmark service; 0: ipv4, 1: ipv6 */
 	const char *scheduler;
 	long persistence;
 	const char *netmask, *engine;
@@ -38,7 +38,7 @@ struct ipvs_config {
 	bool check_verify;
 	long long check_lag; /* milliseconds or PARAM_UNSET */
 	bool check_lag_weight;
-	int check_read_only; /* index into any, yes, no */
+	int check_read_only; /* required value of read_only; 0: any, 1: yes, 2: no */
 	const char *sync_interface;
 	long sync_id;
 	struct inet sync_group;
@@ -46,7 +46,7 @@ struct ipvs_config {
 	long sync_ttl, sync_maxlen;
 	const char *notify, *nodes;
 	bool omega, membership;
-	int no_quorum; /* index into withdraw, ignore */
+	int no_quorum; /* action on loss of cluster quorum; 0: withdraw, 1: ignore */
 	long timeout_tcp, timeout_fin, timeout_udp;
 	long long drain_limit; /* milliseconds */
 	long ip_forward, expire_nodest_conn, expire_quiescent_template, conn_reuse_mode;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Reads a resource's virtual services from its parameters, or from the file that config names.
+ * Reads a resource's virtual services from its parameters, or from the file named by the `config`
+ * parameter.
  */
 #pragma once
 
@@ -9,8 +10,8 @@ struct intent;
 struct ipvs_config;
 
 /*
- * Reads the configuration into an intent, which the caller owns. Returns 0; -EINVAL with the fault
- * set; -ENOMEM; or another -errno if a file cannot be read.
+ * Reads the configuration into a struct intent (balancer/intent.h), which the caller owns. Returns
+ * 0; -EINVAL with the fault set; -ENOMEM; or another -errno if a file cannot be read.
  */
 int configuration_read(const struct ipvs_config *config, struct intent *ret_intent,
 		       struct fault *fault);

@@ -78,10 +78,7 @@ static enum role_state health_while_serving(const struct health_view *v, struct 
 				v->dead, v->servers);
 	else
 		return v->active ? ROLE_ACTIVE : ROLE_STANDBY;
-	/*
-	 * Pacemaker has an exit code for a degraded promoted instance, and none for a degraded
-	 * standby.
-	 */
+	/* A standby does not report these problems as degraded; only the active instance does. */
 	return v->active ? ROLE_DEGRADED : ROLE_STANDBY;
 }
 

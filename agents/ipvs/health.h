@@ -17,32 +17,35 @@ struct fault;
 
 struct health_view {
 	enum keeper_state daemon;
-	const char
-		*daemon_reason; /* why the daemon does not answer, or did not before its restart */
-	const char *restart_failure;  /* why this monitor could not restart it, or NULL */
-	bool restarted;		      /* this monitor has restarted the daemon */
-	long long restarted_ago;      /* seconds since the previous restart, or HEALTH_NEVER */
-	size_t present;		      /* services of this resource in the kernel */
-	size_t differences;	      /* between the kernel's table and the desired table */
+	/* why the daemon does not answer; after a restart, why it did not answer before */
+	const char *daemon_reason;
+	const char *restart_failure; /* why this monitor could not restart the daemon, or NULL */
+	bool restarted;		     /* this monitor has restarted the daemon */
+	long long restarted_ago;     /* seconds since the previous restart, or HEALTH_NEVER */
+	size_t present;		     /* number of this resource's virtual services in the kernel */
+	/* number of differences between the kernel's table and the desired table */
+	size_t differences;
 	const char *first_difference; /* describes the first difference */
 	bool repaired;		      /* the daemon has corrected the differences */
-	bool repair_failed;	      /* the daemon failed to correct them */
+	bool repair_failed;	      /* the daemon failed to correct the differences */
 	const char *sync_reason;      /* why connection sync is not as configured, or NULL */
 	bool sync_restarted;	      /* this monitor has restarted the sync daemon */
-	const char *sync_failure;     /* why that restart failed, or NULL */
+	const char *sync_failure;     /* why restarting the sync daemon failed, or NULL */
 	const char *setting_reason;   /* which sysctl or timeout differs, or NULL */
-	bool setting_restored;	      /* this monitor has set it again */
-	const char *below;	      /* a service that no server can serve, or NULL */
-	const char *few;      /* a service below its quorum that still has servers, or NULL */
+	bool setting_restored;	      /* this monitor has restored that sysctl or timeout */
+	/* a virtual service that has no usable real server or fallback, or NULL */
+	const char *below;
+	/* a service that still has healthy servers, but less weight than its `quorum`; or NULL */
+	const char *few;
 	const char *fallback; /* a service that uses its fallback servers, or NULL */
 	const char *cut;      /* why the node has lost cluster quorum, or NULL */
 	const char
 		*unanswered; /* a service that does not answer a request from this host, or NULL */
 	const char *unresolved; /* a real server name that does not resolve, or NULL */
 	long dead, servers;
-	bool probe;   /* a probe starts no daemon */
-	bool started; /* the record shows that the instance was started */
-	bool active;  /* the recorded role is active, not standby */
+	bool probe;   /* the action is a Pacemaker probe, which must not start a daemon */
+	bool started; /* the resource's run record shows that it was started */
+	bool active;  /* the role in the run record is active, not standby */
 };
 
 /*
@@ -54,10 +57,12 @@ bool health_restarts_daemon(const struct health_view *view);
 /* Returns whether a monitor has to restart the kernel's connection sync daemon. */
 bool health_restarts_sync(const struct health_view *view);
 
-/* Returns whether a monitor has to set a sysctl or timeout again. */
+/* Returns whether a monitor has to restore a sysctl or an IPVS timeout. */
 bool health_restores_setting(const struct health_view *view);
 
-/* Returns whether either daemon, the kernel's table or a setting needs a repair. */
+/*
+ * Returns whether quorate-ipvsd, the sync daemon, the kernel's table or a setting needs a repair.
+ */
 bool health_needs_repair(const struct health_view *view);
 
 /* Returns the resource's state. The fault is set if there is a problem to report. */

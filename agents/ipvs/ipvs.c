@@ -36,13 +36,13 @@
 #define IPVS_PATH_MAX 600
 #define IPVS_PROBE_LEVEL 10 /* OCF_CHECK_LEVEL that sends a request through the services */
 
-/* Record key: when a monitor last restarted the daemon, in seconds of CLOCK_MONOTONIC. */
+/* Run record key: when a monitor last restarted the daemon, in seconds of CLOCK_MONOTONIC. */
 #define IPVS_RESTARTED "revived"
 #define IPVS_SECOND_NS 1000000000LL
 
 struct ipvs_paths {
 	struct keeper keeper;
-	char base[IPVS_PATH_MAX];  /* the record's path without its suffix */
+	char base[IPVS_PATH_MAX];  /* the run record's path without its suffix */
 	char table[IPVS_PATH_MAX]; /* the file that lists the resource's virtual services */
 };
 
@@ -52,10 +52,10 @@ struct ipvs_repairs {
 	size_t differences;
 	char difference[IPVS_CHANGE_TEXT_MAX], sync_reason[IPVS_CHANGE_TEXT_MAX];
 	struct fault daemon_failure, sync_failure;
-	struct fault setting; /* the difference that was found */
+	struct fault setting; /* describes the sysctl or timeout that differed */
 };
 
-/* The observation: the view, and the storage of its strings. */
+/* What a monitor has observed: the input for health_decide(), and the buffers for its strings. */
 struct ipvs_findings {
 	struct health_view view;
 	char difference[IPVS_CHANGE_TEXT_MAX], sync[IPVS_CHANGE_TEXT_MAX];
@@ -177,7 +177,10 @@ static int ipvs_check_work(struct call *call, const void *config, struct kernel_
 	struct health_view *view = &findings->view;
 	int r = ipvs_ask_servers(call, paths, view, &findings->servers);
 
-	/* A reload compares the kernel's state with the new configuration itself. */
+	/*
+	 * Skip the comparison during reload-agent, which applies the new configuration to the
+	 * kernel anyway.
+	 */
 	if (r || !strcmp(call->action, "reload-agent"))
 		return r;
 	r = ipvs_check_table(call, kernel, paths, view, findings->difference);
@@ -188,7 +191,10 @@ static int ipvs_check_work(struct call *call, const void *config, struct kernel_
 		view->sync_reason = findings->sync;
 	if (!r && findings->setting.kind)
 		view->setting_reason = findings->setting.reason;
-	/* Send test requests only after a pending repair, whose cause could make them fail. */
+	/*
+	 * If a repair is pending, postpone the test requests: they could fail because of the
+	 * problem that is about to be repaired.
+	 */
 	if (!r && view->active && call->check_level >= IPVS_PROBE_LEVEL &&
 	    (findings->repairs.attempted || !health_needs_repair(view)))
 		r = ipvs_probe_services(call, paths, view, &findings->unanswered);
@@ -231,7 +237,10 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	AUTO_KERNEL_TABLE struct kernel_table kernel = KERNEL_TABLE_INIT;
 	struct ipvs_findings *findings = observation;
 	struct health_view *view = &findings->view;
-	/* A daemon that has already timed out once in this action gets a shorter wait. */
+	/*
+	 * Wait for a quarter of the remaining time, or a sixteenth if this daemon process has
+	 * already failed to answer during this action.
+	 */
 	const int share = view->daemon == KEEPER_SILENT && !findings->repairs.daemon ? 16 : 4;
 	const struct deadline patience =
 		deadline_within(&call->deadline, deadline_left(&call->deadline) / share);
@@ -295,7 +304,7 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 	return ipvs_observe(call, config, findings);
 }
 
-/* Restores the settings and the sync daemon. A failure leaves the resource degraded. */
+/* Restores the sysctls, IPVS timeouts and sync daemon. A failure leaves the resource degraded. */
 static int ipvs_repair_shared(struct call *call, const void *config, struct ipvs_findings *findings)
 {
 	AUTO_KERNEL_TABLE struct kernel_table kernel = KERNEL_TABLE_INIT;
@@ -317,8 +326,8 @@ static int ipvs_repair_shared(struct call *call, const void *config, struct ipvs
 }
 
 /*
- * Repairs in place. Pacemaker would restart the resource instead, which removes the services and
- * drops every connection.
+ * Repairs the daemon, the table and the settings while the resource keeps running. Pacemaker would
+ * restart the resource instead, which removes the services and drops every connection.
  */
 static int ipvs_reconcile(struct call *call, const void *config, void *observation)
 {
@@ -365,7 +374,10 @@ static int ipvs_ask_quorum(struct call *call, const struct ipvs_config *config)
 	return r;
 }
 
-/* Sync is optional for serving, and its interface may appear later: monitors retry. */
+/*
+ * Starts connection sync. A failure is only logged, because the services work without sync and its
+ * interface may appear later; monitors retry.
+ */
 static void ipvs_start_sync(struct call *call, struct kernel_table *kernel,
 			    const struct ipvs_config *config)
 {
@@ -391,7 +403,10 @@ static int ipvs_take_role(struct call *call, const struct ipvs_config *config, b
 				  &call->fault);
 	if (r)
 		return r;
-	/* The table depends on the role. If this fails, the next monitor repairs or reports it. */
+	/*
+	 * The desired table depends on the role, so have the daemon update it. If that fails, the
+	 * next monitor repairs or reports the difference.
+	 */
 	if (!strcmp(call->action, "promote") || !strcmp(call->action, "demote"))
 		(void)ipvs_repair_table(call, &paths);
 	ipvs_start_sync(call, &kernel, config);
@@ -421,7 +436,11 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
 	return r ? r : ipvs_take_role(call, config, shared_state_is_active(call));
 }
 
-/* Removes the virtual services and the claim. A failed stop fences the node, so the lock is optional. */
+/*
+ * Removes the resource's virtual services and its claim on shared kernel state (ipvs/claims.h).
+ * Continues even if the claims lock cannot be taken, because a failed stop would get the node
+ * fenced.
+ */
 static int ipvs_release_kernel(struct call *call, struct kernel_table *kernel,
 			       const struct ipvs_config *config, const struct ipvs_paths *paths)
 {
@@ -432,7 +451,10 @@ static int ipvs_release_kernel(struct call *call, struct kernel_table *kernel,
 	int r;
 
 	if (claims_lock(paths->table, &patience, &lock, &fault))
-		log_line(&call->log, LOG_WARNING, "stopping without the lock: %s", fault.reason);
+		log_line(
+			&call->log, LOG_WARNING,
+			"removing the virtual services without the lock that ipvs resources share: %s",
+			fault.reason);
 	r = kernel_table_load_owned(kernel, call, config, paths->table);
 	if (!r)
 		r = kernel_table_remove(kernel, call);

@@ -16,18 +16,24 @@ struct ipvs;
 int kernel_settings_conflict(const struct claim *own, const struct claims *others,
 			     struct fault *fault);
 
-/* Returns 0, or -EBUSY with the fault set if the claim needs forwarding and another one keeps it off. */
+/*
+ * Returns 0, or -EBUSY with the fault set if this resource needs IP forwarding, which is off, and
+ * another resource requires it to stay off.
+ */
 int kernel_settings_forwarding_denied(const struct claim *own, const struct claims *others,
 				      struct fault *fault);
 
 /*
- * Sets the values of the claim, except where another resource requires the current value. Returns 0,
- * or -errno with the fault set.
+ * Sets the sysctls and timeouts that the claim `own` requires, except where another resource
+ * requires the current value. Returns 0, or -errno with the fault set.
  */
 int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
 			  struct fault *fault);
 
-/* Returns 0 if the kernel has the claim's values; 1 or -errno with the fault set. */
+/*
+ * Compares the kernel's sysctls and timeouts with those that the claim requires. Returns 0 if they
+ * match, 1 with the fault describing the first difference, or -errno with the fault set.
+ */
 int kernel_settings_check(struct ipvs *ipvs, const struct claim *own, struct fault *fault);
 
 /* Returns whether the sysctl net.ipv4.vs.NAME exists and is not 0. */

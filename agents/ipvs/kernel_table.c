@@ -52,11 +52,15 @@ int kernel_table_load_owned(struct kernel_table *kernel, struct call *call,
 	int r = claims_each_service(path, kernel_table_note_foreign, &foreign, &call->fault);
 
 	ipvs_table_release(&kernel->owned);
-	/* Use both sources, so that a damaged file or an invalid configuration hides no service. */
+	/*
+	 * Read both the daemon's file and the configuration, so that all services are found even if
+	 * one of the two is damaged.
+	 */
 	if (!file_read(path, IPVS_TEXT_MAX, &text) && ipvs_parse(text.data, &listed))
-		log_line(&call->log, LOG_WARNING,
-			 "%s is damaged; using the configuration to find the virtual services",
-			 path);
+		log_line(
+			&call->log, LOG_WARNING,
+			"the list of this resource's virtual services in %s is damaged; using the configuration to find them",
+			path);
 	if (configuration_read(config, &intent, &fault))
 		log_line(&call->log, LOG_DEBUG, "%s", fault.reason);
 	for (size_t i = 0; !r && i < listed.count; i++)

@@ -27,8 +27,8 @@ int kernel_table_open(struct kernel_table *kernel, struct call *call);
 void kernel_table_close(struct kernel_table *kernel);
 
 /*
- * Fills owned with the services in the daemon's file at path and in the configuration, except those
- * that another resource owns.
+ * Fills kernel->owned with the virtual services listed in the daemon's file at `path` or in the
+ * configuration, except those that another resource owns.
  */
 int kernel_table_load_owned(struct kernel_table *kernel, struct call *call,
 			    const struct ipvs_config *config, const char *path);
@@ -40,8 +40,8 @@ int kernel_table_count(struct kernel_table *kernel, struct call *call, size_t *r
 int kernel_table_remove(struct kernel_table *kernel, struct call *call);
 
 /*
- * Compares the kernel's table with want, which is in the format of lvs/ipvs_text.h. Sets *ret_count
- * to the number of differences, and describes the first one in text.
+ * Compares the kernel's table with `want`, which is in the format of lvs/ipvs_text.h. Sets
+ * *ret_count to the number of differences, and describes the first one in `text`.
  */
 int kernel_table_compare(struct kernel_table *kernel, struct call *call, const char *want,
 			 size_t *ret_count, char text[IPVS_CHANGE_TEXT_MAX]);

@@ -7,7 +7,7 @@
 #include "base/buf.h"
 #include "balancer/keyword.h"
 
-/* The page being written. block is the configuration block of the previous keyword. */
+/* The page being written. `block` is the configuration block of the previous keyword. */
 struct page {
 	struct buf *text;
 	const char *block;

@@ -21,7 +21,10 @@ static long long plain(long long value, long long unset)
 	return value == PARAM_UNSET ? unset : value;
 }
 
-/* Copies text into the intent, which outlives the parameters. Returns NULL for NULL. */
+/*
+ * Copies `text` into the memory pool of the parsed configuration, which outlives the parameters.
+ * Returns NULL if `text` is NULL.
+ */
 static const char *own(const struct reading *at, const char *text)
 {
 	return text ? memory_text(at->intent, text, strlen(text)) : NULL;

@@ -13,7 +13,7 @@ struct ipvs_config;
 struct reading;
 
 /*
- * Adds the services to the intent. Returns 0, -ENOMEM, or -EINVAL with the fault naming the
- * parameter.
+ * Adds the virtual services that the parameters describe to reading->intent. Returns 0, -ENOMEM, or
+ * -EINVAL with the fault naming the parameter.
  */
 int parameters_read(struct reading *reading, const struct ipvs_config *config);

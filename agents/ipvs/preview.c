@@ -12,7 +12,7 @@
 #include "ipvs/running.h"
 #include "lvs/ipvs_change.h"
 
-/* The state of all servers and services of an intent. */
+/* The state of all servers and services of a configuration. */
 struct preview_state {
 	struct availability *available; /* owned */
 	bool *quorum;			/* owned */
@@ -77,7 +77,7 @@ static bool preview_servers(const struct intent_service *service,
 		struct intent_server server = servers[i];
 		struct ipvs_server entry;
 
-		server.unresolved = false; /* it is printed by name */
+		server.unresolved = false; /* list it anyway, under its host name */
 		serves |= available.alive;
 		if (!wanted_server(&server, &available, &entry))
 			continue;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * quorate-ipvs(8): shows the state of a running director, drains and enables real servers, and previews the
- * IPVS table of a configuration file.
+ * quorate-ipvs(8): shows the state of a running load balancer, drains and enables real servers, and
+ * previews the IPVS table of a configuration file.
  */
 
 #include <errno.h>
@@ -56,7 +56,10 @@ static int tool_reload(const struct command_line *line)
 	return tool_send(line, line->operands[0], "reload", TOOL_RELOAD_MS);
 }
 
-/* drain, maint and undrain. The request is one line of words, so the server must be a single word. */
+/*
+ * Implements drain, maint and undrain. The daemon splits the request at spaces, so SERVER must be a
+ * single word.
+ */
 static int tool_override(const struct command_line *line)
 {
 	const char *server = line->operands[0], *duration = line->operands[1];
@@ -78,7 +81,10 @@ static int tool_compare_notes(const void *a, const void *b)
 	return strverscmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Sorts by file and line, because the readers report in the order of their passes. */
+/*
+ * Prints warnings or errors sorted by file and line. The parsers make several passes, so they
+ * report them out of order.
+ */
 static void tool_print_notes(const char **notes, size_t count)
 {
 	if (count)
@@ -96,13 +102,13 @@ static int tool_read_file(const struct command_line *line, struct intent *ret_in
 	tool_print_notes(ret_intent->remarks, ret_intent->remark_count);
 	tool_print_notes(ret_intent->problems, ret_intent->problem_count);
 	if (r && ret_intent->problem_count)
-		return command_fail(line, "%s is refused: %zu problem%s", path,
+		return command_fail(line, "configuration file %s is refused: %zu problem%s", path,
 				    ret_intent->problem_count,
 				    ret_intent->problem_count > 1 ? "s" : "");
 	return r ? command_fail(line, "%s", fault.kind ? fault.reason : strerror(-r)) : COMMAND_OK;
 }
 
-/* Reads the services that the running director owns, and the state of its real servers. */
+/* Reads the services that the running daemon owns, and the state of its real servers. */
 static int tool_read_running(const struct local_daemon *daemon, struct ipvs_table *ret_owned,
 			     struct buf *status, struct fault *fault)
 {
@@ -120,7 +126,7 @@ static int tool_read_running(const struct local_daemon *daemon, struct ipvs_tabl
 				   r;
 }
 
-/* daemon is NULL if no director is running. */
+/* Prints what a reload would change in the kernel's table. `daemon` is NULL if none is running. */
 static int tool_difference(const struct command_line *line, const struct local_daemon *daemon,
 			   struct intent *intent)
 {

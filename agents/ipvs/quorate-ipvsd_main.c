@@ -35,7 +35,7 @@
 
 struct daemon {
 	struct call call;
-	bool reads_record; /* take parameters from the record, which reload-agent updates */
+	bool reads_record; /* take parameters from the run record, which reload-agent updates */
 	struct log log;
 	struct director_options options;
 	struct loop *loop;
@@ -74,7 +74,10 @@ static void daemon_ready(void *data, const struct fault *fault)
 		loop_stop(daemon->loop);
 }
 
-/* Stops sending connections while quorum is lost, because another director is active then. */
+/*
+ * Stops sending connection sync messages when cluster quorum is lost, because another node is then
+ * active, and resumes when quorum returns.
+ */
 static void daemon_withdrawn(void *data, bool withdrawn)
 {
 	struct daemon *daemon = data;
@@ -115,8 +118,8 @@ static int daemon_open(struct daemon *daemon, struct fault *fault)
 }
 
 /*
- * Replaces the running daemon, if any, once this one has checked all servers. Returns 1 if it did,
- * 0 if there was none, or -errno.
+ * Replaces the running daemon, if any, once this one has checked all servers. Returns 1 if it
+ * replaced a daemon, 0 if there was none, or -errno.
  */
 static int daemon_take_over(void *data, struct fault *fault)
 {

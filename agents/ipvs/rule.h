@@ -16,7 +16,7 @@ struct ipvs_service;
 void rule_service(const struct ipvs_service *service, struct buf *text);
 
 /*
- * Appends a line such as "-a -t 192.0.2.10:80 -r 10.0.0.21:80 -m -w 1". If name is not NULL, it
+ * Appends a line such as "-a -t 192.0.2.10:80 -r 10.0.0.21:80 -m -w 1". If `name` is not NULL, it
  * replaces the server's address.
  */
 void rule_server(const struct ipvs_key *key, const struct ipvs_server *server, const char *name,

@@ -41,7 +41,10 @@ static bool running_ends(const char *line, const char *name)
 	       !strncmp(line + length - own, name, own);
 }
 
-/* Returns whether the line describes the server of that name, and if so copies its address. */
+/*
+ * Returns whether the status line ends with the server's host name. If so, stores the resolved
+ * address from that line in `server`.
+ */
 static bool running_is_named(const char *line, const char *address, struct intent_server *server)
 {
 	struct inet found;

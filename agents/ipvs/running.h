@@ -13,9 +13,10 @@
 struct availability running_unchecked(const struct intent_server *server);
 
 /*
- * Fills available (one entry per server of the intent) and quorum (one per service) from status,
- * the daemon's reply to "status", or "" if no daemon is running. Servers that the daemon does not
- * know get running_unchecked(). Servers configured by name get the daemon's address for them.
+ * Fills `available` (one entry per configured server) and `quorum` (one per service) from `status`,
+ * which is the daemon's reply to "status", or "" if no daemon is running. Servers that the daemon
+ * does not know get the state from running_unchecked(). Servers configured by name get the address
+ * that the daemon has resolved.
  */
 void running_apply(const char *status, struct intent *intent, struct availability *available,
 		   bool *quorum);

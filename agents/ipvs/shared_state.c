@@ -27,7 +27,10 @@ static int shared_state_store(struct call *call, const struct claim *claim)
 		   0;
 }
 
-/* Releases the sync daemons that the resource may have used, except the one that it keeps. */
+/*
+ * Releases the sync daemons that the resource may have used, except that of its new role if `keeps`
+ * is set.
+ */
 static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const struct claim *own,
 				     bool keeps, const struct claims *others)
 {
@@ -45,8 +48,10 @@ static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const
 }
 
 /*
- * Logs the conflicts of a resource that is starting. It can serve with the other resource's values, and
- * a failed start would ban it from the node. Only NAT cannot work at all while forwarding has to stay off.
+ * Checks a starting resource's settings against those of the other resources. A conflict is only
+ * logged, because the resource can work with the other's values and a failed start would ban it
+ * from the node. The exception is IP forwarding: NAT cannot work while that has to stay off, so the
+ * start fails.
  */
 static int shared_state_admit(struct call *call, const struct claim *own,
 			      const struct claims *others)
@@ -130,11 +135,14 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 		r = shared_state_release_sync(call, ipvs, &own, false, &others);
 	if (r || !record_get(&call->record, CLAIM_ROLE))
 		return r;
-	/* Values that had to wait for this resource take effect now. A failure is theirs to report. */
+	/*
+	 * Apply the other resources' settings that were blocked by a conflict with this one. If
+	 * that fails, their own monitors report it.
+	 */
 	for (size_t i = 0; i < others.count; i++)
 		if (kernel_settings_conflict(&own, &(struct claims){&others.items[i], 1}, &fault))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, &fault);
-	/* A full run directory must not fail the stop, which removes the record anyway. */
+	/* A full run directory must not fail the stop, which removes the run record anyway. */
 	if (!claim_store(NULL, &call->record))
 		(void)record_save(&call->record, call->record_path);
 	return 0;
@@ -147,7 +155,10 @@ int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 
 	*setting = FAULT_INIT;
-	/* A conflict explains the difference better than the values do. */
+	/*
+	 * If a setting differs because another resource requires a different value, report that
+	 * conflict instead of the difference.
+	 */
 	if (kernel_settings_check(ipvs, &own, setting) > 0 &&
 	    !claims_read_others(call->agent, call->record_path, &others, NULL))
 		(void)kernel_settings_conflict(&own, &others, setting);

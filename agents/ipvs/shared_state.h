@@ -3,7 +3,8 @@
  * The agent's operations on the kernel state that all ipvs resources of a node share: settings and sync
  * daemons. Each operation holds the claims lock while it updates this resource's claim and the kernel.
  *
- * Functions return 0, or -errno with the fault set (the call's, unless one is passed).
+ * Functions return 0, or -errno with the fault set (call->fault, unless the function takes a
+ * `fault` argument).
  */
 #pragma once
 
@@ -16,13 +17,14 @@ struct fault;
 struct ipvs;
 struct ipvs_config;
 
-/* Returns whether the resource is active, according to its record. */
+/* Returns whether the resource is active, according to its run record. */
 bool shared_state_is_active(const struct call *call);
 
 /*
- * Records the claim for a role, applies its settings, and releases the sync daemon of the previous role.
- * Values that another resource requires stay in place, and the monitor reports the conflict. Only a start
- * that needs IP forwarding fails if another resource requires it to be off.
+ * Records which shared kernel state the resource needs in its new role, applies its sysctls and
+ * timeouts, and releases the sync daemon of the previous role. Values that another resource
+ * requires stay in place, and the monitor reports the conflict. The exception is a start that needs
+ * IP forwarding while another resource requires it to be off: that start fails.
  */
 int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       bool active);
@@ -31,13 +33,22 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 			 struct fault *fault);
 
-/* Starts the sync daemon of the recorded role, or with paused set stops the master daemon. */
+/*
+ * Starts the sync daemon that the role in the run record needs. If `paused` is set, stops the
+ * master sync daemon instead.
+ */
 int shared_state_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		      bool paused, struct fault *fault);
 
-/* Removes the claim and stops unused sync daemons. The caller holds the claims lock if it can. */
+/*
+ * Removes the resource's claim (ipvs/claims.h) and stops unused sync daemons. The caller holds the
+ * claims lock if it can.
+ */
 int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config);
 
-/* Compares the kernel with the claim, and describes differences in sync and setting. */
+/*
+ * Compares the kernel's shared state with what the resource requires. Describes a difference in the
+ * sync daemon in `sync`, and one in the sysctls or timeouts in `setting`.
+ */
 int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       char sync[IPVS_CHANGE_TEXT_MAX], struct fault *setting);

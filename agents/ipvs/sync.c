@@ -10,7 +10,10 @@
 #include "ipvs/kernel_settings.h"
 #include "lvs/ipvs_kernel.h"
 
-/* Reads the running daemon of that role. Its link is empty if there is none. */
+/*
+ * Reads the settings of the running sync daemon of that role. ret_sync->link is empty if none is
+ * running.
+ */
 static int sync_running(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync *ret_sync,
 			struct fault *fault)
 {
@@ -30,7 +33,7 @@ static bool sync_serves(const struct ipvs_sync *running, const struct claim *cla
 	return claim->sync.link[0] && ipvs_sync_fits(running, &claim->sync);
 }
 
-/* Returns a resource that requires the running daemon, or NULL. */
+/* Returns a resource that requires the running sync daemon, or NULL. */
 static const struct claim *sync_user(const struct ipvs_sync *running, const struct claims *claims)
 {
 	for (size_t i = 0; i < claims->count; i++)
@@ -81,7 +84,7 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
 		return ipvs_sync_stop(ipvs, IPVS_SYNC_BACKUP, fault);
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
-		"the backup sync daemon belongs to no ipvs resource; stop it, or set net.ipv4.vs.backup_only to 0");
+		"a backup sync daemon that no ipvs resource uses disables load balancing; stop it, or set net.ipv4.vs.backup_only to 0");
 }
 
 int sync_acquire(struct ipvs *ipvs, const struct claim *own, const struct claims *others,

@@ -24,15 +24,17 @@ struct ipvs;
 int sync_conflict(const struct claim *own, const struct claims *others, struct fault *fault);
 
 /*
- * Starts the daemon that the claim requires. Fails with -EBUSY rather than disturb another resource.
- * For an active resource it also stops a backup daemon that disables IPVS (net.ipv4.vs.backup_only).
+ * Starts the sync daemon that the claim requires. Fails with -EBUSY rather than disturb another
+ * resource. For an active resource it also stops a backup daemon that disables IPVS
+ * (net.ipv4.vs.backup_only).
  */
 int sync_acquire(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
 		 struct fault *fault);
 
 /*
- * Stops the daemon of that role unless another resource requires it. A daemon with other settings than
- * the claim's is stopped only if used is set: the resource started it with earlier parameters.
+ * Stops the sync daemon of that role unless another resource requires it. A daemon whose settings
+ * differ from those in `own` is stopped only if `used` is set, which means that this resource
+ * started it with earlier parameters.
  */
 int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sync_role role, bool used,
 		 const struct claims *others, struct fault *fault);
@@ -41,6 +43,9 @@ int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sync_role
 int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
 	       struct fault *fault);
 
-/* Compares the running daemons with the claim. text describes the difference, or is empty. */
+/*
+ * Compares the running sync daemons with the one that the resource requires. `text` describes the
+ * difference, or is empty.
+ */
 int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS_CHANGE_TEXT_MAX],
 	       struct fault *fault);

@@ -59,7 +59,8 @@ enum exchange_progress dialogue_receive(const struct dialogue *dialogue, struct 
 	}
 	exchange_consume(exchange, at);
 	if (exchange->in.length > DIALOGUE_LINE_MAX)
-		return exchange_finish(exchange, OUTCOME_DAMAGED, "a line is longer than %d bytes",
+		return exchange_finish(exchange, OUTCOME_DAMAGED,
+				       "a response line is longer than %d bytes",
 				       DIALOGUE_LINE_MAX);
 	if (!end)
 		return EXCHANGE_OPEN;

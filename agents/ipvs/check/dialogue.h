@@ -10,7 +10,10 @@
 struct dialogue_step {
 	const char *expect; /* prefix of the expected reply */
 	void (*send)(struct buf *out, const struct target *target); /* next command, or NULL */
-	/* Evaluates the reply before send. Its OPEN keeps even the last step open. May be NULL. */
+	/*
+	 * Evaluates the reply before send() is called; may be NULL. If it returns EXCHANGE_OPEN,
+	 * the check continues, even after the last step.
+	 */
 	enum exchange_progress (*then)(struct exchange *exchange, const char *line, size_t length);
 };
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * DNS check (RFC 1035): sends one query over UDP. The server is up if the response has no error
- * code and at least one record (keepalived's check needs none). The pattern is matched against each
- * record's text, and against all of them joined by spaces. With a pattern, a truncated response is
- * retried over TCP (RFC 7766). A request that is an address becomes a reverse lookup. Without a
- * request, any response is accepted.
+ * code and at least one record (keepalived's DNS_CHECK requires no record). The pattern is matched
+ * against each record's text, and against all of them joined by spaces. With a pattern, a truncated
+ * response is retried over TCP (RFC 7766). A request that is an address becomes a reverse lookup.
+ * Without a request, any response is accepted.
  *
  * The C library's resolver builds the query and parses the response. Neither step needs files or
- * system calls, which the prober is not allowed.
+ * system calls, which the unprivileged health check process might be denied.
  */
 
 #include <arpa/inet.h>
@@ -84,7 +84,7 @@ static enum exchange_progress dns_begin(struct exchange *exchange)
 	}
 	if (check->stream)
 		exchange->stage = DNS_STREAM;
-	/* The library's own query IDs are easier to guess. */
+	/* Use a random query ID, because those that the C library generates are easier to guess. */
 	if (getrandom(state->id, sizeof(state->id), 0) != sizeof(state->id))
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
 	length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, (int)type, NULL, 0, NULL, query,
@@ -130,7 +130,10 @@ static void dns_add_text(struct buf *text, const ns_msg *message, const ns_rr *r
 	}
 }
 
-/* Matches only the last record, so that an anchored pattern finds one address among several. */
+/*
+ * Matches the pattern against only the record that was just appended to `text`, so that an anchored
+ * pattern can find one address among several.
+ */
 static bool dns_matches_last(const struct exchange *exchange, const struct buf *text, size_t from)
 {
 	const struct pattern *pattern = exchange->target->pattern;

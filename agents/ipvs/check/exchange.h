@@ -27,11 +27,11 @@ struct tls;
 /* The subject of a probe: one check of one server. All pointers are borrowed. */
 struct target {
 	const struct check *check;
-	const struct check_url *url;   /* of an HTTP check, or NULL */
-	const struct tls *tls;	       /* for a check with TLS, else NULL */
-	const struct pattern *pattern; /* the check's or the url's receive, or NULL */
-	struct inet address;	       /* where it connects to */
-	uint16_t port;		       /* host order; 0 where the kind has none */
+	const struct check_url *url;   /* the URL that an HTTP check requests, or NULL */
+	const struct tls *tls;	       /* TLS context; NULL if the check does not use TLS */
+	const struct pattern *pattern; /* compiled pattern that the response must match, or NULL */
+	struct inet address;	       /* address to connect to */
+	uint16_t port;		       /* host byte order; 0 if the check type uses no port */
 	bool direct; /* the server holds the virtual address: direct routing or a tunnel */
 	/* Arguments of an external program. */
 	struct ipvs_key service;
@@ -47,7 +47,8 @@ struct exchange {
 	int stage;	/* private to the check type: its protocol state */
 	bool use_tcp;	/* the check type asks to restart on a new TCP connection */
 	/*
-	 * The check type asks to start TLS once out is sent; receive is then called without data.
+	 * Set by the check type to start TLS once `out` has been sent. After the handshake, its
+	 * receive() is called without data.
 	 */
 	bool start_tls;
 	uint16_t second_port; /* the check type asks for a second connection to this port */
@@ -57,13 +58,14 @@ struct exchange {
 
 enum exchange_progress {
 	EXCHANGE_OPEN, /* not finished */
-	EXCHANGE_DONE, /* the outcome is set; anything left in out is still sent */
+	EXCHANGE_DONE, /* the outcome is set; anything left in exchange->out is still sent */
 };
 
 #define EXCHANGE_INIT ((struct exchange){.in = BUF_INIT, .out = BUF_INIT, .outcome = OUTCOME_INIT})
 
 /*
- * Starts the exchange on an established connection. Returns DONE if connecting was the whole check.
+ * Starts the exchange on an established connection. Returns EXCHANGE_DONE if the check already has
+ * its outcome, for example because it only had to connect.
  */
 enum exchange_progress exchange_begin(struct exchange *exchange, const struct kind *kind,
 				      const struct target *target);
@@ -77,7 +79,7 @@ void exchange_end(struct exchange *exchange);
 
 /*
  * Processes bytes from the second connection, for check types that open one. A length of 0 means
- * that it has closed, normally if error is 0.
+ * that the connection has closed; `error` is then 0 for a normal close, or an errno.
  */
 enum exchange_progress exchange_receive_second(struct exchange *exchange, const void *bytes,
 					       size_t length, int error);
@@ -95,15 +97,16 @@ enum exchange_progress exchange_succeed(struct exchange *exchange);
 void exchange_consume(struct exchange *exchange, size_t length);
 
 /*
- * Finds the line at offset at in exchange->in. *ret_length excludes the line ending and *ret_whole
- * includes it. Returns false if the line is incomplete.
+ * Finds the line at offset `at` in exchange->in. *ret_length excludes the line ending and
+ * *ret_whole includes it. Returns false if the line is incomplete.
  */
 bool exchange_line(const struct exchange *exchange, size_t at, size_t *ret_length,
 		   size_t *ret_whole);
 
 /*
- * Matches the bytes against the target's pattern. Returns DONE with OUTCOME_OK or OUTCOME_CONTENT,
- * or OPEN if there is no match yet and more is set. Without a pattern it succeeds.
+ * Matches the bytes against the target's pattern. Returns EXCHANGE_DONE with OUTCOME_OK or
+ * OUTCOME_CONTENT, or EXCHANGE_OPEN if there is no match yet and `more` says that further data may
+ * arrive. Without a pattern it succeeds.
  */
 enum exchange_progress exchange_match(struct exchange *exchange, const char *bytes, size_t length,
 				      bool more);

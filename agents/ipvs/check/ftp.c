@@ -18,7 +18,7 @@
 
 struct ftp_state {
 	struct buf kept;
-	size_t matched; /* length of kept at the last match attempt */
+	size_t matched; /* length of `kept` at the last match attempt */
 	bool whole;	/* the whole file has arrived */
 	bool told;	/* the server has confirmed the transfer */
 };
@@ -78,7 +78,7 @@ static enum exchange_progress ftp_open(struct exchange *exchange, const char *li
 	return EXCHANGE_OPEN;
 }
 
-/* Matches the data received so far. more is set if the transfer is still running. */
+/* Matches the data received so far. `more` is set if the transfer is still running. */
 static enum exchange_progress ftp_match(struct exchange *exchange, bool more)
 {
 	const struct ftp_state *state = exchange->state;
@@ -129,7 +129,7 @@ static enum exchange_progress ftp_receive_second(struct exchange *exchange, cons
 	const size_t room = FTP_KEPT_MAX - kept->length;
 
 	if (error)
-		return exchange_finish(exchange, OUTCOME_CUT, "the transfer failed: %s",
+		return exchange_finish(exchange, OUTCOME_CUT, "the FTP file transfer failed: %s",
 				       strerror(error));
 	if (length && !exchange->target->pattern)
 		return ftp_match(exchange, false);
@@ -137,7 +137,10 @@ static enum exchange_progress ftp_receive_second(struct exchange *exchange, cons
 	if (buf_error(kept))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	state->whole = !length;
-	/* An empty transfer may be a refusal, so the server's reply decides. */
+	/*
+	 * If no data arrived, the file is empty or the server refused it: wait for its reply on the
+	 * control connection to tell which.
+	 */
 	if (state->whole)
 		return kept->length || state->told ? ftp_match(exchange, false) : EXCHANGE_OPEN;
 	/* Match again only when the data has doubled, to avoid quadratic work on slow input. */

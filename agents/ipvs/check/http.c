@@ -5,9 +5,9 @@
  * The probe ends as soon as its outcome is certain: after the status line if the body does not
  * matter, otherwise at a match or the end of the body.
  *
- * With follow set (as in ldirectord), a redirect counts as healthy. If the content matters, the
- * redirect is followed, but only to the same host and port: a response from another server proves
- * nothing about this one.
+ * If check->follow is set (as in ldirectord), a redirect counts as healthy. If the content matters,
+ * the redirect is followed, but only to the same host and port: a response from another server
+ * proves nothing about this one.
  */
 
 #include <md5.h>
@@ -36,7 +36,7 @@ struct http_state {
 	MD5_CTX md5;
 	struct buf kept;
 	size_t body;	/* bytes of the body received */
-	size_t matched; /* length of kept at the last match attempt */
+	size_t matched; /* length of `kept` at the last match attempt */
 	char *moved;	/* owned: path of the current redirect, or NULL */
 	int moves;
 };
@@ -148,7 +148,10 @@ static bool http_header(const char *head, size_t length, const char *name, char 
 	return false;
 }
 
-/* Returns the rest of place after the target's host, or NULL if it names another host. */
+/*
+ * Returns the part of the redirect URL `place` after the host, or NULL if the URL names a different
+ * host than the target's.
+ */
 static const char *http_behind_host(const struct target *target, const char *place)
 {
 	const char *host[3];

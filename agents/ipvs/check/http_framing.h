@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 struct http_framing {
-	bool no_body; /* HEAD, 204, 304 */
+	bool no_body; /* the response has no body: HEAD request, status 204 or 304 */
 	bool chunked;
 	bool until_end; /* no chunks or length: the body ends with the connection */
 	int status;	/* 100 to 599; 0 until the status line is complete */
@@ -25,8 +25,9 @@ enum http_framing_progress {
 void http_framing_init(struct http_framing *http_framing, bool head_only);
 
 /*
- * Parses the status line and headers; status is set as soon as it is known. Returns WHOLE with
- * their length in *ret_length, PARTIAL if more input is needed, or -EBADMSG.
+ * Parses the status line and headers; http_framing->status is set as soon as it is known. Returns
+ * HTTP_FRAMING_WHOLE with their length in *ret_length, HTTP_FRAMING_PARTIAL if more input is
+ * needed, or -EBADMSG.
  */
 int http_framing_head(struct http_framing *http_framing, const char *bytes, size_t length,
 		      size_t *ret_length);
@@ -34,8 +35,9 @@ int http_framing_head(struct http_framing *http_framing, const char *bytes, size
 typedef void http_framing_piece(void *data, const char *bytes, size_t length);
 
 /*
- * Passes the body's bytes to piece() and sets *ret_taken to the input consumed. Returns WHOLE at
- * the end of the body, PARTIAL if more input is needed, or -EBADMSG.
+ * Passes the body's bytes to piece() and sets *ret_taken to the input consumed. Returns
+ * HTTP_FRAMING_WHOLE at the end of the body, HTTP_FRAMING_PARTIAL if more input is needed, or
+ * -EBADMSG.
  */
 int http_framing_body(struct http_framing *http_framing, const char *bytes, size_t length,
 		      size_t *ret_taken, http_framing_piece *piece, void *data);

@@ -16,28 +16,31 @@
 #include "balancer/registry.h"
 
 enum transport {
-	TRANSPORT_NONE, /* no probe: on and off */
+	TRANSPORT_NONE, /* the server is not contacted: check types on and off */
 	TRANSPORT_TCP,	/* with TLS if the check enables it */
 	TRANSPORT_SCTP,
 	TRANSPORT_UDP,	   /* one request datagram, at most one reply */
-	TRANSPORT_ICMP,	   /* echo */
+	TRANSPORT_ICMP,	   /* ICMP echo (ping) */
 	TRANSPORT_PROGRAM, /* an external program performs the check */
 };
 
 struct kind {
-	const char *name; /* in `status --json` */
+	const char *name; /* shown by `quorate-ipvs status --json` */
 	enum transport transport;
-	uint16_t port;	   /* default if neither check nor server has a port; 0: none */
+	uint16_t port;	   /* default port if neither the check nor the server has one; 0: none */
 	uint16_t tls_port; /* default port with TLS */
 	bool starttls;	   /* TLS is negotiated within the protocol (exchange->start_tls) */
-	bool orderly;	   /* close instead of reset, which the server would log */
-	size_t state_size; /* of exchange->state */
+	bool orderly;	   /* close the connection normally, because the server would log a reset */
+	size_t state_size; /* size of exchange->state in bytes */
 
 	/*
 	 * Called once connected. NULL if connecting is the whole check, or the server speaks first.
 	 */
 	enum exchange_progress (*begin)(struct exchange *exchange);
-	/* Called when exchange->in has grown. If end is set, anything but DONE fails the check. */
+	/*
+	 * Called when more data is in exchange->in. `end` means that the connection has closed; any
+	 * result other than EXCHANGE_DONE then fails the check.
+	 */
 	enum exchange_progress (*receive)(struct exchange *exchange, bool end);
 	/* Implements exchange_receive_second(). NULL if no second connection is used. */
 	enum exchange_progress (*receive_second)(struct exchange *exchange, const char *bytes,

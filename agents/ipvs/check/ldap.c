@@ -213,7 +213,8 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 		if (ldap_message(exchange, &message) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		if (state->entry.length > EXCHANGE_IN_MAX)
-			return exchange_finish(exchange, OUTCOME_DAMAGED, "the entry is too large");
+			return exchange_finish(exchange, OUTCOME_DAMAGED,
+					       "the LDAP entry in the response is too large");
 	}
 }
 

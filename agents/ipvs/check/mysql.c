@@ -144,7 +144,7 @@ static enum exchange_progress mysql_farewell(struct exchange *exchange)
 	return exchange_finish(exchange, OUTCOME_OK, "lag %lld s", state->lag);
 }
 
-/* Sends the next query after stage done, or finishes the check. */
+/* Sends the next query after the completed stage `done`, or finishes the check. */
 static enum exchange_progress mysql_next(struct exchange *exchange, enum mysql_stage done)
 {
 	const struct check *check = exchange->target->check;

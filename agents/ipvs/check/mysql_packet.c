@@ -105,7 +105,7 @@ static void mysql_version(const char *text, struct mysql_greeting *greeting)
 	greeting->version = part[0] * 10000 + part[1] * 100 + part[2];
 }
 
-/* The second half of the greeting, which servers before 4.1 lack. */
+/* Parses the second half of the greeting, which servers before 4.1 lack. */
 static bool mysql_greeting_rest(struct mysql_reader *reader, struct mysql_greeting *greeting)
 {
 	const uint8_t *bytes;

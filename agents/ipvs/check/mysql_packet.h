@@ -20,7 +20,7 @@
 struct mysql_packet {
 	uint8_t sequence;
 	const uint8_t *bytes;
-	size_t length, whole; /* whole includes the header */
+	size_t length, whole; /* size of the payload, and of the whole packet with its header */
 };
 
 enum mysql_outcome {
@@ -28,7 +28,10 @@ enum mysql_outcome {
 	MYSQL_PARTIAL = 1
 };
 
-/* Parses the first packet. Returns MYSQL_WHOLE, MYSQL_PARTIAL, or -EBADMSG if it exceeds limit. */
+/*
+ * Parses the first packet. Returns MYSQL_WHOLE, MYSQL_PARTIAL, or -EBADMSG if it is longer than
+ * `limit`.
+ */
 int mysql_packet_read(const void *bytes, size_t length, size_t limit,
 		      struct mysql_packet *ret_packet);
 
@@ -50,7 +53,7 @@ struct mysql_reader {
 };
 
 bool mysql_read_number(struct mysql_reader *reader, uint64_t *ret_value);
-/* *ret_text is NULL for SQL's NULL. */
+/* Reads a length-encoded string. *ret_text is NULL for SQL's NULL. */
 bool mysql_read_text(struct mysql_reader *reader, const char **ret_text, size_t *ret_length);
 bool mysql_read_string(struct mysql_reader *reader, const char **ret_text, size_t *ret_length);
 

@@ -18,7 +18,8 @@ struct mysql_result {
 	size_t columns, seen; /* number of columns, and of definitions received */
 	size_t lag_column;    /* index of the lag column; columns + 1 if none */
 	size_t rows;
-	long long lag; /* seconds, the maximum of all rows; -1 if absent or NULL in any */
+	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
+	long long lag;
 	bool lag_null;
 	bool read_only;	 /* the first column of the first row is neither 0 nor OFF */
 	struct buf text; /* columns separated by tabs, rows by newlines */

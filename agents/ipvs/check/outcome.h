@@ -35,7 +35,7 @@ enum outcome_code {
 
 struct outcome {
 	enum outcome_code code;
-	int weight;   /* from the response, or OUTCOME_NO_WEIGHT */
+	int weight;   /* weight that the server reported, or OUTCOME_NO_WEIGHT */
 	bool percent; /* weight is a percentage of the configured one, 0 to 100 */
 	char reason[OUTCOME_REASON_MAX]; /* one sanitized line (base/line.h), or "" */
 };
@@ -48,7 +48,7 @@ void outcome_set(struct outcome *outcome, enum outcome_code code, const char *fo
 void outcome_vset(struct outcome *outcome, enum outcome_code code, const char *format,
 		  va_list arguments);
 
-/* Sets the outcome from an errno of connect(2), or of recv(2) or send(2) if connected is set. */
+/* Sets the outcome from an errno of connect(2), or of recv(2) or send(2) if `connected` is set. */
 void outcome_set_errno(struct outcome *outcome, int error, bool connected);
 
 /* Returns the code's abbreviation, such as "OK" or "L4TOUT". */

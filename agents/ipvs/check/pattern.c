@@ -11,7 +11,7 @@
 #include "base/library.h"
 
 #define PATTERN_SONAME "libpcre2-8.so.0"
-#define PATTERN_STEPS 100000 /* about ten milliseconds */
+#define PATTERN_STEPS 100000 /* match limit; takes about ten milliseconds */
 #define PATTERN_HEAP_KIB 512
 
 struct pattern {

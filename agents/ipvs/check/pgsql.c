@@ -42,7 +42,8 @@ struct pgsql_state {
 	size_t skip;	 /* bytes of the current message still to discard */
 	size_t received; /* bytes of the result */
 	size_t rows;
-	struct buf text; /* columns separated by tabs, rows by newlines; for a pattern */
+	/* the result, kept for pattern matching: tabs between columns, newlines after rows */
+	struct buf text;
 };
 
 struct pgsql_message {
@@ -319,7 +320,7 @@ static size_t pgsql_skip(struct exchange *exchange, size_t at)
 	return at + passed;
 }
 
-/* Parses the message at offset at. Returns 1, 0 if it is incomplete, or -1 if it is malformed. */
+/* Parses the message at offset `at`. Returns 1, 0 if it is incomplete, or -1 if it is malformed. */
 static int pgsql_read(const struct exchange *exchange, size_t at, struct pgsql_message *ret_message)
 {
 	const char *bytes = exchange->in.data + at;
@@ -329,7 +330,7 @@ static int pgsql_read(const struct exchange *exchange, size_t at, struct pgsql_m
 	if (left < PGSQL_HEAD)
 		return 0;
 	length = pgsql_number(bytes + 1);
-	/* Only a row may be large. */
+	/* Only a data row may be longer than EXCHANGE_IN_MAX. */
 	if (!*bytes || !strchr("RESKNAZTDCIGHWdctnv12", *bytes) || length < 4 ||
 	    length > (*bytes == 'D' ? INT32_MAX : EXCHANGE_IN_MAX))
 		return -1;

@@ -75,7 +75,7 @@ static void proof_hmac(const struct proof_hmac *hmac, const void *bytes, size_t 
 	SHA256Final(ret_digest, &outer);
 }
 
-/* PBKDF2 (RFC 8018), one block of it. */
+/* Computes the first output block of PBKDF2 (RFC 8018). */
 static void proof_salted(const char *password, const uint8_t *salt, size_t length, long rounds,
 			 uint8_t ret_key[PROOF_SIZE])
 {
@@ -100,8 +100,8 @@ void pgsql_scram_begin(struct buf *buf, const char nonce[PGSQL_NONCE + 1])
 }
 
 /*
- * Takes the next field of "r=NONCE,s=SALT,i=ROUNDS". Returns its value, or NULL if it is not
- * letter.
+ * Takes the next field of "r=NONCE,s=SALT,i=ROUNDS". Returns its value, or NULL if the field's name
+ * is not `letter`.
  */
 static char *proof_value(char **text, char letter)
 {

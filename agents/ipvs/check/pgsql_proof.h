@@ -7,9 +7,10 @@
 
 struct buf;
 
-#define PGSQL_SALT 4	       /* size of the MD5 salt in bytes */
-#define PGSQL_NONCE 24	       /* characters */
-#define PGSQL_ROUNDS_MAX 40000 /* about thirty milliseconds; a server's default is 4096 */
+#define PGSQL_SALT 4   /* size of the MD5 salt in bytes */
+#define PGSQL_NONCE 24 /* length of the SCRAM nonce in characters */
+/* Maximum number of SCRAM iterations, which take about 30 ms. PostgreSQL's default is 4096. */
+#define PGSQL_ROUNDS_MAX 40000
 
 /* Appends the MD5 response: "md5" and 32 hexadecimal digits. */
 void pgsql_md5_add(struct buf *buf, const char *login, const char *password,

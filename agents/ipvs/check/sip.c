@@ -114,8 +114,8 @@ static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 	}
 	exchange_consume(exchange, read);
 	if (exchange->in.length > SIP_LINE_MAX)
-		return exchange_finish(exchange, OUTCOME_DAMAGED, "a line is longer than %d bytes",
-				       SIP_LINE_MAX);
+		return exchange_finish(exchange, OUTCOME_DAMAGED,
+				       "a response line is longer than %d bytes", SIP_LINE_MAX);
 	return EXCHANGE_OPEN;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * UDP check (keepalived's UDP_CHECK): sends one datagram. The server is down if that causes an ICMP
- * port unreachable. No reply counts as up, unless a reply is required; its bytes can be matched.
+ * port unreachable. No reply counts as up, unless a reply is required. A reply can be matched
+ * against a pattern.
  */
 
 #include <string.h>

@@ -13,7 +13,7 @@
 struct balance {
 	uint64_t counter; /* the kernel's byte counter at the previous step */
 	double bytes;	  /* bytes transferred recently, with exponential decay */
-	double expected;  /* the same if all connections carried equal traffic */
+	double expected;  /* what `bytes` would be if all connections carried equal traffic */
 	double factor;	  /* multiplier of the configured weight; 0 before the first step */
 	double carry;	  /* rounding remainder, added in the next step */
 	bool seen;
@@ -21,10 +21,10 @@ struct balance {
 
 struct balance_server {
 	struct balance *balance;
-	int weight;	  /* configured */
+	int weight;	  /* the configured weight */
 	bool serves;	  /* up, and not being drained */
 	uint64_t counter; /* current byte counter; a decrease means that it was reset */
-	int steered;	  /* out: the weight to be set */
+	int steered;	  /* output: the weight to set in the kernel */
 };
 
 /*

@@ -29,7 +29,7 @@
 #include "lvs/ipvs_text.h"
 
 #define DIRECTOR_TICK_MS 1000
-#define DIRECTOR_MARGIN_MS 500 /* added to the longest health check of the first round */
+#define DIRECTOR_MARGIN_MS 500 /* extra time to wait for the first round of health checks */
 
 #define DIRECTOR_WORDS 4 /* maximum number of words in a request */
 #define DIRECTOR_LINE_MAX 256
@@ -37,12 +37,14 @@
 struct director {
 	struct loop *loop;
 	const struct director_options *options;
-	struct generation *generation; /* in effect; NULL until the first round of checks ends */
-	struct generation *next;       /* being prepared by a start or reload */
+	/* the active configuration; NULL until the first round of health checks ends */
+	struct generation *generation;
+	/* the configuration that a start or reload is preparing, or NULL */
+	struct generation *next;
 	struct loop_timer first_round, tick;
 	struct intent draft; /* a configuration that is waiting for name resolution */
 	bool drafted;
-	struct file_changes files; /* of the configuration */
+	struct file_changes files; /* detects changes of the configuration files */
 	struct resolver *resolver;
 	struct membership *cluster;
 	struct notifier notifier;
@@ -50,11 +52,13 @@ struct director {
 	struct overrides maintenance; /* overrides from ldirectord's maintenancedir */
 	struct table table;
 	struct local_host host;
-	struct service_probe *service_probe;   /* test requests in progress for a monitor */
-	struct server_request *probe_request;  /* waits for service_probe */
-	struct server_request *reload_request; /* waits for the next generation */
-	bool withdrawn;			       /* the last value passed to options->withdrawn */
-	bool ready;			       /* startup has completed */
+	struct service_probe *service_probe; /* test requests in progress for a monitor */
+	/* control request that is answered when service_probe ends */
+	struct server_request *probe_request;
+	/* reload request that is answered when `next` becomes active */
+	struct server_request *reload_request;
+	bool withdrawn; /* the last value passed to options->withdrawn */
+	bool ready;	/* startup has completed */
 	unsigned int ticks;
 };
 
@@ -154,8 +158,9 @@ static int director_apply(struct director *d, struct fault *fault, size_t *ret_c
 }
 
 /*
- * Fast path of director_apply() for a change of one server. Returns false if the change has wider
- * effects or the kernel's table is in doubt; director_apply() must follow then.
+ * Fast path of director_apply() for when only one server has changed. Returns false if more than
+ * that server's entry is affected, or if the kernel's table may differ from the last applied one;
+ * the caller must then call director_apply().
  */
 static bool director_apply_server(struct director *d, size_t id)
 {
@@ -182,7 +187,7 @@ static bool director_update_host(struct director *d)
 				 d->options->is_standby(d->options->data));
 }
 
-/* Like director_apply(), but first rereads the kernel's table and the facts about this node. */
+/* Like director_apply(), but first rereads the kernel's table and this node's role and addresses. */
 static int director_repair(struct director *d, struct fault *fault, size_t *ret_changes)
 {
 	(void)director_update_host(d);
@@ -306,7 +311,7 @@ static int director_take_over(struct director *d, struct fault *fault)
 	return r ? r : table_open(&d->table, d->options->table_path, d->options->log, fault);
 }
 
-/* Switches to the next generation, whose first round of checks has completed or timed out. */
+/* Activates the new configuration (d->next) once its first health checks have ended or timed out. */
 static void director_begin_generation(struct director *d)
 {
 	struct fault fault = FAULT_INIT;
@@ -328,7 +333,7 @@ static void director_begin_generation(struct director *d)
 	(void)director_read_maintenance(d);
 	if (!reloaded)
 		r = director_restore_drains(d, &fault);
-	/* A reload also corrects changes made behind the daemon's back. */
+	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
 		r = director_repair(d, &fault, &changes);
 	d->notifier.muted = false;
@@ -420,7 +425,10 @@ static void director_tick(void *data)
 		(void)director_apply(d, &fault, NULL);
 }
 
-/* Builds the next generation from the draft. With wait set, first waits for name resolution. */
+/*
+ * Builds the runtime state (d->next) for the newly read configuration (d->draft). If `wait` is set
+ * and some server names are still being resolved, only sets a timer to try again.
+ */
 static int director_prepare(struct director *d, bool wait, struct fault *fault)
 {
 	static const struct generation_ops ops = {.changed = director_check_changed,
@@ -453,7 +461,7 @@ static int director_reload(struct director *d, struct fault *fault)
 		intent_release(&draft);
 		return r;
 	}
-	if (!d->files.seen) /* take the baseline for autoreload */
+	if (!d->files.seen) /* record the files' initial state, for autoreload */
 		(void)file_changes_found(&d->files, draft.files);
 	intent_release(&d->draft);
 	d->draft = draft;
@@ -544,7 +552,7 @@ static void director_ask_status(struct director *d, struct server_request *reque
 	if (!json && local_host_serves_any(&d->host, &d->generation->intent))
 		buf_adds(
 			&text,
-			"standby: until promotion, services in which this node is a real server schedule only this node\n");
+			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
 	if (json)
 		r = status_json(d->generation, director_lacks_quorum(d), &kernel, &text);
 	else
@@ -684,7 +692,8 @@ static void director_ask_override(struct director *d, struct server_request *req
 	}
 	r = overrides_set(&d->overrides, &override);
 	if (r)
-		r = fault_set(&fault, FAULT_GENERIC, r, "cannot store the server's new state: %s",
+		r = fault_set(&fault, FAULT_GENERIC, r,
+			      "cannot record the real server's drain or maint state: %s",
 			      strerror(-r));
 	else
 		r = overrides_save(&d->overrides, d->options->overrides_path, &fault);

@@ -48,8 +48,8 @@ struct director_options {
 	void (*ready)(void *data, const struct fault *fault);
 	void *data;
 	/*
-	 * Called when the services are withdrawn after a loss of quorum, and when they are
-	 * restored.
+	 * Called when the virtual services are withdrawn after a loss of cluster quorum, and when
+	 * they are restored.
 	 */
 	void (*withdrawn)(void *data, bool withdrawn);
 	/* Returns whether the resource is an unpromoted instance of a promotable clone. */

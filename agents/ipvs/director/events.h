@@ -20,9 +20,15 @@ void events_server(struct notifier *notifier, const struct generation *generatio
 void events_weight(const struct notifier *notifier, const struct plan_server *server,
 		   const struct server_state *state);
 
-/* Reports each service that has gained or lost its quorum. before holds the previous values. */
+/*
+ * Reports each virtual service whose healthy servers have reached or fallen below its `quorum`
+ * weight. `before` holds each service's previous state.
+ */
 void events_quorum(struct notifier *notifier, const struct generation *generation,
 		   const bool *before);
 
-/* Reports all servers and services as down when the resource stops, for services with omega. */
+/*
+ * Reports all servers and services as down when the resource stops, but only for services with the
+ * `omega` option.
+ */
 void events_end(struct notifier *notifier, const struct generation *generation);

@@ -194,7 +194,10 @@ static int generation_allocate(struct generation *generation)
 	return 0;
 }
 
-/* Returns whether the previous prober runs exactly these checks. TLS checks must reread their CA files. */
+/*
+ * Returns whether the previous generation's prober can be kept because it runs exactly the same
+ * checks. It cannot if a check uses TLS, because a reload must reread the CA files.
+ */
 static bool generation_probes_alike(const struct generation *generation,
 				    const struct generation *before)
 {

@@ -41,11 +41,13 @@ struct generation {
 	struct intent intent; /* owned */
 	struct plan plan;
 	struct prober prober;
-	bool inherits_prober; /* the checks are unchanged, so the previous prober continues */
+	/* the checks are unchanged, so the previous configuration's prober process is kept */
+	bool inherits_prober;
 	struct programs *programs;
 	struct check_result *results; /* indexed like plan.checks */
-	uint32_t *seen_changes;	      /* likewise: the change counters last read */
-	struct server_state *states;  /* indexed by server id, like the next three */
+	/* last change counter read for each check, indexed like plan.checks */
+	uint32_t *seen_changes;
+	struct server_state *states; /* indexed by server id, as are the next three arrays */
 	struct availability *available;
 	struct balance *balances;
 	bool *drained;
@@ -54,15 +56,18 @@ struct generation {
 };
 
 /*
- * Creates a generation, takes ownership of the intent, and starts the health checks. State is
- * inherited from before, which may be NULL. Returns 0, or -errno with the fault set.
+ * Creates a generation, takes ownership of the configuration `intent`, and starts the health
+ * checks. Check results and server states are copied from the previous generation `before`, which
+ * may be NULL. Returns 0, or -errno with the fault set.
  */
 int generation_new(const struct generation_owner *owner, struct intent *intent,
 		   const struct generation *before, struct generation **ret_generation,
 		   struct fault *fault);
 void generation_free(struct generation **generation);
 
-/* Frees *current, which was passed to generation_new() as before, and puts next in its place. */
+/*
+ * Frees *current, which was passed to generation_new() as `before`, and puts `next` in its place.
+ */
 void generation_replace(struct generation **current, struct generation *next);
 
 /* Reads all check results. Returns whether every check has a result. */
@@ -81,7 +86,7 @@ long long generation_first_round(const struct generation *generation);
 bool generation_has_server(const struct generation *generation, const struct inet *address,
 			   uint16_t port);
 
-/* Replaces the prober if it hangs. Call this about once a second. */
+/* Restarts the health check process if it hangs. Call this about once a second. */
 void generation_watch_prober(struct generation *generation);
 
 #define GENERATION_SILENCE_MS 5000

@@ -70,7 +70,10 @@ void local_host_release(struct local_host *host)
 	addr_list_release(&host->addresses);
 }
 
-/* A fallback on the loopback address is each director's own, so no other director sends to it. */
+/*
+ * Returns whether the service's n-th server is this node, reached by direct routing or a tunnel. A
+ * fallback on a loopback address does not count, because no other director can forward to it.
+ */
 static bool local_host_is(const struct local_host *host, const struct intent_service *service,
 			  size_t n)
 {
@@ -98,7 +101,10 @@ bool local_host_serves_any(const struct local_host *host, const struct intent *i
 	return false;
 }
 
-/* The active director has chosen this node, so its state and limits here do not matter. */
+/*
+ * Makes this node the only server of the service that receives new connections. The active director
+ * has already chosen it, so its health and connection limits are ignored here.
+ */
 static int local_host_restrict_service(const struct local_host *host,
 				       const struct intent_service *service,
 				       struct ipvs_service *entry)

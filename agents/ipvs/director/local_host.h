@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The facts about this node that change the IPVS table beyond configuration and health checks.
+ * The properties of this node that affect the IPVS table: its role, its addresses and a sysctl.
  *
  * With direct routing or tunnels, a standby that is also a real server receives packets for the virtual
  * address from the active director. It cannot tell them from a client's, so it must not balance them
@@ -16,26 +16,40 @@
 
 struct local_host {
 	bool standby;
-	bool expires_templates;	    /* net.ipv4.vs.expire_quiescent_template is set */
-	struct addr_list addresses; /* read only on a standby with directly reached servers */
+	bool expires_templates; /* net.ipv4.vs.expire_quiescent_template is set */
+	/*
+	 * this node's addresses; filled only on a standby, if a server uses direct routing or a
+	 * tunnel
+	 */
+	struct addr_list addresses;
 };
 
-/* Reads the facts again. Returns whether they changed. Keeps the old addresses on an error. */
+/*
+ * Rereads this node's properties. Returns whether they changed. Keeps the old addresses on an
+ * error.
+ */
 bool local_host_update(struct local_host *host, const struct intent *intent, bool standby);
 void local_host_release(struct local_host *host);
 
-/* Returns whether this node is a standby and a directly reached real server of the service. */
+/*
+ * Returns whether this node is a standby and also a real server of the service, reached by direct
+ * routing or a tunnel.
+ */
 bool local_host_serves(const struct local_host *host, const struct intent_service *service);
 bool local_host_serves_any(const struct local_host *host, const struct intent *intent);
 
-/* Restricts scheduling to this node in each such service of the table. Returns 0 or -ENOMEM. */
+/*
+ * In each service for which local_host_serves() is true, makes this node the only server that
+ * receives new connections. Returns 0 or -ENOMEM.
+ */
 int local_host_restrict(const struct local_host *host, const struct intent *intent,
 			struct ipvs_table *table);
 
 /*
- * Returns whether a failed server must leave the table even if it is quiescent. The kernel keeps sending
- * persistent clients to a server of weight 0. expire_quiescent_template changes that, but for the whole
- * node, and also for servers that are being drained. If the administrator has set it, that choice applies.
+ * Returns whether a failed server must leave the table even if it is quiescent. The kernel keeps
+ * sending persistent clients to a server of weight 0. expire_quiescent_template changes that, but
+ * for the whole node, and also for servers that are being drained. If the administrator has set
+ * that sysctl or parameter, this returns false.
  */
 bool local_host_evicts(const struct local_host *host, const struct intent *intent,
 		       const struct intent_service *service);

@@ -21,7 +21,7 @@
 #define MEMBERSHIP_AGAIN_MS 5000
 #define MEMBERSHIP_COROSYNC_MS 3000 /* time allowed for Corosync's first answer */
 
-/* Reads the list of nodes, which may block, in a blocking job. */
+/* A background job that reads Corosync's node list, because that may block. */
 struct membership_job {
 	struct membership *membership;
 	struct node_addresses addresses;
@@ -114,7 +114,7 @@ const char *membership_missing_node(const struct membership *membership,
 	const struct addressed_node *node =
 		node_addresses_find(&membership->addresses, intent, address);
 
-	/* Without quorum, the missing nodes may be the healthy majority. */
+	/* Without quorum, report no node as missing: this node may be the one that is cut off. */
 	if (!node || !view->connected || !view->quorate)
 		return NULL;
 	for (size_t i = 0; i < view->member_count; i++)
@@ -182,7 +182,10 @@ static void membership_no_corosync(void *data)
 
 static void membership_message(struct peer from, const void *bytes, size_t length, void *data)
 {
-	/* The directors send no messages: the group only proves that messages are delivered. */
+	/*
+	 * Nothing to do: the directors join the Corosync group only to verify that message delivery
+	 * works.
+	 */
 }
 
 int membership_open(const struct membership_owner *owner, struct membership **ret_membership,

@@ -23,13 +23,14 @@ struct loop;
 struct membership_owner {
 	struct loop *loop;
 	const struct log *log;
-	const char *instance;	     /* the same on all nodes: part of the group's name */
+	/* resource name, the same on all nodes; part of the Corosync group name */
+	const char *instance;
 	void (*changed)(void *data); /* called when quorum or membership changes */
 	void *data;
 };
 
 /*
- * Starts connecting to Corosync in the background. Copies owner. Returns 0, or -errno with the
+ * Starts connecting to Corosync in the background. Copies *owner. Returns 0, or -errno with the
  * fault set.
  */
 int membership_open(const struct membership_owner *owner, struct membership **ret_membership,

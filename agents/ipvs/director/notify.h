@@ -23,8 +23,8 @@ struct notifier {
 };
 
 /*
- * Starts the program in the NULL-terminated argv, or does nothing if argv is NULL. more is NULL or
- * holds NOTIFY_WORDS additional arguments. Failures are logged. The notifier must outlive the
+ * Starts the program in the NULL-terminated argv, or does nothing if argv is NULL. `more` is NULL
+ * or holds NOTIFY_WORDS additional arguments. Failures are logged. The notifier must outlive the
  * program.
  */
 void notify_run(struct notifier *notifier, const char *const *argv, const char *const *more);

@@ -188,7 +188,10 @@ int overrides_load(struct overrides *list, const char *path, const struct log *l
 	if (!r)
 		r = overrides_parse(text.data, list);
 	if (r == -EINVAL)
-		log_line(log, LOG_WARNING, "%s is damaged; ignoring its invalid lines", path);
+		log_line(
+			log, LOG_WARNING,
+			"the list of drained and disabled real servers in %s is damaged; ignoring its invalid lines",
+			path);
 	else if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot read %s: %s", path, strerror(-r));
 	return 0;

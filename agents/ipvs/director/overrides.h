@@ -34,7 +34,10 @@ struct override {
 	uint16_t port;	 /* 0: all ports */
 	long long since; /* Unix time */
 	long long limit; /* seconds; 0: none */
-	bool by_file;	 /* from maintenancedir: a quiescent server stays, at weight 0 */
+	/*
+	 * set by a file in maintenancedir; a quiescent server then stays in the table at weight 0
+	 */
+	bool by_file;
 };
 
 struct overrides {
@@ -53,8 +56,8 @@ struct overrides {
 int override_parse_server(const char *text, struct inet *ret_address, uint16_t *ret_port);
 
 /*
- * Replaces all overrides that the new one covers; OVERRIDE_NONE only removes them. Returns 0,
- * -ENOSPC or -ENOMEM.
+ * Adds an override, replacing those for the same address and port (all ports if its port is 0).
+ * With mode OVERRIDE_NONE, it only removes them. Returns 0, -ENOSPC or -ENOMEM.
  */
 int overrides_set(struct overrides *list, const struct override *override);
 

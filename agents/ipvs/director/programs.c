@@ -18,7 +18,7 @@
 #include "ipvs/prober/check_state.h"
 #include "ipvs/prober/plan.h"
 
-#define PROGRAMS_NS 1000000LL /* per millisecond */
+#define PROGRAMS_NS 1000000LL /* nanoseconds per millisecond */
 #define PROGRAMS_SETPRIV "/usr/bin/setpriv"
 
 struct program {
@@ -28,7 +28,7 @@ struct program {
 	struct check_result *result;
 	unsigned int index;
 	struct loop_timer timer;
-	struct child *child; /* one at a time */
+	struct child *child; /* the running program, or NULL; only one runs at a time */
 	long long begun;
 };
 

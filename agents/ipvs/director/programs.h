@@ -21,9 +21,10 @@ struct programs;
 struct target;
 
 /*
- * Starts the plan's external checks. results, indexed like the plan's checks, holds their previous
- * state and is updated; changed() is called when a state or weight changes. Both plan and results
- * are borrowed. Returns 0 or -errno; *ret_programs is NULL if there are no external checks.
+ * Starts the plan's external checks. `results`, indexed like the plan's checks, holds their
+ * previous state and is updated; changed() is called when a state or weight changes. Both `plan`
+ * and `results` are borrowed. Returns 0 or -errno; *ret_programs is NULL if there are no external
+ * checks.
  */
 int programs_start(struct loop *loop, const struct plan *plan, struct check_result *results,
 		   void (*changed)(void *data), void *data, struct programs **ret_programs);
@@ -31,7 +32,7 @@ int programs_start(struct loop *loop, const struct plan *plan, struct check_resu
 /* Kills the running programs and frees the set. */
 void programs_end(struct programs **programs);
 
-/* Converts a wait(2) status into a check outcome. late means that the program timed out. */
+/* Converts a wait(2) status into a check outcome. `late` means that the program timed out. */
 void program_outcome(const struct target *target, int status, bool late,
 		     struct outcome *ret_outcome);
 

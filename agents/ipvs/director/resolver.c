@@ -29,8 +29,8 @@ struct resolver_item {
 	struct resolver_item *next;
 	char host[HOST_NAME_LENGTH_MAX];
 	struct inet address; /* all zeros, with the family set, while unknown */
-	bool asked, known;   /* a lookup has completed; one has succeeded */
-	bool wanted;	     /* used by the current intent */
+	bool asked, known;   /* asked: a lookup has completed; known: one has succeeded */
+	bool wanted;	     /* used by the current configuration */
 	bool beside;	     /* requested only through resolver_look_up() */
 	struct blocking_job *job;
 	struct loop_timer again;

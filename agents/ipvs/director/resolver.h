@@ -26,24 +26,26 @@ struct resolver;
 struct resolver_owner {
 	struct loop *loop;
 	const struct log *log;
-	void (*changed)(void *data); /* called at a name's first answer or a new address */
+	/* called when a name's first lookup ends, and when its address changes */
+	void (*changed)(void *data);
 	void *data;
 };
 
-/* Creates a resolver. Copies owner. Returns 0, or -ENOMEM with the fault set. */
+/* Creates a resolver. Copies *owner. Returns 0, or -ENOMEM with the fault set. */
 int resolver_new(const struct resolver_owner *owner, struct resolver **ret_resolver,
 		 struct fault *fault);
 void resolver_free(struct resolver **resolver);
 
 /*
- * Fills in the addresses of the intent's named servers, and from now on tracks these names instead
- * of the previous intent's. A server stays unresolved if its name has no address, or duplicates
- * another server of the service. Returns whether every lookup has completed at least once.
+ * Fills in the addresses of the servers that are configured by name, and from now on refreshes
+ * these names instead of those of the previous configuration. A server stays unresolved if its name
+ * has no address, or duplicates another server of the service. Returns whether every lookup has
+ * completed at least once.
  */
 bool resolver_fill(struct resolver *resolver, struct intent *intent);
 
 /*
- * Gets the address of a name that is not part of the intent, and tracks it from now on. Returns
+ * Gets the address of a name that is not a configured server, and refreshes it from now on. Returns
  * false if the address is not known yet.
  */
 bool resolver_look_up(struct resolver *resolver, const char *host, int family,

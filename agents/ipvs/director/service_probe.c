@@ -22,7 +22,10 @@
 
 #define SERVICE_PROBE_MARGIN_MS 500
 
-/* A service whose only server is its own virtual address. */
+/*
+ * One test request, modelled as a health check of a server whose address is the service's virtual
+ * address.
+ */
 struct service_probe_item {
 	struct intent_service service;
 	struct intent_server server;
@@ -33,10 +36,10 @@ struct service_probe {
 	struct loop *loop;
 	void (*done)(const char *text, void *data);
 	void *data;
-	struct service_probe_item *items; /* owned, like services */
+	struct service_probe_item *items; /* owned, as is `services` */
 	size_t count;
 	struct intent_service *services;
-	struct intent intent; /* wraps services for plan_make() */
+	struct intent intent; /* wraps `services` for plan_make() */
 	struct plan plan;
 	struct prober prober;
 	struct loop_timer limit;

@@ -22,8 +22,8 @@ struct service_probe;
 
 /*
  * Starts the requests. When all have completed or timed out, done() receives a line "through
- * SERVICE: CODE REASON" for each failure and a line "asked N", and the probe is freed. Returns 0, 1
- * if no service can be tested, or -errno with the fault set.
+ * SERVICE: CODE REASON" for each failure and a line "asked N", and the probe is freed. Returns 0 if
+ * the requests were started, 1 if no service can be tested, or -errno with the fault set.
  */
 int service_probe_begin(struct loop *loop, const struct intent *intent,
 			void (*done)(const char *text, void *data), void *data,

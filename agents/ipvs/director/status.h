@@ -9,7 +9,7 @@
 struct buf;
 struct generation;
 
-/* Appends the text report. seen is the kernel's table, for connection counts; it may be empty. */
+/* Appends the text report. `seen` is the kernel's table, for connection counts; it may be empty. */
 void status_text(const struct generation *generation, const struct ipvs_table *seen,
 		 struct buf *text);
 

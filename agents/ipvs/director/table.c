@@ -16,7 +16,7 @@
 #include "lvs/ipvs_text.h"
 
 #define TABLE_KERNEL_MS 5000 /* timeout of one exchange with the kernel */
-#define TABLE_PEEK_MS 1000   /* the same for status output */
+#define TABLE_PEEK_MS 1000   /* timeout of an exchange for status output */
 
 int table_open(struct table *table, const char *path, const struct log *log, struct fault *fault)
 {
@@ -31,7 +31,10 @@ int table_open(struct table *table, const char *path, const struct log *log, str
 		r = ipvs_parse(text.data, &table->owned);
 	if (r == -EINVAL) {
 		ipvs_table_release(&table->owned);
-		log_line(log, LOG_WARNING, "ignoring the damaged file %s", path);
+		log_line(
+			log, LOG_WARNING,
+			"ignoring %s, the list of this resource's virtual services, because it is damaged",
+			path);
 		return 0;
 	}
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read %s: %s", path, strerror(-r)) : 0;
@@ -81,7 +84,10 @@ static int table_add_missing(struct ipvs_table *to, const struct ipvs_table *fro
 	return 0;
 }
 
-/* Adds the services to the file, unless another resource owns one of them. */
+/*
+ * Adds the services to the file that lists this resource's services, unless another resource owns
+ * one of them.
+ */
 static int table_own(struct table *table, const struct ipvs_table *services, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(TABLE_KERNEL_MS);
@@ -122,7 +128,10 @@ int table_reserve(struct table *table, const struct intent *intent, struct fault
 	return 0;
 }
 
-/* Gives up the services that have left both the configuration and the kernel's table. */
+/*
+ * Releases ownership of the services that are no longer in the configuration or in the kernel's
+ * table.
+ */
 static int table_disown(struct table *table)
 {
 	const struct ipvs_table *kept = table->reserved.count ? &table->reserved : &table->want;
@@ -166,7 +175,7 @@ void table_peek(struct table *table, struct ipvs_table *ret_have)
 		ipvs_close(&table->kernel);
 }
 
-/* Applies the differences between have and the desired table. */
+/* Applies the differences between `have` and the desired table. */
 static int table_change(struct table *table, const struct ipvs_table *have, size_t *ret_changes,
 			struct fault *fault)
 {
@@ -214,7 +223,10 @@ int table_set(struct table *table, struct ipvs_table *want, size_t *ret_changes,
 	return r;
 }
 
-/* Fills in the change that turns has into wanted. Returns false if none is needed. */
+/*
+ * Fills in the change that turns the server entry `has` into `wanted`. Returns false if none is
+ * needed.
+ */
 static bool table_server_change(const struct ipvs_server *has, const struct ipvs_server *wanted,
 				struct ipvs_change *change)
 {

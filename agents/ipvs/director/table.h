@@ -26,36 +26,46 @@ struct table {
 	struct ipvs kernel; /* connected when it is first needed */
 	struct deadline deadline;
 	struct ipvs_table want, owned;
-	struct ipvs_table reserved; /* stay owned while they are withdrawn from the kernel */
-	bool certain;		    /* the last update succeeded, so the kernel should match want */
+	/*
+	 * all configured services, which stay owned even while they are withdrawn from the kernel
+	 */
+	struct ipvs_table reserved;
+	/* the last update succeeded, so the kernel should match `want` */
+	bool certain;
 };
 
 /*
- * Loads the services that an earlier daemon owned. A damaged file is logged and ignored. Borrows
- * path and log.
+ * Loads the list of services that an earlier daemon of this resource owned. A damaged file is
+ * logged and ignored. Borrows `path` and `log`.
  */
 int table_open(struct table *table, const char *path, const struct log *log, struct fault *fault);
 void table_close(struct table *table);
 
 /*
- * Takes ownership of all virtual services of the intent. Fails with -EBUSY, changing nothing, if another
- * resource owns one of them.
+ * Registers this resource as the owner of all virtual services in the configuration. Fails with
+ * -EBUSY, changing nothing, if another resource owns one of them.
  */
 int table_reserve(struct table *table, const struct intent *intent, struct fault *fault);
 
 /* Reads the kernel's entire table, including foreign services. The caller releases it. */
 int table_read(struct table *table, struct ipvs_table *ret_have, struct fault *fault);
 
-/* Like table_read(), for status output: waits at most a second, and does not connect first. */
+/*
+ * Like table_read(), for status output: waits at most a second, and returns an empty table if no
+ * netlink connection is open.
+ */
 void table_peek(struct table *table, struct ipvs_table *ret_have);
 
-/* Takes ownership of want and applies it. Sets *ret_changes to the number of kernel changes. */
+/*
+ * Takes ownership of the table `want` and applies it to the kernel. Sets *ret_changes to the number
+ * of kernel changes.
+ */
 int table_set(struct table *table, struct ipvs_table *want, size_t *ret_changes,
 	      struct fault *fault);
 
 /*
- * Updates one server of an existing service to wanted, or removes it if wanted is NULL. Returns
- * false if a single change was not enough; table_set() must follow then.
+ * Updates one server of an existing service to the settings in `wanted`, or removes it if `wanted`
+ * is NULL. Returns false if a single change was not enough; table_set() must follow then.
  */
 bool table_set_server(struct table *table, const struct ipvs_key *key,
 		      const struct ipvs_server *server, const struct ipvs_server *wanted);

@@ -24,5 +24,5 @@ void traffic_restore_drains(struct generation *generation, const struct ipvs_tab
 /* Returns whether any service uses balance=bytraffic. */
 bool traffic_steers(const struct generation *generation);
 
-/* Adjusts the weights of those services. Call it every BALANCE_STEP_MS. */
+/* Adjusts the weights in the services that use balance=bytraffic. Call it every BALANCE_STEP_MS. */
 void traffic_steer(struct generation *generation, const struct ipvs_table *kernel);

@@ -96,7 +96,10 @@ static int wanted_service(const struct intent_service *service,
 		const struct intent_server *server = &service->servers[i];
 		struct availability availability = available[server->id];
 
-		/* The fallback takes all traffic, which would overload the remaining servers. */
+		/*
+		 * While the fallback is in use, take the remaining real servers out of service,
+		 * because the full load would overwhelm them.
+		 */
 		availability.alive &= !fallback;
 		r = wanted_add(to, server, &availability);
 	}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Computes the desired IPVS table from an intent and the state of its servers. No I/O.
+ * Computes the desired IPVS table from the configuration and the state of its servers. No I/O.
  *
  * "Quorum" here is keepalived's term for the minimum total weight of a service's healthy servers.
  * It is unrelated to cluster quorum.
@@ -16,7 +16,10 @@ struct availability {
 	int weight;  /* effective weight, or -1 for the configured one */
 };
 
-/* Returns whether the service has its quorum. had is the previous result, for hysteresis. */
+/*
+ * Returns whether the total weight of the service's healthy servers reaches its `quorum`. `had` is
+ * the previous result, for hysteresis.
+ */
 bool wanted_quorum(const struct intent_service *service, const struct availability *available,
 		   bool had);
 
@@ -36,8 +39,8 @@ bool wanted_server(const struct intent_server *server, const struct availability
 		   struct ipvs_server *ret_server);
 
 /*
- * Computes the table, which the caller releases. quorum holds each service's previous quorum state
- * and is updated. Returns 0 or -ENOMEM.
+ * Computes the table, which the caller releases. `quorum` holds each service's previous quorum
+ * state and is updated. Returns 0 or -ENOMEM.
  */
 int wanted_table(const struct intent *intent, const struct availability *available, bool *quorum,
 		 struct ipvs_table *ret_table);

@@ -7,7 +7,7 @@
 
 #include "ipvs/prober/plan.h"
 
-#define WEIGHTS_NS 1000000LL /* per millisecond */
+#define WEIGHTS_NS 1000000LL /* nanoseconds per millisecond */
 
 /*
  * Returns true and sets the reason if the server is down regardless of its checks: its name is

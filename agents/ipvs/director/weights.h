@@ -18,14 +18,16 @@ struct server_state {
 	bool known, alive;
 	long long since;     /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
 	long long recovered; /* time of the last recovery; 0 if it was never down */
-	enum outcome_code code; /* of the first failed check, otherwise of the last check */
+	/* outcome of the first failed check; if none failed, of the last check */
+	enum outcome_code code;
 	char reason[OUTCOME_REASON_MAX];
 	enum override_mode override;
-	bool removed;	     /* fully drained or in maintenance, so not in the table */
-	int weight;	     /* effective weight, or -1 for the configured one */
-	int steered;	     /* weight from balance=bytraffic, or 0 */
-	const char *missing; /* input: its cluster node if that has left, or NULL */
-	bool slow_start;     /* slow start is under way */
+	bool removed; /* fully drained or in maintenance, so not in the table */
+	int weight;   /* effective weight, or -1 for the configured one */
+	int steered;  /* weight from balance=bytraffic, or 0 */
+	/* set by the caller: name of the server's cluster node if that has left, or NULL */
+	const char *missing;
+	bool slow_start; /* slow start is under way */
 };
 
 enum weights_change {
@@ -34,13 +36,17 @@ enum weights_change {
 	WEIGHTS_STATE = 1 << 1,	 /* it went up or down, or got its first result */
 };
 
-/* Refreshes code and reason, unless the server's up/down state would change too. */
+/*
+ * Updates state->code and state->reason from the latest results. Changes nothing if those results
+ * would also mark the server up or down.
+ */
 void weights_update_reason(const struct plan_server *server, const struct check_result *results,
 			   struct server_state *state);
 
 /*
- * Updates the state. results is indexed like the plan's checks. override is the server's override
- * or NULL, and drained tells whether its drain is complete. Returns a mask of enum weights_change.
+ * Updates the server's state. `results` is indexed like the plan's checks. `override` is the
+ * server's drain or maint setting or NULL, and `drained` tells whether its drain is complete.
+ * Returns a mask of enum weights_change.
  */
 unsigned int weights_update(const struct plan_server *server, const struct check_result *results,
 			    const struct override *override, bool drained, long long now,

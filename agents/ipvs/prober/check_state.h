@@ -9,7 +9,7 @@
  *  - An outcome that contradicts the state is rechecked after a quarter of retry_interval, at
  *    most half a second, since waiting longer would not make a refusal more certain.
  *  - If a probe of a healthy server has taken a quarter of its timeout and four times the usual
- *    duration, further probes start in parallel, up to fall. Each has its full timeout, so a
+ *    duration, further probes start in parallel, up to `fall`. Each has its full timeout, so a
  *    slow server gets as many chances as with sequential probes.
  *  - A success cancels all running probes.
  *  - A server that is down is probed once per interval, one probe at a time.
@@ -28,15 +28,18 @@ struct check;
 
 struct check_state {
 	const struct check *check;
-	/* If false, the first outcome decides; with alpha, the first failure or rise successes. */
+	/*
+	 * Whether the server's state has been determined. Until then, the first outcome decides;
+	 * with check->alpha, it takes one failure or check->rise consecutive successes.
+	 */
 	bool known;
 	bool alive;
-	int streak; /* consecutive outcomes that contradict alive */
+	int streak; /* number of consecutive outcomes that contradict `alive` */
 	int under_way;
 	long long begun, ended; /* times of the last probe start and outcome */
 	long long typical;	/* smoothed duration of a successful probe */
 	struct outcome last;
-	int weight; /* from the last success, as in struct outcome */
+	int weight; /* weight reported by the last successful probe (see struct outcome) */
 	bool percent;
 };
 
@@ -69,6 +72,6 @@ long long check_state_first_delay(unsigned int index);
 
 /*
  * Returns the delay, in nanoseconds, before probing the index-th check once its state is known. The
- * delays are spread over warmup (or the interval), so that checks do not all fire together.
+ * delays are spread over check->warmup (or the interval), so that checks do not all fire together.
  */
 long long check_state_spread(const struct check *check, unsigned int index);

@@ -30,7 +30,10 @@ static void plan_uses_release(struct plan_uses *uses)
 	free(uses->items);
 }
 
-/* Appends the digits in reverse order: keys are only compared, and printf() would dominate a reload. */
+/*
+ * Appends a number as hexadecimal digits in reverse order. The order does not matter because keys
+ * are only compared, and printf() would take most of a reload's time.
+ */
 static void plan_key_number(struct buf *key, long long number)
 {
 	unsigned long long rest = (unsigned long long)number;
@@ -43,7 +46,9 @@ static void plan_key_number(struct buf *key, long long number)
 	buf_add(key, digits, length);
 }
 
-/* With its length, so that different lists of texts have different keys. */
+/*
+ * Appends a string preceded by its length, so that different lists of strings give different keys.
+ */
 static void plan_key_text(struct buf *key, const char *text)
 {
 	const size_t length = text ? strlen(text) : 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The prober's work list: the checks of an intent, with identical ones merged across services and
- * servers. A check with n URLs becomes n checks.
+ * The prober's work list: the health checks of a configuration, with identical ones merged across
+ * services and servers. A check with n URLs becomes n checks.
  *
  * Everything that needs privileges or can fail (regular expressions, certificates) is prepared
  * here, before the prober (ipvs/prober/prober.h) drops its privileges.
@@ -20,7 +20,7 @@ struct fault;
 struct plan_check {
 	struct target target;
 	char *key;		 /* owned; identifies the check, also across plans */
-	struct pattern *pattern; /* owned; the target borrows them */
+	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
 	struct tls *tls;
 };
 
@@ -41,7 +41,10 @@ struct plan {
 
 #define PLAN_INIT ((struct plan){.checks = NULL})
 
-/* Builds the plan, which the intent must outlive. Returns 0, or -errno with the fault set. */
+/*
+ * Builds the list of health checks to run. It points into `intent`, which must outlive it. Returns
+ * 0, or -errno with the fault set.
+ */
 int plan_make(const struct intent *intent, struct fault *fault, struct plan *ret_plan);
 void plan_release(struct plan *plan);
 

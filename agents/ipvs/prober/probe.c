@@ -12,7 +12,7 @@
 #include "ipvs/prober/tls.h"
 
 #define PROBE_PIECE 16384 /* bytes read at a time */
-#define PROBE_PIECES 4	  /* reads per turn */
+#define PROBE_PIECES 4	  /* maximum reads before other probes get a turn */
 
 static enum exchange_progress probe_fail(struct probe *probe, int error, bool connected)
 {
@@ -58,7 +58,7 @@ enum exchange_progress probe_begin(struct probe *probe, const struct target *tar
 	if (kind->transport == TRANSPORT_NONE) {
 		outcome_set(&probe->exchange.outcome,
 			    kind == &kind_on ? OUTCOME_OK : OUTCOME_STATUS,
-			    "fixed by the configuration");
+			    "not checked; the result is fixed by the configuration");
 		return EXCHANGE_DONE;
 	}
 	r = probe_socket_open(sockets, target, probe->transport, &probe->fd);
@@ -67,7 +67,10 @@ enum exchange_progress probe_begin(struct probe *probe, const struct target *tar
 	return r == PROBE_SOCKET_CONNECTED ? probe_connected(probe) : EXCHANGE_OPEN;
 }
 
-/* Sends pending output. Returns OPEN if all was sent or the socket would block, DONE on error. */
+/*
+ * Sends pending output. Returns EXCHANGE_OPEN if all was sent or the socket would block,
+ * EXCHANGE_DONE on error.
+ */
 static enum exchange_progress probe_send(struct probe *probe)
 {
 	struct buf *out = &probe->exchange.out;
@@ -89,7 +92,7 @@ static enum exchange_progress probe_send(struct probe *probe)
 	return probe->exchange.start_tls ? probe_start_tls(probe) : EXCHANGE_OPEN;
 }
 
-/* A pending start of TLS counts too: probe_send() performs it, even without output. */
+/* Returns whether probe_send() has work to do: output to send, or a TLS handshake to start. */
 static bool probe_has_to_send(const struct probe *probe)
 {
 	return probe->exchange.out.length || probe->exchange.start_tls;
@@ -264,7 +267,8 @@ enum exchange_progress probe_continue(struct probe *probe, uint32_t events, bool
 	if (probe_exchange(probe, events, ret_more) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	if (probe->stage == PROBE_HANDSHAKE)
-		*ret_more = true; /* the client sends first */
+		/* the client starts the TLS handshake, so do not wait for input */
+		*ret_more = true;
 	return probe->kind->receive_second ? probe_continue_second(probe, ret_more) : EXCHANGE_OPEN;
 }
 

@@ -20,20 +20,21 @@ enum probe_stage {
 struct probe {
 	const struct target *target;
 	const struct kind *kind;
-	enum transport transport; /* the check type's, or TCP after a fallback */
+	enum transport transport; /* the check type's transport, or TCP if it replaces UDP */
 	bool reconnected;	  /* fd is new: the caller adds it to epoll(7) and clears this */
 	enum probe_stage stage;
 	struct probe_sockets *sockets;
 	int fd;		 /* -1: none */
 	int second;	 /* descriptor of the second connection, or -1 */
-	bool second_new; /* like reconnected, for second */
+	bool second_new; /* like `reconnected`, for the descriptor `second` */
 	size_t sent;
 	struct tls_session *tls;
 	struct exchange exchange; /* holds the probe's outcome */
 };
 
 /*
- * Starts connecting, with a pooled socket if possible. Returns DONE if the probe has already ended.
+ * Starts connecting, with a pooled socket if possible. Returns EXCHANGE_DONE if the probe has
+ * already ended.
  */
 enum exchange_progress probe_begin(struct probe *probe, const struct target *target,
 				   struct probe_sockets *sockets);

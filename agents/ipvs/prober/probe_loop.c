@@ -25,9 +25,10 @@ struct probe_task {
 	struct probe_timer deadline;	  /* must be the first member */
 	struct probe_task *next, **place; /* list of all tasks */
 	struct probe_task *again;	  /* next in the queue of tasks that need another turn */
-	bool waits;			  /* it is in that queue */
+	bool waits;			  /* this task is in the `again` queue */
 	enum probe_task_state state;
-	long long begun, most; /* most: the limit for extending the deadline */
+	/* start time, and the latest time to which the deadline may be extended */
+	long long begun, most;
 	struct probe_loop *loop;
 	void (*done)(struct probe_task *, const struct outcome *, long long, void *);
 	void *data;
@@ -41,7 +42,8 @@ struct probe_loop {
 	struct probe_task *tasks;
 	struct probe_task *again, **again_end;
 	struct probe_sockets sockets;
-	struct probe_task *gone; /* removed, but pending events may refer to them; linked by next */
+	/* ended tasks that pending events may still refer to, linked by `next` */
+	struct probe_task *gone;
 };
 
 int probe_loop_new(struct probe_loop **ret_loop)

@@ -55,7 +55,10 @@ static int probe_socket_new(int family, enum transport transport)
 	}
 }
 
-/* Returns whether the source address is chosen here; a configured address or route takes precedence. */
+/*
+ * Returns whether the prober must select the source address itself (source_address.h). It does not
+ * if the check configures a source address, an interface or a firewall mark.
+ */
 static bool probe_socket_picks_source(const struct target *target)
 {
 	const struct check *check = target->check;

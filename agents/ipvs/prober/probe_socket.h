@@ -44,7 +44,7 @@ int probe_socket_open(struct probe_sockets *sockets, const struct target *target
 int probe_socket_connected(int fd);
 
 /*
- * Ends the connection; gracefully if farewell is set, so that the last bytes arrive. Returns true
+ * Ends the connection; gracefully if `farewell` is set, so that the last bytes arrive. Returns true
  * if the descriptor was pooled instead of closed. The caller must then stop watching it.
  */
 bool probe_socket_close(struct probe_sockets *sockets, const struct target *target,

@@ -51,8 +51,8 @@ struct prober_work {
 static void prober_schedule(struct prober_check *c);
 
 /*
- * Assigns the check its phase within the interval, rounded to a slot, so that one wake-up serves
- * several checks.
+ * Sets the check's start offset within its interval. The offset is rounded to a time slot, so that
+ * one wake-up starts several checks.
  */
 static void prober_spread(struct prober_check *c, long long now)
 {
@@ -248,7 +248,8 @@ static void prober_main(const struct prober *prober, const struct plan *plan,
 	work.changes = STDIN_FILENO;
 	if (privileges_become(PROBER_USER, PROBER_USER_ELSE, &most, &fault))
 		_exit(2);
-	(void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* changing the user reset it */
+	/* set only now, because changing the user clears it */
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(1);
 	if (probe_loop_new(&work.loop))
@@ -283,8 +284,8 @@ int prober_start(const struct plan *plan, const struct check_result *before,
 	}
 	if (r) {
 		prober_end(&prober);
-		return fault_set(fault, FAULT_GENERIC, r, "cannot start the prober: %s",
-				 strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot start the health check process: %s", strerror(-r));
 	}
 	*ret_prober = prober;
 	return 0;

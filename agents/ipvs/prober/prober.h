@@ -35,9 +35,9 @@ struct prober {
 #define PROBER_USER_ELSE "nobody"
 
 /*
- * Forks the prober. before is NULL or holds a previous prober's results, in plan order. Checks with
- * a known state are spread over their interval, and the others start immediately. Returns 0, or
- * -errno with the fault set.
+ * Forks the prober. `before` is NULL or holds a previous prober's results, in plan order. Checks
+ * with a known state are spread over their interval, and the others start immediately. Returns 0,
+ * or -errno with the fault set.
  */
 int prober_start(const struct plan *plan, const struct check_result *before,
 		 struct prober *ret_prober, struct fault *fault);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The prober's results, one per check in plan order, in memory shared with the director. Only the
- * prober writes them. A malicious server might have compromised it, so the director validates
- * everything that it reads.
+ * prober writes them. A malicious server might have compromised the prober, so the director
+ * validates everything that it reads.
  */
 #pragma once
 
@@ -17,8 +17,9 @@ struct check_state;
 struct check_result {
 	bool known, alive;
 	bool percent;
-	int weight;		/* from the last success, as in struct outcome */
-	enum outcome_code code; /* of the last probe */
+	/* weight reported by the last successful probe (see struct outcome) */
+	int weight;
+	enum outcome_code code; /* outcome of the last probe */
 	long long since;	/* time of the last state change, in ns of CLOCK_MONOTONIC */
 	long long ended;	/* time of the last outcome */
 	long long took;		/* duration of the last probe in nanoseconds */
@@ -28,13 +29,14 @@ struct check_result {
 
 struct check_result_cell {
 	uint32_t sequence; /* odd during a write */
-	uint32_t changes;  /* counts changes of known, alive and weight */
+	uint32_t changes;  /* incremented when result.known, .alive or .weight changes */
 	struct check_result result;
 };
 
 struct check_results {
-	long long heartbeat;		  /* time of the prober's last loop iteration */
-	struct check_result_cell cells[]; /* the count is kept out of the prober's reach */
+	long long heartbeat; /* time of the prober's last loop iteration */
+	/* their number is stored elsewhere, so that the prober cannot alter it */
+	struct check_result_cell cells[];
 };
 
 /* Allocates shared memory for count results. Returns NULL on failure. */

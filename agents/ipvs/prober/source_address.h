@@ -17,13 +17,17 @@ struct source_addresses {
 };
 
 /*
- * Returns the address to use instead of the kernel's choice: the oldest usable address of that interface
- * and subnet, other than the service's virtual address. If the kernel chose the virtual address, another
- * subnet of the interface will do. Returns NULL if there is no better choice. Pure.
+ * Returns the source address to use instead of `chosen`, the kernel's choice: the oldest usable
+ * address on the same interface and subnet, other than the service's virtual address. If the kernel
+ * chose the virtual address, another subnet of the interface will do. Returns NULL if there is no
+ * better choice. Does no I/O.
  */
 const struct inet *source_address_choose(const struct addr_list *list, const struct inet *chosen,
 					 const struct inet *virtual);
 
-/* Returns source_address_choose() for the kernel's choice of a route to destination, or NULL. */
+/*
+ * Finds the source address that the kernel would use for `destination`, and returns a better one
+ * from source_address_choose(), or NULL.
+ */
 const struct inet *source_address_for(struct source_addresses *addresses,
 				      const struct inet *destination, const struct inet *virtual);

@@ -10,7 +10,8 @@ struct timer_heap_entry {
 };
 
 struct timer_heap {
-	struct timer_heap_entry **heap; /* owned; the entries are not */
+	/* the array is owned; the entries that it points to are borrowed */
+	struct timer_heap_entry **heap;
 	size_t count, room;
 };
 

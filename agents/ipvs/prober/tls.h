@@ -32,7 +32,7 @@ void tls_end(struct tls_session **session);
 
 /*
  * Advances the handshake. Returns 0 when it is complete, -EAGAIN to be called again once the
- * descriptor is ready, or -EPROTO with reason set.
+ * descriptor is ready, or -EPROTO with `reason` set.
  */
 int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX]);
 
