@@ -35,7 +35,10 @@ static void attribute_done(int status, bool late, void *data)
 	attribute_step(attribute);
 }
 
-/* Starts attrd_updater for the wanted value, unless one is running. An empty value deletes. */
+/*
+ * Starts attrd_updater for the value in `wanted`, unless one is running. An empty value deletes the
+ * attribute.
+ */
 static void attribute_step(struct attribute *attribute)
 {
 	static const struct child_ops ops = {.done = attribute_done};

@@ -26,7 +26,7 @@ struct attribute {
 	struct loop *loop;
 	char name[ATTRIBUTE_NAME_MAX];
 	char wanted[ATTRIBUTE_VALUE_MAX], told[ATTRIBUTE_VALUE_MAX], telling[ATTRIBUTE_VALUE_MAX];
-	bool known;   /* Pacemaker is known to hold the value in told */
+	bool known;   /* Pacemaker is known to hold the value in `told` */
 	pid_t server; /* the pacemaker-attrd that the last value was sent to */
 	struct child *child;
 	struct retry retry;

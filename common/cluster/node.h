@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #define NODE_MAX 128
-#define NODE_MORE 7 /* number of links after the first */
+#define NODE_MORE 7 /* number of corosync links in addition to ring0 */
 
 struct fault;
 
@@ -31,7 +31,10 @@ struct node_list {
 
 #define NODE_LIST_INIT ((struct node_list){.nodes = NULL})
 
-/* Reads the list. Returns 0, or -errno with the fault set (-ENOTCONN: corosync is not running). */
+/*
+ * Reads corosync's node list. Returns 0, or -errno with the fault set (-ENOTCONN: corosync is not
+ * running).
+ */
 int node_list_read(struct node_list *list, struct fault *fault);
 void node_list_release(struct node_list *list);
 

@@ -51,8 +51,8 @@ void node_attribute_command(const char *name, const char *value,
 }
 
 /*
- * attrd_updater rejects arguments that are not ASCII, whatever the locale. An apostrophe gives the CIB
- * different digests in Pacemaker 2 and 3.
+ * attrd_updater rejects arguments that are not ASCII, whatever the locale. Apostrophes are replaced
+ * too, because Pacemaker 2 and 3 calculate different digests for a CIB that contains one.
  */
 static void node_attribute_sanitize(char *value)
 {
@@ -61,7 +61,7 @@ static void node_attribute_sanitize(char *value)
 			*value = *value == '\'' ? '"' : '?';
 }
 
-/* Runs attrd_updater. Returns 0 for exit status 0 or the tolerated one, otherwise -errno. */
+/* Runs attrd_updater. Returns 0 if its exit status is 0 or `tolerated`, otherwise -errno. */
 static int node_attribute_run(const char *const argv[], int tolerated,
 			      const struct deadline *deadline, struct fault *fault,
 			      struct buf *output)
@@ -70,8 +70,8 @@ static int node_attribute_run(const char *const argv[], int tolerated,
 	const int r = spawn_run(argv, deadline, output, &status);
 
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, NODE_ATTRIBUTE_PROGRAM ": %s",
-				 strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r,
+				 NODE_ATTRIBUTE_PROGRAM " could not be run: %s", strerror(-r));
 	if (WIFEXITED(status) && (!WEXITSTATUS(status) || WEXITSTATUS(status) == tolerated))
 		return 0;
 	return fault_set(fault, FAULT_GENERIC, -EIO,
@@ -113,7 +113,10 @@ int node_attribute_get(const char *name, const struct deadline *deadline, struct
 /* The kernel reports who listens on the socket, so Pacemaker's private protocol is not needed. */
 pid_t node_attribute_server(void)
 {
-	/* libqb pads an abstract name with zeros, and uses a file with force-filesystem-sockets. */
+	/*
+	 * libqb listens on an abstract socket whose name is padded with zeros, or on a socket file
+	 * if its force-filesystem-sockets option is set.
+	 */
 	static const struct sockaddr_un addresses[] = {{AF_UNIX, "\0attrd"},
 						       {AF_UNIX, "/var/run/attrd"}};
 	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

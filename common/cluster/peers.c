@@ -64,8 +64,9 @@ struct peers {
 	uint64_t ping_sent, ping_seen;
 	struct deadline ping_due; /* timeout of the oldest outstanding ping */
 	long long ping_at, proof; /* send times of the last ping, and of the last that returned */
-	bool late;		  /* a ping is outstanding since the previous beat */
-	bool lost;		  /* a send failed; handled after the next dispatch */
+	bool late;		  /* a ping has been outstanding for at least PEERS_PING_MS */
+	/* a send failed; the connection is closed after the next cpg_dispatch() */
+	bool lost;
 };
 
 static void peers_tell(struct peers *peers)
@@ -119,7 +120,7 @@ static void peers_drain(void *data)
 			return;
 		}
 		if (error != CS_OK) {
-			/* The next dispatch fails too, and handles the loss. */
+			/* The next cpg_dispatch() fails too; peers_dispatch() then reconnects. */
 			peers->lost = true;
 			return;
 		}
@@ -183,7 +184,10 @@ static void peers_beat(void *data)
 		peers_become(peers, PEERS_SILENT);
 }
 
-/* After a stall of this process the state may be stale: report SILENT until a new ping returns. */
+/*
+ * After a stall of this process the group's state may be stale: report PEERS_SILENT until a new
+ * ping returns.
+ */
 static void peers_slept(long long milliseconds, void *data)
 {
 	struct peers *peers = data;

@@ -60,7 +60,8 @@ struct peers_ops {
 };
 
 #define PEERS_MESSAGE_MAX (256U * 1024)
-#define PEERS_QUEUE_MAX (4U * 1024 * 1024) /* bytes queued while corosync returns "try again" */
+/* maximum bytes queued while corosync returns "try again" */
+#define PEERS_QUEUE_MAX (4U * 1024 * 1024)
 #define PEERS_PING_MS 1000
 #define PEERS_SILENT_MS 2000 /* ping timeout; causes QUORUM_SILENT (cluster/quorum.h) */
 
@@ -91,7 +92,8 @@ void peers_ring(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq
 
 /*
  * Returns false if a ping has been outstanding for at least PEERS_PING_MS. *ret_proof is the send
- * time of the last ping that returned, in milliseconds of deadline_now(), or 0 if none has.
+ * time of the last ping that corosync delivered back, in milliseconds of deadline_now(), or 0 if
+ * there was none.
  */
 bool peers_delivered(const struct peers *peers, long long *ret_proof);
 

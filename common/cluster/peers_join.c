@@ -11,8 +11,11 @@
 #include "daemon/blocking_job.h"
 
 #define JOIN_TRIES 100
-#define JOIN_PAUSE_MS                                                                              \
-	50 /* corosync returns "try again" while a membership forms, and sends no event after it */
+/*
+ * Polling interval. Corosync returns "try again" while a membership forms, and sends no
+ * event when it is ready.
+ */
+#define JOIN_PAUSE_MS 50
 
 struct join_job {
 	struct peers_join join;

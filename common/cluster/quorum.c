@@ -42,7 +42,7 @@ struct quorum {
 	int fd; /* -1 while disconnected */
 	struct quorum_view view;
 	enum peers_state peers_state;
-	unsigned signs; /* pending for the next changed() callback */
+	unsigned signs; /* enum quorum_sign bits to report in the next changed() callback */
 	bool holds;	/* quorum_holds() at the last changed() callback */
 	struct quorum_expiry expiry;
 };
@@ -80,7 +80,7 @@ const struct quorum_view *quorum_view(const struct quorum *quorum)
 
 const char *quorum_signs_text(unsigned signs, char text[128])
 {
-	/* All of them together, with separators, must fit into text. */
+	/* All these phrases together, with separators, must fit into `text`. */
 	static const char *const words[] = {"quorate=0",	"members left",
 					    "cpg ping timeout", "corosync down",
 					    "process stalled",	"quorum confirmed",
@@ -95,7 +95,10 @@ const char *quorum_signs_text(unsigned signs, char text[128])
 	return text;
 }
 
-/* Starts or stops the expiry timer. A late ping starts it, although it is not yet reported. */
+/*
+ * Runs the timer for QUORUM_EXPIRED while quorum is unconfirmed. An overdue ping starts the timer
+ * even before QUORUM_SILENT is reported.
+ */
 static void quorum_weigh(struct quorum *quorum)
 {
 	long long proof = 0;
@@ -252,7 +255,7 @@ static void quorum_connect_done(void *data)
 	} else {
 		quorum->handle = connect->handle;
 		quorum->fd = connect->fd;
-		connect->connected = false; /* ownership has moved to quorum */
+		connect->connected = false; /* struct quorum now owns the handle */
 		(void)quorum_context_set(quorum->handle, quorum);
 	}
 	quorum_connect_free(connect);

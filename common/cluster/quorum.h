@@ -5,12 +5,12 @@
  * A node that was frozen and resumed never sees quorate=0, only members leaving and joining with
  * quorate=1. A daemon that protects a primary must therefore handle all of these signs:
  *
- *	QUORUM_LOST	quorate became 0
- *	QUORUM_LEFT	members left, or the ring sequence jumped (a membership was missed)
- *	QUORUM_SILENT	this daemon's cpg ping was not delivered in time (cluster/peers.h)
- *	QUORUM_GONE	the connection to corosync failed: it exited or is restarting
- *	QUORUM_GAP	this process was stalled
- *	QUORUM_EXPIRED	quorum was unconfirmed for longer than a new ring can take to form
+ * 	QUORUM_LOST	quorate became 0
+ * 	QUORUM_LEFT	members left, or the ring sequence jumped (a membership was missed)
+ * 	QUORUM_SILENT	this daemon's cpg ping was not delivered in time (cluster/peers.h)
+ * 	QUORUM_GONE	the connection to corosync failed: it exited or is restarting
+ * 	QUORUM_GAP	this process was stalled
+ * 	QUORUM_EXPIRED	quorum was unconfirmed for longer than a new ring can take to form
  *
  * QUORUM_BACK reports that the node is connected and quorate again, and that pings are delivered.
  *
@@ -18,13 +18,13 @@
  * QUORUM_SILENT, which every node sees when another one loses power; cluster/ring_timing.h defines
  * the time limit.
  *
- *	static const struct quorum_ops ops = {.changed = changed};
- *	quorum_open(loop, peers, &ops, me, &me->quorum, &fault);	reconnects automatically
- *	if (quorum_holds(me->quorum)) ...				sends no request
+ * 	static const struct quorum_ops ops = {.changed = changed};
+ * 	quorum_open(loop, peers, &ops, me, &me->quorum, &fault);	reconnects automatically
+ * 	if (quorum_holds(me->quorum)) ...				sends no request
  *
- * No function here blocks: corosync calls that might are made in a blocking job. With peers, quorum
- * counts only while this daemon's pings are delivered in the same ring. Without peers, a frozen
- * corosync goes unnoticed. Do not call quorum_close() from its callback.
+ * No function here blocks: corosync calls that might are made in a blocking job. If a cpg group
+ * (`peers`) is given, quorum counts only while this daemon's pings are delivered in the same ring.
+ * Without one, a frozen corosync goes unnoticed. Do not call quorum_close() from its callback.
  */
 #pragma once
 
@@ -53,17 +53,18 @@ enum quorum_sign {
 
 struct quorum_view {
 	bool connected, quorate;
-	uint32_t ring_node; /* with ring_seq the ring ID, which identifies a membership */
+	/* ring_node and ring_seq form the ring ID, which identifies a membership */
+	uint32_t ring_node;
 	uint64_t ring_seq;
 	uint32_t members[NODE_MAX], left[NODE_MAX], joined[NODE_MAX]; /* node ids */
-	/* left and joined refer to the last change */
+	/* `left` and `joined` list the nodes of the latest membership change. */
 	size_t member_count, left_count, joined_count;
 };
 
 struct quorum_ops {
 	/*
-	 * signs is a bit mask of quorum_sign. view is the current state, valid until the next
-	 * change.
+	 * `signs` is a bit mask of enum quorum_sign. `view` is the current quorum and membership
+	 * state, valid until the next change.
 	 */
 	void (*changed)(unsigned signs, const struct quorum_view *view, void *data);
 };
@@ -71,20 +72,26 @@ struct quorum_ops {
 #define QUORUM_GAP_MS 1000 /* shortest stall that is reported as QUORUM_GAP */
 
 /*
- * Starts connecting; QUORUM_BACK follows once quorum is confirmed. peers is the group that is
- * watched for QUORUM_SILENT. It may be NULL, and must outlive the quorum. Returns 0, or -errno with
- * the fault set.
+ * Starts connecting; QUORUM_BACK follows once quorum is confirmed. `peers` is the cpg group that is
+ * watched for QUORUM_SILENT. It may be NULL, and must outlive the struct quorum. Returns 0, or
+ * -errno with the fault set.
  */
 int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops *ops, void *data,
 		struct quorum **ret_quorum, struct fault *fault);
 void quorum_close(struct quorum **quorum);
 
-/* Returns whether the node is connected and quorate, and (with peers) pings are delivered. */
+/*
+ * Returns whether the node is connected and quorate, and whether its cpg pings are delivered, if a
+ * group was passed to quorum_open().
+ */
 bool quorum_holds(const struct quorum *quorum);
 
 /* Returns true between QUORUM_EXPIRED and QUORUM_BACK. */
 bool quorum_expired(const struct quorum *quorum);
 const struct quorum_view *quorum_view(const struct quorum *quorum);
 
-/* Formats the signs for a log line, such as "quorate=0, members left". Returns text. */
+/*
+ * Formats a mask of enum quorum_sign for the log, such as "quorate=0, members left". Returns
+ * `text`.
+ */
 const char *quorum_signs_text(unsigned signs, char text[128]);

@@ -19,8 +19,11 @@
 #include "base/library.h"
 
 #define ASK_LIBRARY "libquorum.so.5"
-#define ASK_PAUSE_MS                                                                               \
-	50 /* corosync returns "try again" while a membership forms, and sends no event after it */
+/*
+ * Polling interval. Corosync returns "try again" while a membership forms, and sends no
+ * event when it is ready.
+ */
+#define ASK_PAUSE_MS 50
 
 struct ask_answer {
 	int error;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The timer behind QUORUM_EXPIRED (cluster/quorum.h). cluster/ring_timing.h defines how long a
- * daemon may continue without confirmed quorum; this module collects the input and runs the timers.
+ * The timer that triggers QUORUM_EXPIRED (cluster/quorum.h). cluster/ring_timing.h defines how long
+ * a daemon may continue without confirmed quorum; this module collects the input and runs the
+ * timers.
  *
  * Once a ping is late, corosync is polled to see whether it responds. Its timeouts are read at that
  * moment, on membership changes, and once a minute, because "corosync-cfgtool -R" can change them
@@ -21,8 +22,9 @@ struct quorum_expiry {
 	void *data;
 	struct ring_timing timing;
 	struct ring_doubt doubt;
-	bool running, over; /* quorum is unconfirmed; the time limit has passed */
-	bool outdated;	    /* another read was requested during the current one */
+	/* running: quorum is unconfirmed. over: the time limit for that has passed. */
+	bool running, over;
+	bool outdated; /* corosync's timeouts must be read again after the read in progress */
 	struct blocking_job *question, *reading;
 	struct loop_timer end, ask;
 	struct retry read;
@@ -34,13 +36,13 @@ void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*
 void quorum_expiry_release(struct quorum_expiry *expiry);
 
 /*
- * Starts the timer, unless it is running. proof is the time at which quorum was last confirmed, in
- * milliseconds of deadline_now().
+ * Starts the timer, unless it is running. `proof` is the time at which quorum was last confirmed,
+ * in milliseconds of deadline_now().
  */
 void quorum_expiry_begin(struct quorum_expiry *expiry, long long proof);
 void quorum_expiry_end(struct quorum_expiry *expiry);
 
-/* Reports that this process was stalled for this long. */
+/* Records that this process was stalled for the given time. */
 void quorum_expiry_slept(struct quorum_expiry *expiry, long long milliseconds);
 
 /* Rereads corosync's timeouts, which depend on the membership. */

@@ -27,21 +27,22 @@ struct ring_timing {
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct ring_doubt {
 	long long proof;   /* when quorum was last confirmed */
-	long long asked;   /* start of the unanswered check of the local corosync; 0 if none */
+	long long asked;   /* when the pending check of the local corosync started; 0 if none */
 	bool stalled;	   /* corosync stalled long enough for the others to form a ring */
 	long long resumed; /* when this process resumed after a stall; 0 if it did not stall */
 };
 
 #define RING_ANSWER_MS 1000 /* a running corosync responds within this time, even under load */
-#define RING_GRACE_MS 1000  /* time for a confirmation to arrive after this process stalled */
-#define RING_MARGIN_MS 2000 /* for joining, recovery and lost tokens */
+#define RING_GRACE_MS 1000  /* extra time to confirm quorum after this process stalled */
+/* allowance for corosync's join and recovery phases, and for lost tokens */
+#define RING_MARGIN_MS 2000
 
 /* Returns whether a stall of this many milliseconds may have let the others form a new ring. */
 bool ring_outlasted(const struct ring_timing *timing, long long pause);
 
 /*
- * Returns true if the time limit has passed. Otherwise sets *ret_wait to the milliseconds after
- * which to call it again, unless its input changes earlier.
+ * Returns true if quorum has been unconfirmed for too long. Otherwise sets *ret_wait to the
+ * milliseconds after which to call it again, unless its input changes earlier.
  */
 bool ring_expired(const struct ring_timing *timing, const struct ring_doubt *doubt, long long now,
 		  long long *ret_wait);
@@ -52,5 +53,8 @@ bool ring_expired(const struct ring_timing *timing, const struct ring_doubt *dou
  */
 int ring_timing_read(struct ring_timing *timing, struct fault *fault);
 
-/* Returns whether corosync accepts connections, which it does in any ring state. May block too. */
+/*
+ * Returns whether corosync accepts connections, which it does even while a ring is forming. May
+ * block, like ring_timing_read().
+ */
 bool ring_answers(void);

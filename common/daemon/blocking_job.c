@@ -25,7 +25,10 @@ enum blocking_job_state {
 	BLOCKING_JOB_ABANDONED
 };
 
-/* The thread and the loop both swap state. The one that does so last frees the job. */
+/*
+ * The job's thread and the event loop both exchange `state` atomically. The one that does so last
+ * frees the job.
+ */
 struct blocking_job {
 	struct loop *loop;
 	const struct blocking_job_ops *ops;

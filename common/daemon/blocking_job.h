@@ -12,7 +12,7 @@ struct fault;
 struct loop;
 
 struct blocking_job_ops {
-	void (*run)(void *data);     /* in the thread */
+	void (*run)(void *data);     /* called in the job's thread */
 	void (*done)(void *data);    /* called on the loop after run(), unless abandoned */
 	void (*abandon)(void *data); /* frees the data of an abandoned job, in either thread */
 };

@@ -37,7 +37,7 @@ struct child {
 	int streams[CHILD_STREAMS]; /* the parent's pipe ends; -1 if absent or closed */
 	char *input;
 	size_t input_length, input_sent;
-	struct loop_timer timer; /* the time limit, then the grace period */
+	struct loop_timer timer; /* expires at the time limit, and again after CHILD_GRACE_MS */
 	bool late;
 };
 
@@ -138,7 +138,7 @@ static void child_time_up(void *data)
 		child_end(child);
 }
 
-/* Creates the pipes for the child's standard streams, and stores the child's ends in launch. */
+/* Creates the pipes for the child's standard streams, and stores the child's ends in `launch`. */
 static int child_open_streams(struct child *child, struct launch *launch, bool input)
 {
 	int *theirs[CHILD_STREAMS] = {&launch->input, &launch->output, &launch->errors};
@@ -270,7 +270,7 @@ void child_leave(struct child **child, struct handover *handover)
 		return;
 	handover_add(handover, "child", given->pid);
 	for (enum child_stream s = CHILD_OUTPUT; s < CHILD_STREAMS; s++) {
-		const int fd = TAKE_FD(given->streams[s]); /* stays open */
+		const int fd = TAKE_FD(given->streams[s]); /* stays open across the exec */
 
 		if (fd >= 0)
 			loop_unwatch(given->loop, fd);

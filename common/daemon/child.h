@@ -27,14 +27,15 @@ struct privileges;
 
 struct child_ops {
 	/*
-	 * Receives chunks of stdout (errors is false) or stderr. If NULL, the output is discarded.
+	 * Receives chunks of stdout (`errors` is false) or stderr. If NULL, the output is
+	 * discarded.
 	 */
 	void (*output)(bool errors, const char *bytes, size_t length, void *data);
 
 	/*
-	 * Called after the child has exited and all its output was delivered. status is as in
-	 * wait(2). late is set if it timed out or child_end() was called. The struct child is
-	 * already freed.
+	 * Called after the child has exited and all its output was delivered. `status` is as in
+	 * wait(2). `late` is set if the child timed out or child_end() was called. The struct child
+	 * is already freed.
 	 */
 	void (*done)(int status, bool late, void *data);
 };
@@ -48,7 +49,7 @@ struct child_plan {
 	size_t input_length;
 	bool later;		       /* stdin is a pipe that child_give() fills later */
 	long long milliseconds;	       /* time limit; 0: none */
-	const struct privileges *most; /* privileges to keep (host/privileges.h); NULL: all */
+	const struct privileges *most; /* privileges to keep (host/privileges.h); NULL keeps all */
 	const struct child_ops *ops;
 	void *data;
 };
@@ -75,10 +76,16 @@ void child_leave(struct child **child, struct handover *handover);
 int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
 		struct child **ret_child);
 
-/* Sends SIGTERM to the group, and SIGKILL after the grace period. done() is still called. */
+/*
+ * Sends SIGTERM to the child's process group, and SIGKILL after the grace period. done() is still
+ * called.
+ */
 void child_end(struct child *child);
 
-/* Kills the group and waits for the child, without any further callback. Sets *child to NULL. */
+/*
+ * Kills the child's process group and waits for the child, without any further callback. Sets
+ * *child to NULL.
+ */
 void child_kill(struct child **child);
 
 pid_t child_pid(const struct child *child);

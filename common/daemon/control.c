@@ -29,7 +29,7 @@ int control_parse_request(const char *bytes, size_t length, size_t *ret_length)
 	return 1;
 }
 
-/* Parses a number that ends at delimiter. Returns the position after the delimiter, or NULL. */
+/* Parses a number that ends at `delimiter`. Returns the position after the delimiter, or NULL. */
 static const char *control_number(const char *at, const char *end, char delimiter, long long min,
 				  long long *ret_value)
 {
@@ -125,7 +125,7 @@ static int control_send(int fd, const char *request, const struct deadline *dead
 	return 0;
 }
 
-/* Receives the complete answer into bytes. Returns 0 or -errno. */
+/* Receives the complete answer into `bytes`. Returns 0 or -errno. */
 static int control_receive(int fd, const struct deadline *deadline, struct buf *bytes,
 			   int *ret_code, size_t *ret_offset)
 {
@@ -162,19 +162,23 @@ static int control_fault(const char *path, int error, struct fault *fault)
 				 "no process listens on control socket %s", path);
 	case -ETIMEDOUT:
 		return fault_set(fault, FAULT_TIMEOUT, error,
-				 "no answer from %s before the timeout", path);
+				 "no answer from control socket %s before the timeout", path);
 	case -EPERM:
 		return fault_set(fault, FAULT_PERM, error,
 				 "control socket %s belongs to a process of another user", path);
 	case -EPROTO:
-		return fault_set(fault, FAULT_GENERIC, error, "malformed answer from %s", path);
+		return fault_set(fault, FAULT_GENERIC, error,
+				 "malformed answer from control socket %s", path);
 	default:
-		return fault_set(fault, FAULT_GENERIC, error, "cannot query %s: %s", path,
-				 strerror(-error));
+		return fault_set(fault, FAULT_GENERIC, error, "cannot query control socket %s: %s",
+				 path, strerror(-error));
 	}
 }
 
-/* Makes one attempt. Returns -ECONNRESET if the connection closed without an answer. */
+/*
+ * Connects, sends the request and receives the answer, without retrying. Returns -ECONNRESET if the
+ * connection closed without an answer.
+ */
 static int control_try(const char *path, const char *request, const struct deadline *deadline,
 		       struct buf *bytes, int *ret_code, size_t *ret_offset)
 {
@@ -193,7 +197,7 @@ int control_ask(const char *path, const char *request, const struct deadline *de
 	size_t offset = 0;
 	int code = 0, r = control_try(path, request, deadline, &bytes, &code, &offset);
 
-	if (r == -ECONNRESET) /* a successor may have replaced the daemon */
+	if (r == -ECONNRESET) /* a new daemon may have replaced the old one */
 		r = control_try(path, request, deadline, &bytes, &code, &offset);
 	if (r)
 		return control_fault(path, r == -ECONNRESET ? -ESRCH : r, fault);

@@ -40,9 +40,9 @@ int control_ask(const char *path, const char *request, const struct deadline *de
 		struct buf *answer, struct fault *fault);
 
 /*
- * Parse the bytes received so far. Both return 1 if the message is complete, 0 if more is needed,
- * or -EPROTO (for a request: too long, or contains a NUL). *ret_offset is the start of the answer's
- * text; *ret_length is the length of the request without its line feed.
+ * These two functions parse the bytes received so far. Both return 1 if the message is complete, 0
+ * if more is needed, or -EPROTO (for a request: too long, or contains a NUL). *ret_offset is the
+ * start of the answer's text; *ret_length is the length of the request without its line feed.
  */
 int control_parse_answer(const char *bytes, size_t length, int *ret_code, size_t *ret_offset);
 int control_parse_request(const char *bytes, size_t length, size_t *ret_length);

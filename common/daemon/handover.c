@@ -59,7 +59,10 @@ bool handover_is(void)
 	return getenv(HANDOVER_VARIABLE);
 }
 
-/* The word is overwritten with spaces, so that it can be taken only once. */
+/*
+ * The KEY=VALUE word is overwritten with spaces in the environment, so that it is returned only
+ * once.
+ */
 long long handover_take(const char *key)
 {
 	char *at = getenv(HANDOVER_VARIABLE), text[32];

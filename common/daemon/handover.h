@@ -4,13 +4,13 @@
  *
  * A daemon whose children serve other nodes cannot be replaced by a separate process, because the
  * children die with their parent. execve(2) keeps the process, and with it the children, the
- * keeper's lock and the control socket, where clients queue meanwhile.
+ * daemon's lock (daemon/keeper.h) and the control socket, where clients queue meanwhile.
  *
- *	old:	handover_begin(&handover);
- *		handover_add_fd(&handover, "socket", fd);
- *		handover_add(&handover, "child", pid);
- *		r = handover_go(&handover, program, base);	returns only on failure
- *	new:	fd = handover_take_fd("socket");		-1 if not passed
+ * 	old:	handover_begin(&handover);
+ * 		handover_add_fd(&handover, "socket", fd);
+ * 		handover_add(&handover, "child", pid);
+ * 		r = handover_go(&handover, program, base);	returns only on failure
+ * 	new:	fd = handover_take_fd("socket");		-1 if not passed
  */
 #pragma once
 
@@ -42,6 +42,6 @@ int handover_go(struct handover *handover, const char *program, const char *base
 /* Returns whether this daemon was started by a handover, even if all values have been taken. */
 bool handover_is(void);
 
-/* Returns the value and removes it, or -1 if there is none. */
+/* Returns the value that was passed under `key` and removes it, or returns -1 if there is none. */
 long long handover_take(const char *key);
 int handover_take_fd(const char *key); /* also sets FD_CLOEXEC again */

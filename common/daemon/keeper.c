@@ -106,8 +106,8 @@ int keeper_hold(const struct keeper *keeper, int *ret_fd, struct fault *fault)
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 
 	/*
-	 * After a handover, take the lock again: some kernels drop it when a threaded process
-	 * execs.
+	 * After a re-exec (daemon/handover.h), take the lock again: some kernels drop it when a
+	 * threaded process execs.
 	 */
 	*ret_fd = handover_take_fd("lock");
 	if (*ret_fd >= 0 && !fcntl(*ret_fd, F_SETLK, &lock))
@@ -138,7 +138,10 @@ static char keeper_process_state(pid_t pid)
 	return behind && behind[1] ? behind[2] : '?';
 }
 
-/* Pings the socket, then sets *ret_holder. Returns whether the lock holder is who answered. */
+/*
+ * Pings the socket, then sets *ret_holder. Returns whether the process that answered holds the
+ * lock.
+ */
 static bool keeper_answers(const struct keeper *keeper, const struct deadline *deadline,
 			   struct fault *fault, pid_t *ret_holder)
 {
@@ -156,7 +159,10 @@ enum keeper_state keeper_ping(const struct keeper *keeper, const struct deadline
 {
 	pid_t before = keeper_holder(keeper), pid = before;
 
-	/* Retry, because a successor already owns the socket while it is still taking the lock. */
+	/*
+	 * Retry, because a new daemon that replaces the old one answers on the socket before it
+	 * holds the lock.
+	 */
 	for (int tries = 0; tries < KEEPER_TRIES; tries++) {
 		if (pid == 0 && access(keeper->socket, F_OK) < 0)
 			break;
@@ -210,7 +216,10 @@ static int keeper_end_holder(const struct keeper *keeper, pid_t pid,
 	return keeper_wait(process, deadline) ? 0 : -ETIMEDOUT;
 }
 
-/* Kills leftover children and removes the files, under the lock so that no new daemon starts. */
+/*
+ * Kills leftover children and removes the socket and the lock file, under the lock so that no new
+ * daemon starts.
+ */
 static int keeper_sweep(const struct keeper *keeper, const struct deadline *deadline)
 {
 	AUTO_CLOSE int lock = -1;
@@ -249,7 +258,10 @@ int keeper_end(const struct keeper *keeper, const struct deadline *deadline, str
 	return 0;
 }
 
-/* Kills the lock holder: the predecessor, or another successor that was faster. */
+/*
+ * Kills the lock holder: the daemon that is being replaced, or another replacement that took the
+ * lock first.
+ */
 static int keeper_kill(const struct keeper *keeper, pid_t pid, const struct deadline *deadline)
 {
 	AUTO_CLOSE int process = (int)syscall(SYS_pidfd_open, pid, 0);

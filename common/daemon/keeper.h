@@ -41,43 +41,47 @@ enum keeper_state {
 };
 
 /*
- * Derives the paths BASE.daemon and BASE.sock from base, an absolute path in the run directory. An
- * overlong socket name is replaced by a hash. Returns 0 or -ENAMETOOLONG.
+ * Derives the paths BASE.daemon and BASE.sock from `base`, an absolute path in the run directory.
+ * An overlong socket name is replaced by a hash. Returns 0 or -ENAMETOOLONG.
  */
 int keeper_init(struct keeper *keeper, const char *base);
 
 /*
- * Takes the lock, in the daemon. Keep *ret_fd open and never reopen the file: closing any
- * descriptor of it releases the lock. A successor gets -1 and calls keeper_succeed() later. Returns
- * 0, or -EBUSY with the fault naming the holder.
+ * Called by the daemon to take its lock. Keep *ret_fd open and never reopen the file: closing any
+ * descriptor of it releases the lock. A daemon that was started to replace a running one gets -1 in
+ * *ret_fd, and calls keeper_succeed() later. Returns 0, or -EBUSY with the fault naming the holder.
  */
 int keeper_hold(const struct keeper *keeper, int *ret_fd, struct fault *fault);
 
 /*
- * Kills the predecessor and takes the lock; does nothing if *fd is already open. The daemon calls
- * it after opening its server. It uses SIGKILL, because on SIGTERM a daemon shuts the resource
- * down. Returns 0, or -errno with the fault set.
+ * Kills the daemon that is being replaced and takes its lock; does nothing if *fd is already open.
+ * The daemon calls it after opening its control socket. It uses SIGKILL, because on SIGTERM a
+ * daemon shuts the resource down. Returns 0, or -errno with the fault set.
  */
 int keeper_succeed(const struct keeper *keeper, int *fd, struct fault *fault);
 
 /* Returns the PID of the lock holder, 0 if there is none, or -errno. */
 pid_t keeper_holder(const struct keeper *keeper);
 
-/* Pings the daemon and returns its state. Unless it answers, the fault holds an exit reason. */
+/*
+ * Pings the daemon and returns its state. If the daemon does not answer, the fault is set to an
+ * exit reason.
+ */
 enum keeper_state keeper_ping(const struct keeper *keeper, const struct deadline *deadline,
 			      struct fault *fault);
 
 /*
  * Ensures that a responsive daemon is running. If not, stops any unresponsive one, starts "NAME
- * daemon BASE" and waits until it is ready. See daemon/ready.h for name and the errors.
+ * daemon BASE" and waits until it is ready. See daemon/ready.h for how the program `name` is found,
+ * and for the errors.
  */
 int keeper_ensure(const struct keeper *keeper, const char *name, const char *base,
 		  const struct deadline *deadline, struct fault *fault);
 
 /*
- * Replaces the running daemon with the program name. The old daemon runs until the new one is
- * ready, and keeps running unless this returns 0. Without a running daemon, this is
- * keeper_ensure().
+ * Replaces the running daemon with a new process of the program given in `name`. The old daemon
+ * runs until the new one is ready, and keeps running unless this returns 0. Without a running
+ * daemon, it is equivalent to keeper_ensure().
  */
 int keeper_renew(const struct keeper *keeper, const char *name, const char *base,
 		 const struct deadline *deadline, struct fault *fault);

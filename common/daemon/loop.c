@@ -23,7 +23,7 @@
 struct loop_watch {
 	struct loop_watch *next; /* next signal watch */
 	struct loop *loop;
-	int fd; /* or the signal number */
+	int fd; /* for a signal watch: the signal number */
 	void (*ready)(int, short, void *);
 	void (*came)(int, void *);
 	void *data;
@@ -41,7 +41,7 @@ struct loop {
 	struct loop_watch **watches; /* indexed by descriptor; NULL if not watched */
 	size_t room;		     /* capacity of watches */
 	struct loop_watch *signals;
-	struct loop_listener listeners[LOOP_LISTENERS]; /* gap is NULL in unused slots */
+	struct loop_listener listeners[LOOP_LISTENERS]; /* `gap` is NULL in unused slots */
 	struct loop_timer *timers;			/* sorted by due time */
 	int alarm;					/* timerfd for the first timer */
 	struct loop_timer tick;
@@ -102,7 +102,9 @@ static void loop_arm(const struct loop *loop)
 	(void)timerfd_settime(loop->alarm, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
-/* Fires the due timers. One that a callback sets fires in the next iteration at the earliest. */
+/*
+ * Fires the due timers. A timer that a callback sets fires in the next iteration at the earliest.
+ */
 static void loop_alarmed(int fd, short events, void *data)
 {
 	struct loop *loop = data;
@@ -182,7 +184,10 @@ static struct loop_watch *loop_find(const struct loop *loop, int fd)
 	return fd >= 0 && (size_t)fd < loop->room ? loop->watches[fd] : NULL;
 }
 
-/* Looks the watch up again after loop_enter(), because a gap listener may have removed it. */
+/*
+ * Looks the watch up again after loop_enter(), because a stall callback (loop_on_gap()) may have
+ * removed it.
+ */
 static int loop_ready(int fd, int events, void *data)
 {
 	struct loop_watch *watch = data;

@@ -43,8 +43,8 @@ int loop_on_signal(struct loop *loop, int number, void (*came)(int, void *), voi
 
 /*
  * Registers a callback for stalls of at least this many milliseconds; it receives the actual
- * length. The loop then wakes up twice per that period. Returns 0, or -ENOSPC beyond
- * LOOP_LISTENERS.
+ * length. The loop then wakes up at intervals of half that time. Returns 0, or -ENOSPC if
+ * LOOP_LISTENERS callbacks are already registered.
  */
 #define LOOP_LISTENERS 8
 int loop_on_gap(struct loop *loop, long long milliseconds, void (*gap)(long long, void *),
@@ -65,7 +65,7 @@ struct loop_timer {
 };
 
 void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(void *), void *data);
-/* relative; 0: next iteration */
+/* Sets the timer to fire after this many milliseconds; with 0, in the next loop iteration. */
 int loop_timer_set(struct loop_timer *timer, long long milliseconds);
 void loop_timer_clear(struct loop_timer *timer);
 

@@ -46,6 +46,7 @@ int pause_await(const char *base, const struct deadline *deadline)
 	r = lockfile_take(path, deadline, &fd);
 	if (r)
 		return r;
-	pause_end(base, &fd); /* the command was killed, or has just removed the file */
+	/* The lock's previous holder has just removed the file, or was killed before it could. */
+	pause_end(base, &fd);
 	return 1;
 }

@@ -41,16 +41,20 @@ int ready_find(const char *name, char path[READY_PATH_MAX], struct fault *fault)
 					      name, NULL});
 	if (access(path, X_OK) == 0)
 		return 0;
-	return fault_set(fault, FAULT_INSTALLED, -errno, "%s: %s", path, strerror(errno));
+	return fault_set(fault, FAULT_INSTALLED, -errno, "cannot execute %s: %s", path,
+			 strerror(errno));
 }
 
 /* Environment variables that mark a daemon and its children. */
 struct ready_marks {
 	char lock[600];
-	char succeeds[48]; /* "" unless it replaces another daemon */
+	char succeeds[48]; /* "" unless the daemon replaces another one */
 };
 
-/* Returns this environment plus the marks, or NULL. Free only the array, not the strings. */
+/*
+ * Returns this process's environment plus the variables in `marks`, or NULL. Free only the array,
+ * not the strings.
+ */
 static const char **ready_environment(const struct ready_marks *marks)
 {
 	size_t count = 0, kept = 0;
@@ -98,7 +102,10 @@ static int ready_read(int fd, char word[READY_WORD_MAX], const struct deadline *
 	return 0;
 }
 
-/* Reports how a daemon ended that sent no status line. A crash leaves nothing in its log. */
+/*
+ * Sets the fault for a daemon that sent no status line. It names the exit status or signal, because
+ * a crash leaves nothing in the daemon's log.
+ */
 static int ready_explain_exit(pid_t pid, const char *program, struct fault *fault)
 {
 	struct deadline deadline = deadline_in(READY_END_MS);

@@ -19,8 +19,8 @@ struct deadline;
 struct fault;
 
 #define READY_FD 3
-#define READY_VARIABLE "QUORATE_READY"	   /* set if an agent reads from READY_FD */
-#define READY_OF_VARIABLE "QUORATE_DAEMON" /* path of the keeper's lock; children inherit it */
+#define READY_VARIABLE "QUORATE_READY"	   /* set if an agent waits for the status on READY_FD */
+#define READY_OF_VARIABLE "QUORATE_DAEMON" /* path of the daemon's lock file; children inherit it */
 
 #define READY_SUCCEEDS_VARIABLE "QUORATE_SUCCEEDS" /* PID of the daemon to be replaced */
 
@@ -33,8 +33,8 @@ struct fault;
 int ready_find(const char *name, char path[READY_PATH_MAX], struct fault *fault);
 
 /*
- * Starts the daemon and waits until it is ready. argv[0] is an absolute path, and lock is the path
- * of the keeper's lock.
+ * Starts the daemon and waits until it is ready. argv[0] is an absolute path, and `lock` is the
+ * path of the daemon's lock file (daemon/keeper.h).
  *
  * Returns 0, or -errno with the fault set: the daemon's own error, -EIO if it exited without
  * reporting one, or -ETIMEDOUT. On failure, all started processes have been killed.
@@ -43,14 +43,16 @@ int ready_start(const char *const argv[], const char *lock, const struct deadlin
 		struct fault *fault);
 
 /*
- * Like ready_start(), while the daemon with PID predecessor is still running. The new daemon
- * replaces it (keeper_succeed()) before reporting ready. On failure, the predecessor keeps running.
+ * Like ready_start(), but while the old daemon, whose PID is `predecessor`, is still running. The
+ * new daemon replaces it (keeper_succeed()) before reporting ready. On failure, the predecessor
+ * keeps running.
  */
 int ready_succeed(const char *const argv[], const char *lock, pid_t predecessor,
 		  const struct deadline *deadline, struct fault *fault);
 
 /*
- * Reports success (NULL) or the fault to the caller of ready_start(). The daemon calls it once.
- * Returns false if no agent is waiting (a manual start); the daemon should then print to stderr.
+ * Reports success (if `fault` is NULL) or the error to the caller of ready_start(). The daemon
+ * calls it once. Returns false if no agent is waiting (a manual start); the daemon should then
+ * print to stderr.
  */
 bool ready_say(const struct fault *fault);

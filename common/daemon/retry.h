@@ -6,12 +6,13 @@
 
 struct retry {
 	struct loop_timer timer;
-	long long first, most; /* milliseconds */
+	long long first, most; /* the first and the longest delay, in milliseconds */
 	long long pause;       /* the last delay; 0 after a success */
 };
 
 /*
- * fire makes the next attempt. The owner may set the timer directly, and must clear it at the end.
+ * fire() is called to make the next attempt. The owner may also set retry->timer directly, and must
+ * clear that timer before freeing the struct.
  */
 void retry_init(struct retry *retry, struct loop *loop, long long first, long long most,
 		void (*fire)(void *), void *data);

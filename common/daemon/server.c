@@ -248,7 +248,7 @@ static int server_bind(const char *path, struct stat *ret_place, int *ret_fd)
 	return 0;
 }
 
-/* Removes the socket file, unless a successor has replaced it with its own. */
+/* Removes the socket file, unless a new daemon has replaced it with its own. */
 static void server_remove_socket(const struct server *server)
 {
 	struct stat now;

@@ -2,18 +2,18 @@
 /*
  * The server side of the control socket (daemon/control.h), on the event loop.
  *
- *	static void handle(struct server_request *request, const char *line, void *data)
- *	{
- *		if (!strcmp(line, "status"))
- *			server_answer(request, 0, "ready\n");
- *		else
- *			server_answer(request, -EINVAL, "unknown request");
- *	}
- *	server_open(loop, path, handle, data, &server, &fault);
+ * 	static void handle(struct server_request *request, const char *line, void *data)
+ * 	{
+ * 		if (!strcmp(line, "status"))
+ * 			server_answer(request, 0, "ready\n");
+ * 		else
+ * 			server_answer(request, -EINVAL, "unknown request");
+ * 	}
+ * 	server_open(loop, path, handle, data, &server, &fault);
  *
  * The server itself answers "ping" (with "pong PID", which proves that the loop runs) and
- * "version". It serves at most SERVER_CLIENTS concurrently; further clients wait in the listen
- * queue. A client that is slow to send or read does not delay others, and is dropped after
+ * "version". It serves at most SERVER_CLIENTS clients concurrently; further clients wait in the
+ * listen queue. A client that is slow to send or read does not delay others, and is dropped after
  * SERVER_PATIENCE_MS.
  */
 #pragma once
@@ -31,8 +31,8 @@ struct server_request;
 
 /*
  * Opens the socket, atomically replacing that of another daemon, so that no connection is refused.
- * Take the keeper's lock first, or call keeper_succeed() afterwards. Returns 0, or -errno with the
- * fault set.
+ * Take the daemon's lock (keeper_hold()) first, or call keeper_succeed() afterwards. Returns 0, or
+ * -errno with the fault set.
  */
 int server_open(struct loop *loop, const char *path,
 		void (*handle)(struct server_request *request, const char *line, void *data),
@@ -51,7 +51,7 @@ void server_leave(struct server **server, struct handover *handover);
 
 /*
  * Answers a request and frees it. Call it exactly once per request, immediately or later, even if
- * the client has disconnected. code is 0, or -errno with the error message as text.
+ * the client has disconnected. `code` is 0, or -errno with the error message in `text`.
  */
 void server_answer(struct server_request *request, int code, const char *text);
 void server_answer_fault(struct server_request *request, int code, const struct fault *fault);
