@@ -9,7 +9,7 @@
 
 #include "base/inet.h"
 
-/* In the order of the parameters' choices. */
+/* These values are in the order of the choices of the parameters `mode` and `transport`. */
 enum config_mode {
 	CONFIG_LIVE,
 	CONFIG_SNAPSHOT
@@ -22,7 +22,8 @@ enum config_transport {
 
 struct rsync_config {
 	const char *directory;
-	struct inet network; /* with prefix length; family 0: use Corosync's ring 0 */
+	/* includes the prefix length; if unset (family 0), Corosync's ring 0 is used */
+	struct inet network;
 	int port;
 	const char *exclude, *filter_file;
 	long long interval, debounce; /* milliseconds */
@@ -48,7 +49,8 @@ struct rsync_config {
 };
 
 /*
- * The agent's private directory (mode 0700) inside the replicated directory. It is never replicated, and
- * contains the generation token, rsync's temporary and partial files, and the conflicts.
+ * The agent's private directory (mode 0700) inside the replicated directory. It is never
+ * replicated, and contains the generation token (rsync/state/guard.h), rsync's temporary and
+ * partial files, and the conflict store.
  */
 #define CONFIG_OWN_DIRECTORY ".quorate"

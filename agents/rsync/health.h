@@ -10,6 +10,9 @@ struct fault;
 struct rsync_config;
 struct status;
 
-/* Returns the state. If it needs the administrator's attention, the fault contains the reason. */
+/*
+ * Returns the state. If the instance needs the administrator's attention, the fault contains the
+ * reason.
+ */
 enum role_state health_judge(const struct rsync_config *config, const struct status *status,
 			     struct fault *fault);

@@ -464,7 +464,7 @@ int rsync_check(const void *config, struct fault *fault)
 	return r;
 }
 
-/* The daemon has no actions. */
+/* A reduced agent description, with which the daemon parses the parameters. It needs no actions. */
 static const struct agent rsync_table = {
 	.name = "rsync",
 	.params = rsync_params,

@@ -18,9 +18,9 @@ extern const struct param rsync_params[];
 int rsync_check(const void *config, struct fault *fault);
 
 /*
- * Builds the configuration from the "param." entries of an instance's record, and borrows their strings. The
- * core stores every parameter there before it calls the agent. Returns 0, -EINVAL with the fault set, or
- * -ENOMEM. config_free() accepts NULL.
+ * Builds the configuration from the "param." entries of an instance's run record (ocf/record.h),
+ * and borrows their strings. The OCF layer stores every parameter there before it calls an action.
+ * Returns 0, -EINVAL with the fault set, or -ENOMEM. config_free() accepts NULL.
  */
 int config_read(const struct record *record, struct rsync_config **ret_config, struct fault *fault);
 void config_free(struct rsync_config **config);

@@ -33,13 +33,14 @@
 
 #define RSYNC_DAEMON "quorate-rsync"
 
-/* The daemon's lock and socket are named after the instance's record. */
+/* The daemon's lock and socket are named after the instance's run record. */
 static int rsync_keeper(struct call *call, struct keeper *ret_keeper)
 {
 	int r = keeper_init(ret_keeper, call->record_path);
 
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "%s: %s", call->record_path,
-			     strerror(-r)) :
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r,
+			     "cannot derive the daemon's socket path from %s: %s",
+			     call->record_path, strerror(-r)) :
 		   0;
 }
 
@@ -59,7 +60,7 @@ static int rsync_status(struct call *call, const struct keeper *keeper, struct s
 	if (r == -EPROTO)
 		(void)fault_set(
 			&call->fault, FAULT_GENERIC, r,
-			"cannot parse the daemon's status; it may be of an incompatible release");
+			"cannot parse the daemon's status; the daemon may be from an incompatible release");
 	return r;
 }
 
@@ -73,7 +74,10 @@ static bool rsync_is_changing(const struct call *call)
 	       lockfile_take(call->lock_path, &at_once, &lock) == -ETIMEDOUT;
 }
 
-/* Without a daemon the instance has failed if it was started, that is, if the record contains a role. */
+/*
+ * Determines the instance's state from its daemon. If no daemon is running, the instance has failed
+ * if it was started (its run record contains a role), and is stopped otherwise.
+ */
 static enum role_state rsync_judge(struct call *call, const struct rsync_config *config,
 				   const struct keeper *keeper)
 {
@@ -82,14 +86,18 @@ static enum role_state rsync_judge(struct call *call, const struct rsync_config 
 
 	if (runs && !rsync_status(call, keeper, &status))
 		return health_judge(config, &status, &call->fault);
-	if (runs && keeper_holder(keeper)) /* it did not exit during the request */
+	/* the daemon is still running, but gave no valid status */
+	if (runs && keeper_holder(keeper))
 		return ROLE_BROKEN;
 	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "the daemon of %s is not running",
 			config->directory);
 	return record_get(&call->record, "role") ? ROLE_BROKEN : ROLE_ABSENT;
 }
 
-/* Returns whether a recurring monitor has found a different role than the record contains. */
+/*
+ * Returns whether a recurring monitor has found the instance failed, stopped or demoted, contrary
+ * to the role in its run record.
+ */
 static bool rsync_is_surprised(const struct call *call, enum role_state state)
 {
 	const char *role = record_get(&call->record, "role");
@@ -120,7 +128,10 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 	return 0;
 }
 
-/* A source that serves with a message has unresolved conflicts, which are not a failure. */
+/*
+ * If a healthy source reports a message, it has unresolved conflicts. That is a warning, not a
+ * failure.
+ */
 static struct role_decision rsync_decide(const void *config, const void *observation,
 					 struct fault *fault)
 {
@@ -153,13 +164,16 @@ static int rsync_stand_by(struct call *call, const void *config)
 	char request[32];
 	int r;
 
-	/* The daemon may wait for its targets for three quarters of the remaining time. */
+	/*
+	 * Let the daemon wait for the targets to catch up for at most three quarters of the
+	 * action's remaining time.
+	 */
 	(void)snprintf(request, sizeof(request), "demote %d",
 		       deadline_left(&call->deadline) / 1000 * 3 / 4);
 	r = rsync_request(call, request);
 	if (r != -EINVAL)
 		return r;
-	call->fault = FAULT_INIT; /* the daemon of an earlier release takes no argument */
+	call->fault = FAULT_INIT; /* an earlier release accepts "demote" only without an argument */
 	return rsync_request(call, "demote");
 }
 

@@ -24,7 +24,10 @@ enum outcome outcome_of(int status, bool stopped, bool partial, bool full)
 {
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
-	/* The source announces the deletion of a file that has vanished. */
+	/*
+	 * A file that vanished during the transfer is not an error: the source announces its
+	 * deletion separately.
+	 */
 	if (!code || code == RSYNC_VANISHED)
 		return partial ? OUTCOME_PARTIAL : OUTCOME_DONE;
 	if (stopped)

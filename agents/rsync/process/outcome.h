@@ -8,18 +8,25 @@
 
 enum outcome {
 	OUTCOME_DONE,
-	OUTCOME_PARTIAL, /* 23, or a path that cannot be installed: the rest stays pending */
-	OUTCOME_NETWORK, /* 10, 12, 30, 35: the source is not reachable; try again */
-	OUTCOME_AUTH,	 /* 5: the login was refused; the secrets probably differ */
-	OUTCOME_LIMIT,	 /* 25: --max-delete, which this agent never sets */
-	OUTCOME_STOPPED, /* this daemon terminated it */
+	/* exit status 23, or a path could not be installed; those paths stay pending */
+	OUTCOME_PARTIAL,
+	OUTCOME_NETWORK, /* exit status 10, 12, 30 or 35: the source is unreachable */
+	OUTCOME_AUTH,	 /* exit status 5: the login was refused; the secrets probably differ */
+	/*
+	 * exit status 25 (--max-delete, never set here), or a pass has refused to overwrite a
+	 * directory that was never a copy
+	 */
+	OUTCOME_LIMIT,
+	OUTCOME_STOPPED, /* this daemon terminated rsync */
 	OUTCOME_SPACE,	 /* the disk is full */
-	OUTCOME_BROKEN, /* anything else: it crashed, another process killed it, or it is misconfigured */
+	/* anything else: rsync crashed, was killed by another process, or is misconfigured */
+	OUTCOME_BROKEN,
 };
 
 /*
- * Classifies a wait(2) status. stopped: this daemon terminated it; partial: an earlier run of the same pull
- * was partial; full: its output contained "No space left on device".
+ * Classifies rsync's wait(2) status. Set `stopped` if this daemon terminated rsync, `partial` if an
+ * earlier rsync run of the same pull was partial, and `full` if rsync reported a full disk or an
+ * exceeded quota.
  */
 enum outcome outcome_of(int status, bool stopped, bool partial, bool full);
 

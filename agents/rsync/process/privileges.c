@@ -35,7 +35,10 @@ const struct privileges *privileges_of_pull(const struct rsync_config *config)
 	static const struct privileges whole = {.capabilities = PRIVILEGES_PULL | PRIVILEGES_XATTRS,
 						.sealed = true};
 
-	/* The ssh configuration may run the administrator's programs. */
+	/*
+	 * ssh is not restricted, because its configuration may run programs of the administrator's
+	 * choice.
+	 */
 	if (config->transport == CONFIG_SSH)
 		return NULL;
 	return config->xattrs ? &whole : &plain;

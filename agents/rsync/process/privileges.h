@@ -8,8 +8,11 @@
 struct privileges;
 struct rsync_config;
 
-/* Returns those of the rsync server, which reads all files and writes only root's. */
+/*
+ * Returns the privileges of the rsync server, which may read any file but write only files that
+ * root owns.
+ */
 const struct privileges *privileges_of_module(const struct rsync_config *config);
 
-/* Returns those of the rsync client that writes the copy, or NULL for no restriction. */
+/* Returns the privileges of the rsync client on a target, or NULL for no restriction. */
 const struct privileges *privileges_of_pull(const struct rsync_config *config);

@@ -6,7 +6,7 @@
 
 #define PROTOCOL_MODULE "tree"
 #define PROTOCOL_USER "quorate" /* in the secrets file: a line "quorate:SECRET" */
-#define PROTOCOL_CONF                                                                              \
-	".rsyncd.conf" /* suffix of the module's configuration file, after setting.base */
-#define PROTOCOL_SILENT_MAX_S                                                                      \
-	86400 /* longest silence, in seconds, while one end computes checksums */
+/* The path of the rsync module's configuration file is setting.base plus this suffix. */
+#define PROTOCOL_CONF ".rsyncd.conf"
+/* The longest I/O timeout in seconds. rsync sends nothing while it computes checksums. */
+#define PROTOCOL_SILENT_MAX_S 86400

@@ -54,7 +54,7 @@ static bool report_is_item(const char *line)
 	return line[ITEM_LENGTH] == ' ' && line[ITEM_LENGTH + 1];
 }
 
-/* "Number of files: 1,234 (reg: 1,200, dir: 34)" */
+/* Parses the number in a --stats line: "Number of files: 1,234 (reg: 1,200, dir: 34)". */
 static uint64_t report_number(const char *text)
 {
 	uint64_t number = 0;
@@ -76,7 +76,10 @@ static char *report_take_size(struct report *report, char *text)
 	return text + digits + 1;
 }
 
-/* Cuts off the end of REPORT_FORMAT_LINKED. Returns the other name of a hard link, or NULL. */
+/*
+ * Removes the "//%L" part of REPORT_FORMAT_LINKED from the name. Returns the other name of a hard
+ * link, or NULL.
+ */
 static const char *report_take_link(char *name)
 {
 	static const char hard[] = "// => ";
@@ -120,7 +123,7 @@ static void report_item(struct report *report, char *line)
 		report->seen(kind, name, report->data);
 }
 
-/* "d/image.iso is over max-size" */
+/* Calls skipped() for a line such as "d/image.iso is over max-size". */
 static void report_skipped(struct report *report, char *line)
 {
 	static const char end[] = " is over max-size";
@@ -135,7 +138,10 @@ static void report_skipped(struct report *report, char *line)
 		report->skipped(line, report->data);
 }
 
-/* openssl prints the address (from 3.2 on) and the certificate before the error. */
+/*
+ * Recognizes the lines that openssl prints before an error: the address (since OpenSSL 3.2) and the
+ * certificate.
+ */
 static bool report_is_progress(const char *line)
 {
 	return !strncmp(line, "Connecting to ", 14) || !strncmp(line, "depth=", 6);

@@ -30,7 +30,10 @@ int flush_open(const struct setting *setting, struct flush **ret_flush)
 	*f = (struct flush){.top = TAKE_FD(top),
 			    .receipts = receipts_open(config->directory),
 			    .walk = WALK_INIT};
-	/* Older snapshots still need theirs. */
+	/*
+	 * With mode=snapshot, keep the existing receipts: they also cover the files of older
+	 * snapshots.
+	 */
 	if (config->mode == CONFIG_SNAPSHOT)
 		receipts_set_generation(f->receipts, 0);
 	else

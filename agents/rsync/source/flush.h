@@ -15,9 +15,12 @@ struct changes;
 struct flush;
 struct setting;
 
-/* Returns 0 or -errno. The setting is borrowed. */
+/* Returns 0 or -errno. `setting` must outlive the scan. */
 int flush_open(const struct setting *setting, struct flush **ret_flush);
 void flush_close(struct flush **flush);
 
-/* Scans for one time slice, adding open files to the changes. Returns 1 for more, 0, or -errno. */
+/*
+ * Scans for one time slice, adding files that are open for writing to `changes`. Returns 1 if there
+ * is more to scan, 0 when finished, or -errno.
+ */
 int flush_step(struct flush *flush, struct changes *changes);

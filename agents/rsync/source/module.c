@@ -36,7 +36,7 @@
 #define MODULE_STUNNEL "/usr/bin/stunnel"
 #define MODULE_PROBE_MS 10
 #define MODULE_POLL_MS 5000    /* interval of checks for abandoned connections */
-#define MODULE_STEADY_MS 60000 /* running this long resets the count of failures */
+#define MODULE_STEADY_MS 60000 /* the count of failures is reset if the server has run this long */
 
 struct module {
 	struct loop *loop;
@@ -45,21 +45,25 @@ struct module {
 	const struct module_ops *ops;
 	void *data;
 	struct inet address;
-	struct buf conf, tls_conf, secrets; /* paths */
-	struct stat secrets_seen;	    /* secrets_file when it was last read */
-	bool copied;			    /* rsync reads a cleaned copy of the secrets */
+	struct buf conf, tls_conf, secrets; /* paths of the generated files */
+	/* stat(2) result of secrets_file when it was last read */
+	struct stat secrets_seen;
+	bool copied; /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct report report;
-	struct loop_timer timer; /* the next probe, or the next start */
+	struct loop_timer timer; /* the next test connection, or the next start of the server */
 	struct loop_timer look;	 /* the next check for abandoned connections */
 	struct connections connections;
-	const char *record; /* path of the instance's record */
+	const char *record; /* path of the instance's run record */
 	int probe;	    /* socket of a pending test connection, or -1 */
 	unsigned failures;
-	long long started; /* deadline_now() */
+	long long started; /* when the server was started, from deadline_now() */
 };
 
-/* No pull needs these, and a stolen secret should not give access to them. */
+/*
+ * rsync options that the server refuses. No target needs them, and a stolen secret should not give
+ * access to them.
+ */
 #define MODULE_REFUSED                                                                             \
 	"remove-source-files copy-links copy-unsafe-links copy-dirlinks copy-devices "             \
 	"write-devices append append-verify inplace compress"
@@ -78,7 +82,7 @@ static bool module_can_hold(const char *path)
 	return !strpbrk(path, "\r\n") && last != '\\' && !isspace((unsigned char)last);
 }
 
-/* Generates rsyncd.conf. path is the served directory, with symbolic links resolved. */
+/* Generates rsyncd.conf. `path` is the served directory, with symbolic links resolved. */
 static int module_conf(const struct module *m, const char *path, struct buf *text)
 {
 	const struct rsync_config *config = m->config;
@@ -128,8 +132,9 @@ static int module_write(const char *path, const struct buf *text, struct fault *
 }
 
 /*
- * rsync treats a byte-order mark and carriage returns as part of the secret. It gets a cleaned copy in that
- * case, and also if rsyncd.conf cannot contain the path. Otherwise it reads the original file at each login.
+ * rsync treats a byte-order mark and carriage returns as part of the secret. If secrets_file
+ * contains either, rsync gets a cleaned copy, and also if rsyncd.conf cannot contain the path.
+ * Otherwise it reads the original file at each login.
  */
 static int module_write_secrets(struct module *m, struct fault *fault)
 {
@@ -204,7 +209,10 @@ static void module_probe_answered(int fd, short events, void *data)
 		return;
 	}
 	module_stop_probe(m);
-	/* Another program may have taken the port and answered. The child then exits. */
+	/*
+	 * Another program may have taken the port and accepted the test connection. Our server then
+	 * fails to bind and exits.
+	 */
 	if (!connections_listens(child_pid(m->child))) {
 		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
 		return;
@@ -213,7 +221,10 @@ static void module_probe_answered(int fd, short events, void *data)
 	m->ops->ready(m->data);
 }
 
-/* After a rotation, the copy is outdated, or the new file may need one. */
+/*
+ * Rewrites the configuration when secrets_file has changed: its cleaned copy is then outdated, or
+ * the new file may need such a copy.
+ */
 static void module_follow_secrets(struct module *m)
 {
 	const struct stat *seen = &m->secrets_seen;
@@ -443,7 +454,9 @@ void module_stop(struct module **module)
 	module_free(module);
 }
 
-/* The files stay, because rsync rereads its configuration for each connection. */
+/*
+ * The generated files are not removed, because rsync rereads its configuration for each connection.
+ */
 void module_leave(struct module **module, struct handover *handover)
 {
 	if (!*module)

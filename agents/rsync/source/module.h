@@ -17,24 +17,27 @@ struct module;
 struct setting;
 
 #define MODULE_TLS_CONF ".stunnel.conf"
-#define MODULE_SECRETS ".secrets" /* a copy of a secrets_file that rsync would misread */
+/* suffix of the cleaned copy of a secrets_file that rsync would misread */
+#define MODULE_SECRETS ".secrets"
 
 struct module_ops {
-	void (*ready)(void *data); /* it accepts connections; also called after each restart */
+	/* the server accepts connections; also called after each restart */
+	void (*ready)(void *data);
 
 	/* The server has exited, and will be restarted after outcome_delay(). */
 	void (*failed)(const struct fault *fault, void *data);
 };
 
-/* Starts the server. Returns 0, or -errno with the fault set. The setting is borrowed. */
+/* Starts the server. Returns 0, or -errno with the fault set. `setting` must outlive the server. */
 int module_start(const struct setting *setting, const struct inet *address,
 		 const struct module_ops *ops, void *data, struct module **ret_module,
 		 struct fault *fault);
 void module_stop(struct module **module); /* all connections are closed when it returns */
 
 /*
- * Leaves the server running for the daemon's successor (daemon/handover.h), whose module_start() adopts it.
- * module_end_left() stops it if the successor is not the source.
+ * Leaves the server running when the daemon re-executes itself (daemon/handover.h); the new
+ * program's module_start() adopts it. module_end_left() stops it if the new program is not the
+ * source.
  */
 void module_leave(struct module **module, struct handover *handover);
 void module_end_left(struct loop *loop);

@@ -27,10 +27,12 @@
 #define SOURCE_QUIET_MS 3000	/* idle time after which new content counts as complete */
 #define SOURCE_COMPARE_MS 60000 /* time for the targets to compare the whole directory */
 #define SOURCE_FEW 1		/* up to this many deletions are announced immediately */
-#define SOURCE_MORE_MS 500	/* wait for further deletions, which may start a deployment */
-#define SOURCE_MORE_S 5		/* upper limit of that wait */
-#define SOURCE_LISTING_S 2	/* longest wait for the listing of a renamed directory */
-#define SOURCE_MARK_S 600	/* longest time without a token while deletions continue */
+/* time to wait for more deletions, which may be the start of a deployment */
+#define SOURCE_MORE_MS 500
+#define SOURCE_MORE_S 5	   /* longest time that deletions are held back for that reason */
+#define SOURCE_LISTING_S 2 /* longest wait for the listing of a renamed directory */
+/* how long ongoing deletions may delay rewriting a missing generation token */
+#define SOURCE_MARK_S 600
 
 struct source {
 	const struct setting *setting;
@@ -41,25 +43,34 @@ struct source {
 	struct module *module;
 	struct changes changes;
 	struct guard_anchor anchor;
-	uint64_t generation;	    /* in the directory's token when serving started */
-	struct loop_timer step;	    /* the watcher has more work */
+	/* the generation in the directory's token when serving started */
+	uint64_t generation;
+	struct loop_timer step;	    /* set while the directory watcher has more work */
 	struct loop_timer announce; /* the end of the debounce */
-	struct loop_timer rest; /* new content is complete, or the targets have had time for it */
-	struct loop_timer mark; /* writes the token again when no `rm -r` is running */
-	struct flush *flush;	/* NULL: no scan is running */
-	struct changes open_files; /* found by the scan */
+	/*
+	 * Fires when a deployment's new content counts as complete, and again when the targets have
+	 * had time to compare it.
+	 */
+	struct loop_timer rest;
+	/* rewrites a missing generation token once deletions have stopped */
+	struct loop_timer mark;
+	struct flush *flush;	   /* the scan before a demotion; NULL if none is running */
+	struct changes open_files; /* files open for writing, found by `flush` */
 	struct loop_timer flush_step;
 	bool flushed;
-	long long listing; /* since when an announcement waits for the watcher; 0: it does not */
+	/*
+	 * when an announcement began to wait for the watcher to list directories; 0 if none waits
+	 */
+	long long listing;
 	bool serving;
 	/* Times in seconds of deadline_now(), 0 for none. */
-	long long unmarked; /* since when the token has been missing */
+	long long unmarked; /* since when the generation token has been missing */
 	long long emptied;  /* since when the directory has been empty */
 	long long filled;   /* when content reappeared */
 	long long deleting; /* since when deletions have been held back */
 	bool refilling;
 	bool compared;	  /* the targets were told to compare everything */
-	size_t deletions; /* deletions that were waiting at the last check */
+	size_t deletions; /* number of unannounced deletions at the last check */
 	int blind;	  /* the last reported value of tree_facts.blind */
 };
 
@@ -130,7 +141,10 @@ static void source_wait(struct source *s)
 	(void)loop_timer_set(&s->announce, SOURCE_AGAIN_MS);
 }
 
-/* A token written during `rm -r` would keep the directory from being removed. */
+/*
+ * Schedules rewriting the missing generation token. It is delayed while deletions continue, because
+ * a token written during `rm -r` would keep the directory from being removed.
+ */
 static void source_expect_mark(struct source *s)
 {
 	if (!s->unmarked)
@@ -229,7 +243,10 @@ static bool source_has_hard_link(const struct source *s, const struct changes *c
 	return false;
 }
 
-/* An event names only one name of a file; a full comparison finds the others. */
+/*
+ * Announces the changes. An event reports only one name of a hard-linked file, so a full comparison
+ * is requested to find the others.
+ */
 static bool source_send(const struct source *s, const struct changes *changes)
 {
 	return s->ops->announce(changes, s->data) &&
@@ -259,7 +276,10 @@ static void source_announce_present(struct source *s)
 
 		changes_add(c->kind == CHANGE_GONE ? &gone : &present, c->kind, c->path);
 	}
-	/* A new directory may be a renamed one, which targets recognize only with its deletion. */
+	/*
+	 * A new directory may be a renamed one, which targets recognize only if the deletion of its
+	 * old name is announced at the same time.
+	 */
 	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) && !present.full &&
 	    !gone.full && source_send(s, &present)) {
 		changes_release(&s->changes);
@@ -335,7 +355,7 @@ static void source_tell_blind(struct source *s)
 	s->ops->failing(&fault, s->data);
 }
 
-/* A deployment has emptied and refilled the directory since the last check. */
+/* Detects a deployment that has emptied and refilled the directory since the last check. */
 static void source_tell_replaced(struct source *s)
 {
 	struct tree_facts facts;
@@ -426,7 +446,10 @@ static void source_module_failed(const struct fault *fault, void *data)
 	s->ops->failing(fault, s->data);
 }
 
-/* Starts watching the current directory. A full change is announced at the end of the scan. */
+/*
+ * Starts watching the current directory. When the initial scan ends, the targets are told to run a
+ * full comparison.
+ */
 static int source_open_tree(struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->setting->config;
@@ -458,7 +481,7 @@ static int source_open(struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->setting->config;
 	struct guard_view view;
-	int r = source_open_tree(s, fault); /* before the module, so that no change is missed */
+	int r = source_open_tree(s, fault); /* Watch before serving, so that no change is missed. */
 
 	if (!r)
 		r = guard_inspect(config, &s->anchor, &view, fault);

@@ -3,8 +3,8 @@
  * The source role: watches the directory, collects its changes, announces them to the targets, and serves
  * the files.
  *
- * The guard (rsync/state/guard.h) checks the directory before each announcement. If it has been unmounted or
- * replaced by an older copy, the source stops announcing and serving.
+ * The directory guard (rsync/state/guard.h) checks the directory before each announcement. If it
+ * has been unmounted or replaced by an older copy, the source stops announcing and serving.
  *
  * A deployment may empty or remove the directory and then copy new content there. An empty directory is
  * therefore tolerated for a minute, and its deletions are announced together with the new content. A new,
@@ -37,7 +37,10 @@ struct source_ops {
 	/* The server has exited and will be restarted, or the watcher cannot see part of the directory. */
 	void (*failing)(const struct fault *fault, void *data);
 
-	/* A deployment has entered a new phase; see source_describe(). */
+	/*
+	 * Called when source_facts.emptied, .refilling or .refilled has changed during a
+	 * deployment.
+	 */
 	void (*refilling)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
@@ -46,8 +49,12 @@ struct source_ops {
 
 struct source_facts {
 	bool serving;
-	bool emptied;	/* the directory is empty, and new content is expected */
-	bool refilling; /* from then until the targets have had time to fetch it */
+	bool emptied; /* the directory is empty, and new content is expected */
+	/*
+	 * a deployment is in progress: from when the directory was emptied or replaced until the
+	 * targets have had time to fetch the new content
+	 */
+	bool refilling;
 	bool refilled;	/* the new content is complete, and the targets are comparing it */
 	bool flushing;	/* source_flush() is scanning */
 	bool flushed;	/* all that was written before source_flush() has been announced */
@@ -56,8 +63,8 @@ struct source_facts {
 };
 
 /*
- * Starts the source. Its first announcement, after the scan, requests a full comparison. Returns 0, or
- * -errno with the fault set.
+ * Starts the source. Its first announcement, after the scan, makes the targets compare the whole
+ * directory. Returns 0, or -errno with the fault set.
  */
 int source_start(const struct setting *setting, const struct inet *address,
 		 const struct source_ops *ops, void *data, struct source **ret_source,
@@ -69,10 +76,13 @@ int source_start(const struct setting *setting, const struct inet *address,
  */
 void source_check(struct source *source);
 
-/* Before a demotion: announces the open files (rsync/source/flush.h) and a full comparison. */
+/*
+ * Call before a demotion. Announces the files that are open for writing (rsync/source/flush.h), and
+ * makes the targets compare the whole directory.
+ */
 void source_flush(struct source *source);
 
-/* When it returns, nothing is served or watched. */
+/* Stops serving and watching the directory before it returns. */
 void source_stop(struct source **source);
 
 /* Like source_stop(), but leaves the server running for the daemon's successor (module_leave()). */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Detects that all entries of the top directory have been deleted, since a deployment may empty and refill
- * it between two checks. It uses the watcher's events regardless of their order, because fanotify merges the
- * events of one name. A "rest" is a moment without pending changes.
+ * Detects that all entries of the top directory have been deleted, since a deployment may empty and
+ * refill it between two checks. It uses the watcher's events regardless of their order, because
+ * fanotify merges the events of one name. The comparison is with the last baseline, a moment
+ * without pending changes at which top_entries_rest() was called.
  */
 #pragma once
 
@@ -13,12 +14,15 @@
 #include "rsync/state/path_times.h"
 
 struct top_entries {
-	struct path_times names; /* maps each name to the first rest at which it existed */
-	int64_t rest;		 /* number of the next rest */
-	size_t count, old;	 /* all names, and those that existed at the last rest */
-	size_t deleted;		 /* old names deleted since then */
-	bool directories;	 /* one of those was a directory */
-	bool too_many;		 /* the table has overflowed, so the answer is unknown */
+	/* maps each name to the number of the first baseline that includes it */
+	struct path_times names;
+	int64_t rest; /* number of the next baseline */
+	/* number of all names, and of those that already existed at the last baseline */
+	size_t count, old;
+	size_t deleted;	  /* names of the last baseline that have been deleted */
+	bool directories; /* one of the deleted names was a directory */
+	/* `names` has overflowed, so top_entries_replaced() returns false */
+	bool too_many;
 };
 
 #define TOP_ENTRIES_INIT ((struct top_entries){.rest = 1})
@@ -28,10 +32,10 @@ void top_entries_add(struct top_entries *entries,
 void top_entries_remove(struct top_entries *entries, const char *name, bool directory);
 
 /*
- * Returns whether every entry from the last rest has been deleted. A single file does not count, because
- * editors replace files that way.
+ * Returns whether every entry of the last baseline has been deleted. A single file does not count,
+ * because editors replace files that way.
  */
 bool top_entries_replaced(const struct top_entries *entries);
 
-void top_entries_rest(struct top_entries *entries);    /* marks the current entries as old */
+void top_entries_rest(struct top_entries *entries);    /* makes the current entries the baseline */
 void top_entries_release(struct top_entries *entries); /* resets it to the initial state */

@@ -6,7 +6,8 @@
  * of a new or moved directory are added to the changes. With fanotify (CAP_SYS_ADMIN), one mark covers the
  * filesystem, and no scan is needed. Mounts below the directory and excluded paths are ignored.
  *
- * A queue overflow, or too many paths, marks the set as full. Sources: inotify(7), fanotify(7).
+ * A queue overflow, or too many paths, marks the set as full, which means that anything may have
+ * changed. Sources: inotify(7), fanotify(7).
  */
 #pragma once
 
@@ -20,8 +21,8 @@ struct tree;
 
 struct tree_facts {
 	size_t watches;	  /* directories watched */
-	size_t memory;	  /* approximate bytes that they use */
-	size_t overflows; /* of the kernel's event queue; each restarts the scan */
+	size_t memory;	  /* approximate memory used for the watches, in bytes */
+	size_t overflows; /* overflows of the kernel's event queue; each restarts the scan */
 	bool scanning;	  /* not everything is watched yet */
 	bool replaced;	  /* all top-level entries were deleted since tree_rest() */
 	int blind;	  /* errno of a failed watch, which leaves a part unwatched; or 0 */
@@ -48,7 +49,10 @@ enum tree_outcome {
  * been missed.
  */
 int tree_step(struct tree *tree, struct changes *changes);
-/* Notes that changes have stopped. The current entries are those that a deployment would replace. */
+/*
+ * Call when no changes are pending. Makes the current top-level entries the baseline for
+ * tree_facts.replaced.
+ */
 void tree_rest(struct tree *tree);
 
 void tree_describe(const struct tree *tree, struct tree_facts *ret_facts);

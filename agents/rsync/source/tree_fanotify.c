@@ -19,12 +19,13 @@
 #define FANOTIFY_MASK                                                                              \
 	(FAN_CREATE | FAN_DELETE | FAN_MOVED_FROM | FAN_MOVED_TO | FAN_CLOSE_WRITE | FAN_ATTRIB |  \
 	 FAN_ONDIR)
-#define FANOTIFY_EVENT 1024 /* bytes; a name takes up to 255, and a handle 128 */
+/* maximum event size in bytes: a name takes up to 255, a file handle 128 */
+#define FANOTIFY_EVENT 1024
 #define FANOTIFY_READ 16384
-#define FANOTIFY_WORK 256 /* directories per step */
+#define FANOTIFY_WORK 256 /* directories listed per tree_step() */
 
 struct fanotify {
-	ino_t inode;	/* of the watched directory, to detect its replacement */
+	ino_t inode;	/* inode of the watched directory, to detect its replacement */
 	char **waiting; /* owned: directories that were moved in and must be listed */
 	size_t count, room;
 };
@@ -93,8 +94,8 @@ static int fanotify_wait(struct fanotify *f, const char *path)
 }
 
 /*
- * Stores the event's relative path in tree->path. Returns false if it is outside the watched directory, or
- * if its parent is gone, which causes a separate event.
+ * Stores the event's relative path in tree->path. Returns false if it is outside the watched
+ * directory, or if its parent directory was deleted (that deletion has its own event).
  */
 static bool fanotify_path(struct tree *tree, int root, const struct fanotify_event_info_fid *info)
 {
@@ -222,7 +223,7 @@ static int fanotify_work(struct tree *tree, struct changes *changes)
 {
 	struct fanotify *f = fanotify_of(tree);
 
-	if (tree->facts.scanning) { /* changes before the mark was set caused no event */
+	if (tree->facts.scanning) { /* changes made before fanotify_mark() caused no event */
 		changes_fill(changes);
 		(void)tree_list(tree, "", fanotify_found_top, NULL);
 		tree_rest(tree);

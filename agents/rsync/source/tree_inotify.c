@@ -18,7 +18,7 @@
 	 IN_ONLYDIR | IN_DONT_FOLLOW | IN_EXCL_UNLINK)
 #define INOTIFY_MASK_ROOT (IN_DELETE_SELF | IN_MOVE_SELF)
 #define INOTIFY_READ 16384 /* bytes read per step: at least 50 events */
-#define INOTIFY_WORK 256   /* directories per step */
+#define INOTIFY_WORK 256   /* directories listed per tree_step() */
 #define INOTIFY_DEPTH 2048 /* maximum depth that fits into PATH_MAX */
 #define NONE UINT32_MAX	   /* as an index: no entry */
 
@@ -26,9 +26,11 @@
 struct watched {
 	char *name; /* owned; NULL in a free slot */
 	int wd;
-	uint32_t parent, child, next, previous; /* indices; next also links the free slots */
-	bool queued;				/* waiting to be listed */
-	bool reported;				/* the listing adds its entries to the changes */
+	/* indices into inotify.dirs; `next` also links the free slots */
+	uint32_t parent, child, next, previous;
+	bool queued; /* waiting to be listed */
+	/* when it is listed, its entries are reported as changes */
+	bool reported;
 };
 
 struct inotify {
@@ -271,7 +273,10 @@ static void inotify_watch(struct tree *tree, uint32_t parent, const char *path, 
 	 * come.
 	 */
 	if (index != NONE && index && !inotify_is_same(n, index, parent, name)) {
-		/* Its new parent is still recorded below it; that event lists both again. */
+		/*
+		 * The directory's new parent is still recorded as its descendant. The pending move
+		 * event lists both again, so nothing is done here.
+		 */
 		for (uint32_t above = parent; above; above = n->dirs[above].parent)
 			if (above == index)
 				return;
@@ -346,7 +351,10 @@ static void inotify_restart(struct tree *tree, struct changes *changes)
 	(void)inotify_begin(tree);
 }
 
-/* RENAME_EXCHANGE reports one of its two names as moved away after the other file has arrived. */
+/*
+ * Checks whether a name that was moved away exists again. After RENAME_EXCHANGE, inotify reports
+ * one of the two names as moved away although the other file has already taken it.
+ */
 static void inotify_check_vacated(struct tree *tree, uint32_t parent, const char *path,
 				  struct changes *changes)
 {
@@ -487,7 +495,7 @@ static int inotify_work(struct tree *tree, struct changes *changes)
 		n->queue_first = (n->queue_first + 1) % n->queue_room;
 		n->queue_count--;
 		n->dirs[index].queued = false;
-		if (!n->dirs[index].name) { /* dropped meanwhile */
+		if (!n->dirs[index].name) { /* the directory was dropped while it was queued */
 			n->dirs[index].next = n->unused;
 			n->unused = index;
 			continue;

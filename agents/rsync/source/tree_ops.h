@@ -19,7 +19,7 @@ struct tree {
 	const struct filter *filter;
 	struct buf directory; /* absolute, symbolic links resolved */
 	dev_t device;
-	int top; /* open only during a step, so that it can be unmounted; otherwise -1 */
+	int top; /* the watched directory; -1 outside tree_step(), so that it can be unmounted */
 	int fd;
 	struct tree_facts facts;
 	struct top_entries top_entries;

@@ -2,9 +2,9 @@
 /*
  * A set of changed paths, each with the kind of entry last seen there.
  *
- * The source collects one between two announcements, and a target between two pulls. Beyond its limit the
- * set discards its paths and becomes full, which means that anything may have changed. Paths are relative to
- * the replicated directory, without ".", ".." or empty components.
+ * The source collects such a set between two announcements, and a target between two passes. Beyond
+ * its limit the set discards its paths and becomes full, which means that anything may have
+ * changed. Paths are relative to the replicated directory, without ".", ".." or empty components.
  */
 #pragma once
 
@@ -50,7 +50,7 @@ bool changes_accepts(const char *path);
  */
 void changes_add(struct changes *changes, enum change_kind kind, const char *path);
 void changes_add_all(struct changes *changes, const struct changes *more);
-void changes_fill(struct changes *changes); /* marks the set as full */
+void changes_fill(struct changes *changes); /* marks the set as full: anything may have changed */
 
 /* Returns the path's entry, or NULL. */
 const struct change *changes_find(const struct changes *changes, const char *path);

@@ -16,8 +16,9 @@
 #include "rsync/state/own_directory.h"
 #include "rsync/state/walk.h"
 
-#define CONFLICTS_ATTEMPTS 1000 /* versions of one path within a second */
-#define CONFLICTS_BLOCK 4096	/* minimum cost, so that the limit bounds inodes too */
+#define CONFLICTS_ATTEMPTS 1000 /* maximum versions of one path saved within one second */
+/* minimum size counted per file, so that conflict_limit also bounds the number of inodes */
+#define CONFLICTS_BLOCK 4096
 #define CONFLICTS_PATTERN "[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]-[0-9]*-*[0-9]"
 
 static int conflicts_open_existing(const struct rsync_config *config, int *ret_store,

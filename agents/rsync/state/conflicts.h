@@ -2,9 +2,10 @@
 /*
  * The conflict store: .quorate/conflicts, or the parameter conflict_dir.
  *
- * It contains sets named DATE-TIME[.N]-GENERATION (UTC), in which saved files keep their paths.
- * Only the administrator removes them. A set whose name ends with CONFLICTS_REPLACED is different:
- * it contains replicated files that a deployment replaced, and the next such set supersedes it.
+ * It contains directories ("sets") named DATE-TIME[.N]-GENERATION (UTC), in which saved files keep
+ * their paths. Only the administrator removes them. A set whose name ends with CONFLICTS_REPLACED
+ * is different: it contains replicated files that a deployment replaced, and the next such set
+ * supersedes it.
  */
 #pragma once
 
@@ -30,19 +31,27 @@ struct conflicts_set {
 int conflicts_open(const struct rsync_config *config, int *ret_store, struct fault *fault);
 
 /*
- * Saves anything but a directory, without overwriting an earlier conflict. On the same filesystem
- * this makes a hard link, so that later writes through an open descriptor are saved too. Returns 1,
- * 0 if the set contains this inode already, or -errno.
+ * Saves an entry other than a directory in the conflict store, without overwriting an earlier
+ * conflict. On the same filesystem this makes a hard link, so that later writes through an open
+ * descriptor are saved too. Returns 1 if it was saved, 0 if the set contains this inode already, or
+ * -errno.
  */
 int conflicts_save(int store, const struct conflicts_set *set, int top, const struct entry *entry);
 
-/* Advances a walk of the store to the next saved file, skipping replaced sets. */
+/*
+ * Advances a walk of the store to the next saved file, skipping sets whose name ends with
+ * CONFLICTS_REPLACED.
+ */
 bool conflicts_next(struct walk *walk);
 
-uint64_t conflicts_cost(const struct entry *entry); /* bytes that count against the limit */
-uint64_t conflicts_usage(int store);		    /* their sum; reads the whole store */
+uint64_t conflicts_cost(const struct entry *entry); /* bytes that count against conflict_limit */
+/* total conflicts_cost() of all saved files; reads the whole store */
+uint64_t conflicts_usage(int store);
 
-/* Finds the absolute path of the newest set of a kind; "" if there is none. */
+/*
+ * Finds the absolute path of the newest set of conflicts or, with `replaced`, of files that a
+ * deployment replaced. The path is "" if there is none.
+ */
 void conflicts_find_newest(const struct rsync_config *config, bool replaced,
 			   char path[CONFLICTS_PATH_MAX]);
 

@@ -16,7 +16,8 @@
 
 #include "base/owned_dir.h"
 
-#define ENTRY_COMPARE_MAX (16U << 20) /* bytes: the comparison blocks the event loop */
+/* largest file compared, in bytes; the comparison blocks the event loop */
+#define ENTRY_COMPARE_MAX (16U << 20)
 
 int entry_open_directory(int top, const char *path, int *ret_dir)
 {
@@ -67,7 +68,10 @@ void entry_close(struct entry *e)
 
 static int entry_set_access(int fd, const struct entry *model)
 {
-	/* Not every filesystem stores owners; a set-ID bit is valid only with the right one. */
+	/*
+	 * If the owner cannot be set, as on some filesystems, keep only the owner's permissions: a
+	 * set-ID bit would apply to the wrong user.
+	 */
 	const mode_t mask = fchown(fd, model->st.stx_uid, model->st.stx_gid) < 0 ? 0700 : 07777;
 
 	return fchmod(fd, model->st.stx_mode & mask) < 0 ? -errno : 0;
@@ -212,7 +216,7 @@ int entry_copy(const struct entry *from, const struct entry *to)
 
 int64_t entry_time(struct statx_timestamp time)
 {
-	/* Unsigned: a user may set a time that overflows. */
+	/* Calculated unsigned, because a user may set a file time that overflows. */
 	return (int64_t)((uint64_t)time.tv_sec * 1000000000 + time.tv_nsec);
 }
 

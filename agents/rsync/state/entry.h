@@ -38,7 +38,7 @@ int entry_open_with_parents(int top, const char *path, int model, struct entry *
 int entry_open_directory(int top, const char *path, int *ret_dir);
 
 bool entry_is_directory(const struct entry *entry);
-bool entry_is_file(const struct entry *entry); /* a regular one */
+bool entry_is_file(const struct entry *entry); /* true only for a regular file */
 bool entry_is_link(const struct entry *entry);
 bool entry_same_inode(const struct entry *a, const struct entry *b);
 
@@ -51,13 +51,20 @@ bool entry_has_writer(const struct entry *entry);
 /* Returns whether two files or symbolic links are equal; false for files larger than 16 MiB. */
 bool entry_same_content(const struct entry *a, const struct entry *b);
 
-/* Copies anything but a directory to a free name, with its owner, mode and modification time. */
+/*
+ * Copies an entry other than a directory to an unused name, with its owner, mode and modification
+ * time.
+ */
 int entry_copy(const struct entry *from, const struct entry *to);
 
 int64_t entry_time(struct statx_timestamp time); /* nanoseconds */
-int64_t entry_now(void); /* nanoseconds; no later change to a file gets an earlier time */
+/*
+ * Returns the current time in nanoseconds, from the clock used for file times: a file that changes
+ * later never gets an earlier time.
+ */
+int64_t entry_now(void);
 
-/* Returns whether the path equals `above` or lies below it. */
+/* Returns whether `path` equals `above` or lies below it. */
 bool entry_is_within(const char *path, const char *above);
 
 #define AUTO_ENTRY CLEANUP(entry_close)

@@ -91,7 +91,7 @@ static int guard_read_token(const char *directory, int fd, struct guard_view *vi
 	more = strchrnul(text.data, ' ');
 	if (*more)
 		*more++ = '\0';
-	/* A corrupt token counts as missing. */
+	/* A corrupt generation token counts as missing. */
 	if (strncmp(text.data, "generation=", 11) || !line_is_fields(more) ||
 	    num_parse(text.data + 11, 0, INT64_MAX, &generation))
 		return 0;
@@ -180,11 +180,12 @@ static int guard_check(const struct rsync_config *config, const struct guard_vie
 	if (view->moved)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s was unmounted or replaced", d);
 	if (config->mountpoint && !view->mounted)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE, "nothing is mounted on %s", d);
+		return fault_set(fault, FAULT_GENERIC, -ESTALE,
+				 "nothing is mounted on %s, but mountpoint=yes is set", d);
 	if (generation && !view->token)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
-			"%s has lost its token: unmounted or replaced? If its content is valid, run quorate-rsync accept",
+			"%s has lost its token file: unmounted or replaced? If its content is valid, run quorate-rsync accept",
 			d);
 	return 0;
 }
@@ -207,7 +208,7 @@ int guard_check_source(const struct rsync_config *config, const struct guard_vie
 				 "%s is empty but had content before", config->directory);
 	if (view->token && view->generation < generation)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
-				 "%s is an older copy: generation %llu, not %llu",
+				 "%s is an older copy: generation %llu, expected %llu",
 				 config->directory, (unsigned long long)view->generation,
 				 (unsigned long long)generation);
 	return 0;
@@ -222,8 +223,8 @@ int guard_check_served(const struct rsync_config *config, const struct guard_vie
 	if (!view->there && view->moved && !view->remounted)
 		return GUARD_EMPTIED;
 	/*
-	 * A new directory has no token yet, and the administrator may have removed it from this one. Neither
-	 * is an error.
+	 * A missing generation token is not an error on the same mount: a new directory has none
+	 * yet, and the administrator may have deleted it.
 	 */
 	if (!view->remounted) {
 		now.moved = false;
@@ -328,7 +329,10 @@ int guard_prepare(const char *directory, struct fault *fault)
 		if (r)
 			return own_directory_blame(directory, names[i], r, fault);
 	}
-	/* Unchecked: the conflict store is opened without following a link. */
+	/*
+	 * The result is not checked here: opening the conflict store later reports any error, and
+	 * follows no symbolic link.
+	 */
 	(void)mkdirat(own, GUARD_CONFLICTS, 0700);
 	return 0;
 }

@@ -3,10 +3,11 @@
  * The guard decides whether a directory may be the source, whether it may be written to, and how much may be
  * deleted from it.
  *
- * A token in .quorate names the generation of which the directory is a complete copy. The first promotion
- * creates it, each later one increments it, and a target writes it after a full pass. It is never
- * replicated. The state file (rsync/state/ledger.h), which is outside the directory, contains the expected
- * generation. A directory without the matching token is therefore a different one. The checks do no I/O.
+ * The generation token, the file .quorate/generation, names the generation of which the directory
+ * is a complete copy. The first promotion creates it, each later one increments it, and a target
+ * writes it after a full pass. It is never replicated. The state file (rsync/state/ledger.h), which
+ * is outside the directory, contains the expected generation. A directory without the matching
+ * token is therefore a different one. The checks do no I/O.
  */
 #pragma once
 
@@ -28,12 +29,12 @@ struct guard_anchor { /* identifies the directory that the daemon started with *
 
 struct guard_view {
 	bool there;	/* the directory can be opened */
-	bool moved;	/* it is not the anchor's directory */
-	bool remounted; /* and it is on another mount */
+	bool moved;	/* it is not the directory recorded in the struct guard_anchor */
+	bool remounted; /* it is on another mount than the recorded directory */
 	bool mounted;	/* it is a mount point */
 	bool empty;	/* it contains no replicated entry */
 	bool token;
-	uint64_t generation; /* from the token */
+	uint64_t generation; /* read from the generation token */
 };
 
 /*
@@ -48,8 +49,9 @@ bool guard_is_empty(const char *directory, const struct filter *filter);
 int guard_set_anchor(const char *directory, struct guard_anchor *ret_anchor);
 
 /*
- * Check that the directory may be the source, or may be written to. generation is from the state file, or 0
- * for a new directory. Return 0, or -errno with the fault set.
+ * guard_check_source() checks that the directory may be the source, and guard_check_target() that
+ * it may be written to. `generation` is from the state file, or 0 for a new directory. Both return
+ * 0, or -errno with the fault set.
  */
 int guard_check_source(const struct rsync_config *config, const struct guard_view *view,
 		       uint64_t generation, struct fault *fault);
@@ -62,7 +64,7 @@ int guard_check_target(const struct rsync_config *config, const struct guard_vie
  */
 enum guard_served {
 	GUARD_SERVED,	/* it is unchanged */
-	GUARD_UNMARKED, /* its token is missing, perhaps because `rm -r` is running */
+	GUARD_UNMARKED, /* its generation token is missing, perhaps because `rm -r` is running */
 	GUARD_EMPTIED,	/* it is empty; a deployment may be running */
 	GUARD_REPLACED, /* a new directory with content, but no token yet, has replaced it */
 };
@@ -70,26 +72,31 @@ int guard_check_served(const struct rsync_config *config, const struct guard_vie
 		       uint64_t generation, struct fault *fault);
 
 /*
- * Checks a number of deletions against the limits for a directory of this many paths. Returns 0, or -EDQUOT
- * with a fault that states the numbers and the command that allows them.
+ * Checks a number of deletions against the limits max_delete and max_delete_percent, for a
+ * directory with `paths` entries. Returns 0, or -EDQUOT with a fault that states the numbers and
+ * the command that allows them.
  */
 int guard_check_deletions(const struct rsync_config *config, size_t deletions, size_t paths,
 			  struct fault *fault);
 
 /*
- * Returns the weight of a directory for the first election: its number of files, and then their size.
- * Excluded paths do not count. Reads the whole directory.
+ * Returns a number that ranks directories when the first source is chosen: the file count in the
+ * upper 32 bits, and the total size in the lower ones. Excluded paths do not count. Reads the whole
+ * directory.
  */
 uint64_t guard_weigh(const char *directory, const struct filter *filter);
 #define GUARD_WEIGHT_FILES(weight) ((weight) >> 32)
 
 #define GUARD_TOKEN "generation"
-#define GUARD_CONFLICTS "conflicts" /* in .quorate (rsync/state/own_directory.h) */
+#define GUARD_CONFLICTS "conflicts" /* subdirectory of .quorate (rsync/state/own_directory.h) */
 
 /* Creates .quorate and its subdirectories. Returns 0, or -errno with the fault set. */
 int guard_prepare(const char *directory, struct fault *fault);
 
-/* Writes the token atomically and durably, after guard_prepare(). Returns 0, or -errno with the fault set. */
+/*
+ * Writes the generation token atomically and durably, after guard_prepare(). Returns 0, or -errno
+ * with the fault set.
+ */
 int guard_write_token(const char *directory, uint64_t generation, struct fault *fault);
 
 /* Calls guard_prepare() and guard_write_token(). */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * What a target remembers between passes, so that the deletion guard counts losses and not events.
- * None of it is needed to protect data, and none of it survives the daemon.
+ * What a target remembers between passes, so that the deletion guard counts only content that is
+ * really lost, not every deletion. None of it is needed to protect data, and none of it survives
+ * the daemon.
  *
  * The daemon owns it and passes borrow it (rsync/state/setting.h). Except for history_release() and
  * history_find_conflicts(), all functions accept NULL, which remembers nothing.
@@ -15,21 +16,27 @@
 #include "rsync/state/conflicts.h"
 #include "rsync/state/path_times.h"
 
-#define HISTORY_ARRIVAL_S 60   /* the span of rsync/target/recent_deletions.h */
-#define HISTORY_REPLACED_S 600 /* for a deployment to refill the directory that it has emptied */
+#define HISTORY_ARRIVAL_S 60 /* same time window as in rsync/target/recent_deletions.h */
+/* time allowed for a deployment to refill the directory that it has emptied */
+#define HISTORY_REPLACED_S 600
 
 struct history {
-	struct path_times arrivals;	   /* seconds of deadline_now() */
-	struct changes held;		   /* deletions that wait for the administrator */
-	struct changes approved;	   /* deletions that passed the guard but were deferred */
-	struct changes unverified;	   /* files that adoption has left without a receipt */
-	size_t before_waiting;		   /* paths before deletions were held; 0: none are */
-	long long waiting_since;	   /* seconds of deadline_now() */
-	long long source_until;		   /* from the state file (rsync/state/ledger.h) */
-	bool source_refilled;		   /* the source was emptied and has new content */
-	size_t hidden;			   /* paths of the source that a local mount covers */
-	char copies[CONFLICTS_PATH_MAX];   /* the newest set of conflicts; "": none */
-	char replaced[CONFLICTS_PATH_MAX]; /* the content before a deployment; "": none */
+	struct path_times arrivals; /* when new paths arrived, in seconds of deadline_now() */
+	struct changes held;	    /* deletions that wait for the administrator */
+	/* deletions that passed the deletion guard but were deferred */
+	struct changes approved;
+	/* existing files not yet proven to be copies (rsync/target/adoption.h) */
+	struct changes unverified;
+	/* number of local paths before deletions were held; 0 if none are held */
+	size_t before_waiting;
+	long long waiting_since; /* when deletions were first held, in seconds of deadline_now() */
+	long long source_until;	 /* copy of ledger.source_until (rsync/state/ledger.h) */
+	bool source_refilled;	 /* the source was emptied and has new content */
+	/* number of the source's paths that a local mount covers */
+	size_t hidden;
+	char copies[CONFLICTS_PATH_MAX]; /* path of the newest set of conflicts, or "" */
+	/* path of the content that the last deployment replaced, or "" */
+	char replaced[CONFLICTS_PATH_MAX];
 };
 
 void history_release(struct history *history);
@@ -47,10 +54,11 @@ void history_approve(struct history *history, const char *path);
 void history_clear_approvals(struct history *history);
 
 /*
- * Called when a comparison would exceed the deletion limits. before: local paths without the
- * arrivals; after: paths on the source. The first `before` is kept until history_end_waiting().
- * Returns by how many paths the directory shrinks, or SIZE_MAX if this cannot be a deployment: the
- * deletions have waited too long, or the source has grown too much.
+ * Called when a full pass would exceed the deletion limits. `before` is the number of local paths,
+ * excluding those that arrived in the last minute, and `after` the number on the source. The first
+ * value of `before` is used until history_end_waiting(). Returns by how many paths the directory
+ * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
+ * the source has grown too much.
  */
 size_t history_shrinks(struct history *history, size_t before, size_t after);
 void history_end_waiting(struct history *history);

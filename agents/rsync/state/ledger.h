@@ -18,14 +18,26 @@ struct fault;
 #define LEDGER_PATH_MAX 512
 
 struct ledger {
-	uint64_t generation; /* of which the directory is, or last was, a copy; 0: none yet */
-	uint64_t sequence;   /* the last message of that generation that is fully applied */
-	uint64_t highest;    /* the highest generation that any node has had */
-	bool source;	     /* this node was the source of that generation */
-	bool whole;	     /* the copy is complete: a full pass has ended, or it was the source */
-	bool conflicts;	     /* it may contain unique files, which the next full pass saves */
-	long long in_step;   /* when it was last in sync, in seconds since the epoch; 0: never */
-	long long source_until; /* ns: when a release without receipts was demoted; 0: unknown */
+	/* the generation of which the directory is, or last was, a copy; 0 if none yet */
+	uint64_t generation;
+	/* sequence number of the last fully applied change message of `generation` */
+	uint64_t sequence;
+	uint64_t highest; /* the highest generation that any node has had */
+	bool source;	  /* this node was the source of `generation` */
+	/* the copy is complete: a full pass has ended, or this node was the source */
+	bool whole;
+	/*
+	 * the directory may contain files that no other node has; the next full pass saves them as
+	 * conflicts
+	 */
+	bool conflicts;
+	/* when the copy was last in sync, in seconds since the epoch; 0: never */
+	long long in_step;
+	/*
+	 * When this node stopped being the source under an earlier Quorate release that kept no
+	 * receipts (rsync/state/receipts.h), in nanoseconds since the epoch; 0 if unknown.
+	 */
+	long long source_until;
 };
 
 /* Returns 0 or -EBADMSG. Unknown keys are ignored. */
@@ -40,13 +52,14 @@ int ledger_save(const char *path, const struct ledger *ledger);
 const char *ledger_directory(void);
 
 /*
- * Builds LEDGER_DIRECTORY/NAME-HASH. The hash of the directory's path gives a changed directory a new state
- * file; the guard would reject it with the old one. Returns 0 or -ENAMETOOLONG.
+ * Builds LEDGER_DIRECTORY/NAME-HASH. The hash of the directory's path gives the resource a new
+ * state file when its `directory` parameter changes. With the old file, the new directory would be
+ * rejected for lacking the generation token. Returns 0 or -ENAMETOOLONG.
  */
 int ledger_path(const char *name, const char *tree, char path[LEDGER_PATH_MAX]);
 
 /*
- * Compares two copies by generation, then completeness, then sequence. Returns more than 0 if a is the
- * better one to promote.
+ * Compares two copies by generation, then completeness, then sequence number. Returns more than 0
+ * if `a` is the better one to promote.
  */
 int ledger_compare(const struct ledger *a, const struct ledger *b);

@@ -10,7 +10,7 @@
 #include "base/line.h"
 #include "rsync/state/changes.h"
 
-#define MESSAGE_MAGIC 0x51725331U /* "QrS1"; a new layout needs a new number */
+#define MESSAGE_MAGIC 0x51725331U /* "QrS1"; change it when the message layout changes */
 #define MESSAGE_FULL 1U
 #define MESSAGE_MORE 2U /* earlier releases ignore it */
 
@@ -22,7 +22,8 @@ struct message_head {
 	uint32_t count; /* number of paths that follow: each is a kind, the path and a NUL */
 } __attribute__((packed));
 
-struct message_body { /* follows the header of a state message; then the error text, without NUL */
+/* Follows the header of a state message, and is followed by the error text without a NUL. */
+struct message_body {
 	uint8_t role, family;
 	uint16_t port;
 	uint32_t flags, pending, lag;

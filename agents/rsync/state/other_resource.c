@@ -21,7 +21,7 @@ static bool other_resource_lives(const char *record_path)
 	return !keeper_init(&keeper, record_path) && keeper_holder(&keeper) > 0;
 }
 
-/* Finds the first other running instance whose record matches. */
+/* Finds the first other running instance whose run record satisfies matches(). */
 static bool other_resource_find(const char *own_record,
 				bool (*matches)(const struct record *, const void *),
 				const void *data, char name[128])

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Detects another rsync resource on this node with the same port or directory, as happens when a resource is
- * copied. It reads the records of the instances whose daemon is running.
+ * Detects another rsync resource on this node with the same port or directory, as happens when a
+ * resource is copied. It reads the run records of the instances whose daemon is running.
  */
 #pragma once
 

@@ -29,10 +29,10 @@ static int own_directory_open_tree(const char *tree, int *ret_dir, struct fault 
 {
 	int r = owned_dir_open(tree, ret_dir);
 
-	return r ? fault_set(fault, FAULT_GENERIC, r, "%s: %s", tree, strerror(-r)) : 0;
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot open %s: %s", tree, strerror(-r)) : 0;
 }
 
-/* `chmod -R` and `chown -R` on the replicated directory reach this one too. */
+/* `chmod -R` and `chown -R` on the replicated directory also change .quorate. This undoes that. */
 static int own_directory_restrict(int own)
 {
 	struct stat st;

@@ -19,7 +19,7 @@ int own_directory_open(const char *tree, const char *path, int *ret_dir, struct 
 /* Opens .quorate, and creates it if it is missing. */
 int own_directory_make(const char *tree, int *ret_dir, struct fault *fault);
 
-/* Restores its owner and mode 0700, if it exists. */
+/* Restores the owner and mode 0700 of .quorate, if it exists. */
 void own_directory_protect(const char *tree);
 
 /* Removes the files in a directory below .quorate. Returns 0 or -errno. */

@@ -14,7 +14,7 @@
 
 struct path_time {
 	uint64_t hash; /* 0: a free slot */
-	int64_t time;  /* 0: dropped */
+	int64_t time;  /* 0: the entry was removed */
 };
 
 struct path_times {

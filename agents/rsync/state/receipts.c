@@ -19,13 +19,14 @@
 
 struct receipts_header {
 	uint64_t magic;
-	uint64_t inode; /* differs in a restored backup, where no receipt matches */
+	/* inode of this file; differs after a restore from backup, when no receipt is valid */
+	uint64_t inode;
 	uint64_t generation;
 };
 
 struct receipts_bucket {
 	uint64_t slots[RECEIPTS_SLOTS];
-	uint64_t count; /* of buckets in the file */
+	uint64_t count; /* number of buckets in the file */
 	off_t offset;
 };
 
@@ -83,7 +84,10 @@ static uint64_t receipts_index(uint64_t key, uint64_t count)
 	return (key ^ key >> 32) & (count - 1);
 }
 
-/* The size is rounded down to a power of two, which ignores an interrupted receipts_grow(). */
+/*
+ * Reads the key's bucket. The number of buckets is rounded down to a power of two, which ignores
+ * the remains of an interrupted receipts_grow().
+ */
 static bool receipts_read(int fd, uint64_t key, struct receipts_bucket *b)
 {
 	const off_t size = lseek(fd, 0, SEEK_END);
@@ -94,7 +98,10 @@ static bool receipts_read(int fd, uint64_t key, struct receipts_bucket *b)
 	return pread(fd, b->slots, sizeof(b->slots), b->offset) == RECEIPTS_BLOCK;
 }
 
-/* Appends a copy of all buckets. Each key is then in two, and its slot in the wrong one is free. */
+/*
+ * Doubles the table by appending a copy of all buckets. Each key then appears in two buckets; its
+ * slot in the bucket to which it no longer hashes counts as free.
+ */
 static bool receipts_grow(int fd, uint64_t count)
 {
 	const off_t size = (off_t)count * RECEIPTS_BLOCK;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Receipts: the record of which files on this node are mere copies.
+ * Receipts: the record of which files on this node are unmodified copies from a source, and may
+ * therefore be overwritten or deleted.
  *
  * A receipt is a 64-bit hash of an entry's path, type, inode, size and modification time, so a
  * local write invalidates it. Only an entry with a receipt may be destroyed. Losing a receipt (a
@@ -28,11 +29,14 @@ bool receipts_has(int receipts, const struct entry *entry);
 void receipts_add(int receipts, const struct entry *entry);
 void receipts_remove(int receipts, const struct entry *entry);
 
-/* Marks a directory that arrived after the first copy: it may be a new release. */
+/*
+ * Marks a directory that was created after the initial synchronization. It may be a new release of
+ * a deployed application (rsync/target/deletions.h).
+ */
 void receipts_mark_added(int receipts, const char *path);
 bool receipts_was_added(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
-#define RECEIPTS_UNUSED UINT64_MAX /* the file is new, as after an upgrade */
+#define RECEIPTS_UNUSED UINT64_MAX /* the receipts file was just created, as after an upgrade */
 uint64_t receipts_generation(int receipts);
 void receipts_set_generation(int receipts, uint64_t generation);

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * The daemon's resources that the source and the target borrow.
- */
+/* The objects that the daemon owns and lends to its source and target roles. */
 #pragma once
 
 struct filter;
@@ -17,8 +15,11 @@ struct setting {
 	const struct filter *filter;
 	struct hooks *hooks;	 /* may be NULL */
 	struct history *history; /* a target's history; may be NULL */
-	const struct log *log;	 /* for conflicts; may be NULL */
-	/* option that verifies the source's certificate, or NULL (certificate.h) */
+	const struct log *log;	 /* used to log saved conflicts; may be NULL */
+	/*
+	 * The openssl option that verifies the source's certificate, or NULL
+	 * (rsync/daemon/certificate.h).
+	 */
 	const char *peer;
 	const char *base; /* prefix for files in the run directory, such as BASE.rsyncd.conf */
 };

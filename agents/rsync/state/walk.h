@@ -17,16 +17,16 @@
 struct filter;
 
 struct walk {
-	struct entry entry; /* the current one; valid until the next call */
+	struct entry entry; /* the current entry; valid until the next walk_next() */
 	bool mounted, excluded;
 	bool descend; /* enter the current entry; the caller may clear it */
-	int error;    /* the first -errno: a part of the directory was skipped */
+	int error;    /* the first -errno; if set, part of the directory was skipped */
 
 	int top;
 	const struct filter *filter;
 	DIR *directory;
 	struct buf parent, path;
-	struct buf waiting; /* paths of directories, each preceded by a NUL */
+	struct buf waiting; /* paths of directories still to be read, each preceded by a NUL */
 };
 
 #define WALK_INIT ((struct walk){.parent = BUF_INIT, .path = BUF_INIT, .waiting = BUF_INIT})

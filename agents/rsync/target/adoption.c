@@ -14,8 +14,10 @@
 #include "rsync/target/pass_order.h"
 
 /*
- * Releases without receipts rewrote the token after each full pass, which left no local file behind.
- * As the source, they replicated open files only in the full passes of the targets.
+ * Returns the time before which all files were replicated, for a directory last managed by a
+ * Quorate release without receipts. On a target, those releases rewrote the generation token after
+ * each full pass, which left no local file behind. On the source, they replicated open files only
+ * in the targets' periodic full passes, so two intervals are subtracted.
  */
 static int64_t adoption_verified(const struct setting *setting, const struct entry *token)
 {
@@ -33,7 +35,10 @@ bool adoption_start(struct adoption *a, const struct install *in, const struct p
 	AUTO_ENTRY struct entry token = ENTRY_INIT;
 	const bool marked = !entry_open(in->top, CONFIG_OWN_DIRECTORY "/" GUARD_TOKEN, &token);
 	const uint64_t generation = receipts_generation(in->receipts);
-	/* A token without a state file is from another cluster, whose generations mean nothing. */
+	/*
+	 * A generation token without a state file comes from another cluster, whose generation
+	 * numbers mean nothing here.
+	 */
 	const bool foreign = marked && order->conflicts && !order->known;
 
 	if (generation == order->generation && !foreign)
@@ -49,7 +54,10 @@ bool adoption_start(struct adoption *a, const struct install *in, const struct p
 	return true;
 }
 
-/* Files keep their ctime when a directory is moved here, so that of the directory counts too. */
+/*
+ * Files keep their ctime when a directory is moved here, so the ctime of that directory is checked
+ * too.
+ */
 static bool adoption_was_verified(const struct adoption *a, const struct entry *e)
 {
 	AUTO_ENTRY struct entry root = ENTRY_INIT;

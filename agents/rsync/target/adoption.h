@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Issues receipts for files that no pass has delivered: those of a pre-seeded directory, a former
- * source or an earlier release. It runs once per source generation, after a full comparison, and
- * adopts every file that the comparison found equal.
+ * Adoption marks existing files as copies of the source's, by issuing receipts
+ * (rsync/state/receipts.h) for files that no pass has delivered: those of a pre-seeded directory, a
+ * former source or an earlier Quorate release. It runs once per source generation, after a full
+ * comparison, and adopts every file that the comparison found equal.
  *
  * After a failover (pass_order.conflicts) it also revokes the receipts of files that differ: their
  * source is gone, so this node may have the only copy.
@@ -26,8 +27,10 @@ struct adoption {
 	const struct install *install;
 	const struct pass_order *order;
 	const struct changes *differences;
-	int64_t compared; /* entry_now() before the comparison; 0: it was incomplete */
-	int64_t verified; /* an earlier release had replicated all older files; 0: unknown */
+	/* entry_now() before the comparison; 0 if the comparison was incomplete */
+	int64_t compared;
+	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
+	int64_t verified;
 	struct walk walk;
 };
 
@@ -37,5 +40,8 @@ bool adoption_start(struct adoption *adoption, const struct install *install,
 		    int64_t compared);
 bool adoption_step(struct adoption *adoption); /* handles one entry; false when finished */
 
-/* Adds the files that could not be adopted to the differences, unless they are still open. */
+/*
+ * Adds the files that are not yet proven to be copies to `differences`, so that they are compared
+ * by checksum. Skips files that are still open for writing.
+ */
 void adoption_request_unverified(const struct install *install, struct changes *differences);

@@ -24,13 +24,13 @@
 #include "rsync/target/large_file.h"
 #include "rsync/state/entry.h"
 
-#define BIG_FILES_LEAST 65536 /* lowest size limit in bytes, on a full disk */
+#define BIG_FILES_LEAST 65536 /* lower bound of big_files_limit(), in bytes */
 #define BIG_FILES_TICK_MS 10000
 #define BIG_FILES_LANES 2 /* one for files up to BIG_FILES_HUGE, and one for larger ones */
 
 enum big_file_stage {
 	BIG_FILE_NEW,	   /* its size on the source is not known */
-	BIG_FILE_ASKED,	   /* a pull is querying its size */
+	BIG_FILE_ASKED,	   /* an rsync dry run is querying its size */
 	BIG_FILE_MEASURED, /* waiting for its turn, or for disk space */
 	BIG_FILE_COMES,
 };
@@ -44,8 +44,8 @@ struct big_file {
 	bool named;	   /* added by the running full pass */
 	uint64_t size;	   /* bytes to transfer or compare */
 	bool travels;	   /* its content must be transferred */
-	uint64_t sequence; /* from big_files_reach() when it was added */
-	uint64_t later;	   /* the same when it was added again */
+	uint64_t sequence; /* the value of big_files_reach() when the file was first added */
+	uint64_t later;	   /* the value of big_files_reach() when the file was added again */
 	unsigned failures;
 	long long wait; /* earliest retry, in milliseconds of deadline_now() */
 	char reason[160];
@@ -54,7 +54,7 @@ struct big_file {
 struct big_files_lane {
 	struct big_files *files;
 	struct big_file *item; /* the file in transit, or NULL */
-	struct changes paths;  /* the pull's list, containing that file */
+	struct changes paths;  /* the path list for rsync, which contains only that file */
 	struct pull *pull;
 	struct large_file file;
 	char own[8]; /* the lane's directory (rsync/target/disk.h) */
@@ -68,7 +68,7 @@ struct big_files {
 	int port;
 	uint64_t generation, known, sequence;
 	bool following, paused;
-	bool more; /* the list has overflowed */
+	bool more; /* the queue has overflowed */
 	struct big_file *items[BIG_FILES_MAX];
 	size_t count;
 	struct big_files_lane lanes[BIG_FILES_LANES];
@@ -113,7 +113,7 @@ static void big_files_soon(struct big_files *b)
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-/* Removes a finished file from the list, unless it was added again meanwhile. */
+/* Removes a finished file from the queue, unless it was added again meanwhile. */
 static void big_files_settle(struct big_files *b, struct big_file *item)
 {
 	if (!item->again) {
@@ -355,7 +355,7 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 	return 0;
 }
 
-/* Returns the lane's smallest file that is ready, or NULL. */
+/* Returns the smallest file in this lane's size class that is ready for transfer, or NULL. */
 static struct big_file *big_files_choose(const struct big_files *b,
 					 const struct big_files_lane *lane)
 {
@@ -372,7 +372,10 @@ static struct big_file *big_files_choose(const struct big_files *b,
 	return best;
 }
 
-/* Starts the next file of a lane. Returns whether one has failed for a new reason. */
+/*
+ * Starts the next file of a lane. Returns whether a file that had no error before has failed to
+ * start.
+ */
 static bool big_files_bring(struct big_files *b, struct big_files_lane *lane)
 {
 	bool news = false;
@@ -383,7 +386,10 @@ static bool big_files_bring(struct big_files *b, struct big_files_lane *lane)
 		if (!big_files_start(b, lane, item, &fault))
 			return news;
 		news = news || !item->reason[0];
-		/* The size is kept; a change to the file adds it again. */
+		/*
+		 * Keep the known size for the retry. If the file changes, big_files_add() has it
+		 * queried again.
+		 */
 		big_files_postpone(item, fault.reason);
 		item->stage = BIG_FILE_MEASURED;
 	}
@@ -493,7 +499,10 @@ static uint64_t big_files_limit_of(const struct rsync_config *config)
 	const uint64_t room = disk_free(config->directory);
 	uint64_t limit = BIG_FILES_FROM;
 
-	/* Powers of two keep the limit stable, since it is on the command line of a prewarmed rsync. */
+	/*
+	 * Powers of two keep the limit stable, since it is on the command line of the idle rsync
+	 * (rsync/target/prewarmed.h).
+	 */
 	while (limit > BIG_FILES_LEAST &&
 	       (limit > room / 4 || (config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))
 		limit /= 2;
@@ -546,7 +555,10 @@ void big_files_add(struct big_files *b, const char *path, enum big_files_cause c
 	b->more = true;
 }
 
-/* Kills the file's pull, so that it does not reappear after its deletion. */
+/*
+ * Removes a file from the queue and kills its rsync, so that the file does not reappear after its
+ * deletion.
+ */
 static void big_files_drop(struct big_files *b, struct big_file *item)
 {
 	for (size_t i = 0; i < BIG_FILES_LANES; i++)

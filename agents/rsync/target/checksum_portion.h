@@ -17,13 +17,14 @@
 struct buf;
 struct pull_order;
 
-#define CHECKSUM_PORTION_SIZE (256ULL << 20) /* bytes; a larger file forms its own portion */
+/* bytes checksummed per rsync run; a larger file gets its own run */
+#define CHECKSUM_PORTION_SIZE (256ULL << 20)
 
 struct checksum_portion {
-	/* files that were transferred, or exceed the order's limit */
+	/* Files that need no checksum: they were transferred, or exceed pull_order.limit. */
 	struct changes settled;
-	struct changes listed; /* PULL_PATHS: the other files that exist on the source */
-	size_t next;	       /* index of the next path of the order */
+	struct changes listed; /* for PULL_PATHS: the remaining files that exist on the source */
+	size_t next;	       /* index of the next path in pull_order.paths */
 };
 
 #define CHECKSUM_PORTION_INIT(most)                                                                \
@@ -32,8 +33,8 @@ struct checksum_portion {
 void checksum_portion_settle(struct checksum_portion *portion, const char *path);
 
 /*
- * Appends the next portion to a list for --files-from with --from0, and calls skipped() for files above the
- * order's limit. Returns its size in bytes, or 0 at the end.
+ * Appends the next portion to a list for --files-from with --from0, and calls skipped() for files
+ * above pull_order.limit. Returns the total size of the portion's files in bytes, or 0 at the end.
  */
 uint64_t checksum_portion_next(struct checksum_portion *portion, const struct pull_order *order,
 			       void (*skipped)(const char *path, void *data), void *data,

@@ -15,7 +15,10 @@
 #include "rsync/target/pass_order.h"
 #include "rsync/target/transfer.h"
 
-/* In this order, so that a link follows the links that it leads to or through. */
+/*
+ * Entries are installed in these rounds, so that a symbolic link is installed after the links that
+ * it points to or through.
+ */
 enum cutover_round {
 	CUTOVER_DIRECTORIES, /* directories that replace a file or a link */
 	CUTOVER_NEW_LINKS,
@@ -46,8 +49,9 @@ static void cutover_expect_all(struct cutover *c, const struct changes *changes)
 }
 
 /*
- * Resolves a link as if it were in place, as far as its destination exists, plus one component.
- * Returns that path relative to the top, which the caller frees, or NULL if it lies elsewhere.
+ * Resolves a symbolic link as if it were already installed. If its destination does not exist, the
+ * path is cut after the first missing component. Returns that path relative to the top, which the
+ * caller frees, or NULL if it is outside the replicated directory.
  */
 static char *cutover_destination(const struct cutover *c, const struct entry *link,
 				 bool *ret_dangling)
@@ -78,7 +82,10 @@ static char *cutover_destination(const struct cutover *c, const struct entry *li
 	return strdup(resolved.data + strlen(c->top) + 1);
 }
 
-/* Defers deletions in the directory to which the live entry points, if it is a link. */
+/*
+ * Defers deletions in the directory to which the currently installed entry points, if that entry is
+ * a symbolic link.
+ */
 static void cutover_keep_destination(struct cutover *c, const struct entry *live)
 {
 	bool dangling = false;
@@ -88,7 +95,10 @@ static void cutover_keep_destination(struct cutover *c, const struct entry *live
 		changes_add(&c->in_use, CHANGE_DIRECTORY, destination);
 }
 
-/* A comparison can read a link before it is switched, and its destination after that is deleted. */
+/*
+ * Defers deletions in the current destinations of newly announced links. A full comparison may have
+ * seen a link before the source switched it, and the old destination after the source deleted it.
+ */
 static void cutover_await_links(struct cutover *c, const struct changes *announced)
 {
 	for (size_t i = 0; i < announced->count; i++) {
@@ -127,7 +137,7 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 	cutover_expect_all(c, &t->skipped);
 	big_files_each_owed(order->big_files, cutover_expect, c);
 	big_files_describe(order->big_files, &large);
-	/* A transfer that is failing may need the space. */
+	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
 	c->large_pending = (large.owed || t->skipped.count) && !large.failing;
 }
 
@@ -151,7 +161,10 @@ static bool cutover_must_wait(const struct cutover *c, const struct entry *stage
 		return true;
 	if (!destination)
 		return false;
-	/* A comparison can see the link of a release that it has listed only in part. */
+	/*
+	 * A full comparison may see the link to a newly deployed directory although it has listed
+	 * only part of that directory.
+	 */
 	return changes_find(&c->incomplete, destination) ||
 	       (order->patient && live->st.stx_mode && (dangling || order->full || c->unsettled));
 }

@@ -6,9 +6,10 @@
  *  - a link whose destination is still incomplete here
  *  - the deletion of the directory to which a deferred or newly announced link currently points
  *  - the deletion of a large file while large files are in transit, since it may have been renamed
- *  - any deletion while the source is ahead of its messages, for the same reason
+ *  - any deletion while the source has changes that it has not announced yet, for the same reason
  *
- * Waiting for messages is bounded by pass_order.patient, since a busy source is always ahead.
+ * Waiting for announcements is bounded by pass_order.patient, since a busy source always has
+ * unannounced changes.
  */
 #pragma once
 
@@ -23,13 +24,17 @@ struct transfer;
 struct cutover {
 	struct transfer *transfer;
 	const struct deletions *deletions;
-	struct changes deferred; /* for a later pass */
+	struct changes deferred; /* links and deletions that are deferred to a later pass */
 
 	char *top;		   /* owned: the real path of the directory */
-	struct changes incomplete; /* paths that are still to come, and their parents */
+	struct changes incomplete; /* paths that have not arrived yet, and their parents */
 	struct changes in_use;	   /* current destinations of links that are still to be switched */
-	struct changes done;	   /* switches that are complete */
-	bool unsettled;		   /* additions may follow that belong to the same operation */
+	struct changes done;	   /* links and changes of type that have been handled */
+	/*
+	 * more additions may follow that belong to the same operation on the source, such as a
+	 * rename
+	 */
+	bool unsettled;
 	bool large_pending;
 	size_t switched, removed;
 };

@@ -14,10 +14,11 @@
 #include "rsync/target/install.h"
 #include "rsync/target/pass_order.h"
 
-#define DELETIONS_RELEASE 10 /* minimum number of paths in a directory that counts as a release */
-#define DELETIONS_SAMPLE 64  /* files of an old release that are looked up in a newer one */
+/* minimum number of paths in a directory that counts as a deployed release */
+#define DELETIONS_RELEASE 10
+#define DELETIONS_SAMPLE 64 /* files of an old release that are looked up in a newer one */
 #define DELETIONS_SIBLINGS 256
-#define DELETIONS_FEW 10 /* paths that do not amount to a mass deletion */
+#define DELETIONS_FEW 10 /* up to this many paths do not count as a mass deletion */
 
 void deletions_init(struct deletions *d, struct install *install, const struct pass_order *order,
 		    const struct changes *roots, const struct changes *moved)
@@ -70,7 +71,10 @@ static void deletions_add(struct deletions *d, const struct entry *e)
 	d->renamed += changes_find(d->moved, e->path) != NULL;
 }
 
-/* Returns whether most files of the current root also exist below the sibling. */
+/*
+ * Returns whether most files below the deleted directory `root` also exist below `sibling`, judging
+ * by a sample.
+ */
 static bool deletions_resembles(const struct deletions *d, const char *root, const char *sibling)
 {
 	const size_t stride = d->files / DELETIONS_SAMPLE + 1;
@@ -121,7 +125,10 @@ static bool deletions_is_old_release(const struct deletions *d, const char *root
 
 static void deletions_end_root(struct deletions *d, const char *root)
 {
-	/* The directories and links of a renamed directory are not matched one by one. */
+	/*
+	 * If all files of a directory were renamed, its subdirectories and links count as renamed
+	 * too.
+	 */
 	const bool renamed = d->files && d->renamed == d->files;
 
 	d->walking = false;
@@ -178,7 +185,10 @@ static void deletions_reclassify(struct deletions *d, enum deletion_class from,
 			d->classes.data[i] = (char)to;
 }
 
-/* Checks the losses and the pruned paths, together with those of the last minute. */
+/*
+ * Returns whether these deletions, together with those of the last minute, exceed max_delete or
+ * max_delete_percent.
+ */
 static bool deletions_exceed(const struct deletions *d, size_t losses, size_t paths,
 			     struct fault *fault)
 {
@@ -197,7 +207,10 @@ bool deletions_judge_batch(struct deletions *d)
 {
 	d->losses = deletions_count(d, DELETION_LOSS);
 	d->pruned = deletions_count(d, DELETION_PRUNED);
-	/* The source has not vouched for deletions that it has not announced. */
+	/*
+	 * More than a few deletions that the source has not announced must be confirmed by a full
+	 * comparison.
+	 */
 	for (size_t i = 0; d->losses > DELETIONS_FEW && i < d->roots->count; i++) {
 		const struct change *announced =
 			changes_find(d->order->paths, d->roots->items[i].path);
@@ -205,14 +218,18 @@ bool deletions_judge_batch(struct deletions *d)
 		if (!announced || announced->kind == CHANGE_DIRECTORY)
 			return false;
 	}
-	/* The percentage of pruned paths needs the current size of the directory. */
+	/*
+	 * Pruned releases are checked as a percentage of the directory's current size, which only a
+	 * full comparison provides.
+	 */
 	return !d->pruned && !deletions_count(d, DELETION_HELD) &&
 	       !deletions_exceed(d, d->losses, (size_t)d->order->files, NULL);
 }
 
 /*
  * Returns whether a deployment has replaced the content: the directory is about as large as before,
- * or the source has seen it emptied and refilled. With a limit of 0, every deletion is held.
+ * or the source has seen it emptied and refilled. Returns false if max_delete or max_delete_percent
+ * is 0.
  */
 static bool deletions_is_deployment(const struct deletions *d, size_t here, size_t there)
 {
@@ -254,7 +271,10 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 {
 	const bool over = deletions_exceed(d, d->losses, remaining, NULL);
 
-	/* A few paths are not remembered, and so get another chance in the next full pass. */
+	/*
+	 * A small number of new deletions is held only for this pass. They are not added to
+	 * history.held, so the next full pass evaluates them again.
+	 */
 	if (over && d->losses + d->pruned > DELETIONS_FEW)
 		deletions_hold_new(d);
 	deletions_remember(d);
@@ -272,8 +292,11 @@ void deletions_judge_full(struct deletions *d, size_t here, size_t there)
 	d->losses = deletions_count(d, DELETION_LOSS);
 	d->pruned = deletions_count(d, DELETION_PRUNED);
 	if (!d->order->let_through && !there && d->entries.count) {
-		(void)deletions_is_deployment(d, here,
-					      there); /* records the size before the wipe */
+		/*
+		 * Called for its side effect: it records the number of
+		 * paths before the source was emptied.
+		 */
+		(void)deletions_is_deployment(d, here, there);
 		deletions_reclassify(d, DELETION_FREE, DELETION_HELD);
 		deletions_hold_new(d);
 		deletions_hold(

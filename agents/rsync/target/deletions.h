@@ -4,8 +4,9 @@
  * among them, and approves or holds them.
  *
  * These are not losses: local files (they are saved as conflicts), renamed files, and paths that
- * arrived within the last minute. An old release, which is a directory whose files also exist in a
- * newer sibling, counts against max_delete_percent but not against max_delete.
+ * arrived within the last minute. An old release of a deployed application, which is a directory
+ * whose files also exist in a newer sibling, counts against max_delete_percent but not against
+ * max_delete.
  */
 #pragma once
 
@@ -21,28 +22,37 @@ struct pass_order;
 enum deletion_class {
 	DELETION_FREE,
 	DELETION_LOSS,
-	DELETION_PRUNED, /* part of an old release */
+	DELETION_PRUNED, /* part of an old release of a deployed application */
 	DELETION_HELD,	 /* waits for the administrator */
 };
 
 struct deletions {
 	struct install *install;
 	const struct pass_order *order;
-	const struct changes *roots; /* CHANGE_FILE: a directory that gives way to a file */
+	/*
+	 * The topmost paths to delete. CHANGE_FILE marks a directory that a file replaces, of which
+	 * only the contents are listed.
+	 */
+	const struct changes *roots;
 	const struct changes *moved;
-	bool count_local; /* receipts are new, so their absence does not prove a local origin */
+	/*
+	 * count files without a receipt as losses too: receipts were only just issued, so a missing
+	 * one does not prove that a file is local
+	 */
+	bool count_local;
 
 	struct changes entries; /* parents before their children */
 	struct buf classes;	/* one enum deletion_class per entry */
-	size_t losses, pruned;	/* approved */
+	size_t losses, pruned;	/* numbers of approved DELETION_LOSS and DELETION_PRUNED entries */
 	size_t withheld;
 	bool replaced;	  /* approved because a deployment has replaced the content */
 	char reason[256]; /* why entries are withheld */
 
 	struct walk walk;
 	bool walking;
-	size_t next_root, first; /* first: the current root's position in entries */
-	size_t files, renamed;	 /* below the current root */
+	size_t next_root, first; /* `first` is the current root's position in `entries` */
+	/* numbers of files, and of renamed files, below the current root */
+	size_t files, renamed;
 };
 
 /* All arguments are borrowed. */
@@ -51,13 +61,22 @@ void deletions_init(struct deletions *deletions, struct install *install,
 		    const struct changes *moved);
 void deletions_release(struct deletions *deletions);
 
-/* Adds one entry. Returns false when all roots are expanded; errors go to the installer. */
+/*
+ * Lists one more entry to delete. Returns false when all paths in `roots` have been expanded.
+ * Errors are recorded with install_fail().
+ */
 bool deletions_expand_step(struct deletions *deletions);
 
-/* Approves a batch. Returns false if the decision requires a full comparison. */
+/*
+ * Checks the deletions of a batch against the limits. Returns true if they are approved, or false
+ * if the decision requires a full comparison.
+ */
 bool deletions_judge_batch(struct deletions *deletions);
 
-/* Decides after a full comparison, given the number of paths here (before the pass) and there. */
+/*
+ * Approves or holds the deletions of a full pass. `here` is the number of local paths before the
+ * pass, and `there` the number on the source.
+ */
 void deletions_judge_full(struct deletions *deletions, size_t here, size_t there);
 
 /* Returns whether the path or anything below it is withheld. */

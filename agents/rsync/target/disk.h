@@ -10,8 +10,8 @@
 struct fault;
 
 /*
- * Creates the directory, and removes the temporary files of a killed rsync. Returns 0, or -errno with the
- * fault set.
+ * Creates .quorate/NAME, and removes the temporary files of a killed rsync. Returns 0, or -errno
+ * with the fault set.
  */
 int disk_prepare(const char *tree, const char *name, struct fault *fault);
 
@@ -24,6 +24,6 @@ uint64_t disk_arrived(const char *tree, const char *name);
 /* Returns the bytes available to root on the directory's filesystem, or UINT64_MAX if unknown. */
 uint64_t disk_free(const char *tree);
 
-/* "12.3 GB" */
+/* Formats a size for a message, such as "12.3 GB". */
 #define DISK_SIZE_MAX 16
 const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_MAX]);

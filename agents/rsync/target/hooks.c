@@ -217,7 +217,7 @@ static void hooks_next(struct hooks *hooks)
 			return;
 	}
 	hooks->running = false;
-	/* Runs the hooks that became due after the round had passed them. */
+	/* Starts another round if a hook became due after its turn in this one. */
 	hooks_begin(hooks);
 }
 

@@ -19,15 +19,19 @@ struct hooks;
 struct log;
 struct loop;
 
-/* NULL or "" gives no hooks. Returns 0, -EINVAL with the fault set, or -ENOMEM. */
+/*
+ * Parses the `hooks` parameter; NULL or "" gives no hooks. Returns 0, -EINVAL with the fault set,
+ * or -ENOMEM.
+ */
 int hooks_parse(const char *text, long long milliseconds, struct hooks **ret_hooks,
 		struct fault *fault);
 void hooks_free(struct hooks **hooks); /* kills the running hook */
 
 void hooks_note(struct hooks *hooks, const char *path);
-bool hooks_due(const struct hooks *hooks); /* from hooks_note() until the hook has ended */
+/* true from a matching hooks_note() until the hooks have ended */
+bool hooks_due(const struct hooks *hooks);
 
-/* Runs the hooks that are due. If a round is in progress, that round picks them up. */
+/* Runs the hooks that are due. If hooks are already running, the due ones run after them. */
 void hooks_run(struct hooks *hooks, struct loop *loop, const char *directory,
 	       const struct log *log);
 

@@ -22,10 +22,14 @@
 #define INSTALL_DISPLACED STAGE_TEMPORARY "/displaced"
 #define INSTALL_LOGGED 20 /* conflicts that are logged by name in one pass */
 
-/* How much of the conflict store a file may use. Replication needs the name of an overwritten one. */
+/*
+ * How full the conflict store may be for a file to be saved, in multiples of conflict_limit.
+ * Overwriting gets more room than deleting, because a file that cannot be overwritten blocks its
+ * replication.
+ */
 enum install_quota {
 	INSTALL_UNLIMITED = 0,
-	INSTALL_DELETION = 1, /* times conflict_limit */
+	INSTALL_DELETION = 1, /* up to conflict_limit */
 	INSTALL_OVERWRITE = 2,
 };
 
@@ -119,7 +123,10 @@ static int install_save(struct install *in, const struct entry *e, enum install_
 	return 0;
 }
 
-/* Ensures that the content exists elsewhere: in the successor (may be NULL), on a source, or in the store. */
+/*
+ * Ensures that the entry's content survives its removal. Saves it as a conflict, unless it has a
+ * receipt or equals `successor`, the entry that replaces it (may be NULL).
+ */
 static int install_secure(struct install *in, const struct entry *e, const struct entry *successor,
 			  enum install_quota quota)
 {
@@ -141,15 +148,18 @@ int install_rescue(struct install *in, const struct entry *e)
 	return r ? install_fail(in, "save", e->path, r) : 0;
 }
 
-/* The second check, of an entry that programs can no longer reach by name. */
+/*
+ * Checks an entry again after it was moved out of the replicated directory, and saves it as a
+ * conflict if a program has written to it or still can.
+ */
 static int install_retire(struct install *in, struct entry *e)
 {
-	/* In this order: once the last writer is gone, the size and time are final. */
+	/* Check for writers first: once the last one is gone, the size and time are final. */
 	int r = entry_has_writer(e) ? install_save(in, e, INSTALL_UNLIMITED) : entry_stat(e);
 
 	if (!r)
 		r = install_secure(in, e, NULL, INSTALL_UNLIMITED);
-	/* Older snapshots still contain the file. */
+	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
 	if (!r && (in->setting->config->mode != CONFIG_SNAPSHOT || entry_is_directory(e)))
 		receipts_remove(in->receipts, e);
 	return r;
@@ -162,7 +172,10 @@ static int install_changed(const struct install *in, const char *path)
 	return 1;
 }
 
-/* Checks the contents of a directory that gives way to a file: in place, or after its displacement. */
+/*
+ * Saves the local files in a directory that a file replaces. Called before the directory is moved
+ * away, and again afterwards with `displaced` set.
+ */
 static int install_check_below(struct install *in, const char *path, bool displaced)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
@@ -201,7 +214,10 @@ static int install_exchange(const struct install *in, const struct entry *staged
 
 	if (r != -EINVAL)
 		return r;
-	/* Without RENAME_EXCHANGE (NFS, older ZFS), only a change of type leaves a gap. */
+	/*
+	 * Without RENAME_EXCHANGE (NFS, older ZFS), the name is briefly missing, but only if the
+	 * old or the new entry is a directory.
+	 */
 	if (entry_is_directory(staged) || entry_is_directory(live))
 		r = install_rename(live, &spare, 0);
 	else
@@ -220,7 +236,7 @@ static int install_replace(struct install *in, struct entry *staged, const struc
 		r = install_exchange(in, staged, live);
 	if (r)
 		return r;
-	r = entry_stat(staged); /* now the displaced entry */
+	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
 		r = install_check_below(in, staged->path, true);
 	if (!r)
@@ -300,7 +316,10 @@ int install_directory(struct install *in, const char *path)
 void install_keep_seed(struct install *in, const struct stage_seed *seed,
 		       const struct entry *staged, bool updated)
 {
-	/* rsync may have set the time. A local write would have set both times to the same value. */
+	/*
+	 * Detects a modification time that rsync has set. A local write would have set the
+	 * modification time and the ctime to the same value.
+	 */
 	const bool retimed = updated && seed->size == staged->st.stx_size &&
 			     entry_time(staged->st.stx_mtime) != entry_time(staged->st.stx_ctime);
 

@@ -6,7 +6,7 @@
  * It enforces two invariants:
  *
  *  - An entry without a receipt (rsync/state/receipts.h), or one that is open for writing, is saved
- *    in the conflict store before it loses its name. If it cannot be saved, it stays.
+ *    in the conflict store before it is overwritten or deleted. If it cannot be saved, it stays.
  *  - Excluded paths and mounts are never changed, moved or removed, and keep their parents.
  *
  * An entry is checked before it is displaced, so that a crash loses nothing, and again afterwards,
@@ -27,25 +27,25 @@ struct setting;
 struct stage_seed;
 
 struct install {
-	const struct setting *setting; /* NULL: closed */
+	const struct setting *setting; /* NULL while the installer is closed */
 	int top, stage, receipts, store;
 	struct conflicts_set set;
 	bool keep_replaced;
-	uint64_t usage; /* bytes in the store; UINT64_MAX: not measured */
+	uint64_t usage; /* bytes in the conflict store; UINT64_MAX: not measured */
 
 	/* Set by the caller. */
 	bool unlimited;	 /* the administrator has lifted conflict_limit for this pass */
-	bool in_service; /* the first copy is complete */
+	bool in_service; /* the initial synchronization is complete */
 
 	/* Results. */
-	size_t saved;	/* conflicts */
-	size_t deleted; /* entries */
-	size_t left;	/* local files that stay in place because the store is full */
+	size_t saved;	/* number of files saved as conflicts */
+	size_t deleted; /* number of entries deleted */
+	size_t left;	/* local files that stay in place because the conflict store is full */
 	int error;
 	struct fault fault;
 };
 
-/* lane: as for stage_open(). Returns 0, or -errno with the fault set. */
+/* Opens the installer; `lane` is as for stage_open(). Returns 0, or -errno with the fault set. */
 int install_open(struct install *install, const struct setting *setting, const char *directory,
 		 const char *lane, uint64_t generation, struct fault *fault);
 void install_close(struct install *install); /* empties the staging directory */
@@ -59,21 +59,32 @@ int install_entry(struct install *install, const char *path);
 /* Removes one entry. A directory that is not empty stays, which is not an error. */
 int install_remove(struct install *install, const char *path);
 
-/* From now on deleted copies are kept in a replaced set, which supersedes the previous one. */
+/*
+ * Call when a deployment has replaced the content. Discards the files kept from the previous
+ * deployment, and keeps the replicated files that are deleted from now on in a CONFLICTS_REPLACED
+ * set.
+ */
 void install_begin_replacement(struct install *install);
 
-/* Records that a successful pull has found a seed equal. updated: it has changed its attributes. */
+/*
+ * Records that rsync has found the existing file (the seed, rsync/target/stage.h) equal to the
+ * source's. `updated` is set if rsync has changed the file's attributes.
+ */
 void install_keep_seed(struct install *install, const struct stage_seed *seed,
 		       const struct entry *staged, bool updated);
 
 /*
- * For a file whose content has changed without an announcement. If the staged version has the same
- * size and time, nothing shows which side has changed: the local one no longer counts as a copy.
+ * Call for a file whose content differs from the source's although no change was announced. If the
+ * staged version has the same size and time, nothing shows which side has changed, so the local
+ * file loses its receipt and will be saved as a conflict.
  */
 void install_distrust(struct install *install, const struct entry *staged,
 		      const struct entry *live);
 
-/* Saves an entry of an old snapshot unless it is a copy. Returns 0 or -errno. */
+/*
+ * Saves an entry of an old snapshot as a conflict, unless its receipt shows that it came from a
+ * source. Returns 0 or -errno.
+ */
 int install_rescue(struct install *install, const struct entry *entry);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */

@@ -32,7 +32,10 @@ int large_file_install(struct large_file *f, struct fault *fault)
 	struct install *in = &f->install;
 	bool seed;
 
-	/* The source announces a deletion or a change of type, and a pass applies it. */
+	/*
+	 * The file was deleted or has changed its type. The source announces that, and a pass
+	 * applies it.
+	 */
 	if (!f->listed || entry_open(in->stage, f->path, &staged) || !entry_is_file(&staged))
 		return 0;
 	seed = staged.st.stx_ino == f->seed.inode;

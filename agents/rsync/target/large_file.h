@@ -10,19 +10,23 @@
 #include "rsync/target/stage.h"
 
 struct large_file {
-	const char *path;   /* borrowed, like the next two */
+	const char *path;   /* `path`, `origin` and `lane` are borrowed */
 	const char *origin; /* the deleted file that it was probably renamed from, or NULL */
 	const char *lane;
 	uint64_t generation;
-	bool suspect; /* no change was announced: it is compared as part of a sample */
+	/* no change was announced; the file is part of the periodic checksum sample */
+	bool suspect;
 	bool listed;  /* rsync has found a regular file on the source */
-	bool updated; /* and has changed only its attributes */
+	bool updated; /* rsync has changed only the file's attributes */
 
 	struct install install;
 	struct stage_seed seed;
 };
 
-/* Call these before and after a successful pull. They return 0, or -errno with the fault set. */
+/*
+ * Call large_file_stage() before the pull, and large_file_install() after it has succeeded. They
+ * return 0, or -errno with the fault set.
+ */
 int large_file_stage(struct large_file *file, const struct setting *setting, struct fault *fault);
 int large_file_install(struct large_file *file, struct fault *fault);
 

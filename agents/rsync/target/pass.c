@@ -31,7 +31,7 @@
 #include "rsync/target/snapshot_rescue.h"
 #include "rsync/target/transfer.h"
 
-/* A batch starts at PASS_SELECT. */
+/* A full pass starts at PASS_SCAN, and a batch of announced paths at PASS_SELECT. */
 enum pass_step {
 	PASS_SCAN, /* lists the differences by size and time */
 	PASS_ADOPT,
@@ -42,7 +42,7 @@ enum pass_step {
 	PASS_CLEAR, /* removes the unfinished snapshot of a killed pass */
 	PASS_COPY,  /* creates the new snapshot */
 	PASS_ENTER,
-	PASS_SEED, /* these three repeat for each portion */
+	PASS_SEED, /* PASS_SEED, PASS_PULL and PASS_INSTALL repeat for each portion of paths */
 	PASS_PULL,
 	PASS_INSTALL,
 	PASS_CONFIRM,
@@ -69,7 +69,7 @@ struct pass {
 	struct changes differences; /* found by a comparison */
 	struct changes sample;	    /* files to compare by content */
 	size_t merged;		    /* position in order.paths */
-	size_t here;		    /* paths in this directory, according to the comparison */
+	size_t here;		    /* number of local paths, according to the comparison */
 	int64_t compared;	    /* entry_now() before the comparison */
 	bool top_differs;
 
@@ -80,18 +80,18 @@ struct pass {
 	struct cutover cutover;
 	struct snapshot_rescue rescue;
 	struct argv prune; /* the command that removes old snapshots */
-	size_t rescued;	   /* number of its arguments that were searched for local files */
+	size_t rescued;	   /* index in `prune` of the next old snapshot to search for local files */
 
 	struct pull *pull;
 	struct child *child;
 	struct blocking_job *job;
 	struct loop_timer timer, finish;
 	size_t named;
-	long long started; /* deadline_now() */
+	long long started; /* when the pass started, from deadline_now() */
 	struct pass_result result;
 };
 
-struct pass_sample {	 /* only the thread uses it until it is done */
+struct pass_sample {	 /* until the blocking job is done, only its thread uses this */
 	char *directory; /* owned */
 	unsigned index, percent;
 	long long since;
@@ -152,7 +152,7 @@ static void pass_pulled(const struct pull_result *result, void *data)
 
 void pass_prewarm(const struct setting *setting, const struct pass_order *order)
 {
-	/* The order must match that of pass_pull(). */
+	/* These values must match those in pass_pull(), or the idle rsync will not be used. */
 	const struct pull_order pull = {.kind = PULL_PATHS,
 					.source = order->source,
 					.port = order->port,
@@ -179,7 +179,7 @@ static void pass_differs(const struct pull_item *item, void *data)
 		changes_add(&p->differences, item->kind, item->path);
 	if (item->linked_to)
 		changes_add(&p->differences, CHANGE_FILE, item->linked_to);
-	/* rsync does not recognize a bind mount. */
+	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_GONE && entry_open(p->install.top, item->path, &live) != -EXDEV)
 		p->here++;
 	if (!item->content_only)
@@ -188,7 +188,10 @@ static void pass_differs(const struct pull_item *item, void *data)
 	changes_add(&p->transfer.suspects, CHANGE_FILE, item->path);
 }
 
-/* A directory that was never a copy stays as it is until the administrator decides. */
+/*
+ * Stops the first synchronization of a directory with pre-existing content if it would delete more
+ * than the limits allow. The administrator then runs "allow" or "accept".
+ */
 static void pass_check_first_copy(struct pass *p, size_t extra)
 {
 	char reason[192];
@@ -212,7 +215,8 @@ static void pass_scanned(const struct pull_result *result, void *data)
 	const bool complete = result->outcome == OUTCOME_DONE && !p->differences.full;
 
 	p->named = 0;
-	p->result.files = result->files ? result->files - 1 : 0; /* rsync counts the top too */
+	/* rsync also counts the top directory */
+	p->result.files = result->files ? result->files - 1 : 0;
 	p->here += p->result.files > result->created ? p->result.files - result->created : 0;
 	if (complete || result->outcome == OUTCOME_PARTIAL) {
 		pass_check_first_copy(p, extra);
@@ -253,7 +257,7 @@ static void pass_sample_run(void *data)
 			     &sample->files);
 }
 
-/* Returns whether the comparison by size and time has found nothing at the path. */
+/* Returns whether the comparison by size and time has found no difference at the path. */
 static bool pass_seems_equal(const struct pass *p, const char *path)
 {
 	return !changes_find(&p->differences, path) && !changes_obsoletes(&p->differences, path) &&
@@ -300,7 +304,7 @@ static void pass_sample_differs(const struct pull_item *item, void *data)
 {
 	const struct pass *p = data;
 
-	/* Anything else has changed since the comparison, and is being announced. */
+	/* Any other difference arose after the scan, so the source announces it. */
 	if (item->content_only && !(p->order.later && changes_find(p->order.later, item->path)))
 		pass_differs(item, data);
 }
@@ -322,7 +326,7 @@ static enum pass_step pass_compare(struct pass *p)
 	return PASS_MERGE;
 }
 
-/* rsync sends the attributes of the top directory along with any path. */
+/* Requests an arbitrary path, since rsync sends the top directory's attributes with any path. */
 static void pass_request_top(struct pass *p)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
@@ -488,7 +492,7 @@ static void pass_listed(const struct pull_item *item, void *data)
 	struct pass *p = data;
 	struct transfer *t = &p->transfer;
 
-	if (item->kind == CHANGE_GONE) /* within the staging directory */
+	if (item->kind == CHANGE_GONE) /* rsync has deleted it only in the staging directory */
 		return;
 	t->top_listed = t->top_listed || !*item->path;
 	changes_add(&t->listed, item->kind, item->path);
@@ -554,7 +558,10 @@ static void pass_init_changes(struct pass *p)
 		       &p->transfer.moved);
 }
 
-/* A list does not show what has replaced the deleted paths; a full comparison does. */
+/*
+ * Turns a batch into a full pass, to decide on its deletions. The announced paths do not show what
+ * has replaced the deleted ones; a full comparison does.
+ */
 static enum pass_step pass_become_full(struct pass *p)
 {
 	struct fault fault = FAULT_INIT;
@@ -651,7 +658,7 @@ static void pass_free(struct pass **pass)
 	free(p);
 }
 
-/* At the end of the pass, when their parent directories are in place. */
+/* Queues the skipped large files. Called last, so that their parent directories exist. */
 static void pass_queue_large_files(const struct pass *p)
 {
 	const struct transfer *t = &p->transfer;

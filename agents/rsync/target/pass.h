@@ -3,7 +3,7 @@
  * A pass synchronizes a target with its source; one runs at a time. A batch handles the announced
  * paths. A full pass first compares both directories and handles the differences.
  *
- * Both then install additions (rsync/target/transfer.h), submit deletions to the guard
+ * Both then install additions (rsync/target/transfer.h), submit deletions to the deletion guard
  * (rsync/target/deletions.h), and finally switch links and delete (rsync/target/cutover.h). With
  * mode=snapshot this happens in a hard-linked copy, which then becomes the current snapshot.
  */
@@ -21,15 +21,18 @@ struct pass;
 struct setting;
 
 struct pass_result {
-	enum outcome outcome; /* of the first pull that did not succeed */
+	enum outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
 	bool held;	      /* deletions over the limit wait for the administrator */
 	bool compared;	      /* it was a full pass, or became one */
 	size_t brought, deleted;
 	size_t losses, pruned; /* deletions that count against the limits */
-	size_t repaired; /* existing entries that differed without being written on the source */
-	const struct changes *deferred; /* for a later pass; may be NULL */
+	/*
+	 * existing entries that were replaced although they had not changed recently on the source
+	 */
+	size_t repaired;
+	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
 	size_t withheld;		/* deletions that were not done */
-	uint64_t files;			/* in the source's directory; 0: unknown */
+	uint64_t files;			/* number of paths on the source; 0 if unknown */
 	bool differed;			/* a full pass found something to do */
 	size_t rotten;			/* files that differ only in content */
 	long long milliseconds;
@@ -37,8 +40,8 @@ struct pass_result {
 };
 
 /*
- * Starts a pass. Returns 0, or -errno with the fault set (-ESTALE or -ENOENT if the guard rejects the
- * directory); done() is then not called.
+ * Starts a pass. Returns 0, or -errno with the fault set (-ESTALE or -ENOENT if the checks of
+ * rsync/state/guard.h reject the directory); done() is then not called.
  */
 int pass_start(const struct setting *setting, const struct pass_order *order,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
@@ -47,8 +50,8 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 /* Starts an idle rsync for the next batch from this source. */
 void pass_prewarm(const struct setting *setting, const struct pass_order *order);
 
-void pass_end(struct pass *pass);   /* stops it soon; done() is called with OUTCOME_STOPPED */
-void pass_kill(struct pass **pass); /* stops it immediately; done() is not called */
+void pass_end(struct pass *pass);   /* stops the pass soon; done() is called with OUTCOME_STOPPED */
+void pass_kill(struct pass **pass); /* stops the pass immediately; done() is not called */
 
 /* Returns the progress: paths listed so far, and their total (0: unknown). */
 void pass_progress(const struct pass *pass, size_t *ret_named, size_t *ret_expected);

@@ -21,8 +21,8 @@ struct prewarmed {
 	struct argv places; /* the directories that it may write to */
 	const struct privileges *most;
 	struct child *child; /* the idle rsync, or NULL */
-	struct stat place;   /* the first of those directories when it started */
-	bool leaving;	     /* it was sent an empty list, and will be replaced */
+	struct stat place;   /* stat(2) result of places[0] when the rsync started */
+	bool leaving;	     /* the rsync was sent an empty list, and will be replaced */
 	struct loop_timer renew;
 };
 
@@ -66,7 +66,10 @@ static void prewarmed_begin(struct prewarmed *prewarmed)
 		(void)loop_timer_set(&prewarmed->renew, PREWARMED_RENEW_MS);
 }
 
-/* Ends it with an empty list, since killing it would log an error on the source. */
+/*
+ * Ends the idle rsync by sending it an empty path list, since killing it would log an error on the
+ * source.
+ */
 static void prewarmed_renew(void *data)
 {
 	struct prewarmed *prewarmed = data;
@@ -99,7 +102,10 @@ void prewarmed_close(struct prewarmed **prewarmed)
 	free(given);
 }
 
-/* It is confined to the directory that existed at its start, even if another one has that name now. */
+/*
+ * Returns whether the directory is still the same inode. The idle rsync may write only to the
+ * directory that existed at its start, even if another one has that path now.
+ */
 static bool prewarmed_has_place(const struct prewarmed *prewarmed)
 {
 	const struct stat now = prewarmed_place(prewarmed);

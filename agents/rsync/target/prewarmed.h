@@ -32,5 +32,5 @@ void prewarmed_prepare(struct prewarmed *prewarmed, struct argv *argv, struct ar
 struct child *prewarmed_take(struct prewarmed *prewarmed, const struct argv *argv,
 			     const struct argv *environment);
 
-/* Ends the idle rsync until the next prewarmed_prepare(). */
+/* Kills the idle rsync. No new one starts before the next prewarmed_prepare(). */
 void prewarmed_drop(struct prewarmed *prewarmed);

@@ -39,11 +39,11 @@ struct pull {
 	struct pull_run run;
 	struct checksum_portion portion;
 	uint64_t bytes; /* space that a snapshot will need */
-	bool partial;	/* an earlier run was partial */
+	bool partial;	/* an earlier rsync run of this pull ended with OUTCOME_PARTIAL */
 	struct report report;
 	const struct pull_ops *ops;
 	void *data;
-	long long started; /* deadline_now() */
+	long long started; /* when the pull started, from deadline_now() */
 };
 
 static bool pull_compares(const struct pull_order *order)
@@ -51,7 +51,10 @@ static bool pull_compares(const struct pull_order *order)
 	return order->kind == PULL_COMPARE || (order->kind == PULL_PATHS && order->checksum);
 }
 
-/* Returns how many seconds a side may compute without sending data. */
+/*
+ * Returns rsync's I/O timeout in seconds, which allows for checksumming this many bytes without
+ * sending data.
+ */
 static int pull_patience(uint64_t bytes)
 {
 	const uint64_t seconds = (uint64_t)transport_silent() + bytes / PULL_SLOWEST;
@@ -217,7 +220,10 @@ static int pull_compare_next(struct pull *pull, enum outcome outcome)
 	return r ? r : 1;
 }
 
-/* Starts the next run, if any, and returns whether it did. A failure to start it fails the whole pull. */
+/*
+ * Starts the pull's next rsync run, if any, and returns whether it did. A failure to start it fails
+ * the whole pull.
+ */
 static bool pull_goes_on(struct pull *pull, bool late, enum outcome *outcome)
 {
 	struct fault fault = FAULT_INIT;

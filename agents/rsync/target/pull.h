@@ -25,7 +25,7 @@ struct pull;
 struct pull_result {
 	enum outcome outcome;
 	uint64_t files;	  /* PULL_SCAN: paths in the source's directory */
-	uint64_t created; /* those that are missing here */
+	uint64_t created; /* number of those paths that are missing on this node */
 	long long milliseconds;
 	char reason[256]; /* the error, or "" */
 };
@@ -33,7 +33,7 @@ struct pull_result {
 struct pull_item {
 	enum change_kind kind;
 	const char *path;      /* "": the top directory */
-	const char *linked_to; /* these three as in struct report */
+	const char *linked_to; /* this and the next two fields are as in struct report */
 	bool attributes_only, content_only;
 };
 
@@ -44,12 +44,13 @@ struct pull_ops {
 	/* Replaces seen() for PULL_MEASURE, with the bytes that would be transferred. */
 	void (*measured)(const char *path, uint64_t size, void *data);
 
-	/* Called for a file that exceeds the order's size limit and may differ. */
+	/* Called for a file that exceeds pull_order.limit and may differ. */
 	void (*skipped)(const char *path, void *data);
 
 	/*
-	 * Every listed file is staged and none remains to be compared. rsync takes another 20 ms to
-	 * exit, which the installation need not wait for. Not every pull calls it. May be NULL.
+	 * Called when every listed file is staged and none remains to be compared. rsync takes
+	 * another 20 ms to exit, which the installation need not wait for. Not every pull calls it.
+	 * May be NULL.
 	 */
 	void (*delivered)(void *data);
 
@@ -61,9 +62,10 @@ struct pull_ops {
 int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault);
 
-/* Starts an idle rsync for a later pull with such an order and any paths. */
+/* Starts an idle rsync for a later pull with the same parameters and any list of paths. */
 void pull_prewarm(const struct setting *setting, const struct pull_order *order);
 
-void pull_end(struct pull *pull);   /* SIGTERM: rsync keeps partial files; done() still comes */
-void pull_kill(struct pull **pull); /* stops it immediately; done() is not called */
-void pull_pause(const struct pull *pull, bool pause); /* suspends or resumes its processes */
+/* Sends SIGTERM, on which rsync keeps its partial files. done() is still called. */
+void pull_end(struct pull *pull);
+void pull_kill(struct pull **pull); /* kills rsync immediately; done() is not called */
+void pull_pause(const struct pull *pull, bool pause); /* suspends or resumes rsync */

@@ -30,7 +30,10 @@ static void pull_argv_attributes(const struct rsync_config *config, struct argv 
 	/* Compare nanoseconds, or two edits of the same size within one second would look equal. */
 	argv_add(argv, "--modify-window=-1");
 	argv_add(argv, "-lptD");
-	/* Excluded local files give a directory a different time than on the source. */
+	/*
+	 * Directory times are not replicated, because excluded local files make them differ from
+	 * the source's.
+	 */
 	argv_add(argv, "--omit-dir-times");
 	if (config->owner) {
 		argv_add(argv, "-go");
@@ -72,7 +75,9 @@ static void pull_argv_kind(const struct pull_order *order, const struct pull_run
 	}
 }
 
-/* Relative for a pass: rsync resolves an absolute path four times per file. */
+/*
+ * For a pass, --temp-dir is relative, because rsync resolves an absolute path four times per file.
+ */
 static void pull_argv_places(const struct rsync_config *config, const struct pull_order *order,
 			     struct argv *argv)
 {

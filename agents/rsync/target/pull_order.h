@@ -29,24 +29,25 @@ struct pull_order {
 	int port;
 	const char *into; /* absolute path of the directory, or of a new snapshot */
 	bool checksum;	  /* PULL_PATHS: compare by checksum if size and time are equal */
-	const struct changes *paths; /* for kinds with a list; borrowed until done() */
+	/* the paths to handle, except for PULL_SCAN; borrowed until done() */
+	const struct changes *paths;
 	struct prewarmed *prewarmed; /* PULL_PATHS: an idle rsync to use, or NULL */
 	uint64_t limit;	 /* larger files are skipped and passed to skipped(); 0: no limit */
 	const char *own; /* directory in .quorate for unfinished files; NULL: tmp */
-	uint64_t size;	 /* size of the list's only file, if known */
+	uint64_t size;	 /* if `paths` contains a single file: its size, or 0 if unknown */
 };
 
 enum pull_manner {
 	PULL_BY_TIME,	 /* transfers files that differ in size or time */
 	PULL_BY_CONTENT, /* transfers files that differ in checksum */
-	PULL_SIZING,	 /* a dry run that sums up the sizes, before a snapshot's first run */
+	PULL_SIZING,	 /* a dry run that sums up the sizes, before a snapshot's transfer */
 };
 
-/* An order may take several runs of rsync. */
+/* The options of one rsync run. A pull may consist of several. */
 struct pull_run {
 	enum pull_manner manner;
 	int silent;	/* rsync's I/O timeout in seconds */
-	uint64_t limit; /* the order's size limit, if rsync applies it */
+	uint64_t limit; /* pull_order.limit if this run passes it as --max-size, otherwise 0 */
 };
 
 /* Returns whether an order of this kind has a list of paths. */

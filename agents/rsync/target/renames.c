@@ -9,7 +9,7 @@
 #include "rsync/state/entry.h"
 
 #define RENAMES_CANDIDATES 64 /* maximum candidates examined for one suffix */
-/* a file of this size is tried as the origin of any new name */
+/* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAMES_ANY_NAME (1U << 20)
 
 void renames_offer(struct renames *r, const char *root, const struct entry *file)
@@ -36,7 +36,10 @@ void renames_offer(struct renames *r, const char *root, const struct entry *file
 		r->items[r->count++] = (struct rename_origin){path, root, path + key};
 }
 
-/* Returns whether the part of the path before the key is a sibling of the deleted root. */
+/*
+ * Returns whether the part of `path` before its suffix `key` is in the same directory as the
+ * deleted path `root`.
+ */
 static bool renames_is_in_place(const char *root, const char *path, const char *key)
 {
 	const char *slash = strrchr(root, '/');

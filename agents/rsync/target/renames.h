@@ -14,8 +14,9 @@
 struct entry;
 
 struct rename_origin {
-	char *path;	  /* owned */
-	const char *root; /* borrowed: the deleted path at or above it */
+	char *path; /* owned */
+	/* borrowed: the deleted file, or the deleted directory that contained it */
+	const char *root;
 	const char *key;
 };
 
@@ -26,12 +27,15 @@ struct renames {
 	struct hash_index lookup;
 };
 
-/* Offers a file. All offers precede the first renames_take(). */
+/*
+ * Registers a deleted file as a possible origin of a rename. Register all files before the first
+ * renames_take().
+ */
 void renames_offer(struct renames *renames, const char *root, const struct entry *file);
 
 /*
- * Returns the likely origin of a new file, each origin at most once, or NULL. in_place: only if the
- * renamed entry has stayed in its parent directory. Callers try that first for all files.
+ * Returns the likely origin of a new file, each origin at most once, or NULL. With `in_place`, only
+ * renames within the same parent directory match. Callers try that first for all files.
  */
 const struct rename_origin *renames_take(struct renames *renames, const char *path, bool in_place);
 void renames_release(struct renames *renames);

@@ -228,7 +228,7 @@ int snapshot_prune_argv(const char *directory, long keep, struct argv *argv)
 		r = snapshot_read(directory, &list);
 	if (r)
 		return r;
-	surplus = list.count - 1 - keep; /* keep does not count the current snapshot */
+	surplus = list.count - 1 - keep; /* `keep` does not count the current snapshot */
 	for (int i = 0; i < list.count && surplus > 0; i++) {
 		if (!strcmp(list.entries[i]->d_name, current))
 			continue;
@@ -250,7 +250,8 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 	if (!r)
 		r = snapshot_read(directory, &list);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", directory, strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r, "cannot list the snapshots of %s: %s",
+				 directory, strerror(-r));
 	while (at < list.count && strcmp(list.entries[at]->d_name, current))
 		at++;
 	if (at == 0 || at == list.count)

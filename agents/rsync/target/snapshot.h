@@ -25,7 +25,10 @@ int snapshot_prepare(const char *directory, struct fault *fault);
 
 int snapshot_store_path(const char *directory, struct buf *path); /* DIRECTORY.snapshots */
 
-/* DIRECTORY.snapshots/new. Run snapshot_clear_argv() first to remove the remains of a killed pass. */
+/*
+ * Appends the path DIRECTORY.snapshots/new. Run the command from snapshot_clear_argv() first to
+ * remove the remains of a killed pass.
+ */
 int snapshot_new_path(const char *directory, struct buf *path);
 void snapshot_copy_argv(const char *directory,
 			struct argv *argv); /* cp -al of the current snapshot */
@@ -34,7 +37,10 @@ void snapshot_clear_argv(const char *directory, struct argv *argv); /* rm -rf of
 /* Gives the new snapshot its name and switches to it. Returns 0, or -errno with the fault set. */
 int snapshot_flip(const char *directory, uint64_t generation, struct fault *fault);
 
-/* rm -rf of the snapshots beyond keep, oldest first. The argv is empty if there are none. */
+/*
+ * Builds the rm -rf command for the oldest snapshots, so that `keep` old ones remain. The argv is
+ * empty if there are none.
+ */
 #define SNAPSHOT_PRUNE_FIRST 4 /* index of the first snapshot in that command */
 int snapshot_prune_argv(const char *directory, long keep, struct argv *argv);
 

@@ -22,9 +22,10 @@ void snapshot_rescue_release(struct snapshot_rescue *s)
 }
 
 /*
- * The modification time of a snapshot's .quorate records its first search. If this node may have been
- * the source since then, its regular writes have changed inodes that the snapshot shares. In that case
- * only files that were created later count as local.
+ * Returns the value for created_since. The modification time of a snapshot's .quorate records when
+ * the snapshot was first searched. If this node may have been the source since then, applications
+ * have legitimately written to inodes that the snapshot shares. In that case only files that were
+ * created later count as local.
  */
 static int64_t snapshot_rescue_cutoff(const struct snapshot_rescue *s, const char *snapshot)
 {
@@ -52,13 +53,19 @@ void snapshot_rescue_start(struct snapshot_rescue *s, struct install *in, const 
 	r = owned_dir_open(snapshot, &s->top);
 	if (r)
 		(void)install_fail(in, "open snapshot", snapshot, r);
-	/* In a snapshot of a release without receipts, every old version would look local. */
+	/*
+	 * Skip snapshots made by a Quorate release without receipts: every old file version in them
+	 * would look like a local change.
+	 */
 	else if (entry_open(s->top, CONFIG_OWN_DIRECTORY "/" RECEIPTS_FILE, &receipts) != -ENOENT)
 		walk_start(&s->walk, s->top, "", NULL);
 	s->created_since = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
 }
 
-/* An excluded file that was created after the copy belongs in the current snapshot. */
+/*
+ * An excluded file that was created in the old snapshot after it had been copied is linked into the
+ * current snapshot.
+ */
 static void snapshot_rescue_excluded(const struct snapshot_rescue *s, const struct entry *old)
 {
 	AUTO_ENTRY struct entry current = ENTRY_INIT;
@@ -82,7 +89,10 @@ static void snapshot_rescue_file(const struct snapshot_rescue *s, const struct e
 	if (entry_time(old->st.stx_btime) >= s->created_since && !receipts_has(in->receipts, old) &&
 	    (entry_open(in->top, old->path, &current) || !entry_same_inode(old, &current)))
 		(void)install_rescue(in, old);
-	/* The file goes first: an interrupted pruning is repeated, and would find it without a receipt. */
+	/*
+	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
+	 * would find the file without a receipt and save it as a conflict.
+	 */
 	if (s->pruning && old->st.stx_nlink == 1 && !in->error &&
 	    !unlinkat(old->parent, old->name, 0))
 		receipts_remove(in->receipts, old);
@@ -99,7 +109,8 @@ bool snapshot_rescue_step(struct snapshot_rescue *s)
 		return false;
 	}
 	if (s->walk.mounted)
-		(void)install_fail(s->install, "prune the snapshot of", old->path, -EBUSY);
+		(void)install_fail(s->install, "prune an old snapshot that contains", old->path,
+				   -EBUSY);
 	else if (!strcmp(old->path, CONFIG_OWN_DIRECTORY))
 		s->walk.descend = false;
 	else if (!entry_is_directory(old))

@@ -13,10 +13,10 @@
 struct install;
 
 struct snapshot_rescue {
-	struct install *install; /* of the current snapshot; receives the errors */
-	int top;		 /* of the old one; -1: not running */
+	struct install *install; /* the installer of the current snapshot; receives the errors */
+	int top;		 /* descriptor of the old snapshot; -1 if no search is running */
 	bool pruning;
-	int64_t created_since; /* nanoseconds: older inodes are skipped; 0: none are */
+	int64_t created_since; /* files created before this time (ns) are skipped; 0 skips none */
 	struct walk walk;
 };
 

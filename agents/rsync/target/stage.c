@@ -42,7 +42,10 @@ struct stage_seed stage_seed(int stage, int top, int receipts, const struct entr
 	if (entry_open_with_parents(stage, path, top, &staged) != -ENOENT ||
 	    linkat(basis->parent, basis->name, staged.parent, staged.name, 0) < 0)
 		return (struct stage_seed){.inode = 0};
-	/* A file that a program has just put there must not pass for one that rsync delivered. */
+	/*
+	 * If a program has just replaced the file, the link must not be mistaken for a file that
+	 * rsync delivered.
+	 */
 	if (entry_stat(&staged) || !entry_same_inode(basis, &staged)) {
 		(void)unlinkat(staged.parent, staged.name, 0);
 		return (struct stage_seed){.inode = 0};

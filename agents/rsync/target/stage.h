@@ -14,8 +14,9 @@
 #include "rsync/config.h"
 
 #define STAGE_OF_PASS "tmp"
-#define STAGE_OF_LANE "stage"		     /* in the directory of a lane (rsync/target/disk.h) */
-#define STAGE_TEMPORARY CONFIG_OWN_DIRECTORY /* the one name that is never replicated */
+#define STAGE_OF_LANE "stage" /* in the directory of a lane (rsync/target/disk.h) */
+/* rsync's temporary directory in the stage; no replicated path has this name */
+#define STAGE_TEMPORARY CONFIG_OWN_DIRECTORY
 
 struct entry;
 struct fault;
@@ -24,14 +25,20 @@ struct stage_seed {
 	uint64_t inode; /* 0: not seeded */
 	uint64_t size;
 	int64_t modified;
-	bool received; /* it had a receipt */
+	bool received; /* the file had a receipt when it was linked */
 };
 
-/* Opens and empties that of a lane, or of passes (NULL). Returns 0, or -errno with the fault set. */
+/*
+ * Opens and empties the staging directory of a large-file lane or, if `lane` is NULL, the one that
+ * passes use. Returns 0, or -errno with the fault set.
+ */
 int stage_open(const char *directory, const char *lane, int *ret_stage, struct fault *fault);
 int stage_clear(int stage); /* 0 or -errno */
 
-/* Links the basis to the path in the stage. A failure only means that the whole file is sent. */
+/*
+ * Hard-links the existing file `basis` to `path` in the staging directory. A failure only means
+ * that the whole file is sent.
+ */
 struct stage_seed stage_seed(int stage, int top, int receipts, const struct entry *basis,
 			     const char *path);
 

@@ -8,7 +8,10 @@
 #include "rsync/target/big_files.h"
 #include "rsync/target/pass.h"
 
-#define SYNC_REQUEST_REPEATS 2 /* a busy source overtakes every pass */
+/*
+ * Limit on repeating the pass for changes announced meanwhile, which never stop on a busy source.
+ */
+#define SYNC_REQUEST_REPEATS 2
 
 void sync_request_begin(struct sync_request *sync)
 {

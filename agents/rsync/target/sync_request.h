@@ -22,7 +22,7 @@ struct sync_request {
 	enum sync_request_stage stage;
 	void (*done)(int result, const struct fault *fault, void *data);
 	void *data;
-	bool overtaken; /* messages have arrived since its pass started */
+	bool overtaken; /* the source has announced changes since the requested pass started */
 	unsigned repeats;
 	bool let_through; /* the pass may delete any number of paths */
 };

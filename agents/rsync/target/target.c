@@ -25,9 +25,12 @@
 #include "rsync/target/sync_request.h"
 
 #define TARGET_PATIENCE 3  /* consecutive failed batches before a full pass */
-#define TARGET_DEFERRALS 3 /* passes in a row that may wait for further messages */
+#define TARGET_DEFERRALS 3 /* consecutive passes that may defer links and deletions */
 #define TARGET_DEFER_MS 200
-#define TARGET_REPAIRS 4 /* full passes in a row that repair an unchanged source */
+/*
+ * consecutive full passes with repairs, while the source announces nothing, that count as a failure
+ */
+#define TARGET_REPAIRS 4
 #define TARGET_SICK_MS 10000
 #define TARGET_RECENT_S 60 /* seconds; exceeds any clock difference between nodes */
 
@@ -38,11 +41,11 @@ struct target {
 	bool following;
 	struct target_source source;
 	struct target_basis basis;
-	struct changes pending;	     /* announced, and not yet part of a pass */
-	struct changes running;	     /* of the running or last failed pass */
-	struct changes deferred;     /* by the last pass (rsync/target/cutover.h) */
+	struct changes pending;	     /* paths that are announced, but not yet part of a pass */
+	struct changes running;	     /* paths of the running or last failed pass */
+	struct changes deferred;     /* paths deferred by the last pass (rsync/target/cutover.h) */
 	unsigned deferrals, repairs; /* consecutive passes that deferred or repaired something */
-	bool full_due;		     /* something may be missing here */
+	bool full_due;		     /* a full pass is due, because changes may have been missed */
 	bool verify_due;	     /* the periodic check is due; nothing is known to be missing */
 	bool running_full;
 	bool resuming;	   /* deferred paths are part of `running`, or pending again */
@@ -50,17 +53,17 @@ struct target {
 	bool whole;	   /* the copy is complete, except for outstanding large files */
 	bool unreported;   /* a full pass has succeeded, but large files were outstanding */
 	bool held, sick;
-	bool late;	   /* the next attempt waits for the timer */
+	bool late;	   /* backing off: the next attempt waits for the `retry` timer */
 	unsigned failures; /* consecutive failures */
 	bool failing;	   /* the failures persist, so the status reports them */
-	uint64_t latest;   /* sequence of the last message */
-	uint64_t done;	   /* the last fully applied message */
-	uint64_t aimed;	   /* `done` after the running pass */
+	uint64_t latest;   /* sequence number of the latest change message */
+	uint64_t done;	   /* sequence number of the last fully applied change message */
+	uint64_t aimed;	   /* the value that `done` gets if the running pass succeeds */
 	uint64_t files;
 	unsigned sample;
 	struct recent_deletions gone, pruned; /* paths that passes have deleted */
 	struct pass *pass;
-	struct prewarmed *prewarmed; /* for the next batch */
+	struct prewarmed *prewarmed; /* an idle rsync for the next batch */
 	struct big_files *big_files; /* NULL with mode=snapshot */
 	struct loop_timer retry;
 	struct loop_timer verify; /* starts the periodic full pass */
@@ -126,7 +129,10 @@ static void target_well(struct target *t, const struct pass_result *result)
 	if (result->compared)
 		t->files = result->files;
 	changes_clear(&t->running);
-	/* The result of a batch does not cover what an earlier pass has held back. */
+	/*
+	 * Only a full pass can clear `held`: a batch does not examine the deletions that an earlier
+	 * pass has held.
+	 */
 	t->held = t->running_full || result->compared ? result->held : t->held || result->held;
 	if (!t->held)
 		target_set_error(t, "");
@@ -148,15 +154,18 @@ static void target_failed(struct target *t, const struct pass_result *result)
 	if (t->running_full)
 		t->full_due = true;
 	target_requeue(t);
-	if (result->outcome == OUTCOME_STOPPED) /* the source has changed or gone */
+	if (result->outcome == OUTCOME_STOPPED) /* another node is the source now, or none is */
 		return;
 	t->failures++;
 	/*
-	 * A file that was renamed during the pass fails by its old name, and is pending by its new
-	 * one.
+	 * Retry a first partial failure immediately if more changes are pending: a file that was
+	 * renamed during the pass fails under its old name, and is pending under its new one.
 	 */
 	t->late = result->outcome != OUTCOME_PARTIAL || t->failures > 1 || !news;
-	/* In a busy directory, files vanish during the transfer. The next attempt no longer requests them. */
+	/*
+	 * A first partial failure is not reported. In a busy directory, files vanish during the
+	 * transfer, and the next attempt no longer requests them.
+	 */
 	t->failing = result->outcome != OUTCOME_PARTIAL || t->failures > 1;
 	target_set_error(t, result->reason);
 	if (t->failures >= TARGET_PATIENCE)
@@ -177,7 +186,10 @@ static void target_report(struct target *t, const struct pass_result *result)
 	target_note_sync_state(t);
 	target_describe(t, &facts);
 	full = t->unreported && facts.whole;
-	/* The daemon writes the token now; only from then on may the guard expect it. */
+	/*
+	 * The daemon writes the generation token now. Only from then on may guard_check_target()
+	 * require it.
+	 */
 	if (full) {
 		t->unreported = false;
 		t->basis.known = t->source.generation;
@@ -257,7 +269,10 @@ static void target_rest(struct target *t)
 		(void)loop_timer_set(&t->retry, outcome_delay(t->failures));
 	else
 		target_kick(t);
-	/* After its last patient pass, a deferred path waits only for large files. */
+	/*
+	 * Once TARGET_DEFERRALS is reached, deferred paths are retried when the outstanding large
+	 * files have arrived, not by the timer.
+	 */
 	if (!t->pass && !t->late && changes_any(&t->deferred) &&
 	    (t->deferrals || !big_files_owed(t->big_files)))
 		(void)loop_timer_set(&t->retry, TARGET_DEFER_MS);
@@ -265,7 +280,10 @@ static void target_rest(struct target *t)
 		target_prewarm(t);
 }
 
-/* The guard has rejected the directory. It is left untouched, and checked again at the next attempt. */
+/*
+ * Called if a pass cannot start, typically because guard_check_target() rejects the directory. The
+ * directory is left untouched, and checked again at the next attempt.
+ */
 static void target_refused(struct target *t, const struct fault *fault)
 {
 	struct fault refusal = *fault;
@@ -462,7 +480,10 @@ static void target_unfollow(struct target *t)
 	loop_timer_clear(&t->retry);
 	loop_timer_clear(&t->verify);
 	prewarmed_drop(t->prewarmed);
-	/* The queue is dropped, but this copy still lacks its files. */
+	/*
+	 * The large-file queue is dropped below, so first record that this copy still lacks those
+	 * files.
+	 */
 	target_describe(t, &facts);
 	t->done = facts.sequence;
 	t->whole = facts.whole;
@@ -506,7 +527,10 @@ void target_follow(struct target *target, const struct target_source *source,
 		t->failures = 0;
 		t->late = t->failing = false;
 	}
-	/* Local programs may have written to a complete copy since then, so it is compared soon. */
+	/*
+	 * Local programs may have written to the directory while no source was followed, so even a
+	 * complete copy is compared.
+	 */
 	t->verify_due = t->verify_due || !seen;
 	t->full_due = t->full_due || !t->whole;
 	if (source->sequence > t->latest)
@@ -532,7 +556,10 @@ void target_notify(struct target *target, const struct message *changes)
 	if (!changes->full)
 		message_take_changes(changes, &t->pending);
 	target_note_sync_state(t);
-	/* The two halves of a rename may be in different pieces. */
+	/*
+	 * Wait for the rest of the announcement: the old and the new name of a renamed file may be
+	 * in different messages.
+	 */
 	if (changes->more)
 		(void)loop_timer_set(&t->retry, TARGET_DEFER_MS);
 	else
@@ -569,7 +596,7 @@ void target_reload(struct target *target)
 {
 	if (target->verify.set)
 		(void)loop_timer_set(&target->verify, target->setting->config->interval);
-	/* With other parameters the guard may accept the tree. */
+	/* Try a pass now, since the new parameters may allow what the old ones refused. */
 	if (!target->late)
 		target_kick(target);
 }

@@ -2,10 +2,11 @@
 /*
  * The target role: pulls the content of the source that the daemon follows.
  *
- * A target pulls the paths in the source's messages, one pass at a time. It compares the whole directory at
- * first, and then once per interval. A gap in the sequence, a full message or three consecutive failures
- * also cause a full pass. Paths that a pass could not transfer stay pending, and are retried after 1, 2, 4
- * ... 30 s. A target is in sync if nothing is pending and a full pass of this generation has succeeded.
+ * A target pulls the paths in the source's messages, one pass at a time. It compares the whole
+ * directory at first, and then once per interval. A gap in the sequence numbers, a message that
+ * anything may have changed, or three consecutive failures also cause a full pass. Paths that a
+ * pass could not transfer stay pending, and are retried after 1, 2, 4 ... 30 s. A target is in sync
+ * if nothing is pending and a full pass of this generation has succeeded.
  */
 #pragma once
 
@@ -23,7 +24,7 @@ struct target;
 
 struct target_source {
 	uint64_t generation;
-	uint64_t sequence; /* of its last message, according to its state */
+	uint64_t sequence; /* sequence number of its last change message, from its state message */
 	struct inet address;
 	int port;
 };
@@ -32,21 +33,26 @@ struct target_facts {
 	bool busy;  /* a pass is running */
 	bool whole; /* a full pass of this generation has succeeded */
 	bool in_step;
-	bool held,
-		sick; /* deletions wait for the administrator; the guard has rejected the directory */
+	/*
+	 * held: deletions wait for the administrator. sick: the checks of
+	 * rsync/state/guard.h have rejected the directory.
+	 */
+	bool held, sick;
 	bool failing;	   /* the last pass failed, and not because files had vanished meanwhile */
-	uint64_t sequence; /* the last fully applied message */
+	uint64_t sequence; /* sequence number of the last fully applied change message */
 	size_t pending;	   /* pending paths; a full pass that is due counts as one */
 	long long lag;	   /* seconds since it was last in sync; 0: in sync */
 	uint64_t files;	   /* paths on the source at the last full pass */
-	size_t named, expected; /* progress of the running pass */
-	char error[256];	/* the current error, or "" */
+	/* progress of the running pass: paths listed so far, and their total */
+	size_t named, expected;
+	char error[256]; /* the current error, or "" */
 };
 
 struct target_ops {
 	/*
-	 * Called after a pass or a change in the large files, so that the state file is written. With full,
-	 * a full pass has succeeded and nothing is outstanding, so the token is written too.
+	 * Called after a pass or a change in the large files, so that the state file is written. If
+	 * `full` is set, a full pass has succeeded and nothing is outstanding, so the generation
+	 * token is written too.
 	 */
 	void (*passed)(const struct target_facts *facts, bool full, void *data);
 
@@ -60,10 +66,10 @@ int target_start(const struct setting *setting, const struct target_ops *ops, vo
 void target_stop(struct target **target); /* kills a running pass */
 
 /*
- * The local state with which target_follow() starts following a source (NULL: none, without quorum or a
- * promoted node). A pass from another source is stopped. known: the generation in the state file, for the
- * guard. whole: the copy is complete up to the sequence, so only later changes are due. conflicts: the next
- * full pass saves the files that it overwrites.
+ * The local state with which target_follow() starts following a source. `known` is the generation
+ * in the state file. `whole` means that the copy is complete up to `sequence`, so only later
+ * changes are due. With `conflicts`, the next full pass saves the files that it overwrites or
+ * deletes.
  */
 struct target_basis {
 	uint64_t known, sequence;
@@ -71,19 +77,24 @@ struct target_basis {
 	long long
 		in_step; /* when the copy was last in sync, in seconds since the epoch; 0: never */
 };
+
+/* Follows a source, or none if `source` is NULL. Stops a pass from another source. */
 void target_follow(struct target *target, const struct target_source *source,
 		   const struct target_basis *basis);
 
 /* Queues the changes that the followed source has announced. */
 void target_notify(struct target *target, const struct message *changes);
 
-/* Takes the sequence from the source's state. If it is ahead of the target's, a message was missed. */
+/*
+ * Receives the sequence number from the source's state message. If it is ahead of the target's, a
+ * change message was missed and a full pass follows.
+ */
 void target_notify_sequence(struct target *target, uint64_t sequence);
 
 /*
- * Runs a full pass now. done() gets 0, or -errno with the fault set: -EAGAIN without a source, -EDQUOT if
- * deletions are held, or -EIO. let_through lifts the deletion limits. Returns -EBUSY if another request is
- * pending.
+ * Runs a full pass now. done() gets 0, or -errno with the fault set: -EAGAIN without a source,
+ * -EDQUOT if deletions are held, or -EIO. `let_through` lifts the deletion limits. Returns -EBUSY
+ * if another request is pending.
  */
 int target_sync(struct target *target, bool let_through,
 		void (*done)(int result, const struct fault *fault, void *data), void *data,

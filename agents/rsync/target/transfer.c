@@ -15,8 +15,9 @@
 #include "rsync/target/install.h"
 #include "rsync/target/pass_order.h"
 
-#define TRANSFER_PORTION 2500		 /* paths per portion */
-#define TRANSFER_RECENT_NS 60000000000LL /* a file modified within this time may still be growing */
+#define TRANSFER_PORTION 2500 /* paths per portion */
+/* replacing a file that was modified more recently on the source does not count as a repair */
+#define TRANSFER_RECENT_NS 60000000000LL
 
 void transfer_init(struct transfer *t, struct install *install, const struct pass_order *order,
 		   const struct changes *changes)
@@ -66,7 +67,7 @@ void transfer_report_hidden(const struct transfer *t, const struct setting *sett
 	if (t->hidden && !history->hidden && setting->log)
 		log_line(
 			setting->log, LOG_WARNING,
-			"%zu paths of the source are not replicated because a mount covers them on this node; exclude or unmount it",
+			"%zu paths of the source are not replicated because a mount covers them on this node; exclude the mount point or unmount it",
 			t->hidden);
 	history->hidden = t->hidden;
 }
@@ -80,7 +81,10 @@ static void transfer_select(struct transfer *t, const struct change *c)
 	const bool gone = c->kind == CHANGE_GONE;
 	int r;
 
-	/* The source would resolve a path below a symbolic link, and send the link as a directory. */
+	/*
+	 * Skip paths whose parent was deleted or is no longer a directory. If the parent is now a
+	 * symbolic link, the source would follow it and send it as a directory.
+	 */
 	if (changes_obsoletes(t->changes, c->path))
 		return;
 	r = entry_open(t->install->top, c->path, &live);
@@ -187,7 +191,10 @@ static void transfer_seed(struct transfer *t, const struct change *c, struct tra
 	} else if (r || (t->order->unshare && basis.st.stx_nlink > 1)) {
 		return;
 	}
-	/* Seeding a link would let rsync set its time in place, which invalidates the receipt. */
+	/*
+	 * Only regular files are seeded. rsync would set a symbolic link's time in place, which
+	 * invalidates its receipt.
+	 */
 	if (entry_is_file(&basis))
 		item->seed = stage_seed(in->stage, in->top, in->receipts, &basis, c->path);
 }
@@ -196,7 +203,10 @@ bool transfer_seed_step(struct transfer *t)
 {
 	const struct change *c;
 
-	/* rsync recognizes hard links only within one run. */
+	/*
+	 * With hard_links=yes all paths form one portion, because rsync recognizes hard links only
+	 * within one run.
+	 */
 	if (t->seeded >= t->wanted.count ||
 	    (t->portion.count == TRANSFER_PORTION && !t->install->setting->config->hard_links))
 		return false;
@@ -220,14 +230,17 @@ const char *transfer_origin(const struct transfer *t, const char *path)
 {
 	const struct rename_origin *origin = transfer_item(t, path)->origin;
 
-	/* If the old name stays, the two names must not share an inode. */
+	/*
+	 * If the old name still exists on the source, the file was not renamed, and the two names
+	 * must not share an inode.
+	 */
 	return origin && t->complete && !changes_find(&t->listed, origin->root) ? origin->path :
 										  NULL;
 }
 
 static void transfer_count(struct transfer *t, const struct entry *live, int result)
 {
-	/* A link to a path that could not be installed has to wait. */
+	/* Record the failed path, so that symbolic links to it are deferred. */
 	if (result < 0)
 		changes_add(&t->retry, CHANGE_FILE, live->path);
 	if (result <= 0)
@@ -243,7 +256,10 @@ static void transfer_add_directory(struct transfer *t, const struct entry *live)
 	int r;
 
 	if (live->st.stx_mode && !entry_is_directory(live)) {
-		/* A mere parent of a requested path may really be a symbolic link. */
+		/*
+		 * rsync lists the parents of a requested path as directories even if they are
+		 * symbolic links on the source. Only a requested directory changes the type.
+		 */
 		if (wanted && wanted->kind == CHANGE_DIRECTORY)
 			changes_add(&t->switches, CHANGE_DIRECTORY, live->path);
 		return;
@@ -263,7 +279,10 @@ static void transfer_add_large(struct transfer *t, const struct entry *live)
 		changes_add(&t->gone, CHANGE_GONE, live->path);
 }
 
-/* rsync has kept the seed: the content on the source is the same. */
+/*
+ * Handles a file whose seed (the hard link to the local version) rsync has kept, because the source
+ * has the same content.
+ */
 static void transfer_add_seed(struct transfer *t, const struct entry *staged,
 			      const struct entry *live)
 {
@@ -344,7 +363,8 @@ static void transfer_add(struct transfer *t, const struct change *c, bool overwr
 		changes_add(&t->retry, c->kind, c->path);
 	else if (r)
 		return;
-	else if (found == -ENOTDIR) /* it moves into place with the directory above it */
+	/* its parent is not yet a directory here; it is installed together with that parent */
+	else if (found == -ENOTDIR)
 		receipts_add(in->receipts, &staged);
 	else if (entry_is_directory(&staged))
 		transfer_add_directory(t, &live);
@@ -384,12 +404,15 @@ bool transfer_confirm_step(struct transfer *t)
 	c = &t->wanted.items[t->confirmed++];
 	if (changes_find(&t->listed, c->path))
 		return true;
-	/* An unannounced deletion shows that the source is ahead of its messages. */
+	/*
+	 * An unannounced deletion shows that the source has changes that it has not announced yet.
+	 */
 	if (c->kind != CHANGE_GONE || !changes_find(t->changes, c->path))
 		t->outdated = true;
 	/*
-	 * A path that left with a replaced parent gets no message of its own. But a source that has
-	 * none of the requested paths may have been unmounted.
+	 * A requested path that the source lacks is deleted even without an announcement, since
+	 * none is sent for the contents of a replaced directory. The exception is a source that has
+	 * none of the requested paths: it may have been unmounted.
 	 */
 	if ((c->kind == CHANGE_GONE || t->listed.count) && !transfer_lost_parent(t, c->path))
 		changes_add(&t->gone, CHANGE_GONE, c->path);

@@ -27,40 +27,45 @@ struct setting;
 
 struct transfer_item {
 	struct stage_seed seed;
-	const struct rename_origin *origin; /* of the seed; NULL: the same path */
+	/* the renamed file used as the seed; NULL if the seed has the same path */
+	const struct rename_origin *origin;
 };
 
 struct transfer {
 	struct install *install;
 	const struct pass_order *order;
-	const struct changes *changes; /* announced, or found by a comparison */
+	const struct changes *changes; /* the paths that were announced, or found by a comparison */
 
-	struct changes wanted;	     /* deleted paths first */
-	struct transfer_item *items; /* parallel to wanted */
-	struct changes portion;	     /* the part of wanted for the next pull */
+	struct changes wanted;	     /* the paths to request from the source, deleted ones first */
+	struct transfer_item *items; /* one for each element of `wanted` */
+	struct changes portion;	     /* the part of `wanted` for the next pull */
 	struct changes listed;	     /* the paths that the pulls have listed */
 	struct changes updated;	     /* listed, and rsync changed only their attributes */
 	struct changes skipped;	     /* listed, but too large for a pass */
-	struct changes suspects;     /* a comparison has found that only their content differs */
+	struct changes suspects;     /* files that differ from the source only in checksum */
 	bool top_listed;
 	bool complete; /* the last pull succeeded */
 
 	/* Results. */
 	struct changes switches; /* staged symbolic links and changes of type */
-	struct changes gone;	 /* confirmed deletions, and directories that give way to a file */
+	struct changes gone;	 /* confirmed deletions, and directories that a file replaces */
 	struct changes moved;	 /* local files that also exist under a new name now */
-	struct changes retry;	 /* to be requested again */
+	struct changes retry;	 /* paths to request again */
 	size_t brought;
-	size_t repaired; /* of brought: existing entries that were not being written on the source */
-	size_t hidden;	 /* paths of the source that a local mount covers */
-	bool outdated;	 /* a requested path has vanished: more changes are on their way */
+	/*
+	 * the part of `brought` that replaced existing entries which had not changed recently on
+	 * the source
+	 */
+	size_t repaired;
+	size_t hidden; /* paths of the source that a local mount covers */
+	bool outdated; /* a requested path has vanished: more changes are on their way */
 
 	struct renames renames;
 	struct walk walk;
-	const char *root; /* of the walk; NULL: none is running */
+	const char *root; /* the path below which `walk` runs; NULL if it is not running */
 	bool adds_files;
 	size_t selected, explored, matched, seeded, confirmed;
-	size_t added, overwritten; /* positions in listed */
+	size_t added, overwritten; /* positions in `listed` */
 };
 
 /* All arguments are borrowed. */

@@ -16,7 +16,10 @@ struct setting;
 /* Returns TRANSPORT_SILENT_S. Tests can shorten it with QUORATE_RSYNC_SILENT. */
 int transport_silent(void);
 
-/* Appends the transport's options and the source argument. silent is the I/O timeout for both ends. */
+/*
+ * Appends the transport's options and the source argument. `silent` is the I/O timeout for both
+ * ends, in seconds.
+ */
 void transport_argv(const struct setting *setting, const struct inet *address, int port, int silent,
 		    struct argv *argv);
 
