@@ -26,13 +26,13 @@
 #include "rsync/params.h"
 #include "rsync/daemon/cli_conflicts.h"
 
-#define CLI_SYNC_MS 86400000LL /* a first copy may take hours */
+#define CLI_SYNC_MS 86400000LL /* request timeout; the initial synchronization may take hours */
 #define CLI_PROGRESS_MS 200
-#define CLI_BAR 40 /* characters */
+#define CLI_BAR 40 /* width of the progress bar in characters */
 
 /*
- * The oldest daemons cannot re-execute themselves. Such a daemon is demoted, which brings the other nodes in
- * sync, and restarted. The new one resumes the role without a promotion.
+ * Daemons of the oldest releases cannot re-execute themselves. Such a daemon is demoted, which
+ * brings the other nodes in sync, and restarted. The new one resumes the role without a promotion.
  */
 static int cli_restart(const struct local_daemon *daemon, const struct deadline *deadline,
 		       struct fault *fault)
@@ -64,14 +64,16 @@ int cli_renew(const struct local_daemon *daemon, const struct deadline *deadline
 	if (!r)
 		r = buf_error(&request);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r, "cannot prepare the renew request: %s",
+				 strerror(-r));
 	r = control_ask(daemon->keeper.socket, request.data, deadline, &answer, fault);
 	if (r != -EINVAL)
 		return r;
 	*fault = FAULT_INIT;
 	r = pause_begin(daemon->base, deadline, &pause);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot lock the daemon for its restart: %s", strerror(-r));
 	r = cli_restart(daemon, deadline, fault);
 	pause_end(daemon->base, &pause);
 	return r;
@@ -166,7 +168,7 @@ static int cli_require_source(const struct local_daemon *daemon, struct fault *f
 		"cannot restore in place on a target: promote this node first, or use --to DIRECTORY and copy the files to the source");
 }
 
-/* Restores the conflict, or lists all conflicts if it is NULL. */
+/* Restores the saved files named by `conflict`, or lists all conflicts if it is NULL. */
 static int cli_conflicts(const struct command_line *line, const char *resource,
 			 const char *conflict)
 {

@@ -14,6 +14,9 @@ int cli_request(const struct command_line *line);
 int cli_list_conflicts(const struct command_line *line);
 int cli_restore(const struct command_line *line);
 
-/* Implements daemon_kind.replace. */
+/*
+ * Replaces the running daemon with the installed program, for "quorate-rsync renew". Implements
+ * daemon_kind.replace.
+ */
 int cli_renew(const struct local_daemon *daemon, const struct deadline *deadline,
 	      struct fault *fault);

@@ -82,7 +82,10 @@ static int cli_conflicts_move(int store, const struct entry *saved, int destinat
 	return 0;
 }
 
-/* Accepts the real name, and the one that cli_conflicts_print() shows. */
+/*
+ * Matches `name` against the real path, and against the sanitized one that cli_conflicts_print()
+ * shows.
+ */
 static bool cli_conflicts_matches(const char *path, const char *name)
 {
 	AUTO_FREE char *listed = strdup(path);

@@ -8,7 +8,8 @@
 #include "rsync/daemon/clock.h"
 #include "rsync/daemon/setup.h"
 
-#define CLUSTER_STATES_S 5 /* limit for receiving all states; a later release's may be unreadable */
+/* Timeout for the state messages of all members. That of a later release may be unreadable. */
+#define CLUSTER_STATES_S 5
 
 static bool cluster_has_all_states(const struct cluster *c)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The daemon's view of the cluster: quorum, messages from the other nodes, and the roster built from them.
+ * The daemon's view of the cluster: quorum, messages from the other nodes, and the roster, which
+ * holds each node's latest state (rsync/state/roster.h).
  */
 #pragma once
 
@@ -16,20 +17,29 @@ struct instance;
 struct quorum;
 
 struct cluster_ops {
-	/* Another node's state has arrived and is in the roster. before: its previous state, or NULL. */
+	/*
+	 * Called when another node's state has arrived and is in the roster. `before` is that
+	 * node's previous state, or NULL.
+	 */
 	void (*state)(const struct roster_entry *before, const struct message *now, void *data);
 
-	/* The source announces changes. */
+	/* Called for each change message from the source. */
 	void (*changes)(const struct message *changes, void *data);
 
-	/* Daemons have joined or left. source_left: one that left was the source of that generation. */
+	/*
+	 * Called when daemons have joined or left. `source_left` is set if the source was among
+	 * those that left; `generation` is that source's generation.
+	 */
 	void (*members)(bool source_left, uint64_t generation, void *data);
 
 	void (*connection)(enum peers_state state,
 			   void *data);		    /* the connection to Corosync has changed */
-	void (*quorum)(unsigned signs, void *data); /* as in cluster/quorum.h */
+	void (*quorum)(unsigned signs, void *data); /* `signs` is a mask of enum quorum_sign */
 
-	/* The roster lists all members for the first time, so a promotion score can be calculated. */
+	/*
+	 * Called when the roster lists all members for the first time, so a promotion score can be
+	 * calculated.
+	 */
 	void (*introduced)(void *data);
 };
 
@@ -57,5 +67,7 @@ int cluster_send(struct cluster *cluster, const void *bytes, size_t length);
 /* Puts this node's own state into the roster. */
 void cluster_note_own(struct cluster *cluster, const struct message *state);
 
-/* Called periodically. Stops waiting for a member that sends no state. */
+/*
+ * Sets `introduced` once every member has sent its state, or after a timeout. Call it periodically.
+ */
 void cluster_introduce(struct cluster *cluster);

@@ -30,9 +30,11 @@
 #define DAEMON_READY_MS 5000 /* without a cluster, the daemon reports ready after this time */
 #define DAEMON_RESUME_MS 100 /* wait for the other nodes' states after quorum returns */
 #define DAEMON_SCORE_NEVER (-1000000)
-#define DAEMON_PAUSE_MS 100 /* time for the other nodes to learn that the source is pausing */
+/* time for the other nodes to learn that the source is about to re-execute itself */
+#define DAEMON_PAUSE_MS 100
 #define DAEMON_SETTLE_MS 20 /* interval of checks whether a renewed daemon has resumed its role */
-#define DAEMON_SETTLES 500  /* number of such checks, after which it answers requests anyway */
+/* maximum number of those checks; the daemon then answers requests anyway */
+#define DAEMON_SETTLES 500
 
 struct daemon {
 	struct instance instance;
@@ -45,13 +47,13 @@ struct daemon {
 	struct requests requests;
 	struct server *server;
 	struct loop_timer unready, resume;
-	bool forgotten; /* Pacemaker may have lost the attributes */
+	bool forgotten; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* State for replacing this executable, or for resuming after a replacement. */
 	struct loop_timer renewal;
 	struct handover handover;
-	char program[512]; /* "": none */
-	long long number;  /* of the request */
+	char program[512]; /* the new executable, or "" if no renewal was requested */
+	long long number;  /* identifies the "renew" request */
 	bool leaves;
 	int settles;
 };
@@ -78,7 +80,7 @@ static bool daemon_source_refills(const struct daemon *d)
 	return source && source->state.flags & MESSAGE_REFILLING;
 }
 
-/* Inserts the source's node name into "the source does not answer". */
+/* Replaces "the source" with that node's name in a message such as "the source does not answer". */
 static void daemon_name_source(const struct daemon *d, const char *error, char text[160])
 {
 	static const char general[] = "the source ";
@@ -205,7 +207,10 @@ static void daemon_passed(void *data)
 		role_change_step_soon(&d->role_change);
 }
 
-/* Protects this copy from being overwritten if another node became the source with an older one. */
+/*
+ * If another node became the source with an older or incomplete copy, arranges for the differing
+ * local files to be saved as conflicts.
+ */
 static void daemon_keep_newer(struct daemon *d, const struct roster_entry *before,
 			      const struct message *now)
 {
@@ -284,11 +289,11 @@ static void daemon_ready(void *data)
 	struct daemon *d = data;
 
 	loop_timer_clear(&d->unready);
-	if (d->server) /* a renewed daemon reports it later */
+	if (d->server) /* after a re-exec, daemon_settle() reports readiness */
 		(void)ready_say(NULL);
 }
 
-/* Reports readiness once the score is known, since the agent's start queries it next. */
+/* Reports readiness once the promotion score is known, since the agent's start queries it next. */
 static void daemon_check_ready(struct daemon *d)
 {
 	if (cluster_is_quorate(&d->cluster) && d->cluster.introduced)
@@ -304,8 +309,8 @@ static void daemon_introduced(void *data)
 }
 
 /*
- * While quorum is uncertain no new transfer starts. Running ones stop if that lasts longer than a ring takes
- * to form.
+ * While quorum is uncertain no new transfer starts. Running ones stop if that lasts longer than
+ * Corosync needs to form a new membership.
  */
 static void daemon_quorum(unsigned signs, void *data)
 {
@@ -338,7 +343,10 @@ static int daemon_open_server(struct daemon *d, struct fault *fault)
 			   &d->requests, &d->server, fault);
 }
 
-/* Clients wait at the socket until the daemon has resumed its role, so monitors see no change. */
+/*
+ * After a re-exec, clients wait at the control socket until the daemon has resumed its role, so
+ * monitors see no change.
+ */
 static void daemon_settle(struct daemon *d)
 {
 	struct source_facts facts = {.serving = false};
@@ -362,7 +370,10 @@ static void daemon_settle(struct daemon *d)
 	daemon_ready(d);
 }
 
-/* Runs from the event loop, because the server cannot be closed from within a request. */
+/*
+ * Performs the next step of a renewal. Runs from a timer, because the control socket's server
+ * cannot be closed from within a request.
+ */
 static void daemon_renewal(void *data)
 {
 	struct daemon *d = data;
@@ -465,7 +476,8 @@ static int daemon_listen(struct daemon *d, struct fault *fault)
 	if (!r)
 		r = loop_timer_set(&d->unready, DAEMON_READY_MS);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "signals: %s", strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r, "cannot install the SIGTERM handler: %s",
+				 strerror(-r));
 	return handover_is() ? loop_timer_set(&d->renewal, 0) : daemon_open_server(d, fault);
 }
 
@@ -505,7 +517,7 @@ static void daemon_leave(struct daemon *d)
 	handover_add(&d->handover, "number", d->number);
 	daemon_end(d);
 	r = handover_go(&d->handover, d->program, record);
-	log_line(&log, LOG_ERR, "%s: %s", d->program, strerror(-r));
+	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->program, strerror(-r));
 }
 
 static void daemon_work(struct daemon *d)
@@ -513,7 +525,8 @@ static void daemon_work(struct daemon *d)
 	daemon_check_copy(d);
 	role_change_continue(&d->role_change);
 	if (d->role_change.role == ROLE_SOURCE)
-		publish_state(&d->publish); /* the score depends on the roster */
+		/* the promotion score needs this node's state in the roster */
+		publish_state(&d->publish);
 	publish_begin(&d->publish);
 	loop_run(d->instance.loop);
 }

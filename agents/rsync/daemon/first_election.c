@@ -15,9 +15,13 @@
 #include "rsync/daemon/setup.h"
 #include "rsync/state/guard.h"
 
-#define FIRST_ELECTION_WEIGHTS_S 10 /* limit for receiving all weights; some nodes may be offline */
-#define FIRST_ELECTION_CHOICE_S                                                                    \
-	20 /* after this any node may win, since constraints can exclude the best */
+/* Timeout for the directory weights of all nodes, some of which may be offline. */
+#define FIRST_ELECTION_WEIGHTS_S 10
+/*
+ * After this time any node may be promoted, since constraints may exclude the one with the
+ * most content.
+ */
+#define FIRST_ELECTION_CHOICE_S 20
 
 struct reading { /* owned by the thread until it is done */
 	struct first_election *election;

@@ -34,8 +34,8 @@ static void follower_log_trouble(struct follower *f, const struct target_facts *
 }
 
 /*
- * Records that the directory is a complete copy of the source's generation: first in the token, then in the
- * state file.
+ * Records that the directory is a complete copy of the source's generation: first in the generation
+ * token, then in the state file.
  */
 static void follower_note_whole(struct follower *f, const struct target_facts *facts)
 {

@@ -28,10 +28,11 @@ struct follower {
 
 	struct target *target; /* NULL while the node is the source */
 	bool following;
-	uint64_t generation;	 /* of the source that it follows */
+	uint64_t generation;	 /* generation of the source that is followed */
 	struct loop_timer hooks; /* runs the hooks when a burst of passes has ended */
-	long long hooks_until;	 /* latest time to run them, in clock_seconds(); 0: none is due */
-	char trouble[256];	 /* the last error that was logged, or "" */
+	/* deadline for running the hooks, in clock_seconds(); 0 if none is due */
+	long long hooks_until;
+	char trouble[256]; /* the last error that was logged, or "" */
 };
 
 void follower_open(struct follower *follower);
@@ -41,8 +42,11 @@ int follower_start(struct follower *follower,
 		   struct fault *fault); /* returns 0, or -errno with the fault set */
 void follower_stop(struct follower *follower);
 
-/* Follows the roster's source. Follows none without quorum or with a corrupt state file. */
+/*
+ * Makes the target replicate from the current source in the roster. It follows no source without
+ * quorum, or if the state file is corrupt.
+ */
 void follower_follow(struct follower *follower);
 
-/* Passes on the changes that the source has announced. */
+/* Passes the changes that the source has announced on to the target. */
 void follower_notify(struct follower *follower, const struct message *changes);

@@ -13,7 +13,7 @@
 #include "rsync/daemon/setup.h"
 #include "rsync/state/guard.h"
 
-#define LOCAL_COPY_PARENT "/var/lib/quorate" /* of LEDGER_DIRECTORY */
+#define LOCAL_COPY_PARENT "/var/lib/quorate" /* parent of LEDGER_DIRECTORY */
 #define LOCAL_COPY_SAVE_MS 1000
 #define LOCAL_COPY_SEQUENCE_ALL INT64_MAX
 
@@ -29,10 +29,14 @@ int local_copy_load(struct local_copy *copy, struct instance *instance, struct f
 	if (!r)
 		r = file_directory(directory);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", directory, strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot create the state directory %s: %s", directory,
+				 strerror(-r));
 	r = ledger_path(name, instance->config->directory, copy->ledger_path);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", name, strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot build the state file's path for %s: %s", name,
+				 strerror(-r));
 	r = ledger_load(copy->ledger_path, &copy->ledger, fault);
 	if (r == -EBADMSG) { /* the daemon still runs, so that the administrator can use "accept" */
 		log_line(&instance->log, LOG_ERR, "%s", fault->reason);
@@ -73,7 +77,8 @@ void local_copy_save(struct local_copy *copy)
 	r = copy->damaged ? 0 : ledger_save(copy->ledger_path, &copy->ledger);
 	loop_timer_clear(&copy->save);
 	if (r)
-		log_line(&copy->instance->log, LOG_ERR, "%s: %s", copy->ledger_path, strerror(-r));
+		log_line(&copy->instance->log, LOG_ERR, "cannot write state file %s: %s",
+			 copy->ledger_path, strerror(-r));
 }
 
 void local_copy_save_soon(struct local_copy *copy)
@@ -93,9 +98,10 @@ bool local_copy_check(struct local_copy *copy)
 
 	view.empty = guard_is_empty(config->directory, &copy->instance->filter);
 	if (copy->damaged)
-		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
-			      "%s is damaged: if the directory is valid, run quorate-rsync accept",
-			      copy->ledger_path);
+		r = fault_set(
+			&fault, FAULT_GENERIC, -ESTALE,
+			"the state file is damaged: if the replicated directory is valid, run quorate-rsync accept (file: %s)",
+			copy->ledger_path);
 	else if (!r && !(config->mode == CONFIG_SNAPSHOT && !view.there))
 		r = guard_check_source(config, &view, copy->ledger.generation, &fault);
 	copy->unfit = r != 0;

@@ -20,9 +20,11 @@ struct local_copy {
 	struct loop_timer save;
 	struct history history; /* used while this node is a target */
 	bool unfit;		/* the directory cannot be the source */
-	bool empty;		/* it has never had content, and is waiting for some */
-	bool damaged;		/* the state file is unreadable, so the directory is left alone */
-	char text[160];		/* why it is unfit, or why serving it fails */
+	/* the directory has never had content, so this node cannot be the source yet */
+	bool empty;
+	bool damaged; /* the state file is unreadable, so the directory is left alone */
+	/* why the directory cannot be the source, or why serving it fails */
+	char text[160];
 };
 
 /* Loads the state file. Returns 0, even if it is corrupt, or -errno with the fault set. */

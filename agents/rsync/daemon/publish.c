@@ -10,9 +10,13 @@
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/setup.h"
 
-#define PUBLISH_STATE_MS 100  /* changes within this time are sent as one message */
-#define PUBLISH_SCORE_MS 1000 /* delays scores, whose order fluctuates during a burst of changes */
-#define PUBLISH_TICK_MS 5000  /* interval for time-dependent attributes and the directory check */
+#define PUBLISH_STATE_MS 100 /* changes within this time are sent as one message */
+/*
+ * Delay of promotion score updates, because the nodes' ranking fluctuates during a burst of
+ * changes.
+ */
+#define PUBLISH_SCORE_MS 1000
+#define PUBLISH_TICK_MS 5000 /* interval for time-dependent attributes and the directory check */
 #define PUBLISH_LAG_TICKS 6
 
 static void publish_state_now(void *data)
@@ -37,8 +41,8 @@ static void publish_set_score(struct publish *p, int score)
 }
 
 /*
- * Each attribute change aborts Pacemaker's transition. A normal lag is therefore published as 0, and the figures of a
- * lasting one are updated only every few ticks.
+ * Each attribute change aborts Pacemaker's transition. A normal lag is therefore published as 0,
+ * and the attributes for a lasting lag are updated only every few ticks.
  */
 static void publish_set_backlog(struct publish *p, const struct status *status)
 {

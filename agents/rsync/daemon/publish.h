@@ -16,8 +16,8 @@ struct instance;
 
 struct publish_view { /* the node's current state */
 	struct status status;
-	uint32_t flags;	 /* message flags that the status does not contain */
-	uint64_t weight; /* first_election_weight() */
+	uint32_t flags;	 /* MESSAGE_* flags that cannot be derived from `status` */
+	uint64_t weight; /* result of first_election_weight() */
 };
 
 struct publish_ops {
@@ -34,7 +34,7 @@ struct publish {
 	void *data;
 	struct loop_timer state_soon, score_soon, tick;
 	struct attribute score, lag, pending, generation;
-	unsigned int lagging_ticks; /* consecutive ones with a lasting replication lag */
+	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
 	bool querying;		    /* the next state message carries MESSAGE_QUERY */
 };
 
@@ -43,10 +43,13 @@ void publish_open(struct publish *publish, struct instance *instance, struct clu
 void publish_close(struct publish *publish);
 void publish_begin(struct publish *publish); /* starts periodic publishing */
 
-void publish_state(struct publish *publish);	  /* to the other nodes, now */
-void publish_state_soon(struct publish *publish); /* together with other changes */
-void publish_score(struct publish *publish);	  /* to Pacemaker, now */
-void publish_score_soon(struct publish *publish); /* once the roster has stopped changing */
+/* Sends this node's state to the other nodes now. */
+void publish_state(struct publish *publish);
+/* Sends this node's state after a short delay, to batch changes. */
+void publish_state_soon(struct publish *publish);
+void publish_score(struct publish *publish); /* sets the promotion score in Pacemaker now */
+/* Sets the promotion score after a delay of one second. */
+void publish_score_soon(struct publish *publish);
 
 /* Publishes the state now, and requests that of every other node. */
 void publish_query(struct publish *publish);

@@ -73,7 +73,10 @@ static void requests_print_flags(struct buf *text, uint32_t flags)
 		buf_adds(text, ", directory rejected");
 }
 
-/* Until a generation exists, the sequence carries the directory's weight. */
+/*
+ * Before the first promotion, the `sequence` field carries the directory's weight (guard_weigh())
+ * instead of a sequence number.
+ */
 static uint64_t requests_sequence(const struct roster_entry *e)
 {
 	return e->generation ? e->sequence : 0;
@@ -287,7 +290,10 @@ static void requests_reload(struct server_request *request, const char *line, st
 	requests_answer(request, r, "done\n", &fault);
 }
 
-/* Returns the directory's generation from the state file, or from the token if that file is corrupt. */
+/*
+ * Returns the directory's generation from the state file, or from the generation token if that file
+ * is corrupt.
+ */
 static uint64_t requests_generation(const struct requests *q)
 {
 	const struct guard_anchor none = {.set = false};
@@ -312,8 +318,8 @@ static bool requests_takes_over(const struct requests *q)
 }
 
 /*
- * Without a receipts file the directory would look like an earlier release's, whose files all came from a
- * source.
+ * Creates the receipts file. Without it, the directory would look like one from a Quorate release
+ * without receipts, and its files would be treated as copies that may be overwritten.
  */
 static void requests_start_receipts(const char *directory)
 {
@@ -323,7 +329,10 @@ static void requests_start_receipts(const char *directory)
 		receipts_set_generation(receipts, 0);
 }
 
-/* The administrator declares the directory a copy of the generation that this node knows of. */
+/*
+ * Handles "accept": the administrator declares the local directory a valid copy of the generation
+ * that this node knows of.
+ */
 static void requests_accept(struct server_request *request, const char *line, struct requests *q)
 {
 	const uint64_t generation = requests_generation(q) + requests_takes_over(q);
@@ -360,7 +369,7 @@ static void requests_promote(struct server_request *request, const char *line, s
 	role_change_promote(q->role_change, request);
 }
 
-/* "demote [SECONDS]" */
+/* Handles the request "demote [SECONDS]". */
 static void requests_demote(struct server_request *request, const char *line, struct requests *q)
 {
 	const char *blank = strchr(line, ' ');
@@ -377,7 +386,7 @@ static void requests_roll_back(struct server_request *request, const char *line,
 	role_change_roll_back(q->role_change, request);
 }
 
-/* "renew NUMBER PROGRAM" */
+/* Handles the request "renew NUMBER PROGRAM". */
 static void requests_renew(struct server_request *request, const char *line, struct requests *q)
 {
 	const char *program = strchr(line + strlen("renew "), ' ');

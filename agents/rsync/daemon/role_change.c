@@ -53,7 +53,10 @@ static void role_change_start_target(struct role_change *c)
 
 /* Callbacks from the source --------------------------------------------------------------------- */
 
-/* Sends all pieces or fails. After a failure the source resends the whole set with new sequence numbers. */
+/*
+ * Announces the changes in one or more messages. Returns false unless all were sent. After a
+ * failure the source resends the whole set with new sequence numbers.
+ */
 static bool role_change_announce(const struct changes *changes, void *data)
 {
 	struct role_change *c = data;
@@ -132,15 +135,22 @@ static void role_change_refilling(void *data)
 			text, sizeof(c->copy->text),
 			"%.80s is empty; waiting for new content before another node takes over",
 			c->instance->config->directory);
-	log_line(&c->instance->log, LOG_INFO, "%s",
-		 facts.emptied	 ? text :
-		 facts.refilled	 ? "deployment complete; the targets run a full comparison" :
-		 facts.refilling ? "the directory has content again" :
-				   "deployment grace period has ended");
+	log_line(
+		&c->instance->log, LOG_INFO, "%s",
+		facts.emptied ?
+			text :
+		facts.refilled ?
+			"deployment complete; the targets run a full comparison" :
+		facts.refilling ?
+			"the replicated directory has new content after it was emptied or replaced" :
+			"deployment grace period has ended; targets report held deletions and failed transfers again");
 	publish_state(c->publish);
 }
 
-/* role_change_step() stops the source, since this is called from within it. */
+/*
+ * The directory was lost. This callback runs inside the source, so stopping the source is left to
+ * role_change_step().
+ */
 static void role_change_lost(const struct fault *fault, void *data)
 {
 	struct role_change *c = data;
@@ -194,8 +204,8 @@ static int role_change_become_source(struct role_change *c, struct fault *fault)
 				  .in_step = before.in_step};
 	r = ledger_save(c->copy->ledger_path, ledger);
 	if (r)
-		(void)fault_set(fault, FAULT_GENERIC, r, "%s: %s", c->copy->ledger_path,
-				strerror(-r));
+		(void)fault_set(fault, FAULT_GENERIC, r, "cannot write state file %s: %s",
+				c->copy->ledger_path, strerror(-r));
 	else
 		r = role_change_open_source(c, fault);
 	if (r)
@@ -300,7 +310,10 @@ void role_change_promote(struct role_change *c, struct server_request *request)
  * Demotion --------------------------------------------------------------------------------------
  */
 
-/* conflicts: this node may have unique files, which are saved when it follows another source. */
+/*
+ * Set `conflicts` if this node may have files that no other node has. They are saved as conflicts
+ * when it follows another source.
+ */
 static void role_change_become_target(struct role_change *c, bool conflicts)
 {
 	source_stop(&c->source);
@@ -313,9 +326,9 @@ static void role_change_become_target(struct role_change *c, bool conflicts)
 
 struct role_change_targets {
 	size_t count;
-	size_t flushed; /* have everything that was written before the demotion */
-	size_t level;	/* have the later changes too */
-	size_t working; /* are not flushed yet, and report no obstacle */
+	size_t flushed; /* targets that have everything written before the demotion */
+	size_t level;	/* targets that also have all later changes */
+	size_t working; /* targets that still lack earlier writes, but report no error */
 };
 
 static struct role_change_targets role_change_count_targets(const struct role_change *c)
@@ -466,7 +479,10 @@ void role_change_leave(struct role_change *c, struct handover *handover)
 	source_leave(&c->source, handover);
 }
 
-/* An older release hands over 0. It was demoted first, so the state file contains the sequence. */
+/*
+ * An older release passes the sequence number 0. Its daemon was demoted first, so the state file
+ * contains the real number.
+ */
 void role_change_continue(struct role_change *c)
 {
 	struct ledger *ledger = &c->copy->ledger;

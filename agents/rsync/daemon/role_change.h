@@ -2,9 +2,9 @@
 /*
  * Promotion and demotion: the node becomes the source, or stops being it.
  *
- * A new source takes an unused generation number and writes it to the directory's token, then to the state
- * file. It publishes its role only when it watches and serves the directory, so that a node can pull as soon
- * as it gets the message.
+ * A new source takes an unused generation number and writes it to the directory's generation token,
+ * then to the state file. It publishes its role only when it watches and serves the directory, so
+ * that a node can pull as soon as it gets the message.
  */
 #pragma once
 
@@ -42,9 +42,11 @@ struct role_change {
 	bool paused;  /* the source announces itself as a target; see role_change_pause() */
 	bool failing; /* the source has a problem, described in local_copy.text */
 	struct loop_timer step;
-	long long step_until;	/* clock_seconds() */
-	long long demote_until; /* the same, for targets that still lack the flush */
-	uint64_t flushed; /* the sequence that covers all writes before the demotion; 0: none yet */
+	long long step_until; /* timeout of the pending role change, in clock_seconds() */
+	/* extended demotion timeout for targets that are still catching up, in clock_seconds() */
+	long long demote_until;
+	/* the sequence number that covers all writes before the demotion; 0: none yet */
+	uint64_t flushed;
 	struct server_request *promote, *demote; /* pending requests */
 };
 
@@ -61,9 +63,15 @@ void role_change_pause(struct role_change *change);
 void role_change_leave(struct role_change *change, struct handover *handover);
 void role_change_continue(struct role_change *change);
 
-/* Promote and demote answer the request when the role change has completed or failed. */
+/*
+ * role_change_promote() and role_change_demote() answer the request when the role change has
+ * completed or failed.
+ */
 void role_change_promote(struct role_change *change, struct server_request *request);
-/* seconds: how long the demotion may wait for targets that are making progress; 0: the minimum. */
+/*
+ * `seconds` is how long the demotion may wait for targets that are making progress. With 0, only
+ * the built-in timeout of 10 s applies.
+ */
 void role_change_demote(struct role_change *change, struct server_request *request,
 			long long seconds);
 
@@ -72,11 +80,10 @@ void role_change_step(struct role_change *change);
 void role_change_step_soon(struct role_change *change);
 
 void role_change_suspend(struct role_change *change); /* quorum is lost: the source stops serving */
-void role_change_resume(
-	/* quorum is back: serves again, unless another node is the source */
-	struct role_change *change);
+/* Call when quorum is back. Serves again, unless another node has become the source. */
+void role_change_resume(struct role_change *change);
 
-/* Follows the roster's source, if this node is a target. */
+/* If this node is a target, makes it replicate from the current source. */
 void role_change_follow(struct role_change *change);
 
 /* With mode=snapshot: switches the source back to its previous snapshot. */

@@ -44,7 +44,8 @@ int setup_read_parameters(struct instance *i, struct fault *fault)
 	int r = record_load(&record, i->record_path);
 
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", i->record_path, strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r, "cannot read the run record %s: %s",
+				 i->record_path, strerror(-r));
 	r = config_read(&record, &config, fault);
 	if (!r)
 		r = hooks_parse(config->hooks, config->hook_timeout, &hooks, fault);
@@ -82,8 +83,9 @@ static bool setup_address_of(const struct sockaddr *from, struct inet *ret_addre
 }
 
 /*
- * Rates how surely an address belongs to this node permanently. A virtual IP for direct routing is
- * on the loopback interface of every node, and one with a host prefix is likely to move.
+ * Rates from 1 to 4 how likely an address is to belong to this node permanently. A virtual IP for
+ * direct routing is on the loopback interface of every node, and an address with a host prefix (/32
+ * or /128) is probably a floating IP.
  */
 static int setup_rate_address(const struct node *own, const struct ifaddrs *a,
 			      const struct inet *address)
@@ -165,13 +167,15 @@ int setup_begin(struct instance *i, const char *record, struct fault *fault)
 	i->lock = -1;
 	i->record_path = record;
 	if (*record != '/')
-		return fault_set(fault, FAULT_GENERIC, -EINVAL, "'%.80s' is not an absolute path",
-				 record);
+		return fault_set(fault, FAULT_GENERIC, -EINVAL,
+				 "the run record's path must be absolute, not '%.80s'", record);
 	setup_resource(i);
 	log_init(&i->log, "quorate-rsync", i->resource);
 	r = keeper_init(&i->keeper, record);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%.80s: %s", record, strerror(-r));
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot derive the daemon's socket path from %.80s: %s", record,
+				 strerror(-r));
 	r = keeper_hold(&i->keeper, &i->lock, fault);
 	if (!r)
 		r = setup_read_parameters(i, fault);

@@ -33,13 +33,13 @@ struct instance {
 	struct loop *loop;
 	struct node_list nodes;
 	struct inet address;		   /* where this node serves */
-	char peer[CERTIFICATE_OPTION_MAX]; /* storage for setting.peer */
+	char peer[CERTIFICATE_OPTION_MAX]; /* buffer that setting.peer points to */
 	struct setting setting;
 };
 
 /*
- * Takes the lock, and reads the parameters and the filter from the instance's record. Returns 0, or -errno
- * with the fault set.
+ * Takes the lock, and reads the parameters and the filter from the instance's run record. Returns
+ * 0, or -errno with the fault set.
  */
 int setup_begin(struct instance *instance, const char *record, struct fault *fault);
 
@@ -50,7 +50,10 @@ int setup_begin(struct instance *instance, const char *record, struct fault *fau
 int setup_join(struct instance *instance, struct fault *fault);
 void setup_end(struct instance *instance);
 
-/* Rereads the parameters from the record. If they are invalid, the previous ones stay in effect. */
+/*
+ * Rereads the parameters from the run record. If they are invalid, the previous ones stay in
+ * effect.
+ */
 int setup_read_parameters(struct instance *instance, struct fault *fault);
 
 const char *setup_node_name(const struct instance *instance, uint32_t node);

@@ -30,13 +30,14 @@ enum message_role {
 	MESSAGE_SOURCE
 };
 
-/* Bits of flags. */
-#define MESSAGE_DIRTY 1U       /* not in sync: a pull has failed, is running or is due */
-#define MESSAGE_HELD 2U	       /* deletions over the limit wait for the administrator */
-#define MESSAGE_SICK 4U	       /* the guard has rejected the directory */
-#define MESSAGE_WHOLE 8U       /* a complete copy of its generation, up to its sequence */
+/* Bits of message_state.flags. */
+#define MESSAGE_DIRTY 1U /* not in sync: a pull has failed, is running or is due */
+#define MESSAGE_HELD 2U	 /* deletions over the limit wait for the administrator */
+#define MESSAGE_SICK 4U	 /* the guard has rejected the directory */
+/* the node has a complete copy of its generation, up to its sequence number */
+#define MESSAGE_WHOLE 8U
 #define MESSAGE_REFILLING 16U  /* the source's directory was emptied; new content is expected */
-#define MESSAGE_REFILLED 32U   /* that content is now complete */
+#define MESSAGE_REFILLED 32U   /* the source's new content is complete */
 #define MESSAGE_NAMED 64U      /* the source's certificate was issued for its node name */
 #define MESSAGE_ADDRESSED 128U /* the source's certificate was issued for its address */
 #define MESSAGE_STALLED 256U   /* transfers to this target are failing */
@@ -48,8 +49,8 @@ struct message_state {
 	enum message_role role;
 	uint32_t flags;
 	uint32_t pending;    /* number of pending paths */
-	uint32_t lag;	     /* seconds since it was last in sync */
-	struct inet address; /* where it serves; family 0 if it does not */
+	uint32_t lag;	     /* seconds since the node was last in sync */
+	struct inet address; /* where the node serves the directory; family 0 if it does not */
 	uint16_t port;
 	char error[128]; /* the last error, or "" */
 };
@@ -57,10 +58,12 @@ struct message_state {
 struct message {
 	enum message_kind kind;
 	uint64_t generation, sequence;
-	bool full;	      /* changes: anything may have changed */
-	bool more;	      /* changes: another piece of the same set follows */
-	const char *paths;    /* changes: borrowed from the input; see message_take_changes() */
-	size_t length, count; /* size of paths in bytes, and their number */
+	bool full; /* in a changes message: anything may have changed */
+	/* in a changes message: the announcement continues in the next message */
+	bool more;
+	/* in a changes message: borrowed from the input; see message_take_changes() */
+	const char *paths;
+	size_t length, count;	    /* size of `paths` in bytes, and their number */
 	struct message_state state; /* for a state message */
 };
 

@@ -82,7 +82,10 @@ uint64_t roster_highest(const struct roster *roster)
 	return highest;
 }
 
-/* With by_pace, the sequence only tells whether the node keeps up with the source. */
+/*
+ * Builds a node's rank for ledger_compare(). With `by_pace`, the sequence number is replaced by
+ * whether the node keeps up with the source.
+ */
 static struct ledger roster_copy(const struct roster_entry *entry, bool by_pace)
 {
 	const bool keeps_up = entry->state.lag < ROSTER_LAG_S &&
@@ -102,7 +105,10 @@ static int roster_compare(const struct roster_entry *a, const struct roster_entr
 	return a_sick != b_sick ? b_sick - a_sick : ledger_compare(&one, &other);
 }
 
-/* Counts the other nodes whose copy is worse (sense below 0) or better (above 0) than this node's. */
+/*
+ * Counts the other nodes whose copy is worse (`sense` below 0) or better (above 0) than this
+ * node's.
+ */
 static size_t roster_count(const struct roster *roster, uint32_t node, int sense, bool by_pace)
 {
 	const struct roster_entry *own = roster_find(roster, node);

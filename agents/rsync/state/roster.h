@@ -18,7 +18,7 @@ struct roster_entry {
 	uint32_t node, pid; /* identify the daemon */
 	uint64_t generation, sequence;
 	struct message_state state;
-	uint64_t update; /* the roster's number of updates when this state was stored */
+	uint64_t update; /* the value of roster.updates when this state was stored */
 };
 
 struct roster {
@@ -55,9 +55,10 @@ uint64_t roster_highest(
 size_t roster_better(const struct roster *roster, uint32_t node);
 
 /*
- * Until a generation exists, the sequence in a state message is the weight of the node's directory
- * (guard_weigh()), or 0 if it is not known yet. These return whether that many weights are known, and
- * whether this node should be the first source: the heaviest directory wins, and then the lowest node ID.
+ * Before the first promotion, the `sequence` field of a state message carries the weight of the
+ * node's directory (guard_weigh()), or 0 if it is not known yet. roster_has_weights() returns
+ * whether the weights of that many nodes are known. roster_is_first() returns whether the node
+ * should be the first source: the highest weight wins, and then the lowest node ID.
  */
 bool roster_has_weights(const struct roster *roster, size_t nodes);
 bool roster_is_first(const struct roster *roster, uint32_t node);
