@@ -33,5 +33,8 @@ struct notify_config {
 extern const char *const notify_types[];
 extern const struct param notify_params[];
 
-/* Validates the lists. Returns 0, or -EINVAL with the fault set. */
+/*
+ * Validates the syntax of the parameters `track` and `priority`. Returns 0, or -EINVAL with the
+ * fault set.
+ */
 int notify_check(const void *config, struct fault *fault);

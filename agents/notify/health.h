@@ -19,16 +19,25 @@ struct notify_health {
 	int priority;
 };
 
-/* Parses the next entry of the parameter track. Returns 1, 0 at the end (or for NULL), or -EINVAL. */
+/*
+ * Parses the next entry of the `track` parameter. Returns 1, 0 at the end (or for NULL), or
+ * -EINVAL.
+ */
 int notify_tracker_next(const char **rest, struct notify_tracker *ret_tracker);
 
-/* Returns the node's value in the parameter priority, 100 if it is not listed, or -EINVAL. */
+/*
+ * Returns the node's priority according to `list`, the value of the `priority` parameter: 100 if it
+ * does not cover the node, or -EINVAL if it is malformed.
+ */
 int notify_base_priority(const char *list, const char *node);
 
-/* Returns whether the parameter nodes includes the node. NULL includes all nodes. */
+/*
+ * Returns whether `list`, the value of the `nodes` parameter, includes the node. A NULL list
+ * includes all nodes.
+ */
 bool notify_includes(const char *list, const char *node);
 
-/* Applies the result of one check. */
+/* Updates the FAULT state or the priority in `health` with the result of one health check. */
 void notify_health_add(struct notify_health *health, const struct notify_tracker *tracker,
 		       bool passing);
 

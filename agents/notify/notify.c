@@ -18,8 +18,9 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 
-#define NOTIFY_STATE "state"   /* record key: the state that the scripts were last told */
-#define NOTIFY_RESERVE_MS 2000 /* of the operation's time, for the steps after a script */
+#define NOTIFY_STATE "state" /* run record key: the last state that was reported to the scripts */
+/* Part of the operation's timeout that is reserved for the steps after a script. */
+#define NOTIFY_RESERVE_MS 2000
 #define NOTIFY_QUERY_MS 3000
 #define NOTIFY_OWNER 255 /* this priority is not adjusted by weights */
 
@@ -46,7 +47,10 @@ static enum notify_state notify_recorded(const struct call *call)
 	return NOTIFY_STOP;
 }
 
-/* Queries the checks. One that cannot be queried has no effect; returns false if there is one. */
+/*
+ * Reads the node attribute of each health check in `track`, and computes the FAULT state and the
+ * priority from them. Skips an attribute that cannot be queried, and then returns false.
+ */
 static bool notify_query(struct call *call, const struct notify_config *config,
 			 struct notify_health *ret_health)
 {
@@ -72,7 +76,10 @@ static bool notify_query(struct call *call, const struct notify_config *config,
 	return complete;
 }
 
-/* The script gets its own session and no pipe, so it and any daemon it starts outlive the agent. */
+/*
+ * Starts a script and waits up to `wait` milliseconds for it. The script gets its own session and
+ * no output pipe, so that it, and any daemon that it starts, can outlive the agent.
+ */
 static int notify_launch(const struct call *call, const char *command, const char *user,
 			 long long wait, struct fault *fault)
 {
@@ -103,7 +110,9 @@ static int notify_launch(const struct call *call, const char *command, const cha
 	return fault_set(fault, FAULT_GENERIC, -EIO, "exit status %d", WEXITSTATUS(status));
 }
 
-/* As with keepalived, a failed script does not affect the addresses. */
+/*
+ * As with keepalived, a failed script is only logged and does not affect the virtual IP addresses.
+ */
 static void notify_run(struct call *call, const struct notify_config *config, const char *command,
 		       const char *user)
 {
@@ -126,7 +135,10 @@ static int notify_priority(struct call *call, const struct notify_config *config
 	return notify_health_priority(&health);
 }
 
-/* Runs the scripts unless that state is already recorded. An interrupted change is repeated. */
+/*
+ * Runs the notification scripts for `state`, unless the run record shows that they have already
+ * run. The state is recorded last, so the scripts run again if the agent is interrupted.
+ */
 static void notify_enter(struct call *call, const struct notify_config *config,
 			 enum notify_state state)
 {
@@ -149,7 +161,10 @@ static void notify_enter(struct call *call, const struct notify_config *config,
 	call_keep(call, NOTIFY_STATE, notify_states[state]);
 }
 
-/* Returns FAULT or BACKUP, or the fallback if the checks prove neither. */
+/*
+ * Returns the state of an unpromoted instance: FAULT if a mandatory health check fails, `fallback`
+ * if a check could not be queried, and otherwise BACKUP.
+ */
 static enum notify_state notify_standby_state(struct call *call, const struct notify_config *config,
 					      enum notify_state fallback)
 {
@@ -210,7 +225,10 @@ static int notify_halt(struct call *call, const void *config)
 	return 0;
 }
 
-/* Equal on all nodes, so that only the colocation decides which one is promoted. */
+/*
+ * The promotion score is the same on all nodes, so that only the colocation constraint decides
+ * which instance is promoted.
+ */
 static int notify_score(struct call *call, const void *config, enum role_state state)
 {
 	return 1;

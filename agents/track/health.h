@@ -13,9 +13,9 @@ struct track_config;
 struct track_health {
 	bool known; /* false before the first result */
 	bool passing;
-	long streak; /* consecutive results that contradict passing */
+	long streak; /* number of consecutive results that disagree with `passing` */
 };
 
-/* Returns the state after one more result. */
+/* Returns the state of the health check after one more run of the script. */
 struct track_health track_health_next(const struct track_config *config, struct track_health health,
 				      bool success);

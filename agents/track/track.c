@@ -18,14 +18,14 @@
 #include "track/config.h"
 #include "track/health.h"
 
-/* Record keys for the fields of struct track_health. */
+/* Keys under which the run record stores the fields of struct track_health. */
 #define TRACK_PASSING "passing"
 #define TRACK_STREAK "streak"
 
 #define TRACK_NAME_MAX 200
 #define TRACK_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-#define TRACK_RESERVE_MS                                                                           \
-	2000 /* of the operation's time, to end the script and publish the result */
+/* Part of the operation's timeout that is reserved for ending the script and publishing the result. */
+#define TRACK_RESERVE_MS 2000
 
 static struct track_health track_recall(const struct call *call)
 {
@@ -80,20 +80,26 @@ static void track_check(struct call *call, const struct track_config *config)
 		return;
 	call_keep(call, TRACK_PASSING, now.passing ? "1" : "0");
 	if (now.passing)
-		log_line(&call->log, LOG_INFO, "check %s passes", config->attribute);
+		log_line(&call->log, LOG_INFO, "health check %s passes", config->attribute);
 	else
-		log_line(&call->log, LOG_WARNING, "check %s fails: %s", config->attribute,
+		log_line(&call->log, LOG_WARNING, "health check %s fails: %s", config->attribute,
 			 fault.kind ? fault.reason : "init_fail is set");
 }
 
-/* The resource has no process: it runs from its first result until it is stopped. */
+/*
+ * The resource has no process. It counts as running from the first result of the script until it is
+ * stopped.
+ */
 static int track_observe(struct call *call, const void *config, void *observation)
 {
 	*(enum role_state *)observation = track_recall(call).known ? ROLE_ACTIVE : ROLE_ABSENT;
 	return 0;
 }
 
-/* A probe is outside the monitor's rhythm, so it does not count towards rise and fall. */
+/*
+ * Runs the script and publishes the node attribute. A probe only publishes: it does not run at the
+ * check interval, so it must not count towards `rise` and `fall`.
+ */
 static int track_publish(struct call *call, const void *config, const void *observation,
 			 enum role_state state)
 {

@@ -20,7 +20,8 @@
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
 
-#define ANNOUNCEMENTS_SEND_MS 1000 /* how long a repeat waits for a full transmit queue */
+/* How long a repeated announcement waits if the transmit queue is full. */
+#define ANNOUNCEMENTS_SEND_MS 1000
 
 /* Limits of RFC 9131 for advertisements to routers: MAX_NEIGHBOR_ADVERTISEMENT and RetransTimer. */
 #define ANNOUNCEMENTS_ROUTERS_MAX 3
@@ -38,8 +39,8 @@ static struct announcements_link *announcements_find(struct announcements *annou
 }
 
 /*
- * Adds an entry for a link and copies the link's addresses into "to". first is the position of its
- * first address in wanted. Returns the number of addresses.
+ * Adds an entry for an interface, and copies the addresses that belong on it into `to`. `first` is
+ * the position of the first of them in `wanted`. Returns the number of addresses.
  */
 static size_t announcements_add(struct announcements *announcements, const struct link *link,
 				const struct wanted_addr_list *wanted, size_t first,
@@ -78,7 +79,10 @@ int announcements_open(struct announcements *announcements, struct call *call,
 	return announcer_open(&announcements->announcer, &call->fault);
 }
 
-/* Returns whether the next announcement also goes to the routers, and counts it if so. */
+/*
+ * Returns whether the next announcement is also sent to the IPv6 all-routers group, and counts it
+ * if so.
+ */
 static bool announcements_routers_due(struct announcements *announcements)
 {
 	if (announcements->to_routers == ANNOUNCEMENTS_ROUTERS_MAX ||
@@ -171,8 +175,9 @@ static bool announcements_has_work(const struct announcements *announcements)
 }
 
 /*
- * Waits for the next announcement. Reads the kernel's address events at least once, even if it is
- * overdue. Returns true when it is due, and false if no address is left or events were lost.
+ * Waits until the next announcement is due. Reads the kernel's address events at least once, even
+ * if that time has passed. Returns true if the announcement should be sent, and false if all
+ * addresses have been deleted or events were lost.
  */
 static bool announcements_wait(struct announcements *announcements, const struct deadline *due)
 {
@@ -254,12 +259,14 @@ int announcements_repeat(struct announcements *announcements, struct call *call,
 			"arp_bg: the announcements would exceed the operation's timeout; sending the rest in the background");
 	child = fork();
 	if (child < 0)
-		return fault_set(&call->fault, FAULT_GENERIC, -errno,
-				 "cannot repeat the announcement: %s", strerror(errno));
+		return fault_set(
+			&call->fault, FAULT_GENERIC, -errno,
+			"cannot fork the process that repeats the address announcements: %s",
+			strerror(errno));
 	if (child)
 		return 0;
 	announcements_detach(announcements);
-	(void)privileges_limit(&most); /* the sockets are already open */
+	(void)privileges_limit(&most); /* no privileges are needed once the sockets are open */
 	announcements_run(announcements, config);
 	_exit(0);
 }

@@ -22,7 +22,7 @@ struct announcements_link {
 	struct link link;
 	struct inet *addresses; /* points into announcements.addresses */
 	size_t count;
-	struct hash_index lookup; /* index of addresses; built when the repeats start */
+	struct hash_index lookup; /* hash index of `addresses`; built for the repeats */
 };
 
 struct announcements {
@@ -31,9 +31,9 @@ struct announcements {
 	struct inet *addresses;		  /* owned; the addresses of all links */
 	struct announcements_link *links; /* owned */
 	size_t count;
-	struct hash_index lookup;     /* index of links, by interface index */
+	struct hash_index lookup;     /* hash index of `links`, by interface index */
 	int to_routers;		      /* advertisements sent to the all-routers group so far */
-	struct deadline routers_next; /* earliest time for the next one */
+	struct deadline routers_next; /* earliest time for the next advertisement to routers */
 };
 
 #define ANNOUNCEMENTS_INIT                                                                         \

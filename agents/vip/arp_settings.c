@@ -19,7 +19,10 @@
 #define ARP_SETTINGS_KEY_MAX 128
 #define ARP_SETTINGS_PATH_MAX 512
 
-/* Reply only for addresses of the receiving interface, and use only those as the sender of requests. */
+/*
+ * With these values the kernel answers ARP requests only for addresses of the receiving interface,
+ * and uses only the outgoing interface's addresses as the sender of its own requests.
+ */
 static const struct arp_setting {
 	const char *name;
 	int value;
@@ -70,7 +73,10 @@ int arp_settings_raise(struct call *call, const struct vip_config *config, const
 	return r;
 }
 
-/* Earlier releases stored the original values in the record of the instance that changed them. */
+/*
+ * Moves original sysctl values from the instance's run record, where earlier releases stored them,
+ * into `originals`.
+ */
 static void arp_settings_adopt(struct record *originals, struct record *instance)
 {
 	for (size_t i = 0; i < instance->count; i++) {
@@ -83,7 +89,10 @@ static void arp_settings_adopt(struct record *originals, struct record *instance
 	record_drop(instance, ARP_SETTINGS_PREFIX);
 }
 
-/* Returns whether a standby address or a promoted instance refers to the settings; true if unknown. */
+/*
+ * Returns whether the ARP sysctls are still needed, by a standby address on lo or by another
+ * promoted instance with lvs_support. Returns true if that cannot be determined.
+ */
 static bool arp_settings_in_use(struct call *call, const struct vip_config *config,
 				struct snapshot *snapshot)
 {
@@ -107,7 +116,10 @@ static bool arp_settings_in_use(struct call *call, const struct vip_config *conf
 	return false;
 }
 
-/* Restores one saved value, unless the administrator has changed the setting in the meantime. */
+/*
+ * Restores the saved value of one sysctl, unless the administrator has changed the setting in the
+ * meantime.
+ */
 static void arp_settings_restore(const struct record_entry *entry)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(arp_settings); i++) {

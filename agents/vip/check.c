@@ -68,7 +68,10 @@ static int check_label(const struct vip_config *c, struct fault *fault)
 	if (!*label || strpbrk(label, "/: \t"))
 		return check_failed(fault, "iflabel", "a name without spaces, colons or slashes",
 				    label);
-	/* A longer nic is an alternative name. wanted_addr.c checks the label against the real name. */
+	/*
+	 * A `nic` that is too long for an interface name must be an alternative name. In that case
+	 * wanted_addr.c checks the length of the label against the primary name.
+	 */
 	if (vip_nic(c, nic) && strlen(nic) < LINK_NAME_MAX &&
 	    strlen(nic) + 1 + strlen(label) >= LINK_NAME_MAX)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,

@@ -14,7 +14,7 @@
 struct addr_list;
 
 struct vip_config {
-	struct inet_list ip; /* at least one; prefix lengths only where specified */
+	struct inet_list ip; /* never empty; each prefix length is optional */
 	const char *nic;     /* "eth0", an alternative name, "eth0:label", or NULL */
 	const char *cidr_netmask;
 	const char *broadcast;
@@ -49,7 +49,10 @@ struct vip_config {
 
 extern const struct param vip_params[];
 
-/* Copies nic without its ":label" suffix into name. Returns name, or NULL if nic is not set. */
+/*
+ * Copies the `nic` parameter without its ":label" suffix into `name`. Returns `name`, or NULL if
+ * `nic` is not set.
+ */
 const char *vip_nic(const struct vip_config *config, char name[128]);
 
 /* Returns iflabel, or else the ":label" suffix of nic without the colon, or NULL. */
@@ -61,7 +64,10 @@ int vip_prefix(const struct vip_config *config, const struct inet *address);
 /* Returns preferred_lft in seconds, or UINT32_MAX for "forever". */
 uint32_t vip_preferred_lft(const struct vip_config *config);
 
-/* Returns the routing protocol number of proto, or -1 if it is unset or unknown. */
+/*
+ * Returns the routing protocol number that the `proto` parameter names, or -1 if it is unset or
+ * unknown.
+ */
 int vip_proto(const struct vip_config *config);
 
 /* Returns whether one of the resource's addresses is in the list, not counting standby addresses on lo. */

@@ -25,9 +25,10 @@ static const char *health_link_name(const struct health_view *view, int index, c
 }
 
 /*
- * Determines where the i-th address belongs: on nic, or else on the interface that start recorded. The
- * interfaces that hold the address are compared first, because one of them usually matches. Returns the
- * interface index, 0 if any interface is acceptable, or -1 if the interface no longer exists.
+ * Determines where the i-th address belongs: on `nic`, or else on the interface that the start
+ * operation recorded. The recorded name is first compared with the interfaces that hold the
+ * address, because one of them usually matches. Returns the interface index, 0 if any interface is
+ * acceptable, or -1 if the interface no longer exists.
  */
 static int health_expected_link(const struct vip_config *config, const struct health_view *view,
 				size_t i)
@@ -48,7 +49,7 @@ static int health_expected_link(const struct vip_config *config, const struct he
 	return -1;
 }
 
-/* Returns the configured prefix length, or else the one that start recorded, or INET_NO_PREFIX. */
+/* Returns the configured prefix length, or else the one recorded at start, or INET_NO_PREFIX. */
 static int health_prefix(const struct vip_config *config, const struct health_view *view, size_t i)
 {
 	int prefix = vip_prefix(config, &config->ip.items[i]);

@@ -167,8 +167,9 @@ static bool monitor_finds_lifetime(const struct vip_config *config, const struct
 }
 
 /*
- * Returns whether the interface of an address is neither configured nor recorded. start then selects
- * the interface itself instead of accepting the one where it found the address.
+ * Returns whether the interface of an address is neither configured nor stored in the run record.
+ * The start operation then selects the interface itself, instead of accepting the one on which it
+ * found the address.
  */
 static bool monitor_finds_no_placement(const struct vip_config *config,
 				       const struct health_view *view)

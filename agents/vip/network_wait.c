@@ -9,7 +9,9 @@
 #include "ocf/call.h"
 #include "vip/config.h"
 
-/* The event's content is irrelevant, because each attempt takes a new snapshot. */
+/*
+ * Ignores a network event. Only the wake-up matters, because each retry rereads the kernel's state.
+ */
 static void network_wait_ignore(enum watch_event event, const struct addr *addr, void *data)
 {
 	(void)event;
@@ -25,7 +27,10 @@ bool network_wait_again(struct network_wait *wait, const struct call *call,
 	if ((error != -ENODEV && error != -ENETUNREACH) || !config->network_wait ||
 	    (strcmp(call->action, "start") && strcmp(call->action, "promote")))
 		return false;
-	if (wait->watch.fd < 0) { /* retry at once, in case the change preceded the watch */
+	/*
+	 * On the first call, subscribe and retry immediately: the network may already have changed.
+	 */
+	if (wait->watch.fd < 0) {
 		wait->until = deadline_within(&call->deadline, config->network_wait);
 		return !watch_open_network(&wait->watch, NULL);
 	}

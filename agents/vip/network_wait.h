@@ -20,9 +20,10 @@ struct network_wait {
 #define NETWORK_WAIT_INIT ((struct network_wait){.watch = WATCH_INIT})
 
 /*
- * Waits for a network change after an attempt that returned error. Returns true if the caller should
- * try again. Returns false once network_wait has elapsed, and immediately unless the error is -ENODEV
- * or -ENETUNREACH and the action is start or promote.
+ * Waits for a network change after an attempt that failed with `error`. Returns true if the caller
+ * should try again. Returns false once the time set by the `network_wait` parameter has elapsed.
+ * Returns false without waiting unless the error is -ENODEV or -ENETUNREACH and the action is start
+ * or promote.
  */
 bool network_wait_again(struct network_wait *wait, const struct call *call,
 			const struct vip_config *config, int error);

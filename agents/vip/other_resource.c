@@ -19,7 +19,10 @@ static bool other_resource_same(const char *ours, const char *theirs)
 	return !strcmp(ours ? ours : "", theirs ? theirs : "");
 }
 
-/* Returns whether the record places one of our addresses on an interface that we would use. */
+/*
+ * Returns whether another resource's run record lists one of our addresses on an interface that we
+ * would use.
+ */
 static bool other_resource_has(const struct record *record, const struct vip_config *config)
 {
 	struct call theirs = {.record = *record};

@@ -18,9 +18,10 @@ struct vip_config;
 #define OTHER_RESOURCE_NAME_MAX 128
 
 /*
- * Checks whether another resource's record claims one of our addresses, as happens when a resource is
- * copied without changing ip. If the address is also present, which the caller checks, it belongs to that
- * resource: ours counts as stopped, refuses to start and deletes nothing.
+ * Checks whether another resource's run record lists one of our addresses, as happens when a
+ * resource is copied without changing `ip`. The caller checks whether the address is also present
+ * in the kernel. If so, it belongs to the other resource, and our resource counts as stopped,
+ * refuses to start and deletes nothing.
  *
  * Returns true with the owner in ret_name. Returns false without reading other records if our own record
  * lists the address.
@@ -32,7 +33,8 @@ bool other_resource_holds(const struct call *call, const struct vip_config *conf
 int other_resource_conflict(struct call *call, const struct vip_config *config, const char *name);
 
 struct other_resources {
-	struct call *items; /* owned; instance, record and started are valid */
+	/* Owned; only the members `instance`, `record`, `record_path` and `started` are loaded. */
+	struct call *items;
 	size_t count;
 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A placement is the interface and prefix length that start selected for an address. It is stored in
- * the record, in the form "eth0/24". This lets a monitor detect a moved or changed address even if nic
- * and cidr_netmask are not set.
+ * A placement is the interface and prefix length that the start operation selected for an address.
+ * It is stored in the resource's run record (ocf/record.h), in the form "eth0/24". This lets a
+ * monitor detect a moved or changed address even if nic and cidr_netmask are not set.
  */
 #pragma once
 
@@ -14,17 +14,20 @@ struct wanted_addr_list;
 struct vip_config;
 
 /*
- * Stores the placements in the record in memory, which the core saves before it activates the resource.
- * Returns 0, or -errno with the call's fault set.
+ * Stores the placements in the in-memory run record, which ocf/role.c saves before it activates the
+ * resource. Returns 0, or -errno with the call's fault set.
  */
 int placement_note(struct call *call, struct snapshot *snapshot,
 		   const struct wanted_addr_list *wanted);
 
-/* Like placement_note(), but also writes the record file if the placements have changed. */
+/* Like placement_note(), but also saves the run record if the placements have changed. */
 int placement_save(struct call *call, struct snapshot *snapshot,
 		   const struct wanted_addr_list *wanted);
 
-/* Removes the placements from the record in memory, so that it no longer claims the addresses. */
+/*
+ * Removes the placements from the in-memory run record, so that this resource no longer counts as
+ * the owner of the addresses.
+ */
 void placement_forget(struct call *call);
 
 struct placement {
@@ -33,7 +36,7 @@ struct placement {
 };
 
 /*
- * Reads the placements from the record. Returns an allocated array with one entry per configured
- * address, or NULL if out of memory.
+ * Reads the placements from the run record. Returns an allocated array with one entry per
+ * configured address, or NULL if out of memory.
  */
 struct placement *placement_recall(const struct call *call, const struct vip_config *config);

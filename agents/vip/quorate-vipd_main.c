@@ -39,7 +39,10 @@ static void vipd_report_ready(void *data)
 	vipd->ready = true;
 }
 
-/* Both requests, "poll" and "status", answer with a problem or with the size of the inherited list. */
+/*
+ * Handles the requests "poll" and "status". The reply is the tracker's current problem, if any, and
+ * otherwise the number of connections in the list received from another node.
+ */
 static void vipd_handle_request(struct server_request *request, const char *line, void *data)
 {
 	struct vipd *vipd = data;

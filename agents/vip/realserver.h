@@ -13,13 +13,17 @@ struct wanted_addr_list;
 struct vip_config;
 
 /*
- * Deletes the addresses from lo before they become active. A primitive first records them for stop.
- * The caller holds the node lock. Returns 0 or -errno.
+ * Deletes the addresses from lo before they become active. A resource that is not a promotable
+ * clone first notes them in its run record, so that the stop operation can restore them. The caller
+ * holds the node lock. Returns 0 or -errno.
  */
 int realserver_leave_loopback(struct call *call, const struct vip_config *config,
 			      struct snapshot *snapshot);
 
-/* Restores the addresses on lo that a primitive recorded at start. Returns 0 or -errno. */
+/*
+ * Restores the addresses on lo that realserver_leave_loopback() noted in the run record. Returns 0
+ * or -errno.
+ */
 int realserver_return_to_loopback(struct call *call, const struct vip_config *config,
 				  struct snapshot *snapshot);
 

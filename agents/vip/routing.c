@@ -78,8 +78,8 @@ static int routing_read(const struct vip_config *config, struct routing_list *li
 }
 
 /*
- * Parses the n-th destination of src into a route whose source is the resource's first address of that
- * family. Returns 0, -ENOENT after the last destination, or -EINVAL.
+ * Parses the n-th destination in the `src` parameter into a route whose source is the resource's
+ * first address of that family. Returns 0, -ENOENT after the last destination, or -EINVAL.
  */
 static int routing_read_source(const struct vip_config *config, size_t n,
 			       struct routing_route *ret_route)
@@ -121,7 +121,10 @@ static int routing_check_given(const struct vip_config *config, struct fault *fa
 	return r == -ENOENT ? 0 : r;
 }
 
-/* The parsed lists need 18 KiB of stack, so they are only allocated if a parameter is set. */
+/*
+ * Parsing the routes and rules needs 18 KiB of stack, so it is done in a separate function, and
+ * only if `routes`, `rules` or `src` is set.
+ */
 int routing_check(const struct vip_config *config, struct fault *fault)
 {
 	return routing_wanted(config) ? routing_check_given(config, fault) : 0;
@@ -222,7 +225,8 @@ static bool routing_same_key(const struct route *a, const struct route *b)
 	       routing_metric(a) == routing_metric(b);
 }
 
-#define ROUTING_END ".end" /* key suffix: when the route expires, in monotonic seconds */
+/* Run record key suffix for the route's expiry time, in seconds of the monotonic clock. */
+#define ROUTING_END ".end"
 
 static void routing_source_key(size_t n, const char *what, char key[32])
 {
@@ -243,7 +247,10 @@ static int routing_remember_end(struct call *call, size_t n, uint32_t lifetime)
 	return record_set(&call->record, key, lifetime ? end : NULL);
 }
 
-/* Records the original route, so that stop can restore it even if the agent is killed. */
+/*
+ * Saves the original route in the run record, so that the stop operation can restore it even if the
+ * agent is killed.
+ */
 static int routing_remember(struct call *call, size_t n, const struct route_image *image)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -271,8 +278,8 @@ enum routing_memory {
 };
 
 /*
- * Reads the original n-th route from the record, with its remaining lifetime. Returns whether it is
- * recorded and still valid.
+ * Reads the original route for the n-th destination in `src` from the run record, with its
+ * remaining lifetime. Returns whether it is recorded and still valid.
  */
 static enum routing_memory routing_recall(const struct call *call, size_t n,
 					  struct route_image *ret_image)
@@ -326,8 +333,8 @@ static int routing_add_source(struct call *call, struct snapshot *snapshot, size
 }
 
 /*
- * Sets the n-th source address, unless another active resource sets the source of the same route.
- * Returns 0 or -errno.
+ * Sets the source address of the route to the n-th destination in `src`. Fails if another active
+ * resource sets the source of the same route. Returns 0 or -errno.
  */
 static int routing_claim_source(struct call *call, const struct vip_config *config,
 				struct snapshot *snapshot, size_t n,
@@ -416,9 +423,10 @@ static const struct route *routing_find_rival(const struct route_list *list,
 }
 
 /*
- * Restores the original n-th route, unless another route has replaced it. Keeps the current lifetime,
- * which the router may have extended. Without a record, only removes the source address, because the
- * kernel would otherwise delete the route together with that address. Returns 0 or -errno.
+ * Restores the original route to the n-th destination in `src`, unless another route has replaced
+ * it. Keeps the current lifetime, which the router may have extended. If the run record lacks the
+ * original, only removes the source address from the route, because the kernel would otherwise
+ * delete the route together with that address. Returns 0 or -errno.
  */
 static int routing_restore_source(struct call *call, struct snapshot *snapshot, size_t n,
 				  const struct routing_route *wanted)
@@ -454,7 +462,10 @@ static int routing_restore_source(struct call *call, struct snapshot *snapshot, 
 	return r;
 }
 
-/* Restores the n-th route of src. A failure is only logged, so that the addresses are still removed. */
+/*
+ * Restores the route to the n-th destination in `src`. A failure is only logged, so that the
+ * addresses are still removed.
+ */
 static void routing_remove_source(struct call *call, const struct vip_config *config,
 				  struct snapshot *snapshot, size_t n)
 {
@@ -473,7 +484,10 @@ static void routing_remove_source(struct call *call, const struct vip_config *co
 	(void)routing_remember_end(call, n, 0);
 }
 
-/* Returns whether the kernel's i-th rule is the only one that matches a rule of another resource. */
+/*
+ * Returns whether another resource depends on the kernel's i-th rule: the rule matches one that the
+ * resource has configured, and no other kernel rule does.
+ */
 static bool routing_rule_is_needed(const struct other_resources *others, struct rule_list *kernel,
 				   size_t i)
 {
@@ -514,7 +528,10 @@ static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
 	return r;
 }
 
-/* Finds another resource's route with the same key as ours. Returns whether there is one. */
+/*
+ * Finds another resource's route with the same destination, table and metric as ours. Returns
+ * whether there is one.
+ */
 static bool routing_find_shared(const struct other_resources *others, struct snapshot *snapshot,
 				const struct route *ours, struct route *ret_theirs)
 {
@@ -549,7 +566,10 @@ static int routing_delete_route(struct call *call, struct snapshot *snapshot,
 	exact.metric = routing_metric(ours);
 	if (exact.metric)
 		return route_delete(&snapshot->netlink, &exact, &call->fault);
-	/* IPv4 metric 0 cannot be expressed in a request, but it is matched first if it exists. */
+	/*
+	 * A delete request cannot specify IPv4 metric 0, but the kernel deletes the route with the
+	 * lowest metric first. So send the request only if a route with metric 0 exists.
+	 */
 	exact.table = ours->table ? ours->table : RT_TABLE_MAIN;
 	r = route_list_like(&snapshot->netlink, &exact, &call->fault, &list);
 	for (size_t i = 0; !r && i < list.count; i++)
@@ -559,9 +579,9 @@ static int routing_delete_route(struct call *call, struct snapshot *snapshot,
 }
 
 /*
- * Deletes a route unless another resource uses it. If the route names a source address that the other
- * resource's route does not, it is replaced by that route, because the kernel drops a route together
- * with its source address. Returns 0 or more, or -errno.
+ * Deletes a route unless another resource uses it. If our route has a source address and the other
+ * resource's has a different one or none, ours is replaced by theirs, because the kernel drops a
+ * route together with its source address. Returns 0 or more, or -errno.
  */
 static int routing_remove_route(struct call *call, struct snapshot *snapshot,
 				const struct other_resources *others, const struct route *ours)

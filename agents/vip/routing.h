@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The parameters routes, rules and src: routing state that start adds and stop removes together with the
- * addresses. Resources may share routes and rules, which then stay until the last of them stops. The
- * source address of a route can be set by only one resource at a time.
+ * The parameters `routes`, `rules` and `src`: routing state that is added and removed together with
+ * the addresses. Resources may share routes and rules, which then stay until the last of them
+ * stops. The source address of a route can be set by only one resource at a time.
  */
 #pragma once
 
@@ -13,10 +13,10 @@ struct fault;
 struct snapshot;
 struct vip_config;
 
-/* Returns whether any of the three parameters is set. */
+/* Returns whether `routes`, `rules` or `src` is set. */
 bool routing_wanted(const struct vip_config *config);
 
-/* Validates the syntax of the three parameters. Returns 0, or -EINVAL with the fault set. */
+/* Validates the syntax of `routes`, `rules` and `src`. Returns 0, or -EINVAL with the fault set. */
 int routing_check(const struct vip_config *config, struct fault *fault);
 
 /*
@@ -26,8 +26,9 @@ int routing_check(const struct vip_config *config, struct fault *fault);
 int routing_add(struct call *call, const struct vip_config *config, struct snapshot *snapshot);
 
 /*
- * Applies src, waiting up to network_wait for each route. Takes the node lock itself, so that it is not
- * held while waiting. Returns 0, or -errno with the call's fault set.
+ * Sets the source address of each route listed in `src`, waiting up to `network_wait` for the route
+ * to appear. Takes the node lock itself, so that it is not held while waiting. Returns 0, or -errno
+ * with the call's fault set.
  */
 int routing_add_sources(struct call *call, const struct vip_config *config,
 			struct snapshot *snapshot);

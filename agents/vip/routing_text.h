@@ -18,8 +18,8 @@ struct routing_route {
 };
 
 /*
- * Parses one route, such as "198.51.100.0/24 via 192.0.2.1 table 100". family applies to a "default"
- * route without a gateway. Returns 0 or -EINVAL.
+ * Parses one route, such as "198.51.100.0/24 via 192.0.2.1 table 100". `family` is the address
+ * family to assume for a "default" route without a gateway. Returns 0 or -EINVAL.
  */
 int routing_read_route(const char *text, size_t length, int family,
 		       struct routing_route *ret_route);

@@ -13,7 +13,7 @@
 #include "ocf/call.h"
 #include "vip/snapshot.h"
 
-/* State of one deletion. */
+/* State of one call to secondaries_delete(). */
 struct secondaries {
 	struct call *call;
 	struct snapshot *snapshot;

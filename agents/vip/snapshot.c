@@ -33,7 +33,10 @@ static int snapshot_find_nic(struct snapshot *snapshot, struct call *call,
 	return link_list_add(&snapshot->links, &link);
 }
 
-/* Each configured address is looked up several times, so a long list is worth an index. */
+/*
+ * Builds a hash index of the kernel's addresses if many addresses are configured, because each of
+ * those is looked up several times.
+ */
 static void snapshot_index(struct snapshot *snapshot, const struct vip_config *config)
 {
 	if (config->ip.count >= HASH_INDEX_LEAST)

@@ -19,11 +19,16 @@ struct vip_config;
 #define SNAPSHOT_LOOPBACK 1 /* index of lo in every network namespace (LOOPBACK_IFINDEX) */
 
 struct snapshot {
-	struct netlink netlink;	  /* open until the snapshot is released */
-	struct addr_list addrs;	  /* of all interfaces, in the configured address families */
+	struct netlink netlink; /* open until the snapshot is released */
+	/* Addresses of all interfaces, in the configured address families. */
+	struct addr_list addrs;
 	struct link_list links;	  /* only the interfaces queried so far */
 	struct route_list v4, v6; /* filled by snapshot_routes() */
-	int nic; /* index of the nic parameter; 0: not set; -1: no such interface */
+	/*
+	 * Interface index of the `nic` parameter; 0 if it is not set, -1 if the interface does not
+	 * exist.
+	 */
+	int nic;
 };
 
 #define SNAPSHOT_INIT                                                                              \
@@ -33,10 +38,10 @@ struct snapshot {
 			   .v4 = ROUTE_LIST_INIT,                                                  \
 			   .v6 = ROUTE_LIST_INIT})
 
-/* Takes the snapshot. A missing nic is not an error. */
+/* Takes the snapshot. It is not an error if the interface named by `nic` does not exist. */
 int snapshot_take(struct snapshot *snapshot, struct call *call, const struct vip_config *config);
 
-/* Adds the routes of the table that the table parameter selects. */
+/* Adds the routes of the routing table that the `table` parameter selects. */
 int snapshot_routes(struct snapshot *snapshot, struct call *call, const struct vip_config *config);
 
 /* Reads all interfaces. This invalidates the pointers that snapshot_link() has returned. */
@@ -46,15 +51,15 @@ int snapshot_all_links(struct snapshot *snapshot, struct call *call);
 int snapshot_addresses_again(struct snapshot *snapshot, struct call *call);
 
 /*
- * Moves the snapshot into the call, so that the later steps of a start reuse the one from the host
- * check.
+ * Stores the snapshot in `call`, which takes ownership. The later steps of a start operation then
+ * reuse the snapshot that check_host took instead of querying the kernel again.
  */
 void snapshot_keep(struct snapshot *snapshot, struct call *call);
 
-/* Moves the kept snapshot out of the call. Returns false if there is none. */
+/* Takes back the snapshot that snapshot_keep() stored in `call`. Returns false if there is none. */
 bool snapshot_recall(struct snapshot *snapshot, struct call *call);
 
-/* Returns the kept snapshot, which the call still owns, or NULL. */
+/* Returns the snapshot that snapshot_keep() stored, or NULL. `call` still owns it. */
 struct snapshot *snapshot_kept(const struct call *call);
 
 /*
@@ -63,7 +68,7 @@ struct snapshot *snapshot_kept(const struct call *call);
  */
 const struct link *snapshot_link(struct snapshot *snapshot, int index);
 
-/* Adds the interface with this name to links, if it exists. */
+/* Adds the interface with this name to snapshot->links, if it exists. */
 void snapshot_link_named(struct snapshot *snapshot, const char *name);
 
 void snapshot_release(struct snapshot *snapshot);

@@ -22,7 +22,11 @@ static const char *source_label_key(const struct inet *address, char key[SOURCE_
 	return key;
 }
 
-/* Every real server holds the virtual address, so its reply to that address would never leave it. */
+/*
+ * Returns whether lvs_support enables address labels by default. An LVS director must not use the
+ * virtual address as its source: every real server also holds that address, and would deliver its
+ * reply to itself.
+ */
 static bool source_label_is_implied(const struct vip_config *config)
 {
 	const char *given = params_environment("lvs_ipv6_addrlabel", NULL);

@@ -3,9 +3,10 @@
  * The address labels that keep the kernel from choosing a virtual IPv6 address as the source of outgoing
  * connections.
  *
- * With lvs_ipv6_addrlabel=true the resource owns the label of each address. If the parameter is not set,
- * lvs_support implies labels, and the resource owns only those that its record lists as added. That
- * excludes the administrator's labels, and requires none of an instance that an earlier release started.
+ * With lvs_ipv6_addrlabel=true the resource owns the label of each address. If the parameter is not
+ * set, lvs_support implies labels, and the resource owns only those that its run record lists as
+ * added. It therefore never deletes the administrator's labels, and a monitor does not expect
+ * labels on an instance that an earlier release started.
  */
 #pragma once
 

@@ -30,7 +30,11 @@ struct start {
 	const struct vip_config *config;
 	struct snapshot snapshot;
 	struct wanted_addr_list wanted;
-	struct probe probe; /* closed after the announcement, because that takes 16 ms */
+	/*
+	 * Closing this socket takes 16 ms, so it stays open until the addresses have been
+	 * announced.
+	 */
+	struct probe probe;
 };
 
 static void start_release(struct start *start)
@@ -311,9 +315,8 @@ static void start_log(struct start *start)
 	if (start->wanted.count == 1)
 		log_line(&start->call->log, LOG_INFO, "added %s to %s", address, link);
 	else
-		log_line(&start->call->log, LOG_INFO,
-			 "added %zu addresses, the first of them %s to %s", start->wanted.count,
-			 address, link);
+		log_line(&start->call->log, LOG_INFO, "added %zu addresses (the first is %s on %s)",
+			 start->wanted.count, address, link);
 }
 
 int start_addresses(struct call *call, const struct vip_config *config)

@@ -3,7 +3,7 @@
  * Adds the addresses to their interfaces and announces them.
  *
  * All functions return 0, or -errno with the call's fault set. After an error some addresses may
- * already be present, and the core rolls back with a stop.
+ * already be present, and ocf/role.c rolls back by stopping the resource.
  */
 #pragma once
 

@@ -19,8 +19,8 @@
 #include "vip/source_label.h"
 
 /*
- * Deletes every copy of the addresses. A primitive with lvs_support leaves those on lo, which are the
- * administrator's. Returns 0 or -errno.
+ * Deletes every copy of the addresses. With lvs_support, a resource that is not a promotable clone
+ * keeps the copies on lo, because the administrator configured them. Returns 0 or -errno.
  */
 static int stop_all(struct call *call, const struct vip_config *config, struct snapshot *snapshot,
 		    size_t *ret_count)
@@ -75,7 +75,7 @@ static void stop_log(struct call *call, const struct vip_config *config, size_t 
 	if (count && config->ip.count == 1)
 		log_line(&call->log, LOG_INFO, "removed %s", text);
 	else if (count)
-		log_line(&call->log, LOG_INFO, "removed %zu addresses, the first of them %s",
+		log_line(&call->log, LOG_INFO, "removed %zu addresses (the first is %s)",
 			 config->ip.count, text);
 }
 
@@ -102,7 +102,7 @@ static int stop_apply(struct call *call, const struct vip_config *config, size_t
 	AUTO_CLOSE int lock = -1;
 	int r, routing_error;
 
-	/* A failed stop would get the node fenced, so a lock that is unavailable does not prevent it. */
+	/* A failed stop would get the node fenced, so continue even if the lock is unavailable. */
 	if (node_lock_take(call, &lock))
 		log_line(&call->log, LOG_WARNING, "stopping without the node lock: %s",
 			 call->fault.reason);

@@ -8,5 +8,8 @@
 struct call;
 struct vip_config;
 
-/* Stops the resource. The core verifies the result. Returns 0, or -errno with the call's fault set. */
+/*
+ * Stops the resource; ocf/role.c then verifies that the addresses are gone. Returns 0, or -errno
+ * with the call's fault set.
+ */
 int stop_addresses(struct call *call, const struct vip_config *config);

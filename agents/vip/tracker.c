@@ -51,8 +51,9 @@ static int tracker_read_connections(const struct vip_config *config, struct conn
 }
 
 /*
- * Sends the local connections to the other nodes if they have changed. Includes the inherited ones, in
- * case this node fails before it has released them. Sets tracker->problem on failure.
+ * Sends the local connections to the other nodes if they have changed. Includes the connections
+ * inherited from the previous owner of the addresses, in case this node fails before its tickle
+ * ACKs have reset them. Sets tracker->problem on failure.
  */
 static void tracker_publish(struct tracker *tracker)
 {
@@ -105,9 +106,10 @@ static void tracker_take_over(struct tracker *tracker)
 	buf_release(&tracker->sent);
 	if (!tracker->inherited.count)
 		return;
-	log_line(&tracker->call->log, LOG_INFO,
-		 "sending tickle ACKs for %zu connection%s of the previous owner",
-		 tracker->inherited.count, tracker->inherited.count > 1 ? "s" : "");
+	log_line(
+		&tracker->call->log, LOG_INFO,
+		"sending tickle ACKs for %zu connection%s of the node that previously held the addresses",
+		tracker->inherited.count, tracker->inherited.count > 1 ? "s" : "");
 	tracker->round = 0;
 	tracker_tickle(tracker);
 }
@@ -142,14 +144,15 @@ static void tracker_received(struct peer from, const void *bytes, size_t length,
 	struct tracker *tracker = data;
 
 	if (tracker->active && from.node != peers_self(tracker->peers).node)
-		buf_release(&tracker->sent); /* a late list has replaced ours on the other nodes */
+		/* Resend our list: the other nodes have replaced it with this delayed one. */
+		buf_release(&tracker->sent);
 	else if (!tracker->active && connection_list_decode(bytes, length, &tracker->inherited))
 		log_line(&tracker->call->log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
 			 from.node);
 }
 
-/* A new member has not received the list yet, so the next poll sends it again. */
+/* A node that joins the group lacks the connection list, so make the next poll send it again. */
 static void tracker_members_changed(const struct peers_change *changes, size_t count, void *data)
 {
 	buf_release(&((struct tracker *)data)->sent);

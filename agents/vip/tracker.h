@@ -26,19 +26,29 @@ struct tracker {
 
 	struct peers *peers;
 	struct loop_timer poll, tickle;
-	bool active;			  /* the addresses were on this node at the last poll */
-	struct connection_list inherited; /* of the previous owner; dropped after the last round */
-	size_t round;			  /* rounds of tickle ACKs sent since the takeover */
-	struct buf sent;      /* the last message; empty if the other nodes may lack it */
-	struct fault problem; /* of the last poll */
+	bool active; /* the addresses were on this node at the last poll */
+	/*
+	 * The connections of the previous owner of the addresses; dropped after the last round of
+	 * tickle ACKs.
+	 */
+	struct connection_list inherited;
+	size_t round;	      /* rounds of tickle ACKs sent since the takeover */
+	struct buf sent;      /* the last connection list sent; empty if it must be sent again */
+	struct fault problem; /* the error of the last poll, if any */
 };
 
-/* Joins the process group and starts polling. The caller fills in the first three members. Returns 0 or -errno. */
+/*
+ * Joins the process group and starts polling. The caller fills in `call`, `joined` and `data`.
+ * Returns 0 or -errno.
+ */
 int tracker_open(struct tracker *tracker, struct loop *loop, struct fault *fault);
 void tracker_close(struct tracker *tracker);
 
 /* Polls immediately. The agent requests this after it has added or removed the addresses. */
 void tracker_poll(struct tracker *tracker);
 
-/* Checks that a failover would release all clients. Returns 0, or -errno with the reason in the fault. */
+/*
+ * Checks that a failover would reset the connections of all waiting clients. Returns 0, or -errno
+ * with the reason in the fault.
+ */
 int tracker_status(const struct tracker *tracker, struct fault *fault);

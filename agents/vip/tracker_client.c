@@ -7,7 +7,10 @@
 #include "daemon/keeper.h"
 #include "ocf/call.h"
 
-/* A daemon that hangs must not delay a failover for long. It also notices changes by polling. */
+/*
+ * Timeout for telling quorate-vipd about a change. It is short so that a hung daemon delays a
+ * failover only briefly; the daemon also detects changes by polling.
+ */
 #define TRACKER_CLIENT_NOTIFY_MS 500
 
 static int tracker_client_keeper(const struct call *call, struct keeper *keeper,

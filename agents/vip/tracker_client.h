@@ -21,7 +21,7 @@ void tracker_client_notify(const struct call *call);
 
 enum tracker_health {
 	TRACKER_HEALTHY,
-	TRACKER_IMPAIRED, /* running, but a failover might not release all clients */
+	TRACKER_IMPAIRED, /* running, but a failover might leave some clients hanging */
 	TRACKER_DOWN,	  /* not running or not responding */
 };
 

@@ -61,7 +61,7 @@ static bool vip_needs_tracker(const struct call *call, const struct vip_config *
 {
 	const char *role = config->tickle_ack ? record_get(&call->record, "role") : NULL;
 
-	/* The daemon reads the monitor's parameters, so they must be valid. */
+	/* A restarted daemon would inherit this monitor's parameters, so they must be valid. */
 	if (!config->tickle_ack || config != call->config || strcmp(call->action, "monitor") != 0)
 		return false;
 	return state == ROLE_ABSENT ? role && !strcmp(role, "standby") : state != ROLE_BROKEN;
@@ -122,7 +122,10 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 	return monitor_announce(call, c);
 }
 
-/* Returns whether one of our addresses is present and belongs to another resource, named in name. */
+/*
+ * Returns whether one of our addresses is present and belongs to another resource. If so, `name`
+ * receives the name of that resource.
+ */
 static bool vip_taken(struct call *call, const void *config, char name[OTHER_RESOURCE_NAME_MAX])
 {
 	enum role_state state = ROLE_ABSENT;
@@ -134,8 +137,8 @@ static bool vip_taken(struct call *call, const void *config, char name[OTHER_RES
 }
 
 /*
- * Fails if another resource holds one of the addresses. This must run before the placement is recorded,
- * which claims them.
+ * Fails if another resource holds one of the addresses. This must run before the addresses are
+ * stored in our own run record, which would mark them as ours.
  */
 static int vip_refuse_taken(struct call *call, const struct vip_config *config)
 {

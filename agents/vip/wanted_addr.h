@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The desired state of each configured address: its interface, prefix length, label and lifetimes. The
- * interface is the nic parameter, or else that of the best matching connected route.
+ * The desired state of each configured address: its interface, prefix length, label and lifetimes.
+ * The interface is the one named by `nic`, or else that of the best matching connected route.
  */
 #pragma once
 
@@ -16,7 +16,7 @@ struct vip_config;
 struct wanted_addr_list {
 	struct addr *items; /* owned; one per configured address, ready for addr_add() */
 	size_t count;
-	struct hash_index links; /* index of items, by interface index */
+	struct hash_index links; /* hash index of `items`, by interface index */
 };
 
 #define WANTED_ADDR_LIST_INIT ((struct wanted_addr_list){.items = NULL})
