@@ -23,8 +23,8 @@ struct role_ops;
  * ("20s"). Two monitor rows need different intervals; Pacemaker runs the row without a role for
  * primitives and unpromoted instances.
  *
- * run returns an OCF exit code (ocf/exit.h), or -errno with the call's fault set. It is NULL for
- * actions that the core implements (meta-data, validate-all).
+ * `run` returns an OCF exit code (ocf/exit.h), or -errno with the call's fault set. It is NULL for
+ * actions that ocf/agent_main.c implements (meta-data, validate-all).
  */
 struct action {
 	const char *name; /* NULL ends the table */
@@ -83,13 +83,19 @@ struct agent {
 	 */
 	bool (*variant)(size_t n, struct agent_variant *ret_variant);
 
-	/* Like check, but also receives the table of the name in use. May be NULL. */
+	/*
+	 * Like `check`, but also receives the agent table for the name under which the program was
+	 * invoked. May be NULL.
+	 */
 	int (*check_variant)(const struct agent *table, const void *config, struct fault *fault);
 };
 
 #define AGENT_VARIANT_PARAMS 48
 
-/* The table for an alternative name. It points into this struct, so do not copy it. */
+/*
+ * The agent table for an alternative program name. It contains pointers into this struct, so do not
+ * copy the struct.
+ */
 struct agent_variant {
 	struct agent agent;
 	struct param params[AGENT_VARIANT_PARAMS];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * main() of every resource agent: finds the action, reads the call, runs it, reports the result.
+ * main() of every resource agent: looks up the action, reads the parameters from the environment,
+ * runs the action and reports the result.
  */
 
 #include <errno.h>
@@ -20,7 +21,8 @@
 #include "ocf/params.h"
 #include "ocf/usage.h"
 
-#define MAIN_ALARM_AFTER_MS 200 /* after the deadline, but still before Pacemaker kills the agent */
+/* Time from the deadline to SIGALRM, which must still arrive before Pacemaker kills the agent. */
+#define MAIN_ALARM_AFTER_MS 200
 
 /* The rendered metadata, embedded byte for byte (ocf/metadata.S). */
 extern const char agent_metadata[], agent_metadata_end[];

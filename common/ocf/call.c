@@ -23,7 +23,7 @@
 #define CALL_MARGIN_SHARE 4   /* the margin is at most a quarter of the timeout */
 #define CALL_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
-#define CALL_PARAM "param." /* prefix of parameter keys in the record */
+#define CALL_PARAM "param." /* prefix of parameter keys in the run record */
 #define CALL_FILE_NAME_MAX 160
 
 const char *call_run_directory(void)
@@ -107,7 +107,7 @@ static int call_set_level(struct call *call)
 
 /*
  * Determines the instance name. A manual run has no OCF_RESOURCE_INSTANCE, so the unique parameters
- * are used instead: two addresses started by hand must not share a record.
+ * are used instead: two addresses started by hand must not share a run record.
  */
 static void call_name_instance(const struct agent *agent, struct buf *name)
 {
@@ -216,7 +216,10 @@ static const char *call_recorded(const char *name, const void *context)
 	return record_get(context, key);
 }
 
-/* Returns the text to compare. An unset boolean is parsed as false, and may have been recorded so. */
+/*
+ * Returns a parameter's value for comparing the current and the recorded configuration. An unset
+ * boolean yields "false", because it is parsed as false and may have been recorded that way.
+ */
 static const char *call_param_value(const struct call *call, const struct param *p,
 				    param_source source, const void *context)
 {
@@ -269,7 +272,10 @@ int call_load(struct call *call)
 {
 	int r = params_read(call->agent, params_environment, NULL, &call->config, &call->fault);
 
-	/* A monitor needs only the current parameters, and a reload parses the record under its lock. */
+	/*
+	 * Skip parsing the recorded parameters: a monitor needs only the current ones, and a reload
+	 * parses them later, under the instance lock.
+	 */
 	if (!r && (!strcmp(call->action, "monitor") || !strcmp(call->action, "reload-agent")))
 		(void)record_load(&call->record, call->record_path);
 	else

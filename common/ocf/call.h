@@ -4,7 +4,7 @@
  *
  * agent_main builds it from argv and the environment (OCF_RESKEY_*, OCF_RESOURCE_INSTANCE,
  * OCF_CHECK_LEVEL) and passes it to the action. Agents report errors in its fault and keep values
- * for later actions in its record, which the role_* functions save.
+ * for later actions in its run record (ocf/record.h), which the role_* functions save.
  */
 #pragma once
 
@@ -31,11 +31,14 @@ struct call {
 	struct fault fault;
 
 	void *config; /* the current parameters, parsed; NULL if they are invalid */
-	/* the recorded parameters; NULL without a record, or in a monitor with a valid config */
+	/*
+	 * The parameters with which the instance was started, parsed from the run record. NULL if
+	 * there is no record, and in a monitor whose current parameters are valid.
+	 */
 	void *started;
 	struct record record;
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
-	char attributes_path[512];	       /* the cache of ocf/published.h */
+	char attributes_path[512]; /* cache of published node attributes (ocf/published.h) */
 	int lock;	/* descriptor of the instance lock, or -1; closed by call_release() */
 	int home_netns; /* the namespace that enter() left, or -1; closed by call_release() */
 
@@ -44,47 +47,56 @@ struct call {
 };
 
 /*
- * Initializes the call from the environment, except for config, started and record. Returns 0,
- * -ENOMEM, or -EINVAL with the fault set for an invalid OCF_CHECK_LEVEL or timeout (which stop,
- * demote and monitor tolerate).
+ * Initializes the call from the environment, except for the members `config`, `started` and
+ * `record`. Returns 0, -ENOMEM, or -EINVAL with the fault set for an invalid OCF_CHECK_LEVEL or
+ * timeout (which stop, demote and monitor tolerate).
  */
 int call_init(struct call *call, const struct agent *agent, const char *action);
 
-/* Reads the parameters and the record. Returns 0, or -errno with config NULL and the fault set. */
+/*
+ * Reads the parameters and the run record. Returns 0, or -errno with config NULL and the fault set.
+ */
 int call_load(struct call *call);
 
-/* Rereads record and started, which may have changed before the instance lock was taken. */
+/*
+ * Rereads the run record into `record` and `started`. Another operation may have changed it before
+ * the instance lock was taken.
+ */
 void call_load_record(struct call *call);
 
 /*
- * Fills config and started from the valid subset of the current and the recorded parameters
+ * Fills `config` and `started` from the valid subset of the current and the recorded parameters
  * (ocf/salvage.h). Used when neither can be parsed completely.
  */
 void call_salvage(struct call *call);
 
 /*
  * Returns the first non-reloadable parameter that has changed since the start, or NULL if none has
- * or there is no record.
+ * or there is no run record.
  */
 const struct param *call_changed_param(const struct call *call);
 
-/* Returns whether any parameter, reloadable or not, differs from the record. */
+/* Returns whether any parameter, reloadable or not, differs from its value in the run record. */
 bool call_params_differ(const struct call *call);
 
 /*
- * call_record_params() copies the current parameters, except secrets, into the record and returns 0
- * or -errno. call_forget_record() clears the record and removes its file. Both free started.
+ * call_record_params() copies the current parameters, except secrets, into the run record and
+ * returns 0 or -errno. call_forget_record() clears the record and removes its file. Both free
+ * call->started.
  */
 int call_record_params(struct call *call);
 void call_forget_record(struct call *call);
 
 /*
- * Stores a value in the record, and saves the record if the instance has been started. A caller
+ * Stores a value in the run record, and saves the record if the instance has been started. A caller
  * without the instance lock (a monitor) saves only if the lock is free, and rereads the file first.
  */
 void call_keep(struct call *call, const char *key, const char *value);
 
-/* Discards the cached results of check_host. The core calls it before it changes anything. */
+/*
+ * Discards the cached results of check_host. ocf/role.c calls this before it stops the resource or
+ * starts a standby, which would make them stale.
+ */
 void call_drop_view(struct call *call);
 
 void call_release(struct call *call);

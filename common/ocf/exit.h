@@ -38,11 +38,11 @@ enum ocf_code {
 #define OCF_REASON_MAX 128
 
 /*
- * Maps an action's result to its exit code. An OCF code is kept; for -errno the kind of the call's
- * fault decides. Actions that do not validate the configuration return 1 instead of 2 to 6. A probe
- * without a record returns 7 instead, since a resource cannot run without its prerequisites. A
- * probe that could not determine the state still returns 1 (failed), because the resource may be
- * running.
+ * Maps an action's result to its exit code. An OCF code is kept; for -errno, call->fault.kind
+ * selects the code. Actions that do not validate the configuration return 1 instead of 2 to 6. A
+ * probe of a resource without a run record returns 7 (not running) instead of 2 to 6, since a
+ * resource cannot run without its prerequisites. A probe that could not determine the state still
+ * returns 1 (failed), because the resource may be running.
  */
 int exit_code(const struct call *call, int result);
 

@@ -22,7 +22,7 @@
 struct agent;
 struct buf;
 
-#define FENCE_OVERRUN_MS 10000 /* after the deadline, to power on after a reboot and to log out */
+#define FENCE_OVERRUN_MS 10000 /* time allowed after the deadline for power-on and logout */
 
 enum fence_code {
 	FENCE_DONE = 0,	  /* success; for status, the plug is on */
@@ -62,8 +62,8 @@ struct fence {
 	struct fault fault;
 	void *session;	      /* private to the agent, between open and close */
 	const char *mapped;   /* for monitor: the plugs of each node, one node per line; or NULL */
-	long long poll_least; /* minimum ms between status requests, for the API quota */
-	bool ambiguous;	      /* set by ask: after this answer, another operation may be pending */
+	long long poll_least; /* minimum ms between status requests, to respect an API quota */
+	bool ambiguous;	      /* set by ask() if another power operation may still be pending */
 	unsigned int failures_to_log; /* see fence_trace_request() */
 };
 
@@ -78,7 +78,7 @@ enum fence_answer {
 enum fence_progress {
 	FENCE_UNKNOWN,
 	FENCE_RUNNING,
-	FENCE_ABORTED, /* with the fault set */
+	FENCE_ABORTED, /* the request failed; the fault gives the reason */
 };
 
 typedef void (*fence_take)(const char *plug, const char *alias, enum fence_state state, void *data);
@@ -104,16 +104,16 @@ struct fence_ops {
 	/* Requests FENCE_ON or FENCE_OFF once. Returns a fence_answer; may set the fault. */
 	int (*ask)(struct fence *fence, const char *plug, enum fence_state wanted);
 
-	/* Queries the last accepted request for the plug. May be NULL. */
+	/* Queries the progress of the last accepted power request for the plug. May be NULL. */
 	enum fence_progress (*progress)(struct fence *fence, const char *plug);
 
-	/* Appends what identifies a found machine across calls (ocf/fence_pending.h). May be NULL. */
+	/* Appends a stable ID of the machine, for ocf/fence_pending.h. May be NULL. */
 	void (*identify)(struct fence *fence, const char *plug, struct buf *identity);
 
-	/* Searches everywhere for an absent plug. Returns 0 if it does not exist. May be NULL. */
+	/* Searches all zones for an unknown plug. Returns 0 if none has it. May be NULL. */
 	int (*confirm_absent)(struct fence *fence, const char *plug);
 
-	/* Runs a verified power cycle. Returns -ENOTSUP to use off and on. May be NULL. */
+	/* Runs a verified power cycle. -ENOTSUP falls back to off, then on. May be NULL. */
 	int (*cycle)(struct fence *fence, const char *plug);
 
 	int (*diag)(struct fence *fence,

@@ -29,14 +29,15 @@ struct fence_input {
 #define FENCE_INPUT_INIT ((struct fence_input){.pairs = NULL})
 
 /*
- * Adds a pair; length is that of the value. Returns 0, -EINVAL (empty or overlong name) or -E2BIG.
+ * Adds a pair; `length` is that of the value. Returns 0, -EINVAL (empty or overlong name) or
+ * -E2BIG.
  */
 int fence_input_add(struct fence_input *input, const char *name, const char *value, size_t length);
 
 /*
  * Adds one pair per line of text. Skips comments and empty lines, and strips surrounding whitespace
- * and one pair of double quotes around the value. Notes the first malformed line in stray. Returns
- * 0 or -E2BIG.
+ * and one pair of double quotes around the value. Notes the first malformed line in input->stray.
+ * Returns 0 or -E2BIG.
  */
 int fence_input_parse(struct fence_input *input, const char *text, size_t length);
 

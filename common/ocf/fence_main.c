@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * main() of every fence agent: selects the table by program name, reads the input, runs the action
- * and reports the result.
+ * main() of every fence agent: selects the agent definition by program name, reads the input, runs
+ * the action and reports the result.
  */
 
 #include <errno.h>
@@ -30,7 +30,10 @@
 #define MAIN_ALARM_AFTER_MS (FENCE_OVERRUN_MS + 2000)
 #define MAIN_FAILURES_LOGGED 10
 
-/* The rendered metadata of all names, embedded byte for byte (ocf/fence_metadata.S). */
+/*
+ * The rendered metadata for all names of the program, embedded byte for byte
+ * (ocf/fence_metadata.S).
+ */
 extern const char fence_metadata[];
 
 static char main_alarm_text[128];
@@ -89,7 +92,7 @@ static bool main_knows(const struct fence *fence)
 	return false;
 }
 
-/* Returns the requested action (parameter action or its alias option), or NULL. */
+/* Returns the requested action (the `action` parameter or its alias `option`), or NULL. */
 static const char *main_asked(const struct fence_input *input)
 {
 	static const char *const names[] = {"action", "option"};
@@ -133,7 +136,11 @@ static bool main_is_given(const struct fence_input *input, const char *name)
 	return value && *value;
 }
 
-/* Under Pacemaker, only the administrator's parameters limit the time: the agent cannot see Pacemaker's limit. */
+/*
+ * Returns whether the agent leaves the timeout to Pacemaker. Under Pacemaker that is the default,
+ * because the agent is not told Pacemaker's timeout. Setting power_timeout, or
+ * disable_timeout=false, restores the agent's own limit.
+ */
 static bool main_is_unlimited(const struct fence *fence, const struct fence_input *input)
 {
 	if (fence_config(fence)->disable_timeout)

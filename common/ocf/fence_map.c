@@ -27,7 +27,10 @@ static size_t map_span(const char *text, const char *separators)
 	return n;
 }
 
-/* Appends the plugs of "NODE:PLUGS" or "NODE=PLUGS" entries, and each NODE between line feeds. */
+/*
+ * Parses the "NODE:PLUGS" or "NODE=PLUGS" entries of pcmk_host_map. Appends each PLUGS as a line to
+ * `plugs`, and each NODE, enclosed in line feeds, to `nodes`.
+ */
 static void map_parse_entries(const char *map, struct buf *nodes, struct buf *plugs)
 {
 	while (*(map += strspn(map, MAP_SEPARATORS))) {
@@ -62,7 +65,10 @@ void fence_map_parse(const char *map, const char *list, struct buf *plugs)
 	}
 }
 
-/* Appends the value of an attribute, given as ` name="`, of the tag that starts here. */
+/*
+ * Appends the value of an XML attribute of the element that starts at `tag`. `attribute` is the
+ * text that precedes the value, such as ` name="`.
+ */
 static void map_attribute(const char *tag, const char *attribute, struct buf *value)
 {
 	static const char *const entities[][2] = {
@@ -81,7 +87,7 @@ static void map_attribute(const char *tag, const char *attribute, struct buf *va
 	}
 }
 
-/* Collects the instance attributes of the primitive that ends at end. */
+/* Collects the instance attributes of the primitive whose XML extends from `at` to `end`. */
 static void map_read_device(const char *at, const char *end, struct fence_input *device)
 {
 	bool inside = false;
@@ -108,14 +114,17 @@ static void map_read_device(const char *at, const char *end, struct fence_input 
 	}
 }
 
-/* Returns whether Pacemaker passes this parameter on unchanged. */
+/* Returns whether Pacemaker passes this parameter to the fence agent unchanged. */
 static bool map_is_passed(const char *name)
 {
 	return strncmp(name, "pcmk_", 5) != 0 && strcmp(name, "action") != 0 &&
 	       strcmp(name, "provides") != 0 && strcmp(name, "stonith_timeout") != 0;
 }
 
-/* Returns whether all parameters of one side are on the other. "lrm://" stands for a cibsecret value. */
+/*
+ * Returns whether every parameter in `some` has the same value in `all`, ignoring those that
+ * Pacemaker does not pass on. "lrm://", the placeholder for a cibsecret value, matches any value.
+ */
 static bool map_contains(const struct fence_input *all, const struct fence_input *some)
 {
 	for (size_t at = 0; at < some->used;) {
@@ -169,7 +178,7 @@ void fence_map_load(struct fence *fence, const struct fence_input *input, bool u
 	    (WEXITSTATUS(status) && WEXITSTATUS(status) != MAP_NO_MATCH))
 		log_quiet_line(
 			&fence->log, LOG_WARNING,
-			"cannot query the CIB with cibadmin: the nodes of this device were not checked");
+			"cannot query the CIB with cibadmin: the monitor did not verify that the device knows the nodes in pcmk_host_map and pcmk_host_list");
 	else
 		fence_map_scan(xml.data, input, plugs);
 	explicit_bzero(xml.data, xml.length);

@@ -2,10 +2,12 @@
 /*
  * The nodes that a fence device is configured for: its pcmk_host_map and pcmk_host_list.
  *
- * Pacemaker passes neither to the agent, nor the device's name. The device is therefore found in the CIB,
- * as the one of this agent whose other parameters equal the input.
+ * Pacemaker passes neither to the agent, nor the device's name. The device is therefore found in
+ * the CIB, as the stonith resource that uses this agent and whose other parameters equal the
+ * agent's input.
  *
- * All functions append one line per node, containing the value that the agent would get as plug.
+ * All functions append one line per node, containing the value that the agent would receive as its
+ * `plug` parameter.
  */
 #pragma once
 
@@ -18,9 +20,15 @@ struct fence_input;
 /* Parses pcmk_host_map and pcmk_host_list, either of which may be NULL. Does no I/O. */
 void fence_map_parse(const char *map, const char *list, struct buf *plugs);
 
-/* Parses the primitives in cibadmin's output that match the input. Does no I/O. */
+/*
+ * Finds the stonith resources in cibadmin's output whose parameters equal the agent's input, and
+ * parses their pcmk_host_map and pcmk_host_list. Does no I/O.
+ */
 void fence_map_scan(const char *xml, const struct fence_input *input, struct buf *plugs);
 
-/* Uses the parameters of the input, or else, if use_cib is set, the CIB. A failed query is logged. */
+/*
+ * Takes pcmk_host_map and pcmk_host_list from the agent's input. If they are not there and
+ * `use_cib` is set, queries the CIB for them. A failed query is logged.
+ */
 void fence_map_load(struct fence *fence, const struct fence_input *input, bool use_cib,
 		    struct buf *plugs);

@@ -12,7 +12,7 @@
 
 #define OPTIONS_MAX 64
 #define OPTION_NAME_MAX 48
-#define OPTION_LONG 256 /* getopt value of the first row; smaller values are short options */
+#define OPTION_LONG 256 /* getopt value of the first parameter; smaller values are short options */
 
 struct options {
 	const struct param *params[OPTIONS_MAX];

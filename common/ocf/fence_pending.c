@@ -39,8 +39,9 @@ void fence_pending_set(struct fence *fence, const char *plug)
 	if (!r)
 		r = file_replace(path, text, strlen(text));
 	if (r)
-		log_quiet_line(&fence->log, LOG_WARNING, "cannot record the power-on in %s: %s",
-			       path, strerror(-r));
+		log_quiet_line(&fence->log, LOG_WARNING,
+			       "cannot record the pending power-on request in %s: %s", path,
+			       strerror(-r));
 }
 
 void fence_pending_clear(struct fence *fence, const char *plug)

@@ -2,9 +2,10 @@
 /*
  * Power-on requests whose effect has not been observed yet.
  *
- * A device may report "off" for a while after it has accepted a power-on. Each such request therefore
- * leaves a file in the run directory, named after the machine, and a later off does not trust "off" while
- * that file is valid. The file contains the CLOCK_MONOTONIC time of the request, in nanoseconds.
+ * A device may report "off" for a while after it has accepted a power-on. Each such request
+ * therefore leaves a file in the run directory, named after the machine, and a later off action
+ * does not trust a reported "off" state until that file is removed or expires. The file contains
+ * the CLOCK_MONOTONIC time of the request, in nanoseconds.
  */
 #pragma once
 

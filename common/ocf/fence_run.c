@@ -16,23 +16,32 @@
 #define RUN_PLUGS_MAX 32
 #define RUN_PLUG_NAME_MAX 128
 #define RUN_FIRST_POLL_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
-#define RUN_LAST_POLL_MS 1000 /* time of the final poll before the deadline */
+#define RUN_LAST_POLL_MS 1000 /* the final poll is this long before the deadline */
 #define RUN_RETRY_MS 1000LL   /* first retry delay after a lost or failed request */
-#define RUN_RETRY_MOST_MS 16000LL     /* limit of that delay, which doubles */
+#define RUN_RETRY_MOST_MS 16000LL     /* the retry delay doubles up to this limit */
 #define RUN_PATIENCE_LEAST_MS 10000LL /* minimum wait before repeating an accepted request */
 #define RUN_PATIENCE_MOST_MS 30000LL
-#define RUN_PROGRESS_MS 500LL	    /* first interval between progress queries */
-#define RUN_PROGRESS_MOST_MS 5000LL /* limit of that interval, which doubles */
-#define RUN_CANCEL_MS 3000	    /* for the off request to a machine that is already off */
-#define RUN_WATCH_MS 10000	    /* how long to keep polling it after an ambiguous answer */
+#define RUN_PROGRESS_MS 500LL /* first interval between progress queries */
+/* The interval between progress queries doubles up to this limit. */
+#define RUN_PROGRESS_MOST_MS 5000LL
+/* Timeout of the power-off request that is sent to a machine that is already off. */
+#define RUN_CANCEL_MS 3000
+/*
+ * How long a machine must keep reporting "off" if the answer to a power-off request suggests that
+ * another operation may be pending.
+ */
+#define RUN_WATCH_MS 10000
 #define RUN_ON_LEAST_MS 5000 /* minimum time for a reboot's power-on, even past the deadline */
 #define RUN_ON_MOST_MS 10000 /* maximum time for a reboot's power-on */
 
 enum run_goal {
 	RUN_ON,
-	RUN_OFF,	/* off, and no power-on is pending */
-	RUN_REBOOT_OFF, /* seen off at least once */
-	RUN_REBOOT_ON,	/* no longer off, so that a later off cannot miss the power-on */
+	RUN_OFF,	/* the machine is off, and no power-on is pending */
+	RUN_REBOOT_OFF, /* the machine has been seen off at least once */
+	/*
+	 * The machine no longer reports "off", so a later off action cannot overlook this power-on.
+	 */
+	RUN_REBOOT_ON,
 };
 
 struct run_plug {
@@ -44,9 +53,13 @@ struct run_plug {
 	enum fence_state before;  /* state when the last request was sent */
 	long long sent_at;	  /* deadline_now() of the last request */
 	long long patience;	  /* ms after sent_at until the request may be repeated */
-	unsigned int accepted, failed, queries; /* counts, for the back-off */
-	struct deadline query;			/* time of the next progress query */
-	struct deadline watch;			/* see RUN_WATCH_MS */
+	/*
+	 * Numbers of accepted requests, failed requests and progress queries, for exponential
+	 * back-off.
+	 */
+	unsigned int accepted, failed, queries;
+	struct deadline query; /* time of the next progress query */
+	struct deadline watch; /* see RUN_WATCH_MS */
 };
 
 struct run {
@@ -135,7 +148,10 @@ static int run_not_found(struct run *run, const struct run_plug *plug)
 			 "cannot find a machine with the name or ID '%.60s'", plug->name);
 }
 
-/* Reads the state. An absent plug is off only with missing_as_off, and only if it exists nowhere. */
+/*
+ * Reads the power state. A machine that the device does not know counts as off only if
+ * missing_as_off is set and the confirm_absent callback, if any, finds it nowhere else.
+ */
 static int run_read_state(struct run *run, struct run_plug *plug, enum fence_state *ret_state)
 {
 	struct fence *fence = run->fence;
@@ -143,7 +159,8 @@ static int run_read_state(struct run *run, struct run_plug *plug, enum fence_sta
 
 	if (r)
 		return r;
-	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "it", run_word(*ret_state));
+	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
+		    run_word(*ret_state));
 	if (*ret_state == FENCE_ON)
 		fence_pending_clear(fence, plug->name);
 	plug->missing = *ret_state == FENCE_ABSENT;
@@ -216,25 +233,27 @@ static int run_ask(struct run *run, struct run_plug *plug, enum fence_state want
 	if (r < 0)
 		return r;
 	run_keep_reason(run);
-	fence_trace(fence, "%s: %s%s%s", *plug->name ? plug->name : "it",
+	fence_trace(fence, "%s: %s%s%s", *plug->name ? plug->name : "the machine",
 		    r == FENCE_ACCEPTED ? "accepted" :
 		    r == FENCE_BUSY	? "busy" :
-					  "unsure",
+					  "outcome unknown",
 		    run->said.kind ? ": " : "", run->said.reason);
 	plug->sent_at = deadline_now();
-	if (!repeats || r != FENCE_BUSY) /* otherwise the accepted request is still running */
+	/* "busy" in reply to a repeat means that the accepted request is still running. */
+	if (!repeats || r != FENCE_BUSY)
 		run_schedule(run, plug, (enum fence_answer)r);
 	return 0;
 }
 
-/* Decides whether to send the request, for the first time or again. */
+/* Returns whether the power request should be sent now, for the first time or again. */
 static bool run_is_due(struct run *run, struct run_plug *plug, enum fence_state state)
 {
 	const bool working = state == FENCE_CHANGING && plug->before != FENCE_CHANGING;
 
 	if (!plug->requested)
 		return true;
-	if (plug->answer == FENCE_UNSURE && working) /* only the response was lost */
+	/* The request arrived; only its response was lost. */
+	if (plug->answer == FENCE_UNSURE && working)
 		run_schedule(run, plug, FENCE_ACCEPTED);
 	if (plug->answer == FENCE_ACCEPTED && run_ops(run)->progress &&
 	    deadline_passed(&plug->query)) {
@@ -255,9 +274,10 @@ static bool run_is_due(struct run *run, struct run_plug *plug, enum fence_state 
 }
 
 /*
- * Returns whether a machine that reports "off" will stay off. A power-on sent by this node is
- * waited for. One sent from elsewhere cannot be detected, so one off request is sent to supersede
- * it. If the answer to that is ambiguous, the machine must keep reporting "off" for a while.
+ * Returns whether a machine that reports "off" will stay off. Returns false while a power-on sent
+ * by this node may still take effect. A power-on sent from elsewhere cannot be detected, so one
+ * power-off request is sent to supersede it. If the answer suggests that another operation may be
+ * pending, the machine must keep reporting "off" for a while.
  */
 static bool run_stays_off(struct run *run, struct run_plug *plug)
 {
@@ -271,7 +291,7 @@ static bool run_stays_off(struct run *run, struct run_plug *plug)
 				"an earlier power-on request may still take effect");
 		return false;
 	}
-	if (plug->confirmed) { /* the request may be queued behind a power-on */
+	if (plug->confirmed) { /* our power-off request may be queued after a power-on */
 		const bool queued = plug->answer == FENCE_ACCEPTED && run_ops(run)->progress &&
 				    run_ops(run)->progress(fence, plug->name) == FENCE_RUNNING;
 
@@ -283,8 +303,8 @@ static bool run_stays_off(struct run *run, struct run_plug *plug)
 	fence->deadline = deadline_within(&whole, RUN_CANCEL_MS);
 	plug->confirmed = true;
 	fence->ambiguous = false;
-	if (run_ask(run, plug, FENCE_OFF,
-		    FENCE_OFF)) /* many devices reject it for a machine that is off */
+	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
+	if (run_ask(run, plug, FENCE_OFF, FENCE_OFF))
 		fence->fault = FAULT_INIT;
 	fence->deadline = whole;
 	plug->watch =
@@ -297,7 +317,10 @@ static enum fence_state run_wanted(enum run_goal goal)
 	return goal == RUN_OFF || goal == RUN_REBOOT_OFF ? FENCE_OFF : FENCE_ON;
 }
 
-/* Polls one plug and sends its request if that is due. Returns 1 if it sent one, 0 if not, or -errno. */
+/*
+ * Polls one plug and sends the power request if that is due. Returns 1 if it sent one, 0 if not, or
+ * -errno.
+ */
 static int run_step(struct run *run, struct run_plug *plug, enum run_goal goal)
 {
 	enum fence_state state;
@@ -343,7 +366,7 @@ static int run_round(struct run *run, enum run_goal goal, bool *ret_asked)
 
 static int run_too_late(struct run *run, enum fence_state wanted)
 {
-	const char *name = "it";
+	const char *name = "the machine";
 
 	for (size_t i = 0; i < run->count; i++)
 		if (!run->plugs[i].reached && *run->plugs[i].name) {
@@ -367,7 +390,9 @@ static long long run_interval(const struct run *run, unsigned int looks, bool as
 	return asked && c->power_wait > interval ? c->power_wait : interval;
 }
 
-/* Switches all plugs concurrently, until each has reached the goal. */
+/*
+ * Switches all plugs concurrently, and polls until each is in the power state that `goal` requires.
+ */
 static int run_reach(struct run *run, enum run_goal goal)
 {
 	run->said = FAULT_INIT;
@@ -415,8 +440,8 @@ static int run_cycle(struct run *run)
 }
 
 /*
- * Powers the node on after a reboot's off. The node is already fenced, and Pacemaker delays
- * recovery until this action ends, so the time limit is short.
+ * Powers the node on after the power-off phase of a reboot. The node is already fenced, and
+ * Pacemaker delays recovery until this action ends, so the time limit is short.
  */
 static void run_on_again(struct run *run)
 {
@@ -467,7 +492,7 @@ static int run_status(struct run *run)
 		r = run_read_state(run, &run->plugs[i], &state);
 		if (!r && state == FENCE_CHANGING)
 			r = fault_set(&run->fence->fault, FAULT_GENERIC, -EBUSY, "%.60s is %s",
-				      *run->plugs[i].name ? run->plugs[i].name : "it",
+				      *run->plugs[i].name ? run->plugs[i].name : "the machine",
 				      run_word(state));
 		if (!r && state == FENCE_ON)
 			all = FENCE_ON;
@@ -488,7 +513,10 @@ static int run_find_plugs(struct run *run, const char *text)
 	return r;
 }
 
-/* Looks up every node of the device, to detect a wrong name before fencing is needed. */
+/*
+ * Looks up the machine of every node that this device is configured to fence, to detect a wrong
+ * name before fencing is needed.
+ */
 static int run_monitor(struct run *run)
 {
 	const char *line = run->fence->mapped, *plug = fence_config(run->fence)->plug;

@@ -59,10 +59,11 @@ enum param_standing {
 struct param {
 	const char *name; /* NULL ends the table */
 	enum param_type type;
-	size_t offset;		    /* of the field in the configuration; PARAM_CURRENT only */
+	/* Offset of the field in the configuration struct; used only for PARAM_CURRENT. */
+	size_t offset;
 	const char *fallback;	    /* the default, as a user would write it; NULL: unset */
-	long min, max;		    /* PARAM_INTEGER, PARAM_DURATION */
-	const char *const *choices; /* PARAM_CHOICE; ends with NULL */
+	long min, max;		    /* valid range of a PARAM_INTEGER or PARAM_DURATION */
+	const char *const *choices; /* valid values of a PARAM_CHOICE; ends with NULL */
 	const char *unique;	    /* name of the unique group, or NULL */
 	bool required;
 	bool reloadable; /* can be changed without a restart */

@@ -24,8 +24,9 @@ int params_read(const struct agent *agent, param_source source, const void *cont
 void params_release(const struct agent *agent, void *config);
 
 /*
- * Formats the warning for the n-th given parameter, counted from 0, that is ignored or uses a
- * deprecated name. Returns text, or NULL if there are no more.
+ * Formats a warning about a parameter that is set although it is ignored or has a deprecated name.
+ * `n` selects among these parameters, counting from 0. Returns `text`, or NULL if there are no
+ * more.
  */
 const char *params_remark(const struct agent *agent, param_source source, const void *context,
 			  size_t n, char text[256]);

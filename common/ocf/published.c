@@ -58,7 +58,10 @@ static int published_lock(struct published_cache *cache, const struct deadline *
 	return r;
 }
 
-/* Writes in place, because the file is its own lock. A cache that cannot be written is removed. */
+/*
+ * Updates the cache file in place, because the same file serves as the lock and must not be
+ * replaced. Removes the file if it cannot be written.
+ */
 static void published_store(struct published_cache *cache, const char *entry)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -77,7 +80,10 @@ static struct deadline published_deadline(const struct call *call)
 	return deadline_within(&end, PUBLISHED_WAIT_MS);
 }
 
-/* The entry is "unknown" while the tool runs: an update that is interrupted may still take effect. */
+/*
+ * Sends the value with attrd_updater. The cache entry is "unknown" in the meantime, because an
+ * interrupted update may still take effect.
+ */
 static int published_send(struct call *call, struct published_cache *cache, const char *name,
 			  const char *value, const char *entry)
 {
@@ -87,7 +93,8 @@ static int published_send(struct call *call, struct published_cache *cache, cons
 	const bool was_set = record_get(&cache->entries, cache->key);
 
 	if (r == -ETIMEDOUT) {
-		(void)fault_set(&fault, FAULT_GENERIC, r, "another update is still running");
+		(void)fault_set(&fault, FAULT_GENERIC, r,
+				"another attribute update of this resource is still running");
 	} else {
 		published_store(cache, PUBLISHED_UNKNOWN);
 		call_hide_secrets(call);

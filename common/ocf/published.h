@@ -2,10 +2,10 @@
 /*
  * Transient node attributes that an agent publishes.
  *
- * Setting an attribute runs attrd_updater, so the last value is cached in a file next to the record.
- * A cached value counts only while the pacemaker-attrd process that accepted it is still running,
- * and never in a start or a probe. Publish the wanted value in every monitor: that forks nothing
- * while Pacemaker holds the value, and restores it when Pacemaker has lost it.
+ * Setting an attribute runs attrd_updater, so the last value is cached in a file next to the run
+ * record. A cached value counts only while the pacemaker-attrd process that accepted it is still
+ * running, and never in a start or a probe. Publish the wanted value in every monitor: that forks
+ * nothing while Pacemaker holds the value, and restores it when Pacemaker has lost it.
  *
  * The cache has its own lock, so it stays correct while another process holds the instance lock.
  */
@@ -20,8 +20,9 @@ enum published_outcome {
 };
 
 /*
- * Sets the attribute, or deletes it if the value is NULL or empty. Returns to the cluster's network
- * namespace, and removes secrets from the environment before it forks. Leaves the call's fault alone.
+ * Sets the attribute, or deletes it if the value is NULL or empty. Switches the process back to its
+ * original network namespace, and removes secrets from the environment before it forks. Does not
+ * change call->fault.
  *
  * Returns 0 if there was nothing to do, PUBLISHED_SENT, or -errno. A failure is logged as a warning,
  * is retried by the next call, and should not fail the operation.

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The record of an instance: the parameters and role it was started with, kept between actions.
+ * The run record of a resource instance: the parameters and role it was started with, kept between
+ * actions.
  *
  * It is a small file of `key=value` lines in the run directory, named after the agent and the
  * instance. It is needed because after a parameter change Pacemaker calls demote with the new

@@ -18,16 +18,23 @@
 #define ROLE_SCORE_ACTIVE 10
 #define ROLE_SCORE_STANDBY 5
 #define ROLE_ATTRIBUTE_MAX 300
-#define ROLE_DEMOTED "demoted"	  /* record key: the last role change was a demotion */
-#define ROLE_OLD_WARNING "notice" /* record key of earlier releases: RESOURCE-degraded is set */
+#define ROLE_DEMOTED "demoted" /* run record key: the last role change was a demotion */
+/*
+ * Run record key with which earlier releases noted that the node attribute RESOURCE-degraded is
+ * set.
+ */
+#define ROLE_OLD_WARNING "notice"
 
 /* An agent's observation and the decision made from it. */
 struct role_check {
 	const struct role_ops *ops;
 	void *observation;
 	struct role_decision decision;
-	struct record
-		unlocked; /* the record as read before the lock; call->started points into it */
+	/*
+	 * The run record as it was read before the instance lock was taken; kept because
+	 * call->started points into it.
+	 */
+	struct record unlocked;
 };
 
 static void role_check_release(struct role_check *check)
@@ -57,8 +64,8 @@ static int role_take_lock(struct call *call, const struct deadline *deadline)
 				 "timed out waiting for another action of %s to finish",
 				 call->instance);
 	if (r)
-		return fault_set(&call->fault, FAULT_GENERIC, r, "%s: %s", call->lock_path,
-				 strerror(-r));
+		return fault_set(&call->fault, FAULT_GENERIC, r, "cannot lock %s: %s",
+				 call->lock_path, strerror(-r));
 	return 0;
 }
 
@@ -112,7 +119,8 @@ static int role_reconcile(struct call *call, const void *config, struct role_che
 
 	if (r) {
 		if (r != -ETIMEDOUT)
-			log_line(&call->log, LOG_WARNING, "repair skipped: %s", call->fault.reason);
+			log_line(&call->log, LOG_WARNING,
+				 "the monitor skipped an automatic repair: %s", call->fault.reason);
 		call->fault = observed;
 		return 0;
 	}
@@ -129,7 +137,7 @@ static int role_reconcile(struct call *call, const void *config, struct role_che
 	return 0;
 }
 
-/* Returns the recorded role: ROLE_ACTIVE, ROLE_STANDBY, or ROLE_ABSENT without a record. */
+/* Returns the recorded role: ROLE_ACTIVE, ROLE_STANDBY, or ROLE_ABSENT without a run record. */
 static enum role_state role_recorded(const struct call *call)
 {
 	const char *role = record_get(&call->record, "role");
@@ -171,7 +179,10 @@ static int role_wanted_score(struct call *call, const void *config, enum role_st
 								ROLE_SCORE_STANDBY;
 }
 
-/* Sets RESOURCE-degraded to the reason, or deletes it (NULL). Returns whether that was a change. */
+/*
+ * Sets the node attribute RESOURCE-degraded to `reason`, or deletes it if `reason` is NULL. Returns
+ * whether an update was attempted.
+ */
 static bool role_publish_warning(struct call *call, const char *reason)
 {
 	char name[ROLE_ATTRIBUTE_MAX];
@@ -185,8 +196,9 @@ static bool role_publish_warning(struct call *call, const char *reason)
 }
 
 /*
- * Publishes the promotion score, or deletes it for ROLE_ABSENT. The score is also kept in the record,
- * where a daemon that overrides it leaves its own value.
+ * Publishes the promotion score, or deletes it for ROLE_ABSENT. The score is also stored in the run
+ * record. A daemon that overrides the score writes its own value there, which tells this function
+ * that the cached attribute is stale.
  */
 static void role_score(struct call *call, const void *config, enum role_state state)
 {
@@ -209,7 +221,8 @@ static void role_score(struct call *call, const void *config, enum role_state st
 
 /*
  * Stops the instance with this configuration and verifies the result. The recorded role is cleared
- * first, so that observe does not rely on it. Returns 0 only if nothing is left.
+ * first, so that the agent's observe callback does not rely on it. Returns 0 only if nothing is
+ * left.
  */
 static int role_take_down(struct call *call, const void *config)
 {
@@ -239,7 +252,10 @@ static int role_take_down(struct call *call, const void *config)
 	return -EBUSY;
 }
 
-/* Also honours the recorded "promotable", which Pacemaker does not set when it stops an orphan. */
+/*
+ * Like role_take_down(), but also treats the instance as promotable if the run record says so.
+ * Pacemaker does not pass that setting when it stops an orphaned resource.
+ */
 static int role_halt(struct call *call, const void *config)
 {
 	const bool promotable = call->promotable;
@@ -273,7 +289,7 @@ static int role_halt_other(struct call *call)
 	return r;
 }
 
-/* Rolls back a failed start, preserving its error message. */
+/* Rolls back a failed start by stopping the resource, and preserves the start's error message. */
 static void role_undo(struct call *call)
 {
 	struct fault fault = call->fault;
@@ -417,8 +433,8 @@ int role_demote(struct call *call)
 
 /*
  * Prepares a stop when neither the current nor the recorded parameters are valid. Returns 0 if a
- * subset is usable or nothing was started. Otherwise returns -EINVAL, since the resource may be
- * running.
+ * subset of them is usable or nothing was started. Otherwise returns -EINVAL, since the resource
+ * may be running.
  */
 static int role_stop_salvage(struct call *call)
 {
@@ -514,8 +530,9 @@ static const void *role_monitored(struct call *call)
 /*
  * Publishes a monitor's result and returns its exit code.
  *
- * The recurring monitor of an unpromoted instance never exits with 190. Pacemaker cancels that monitor
- * before a promotion, and a new controller waits for its timeout if the last result was not 0.
+ * The recurring monitor of an unpromoted instance never exits with OCF_DEGRADED (190). Pacemaker
+ * cancels that monitor before a promotion, and a new controller waits for its timeout if the last
+ * result was not 0.
  */
 static int role_report(struct call *call, const void *config, const struct role_check *check)
 {
@@ -542,7 +559,9 @@ static int role_report(struct call *call, const void *config, const struct role_
 
 /*
  * Pacemaker neither restarts nor reloads an instance whose last role change was a demotion. It only
- * repeats the monitor with the new parameters, so that monitor reloads, or fails to get a restart.
+ * repeats the monitor with the new parameters, so that monitor applies the change itself: it
+ * reloads the instance or, if a parameter is not reloadable, fails so that Pacemaker restarts the
+ * instance.
  */
 static int role_apply_change(struct call *call)
 {

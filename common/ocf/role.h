@@ -3,11 +3,13 @@
  * Roles: one set of functions makes an agent that runs as a plain primitive (start = active) and as a
  * promotable clone (start = standby, promote = active).
  *
- * The role_* actions own the instance lock, the choice of configuration (current, or as started), the
- * record, the verification after a stop, the rollback of a failed start, the exit codes
- * 0/7/8/9/190/191, the promotion score and the node attribute RESOURCE-degraded.
+ * The role_* actions handle the instance lock, the choice between the current parameters and those
+ * of the last start, the run record (ocf/record.h), the verification after a stop, the rollback of
+ * a failed start, the exit codes 0/7/8/9/190/191, the promotion score and the node attribute
+ * RESOURCE-degraded.
  *
- * Every action learns the state by observe and decide. Only a monitor (or probe) repairs:
+ * Every action determines the resource's state through the agent's `observe` and `decide`
+ * callbacks. Only a monitor (or probe) makes repairs, in this order:
  *
  *	observe, decide
  *	if a repair is needed and the instance lock is free:
@@ -34,35 +36,41 @@ enum role_state {
 };
 
 struct role_decision {
-	enum role_state state; /* also the result if the repair is skipped */
-	bool repair;	       /* reconcile should run; independent of the state */
+	enum role_state state; /* also what the monitor reports if the repair is skipped */
+	bool repair;	       /* call `reconcile`; this is possible in any state */
 
-	/* Report DEGRADED or LAGGING only in RESOURCE-degraded: exit with 0 or 8, not 190 or 191. */
+	/*
+	 * If set, a DEGRADED or LAGGING state is reported only in the node attribute
+	 * RESOURCE-degraded, and the monitor exits with 0 or 8 instead of 190 or 191.
+	 */
 	bool warning_only;
 };
 
 struct role_ops {
 	/*
-	 * Size of the agent's observation. The core zeroes it once, passes the same memory to every step
-	 * of the sequence above, and then calls release (which may be NULL), also after an error. It can
-	 * therefore carry a connection, or the outcome of reconcile, into the next observe.
+	 * Size of the agent's observation, the struct that `observe` fills in. It is zeroed once,
+	 * and the same memory is passed to `observe`, `decide`, `reconcile` and `publish`, so it
+	 * can carry a connection or the outcome of `reconcile` into the next `observe`. `release`,
+	 * which may be NULL, is called at the end, also after an error.
 	 */
 	size_t observation_size;
 	void (*release)(void *observation);
 
 	/*
-	 * Collects facts. Changes nothing about the service; it may cache answers in the run directory.
-	 * Returns 0, or -errno with the call's fault set if the state cannot be determined.
+	 * Inspects the resource and fills in the observation. Changes nothing about the service; it
+	 * may cache answers in the run directory. Returns 0, or -errno with the call's fault set if
+	 * the state cannot be determined.
 	 */
 	int (*observe)(struct call *call, const void *config, void *observation);
 
 	/*
-	 * Evaluates the observation, without I/O. The fault is as observe left it; it must end up set for
-	 * LAGGING, DEGRADED and BROKEN, and may be set for ABSENT. A standby that leaves no trace is
-	 * reported as ABSENT: the core recognizes it by the record.
+	 * Derives the resource's state from the observation, without I/O. On entry the fault is as
+	 * `observe` left it. On return it must be set for LAGGING, DEGRADED and BROKEN, and may be
+	 * set for ABSENT. Return ABSENT for a standby that leaves no trace on the host; ocf/role.c
+	 * recognizes it by the run record.
 	 *
-	 * An agent that repairs nothing may omit decide and observation_size. Its observation is then an
-	 * enum role_state.
+	 * An agent that repairs nothing may omit `decide` and observation_size. Its observation is
+	 * then an enum role_state.
 	 */
 	struct role_decision (*decide)(const void *config, const void *observation,
 				       struct fault *fault);
@@ -87,19 +95,25 @@ struct role_ops {
 	/* Makes the instance a STANDBY from any state. */
 	int (*stand_by)(struct call *call, const void *config);
 
-	/* Stops the instance in any state; the core verifies that it is ABSENT. */
+	/* Stops the instance in any state; ocf/role.c then verifies that it is ABSENT. */
 	int (*halt)(struct call *call, const void *config);
 
-	/* Applies reloadable parameters. state is never ABSENT or BROKEN. May be NULL. */
+	/* Applies reloadable parameters. `state` is never ABSENT or BROKEN. May be NULL. */
 	int (*reload)(struct call *call, const void *config, enum role_state state);
 
-	/* Set if a standby can be observed (it has a process): ABSENT then overrides the record. */
+	/*
+	 * Set if a standby is visible on the host, for example as a process. An instance that is
+	 * observed as ABSENT is then reported as stopped, even if the run record says standby.
+	 */
 	bool traced;
 
 	/* Returns the promotion score in any state but ABSENT. If NULL: 10 when active, else 5. */
 	int (*score)(struct call *call, const void *config, enum role_state state);
 
-	/* Leave the score update to the next monitor, because clients are waiting for promote. */
+	/*
+	 * If set, promote does not update the promotion score, because clients are waiting for it
+	 * to finish. The next monitor updates the score.
+	 */
 	bool scores_later;
 };
 

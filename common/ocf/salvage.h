@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Extracting the valid subset of invalid parameters, to stop or monitor a running resource. */
+/*
+ * Extracts the valid parameters from an invalid configuration, so that a running resource can still
+ * be stopped or monitored.
+ */
 #pragma once
 
 #include "ocf/params.h"

@@ -10,7 +10,7 @@
 
 #include "base/fault.h"
 
-/* Adds the file if its name differs from own_file only in the resource. */
+/* Adds `file` to the list if its name differs from `own_file` only in the resource name. */
 static void siblings_add(struct siblings *siblings, const char *own, const char *own_file,
 			 const char *file)
 {

@@ -24,8 +24,8 @@ struct siblings {
 #define AUTO_SIBLINGS CLEANUP(siblings_release)
 
 /*
- * Lists the files that have the same directory, agent and suffix as own, other than own itself.
- * Returns 0, also if the directory does not exist, or -errno. fault may be NULL.
+ * Lists the files that have the same directory, agent and suffix as the path `own`, except for that
+ * file itself. Returns 0, also if the directory does not exist, or -errno. fault may be NULL.
  */
 int siblings_list(const char *own, struct siblings *ret_siblings, struct fault *fault);
 
