@@ -15,7 +15,10 @@ struct stat;
 /* Appends a regular file's contents, up to the first short read(2). -EFBIG if they exceed limit. */
 int file_read(const char *path, size_t limit, struct buf *buf);
 
-/* Like file_read() for an open descriptor; file_write_open() writes all bytes to one. */
+/*
+ * file_read_open() is like file_read(), for an open descriptor. file_write_open() writes all the
+ * bytes to an open descriptor.
+ */
 int file_read_open(int fd, size_t limit, struct buf *buf);
 int file_write_open(int fd, const char *bytes, size_t length);
 
@@ -28,7 +31,10 @@ int file_decode(const struct buf *raw, struct buf *buf);
 
 #define FILE_REASON_MAX 48
 
-/* Returns the description of a read error, to follow the path in a message. limit is in bytes. */
+/*
+ * Returns the description of a read error, to follow the path in a message. `limit` is the size
+ * limit that the read used, in bytes.
+ */
 const char *file_reason(int error, size_t limit, char text[FILE_REASON_MAX]);
 
 /*

@@ -20,8 +20,12 @@
 #define HASH_INDEX_LEAST 17 /* fewer items are searched linearly */
 
 struct hash_index {
-	uint32_t *next; /* owned; room chain links, then room bucket heads; each a position + 1 */
-	size_t room;	/* capacity and number of buckets: a power of two, or 0 */
+	/*
+	 * Owned array: `room` chain links, followed by `room` bucket heads. Each element is an
+	 * array position plus 1, or 0 for none.
+	 */
+	uint32_t *next;
+	size_t room; /* capacity and number of buckets: a power of two, or 0 */
 };
 
 #define HASH_INDEX_INIT ((struct hash_index){.next = NULL})
@@ -31,7 +35,7 @@ void hash_index_open(struct hash_index *lookup, size_t items);
 void hash_index_release(struct hash_index *lookup);
 
 /*
- * Adds a position, which must be less than room if the index is allocated. Lookups return the
+ * Adds a position, which must be less than `room` if the index is allocated. Lookups return the
  * newest entry first; to get equal keys in array order, add them in reverse.
  */
 void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position);

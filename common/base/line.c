@@ -47,7 +47,10 @@ static bool line_is_none(const unsigned char *bytes)
 	return bytes[0] == 0xef && bytes[1] == 0xbf && bytes[2] >= 0xbe;
 }
 
-/* Returns the length of the character at text, or 0 if invalid. *ret_ends: it is truncated. */
+/*
+ * Returns the length of the character at text, or 0 if invalid. Sets *ret_ends if the string ends
+ * in the middle of the character.
+ */
 static size_t line_character(const char *text, bool *ret_ends)
 {
 	const unsigned char *bytes = (const unsigned char *)text;

@@ -5,7 +5,8 @@
  * Lines go to syslog(3) if HA_LOGFACILITY (or HA_logfacility) is set and not "none", and are
  * appended to HA_LOGFILE (or HA_logfile). They go to stderr instead if that is a terminal, or if
  * neither is set. Debug lines are dropped unless HA_debug is set and not 0, and are also written to
- * HA_DEBUGLOG. Library code logs only at debug level; other levels are for mains and agents.
+ * HA_DEBUGLOG. Library code logs only at debug level; other levels are for main programs and
+ * agents.
  */
 #pragma once
 

@@ -15,7 +15,7 @@
 #define OPEN_AS_GROUPS 1024
 #define OPEN_AS_NO_GROUP 65534
 
-/* The C library's setgroups() would change every thread. */
+/* Use the raw system call: the C library's setgroups() would change the groups of every thread. */
 #ifdef SYS_setgroups32
 #define OPEN_AS_SETGROUPS SYS_setgroups32
 #else
@@ -57,7 +57,9 @@ static int open_as_try(const struct open_as_identity *other, const char *path, i
 		r = *ret_fd < 0 ? -errno : 0;
 	}
 	(void)open_as_switch(&own);
-	/* The kernel resets both whenever the identity changes. */
+	/*
+	 * Changing the identity resets the parent-death signal and the dumpable flag; restore them.
+	 */
 	(void)prctl(PR_SET_PDEATHSIG, death_signal);
 	if (dumpable == 1)
 		(void)prctl(PR_SET_DUMPABLE, 1);
@@ -81,7 +83,10 @@ int open_as(uid_t user, const char *path, int flags, int *ret_fd)
 	r = open_as_try(&other, path, flags, ret_fd);
 	if (r != -EACCES || !found)
 		return r;
-	/* Only when needed: listing a user's groups may query a directory server. */
+	/*
+	 * Retry with the user's supplementary groups. They are looked up only now, because that may
+	 * query a directory server.
+	 */
 	other.count = OPEN_AS_GROUPS;
 	if (getgrouplist(found->pw_name, other.group, other.groups, &other.count) < 0)
 		return r;

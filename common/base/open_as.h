@@ -8,8 +8,8 @@
 #include <sys/types.h>
 
 /*
- * Switches only the calling thread's file system identity, and restores it. A caller that is not root
- * uses its own permissions. Links such as /proc/self/fd/N are not followed for another user.
- * Returns 0, or -errno: -EACCES if the user has no access.
+ * Opens `path` as `user`, by temporarily switching the file system identity of the calling thread
+ * only. A caller that is not root uses its own permissions. Links such as /proc/self/fd/N are not
+ * followed for another user. Returns 0, or -errno: -EACCES if the user has no access.
  */
 int open_as(uid_t user, const char *path, int flags, int *ret_fd);

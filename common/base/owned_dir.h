@@ -39,7 +39,7 @@ int owned_dir_sweep(int dir);
 int owned_dir_remove(int dir, const char *name);
 
 /*
- * Opens a regular file for reading, at a path that the user controls. Returns -EPERM unless the user
+ * Opens a regular file for reading, at a path that `user` controls. Returns -EPERM unless the user
  * can open that path, and the file is the user's own or world-readable.
  */
 int owned_file_open(const char *path, uid_t user, int *ret_fd);

@@ -4,5 +4,5 @@
 
 struct buf;
 
-/* Appends text, encoding everything except letters, digits, "-._~" and the characters in keep. */
+/* Appends text, encoding everything except letters, digits, "-._~" and the characters in `keep`. */
 void percent_add(struct buf *encoded, const char *text, const char *keep);

@@ -55,7 +55,8 @@ static int secret_unreadable(const char *path, int error, struct fault *fault)
 
 static int secret_too_long(const char *path, struct fault *fault)
 {
-	return fault_set(fault, FAULT_ARGS, -EFBIG, "%s is longer than %d bytes", path, SECRET_MAX);
+	return fault_set(fault, FAULT_ARGS, -EFBIG, "secret file %s is longer than %d bytes", path,
+			 SECRET_MAX);
 }
 
 static int secret_check_private(const char *path, const struct stat *st, struct fault *fault)

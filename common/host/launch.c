@@ -71,7 +71,8 @@ static int launch_settle_user(const struct launch *launch)
  */
 static int launch_become(const struct launch *launch, int rules, pid_t parent)
 {
-	int r = launch_settle_user(launch); /* first, because it resets PR_SET_PDEATHSIG */
+	/* Switch users first, because doing so resets PR_SET_PDEATHSIG. */
+	int r = launch_settle_user(launch);
 
 	if (r)
 		return r;
@@ -100,7 +101,10 @@ static int launch_become(const struct launch *launch, int rules, pid_t parent)
 	return -errno;
 }
 
-/* Waits for the exec. Returns 0 if it closed the pipe, or the -errno that the child wrote. */
+/*
+ * Waits until the child has called execve(2). Returns 0 if that succeeded, which closes the pipe,
+ * or the -errno that the child wrote to the pipe.
+ */
 static int launch_await(int fd)
 {
 	int error = 0;

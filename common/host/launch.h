@@ -21,7 +21,7 @@ struct launch {
 	bool session;			/* create a new session, not just a process group */
 	bool mortal;			/* gets SIGKILL when the thread that started it exits */
 	uid_t user;			/* user to run as; 0: unchanged */
-	gid_t group;			/* its only group, if user is set */
+	gid_t group;			/* the child's only group, if `user` is set */
 	const char *const *places;	/* writable paths (host/landlock.h); NULL: unrestricted */
 	const struct privileges *most;	/* privileges to keep; NULL: all */
 };

@@ -49,7 +49,8 @@ static bool mark_carried(const char *pid, const char *mark)
 }
 
 /*
- * Kills one process. Rechecks the mark after pidfd_open(2), because the PID may have been reused.
+ * Kills one process. Checks its environment for the mark again after pidfd_open(2), because the PID
+ * may have been reused.
  */
 static int mark_end_one(const char *name, long long pid, const char *mark,
 			const struct deadline *deadline)

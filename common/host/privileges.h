@@ -33,9 +33,9 @@ struct privileges {
 int privileges_limit(const struct privileges *most);
 
 /*
- * Switches to user (or to otherwise, if user does not exist) with only its primary group, applies
- * the limits, and disables tracing and core dumps. A caller that is not root keeps its user.
- * Returns 0, or -errno with the fault set.
+ * Switches to the account `user` or, if that does not exist, to the account `otherwise`, with only
+ * its primary group. Then applies the limits, and disables tracing and core dumps. A caller that is
+ * not root keeps its account. Returns 0, or -errno with the fault set.
  */
 int privileges_become(const char *user, const char *otherwise, const struct privileges *most,
 		      struct fault *fault);

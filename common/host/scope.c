@@ -25,11 +25,12 @@ bool scope_available(void)
 }
 
 /*
- * The process is moved after its start, instead of being started by systemd-run, so that an unresponsive systemd cannot
- * prevent the start.
+ * Asks systemd to create the scope around a running process. Starting the process with systemd-run
+ * instead would let an unresponsive systemd prevent the start.
  *
- * Units stop in the reverse of their start order. The stop timeout applies if Pacemaker has left the server running,
- * as in maintenance mode. Without TasksMax, systemd's default would limit the number of client threads.
+ * Units stop in the reverse of their start order, so Before= makes the scope outlive Pacemaker at
+ * shutdown. TimeoutStopUSec applies if Pacemaker has left the server running, as in maintenance
+ * mode. Without TasksMax, systemd's default would limit the number of client threads.
  */
 static int scope_request(const char *pid, const char *name, const char *description,
 			 const struct deadline *deadline, struct buf *output, int *ret_status)
@@ -71,6 +72,7 @@ int scope_enter(pid_t pid, const char *prefix, const char *description,
 		return 0;
 	if (output.length)
 		line_clean(output.data);
-	return fault_set(fault, FAULT_GENERIC, r ? r : -EIO, "cannot create %s: busctl: %s", name,
+	return fault_set(fault, FAULT_GENERIC, r ? r : -EIO,
+			 "cannot create systemd scope %s: busctl: %s", name,
 			 r ? strerror(-r) : output.data);
 }

@@ -35,9 +35,10 @@ int script_account_find(const char *names, struct script_account *ret_account, s
 		return 0;
 	group = getgrnam(group_name);
 	if (!group)
-		return fault_set(fault, FAULT_ARGS, -ENOENT,
-				 "user: group '%.40s' does not exist on this node; create it",
-				 group_name);
+		return fault_set(
+			fault, FAULT_ARGS, -ENOENT,
+			"user: group '%.40s' does not exist on this node; create the group",
+			group_name);
 	ret_account->group = group->gr_gid;
 	return 0;
 }

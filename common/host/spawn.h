@@ -31,10 +31,10 @@ int spawn_run(const char *const argv[], const struct deadline *deadline, struct 
 /* A program with redirected streams, or that runs as another user. */
 struct spawn_plan {
 	const char *const *argv;
-	int input;   /* its stdin; -1: /dev/null */
-	int output;  /* its stdout; -1: captured together with stderr */
-	uid_t user;  /* 0: unchanged */
-	gid_t group; /* its group, if user is set */
+	int input;   /* descriptor for stdin, or -1 for /dev/null */
+	int output;  /* descriptor for stdout, or -1 to capture it with stderr */
+	uid_t user;  /* user to run as, or 0 to keep the current one */
+	gid_t group; /* group to run as, if `user` is set */
 };
 
 int spawn_run_plan(const struct spawn_plan *plan, const struct deadline *deadline,
@@ -43,8 +43,8 @@ int spawn_run_plan(const struct spawn_plan *plan, const struct deadline *deadlin
 /* spawn_run() in two steps, to run programs concurrently. */
 struct spawn {
 	pid_t pid;
-	int child;  /* its pidfd */
-	int output; /* read end of its output pipe */
+	int child;  /* pidfd of the child */
+	int output; /* read end of the child's output pipe */
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */

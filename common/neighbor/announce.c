@@ -13,7 +13,7 @@
 #include "net/link.h"
 #include "neighbor/packet.h"
 
-#define ANNOUNCE_BATCH 32 /* packets */
+#define ANNOUNCE_BATCH 32 /* maximum number of packets per send call */
 
 int announcer_open(struct announcer *announcer, struct fault *fault)
 {

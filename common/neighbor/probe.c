@@ -19,7 +19,7 @@
 #include "base/hash.h"
 #include "neighbor/packet.h"
 
-#define PROBE_BATCH 32	    /* packets */
+#define PROBE_BATCH 32	    /* maximum number of packets per send call */
 #define PROBE_GULP 64	    /* packets read between two checks of the deadline */
 #define PROBE_GROUPS_MAX 32 /* above this many groups, enable all-multicast mode instead */
 
@@ -111,12 +111,20 @@ void probe_build(const struct link *link, const struct inet *address, const stru
 struct probe_run {
 	struct probe *probe;
 	const struct probe_questions *questions;
-	struct probe_owner
-		*owners; /* one per question; claim.address_length is 0 if none was found */
-	size_t open;	 /* questions still without an owner, on interfaces that use ARP */
-	struct hash_index links, asked; /* indexes of questions: by link; by link and address */
-	struct hash_index own;		/* index of the local interfaces, by hardware address */
-	const struct link *failed;	/* the interface that caused an error, if known */
+	/* The host found for each probed address; claim.address_length is 0 if none was found. */
+	struct probe_owner *owners;
+	/*
+	 * Number of probed addresses for which no owner has been found, not counting interfaces
+	 * without ARP.
+	 */
+	size_t open;
+	/*
+	 * Hash indexes of the addresses to probe: `links` by interface, `asked` by interface and
+	 * address.
+	 */
+	struct hash_index links, asked;
+	struct hash_index own;	   /* index of the local interfaces, by hardware address */
+	const struct link *failed; /* the interface that caused an error, if known */
 };
 
 static void probe_run_release(struct probe_run *run)
@@ -164,8 +172,9 @@ static int probe_prepare(struct probe_run *run)
 }
 
 /*
- * Binds the socket to the only interface in use, or else to all. With one socket per interface, each
- * close would wait for an RCU grace period.
+ * Binds the socket to one interface if all probes use the same one, and otherwise to all
+ * interfaces. A separate socket per interface would be slow, because each close waits for an RCU
+ * grace period.
  */
 static int probe_bind(struct probe_run *run)
 {
@@ -303,7 +312,7 @@ static void probe_note(struct probe_run *run, const struct link *link, const str
 	}
 }
 
-/* Returns the interface with this index if a question uses it, otherwise NULL. */
+/* Returns the interface with this index if an address is probed on it, otherwise NULL. */
 static const struct link *probe_link(const struct probe_run *run, int index)
 {
 	const struct probe_questions *questions = run->questions;

@@ -54,7 +54,7 @@ struct probe_questions {
 };
 
 struct probe_owner {
-	const struct link *link; /* borrowed from the question */
+	const struct link *link; /* borrowed from the struct probe_question */
 	struct claim claim;
 };
 
@@ -70,16 +70,17 @@ enum probe_outcome {
 };
 
 /*
- * Opens the socket. own is the result of link_list(), or NULL to ignore only the frames of the probed
- * interface itself. Returns 0, or -errno with the fault set.
+ * Opens the socket. `own` is the result of link_list(), or NULL to ignore only the frames of the
+ * probed interface itself. Returns 0, or -errno with the fault set.
  */
 int probe_open(struct probe *probe, const struct link_list *own, struct fault *fault);
 void probe_close(struct probe *probe);
 
 /*
- * Probes all addresses concurrently, and repeats unanswered probes after half of the budget. Listens
- * until the budget or deadline expires or every address has an owner. Returns 0 with the owners found
- * (none if all addresses are free), PROBE_MUTE, or -errno (-ENETDOWN if an interface is down).
+ * Probes all addresses concurrently, and repeats unanswered probes after half of questions->budget.
+ * Listens until the budget or deadline expires or every address has an owner. Returns 0 with the
+ * owners found (none if all addresses are free), PROBE_MUTE, or -errno (-ENETDOWN if an interface
+ * is down).
  */
 int probe_run(struct probe *probe, const struct probe_questions *questions,
 	      const struct deadline *deadline, struct fault *fault,

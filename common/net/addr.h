@@ -28,10 +28,12 @@ struct addr {
 	uint32_t flags;		    /* IFA_F_TENTATIVE, IFA_F_DADFAILED, IFA_F_NODAD ... */
 	char label[ADDR_LABEL_MAX]; /* IPv4 only; defaults to the interface name; "": none */
 	struct inet broadcast;	    /* IPv4; family 0: none */
-	uint32_t preferred;	    /* seconds, or ADDR_FOREVER; 0: deprecated */
-	uint32_t valid;		    /* seconds, or ADDR_FOREVER; 0 in a request means forever */
-	uint32_t metric;	    /* of the prefix route, or ADDR_METRIC_UNSET */
-	unsigned char protocol;	    /* origin (IFA_PROTO, since Linux 5.18); 0: unknown */
+	/* Preferred lifetime in seconds, or ADDR_FOREVER; 0 marks the address as deprecated. */
+	uint32_t preferred;
+	/* Valid lifetime in seconds, or ADDR_FOREVER; 0 in a request also means forever. */
+	uint32_t valid;
+	uint32_t metric;	/* metric of the prefix route, or ADDR_METRIC_UNSET */
+	unsigned char protocol; /* origin (IFA_PROTO, since Linux 5.18); 0: unknown */
 };
 
 /* Initializer for addr_add(), with infinite lifetimes. */
@@ -61,8 +63,8 @@ void addr_list_release(struct addr_list *list);
 void addr_list_index(struct addr_list *list);
 
 /*
- * Iterates over the copies of an address, ignoring prefix lengths. index selects an interface, or all
- * if 0; previous is NULL for the first call. Returns the next copy, or NULL at the end.
+ * Iterates over the copies of an address, ignoring prefix lengths. `index` selects an interface, or
+ * all if 0; `previous` is NULL for the first call. Returns the next copy, or NULL at the end.
  */
 const struct addr *addr_list_next(const struct addr_list *list, const struct inet *inet, int index,
 				  const struct addr *previous);

@@ -141,7 +141,10 @@ int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 			"\"%.40s\" is not a valid interface name: it must have 1 to %d characters",
 			name, ALTIFNAMSIZ - 1);
 	link_begin(netlink, 0);
-	/* Either attribute matches both kinds of name, but kernels before 5.5 know only IFLA_IFNAME. */
+	/*
+	 * Both attributes match primary and alternative names, but kernels before 5.5 know only
+	 * IFLA_IFNAME.
+	 */
 	mnl_attr_put_strz(netlink_message(netlink),
 			  length < LINK_NAME_MAX ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
 	error = link_query(netlink, fault, ret_link);

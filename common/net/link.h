@@ -28,11 +28,13 @@ struct link {
 	unsigned char operstate;  /* IF_OPER_UP, IF_OPER_LOWERLAYERDOWN ... of linux/if.h */
 	unsigned short type;	  /* ARPHRD_ETHER, ARPHRD_INFINIBAND ... of linux/if_arp.h */
 	int lower;		  /* index of the parent device or veth peer, or 0 */
-	bool lower_elsewhere;	  /* that device is in another network namespace; lower is 0 */
-	int master;		  /* index of the bridge, bond or VRF that it belongs to, or 0 */
-	bool routes6;		  /* IPv6 forwarding is enabled */
+	/* The parent or peer is in another network namespace; `lower` is then 0. */
+	bool lower_elsewhere;
+	int master;   /* index of the bridge, bond or VRF that it belongs to, or 0 */
+	bool routes6; /* IPv6 forwarding is enabled */
 	unsigned int mtu;
-	size_t address_length; /* of address and broadcast; 0: no hardware address */
+	/* Bytes used in `address` and `broadcast`; 0 if the interface has no hardware address. */
+	size_t address_length;
 	unsigned char address[LINK_ADDRESS_MAX];
 	unsigned char broadcast[LINK_ADDRESS_MAX];
 };

@@ -26,7 +26,7 @@ struct nlmsghdr;
 
 struct netlink {
 	int fd;
-	uint32_t sequence;		 /* of the most recent request */
+	uint32_t sequence;		 /* sequence number of the most recent request */
 	bool explains;			 /* extended ACKs are enabled */
 	bool strict;			 /* dump filtering is enabled */
 	const struct deadline *deadline; /* borrowed; must stay valid while the socket is used */
@@ -66,8 +66,8 @@ int netlink_request(struct netlink *netlink, struct fault *fault);
 #define NETLINK_DONE_ALREADY 1
 
 /*
- * Like netlink_request(), for a change that may already be in effect. done is a 0-terminated list of
- * positive error numbers. Returns NETLINK_DONE_ALREADY for these, without setting the fault.
+ * Like netlink_request(), for a change that may already be in effect. `done` is a 0-terminated list
+ * of positive error numbers. Returns NETLINK_DONE_ALREADY for these, without setting the fault.
  */
 int netlink_attempt(struct netlink *netlink, const int *done, struct fault *fault);
 

@@ -19,13 +19,16 @@ struct nlmsghdr;
 #define ROUTE_PROTOCOL_ANY (-1)
 
 struct route {
-	struct inet to; /* destination with prefix length; 0 for the default route */
-	struct inet
-		gateway; /* family 0: directly connected; the family may differ from to (RFC 5549) */
+	struct inet to; /* destination; its prefix length is 0 for the default route */
+	/*
+	 * The gateway has family 0 if the destination is directly connected. Its family may differ
+	 * from that of `to` (RFC 5549).
+	 */
+	struct inet gateway;
 	struct inet source;	/* preferred source address; family 0: none */
 	int index;		/* outgoing interface (of the first next hop), or 0 */
 	uint32_t metric;	/* 0: unspecified, for which IPv6 uses 1024 */
-	uint32_t table;		/* RT_TABLE_MAIN ... ; 0 in a request: main */
+	uint32_t table;		/* table ID; 0 in a request means the main table */
 	uint32_t object;	/* ID of its next hop object (ip-nexthop(8)), or 0 */
 	uint32_t lifetime;	/* remaining seconds (IPv6); 0: never expires */
 	unsigned char protocol; /* RTPROT_KERNEL, RTPROT_STATIC ... */
@@ -83,9 +86,9 @@ int route_delete(struct netlink *netlink, const struct route *route, struct faul
 
 struct route_filter {
 	int index;	  /* interface index, or 0 for any */
-	int protocol;	  /* or ROUTE_PROTOCOL_ANY */
-	long long metric; /* or ROUTE_METRIC_ANY */
-	uint32_t table;	  /* or 0 for any */
+	int protocol;	  /* routing protocol, or ROUTE_PROTOCOL_ANY */
+	long long metric; /* route metric, or ROUTE_METRIC_ANY */
+	uint32_t table;	  /* routing table, or 0 for any */
 };
 
 #define ROUTE_FILTER_INIT                                                                          \

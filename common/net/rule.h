@@ -17,10 +17,14 @@ struct nlmsghdr;
 
 struct rule {
 	int family;	  /* AF_INET or AF_INET6 */
-	struct inet from; /* with prefix; family 0: any */
-	struct inet to;	  /* with prefix; family 0: any */
+	struct inet from; /* source network; family 0 matches any */
+	struct inet to;	  /* destination network; family 0 matches any */
 	uint32_t table;
-	uint32_t priority; /* 0 in a request: the kernel chooses; the local rule really has 0 */
+	/*
+	 * In a request, priority 0 lets the kernel choose. In a listing, it is the real priority of
+	 * the rule for the local table.
+	 */
+	uint32_t priority;
 	unsigned char protocol; /* origin, such as RTPROT_STATIC; 0: unknown */
 	bool plain;		/* a table lookup with no selectors other than from and to */
 };
@@ -47,7 +51,10 @@ int rule_add(struct netlink *netlink, const struct rule *rule, struct fault *fau
 /* Deletes the first matching rule; priority 0 matches any. Returns 0, RULE_ABSENT or -errno. */
 int rule_delete(struct netlink *netlink, const struct rule *rule, struct fault *fault);
 
-/* Returns whether the list contains an equal plain rule. A priority or protocol of 0 matches any. */
+/*
+ * Returns whether the list contains an equal rule without further selectors (see `plain`). A
+ * priority or protocol of 0 matches any.
+ */
 bool rule_list_has(const struct rule_list *list, const struct rule *rule);
 
 /* Parses one RTM_NEWRULE message, without I/O. Returns 0 or -EBADMSG. */

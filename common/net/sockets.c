@@ -49,7 +49,7 @@ int sockets_read(const struct nlmsghdr *message, struct socket_found *ret_found)
 struct sockets_list {
 	struct socket_found *items; /* owned */
 	size_t count, room;
-	const struct inet *local; /* selects the sockets of one address; NULL: use locals */
+	const struct inet *local; /* local address to select; if NULL, `locals` is used */
 	const struct inet_list *locals;
 };
 

@@ -3,8 +3,8 @@
  * Per-interface integer sysctls under /proc/sys/net/ipv4/conf and /proc/sys/net/ipv6/conf, in the
  * caller's network namespace (Documentation/networking/ip-sysctl in the kernel source).
  *
- * family is AF_INET or AF_INET6. link is the interface's primary name, with any dots unescaped, or
- * "all" or "default".
+ * `family` is AF_INET or AF_INET6. `link` is the interface's primary name, with any dots unescaped,
+ * or "all" or "default".
  */
 #pragma once
 

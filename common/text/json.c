@@ -72,7 +72,7 @@ static const char *json_scalar(const json_t *json, char *text, size_t size)
 	return length >= 0 && (size_t)length < size ? text : NULL;
 }
 
-/* Compares text with wanted, in which a trailing * matches any suffix. */
+/* Compares `text` with the pattern `wanted`, in which a trailing * matches any suffix. */
 static bool json_is_like(const char *text, const char *wanted)
 {
 	const size_t length = strlen(wanted);

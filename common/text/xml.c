@@ -31,7 +31,7 @@ struct xml_library {
 
 /* An element whose end tag has not been read. The bottom of the stack holds the root. */
 struct xml_element {
-	json_t *object; /* its children; NULL until the first one */
+	json_t *object; /* the element's children; NULL until the first one is read */
 	struct buf text;
 };
 
