@@ -60,20 +60,23 @@ static int check_program(const struct reading *at, const char *text, struct chec
 	return reading_command(&where, text, &check->command);
 }
 
-static int check_url(const struct reading *at, const struct ipvs_config *c, struct check *check)
+/* Adds the settings that depend on the type and the request, which a real server can override. */
+static int check_complete(const struct reading *at, const struct ipvs_config *c,
+			  struct check *check)
 {
 	struct check_url *url;
 
+	check->sni = check->tls;
 	if (!registry_has(check->kind, REGISTRY_URLS))
 		return 0;
 	url = memory_take(at->intent, sizeof(*url));
 	if (!url)
 		return -ENOMEM;
 	*url = (struct check_url){
-		.path = c->check_request ? own(at, c->check_request) : "/",
+		.path = check->request ? check->request : "/",
 		.digest = own(at, c->check_digest),
 		.status = own(at, c->check_status),
-		.receive = own(at, c->check_receive),
+		.receive = check->receive,
 	};
 	check->urls = url;
 	check->url_count = 1;
@@ -86,7 +89,6 @@ static int check_of(const struct reading *at, const struct ipvs_config *c, struc
 	int r;
 
 	(void)registry_find(registry_names[c->check], &check.kind, &check.tls);
-	check.sni = check.tls;
 	check.verify = c->check_verify;
 	check.ca_file = own(at, c->check_ca_file);
 	check.host = own(at, c->check_host);
@@ -114,8 +116,6 @@ static int check_of(const struct reading *at, const struct ipvs_config *c, struc
 	r = check_secret(at, c->check_password_file, &check.password);
 	if (!r && c->check_command)
 		r = check_program(at, c->check_command, &check);
-	if (!r)
-		r = check_url(at, c, &check);
 	*ret_check = check;
 	return r;
 }
@@ -134,7 +134,6 @@ static int server_option(const struct reading *at, const char *name, const char 
 		return reading_port(at, value, IPPROTO_TCP, &check->port);
 	if (!strcmp(name, "check_request")) {
 		check->request = memory_text(at->intent, value, strlen(value));
-		check->url_count = 0;
 		return 0;
 	}
 	if (reading_number(at, name, value, 0, INT32_MAX, &number))
@@ -173,8 +172,8 @@ static int server_word(const struct reading *at, const char *word, struct intent
 	return reading_forward(at, word, &server->server);
 }
 
-static int server_entry(const struct reading *at, const char *text, struct intent_service *service,
-			const struct check *check, bool fallback)
+static int server_entry(const struct reading *at, const struct ipvs_config *c, const char *text,
+			struct intent_service *service, const struct check *check, bool fallback)
 {
 	struct intent_server *server;
 	const char *const *words = memory_words(at->intent, text);
@@ -192,15 +191,16 @@ static int server_entry(const struct reading *at, const char *text, struct inten
 		r = server_word(at, *words, server, &own);
 	if (r || fallback || own.kind == CHECK_ON)
 		return r;
-	return reading_add_check(at, server, &own);
+	r = check_complete(at, c, &own);
+	return r ? r : reading_add_check(at, server, &own);
 }
 
-static int server_list(struct reading *at, const char *name, const char *text,
+static int server_list(struct reading *at, const struct ipvs_config *c, bool fallback,
 		       struct intent_service *service, const struct check *check)
 {
-	bool fallback = !strcmp(name, "fallback");
+	const char *text = fallback ? c->fallback : c->realservers;
 
-	at->where = name;
+	at->where = fallback ? "fallback" : "realservers";
 	while (text && *text) {
 		size_t length = strcspn(text, ",\n");
 		const char *entry = memory_text(at->intent, text, length);
@@ -209,7 +209,7 @@ static int server_list(struct reading *at, const char *name, const char *text,
 		if (!entry)
 			return -ENOMEM;
 		if (entry[strspn(entry, " \t")]) {
-			r = server_entry(at, entry, service, check, fallback);
+			r = server_entry(at, c, entry, service, check, fallback);
 			if (r)
 				return r;
 		}
@@ -275,9 +275,9 @@ static int service_add(struct reading *at, const struct ipvs_config *c, uint16_t
 	service->withdraw = c->withdraw;
 	service->balance = (enum intent_balance)c->balance;
 	service->slow_start = c->slow_start;
-	r = server_list(at, "realservers", c->realservers, service, check);
+	r = server_list(at, c, false, service, check);
 	if (!r)
-		r = server_list(at, "fallback", c->fallback, service, check);
+		r = server_list(at, c, true, service, check);
 	for (size_t i = 0; !r && i < service->server_count; i++) {
 		service->servers[i].quiescent = c->quiescent;
 		service->servers[i].alpha = c->alpha;
