@@ -222,9 +222,9 @@ checks. Range: 0 to 1000.</longdesc>
       <content type="integer" default="1"/>
     </parameter>
     <parameter name="check_retry_interval" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">Time between retries of a failed check. It also applies between the successful
-checks that check_rise requires. Units: ms, s (the default), min, h. Range: 0
-to 24h.</longdesc>
+      <longdesc lang="en">Controls how soon a check is repeated to confirm that a server has failed
+(check_retries) or recovered (check_rise): after a quarter of this time, but
+between 20 and 500 ms. Units: ms, s (the default), min, h. Range: 0 to 24h.</longdesc>
       <shortdesc lang="en">health check interval after a failure</shortdesc>
       <content type="string" default="1s"/>
     </parameter>

@@ -181,8 +181,9 @@ const struct param ipvs_params[] = {
 	      "A real server is marked down after check_retries + 1 consecutive failed checks."),
 	TIME("check_retry_interval", check_retry_interval, "1s",
 	     "health check interval after a failure",
-	     "Time between retries of a failed check. It also applies between the successful "
-	     "checks that check_rise requires."),
+	     "Controls how soon a check is repeated to confirm that a server has failed "
+	     "(check_retries) or recovered (check_rise): after a quarter of this time, but "
+	     "between 20 and 500 ms."),
 	COUNT("check_rise", check_rise, "1", 1, 1000, "successful checks needed to recover",
 	      "A failed real server is marked up after this many consecutive successful checks."),
 	TIME("check_warmup", check_warmup, NULL, "time over which checks are spread",
