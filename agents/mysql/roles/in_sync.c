@@ -154,6 +154,8 @@ static void in_sync_observe_watchers(struct context *ctx, struct sync_facts *fac
 	for (size_t i = 0; i < ctx->nodes.count; i++)
 		node_names_remove(&unlisted, ctx->nodes.nodes[i].name);
 	votes_ask_watchers(ctx, &votes);
+	if (!votes.report_count)
+		return; /* the local watcher did not answer, so nothing is known about the others */
 	for (size_t i = 0; i < votes.report_count; i++) {
 		node_names_remove(&unlisted, votes.reports[i].vote.node);
 		if (votes.reports[i].copying)
