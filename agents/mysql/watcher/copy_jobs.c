@@ -139,7 +139,7 @@ static void copy_job_ended(int status, bool late, void *data)
 }
 
 /* The password goes over a pipe, since the watcher has removed it from its environment. */
-static void copy_job_start(struct copy_job *job)
+static int copy_job_launch(struct copy_job *job, struct call *call)
 {
 	static const struct child_ops ops = {.output = copy_job_output, .done = copy_job_ended};
 	struct environment *env = job->jobs->env;
@@ -147,27 +147,33 @@ static void copy_job_start(struct copy_job *job)
 	const char *const argv[] = {program, job->name, NULL};
 	struct child_plan plan = {
 		.argv = argv, .most = &copy_job_privileges, .ops = &ops, .data = job};
-	struct call call = env->call;
 	struct context ctx;
-	int r = ready_find(COPY_JOBS_PROGRAM, program, &call.fault);
+	int r = ready_find(COPY_JOBS_PROGRAM, program, &call->fault);
 
 	if (!r)
-		r = context_open(&ctx, &call, call.config);
-	ctx.fault = &call.fault;
-	if (r) {
-		log_line(&env->log, LOG_WARNING, "cannot %s a full copy: %s", job->name,
-			 call.fault.reason);
-		return;
-	}
+		r = context_open(&ctx, call, call->config);
+	if (r)
+		return r;
 	job->password = hash_text(ctx.password);
 	plan.input = ctx.password;
 	plan.input_length = strlen(ctx.password);
 	job->active = false;
 	*job->error = '\0';
 	buf_clear(&job->line);
-	if (child_start(env->loop, &plan, &job->child, &call.fault))
-		log_line(&env->log, LOG_WARNING, "%s", call.fault.reason);
+	r = child_start(env->loop, &plan, &job->child, &call->fault);
 	context_close(&ctx);
+	return r;
+}
+
+static void copy_job_start(struct copy_job *job)
+{
+	struct environment *env = job->jobs->env;
+	struct call call = env->call;
+
+	if (!copy_job_launch(job, &call))
+		return;
+	log_line(&env->log, LOG_WARNING, "cannot %s a full copy: %s", job->name, call.fault.reason);
+	retry_later(&job->retry);
 }
 
 static void copy_job_due(void *data)
