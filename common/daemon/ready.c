@@ -179,8 +179,8 @@ static int ready_launch(const char *const argv[], const struct ready_marks *mark
 	pid_t pid;
 
 	if (!environment || pipe2(ends, O_CLOEXEC) < 0)
-		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot start %s: %s", argv[0],
-				 strerror(ENOMEM));
+		return fault_set(fault, FAULT_GENERIC, -errno, "cannot start %s: %s", argv[0],
+				 strerror(errno));
 	word = ends[0];
 	launch.argv = argv;
 	launch.environment = environment;
