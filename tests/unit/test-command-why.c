@@ -56,6 +56,18 @@ static void test_unknown_resource(void **state)
 	assert_string_equal(fault.reason, "no such resource: d");
 }
 
+/* Findings quote Pacemaker, whose version 3 describes exit status 1 in other words than version 2. */
+static void expect_text(const char *found, const char *wanted)
+{
+	static const char newer[] = "Error occurred";
+	const char *at = strstr(found, newer);
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (at)
+		buf_addf(&text, "%.*serror%s", (int)(at - found), found, at + strlen(newer));
+	assert_string_equal(at ? text.data : found, wanted);
+}
+
 static void expect(const struct planted *planted)
 {
 	AUTO_EXPLANATION struct explanation explanation = EXPLANATION_INIT;
@@ -69,7 +81,7 @@ static void expect(const struct planted *planted)
 		findings = &explanation.instances;
 	if (!findings->count)
 		fail_msg("no finding instead of: %s", planted->text.data);
-	assert_string_equal(findings->items[0].text.data, planted->text.data);
+	expect_text(findings->items[0].text.data, planted->text.data);
 	assert_string_equal(findings->items[0].rule, planted->rule);
 	assert_string_equal(findings->items[0].resource.data, planted->subject);
 	assert_string_equal(findings->items[0].remedy.data, planted->remedy.data);
