@@ -23,16 +23,22 @@
 #include "ocf/role.h"
 
 /*
- * Record keys. FLOATIP_LAST holds the API's last response and its time in seconds since boot ("ours 86400",
- * "other 86400"), or "asked 86400" while an assignment is unconfirmed. FLOATIP_ID holds the address's ID.
- * Both keys include the address, because stop handles two addresses after the parameter has changed.
+ * Keys of the resource's run record. FLOATIP_LAST holds the owner that the API last reported and
+ * the time of that response in seconds since boot: "ours 86400" or "other 86400". It is "asked
+ * 86400" while an assignment is unconfirmed. FLOATIP_ID holds the provider's ID of the address.
+ *
+ * The address is appended to both keys, because stop handles the old and the new address after the
+ * `ip` parameter has changed.
  */
 #define FLOATIP_LAST "api"
 #define FLOATIP_ID "ip_id"
 #define FLOATIP_KEY_MAX (INET_TEXT_MAX + 8)
 #define FLOATIP_MARGIN_MS 250	  /* reserved for the work after the last API request */
 #define FLOATIP_METADATA_MS 10000 /* how long a start retries the metadata service */
-/* how long a stop tries to confirm that an address it never assigned is elsewhere */
+/*
+ * Time limit of the API query with which stop confirms that the address is elsewhere, if this node
+ * never assigned the address to itself.
+ */
 #define FLOATIP_CHECK_MS 8000
 
 /* State shared by the requests of one action. It borrows the configuration's strings. */
@@ -73,7 +79,10 @@ static const char *floatip_known(const struct call *call, const struct floatip_c
 	return record_get(&call->record, floatip_key(config, what, key));
 }
 
-/* This server's IDs do not change while the resource is started, so they are cached in the record. */
+/*
+ * This server's IDs do not change while the resource is started, so they are cached in the run
+ * record.
+ */
 static void floatip_recall_self(struct floatip *f, const struct call *call)
 {
 	struct cloud_config *c = &f->config;
@@ -110,8 +119,8 @@ static void floatip_keep_self(const struct floatip *f, struct call *call)
 }
 
 /*
- * A login is cached in a file next to the record while the resource runs. A probe or validate-all of a
- * stopped resource caches none.
+ * Enables caching of the API login in a file next to the run record. A probe or validate-all of a
+ * stopped resource does not cache its login.
  */
 static void floatip_use_session(struct floatip *f, const struct call *call)
 {
@@ -158,7 +167,10 @@ static int floatip_begin(struct floatip *f, struct call *call, const struct floa
 	return r;
 }
 
-/* Determines what every API request needs: this server's IDs, and the address's ID (cached in the record). */
+/*
+ * Determines what every API request needs: this server's IDs, and the address's ID (cached in the
+ * run record).
+ */
 static int floatip_meet(struct floatip *f, struct call *call, const struct floatip_config *config)
 {
 	char key[FLOATIP_KEY_MAX];
@@ -170,7 +182,7 @@ static int floatip_meet(struct floatip *f, struct call *call, const struct float
 	known = f->config.ip_id;
 	if (!r)
 		r = address_select(&f->cloud, &call->fault);
-	/* If a probe wrote a record, the core would treat the instance as started. */
+	/* If a probe created a run record, the resource would count as started. */
 	if (!r && !known && *f->cloud.variables.ip_id &&
 	    (!call->probe || record_get(&call->record, "role")))
 		call_keep(call, floatip_key(config, FLOATIP_ID, key), f->cloud.variables.ip_id);
@@ -218,7 +230,10 @@ static bool floatip_is_deleted(struct call *call, int result)
 	return true;
 }
 
-/* Returns whether this node knows that it has not moved the address here since it was last elsewhere. */
+/*
+ * Returns true if this node is certain that it has not assigned the address to itself since the
+ * address was last seen elsewhere.
+ */
 static bool floatip_is_unassigned(const struct call *call, const struct floatip_config *config)
 {
 	const char *last = floatip_known(call, config, FLOATIP_LAST);
@@ -245,9 +260,13 @@ static enum address_metadata floatip_ask_metadata(struct floatip *f)
 #define FLOATIP_NOT_HERE 1
 
 /*
- * Reads the owner; opened is the result of floatip_begin(). Returns 0 or -errno. For stop and demote, whose
- * failure fences the node, it returns FLOATIP_NOT_HERE instead of an error if the address cannot be here:
- * the account lacks it, this node has not moved it here, or nothing can start with these parameters.
+ * Reads the owner of the address from the API. `opened` is the result of floatip_begin(). Returns 0
+ * or -errno.
+ *
+ * A failed stop or demote gets the node fenced. For these actions it therefore returns
+ * FLOATIP_NOT_HERE instead of an error if the address cannot be on this server: the account has no
+ * such address, this node has not moved it here, or no start can have succeeded with these
+ * parameters.
  */
 static int floatip_read_owner(struct floatip *f, struct call *call,
 			      const struct floatip_config *config, int opened, bool expect_ours,
@@ -282,7 +301,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 		return r;
 	log_line(
 		&call->log, LOG_WARNING,
-		"nothing to release, since the address was not moved here; cannot confirm that: %s",
+		"nothing to release, since the address was not moved here; cannot confirm that with the provider's API: %s",
 		call->fault.reason);
 	call->fault = FAULT_INIT;
 	return FLOATIP_NOT_HERE;
@@ -301,7 +320,8 @@ static void floatip_ask(struct floatip *f, struct call *call, const struct float
 	if (r)
 		return;
 	/*
-	 * Leave the record stale, so that each monitor queries the API until traffic arrives again.
+	 * Do not update the time of the last API response, so that each monitor queries the API
+	 * until traffic arrives again.
 	 */
 	if (owner == ADDRESS_OURS && f->cloud.traffic >= CLOUD_BROKEN && view->last_ours)
 		return;
@@ -313,13 +333,20 @@ static enum role_state floatip_state_of_ours(const struct floatip *f, struct cal
 {
 	const struct cloud *cloud = &f->cloud;
 
-	if (floatip_is_action(call, "start", "promote")) /* activate waits, repairs or refuses */
+	/*
+	 * For start and promote, ROLE_BROKEN makes floatip_activate() run, which waits for the
+	 * assignment, repairs it or fails.
+	 */
+	if (floatip_is_action(call, "start", "promote"))
 		return cloud->traffic == CLOUD_ARRIVES && !cloud->address->verify ? ROLE_ACTIVE :
 										    ROLE_BROKEN;
 	if (cloud->traffic < CLOUD_BROKEN)
 		return ROLE_ACTIVE;
 	call->fault = cloud->obstruction;
-	/* A restart would not remove a block, and a failed update at Azure leaves the previous state in effect. */
+	/*
+	 * Report "degraded" where a restart would not help: it does not lift a provider's block,
+	 * and a failed update at Azure leaves the previous configuration in effect.
+	 */
 	return cloud->traffic == CLOUD_BLOCKED || cloud->address->optimistic ? ROLE_DEGRADED :
 									       ROLE_BROKEN;
 }
@@ -328,8 +355,9 @@ static int floatip_cannot_tell(struct call *call)
 {
 	fault_prefix(&call->fault, "the owner of the address is unknown: ");
 	/*
-	 * The API is a prerequisite of a probe (ocf/exit.h). A probe that reported "active and failed" would
-	 * cause a stop on each node, which fails for the same reason, and Pacemaker would fence them all.
+	 * In a probe, report an unusable API as a missing prerequisite ("not installed"; see
+	 * ocf/exit.h). A probe that reported "active and failed" would cause a stop on each node,
+	 * which fails for the same reason, and Pacemaker would fence them all.
 	 */
 	if (call->probe && !record_get(&call->record, "role"))
 		call->fault.kind = FAULT_INSTALLED;
@@ -374,8 +402,9 @@ static bool floatip_leaves(const struct floatip_config *config)
 }
 
 /*
- * With stop=leave the address stays assigned, so the API cannot tell whether the instance is stopped.
- * Without a record it counts as stopped, unless the address is on the host.
+ * Returns whether the resource counts as stopped or demoted without an API query. With stop=leave
+ * the address stays assigned, so the role in the run record decides. Without a run record the
+ * resource counts as stopped, unless the address is on the host's interface (`there`).
  */
 static bool floatip_has_let_go(const struct call *call, const struct floatip_config *config,
 			       bool there)
@@ -485,8 +514,8 @@ static int floatip_halt(struct call *call, const void *config)
 	}
 	if (!r)
 		floatip_keep(call, c, "other");
-	if (!r &&
-	    !strcmp(call->action, "start")) /* the rollback of a failed start deletes the record */
+	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
+	if (!r && !strcmp(call->action, "start"))
 		unassigned_set(call, c);
 	return floatip_is_deleted(call, r) ? 0 : r;
 }

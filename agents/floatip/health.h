@@ -19,9 +19,10 @@ enum health_api {
 struct health_view {
 	enum address_metadata metadata;
 	enum health_api api;
-	bool last_ours;	    /* by the API's last response, or by a later assign request */
-	long long last_age; /* milliseconds since that response; -1 if there is none */
-	long long grace;    /* milliseconds */
+	/* the API last reported the address here, or this node has since requested it */
+	bool last_ours;
+	long long last_age; /* age of the API's last response in ms; -1 if there is none */
+	long long grace;    /* the api_grace parameter, in milliseconds */
 };
 
 /*
@@ -30,7 +31,10 @@ struct health_view {
  */
 bool health_needs_api(const struct health_view *view, long long interval);
 
-/* Returns whether the metadata service and the record indicate that the address is assigned here. */
+/*
+ * Returns whether the address is expected to be assigned to this server, according to the metadata
+ * service or, if that gives no answer, to view->last_ours.
+ */
 bool health_expects_ours(const struct health_view *view);
 
 enum health_outcome {
@@ -38,7 +42,8 @@ enum health_outcome {
 };
 
 /*
- * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_DEGRADED (the API is failing, and its last response still
- * counts); or HEALTH_UNKNOWN. An API failure never turns an active address into ROLE_ABSENT.
+ * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_DEGRADED (the API is failing, but its last
+ * response is within api_grace); or HEALTH_UNKNOWN. An API failure never turns an active address
+ * into ROLE_ABSENT.
  */
 int health_state(const struct health_view *view, enum role_state *ret_state);

@@ -22,5 +22,8 @@ int local_address_check(struct call *call, const struct floatip_config *config);
 const char *local_address_mac(const struct call *call, const struct floatip_config *config,
 			      char mac[LINK_ADDRESS_TEXT_MAX]);
 
-/* Sets *ret_there if the host has the address, or if no interface is configured. Returns 0 or -errno. */
+/*
+ * Sets *ret_there to whether the address is configured on this host. Without a configured interface
+ * it is always true. Returns 0 or -errno.
+ */
 int local_address_find(struct call *call, const struct floatip_config *config, bool *ret_there);

@@ -41,7 +41,10 @@ void unassigned_clear(const struct call *call, const struct floatip_config *conf
 {
 	char path[PATH_MAX];
 
-	/* Without a marker, a start that was killed may still have left the temporary file. */
+	/*
+	 * Keep a marker for another address. If there is no marker, still call file_remove(): a
+	 * killed start may have left the marker's temporary file.
+	 */
 	if (unassigned_path(call, path) &&
 	    (access(path, F_OK) < 0 || unassigned_is_set(call, config)))
 		file_remove(path);

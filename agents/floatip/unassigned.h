@@ -2,10 +2,10 @@
 /*
  * A marker file recording that a failed start did not move the address here.
  *
- * Pacemaker stops a resource after a failed start, and fences the node if that fails too. The cause of the
- * first failure, such as wrong credentials, usually also keeps stop from querying the API. The marker lets
- * stop succeed then. It is a separate file, containing the address, because a refused start leaves no
- * record.
+ * Pacemaker stops a resource after a failed start, and fences the node if that fails too. The cause
+ * of the first failure, such as wrong credentials, usually also keeps stop from querying the API.
+ * The marker lets stop succeed then. It is a separate file, containing the address, because a
+ * refused start leaves no run record.
  */
 #pragma once
 

@@ -32,7 +32,7 @@ static int address_missing(const struct cloud *cloud, struct fault *fault)
 			 cloud->variables.ip);
 }
 
-/* Searches all pages of the find request for the address's ID. */
+/* Looks up the provider's ID for the address in all pages of the provider's `find` request. */
 static int address_find(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address;
@@ -49,7 +49,7 @@ static int address_find(struct cloud *cloud, struct fault *fault)
 			break;
 		if (!json_at(answer, api->find_is))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
-					 "%s: the list of addresses has no %s",
+					 "%s: the API's list of addresses lacks the field %s",
 					 cloud->provider->title, api->find_is);
 		if (cloud_text_at(cloud, answer, api->find_id, id) && *id)
 			return variables_set(cloud->variables.ip_id, id);
@@ -116,8 +116,9 @@ int address_select(struct cloud *cloud, struct fault *fault)
 }
 
 /*
- * Decides whether {owner} names this server, another one or none. No provider has IDs that differ only
- * in case, while UUIDs, MAC addresses and Azure's names may be spelled either way.
+ * Decides whether {owner} names this server, another server or none. The comparison ignores case,
+ * because UUIDs, MAC addresses and Azure's names may be spelled either way, and no provider has IDs
+ * that differ only in case.
  */
 static int address_classify(const struct cloud *cloud, struct fault *fault,
 			    enum address_owner *ret_owner)
@@ -128,9 +129,10 @@ static int address_classify(const struct cloud *cloud, struct fault *fault,
 			       &missing);
 
 	if (r == -ENODATA)
-		return fault_set(fault, FAULT_ARGS, -EINVAL,
-				 "%s must be given: the metadata service does not provide it",
-				 missing);
+		return fault_set(
+			fault, FAULT_ARGS, -EINVAL,
+			"parameter %s must be given: the metadata service does not provide it",
+			missing);
 	if (r)
 		return r;
 	*ret_owner = !*owner			? ADDRESS_FREE :
@@ -160,19 +162,22 @@ static void address_assess(struct cloud *cloud, const json_t *answer, enum addre
 	else if (owner != ADDRESS_OURS)
 		return;
 	else if (address_reads(cloud, answer, api->status, api->status_failed))
-		(void)cloud_obstruct(cloud, CLOUD_BROKEN, "%s reports the state %s for %s", title,
-				     api->status_failed, ip);
+		(void)cloud_obstruct(cloud, CLOUD_BROKEN, "%s reports the state %s for address %s",
+				     title, api->status_failed, ip);
 	else if (wanted && cloud_text_at(cloud, answer, api->target, target) && *target &&
 		 strcmp(target, wanted) != 0)
 		(void)cloud_obstruct(cloud, CLOUD_BROKEN,
 				     "%s is translated to %.50s, not to private_ip %.50s", ip,
 				     target, wanted);
 	else if (address_reads(cloud, answer, api->status, api->status_pending))
-		(void)cloud_obstruct(cloud, CLOUD_PENDING, "%s reports the state %s for %s", title,
-				     api->status_pending, ip);
+		(void)cloud_obstruct(cloud, CLOUD_PENDING, "%s reports the state %s for address %s",
+				     title, api->status_pending, ip);
 }
 
-/* Evaluates a response to show that either contains the address or proves that no server has it. */
+/*
+ * Extracts the owner, the lock flag and the traffic state from a response to the `show` request. If
+ * `shown` is false, the response does not list the address, which means that no server has it.
+ */
 static int address_read(struct cloud *cloud, const json_t *answer, bool shown, struct fault *fault,
 			enum address_owner *ret_owner, bool *ret_locked)
 {
@@ -234,8 +239,9 @@ static int address_check_moves(const struct cloud *cloud, const json_t *answer, 
 }
 
 /*
- * Reads the owner. A response without our address does not prove that it is free, so the request is
- * repeated. If a list lacks it three times, the account does not have it.
+ * Reads the owner of the address. A response that omits the address does not prove that it is
+ * unassigned, so the request is repeated. If three valid lists omit it, the account does not have
+ * the address.
  */
 static int address_read_owner(struct cloud *cloud, struct fault *fault,
 			      enum address_owner *ret_owner, bool *ret_locked)
@@ -302,8 +308,8 @@ struct address_asking {
 };
 
 /*
- * Sends a change and waits for its operation; the caller reads the owner afterwards. If the API is busy, the
- * change becomes due again after a pause.
+ * Sends an assign or unassign request and waits for the provider's operation; the caller reads the
+ * owner afterwards. If the API is busy, this pauses and marks the request to be sent again.
  */
 static int address_change(struct cloud *cloud, const struct cloud_request *request,
 			  struct address_asking *asking, struct fault *fault)
@@ -318,7 +324,7 @@ static int address_change(struct cloud *cloud, const struct cloud_request *reque
 		cloud->assigned = cloud->assigned || request != &api->unassign;
 	if (r == API_ABSENT)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
-				 "%s: cannot find the address or the server %s",
+				 "%s: cannot find the floating address, or this node's server %s",
 				 cloud->provider->title, cloud->variables.server);
 	if (r == API_BUSY) {
 		asking->at = 0;
@@ -373,7 +379,9 @@ static int address_hindered(struct cloud *cloud, struct fault *fault)
 }
 
 /*
- * Returns 1 with {found} set if the obstacle exists, 0 if it does not or cannot be read, or -errno.
+ * Checks the provider's precondition for assigning the address (struct cloud_obstacle). Returns 1
+ * with the offending value in {found} if it is violated, 0 if it is met or cannot be read, or
+ * -errno.
  */
 static int address_meets_obstacle(struct cloud *cloud, struct fault *fault)
 {
@@ -389,7 +397,7 @@ static int address_meets_obstacle(struct cloud *cloud, struct fault *fault)
 		fault->kind = FAULT_ARGS;
 		return -ENOENT;
 	}
-	if (r) /* the permission is optional */
+	if (r) /* the credentials need not permit this read */
 		return r > 0 || r == -EACCES ? 0 : r;
 	if (obstacle->needs && !cloud_text_at(cloud, answer, obstacle->needs, v->found))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
@@ -402,8 +410,9 @@ static int address_meets_obstacle(struct cloud *cloud, struct fault *fault)
 }
 
 /*
- * Checks, before anything is changed, that the address can work here. Returns 0, -EADDRINUSE if there is an
- * obstacle, or -errno. It looks again first, because another address may just be leaving this server.
+ * Checks, before anything is changed, that the address can work on this server. A violated
+ * precondition is read again before it is reported, because another address may just be leaving
+ * this server. Returns 0, -EADDRINUSE if the precondition stays violated, or -errno.
  */
 static int address_make_sure(struct cloud *cloud, struct fault *fault)
 {
@@ -438,8 +447,8 @@ static const struct cloud_request *address_assign(const struct cloud *cloud)
 }
 
 /*
- * Finds the owner if show covers only this server. The result may be this server, if an assignment has just
- * completed.
+ * Searches the other servers for the owner, for APIs whose `show` request covers only this server.
+ * The result may still be this server, if an assignment has just completed.
  */
 static int address_seek(struct cloud *cloud, struct fault *fault, enum address_owner *owner)
 {
@@ -451,7 +460,10 @@ static int address_seek(struct cloud *cloud, struct fault *fault, enum address_o
 	return r ? r : address_classify(cloud, fault, owner);
 }
 
-/* Reads the state for a move. Fails if no assignment could make traffic arrive here. */
+/*
+ * Reads the owner and the traffic state during a move. Fails if no assignment could make the
+ * address's traffic reach this server.
+ */
 static int address_survey(struct cloud *cloud, bool first, const struct address_asking *assign,
 			  struct fault *fault, enum address_owner *owner, bool *ret_locked)
 {
@@ -573,7 +585,11 @@ int address_release(struct cloud *cloud, struct fault *fault)
 		/* While the address is locked, the operation in progress may be assigning it to this server. */
 		if (r || (owner != ADDRESS_OURS && !locked))
 			return r;
-		/* A refusal may be caused by a stale read, or by an earlier request that succeeded. */
+		/*
+		 * Report a refused unassign request only now that the owner has been read again,
+		 * and only if no earlier one was accepted: a stale read or that earlier request may
+		 * have caused the refusal.
+		 */
 		if (refused && !sent) {
 			*fault = asking.said;
 			return refused;

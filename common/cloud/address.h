@@ -2,8 +2,8 @@
 /*
  * Reads the owner of a floating address, and moves it.
  *
- * Only the show request is trusted. After an assignment the owner is read until it is this server or the
- * deadline passes, whatever the operation reported.
+ * Only the provider's `show` request, which reads the address, is trusted. After an assignment the
+ * owner is read until it is this server or the deadline passes, whatever the operation reported.
  */
 #pragma once
 
@@ -19,10 +19,13 @@ struct inet;
 enum address_owner {
 	ADDRESS_OURS,
 	ADDRESS_FREE,
-	ADDRESS_OTHER, /* the variable {owner} names it */
+	ADDRESS_OTHER, /* assigned to the server named in {owner} */
 };
 
-/* Selects the address. Its prefix length is used only if it is a network address, such as "192.0.2.16/28". */
+/*
+ * Stores the address in the variables {ip}, {range} and {label}. Its prefix length is used only if
+ * it is a network address, such as "192.0.2.16/28".
+ */
 void address_name(struct cloud *cloud, const struct inet *ip);
 
 /*
@@ -43,7 +46,10 @@ int address_show(struct cloud *cloud, struct fault *fault, enum address_owner *r
  */
 int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);
 
-/* Moves it here and waits until its traffic arrives. Returns 0 or -errno. */
+/*
+ * Moves the address to this server and waits until the provider reports that its traffic arrives.
+ * Returns 0 or -errno.
+ */
 int address_take(struct cloud *cloud, struct fault *fault);
 
 /*
@@ -58,7 +64,7 @@ bool address_can_release(const struct cloud_address_api *api);
 enum address_metadata {
 	ADDRESS_HELD,	  /* the address is assigned to this server */
 	ADDRESS_NOT_HELD, /* it is not assigned to this server */
-	ADDRESS_UNKNOWN,  /* the service does not list addresses or does not respond */
+	ADDRESS_UNKNOWN,  /* the metadata service does not list addresses or does not respond */
 };
 
 /* Queries only the metadata service, without libcurl. Each request takes at most one second. */

@@ -85,9 +85,10 @@ static int api_build(struct cloud *cloud, const struct cloud_request *request, s
 		r = variables_fill(&cloud->variables, request->body,
 				   form ? VARIABLES_URL : VARIABLES_JSON, body, &missing);
 	if (r == -ENODATA)
-		return fault_set(fault, FAULT_ARGS, -EINVAL,
-				 "%s must be given: %s does not provide it", missing,
-				 cloud->provider->title);
+		return fault_set(
+			fault, FAULT_ARGS, -EINVAL,
+			"%s must be given: %s does not provide this value, which an API request needs",
+			missing, cloud->provider->title);
 	return r;
 }
 
@@ -192,7 +193,7 @@ static struct api_try api_refused(struct cloud *cloud, const struct cloud_reques
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s returned HTTP %ld%s%.40s%s%.120s",
 			provider->title, answer->status, said ? " " : "", said ? said : "",
 			words ? ": " : "", words ? words : "");
-	/* A gateway's error page says nothing about the object. */
+	/* An HTML error page comes from a gateway and does not prove that the object is gone. */
 	if (class == CLOUD_GONE && strcasestr(answer->body.data, "<html"))
 		class = CLOUD_RETRY;
 	switch (class) {
@@ -222,7 +223,10 @@ static struct api_try api_refused(struct cloud *cloud, const struct cloud_reques
 	return (struct api_try){.again = true, .wait = api_backoff(tries)};
 }
 
-/* Keeps the status URL of an asynchronous change as a path, so that the token goes only to the API's host. */
+/*
+ * Stores the status URL of an asynchronous operation in {operation}, without its host, so that the
+ * token is sent only to the API's host.
+ */
 static void api_keep_operation(struct cloud *cloud, const struct http_answer *answer)
 {
 	char *url = cloud->variables.operation;
@@ -310,8 +314,8 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *answer, 
 		*error = '\0';
 	if (*error || api_is_word(provider->action_failed, word)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
-				"%s: the operation ended with '%.40s'%s%.120s", provider->title,
-				word, *error ? ": " : "", error);
+				"%s: the API operation failed (status '%.40s')%s%.120s",
+				provider->title, word, *error ? ": " : "", error);
 		return API_FAILED;
 	}
 	return api_is_word(provider->action_done, word)	   ? API_DONE :

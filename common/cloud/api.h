@@ -2,10 +2,11 @@
 /*
  * Sends the requests of a provider's table, and returns the responses as JSON.
  *
- * Transient errors are retried until the deadline: CLOUD_RETRY backs off with jitter, CLOUD_RATE obeys
- * Retry-After and the limit's reset time, and CLOUD_LOCKED waits one poll interval. A change is never
- * repeated here. If its response was lost (API_UNSURE) or it was refused as busy (API_BUSY), the caller
- * reads the state first, because the change may already be in progress.
+ * Transient errors are retried until the deadline: CLOUD_RETRY backs off with jitter, CLOUD_RATE
+ * obeys Retry-After and the limit's reset time, and CLOUD_LOCKED waits one poll interval. A request
+ * that changes something is not repeated here if it may have taken effect. If its response was lost
+ * (API_UNSURE) or it was refused as busy (API_BUSY), the caller reads the state first, because the
+ * change may already be in progress.
  */
 #pragma once
 
@@ -24,9 +25,10 @@ enum api_outcome {
 };
 
 /*
- * Sends one request. Returns 0 with the response (NULL if empty; ret_answer may be NULL), an outcome with
- * the fault set, or -errno: -EACCES (credentials refused), -EINVAL (permanent error), -EAGAIN (the rate
- * limit outlasts the deadline), -ETIMEDOUT (the fault contains the last error).
+ * Sends one request. Returns 0 with the response (NULL if empty; ret_answer may be NULL), an enum
+ * api_outcome with the fault set, or -errno: -EACCES (credentials refused), -EINVAL (permanent
+ * error), -EAGAIN (the rate limit outlasts the deadline), -ETIMEDOUT (the fault contains the last
+ * error).
  */
 int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
 	    json_t **ret_answer);

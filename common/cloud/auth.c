@@ -55,7 +55,7 @@ static int auth_assume_role(struct cloud *cloud, struct fault *fault)
 
 	if (r == -ENOENT)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
-				 "token_file must be given: this instance has no role");
+				 "token_file must be given: this instance has no IAM role");
 	if (r)
 		return auth_unanswered(r, fault);
 	buf_addf(&path, AUTH_ROLE_PATH "%s", role);
@@ -152,7 +152,10 @@ static int auth_obtain(struct cloud *cloud, struct fault *fault)
 	return auth_check_token(cloud->secret.text, fault);
 }
 
-/* Nothing works without credentials, so the instance's identity service gets all the remaining time. */
+/*
+ * No request works without credentials, so the metadata service is retried for them until the
+ * action's deadline.
+ */
 int auth_prepare(struct cloud *cloud, struct fault *fault)
 {
 	const int usual = cloud->metadata_ms;

@@ -15,7 +15,10 @@ struct http_request;
 /* Obtains the credentials (a token, a key pair or a login) unless they are present. Returns 0 or -errno. */
 int auth_prepare(struct cloud *cloud, struct fault *fault);
 
-/* Discards a login that the API has rejected. Returns true if a new login is worth trying, which it is once. */
+/*
+ * Discards a login that the API has rejected. Returns true if the caller should log in again, which
+ * happens at most once per action.
+ */
 bool auth_renew(struct cloud *cloud);
 
 /*

@@ -54,7 +54,10 @@ static const char *const on[] = {"running", NULL};
 static const char *const stopping[] = {"stopping", "shutting-down", NULL};
 static const char *const off[] = {"stopped", "terminated", NULL};
 
-/* Each partition has its own domain; GovCloud shares the commercial one. */
+/*
+ * Returns the API's domain for a region. Each AWS partition has its own domain, except that
+ * GovCloud shares the commercial one.
+ */
 static const char *aws_domain(const char *region)
 {
 	static const char *const partitions[][2] = {

@@ -46,7 +46,10 @@ const struct cloud_address_api aws_private_address = {
 	.holds = {.path = MACS "local-ipv4s", .line = "{ip}"},
 };
 
-/* A route for part of the range takes precedence. The agent does not own it, so it cannot replace it. */
+/*
+ * Reports the address as blocked if a more specific route sends part of its range elsewhere. Such a
+ * route takes precedence, and the agent must not replace a route that it does not own.
+ */
 static int aws_route_read(struct cloud *cloud, const json_t *answer, struct fault *fault)
 {
 	const json_t *routes = json_at(answer, TABLE ".routeSet.item");

@@ -64,7 +64,10 @@ static const char *azure_authority(const struct cloud *cloud)
 		       "https://login.microsoftonline.com";
 }
 
-/* Logs in with the variables that Azure's own tools use. A file without them contains a token. */
+/*
+ * Logs in as a service principal with the AZURE_* variables in token_file, which Azure's own tools
+ * also use. Returns LOGIN_NONE if the file has none of them, and thus holds an access token.
+ */
 static int azure_login(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_SECRET struct secret tenant = SECRET_INIT, client = SECRET_INIT, secret = SECRET_INIT;
@@ -98,7 +101,10 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
 	return buf_error(&url) ? buf_error(&url) : oauth_login(cloud, url.data, &form, fault);
 }
 
-/* Searches the whole subscription, as far as the identity may read it. */
+/*
+ * Searches all readable resource groups of the subscription for the virtual machine {name}, and
+ * sets {found} to its location.
+ */
 static int azure_search(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request first = {"GET", .path = ALL_MACHINES, .ok = {200}};
@@ -147,7 +153,10 @@ static const char *azure_relative(const struct cloud *cloud, const char *id, con
 	return strncasecmp(id, filled.data, filled.length) ? id : id + filled.length;
 }
 
-/* An interface in another resource group keeps its full ID, because names are unique only within one. */
+/*
+ * Shortens {owner} to a name relative to the resource group. Any other owner keeps its full ID,
+ * because names are unique only within a group, and the address cannot be moved from it.
+ */
 static int azure_read(struct cloud *cloud, const json_t *answer, struct fault *fault)
 {
 	char *owner = cloud->variables.owner;
@@ -164,7 +173,7 @@ static int azure_read(struct cloud *cloud, const json_t *answer, struct fault *f
 	return 0;
 }
 
-/* Sends a request for the interface that a configuration belongs to. */
+/* Sends a request for the interface that an IP configuration belongs to. */
 static int azure_request(struct cloud *cloud, const char *configuration,
 			 struct cloud_request request, struct fault *fault, json_t **ret_interface)
 {
@@ -287,7 +296,10 @@ static json_t *azure_properties(const json_t *interface, const char *configurati
 	return NULL;
 }
 
-/* Returns the configuration's public address if it is not the resource's, otherwise NULL. */
+/*
+ * Returns the name of the IP configuration's public address if that is not the floating address of
+ * this resource, otherwise NULL.
+ */
 static const char *azure_other_address(const struct cloud *cloud, const json_t *properties)
 {
 	const char *name = azure_relative(
@@ -334,7 +346,10 @@ static bool azure_is_in_state(const json_t *interface, const char *wanted)
 	return state && !strcasecmp(state, wanted);
 }
 
-/* The interface also shows the result of an operation whose status could not be read. */
+/*
+ * Checks the provisioning state of this server's interface. It reveals an unfinished or failed
+ * update even if the status of the operation could not be read.
+ */
 static int azure_verify(struct cloud *cloud, struct fault *fault)
 {
 	const char *nic = cloud->variables.nic;

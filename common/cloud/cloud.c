@@ -61,7 +61,10 @@ int cloud_check(const struct cloud_provider *provider, const struct cloud_config
 	return 0;
 }
 
-/* A token is valid for one API, which differs in a sovereign cloud. */
+/*
+ * Sets {audience} to the API's base URL. An access token is valid for one API only, and a sovereign
+ * cloud has its own URL.
+ */
 static void cloud_set_audience(struct cloud *cloud)
 {
 	const char *url = cloud->config->api_url ? cloud->config->api_url : cloud->provider->base;

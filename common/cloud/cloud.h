@@ -47,8 +47,8 @@ struct cloud_config {
 enum cloud_traffic {
 	CLOUD_ARRIVES,
 	CLOUD_PENDING, /* the provider is still applying the assignment */
-	CLOUD_BROKEN,  /* the assignment has failed or is wrong; another one may fix it */
-	CLOUD_BLOCKED, /* no assignment can fix it */
+	CLOUD_BROKEN,  /* the assignment has failed or is wrong; assigning again may fix it */
+	CLOUD_BLOCKED, /* traffic does not arrive, and assigning again cannot fix that */
 };
 
 struct cloud {
@@ -57,7 +57,7 @@ struct cloud {
 	const struct cloud_config *config;
 	const struct deadline *deadline;
 	struct variables variables;
-	char places[VARIABLE_MAX]; /* the list of IDs, if cloud_address_api.several is set */
+	char places[VARIABLE_MAX]; /* the route table IDs, if cloud_address_api.several is set */
 	struct http *http;	   /* opened with the first request to the API */
 	struct secret secret;
 	struct secret session;	   /* a login's token, or AWS's session token */
@@ -67,12 +67,12 @@ struct cloud {
 	struct secret metadata_token;
 	int metadata_ms;	    /* how long a metadata request is retried; 0: it is sent once */
 	enum cloud_traffic traffic; /* as of the last read of the address */
-	struct fault obstruction;   /* the reason, unless traffic is CLOUD_ARRIVES */
-	bool listed;		    /* that read contained the address, even if without an owner */
+	struct fault obstruction;   /* why traffic does not arrive; unused for CLOUD_ARRIVES */
+	bool listed;		    /* the last read listed the address, with or without an owner */
 	bool taking;		    /* the address is being read in order to move it here */
-	bool assigned;		    /* a request to assign it here may have been accepted */
-	bool renewed;		    /* a rejected login has already been discarded once */
-	unsigned int requests;	    /* number of API requests sent */
+	bool assigned; /* the provider may have accepted a request to assign the address here */
+	bool renewed;  /* a rejected login has already been discarded once */
+	unsigned int requests; /* number of API requests sent */
 };
 
 /* Returns the provider's table for this kind of address, or NULL. */
@@ -88,8 +88,9 @@ int cloud_check(const struct cloud_provider *provider, const struct cloud_config
 		const char *needs, struct fault *fault);
 
 /*
- * Reads the credentials without sending a request. Returns 0, or -errno with the fault set: FAULT_PERM or
- * FAULT_ARGS for token_file, FAULT_CONFIGURED for a missing parameter.
+ * Initializes the cloud and reads the credentials, without sending a request. Returns 0, or -errno
+ * with the fault set: FAULT_PERM or FAULT_ARGS for token_file, FAULT_CONFIGURED for a parameter
+ * that is too long.
  */
 int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	       const struct cloud_config *config, const struct deadline *deadline,

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * https://cloud.google.com/compute/docs/reference/rest/v1 : static external addresses, instances; metadata
- * server. An address is the access configuration of an interface, which can have only one. It must be
- * detached before another instance can take it, and an instance with its own external address cannot take it
- * at all. That address is never removed, because it may be the only way to reach the API.
+ * https://cloud.google.com/compute/docs/reference/rest/v1 : static external addresses, instances;
+ * metadata server. An address is the access configuration of an interface, which can have only one.
+ * It must be detached before another instance can take it, and an instance with its own external
+ * address cannot take it at all. The agent never removes an instance's own address, because it may
+ * be the only way to reach the API.
  */
 
 #include <errno.h>
@@ -109,7 +110,10 @@ static int gcp_read_address(struct cloud *cloud, const json_t *answer, struct fa
 	return 0;
 }
 
-/* Adds the address to {nic}, in its network tier, or deletes it from the interface of {owner} that holds it. */
+/*
+ * If `assign` is set, adds the address to this server's interface {nic}, in the address's network
+ * tier. Otherwise removes it from the interface of {owner} that holds it.
+ */
 static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fault,
 			      json_t **ret_answer)
 {
@@ -154,7 +158,8 @@ static int gcp_search(struct cloud *cloud, struct fault *fault)
 			return variables_set(cloud->variables.found, zone ? zone : "another zone");
 	}
 	if (*gcp_text(all, "unreachable"))
-		return fault_set(fault, FAULT_GENERIC, -EIO, "%.80s is unreachable",
+		return fault_set(fault, FAULT_GENERIC, -EIO,
+				 "Google Compute Engine reports that %.80s is unreachable",
 				 gcp_text(all, "unreachable"));
 	return r;
 }

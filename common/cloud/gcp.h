@@ -18,7 +18,7 @@ int gcp_get(struct cloud *cloud, const char *path, struct fault *fault, json_t *
  */
 int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, json_t **ret_answer);
 
-/* Reads all pages of the show request. */
+/* Reads all pages of the response to the address's `show` request. */
 int gcp_fetch(struct cloud *cloud, struct fault *fault, json_t **ret_answer);
 
 /* Returns the string at a path, or "". */

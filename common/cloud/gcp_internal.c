@@ -54,7 +54,10 @@ static int gcp_read_alias(struct cloud *cloud, const json_t *answer, struct faul
 	return 0;
 }
 
-/* Records an interface as the owner. Fails if the range could be detached there but not attached here. */
+/*
+ * Stores the instance and interface that hold the alias range as its owner. Reports the address as
+ * blocked instead if the range could be detached there but not attached to this server.
+ */
 static int gcp_set_holder(struct cloud *cloud, const json_t *instance, const json_t *nic)
 {
 	const char *wanted = cloud->config->subnet_range ? cloud->config->subnet_range : "";
@@ -188,7 +191,7 @@ static int gcp_learn_network(struct cloud *cloud, struct fault *fault)
 	if (cloud->config->network_project)
 		return variables_set(v->network_project, cloud->config->network_project);
 	r = gcp_get(cloud, GCP_PROJECT "/zones/" GCP_US, fault, &instance);
-	if (r == -EACCES) { /* only a shared VPC depends on this permission */
+	if (r == -EACCES) { /* this read is needed only in a shared VPC */
 		*fault = FAULT_INIT;
 		return variables_set(v->network_project, v->project);
 	}
@@ -221,7 +224,11 @@ static long long gcp_priority(const json_t *route)
 	return json_is_integer(priority) ? json_integer_value(priority) : ROUTE_PRIORITY;
 }
 
-/* Instances of different projects in a shared VPC may have the same name. A project's number cannot be compared. */
+/*
+ * Returns whether the route's next hop is this instance. The project is compared too, because
+ * instances of different projects in a shared VPC may have the same name. It is ignored if
+ * {project} is a project number, since the route names the project by its ID.
+ */
 static bool gcp_leads_here(const struct cloud *cloud, const json_t *route)
 {
 	const struct variables *v = &cloud->variables;
@@ -234,7 +241,11 @@ static bool gcp_leads_here(const struct cloud *cloud, const json_t *route)
 	return !strcmp(numbered ? hop + strcspn(hop, "/") : hop, us.data);
 }
 
-/* Finds the best route that leads here, and the best route that competes for its traffic or its name. */
+/*
+ * Finds the highest-priority route to this instance (`ours`) and a route to another next hop that
+ * conflicts with it (`rival`). A route conflicts if its priority is equal or better, or if it uses
+ * the name that our new route needs.
+ */
 static void gcp_rank_routes(const struct cloud *cloud, const json_t *routes, const json_t **ours,
 			    const json_t **rival)
 {
@@ -258,9 +269,9 @@ static void gcp_rank_routes(const struct cloud *cloud, const json_t *routes, con
 }
 
 /*
- * A route of equal or better priority gets some or all of the traffic. If it leads to another
- * instance, that is the previous owner, and start removes it. Routes to other next hops are never
- * removed.
+ * Determines the owner of the address from its routes. Another route of equal or better priority
+ * gets some or all of the traffic. If that route leads to an instance, the instance is the previous
+ * owner, and start removes the route. Routes to other kinds of next hops are never removed.
  */
 static int gcp_read_routes(struct cloud *cloud, const json_t *answer, struct fault *fault)
 {
@@ -286,8 +297,8 @@ static int gcp_read_routes(struct cloud *cloud, const json_t *answer, struct fau
 }
 
 /*
- * Validates the name before the previous route is deleted, in case the new one could not be
- * created.
+ * Checks that the route's name is valid and not used by an unrelated route. This runs before the
+ * previous route is deleted, so that a bad name cannot leave the address without a route.
  */
 static int gcp_check_name(struct cloud *cloud, struct fault *fault)
 {

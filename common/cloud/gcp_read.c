@@ -36,15 +36,19 @@ int gcp_get(struct cloud *cloud, const char *path, struct fault *fault, json_t *
 			*ret_answer = TAKE(answer);
 			return 0;
 		}
-		(void)fault_set(fault, FAULT_GENERIC, 0,
-				"Google Compute Engine: the response is not a resource");
+		(void)fault_set(
+			fault, FAULT_GENERIC, 0,
+			"Google Compute Engine: the response is not a valid API resource (it has no 'kind' field)");
 		r = cloud_pause(cloud, cloud->provider->poll_ms, fault);
 		if (r)
 			return r;
 	}
 }
 
-/* An aggregated list has an object of zones as its items, each with an array of instances. */
+/*
+ * Appends a page's items to `all`. In an aggregated list, "items" is an object with one member per
+ * zone, each with an array of instances.
+ */
 static int gcp_merge(json_t *all, json_t *page)
 {
 	json_t *items = json_object_get(all, "items"), *more = json_object_get(page, "items"),

@@ -16,7 +16,7 @@ static const struct cloud_error errors[] = {
 static const char *const on[] = {"running", NULL};
 static const char *const stopping[] = {"shutting_down", "rebooting", "deleting", NULL};
 static const char *const off[] = {
-	"offline", NULL}; /* "stopped" means maintenance, after which it runs again */
+	"offline", NULL}; /* "stopped" is not off: the server restarts after maintenance */
 
 const struct cloud_provider cloud_linode = {
 	.name = "linode",

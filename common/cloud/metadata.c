@@ -193,8 +193,9 @@ static int metadata_learn(struct cloud *cloud, const char *given, const struct c
 }
 
 /*
- * Selects the cloud interface that the user has named by its local name. A local interface that the
- * service does not know, such as lo or a dummy, stands for the primary one.
+ * Sets {nic}. Unless the `nic` parameter is set, this is the cloud interface with the MAC address
+ * of the configured host interface. If the metadata service does not know that interface (lo or a
+ * dummy device), the primary cloud interface is used.
  */
 static int metadata_learn_nic(struct cloud *cloud, struct fault *fault)
 {

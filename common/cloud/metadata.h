@@ -13,8 +13,8 @@ struct cloud;
 struct cloud_fact;
 struct fault;
 
-/* Values of cloud->metadata_ms. */
-#define METADATA_BRIEFLY 1500 /* there may be no service at all */
+/* Values of cloud->metadata_ms: how long a metadata request is retried. */
+#define METADATA_BRIEFLY 1500 /* short, because this host may have no metadata service */
 #define METADATA_UNTIL_DEADLINE INT_MAX
 
 /*

@@ -23,7 +23,10 @@ static const char *const stopping[] = {"powering-off",	      "deleting", "shelvi
 				       "reboot_started_hard", NULL};
 static const char *const off[] = {"SHUTOFF", NULL};
 
-/* Any request logs in first, and the login contains the service catalog. */
+/*
+ * Lists the regions that have a compute service. The request is sent only to trigger a login, whose
+ * response contains the service catalog.
+ */
 static int openstack_regions(struct cloud *cloud, struct fault *fault, struct buf *names)
 {
 	const int r = api_run(cloud, &cloud->provider->power.check, fault, NULL);

@@ -69,8 +69,9 @@ int page_turn(struct cloud *cloud, const json_t *answer, const char *path, struc
 	if (!*following)
 		return 0;
 	if (!strcmp(following, cloud->variables.page))
-		return fault_set(fault, FAULT_GENERIC, -ELOOP,
-				 "%s: the list's next page is the same page",
-				 cloud->provider->title);
+		return fault_set(
+			fault, FAULT_GENERIC, -ELOOP,
+			"%s: cannot read the whole list: the API's link to the next page points to the current page",
+			cloud->provider->title);
 	return variables_set_page(&cloud->variables, following) ? -EMSGSIZE : 1;
 }

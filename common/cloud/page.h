@@ -10,8 +10,9 @@ struct cloud;
 struct fault;
 
 /*
- * Sets {page} to the next page, whose number, cursor or URL is at the path. Returns 1; 0 after the last
- * page; -ELOOP if the page repeats; or -EMSGSIZE if its name is too long, since truncating it would end the
+ * Sets {page} to the next page's number or cursor, which is read from the JSON path `path` and may
+ * be part of a URL. Returns 1; 0 after the last page; -ELOOP if the page repeats; -EBADMSG if the
+ * URL contains no cursor; or -EMSGSIZE if the cursor is too long, since truncating it would end the
  * list early.
  */
 int page_turn(struct cloud *cloud, const json_t *answer, const char *path, struct fault *fault);

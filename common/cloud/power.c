@@ -65,7 +65,10 @@ bool power_is_id(const struct cloud *cloud, const char *plug)
 	return true;
 }
 
-/* Collects the items of a page. "[*]" in their path matches every element of an array. */
+/*
+ * Calls `take` for each server on a page, and returns the number of items. "[*]" in the provider's
+ * list_items path matches every element of an array.
+ */
 static size_t power_items(struct cloud *cloud, const json_t *answer, power_take take, void *data,
 			  char first[VARIABLE_MAX])
 {
@@ -177,8 +180,10 @@ static int power_page(struct cloud *cloud, struct power_walk *walk, int page, st
 	(void)snprintf(before, sizeof(before), "%s", walk->first);
 	items = power_items(cloud, answer, walk->take, walk->data, walk->first);
 	if (items && !strcmp(before, walk->first))
-		return fault_set(fault, FAULT_GENERIC, -ELOOP,
-				 "%s: the list's pages are all the same", cloud->provider->title);
+		return fault_set(
+			fault, FAULT_GENERIC, -ELOOP,
+			"%s: cannot list all servers: the API returned the same page twice",
+			cloud->provider->title);
 	return power_turn(cloud, walk, answer, items, fault);
 }
 
@@ -199,7 +204,7 @@ static int power_walk_kind(struct cloud *cloud, const struct cloud_request *requ
 			 cloud->provider->title);
 }
 
-/* Calls take for each server, across all kinds and pages of the find or list request. */
+/* Calls `take` for each server that the request lists, across all server kinds and pages. */
 static int power_walk(struct cloud *cloud, const struct cloud_request *request, power_take take,
 		      void *data, struct fault *fault)
 {
@@ -274,7 +279,10 @@ static void power_compare(const char *id, const char *name, enum power_state sta
 	(void)snprintf(match->id, sizeof(match->id), "%s", id);
 }
 
-/* Looks a server up by name. An unknown ID counts as absent only if the full list lacks it too. */
+/*
+ * Looks a server up by name. With by_id, it searches the full list for an ID that the status
+ * request did not find; only if that fails too does the server count as absent.
+ */
 static int power_find(struct cloud *cloud, bool by_id, struct fault *fault,
 		      enum power_state *ret_state)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Reads and changes the power state of a server. The response to a change proves nothing, so the caller
- * reads the state afterwards.
+ * Reads and changes the power state of a server. An accepted power request does not prove that the
+ * state has changed, so the caller reads the state afterwards.
  */
 #pragma once
 
@@ -26,7 +26,7 @@ enum power_state {
 /* The provider's operation for an accepted request. */
 struct power_action {
 	bool changing; /* the response shows that the server is not off yet */
-	bool tracked;  /* it can be polled */
+	bool tracked;  /* the operation's progress can be polled */
 	char id[VARIABLE_MAX], operation[VARIABLE_URL_MAX];
 };
 
@@ -34,9 +34,9 @@ struct power_action {
 bool power_is_id(const struct cloud *cloud, const char *plug);
 
 /*
- * Finds the server for a plug, sets {server} and reads its state. A name is resolved by the find request, or
- * else by the list. An ID is absent only if the list lacks it too. Returns 0; -EEXIST if two servers have
- * that name; or -errno.
+ * Finds the server for a plug, sets {server} and reads its power state. A name is resolved by the
+ * provider's `find` request. An ID is reported as absent only if the list of servers lacks it too.
+ * Returns 0; -EEXIST if two servers have that name; or -errno.
  */
 int power_select(struct cloud *cloud, const char *plug, struct fault *fault,
 		 enum power_state *ret_state);
@@ -61,7 +61,7 @@ int power_cycle(struct cloud *cloud, struct fault *fault);
 /* Verifies the credentials with one request. Returns 0 or -errno. */
 int power_check(struct cloud *cloud, struct fault *fault);
 
-/* Calls take for every server of the account. */
+/* Calls `take` for every server of the account. */
 int power_list(struct cloud *cloud, struct fault *fault,
 	       void (*take)(const char *id, const char *name, enum power_state state, void *data),
 	       void *data);

@@ -16,7 +16,10 @@
 
 #define PRESENCE_UNIQUE_MS 5000
 
-/* Opens a second connection, to another location or (NULL) the same one. The cached login is not changed. */
+/*
+ * Opens a second API connection, to the zone, region or resource group `location`, or to the
+ * configured one if that is NULL. It does not use or change the cached login.
+ */
 static int presence_open(const struct cloud *cloud, const char *location,
 			 struct cloud_config *config, struct cloud *other, struct fault *fault)
 {
@@ -81,7 +84,10 @@ static void presence_compare(const char *id, const char *name, enum power_state 
 		match->found = true;
 }
 
-/* Reads the whole list, because a provider's name filter may miss a server. Sets {found} for a match. */
+/*
+ * Searches one location for a server that matches the plug and is not off, and sets {found} if
+ * there is one. It reads the whole list, because a provider's name filter may miss a server.
+ */
 static int presence_scan(struct cloud *cloud, struct presence_match match, const char *location,
 			 struct fault *fault)
 {
@@ -128,7 +134,7 @@ static int presence_check_account(struct cloud *cloud, const char *own_id, struc
 	if (!r && state == POWER_ABSENT)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
-			"this node's own server (%.60s) is not found either; check the credentials and the project",
+			"this node's own server (%.60s) is not found in the account either; check the credentials and the project",
 			own_id);
 	return r;
 }

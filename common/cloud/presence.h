@@ -10,7 +10,10 @@
 struct cloud;
 struct fault;
 
-/* Returns this instance's server ID from the metadata service, or -errno if it is not at this provider. */
+/*
+ * Reads this instance's server ID from the metadata service. Returns 0, or -errno if that fails,
+ * for example because this node does not run at this provider.
+ */
 int presence_own_id(struct cloud *cloud, struct fault *fault, char id[VARIABLE_MAX]);
 
 /* Reads the state of this instance, even outside the configured zone, region or group. Returns 0 or -errno. */
@@ -26,7 +29,8 @@ int presence_confirm_absent(struct cloud *cloud, const char *plug, const char *o
 			    struct fault *fault);
 
 /*
- * Without a region, OpenStack's first one is used. Returns -EEXIST with the fault set if a server of that
- * name is running in another, otherwise 0. A region that does not answer does not prevent fencing.
+ * If no region is configured, OpenStack's first region is used. Returns -EEXIST with the fault set
+ * if a server named `plug` is also running in another region, otherwise 0. A region that does not
+ * respond does not prevent fencing.
  */
 int presence_require_unique(struct cloud *cloud, const char *plug, struct fault *fault);

@@ -7,8 +7,9 @@
 struct secret;
 
 /*
- * Blanks out everything except one profile, in place, so that keys of different profiles are never mixed.
- * Without a name that is [default], or else the first profile. A file with a single profile is used whatever
- * the name. Returns 0, or -ENOENT if none of several profiles has the name. Pure.
+ * Blanks out everything except one profile, in place, so that keys of different profiles are never
+ * mixed. If `name` is NULL, it keeps [default], or else the first profile. A file with a single
+ * profile is used whatever the name. Returns 0, or -ENOENT if none of several profiles has the
+ * name. Pure.
  */
 int profile_select(struct secret *credentials, const char *name);

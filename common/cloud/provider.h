@@ -2,9 +2,9 @@
 /*
  * A provider is one const table that describes its API.
  *
- * Paths, bodies and expected values contain variables in braces (cloud/variables.h). The auth member selects
- * the code for signatures and tokens. Each table is based on the provider's public API reference, which its
- * file names.
+ * Paths, bodies and expected values contain variables in braces (cloud/variables.h). The `auth`
+ * member selects how requests are authenticated. Each table is based on the provider's public API
+ * reference, which its file names.
  */
 #pragma once
 
@@ -31,10 +31,11 @@ struct cloud_metadata {
 	const char *header;	/* sent with every request, or NULL */
 	const char *token_path; /* PUT for a session token first (IMDSv2), or NULL */
 	const char *token_header, *token_ttl_header;
-	struct cloud_fact server;     /* this server's ID */
-	struct cloud_fact mac;	      /* {mac}, which paths below may need */
-	struct cloud_fact nic;	      /* this server's port, interface or MAC address */
-	struct cloud_fact nic_by_mac; /* the same for the interface with the address {mac} */
+	struct cloud_fact server; /* this server's ID */
+	struct cloud_fact mac;	  /* {mac}, which paths below may need */
+	struct cloud_fact nic;	  /* this server's port, interface or MAC address */
+	/* `nic`, for the interface whose MAC address is known */
+	struct cloud_fact nic_by_mac;
 	struct cloud_fact private_ip; /* addresses of {nic}; the first line is used */
 	struct cloud_fact zone, region, project;
 	struct cloud_fact identity; /* for CLOUD_IDENTITY: JSON with an access_token */
@@ -64,10 +65,12 @@ struct cloud_power_api {
 	enum cloud_id id;
 	struct cloud_request find; /* lists at least the servers named {name} */
 	struct cloud_request list; /* one page of the account's servers */
-	struct cloud_request more; /* requests further pages, if list cannot */
-	const char *const *kinds;  /* find and list are repeated for each {kind}; or NULL */
-	bool any_case;		   /* find ignores case */
-	const char *list_items, *list_id, *list_name, *list_state; /* paths within an item */
+	struct cloud_request more; /* requests the pages after the first, if `list` cannot */
+	/* server kinds; `find` and `list` are sent once for each {kind}; or NULL */
+	const char *const *kinds;
+	bool any_case; /* the `find` request ignores case in names */
+	/* JSON paths of the array of servers, and of the ID, name and state within each server */
+	const char *list_items, *list_id, *list_name, *list_state;
 	const char *list_is;	/* path that every valid list contains; NULL: list_items */
 	const char *list_first; /* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
@@ -75,22 +78,32 @@ struct cloud_power_api {
 	struct cloud_request check; /* a cheap request that verifies the credentials */
 	struct cloud_request status, on, off, reset, poll;
 	bool on_once; /* a repeated "on" would restart a booting server, so it is sent once */
-	bool off_repeats; /* off is accepted for a server that is off, so "busy" means a pending operation */
-	const char *state;     /* path of the state in the response to status */
-	const char *off_state; /* the same in the response to off, or NULL */
+	/*
+	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
+	 */
+	bool off_repeats;
+	const char *state; /* path of the state in the response to `status` */
+	/* path of the state in the response to the `off` request, or NULL */
+	const char *off_state;
 	const char *const *on_values, *const *off_values; /* any other state counts as changing */
-	/* values of state or busy during a power-off, or NULL */
+	/* values at the `state` or `busy` path that indicate a power-off in progress, or NULL */
 	const char *const *stopping_values;
-	/* paths of a flag or state for an operation in progress, or NULL */
+	/*
+	 * Paths of a flag or state that indicates an operation in progress, in the response to
+	 * `status` and in a list item respectively. Either may be NULL.
+	 */
 	const char *busy, *list_busy;
-	int read_gap_ms, change_gap_ms; /* minimum intervals that a server's quota sustains, or 0 */
+	/*
+	 * shortest intervals between reads and between changes under a per-server rate limit, or 0
+	 */
+	int read_gap_ms, change_gap_ms;
 
 	/* For searching other locations (cloud/presence.h). Not needed if the provider's lists are global. */
 	enum cloud_scope scope;
 	struct cloud_fact home; /* this instance's zone, region or group */
 	int (*locations)(struct cloud *cloud, struct fault *fault,
 			 struct buf *names); /* one per line */
-	/* Replaces locations: sets {found} to the location of the server {name}, if it exists. */
+	/* Replaces locations(): sets {found} to the location of the server {name}, if it exists. */
 	int (*search)(struct cloud *cloud, struct fault *fault);
 	const char *needs; /* required parameters, such as "project zone", or NULL */
 };
@@ -123,7 +136,7 @@ struct cloud_provider {
 	struct cloud_fence_agent fence;
 	const char *action_id, *action_state, *action_error; /* paths in the response to a change */
 	const char *action_zone; /* path of the URL of an action's zone, or NULL */
-	/* header with the URL of a change's status; replaces action_id */
+	/* response header with the URL of an operation's status; used instead of action_id */
 	const char *operation_header;
 	/* States of an operation. With any other state its outcome is unknown. */
 	const char *const *action_running, *const *action_done, *const *action_failed;

@@ -40,6 +40,6 @@ struct cloud_fact {
 	const char *at;	    /* JSON path, or NULL: the whole text */
 	const char *header; /* an additional header, or NULL */
 	const char *after;  /* the value follows this prefix, or NULL */
-	const char *line;   /* the response is a list; select this line; or NULL */
-	bool late;	    /* the service responds with 404 while it is being updated */
+	const char *line;   /* selects this line from a multi-line response, or NULL */
+	bool late;	    /* retry a 404, which the service returns while it is being updated */
 };

@@ -13,22 +13,26 @@
 
 struct variables {
 	char ip[VARIABLE_MAX];	  /* the floating address */
-	char range[VARIABLE_MAX]; /* with its prefix length: "192.0.2.7/32" */
-	char label[VARIABLE_MAX]; /* the same for use in names: "192-0-2-7" */
-	char ip_id[VARIABLE_MAX]; /* its ID, if the API needs one */
+	char range[VARIABLE_MAX]; /* the address with its prefix length: "192.0.2.7/32" */
+	char label[VARIABLE_MAX]; /* the address for use in names: "192-0-2-7" */
+	char ip_id[VARIABLE_MAX]; /* the provider's ID for the address, if the API needs one */
 	char server[VARIABLE_MAX], name[VARIABLE_MAX];
 	char nic[VARIABLE_MAX]; /* a port, an interface or a MAC */
 	char mac[VARIABLE_MAX];
 	char slot[VARIABLE_MAX]; /* index of {nic} in the metadata service */
-	/* owner of {network}; differs from {project} in a shared VPC */
+	/* project that owns {network}; differs from {project} in a shared VPC */
 	char network_project[VARIABLE_MAX];
-	char subnet[VARIABLE_MAX];    /* subnet of {nic} */
-	char domain[VARIABLE_MAX];    /* domain of the API in {region} */
-	char audience[VARIABLE_MAX];  /* the API that a token is requested for */
-	char detail[VARIABLE_MAX];    /* a property of the address that an assignment depends on */
-	char owner_nic[VARIABLE_MAX]; /* the interface of {owner} that holds the address */
-	char action_zone[VARIABLE_MAX]; /* where {action} runs */
-	/* path and query of the last change's status, encoded */
+	char subnet[VARIABLE_MAX];   /* subnet of {nic} */
+	char domain[VARIABLE_MAX];   /* domain of the API in {region} */
+	char audience[VARIABLE_MAX]; /* the API that a token is requested for */
+	/*
+	 * A provider-specific property that an assignment depends on, such as the address's region
+	 * or network tier.
+	 */
+	char detail[VARIABLE_MAX];
+	char owner_nic[VARIABLE_MAX];	/* the interface of {owner} that holds the address */
+	char action_zone[VARIABLE_MAX]; /* zone in which the operation {action} runs */
+	/* URL-encoded path and query for polling the status of the last operation */
 	char operation[VARIABLE_URL_MAX];
 	char private_ip[VARIABLE_MAX]; /* a permanent address of {nic} */
 	char zone[VARIABLE_MAX], region[VARIABLE_MAX], project[VARIABLE_MAX];

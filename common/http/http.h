@@ -30,8 +30,8 @@ struct http_options {
 	int request_ms;	       /* timeout of one request; 0: HTTP_REQUEST_MS */
 
 	/*
-	 * Receives one line per request, without headers, bodies or queries. failed is set for no
-	 * response, a rate limit or a server error. May be NULL.
+	 * Receives one line per request, without headers, bodies or queries. `failed` is set if
+	 * there was no response, or if the response is a rate limit or a server error. May be NULL.
 	 */
 	void (*trace)(const char *line, bool failed, void *data);
 	void *trace_data;

@@ -26,17 +26,18 @@
 
 #define SESSION_PLUGS_MAX 32
 #define SESSION_SELF_MS 5000 /* time limit for reading the state of this node's server */
-/* how long fencing waits while an unidentified operation runs on that server */
+/* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define SESSION_DOUBT_MS 10000
-/* added to the polling interval after each status request, under a quota */
+/* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define SESSION_READ_STEP_MS 200
-#define SESSION_FREE_REFUSALS 5 /* refusals that fit into a quota's burst allowance */
+/* number of "busy" refusals after which retries slow down to the provider's rate limit */
+#define SESSION_FREE_REFUSALS 5
 
 /* A plug whose server has been found. */
 struct session_plug {
 	char name[VARIABLE_MAX], server[VARIABLE_MAX];
 	struct power_action action;
-	enum fence_state asked; /* the state that the operation leads to */
+	enum fence_state asked; /* the power state that was last requested */
 	bool done;		/* the operation has completed */
 	bool accepted;		/* an earlier request for the same state was accepted */
 	unsigned int reads;
@@ -53,7 +54,7 @@ struct session {
 	char login[512];	 /* path of the cached login */
 	bool knows_self;	 /* the metadata service was queried */
 	char self[VARIABLE_MAX]; /* this node's server; "": unknown */
-	struct deadline doubt;	 /* see SESSION_DOUBT_MS; 0: not started */
+	struct deadline doubt;	 /* end of the SESSION_DOUBT_MS delay; 0 if it has not started */
 };
 
 /*
@@ -264,8 +265,9 @@ static int session_ask(struct fence *fence, const char *name, enum fence_state w
 			      &plug->action, &fence->fault);
 	plug->accepted = plug->accepted || !r;
 	/*
-	 * If the provider's status shows operations, "busy" without one means that the server is
-	 * already off.
+	 * Record whether another operation may be pending on the server. A "busy" refusal counts
+	 * only if the provider's status does not show pending operations. If it does show them, a
+	 * refusal without a pending operation means that the server is already off.
 	 */
 	fence->ambiguous = r == API_UNSURE || r == -ETIMEDOUT || (!r && plug->action.changing) ||
 			   (r == API_BUSY && !session->cloud.provider->power.busy);
@@ -322,7 +324,8 @@ static int session_cycle(struct fence *fence, const char *name)
 	if (r)
 		return r;
 	if (state == FENCE_ABSENT || !session_may_fence(fence))
-		return -ENOTSUP; /* the fallback, off and on, retries until this node may fence */
+		/* the caller falls back to off and on, which retries until this node may fence */
+		return -ENOTSUP;
 	return power_cycle(&session->cloud, &fence->fault);
 }
 

@@ -126,7 +126,7 @@ static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 	return 0;
 }
 
-/* Selects the BMC's only system. Fails if there are several. */
+/* Selects the only computer system that the BMC manages. Fails if there are several. */
 static int bmc_only_system(struct bmc *bmc, const char *systems, struct fault *fault)
 {
 	AUTO_JSON json_t *json = NULL;
@@ -143,7 +143,8 @@ static int bmc_only_system(struct bmc *bmc, const char *systems, struct fault *f
 			fault, FAULT_ARGS, -ENOTUNIQ,
 			"this BMC has several systems: give the URI of one as systems_uri");
 	if (!json_array_size(members))
-		return fault_set(fault, FAULT_GENERIC, -ENOENT, "this BMC lists no system");
+		return fault_set(fault, FAULT_GENERIC, -ENOENT,
+				 "this BMC lists no computer system");
 	return bmc_reference(bmc, json_array_get(members, 0), fault, bmc->system);
 }
 
@@ -257,7 +258,10 @@ int bmc_power(struct bmc *bmc, struct fault *fault, char word[BMC_WORD_MAX])
 	}
 }
 
-/* Chooses the first of the reset types that the system supports. Without a list, all count as supported. */
+/*
+ * Chooses the first of the space-separated reset `types` that the system supports. If the BMC does
+ * not list its supported types, every type counts as supported.
+ */
 static bool bmc_choose(const struct bmc *bmc, const char *types, char type[BMC_WORD_MAX])
 {
 	while (*types) {
@@ -324,7 +328,9 @@ int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
 	int r;
 
 	if (!*bmc->target)
-		return fault_set(fault, FAULT_GENERIC, -ENOTSUP, "this system has no reset action");
+		return fault_set(
+			fault, FAULT_GENERIC, -ENOTSUP,
+			"cannot change the power state: the BMC offers no usable ComputerSystem.Reset action for this system");
 	if (!bmc_choose(bmc, types, type))
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 				 "the system does not support the reset type %s, only:%.120s",

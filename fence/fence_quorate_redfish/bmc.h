@@ -38,8 +38,12 @@ struct bmc {
 	bool ready;	      /* logged in, and the system is found */
 	bool login_postponed; /* basic authentication is used only because the login failed temporarily */
 	bool queued;	      /* the last reset was accepted as a task */
-	bool overloaded; /* the last reset was refused with 429 or 503; 409 may mean "already off" */
-	bool accepted;	 /* an earlier reset was accepted, which explains a later refusal */
+	/*
+	 * The last reset was refused with HTTP 429 or 503, and none was accepted before. HTTP 409
+	 * does not count, because it may mean "already off".
+	 */
+	bool overloaded;
+	bool accepted; /* an earlier reset was accepted, which explains a later refusal */
 	struct deadline retry_at; /* no reset is sent before this time */
 	struct fault refusal;	  /* the response that set retry_at */
 	struct logout session;
@@ -65,7 +69,7 @@ enum bmc_outcome {
 };
 
 /*
- * Sends the first supported reset type of a list such as "On ForceOn". Call bmc_power() first. Returns 0, an
- * outcome with the fault set, -ENOTSUP if none is supported, or -errno.
+ * Sends the first supported reset type of a list such as "On ForceOn". Call bmc_power() first.
+ * Returns 0, an enum bmc_outcome with the fault set, -ENOTSUP if none is supported, or -errno.
  */
 int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault);

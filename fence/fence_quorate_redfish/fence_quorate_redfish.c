@@ -107,7 +107,10 @@ static int session_status(struct fence *fence, const char *plug, enum fence_stat
 		r = bmc_power(bmc, &fence->fault, word);
 	if (r)
 		return r;
-	/* A BMC that is too busy for ForceOff may be working on a power-on. */
+	/*
+	 * Do not trust "Off" from a BMC that refused ForceOff as too busy: it may be powering the
+	 * system on.
+	 */
 	if (bmc->overloaded && !strcmp(fence->action, "off") && !strcmp(word, "Off"))
 		*word = '\0';
 	*ret_state = !strcmp(word, "On")  ? FENCE_ON :

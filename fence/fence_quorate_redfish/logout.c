@@ -22,7 +22,10 @@
 #define LOGOUT_AGAIN_MS 300
 #define LOGOUT_TRIES 3
 
-/* Takes only the path: a BMC may name itself by another host name, or be behind NAT. */
+/*
+ * Extracts the path of a session's URL and ignores its host, because a BMC may call itself by
+ * another host name or be behind NAT.
+ */
 static bool logout_take_path(const char *text, char uri[CONNECTION_URI_MAX])
 {
 	static const struct connection anywhere = {.base = ""};
@@ -108,7 +111,11 @@ void logout_run(struct logout *logout, struct connection *connection)
 	secret_wipe(&connection->token);
 }
 
-/* The session's own token authorizes the request, so a URI that the BMC has reused is not affected. */
+/*
+ * Closes the session recorded in a file, unless a running call holds the file's lock. The request
+ * uses that session's own token, so it cannot close a newer session to which the BMC has given the
+ * same URI.
+ */
 static void logout_file(const struct connection *connection, const char *path,
 			const struct deadline *deadline)
 {

@@ -13,8 +13,8 @@
 #include "fence_quorate_redfish/connection.h"
 
 struct logout {
-	char uri[CONNECTION_URI_MAX]; /* of the open session, or "" */
-	char path[PATH_MAX];	      /* of the file that records it, or "" */
+	char uri[CONNECTION_URI_MAX]; /* URI of the open session, or "" */
+	char path[PATH_MAX];	      /* path of the file that records the session, or "" */
 	int lock;
 };
 
@@ -22,10 +22,13 @@ struct logout {
 void logout_find_uri(const struct http_answer *answer, const char *sessions,
 		     char uri[CONNECTION_URI_MAX]);
 
-/* Records the session of logout->uri and the connection's token. */
+/* Writes logout->uri and the connection's token to a locked file in the run directory. */
 void logout_record(struct logout *logout, const struct connection *connection);
 
-/* Closes the session, if one is open. If the BMC does not respond, the record stays for the next call. */
+/*
+ * Closes the session, if one is open. If the BMC does not respond, the session's file stays for the
+ * next call.
+ */
 void logout_run(struct logout *logout, struct connection *connection);
 
 /* Closes the sessions that earlier calls have left on this BMC. */
