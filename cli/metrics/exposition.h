@@ -11,8 +11,8 @@
 #include "base/buf.h"
 
 struct metric {
-	const char *
-		name; /* without the prefix "quorate_"; a name that ends in "_total" is a counter */
+	/* without the prefix "quorate_"; a name that ends in "_total" is a counter */
+	const char *name;
 	const char *help;
 };
 
@@ -33,7 +33,9 @@ struct exposition {
 void exposition_add(struct exposition *exposition, const struct metric *metric,
 		    const char *const labels[], double value);
 
-/* Sets the buffer's error if any sample was lost for lack of memory. */
+/*
+ * Appends all samples to `text`. Sets the buffer's error if any sample was lost for lack of memory.
+ */
 void exposition_print(const struct exposition *exposition, struct buf *text);
 void exposition_release(struct exposition *exposition);
 

@@ -27,7 +27,10 @@ struct metrics {
 	char node[256];
 };
 
-/* Every query is reported, so that a missing value cannot be mistaken for a good one. */
+/*
+ * Adds the source_up sample for one query and prints its error, if any. The sample ensures that a
+ * missing value cannot be mistaken for a good one.
+ */
 static void metrics_report(struct metrics *m, const char *source, const char *resource, int result,
 			   const struct fault *fault)
 {
@@ -55,7 +58,10 @@ static void metrics_collect_cluster(struct metrics *m)
 	samples_cluster(&m->out, &m->state);
 }
 
-/* Counts the files in the conflict store, which the administrator may empty without the daemon's knowledge. */
+/*
+ * Counts the files in the rsync resource's conflict store. The daemon's status is not used, because
+ * the administrator may empty the store without the daemon's knowledge.
+ */
 static void metrics_collect_conflicts(struct metrics *m, const char *resource)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_MS);
@@ -85,7 +91,9 @@ static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, c
 	const int r = daemon_status_read(agent, resource, &fault, &status);
 
 	metrics_report(m, strrchr(daemon_agent_name(agent), ':') + 1, resource, r, &fault);
-	/* An rsync daemon that has not been renewed since an upgrade may not name its node. */
+	/*
+	 * An rsync daemon that still runs an older release may omit its node name from its status.
+	 */
 	if (!r && !json_object_get(status, "node"))
 		(void)json_object_set_new(status, "node", json_line(m->node));
 	if (!r)
@@ -122,7 +130,10 @@ static void metrics_collect_agent(struct metrics *m, enum daemon_agent agent)
 	}
 }
 
-/* The collector runs as another user, and ignores the temporary file because it does not end in ".prom". */
+/*
+ * Replaces the file atomically and makes it world-readable, because the textfile collector runs as
+ * another user. The collector ignores the temporary file, whose name does not end in ".prom".
+ */
 static int metrics_write(const char *path, const struct buf *text)
 {
 	AUTO_BUF struct buf temporary = BUF_INIT;

@@ -190,10 +190,11 @@ static void samples_rsync(const struct samples *s, const json_t *own)
 	samples_copy(
 		s, METRIC("rsync_deletions_held", "Whether deletions wait for the administrator."),
 		s->status, "held");
-	samples_copy(s,
-		     METRIC("rsync_directory_rejected",
-			    "Whether the guard rejects the local directory."),
-		     s->status, "sick");
+	samples_copy(
+		s,
+		METRIC("rsync_directory_rejected",
+		       "Whether the safety checks reject the local directory until `quorate rsync accept`."),
+		s->status, "sick");
 	samples_copy(s,
 		     METRIC("rsync_pending_paths",
 			    "Changed paths that have not been replicated yet."),

@@ -12,6 +12,6 @@
 
 void samples_cluster(struct exposition *out, const struct cluster_state *state);
 
-/* The samples describe the local instance of the resource. */
+/* Adds samples from the status of the resource's daemon on this node. */
 void samples_daemon(struct exposition *out, enum daemon_agent agent, const char *resource,
 		    const json_t *status);

@@ -25,7 +25,10 @@ enum account_mark {
 #define UNTRACKED "no converted vrrp_instance tracks it"
 #define UNSUPPORTED "it has no equivalent in the cluster"
 
-/* The first matching pattern gives the reason. */
+/*
+ * Why a keyword of keepalived.conf is not carried over. The first pattern that matches the keyword
+ * applies.
+ */
 static const struct {
 	const char *pattern, *reason;
 } account_reasons[] = {
@@ -53,7 +56,7 @@ static const struct {
 	{"vrrp_script", UNTRACKED},
 	{"vrrp_track_process", UNTRACKED},
 	{"vrrp_sync_group", "it contains no converted vrrp_instance"},
-	{"weight", "the tracking line overrides it"},
+	{"weight", "the weight in the track_script or track_process block overrides it"},
 	{"script_user", "no converted script uses it"},
 	{"enable_script_security", "the agents do not check who can modify a script"},
 	{"*track_file", "use ocf:quorate:track with a command that tests the file"},

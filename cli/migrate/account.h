@@ -20,14 +20,19 @@ void account_carry(struct plan *plan, const json_t *line);
 /* Marks a line and its entire block as carried over. */
 void account_carry_block(struct plan *plan, const json_t *line);
 
-/* Reports a line, including its block, as "FILE:LINE: message". */
+/*
+ * Reports a line as "FILE:LINE: message". The lines in its block are then not reported separately.
+ */
 void account_report(struct plan *plan, const json_t *line, const char *format, ...)
 	PRINTF_LIKE(3, 4);
 
 /* Returns whether the line has been marked or reported. */
 bool account_is_done(struct plan *plan, const json_t *line);
 
-/* Treats a line like an identical line in another node's file: carried over, or reported. */
+/*
+ * Gives `line` the same outcome as `original`, an identical line in another node's file: it is
+ * marked as carried over if the original is, and reported otherwise.
+ */
 void account_repeat(struct plan *plan, const json_t *line, const json_t *original);
 
 /*

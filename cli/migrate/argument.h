@@ -11,5 +11,8 @@ struct plan_resource;
 /* Appends " name=value" for each parameter. */
 void argument_values(struct buf *text, const struct plan_resource *resource);
 
-/* Appends the expression of a PLAN_BY rule and a line feed. uname is "#uname" as the tool needs it. */
+/*
+ * Appends the expression of a PLAN_BY rule and a line feed. `uname` is the attribute name "#uname",
+ * quoted as pcs or crm requires.
+ */
 void argument_rule(struct buf *text, const struct plan_link *link, const char *uname);

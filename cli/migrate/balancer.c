@@ -66,8 +66,10 @@ static void balancer_set_sync(struct plan *plan, const json_t *line, struct plan
 	if (plan_same(&wanted, balancer))
 		account_carry(plan, line);
 	else
-		account_report(plan, line, "%s is not carried over: it differs from an earlier one",
-			       block_word(line, 0));
+		account_report(
+			plan, line,
+			"%s is not carried over: it differs from an earlier sync daemon setting",
+			block_word(line, 0));
 }
 
 static bool balancer_owns(const json_t *line)
@@ -78,7 +80,10 @@ static bool balancer_owns(const json_t *line)
 	return false;
 }
 
-/* ocf:quorate:ipvs reads its blocks from the file, and its reader reports what it ignores in them. */
+/*
+ * Marks the load balancer's parts of keepalived.conf as carried over. ocf:quorate:ipvs reads them
+ * from the file itself, and its parser reports the settings that it ignores.
+ */
 static void balancer_account(struct plan *plan, const json_t *lines, struct plan_resource *balancer)
 {
 	BLOCK_EACH(block, lines) {
@@ -95,7 +100,10 @@ static void balancer_account(struct plan *plan, const json_t *lines, struct plan
 	}
 }
 
-/* The reader's remarks about other blocks only say that the balancer does not use them. */
+/*
+ * Returns whether a remark from the ipvs configuration parser should be shown. Remarks about blocks
+ * such as vrrp_instance are dropped: they only say that the load balancer does not use them.
+ */
 static bool balancer_is_concerned(const json_t *lines, const char *message)
 {
 	bool blocks = false, owned = false;
@@ -133,7 +141,10 @@ void balancer_read(struct plan *plan, const json_t *file, const char *path)
 		plan_serve(plan, balancer, json_string_value(json_object_get(service, "address")));
 }
 
-/* keepalived balances on all nodes, so its instances can be active on different ones. */
+/*
+ * Warns if the holder's addresses are now tied to the same node as another holder's. keepalived
+ * balances on all nodes, so its VRRP instances could be active on different ones.
+ */
 static void balancer_remark(struct plan *plan, const char *holder, const char *balancer)
 {
 	const struct plan_holder *first = NULL, *own = NULL;

@@ -12,8 +12,14 @@ struct plan;
 /* Returns the id of the resource that reads a file of that name, adding it if necessary. */
 const char *balancer_add(struct plan *plan, const char *path);
 
-/* file is from balancer/file_blocks.h, and path is its location on the nodes. */
+/*
+ * Adds an ocf:quorate:ipvs resource for the virtual servers in `file`, as parsed by
+ * balancer/file_blocks.h. `path` is the file's location on the cluster nodes.
+ */
 void balancer_read(struct plan *plan, const json_t *file, const char *path);
 
-/* Colocates the addresses with their balancer, and adds missing ones. Call it after the last file. */
+/*
+ * Colocates the addresses with their balancer, and adds a vip resource for service addresses that
+ * no resource holds. Call it after the last file.
+ */
 void balancer_finish(struct plan *plan);

@@ -15,8 +15,9 @@ struct plan;
 #define COMMANDS_TIMEOUT "240s" /* generous, because a stop that times out gets the node fenced */
 
 /*
- * crm needs the catalog for the operations that pcs adds automatically. An agent that is not in the catalog
- * gets generic ones, with COMMANDS_TIMEOUT. Returns 0 or -ENOMEM.
+ * Appends the commands for pcs or crm. For crm, which does not add operations automatically as pcs
+ * does, they are taken from the agents' metadata in `catalog`. An agent that is not in the catalog
+ * gets generic operations with COMMANDS_TIMEOUT. Returns 0 or -ENOMEM.
  */
 int commands_print(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
 		   struct buf *text);

@@ -150,7 +150,10 @@ static void crm_link(const struct plan_link *link, size_t number, struct buf *te
 	}
 }
 
-/* One commit, so that no resource starts before its clone and constraints exist. */
+/*
+ * Prints a single `crm configure` transaction, so that no resource starts before its clone and
+ * constraints exist.
+ */
 void commands_crm(const struct plan *plan, const struct agent_catalog *catalog, struct buf *text)
 {
 	buf_adds(text, "crm configure <<'END'\n");

@@ -22,7 +22,10 @@ static bool files_is_number(const char *word)
 	return !word[strspn(word, "0123456789")];
 }
 
-/* Its lines are "auth NUMBER" and "NUMBER METHOD KEY"; either one identifies it. */
+/*
+ * Returns whether the text is Heartbeat's authkeys file, which has lines of the form "auth NUMBER"
+ * and "NUMBER METHOD KEY". One such line is enough.
+ */
 static bool files_is_authkeys(const char *text)
 {
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
@@ -61,7 +64,10 @@ static bool files_is_balancer(const char *text)
 	return false;
 }
 
-/* Most lines must match, because a node in haresources can be named like a keyword. */
+/*
+ * Returns whether most lines start with a keyword of ha.cf. One line is not enough, because a node
+ * in haresources can be named like a keyword.
+ */
 static bool files_is_ha_cf(const char *text)
 {
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
@@ -97,7 +103,10 @@ static bool files_is_below(const char *path, const char *sibling)
 	return slash && !strncmp(path, sibling, (size_t)(slash + 1 - sibling));
 }
 
-/* An absolute include in another node's file refers to a file of this host, which may differ. */
+/*
+ * Reports missing include files. Also warns if another node's file includes an absolute path,
+ * because that path is read on this host, where the contents may differ.
+ */
 static void files_check_includes(struct plan *plan, const struct files_input *input,
 				 const json_t *file)
 {
@@ -168,7 +177,11 @@ int files_read(struct plan *plan, const struct files_input *input, struct fault 
 	return plan->error;
 }
 
-/* A difference of 1 in priority moves an address, so the cluster's default stickiness must not apply. */
+/*
+ * Sets the stickiness of resources with location scores to 0, unless it is already set. In
+ * keepalived a priority difference of 1 moves an address, which the cluster's default stickiness
+ * would prevent.
+ */
 static void files_finish_scores(struct plan *plan)
 {
 	for (size_t i = 0; i < plan->link_count; i++)

@@ -10,9 +10,10 @@ struct plan;
 struct files_input {
 	const char *name; /* for messages and relative includes */
 	const char *text;
-	const char *path; /* absolute; the balancer's file on the nodes, unless node is set */
-	const char *
-		node; /* the node that it was copied from, where it has its standard path; or NULL */
+	/* absolute path; ocf:quorate:ipvs is configured to read it, unless `node` is set */
+	const char *path;
+	/* the node that the file was copied from and where it has its standard path; or NULL */
+	const char *node;
 };
 
 /* Returns 0, -ENOMEM, or -EINVAL with the fault set for an unknown format. Never prints authkeys. */

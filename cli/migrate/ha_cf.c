@@ -31,7 +31,10 @@ static void ha_node(const struct ha_line *line)
 		plan_node(line->plan, line->words->words[i]);
 }
 
-/* Corosync detects a lost node after the token timeout plus the consensus timeout (1.2 tokens). */
+/*
+ * Corosync detects a lost node after the token timeout plus the consensus timeout (1.2 times the
+ * token timeout), so the token timeout is deadtime / 2.2.
+ */
 static void ha_deadtime(const struct ha_line *line)
 {
 	long long milliseconds;
@@ -160,7 +163,10 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 		const struct ha_key *key = ha_key(lines.words[0]);
 		const struct ha_line line = {plan, &place, &lines};
 
-		/* It is not in the table, because it does not identify the format. */
+		/*
+		 * "include" is not in ha_keys, because that table also serves to recognize ha.cf,
+		 * and keepalived.conf has the same keyword.
+		 */
 		if (!strcmp(lines.words[0], "include"))
 			ha_include(&line);
 		else if (key && key->take)

@@ -186,7 +186,10 @@ static void resource_script(const struct resource *resource)
 				    resource->arguments[i]);
 }
 
-/* A bare address is a resource. A mistyped one must not be mistaken for a service. */
+/*
+ * Returns whether the word is an IP address, which haresources accepts as a resource. Any word of
+ * digits and dots counts, so that a mistyped address is not taken for a script name.
+ */
 static bool resource_is_address(struct plan *plan, const char *word)
 {
 	const size_t length = strcspn(word, "/");

@@ -11,7 +11,7 @@
 
 struct plan;
 
-/* name is the file name for messages. */
+/* Convert the text of a haresources or ha.cf file. `name` is the file name to use in messages. */
 void haresources_read(struct plan *plan, const char *name, const char *text);
 void ha_cf_read(struct plan *plan, const char *name, const char *text);
 

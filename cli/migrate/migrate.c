@@ -47,7 +47,7 @@ static bool migrate_is_xml(const char *file)
 	       text.data[strspn(text.data, " \t\r\n")] == '<';
 }
 
-/* A file of NULL selects the running cluster. */
+/* Converts the CIB in `file`, or the running cluster's CIB if `file` is NULL. */
 static int migrate_cib(struct migration *m, const char *file)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;

@@ -76,7 +76,7 @@ const char *plan_join(struct plan *plan, const char *list, const char *word)
 	return plan_text(plan, "%s%s%s", list, *list ? " " : "", word);
 }
 
-/* Grows an array by one element. items is the address of its pointer. */
+/* Grows an array by one element. `items` is the address of the array's pointer. */
 static bool plan_grow(struct plan *plan, void *items, size_t count, size_t size)
 {
 	void *old, *grown;
@@ -201,7 +201,7 @@ const char *plan_holder_of(const struct plan_resource *resource)
 	return resource->group ? resource->group : resource->id;
 }
 
-/* The list is empty for a resource that is not a virtual IP. */
+/* Returns the addresses of an ocf:quorate:vip resource, or an empty list for any other agent. */
 static struct inet_list plan_addresses(const struct plan_resource *resource)
 {
 	struct inet_list list = INET_LIST_INIT;
@@ -349,7 +349,8 @@ bool plan_uses(const struct plan *plan, const char *id, const char *node)
 
 bool plan_repeats(struct plan *plan, char *const *words)
 {
-	const char *key = "line"; /* followed by a space, which no id contains */
+	/* the key will contain a space, so it cannot equal a resource id */
+	const char *key = "line";
 
 	for (; *words; words++)
 		key = plan_join(plan, key, *words);

@@ -3,7 +3,7 @@
  * The result of `quorate migrate`: resources and constraints, and remarks about what is not carried
  * over. The readers fill it and commands.h prints it.
  *
- * The plan owns all strings. A failed allocation is stored in error; later additions do nothing.
+ * The plan owns all strings. A failed allocation sets plan->error; later additions do nothing.
  */
 #pragma once
 
@@ -35,7 +35,7 @@ struct plan_resource {
 	const char *group; /* or NULL */
 	enum plan_form form;
 	const char *options;		/* meta attributes of the clone, or NULL */
-	const char *interval, *timeout; /* of the monitor; NULL: as the agent advises */
+	const char *interval, *timeout; /* monitor settings; NULL: as the agent advises */
 	bool waits;			/* must not start before its constraints exist */
 	struct plan_value {
 		const char *name, *value;
@@ -43,20 +43,20 @@ struct plan_resource {
 	size_t count;
 };
 
-/* The subject of constraints: a group, or a primitive outside any group. */
+/* A holder is what constraints refer to: a group, or a primitive outside any group. */
 struct plan_holder {
-	const char *id, *name; /* in the cluster, and in the input file */
+	const char *id, *name; /* its id in the cluster, and its name in the input file */
 	struct plan_place place;
 	int stickiness;
 };
 
-enum plan_link_kind {
+enum plan_link_kind { /* what a constraint (struct plan_link) says about its holder */
 	PLAN_WITH,    /* runs where the clone `with` is promoted, and starts after that */
 	PLAN_AFTER,   /* starts after the clone `with` if both are starting */
 	PLAN_BY,      /* requires (score 0) or prefers nodes whose attribute `with` is 1 */
 	PLAN_MOST,    /* prefers the node with the highest value of the attribute `with` */
-	PLAN_PREFERS, /* the node `with` */
-	PLAN_AVOIDS,  /* the node `with` */
+	PLAN_PREFERS, /* prefers the node `with` */
+	PLAN_AVOIDS,  /* is banned from the node `with` */
 	PLAN_NOTIFIES, /* the clone `with` is promoted and demoted after the holder starts and stops */
 };
 
@@ -75,9 +75,9 @@ struct plan_service {
 
 struct plan {
 	xmlDict *texts;
-	json_t *files; /* keepalived's files (balancer/file_blocks.h), each with its "node" */
-	json_t *marks; /* of account.h */
-	json_t *uses;  /* of plan_use() and plan_repeats() */
+	json_t *files; /* parsed keepalived.conf files, each with a "node" member */
+	json_t *marks; /* which input lines were carried over or reported (account.h) */
+	json_t *uses;  /* data of plan_use() and plan_repeats() */
 	struct plan_resource *resources;
 	struct plan_holder *holders;
 	struct plan_link *links;
@@ -85,11 +85,11 @@ struct plan {
 	const char **names;		  /* ids in use */
 	const char **units;		  /* systemd units that the cluster replaces */
 	const char **nodes;		  /* from ha.cf */
-	const char **remarks, **problems; /* a problem omits something essential */
+	const char **remarks, **problems; /* messages; a problem makes the result incomplete */
 	size_t resource_count, holder_count, link_count, service_count, name_count, unit_count,
 		node_count, remark_count, problem_count;
 	int token;	    /* milliseconds, derived from deadtime in ha.cf, or 0 */
-	bool stays, ipfail; /* ha.cf has auto_failback off, or runs ipfail */
+	bool stays, ipfail; /* whether ha.cf turns auto_failback off; whether it runs ipfail */
 	const char *pinged; /* ping hosts of ha.cf, or NULL */
 	struct plan_place ping_place;
 	struct plan_resource spare;
@@ -114,36 +114,36 @@ struct plan_resource *plan_add(struct plan *plan, const char *id, const char *ag
 void plan_set(struct plan *plan, struct plan_resource *resource, const char *name,
 	      const char *value);
 
-/* Returns whether other has the agent and interval of resource, and differs at most in "attribute". */
+/* Compares agent, monitor interval and parameters, except the parameter "attribute" of `other`. */
 bool plan_same(const struct plan_resource *resource, const struct plan_resource *other);
 
-/* Returns the id of the resource with that agent and first value (NULL: any), or NULL. */
+/* Returns the id of this agent's resource whose first parameter is `value` (NULL: any), or NULL. */
 const char *plan_find(const struct plan *plan, const char *agent, const char *value);
 struct plan_resource *plan_resource(const struct plan *plan, const char *id); /* or NULL */
 
-/* Returns the holder of a virtual IP, or NULL. */
+/* Returns the id of the group or primitive that manages this IP address, or NULL. */
 const char *plan_holder_with(const struct plan *plan, const char *address);
 const char *plan_holder_of(const struct plan_resource *resource);
 void plan_add_holder(struct plan *plan, const char *id, const char *name,
 		     const struct plan_place *place);
-void plan_stick(struct plan *plan, const char *holder, int stickiness); /* the first call wins */
+void plan_stick(struct plan *plan, const char *holder, int stickiness); /* unless already set */
 
-/* These ignore duplicates. */
+/* These add a constraint, a virtual server, a systemd unit or a node. Duplicates are ignored. */
 void plan_link(struct plan *plan, const struct plan_link *link);
 void plan_serve(struct plan *plan, const char *balancer, const char *address);
 void plan_unit(struct plan *plan, const char *unit);
 void plan_node(struct plan *plan, const char *node);
 
-/* Record and query that a node's file needs a resource. A query for NULL matches any node. */
+/* Record and query that a node's file needs the resource `id`. Querying NULL matches any node. */
 void plan_use(struct plan *plan, const char *id, const char *node);
 bool plan_uses(const struct plan *plan, const char *id, const char *node);
 
-/* Returns whether an earlier call had the same words, as with the identical files of two nodes. */
+/* Returns whether an earlier call passed the same words: a line repeated in another node's file. */
 bool plan_repeats(struct plan *plan, char *const *words);
 
-/* Duplicate messages are ignored. The place is NULL if the message already contains it. */
+/* These add a message, unless it is a duplicate. A non-NULL `place` prefixes it with FILE:LINE. */
 void plan_remark(struct plan *plan, const struct plan_place *place, const char *format, ...)
 	PRINTF_LIKE(3, 4);
 void plan_problem(struct plan *plan, const char *message);
-void plan_check_addresses(struct plan *plan); /* adds a problem if two resources share one */
+void plan_check_addresses(struct plan *plan); /* reports IP addresses that two resources manage */
 void plan_sort(struct plan *plan);	      /* sorts the messages by file and line */

@@ -14,7 +14,10 @@
 #include "cli/migrate/stock_agents.h"
 #include "cli/migrate/stock_change.h"
 
-/* The commands of each step. Every resource adds to several steps. */
+/*
+ * The commands of the migration script, by step. Every converted resource adds commands to several
+ * steps.
+ */
 struct procedure {
 	struct buf prepare, validate, stop, verify, change, start;
 	bool crm;
@@ -102,7 +105,11 @@ static const char *stock_obstacle(const struct stock_change *change,
 	return agent->obstacle(change);
 }
 
-/* Keeps or reports one parameter. Only a stopped resource can lose one without another restart. */
+/*
+ * Carries one parameter over, or reports that it is dropped. A dropped parameter is deleted from
+ * the CIB only if the conversion stops the resource anyway; otherwise the deletion would cause
+ * another restart.
+ */
 static void stock_parameter(struct stock_change *change, const struct stock_agent *agent,
 			    const xmlNode *pair)
 {
@@ -127,7 +134,10 @@ static void stock_parameter(struct stock_change *change, const struct stock_agen
 		change->plan->error = -ENOMEM;
 }
 
-/* Returns a server's command line without the options that may hold a secret, and their values. */
+/*
+ * Returns a database server's command-line options, omitting each option that may hold a secret
+ * together with its value.
+ */
 static const char *stock_public_options(struct plan *plan, const char *options)
 {
 	static const char *const marks[] = {"pass", "auth", "secret", "token", "filekey"};

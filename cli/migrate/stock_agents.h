@@ -15,7 +15,10 @@ struct stock_agent {
 	const char *old_type, *new_type;
 	const char *const *kept; /* parameters with the same name and meaning; ends with NULL */
 
-	/* The other known parameters; ends with a NULL name. A NULL reason: adjust translates it. */
+	/*
+	 * The other known parameters, each with the reason why it is dropped; ends with a NULL
+	 * name. A NULL reason means that adjust() translates the parameter.
+	 */
 	const struct stock_parameter {
 		const char *name, *reason;
 	} * dropped;

@@ -18,7 +18,9 @@ static void change_attribute(struct stock_change *change, xmlNode *node, const c
 		change->plan->error = -ENOMEM;
 }
 
-/* Returns the child with that name and id (NULL: none), adding it if necessary. */
+/*
+ * Returns the child element with that name and id, adding it if necessary. A NULL id matches any.
+ */
 static xmlNode *change_child(struct stock_change *change, xmlNode *parent, const char *name,
 			     const char *id)
 {
@@ -111,7 +113,11 @@ static long long change_milliseconds(const char *text)
 	return text && !num_duration(text, &milliseconds) ? milliseconds : 0;
 }
 
-/* Pacemaker accepts more notations than num_duration(). Such a timeout stays, so that none is lowered. */
+/*
+ * Returns whether the timeout is shorter than the advised one. Pacemaker accepts more notations
+ * than num_duration(), so a timeout that cannot be parsed is reported and kept rather than possibly
+ * lowered.
+ */
 static bool change_is_too_short(const struct stock_change *change, const char *name,
 				const char *timeout, const char *advised)
 {

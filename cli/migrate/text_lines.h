@@ -16,7 +16,7 @@ struct text_lines {
 	struct buf line; /* storage for the words */
 	char *words[TEXT_WORDS_MAX + 1];
 	size_t count;
-	int number; /* line number at which it starts */
+	int number; /* number of the physical line on which the current line starts */
 	int next;   /* number of the next line */
 };
 

@@ -15,7 +15,10 @@
 #include "cli/migrate/vrrp_unit.h"
 #include "text/json.h"
 
-/* Member names may share a line. */
+/*
+ * Returns the vrrp_sync_group that lists the instance, or NULL. One line of a group's list may name
+ * several instances.
+ */
 static const json_t *vrrp_group_of(const json_t *lines, const json_t *instance)
 {
 	BLOCK_EACH(group, lines) {
@@ -188,7 +191,10 @@ static void vrrp_addresses(struct vrrp_unit *unit)
 	plan_add_holder(unit->plan, unit->holder, block_word(named, 1), &place);
 }
 
-/* A resource group has one preference for each node: that of its first instance. */
+/*
+ * Sets the node's priority. A Pacemaker group has only one location score per node, so a sync group
+ * uses the priority of its first VRRP instance.
+ */
 static void vrrp_read_priority(const struct vrrp_unit *unit, struct vrrp_side *side)
 {
 	for (size_t i = 0; i < unit->member_count; i++) {
@@ -211,7 +217,10 @@ static void vrrp_read_priority(const struct vrrp_unit *unit, struct vrrp_side *s
 	}
 }
 
-/* Returns whether the side's nopreempt is effective. With a reason, reports its lines. */
+/*
+ * Returns whether nopreempt is in effect in one node's file. If `reason` is not NULL, reports the
+ * nopreempt lines as not carried over for that reason.
+ */
 static bool vrrp_nopreempt(const struct vrrp_unit *unit, const struct vrrp_side *side,
 			   const char *reason)
 {
@@ -231,7 +240,10 @@ static bool vrrp_nopreempt(const struct vrrp_unit *unit, const struct vrrp_side 
 	return found;
 }
 
-/* Stickiness applies to all nodes, so the node that could take the addresses back decides. */
+/*
+ * Converts nopreempt into stickiness. Stickiness cannot be set per node, so the setting of the node
+ * with the highest priority decides: that is the node that would take the addresses back.
+ */
 static void vrrp_stickiness(const struct vrrp_unit *unit)
 {
 	const struct vrrp_side *top = unit->sides, *const end = unit->sides + unit->side_count;

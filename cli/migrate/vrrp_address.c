@@ -101,7 +101,10 @@ static bool address_knows(const char *const known[], const char *word)
 	return *known;
 }
 
-/* Marks a line, and reports its unknown options. Options are pairs of words, from the first index on. */
+/*
+ * Marks a line as carried over, and reports its first unsupported option. Options are pairs of
+ * words, starting at index `first`.
+ */
 static void address_check_options(struct plan *plan, const json_t *line, size_t first,
 				  const char *const known[])
 {
@@ -229,7 +232,10 @@ static json_t *address_collect(struct plan *plan, const json_t *instance)
 	return valid;
 }
 
-/* Moves the addresses of the same kind as the first one from the list into a new resource. */
+/*
+ * Creates a vip resource for the first address in `lines` and all others with the same interface
+ * and broadcast address, and removes them from `lines`.
+ */
 static struct plan_resource *address_add_resource(struct plan *plan, const char *name,
 						  const char *interface, json_t *lines)
 {

@@ -13,9 +13,10 @@ struct plan;
 bool vrrp_address_shared(const json_t *instance, const json_t *other);
 
 /*
- * Adds one resource for each interface, label and broadcast address. The instance must have a valid
- * address. interface is the default, or "". Several resources get a new group if group is NULL. Returns
- * the id that constraints refer to.
+ * Adds one resource for each combination of interface, label and broadcast address. The instance
+ * must have a valid address. `interface` is the default interface, or "". If `group` is NULL and
+ * several resources are needed, they get a new group. Returns the id that constraints should refer
+ * to.
  */
 const char *vrrp_address_convert(struct plan *plan, const json_t *instance, const char *interface,
 				 const char *group);

@@ -13,14 +13,20 @@
 static const char *const notify_keywords[] = {"notify", "notify_master", "notify_backup",
 					      "notify_fault", "notify_stop"};
 
-/* The owner is a member of the unit, or the sync group for the index after the last member. */
+/*
+ * Returns the block that may define notify scripts in one node's file: the VRRP instance with this
+ * index, or the sync group if the index equals the number of instances.
+ */
 static const json_t *notify_owner(const struct vrrp_unit *unit, size_t side, size_t index)
 {
 	return index < unit->member_count ? unit->sides[side].members[index] :
 					    unit->sides[side].group;
 }
 
-/* Weights only affect the priority, which only the generic script receives. */
+/*
+ * Returns the value of the `track` parameter. Weighted checks are included only if `weights` is
+ * set: they affect only the priority, which only the generic `notify` script receives.
+ */
 static const char *notify_trackers(struct plan *plan, const struct vrrp_side *side, bool weights)
 {
 	const char *list = "";
@@ -41,7 +47,10 @@ static bool notify_needs_priority(const json_t *owner)
 	return block_is(owner, "vrrp_instance") && block_setting(owner, "notify");
 }
 
-/* Returns one node's resource, which has no parameters if the owner has no script. */
+/*
+ * Returns the notify resource that one node needs for an instance or sync group (`owner`). It has
+ * no parameters if that block defines no script.
+ */
 static struct plan_resource notify_read(struct plan *plan, const struct vrrp_side *side,
 					const json_t *owner)
 {
@@ -74,7 +83,10 @@ static struct plan_resource notify_read(struct plan *plan, const struct vrrp_sid
 	return resource;
 }
 
-/* Adds the resource of one side, shared with all later sides that have the same scripts. */
+/*
+ * Adds the notify resource for the node with index `first`. All later nodes with the same scripts
+ * share it.
+ */
 static void notify_add(const struct vrrp_unit *unit, size_t index, struct plan_resource *wanted,
 		       size_t first)
 {

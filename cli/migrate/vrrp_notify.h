@@ -7,5 +7,8 @@
 
 struct vrrp_unit;
 
-/* Adds one clone for each instance or sync group, or several if the nodes differ. Needs the trackers. */
+/*
+ * Adds one clone for each instance or sync group, or several if the nodes differ. Call
+ * vrrp_track_convert() first.
+ */
 void vrrp_notify_convert(const struct vrrp_unit *unit);

@@ -13,8 +13,8 @@
 
 /* How /bin/sh would treat a command, compared with keepalived 2, which only splits it into words. */
 enum script_syntax {
-	SCRIPT_PLAIN,	/* the same words */
-	SCRIPT_LITERAL, /* it would interpret characters that are part of an argument */
+	SCRIPT_PLAIN,	/* both produce the same words */
+	SCRIPT_LITERAL, /* the shell would expand characters that keepalived passes as text */
 	SCRIPT_SHELL,	/* written for a shell, which keepalived 1 used */
 	SCRIPT_BROKEN,	/* keepalived rejects it */
 };

@@ -285,7 +285,10 @@ static void track_owner(struct plan *plan, struct vrrp_side *side, const json_t 
 	}
 }
 
-/* A negative total score would ban the node, so a weight is always a bonus for the better state. */
+/*
+ * Adds the location rule and the ordering for one check. A negative total score would ban the node,
+ * so a negative weight is converted into a positive score for the opposite check result.
+ */
 static void track_link(const struct vrrp_unit *unit, struct vrrp_side *side,
 		       const struct vrrp_tracker *tracker)
 {

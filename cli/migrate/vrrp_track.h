@@ -9,8 +9,9 @@ struct plan;
 struct vrrp_unit;
 
 /*
- * Adds the checks and rules, and fills in the trackers of each side. Lowers a side's priority where the
- * rules, whose scores are positive, stand for a negative weight that other sides lack.
+ * Adds the check resources and location rules, and fills in each node's trackers. The rules' scores
+ * are always positive, so if only some nodes have a check with a negative weight, their priority is
+ * lowered to compensate.
  */
 void vrrp_track_convert(struct vrrp_unit *unit);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A unit is what fails over together: a sync group, or an instance outside any group. It has one side
- * for each node's file. The JSON lines belong to the plan.
+ * A unit is what fails over together: a vrrp_sync_group, or a vrrp_instance outside any group. A
+ * side is the unit's definition in one node's keepalived.conf. The JSON lines belong to the plan.
  */
 #pragma once
 
@@ -16,17 +16,20 @@
 struct plan;
 
 struct vrrp_tracker {
-	const char *id; /* of the ocf:quorate:track resource, and its node attribute */
+	const char *id; /* id of the ocf:quorate:track resource, and name of its node attribute */
 	int weight;	/* 0: the check is mandatory */
 	bool reverse;
 };
 
 struct vrrp_side {
 	const char *node;    /* NULL if the file was given without --node */
-	const json_t *lines; /* of the whole file */
+	const json_t *lines; /* all lines of this node's file */
 	const json_t *group; /* NULL without a sync group */
 	const json_t
-		*members[VRRP_MEMBERS_MAX]; /* in the order of the first side; NULL if missing */
+		/*
+		 * The vrrp_instance blocks, in the first node's order; NULL if this file lacks one.
+		 */
+		*members[VRRP_MEMBERS_MAX];
 	struct vrrp_tracker trackers[VRRP_TRACKERS_MAX];
 	size_t tracker_count;
 	int priority;

@@ -12,8 +12,10 @@
 #include "cli/daemon/daemon_status.h"
 #include "text/json.h"
 
-#define CANDIDATE_SUSPECTS_MAX 12 /* constraints to test, at two simulations each */
-#define CANDIDATE_REPORT_MS 3000  /* allowed for a report, in addition to the lag */
+/* most constraints to test as the cause of a refusal, at two simulations each */
+#define CANDIDATE_SUSPECTS_MAX 12
+/* time for an rsync target to report its progress, in addition to --max-lag */
+#define CANDIDATE_REPORT_MS 3000
 #define CANDIDATE_POLL_MS 200
 
 #define candidate_reject(fault, ...) fault_set(fault, FAULT_GENERIC, -EPERM, __VA_ARGS__)
@@ -36,8 +38,9 @@ static int candidate_check_node(const struct move *move, struct fault *fault)
 }
 
 /*
- * An rsync target reports its own lag, which omits changes that it has not received yet. The evidence is that it
- * reaches the sequence number that the source had when the check started.
+ * An rsync target reports its own lag, which omits changes that it has not received yet. This
+ * therefore waits until the target reaches the change sequence number that the source had when the
+ * check started.
  */
 static int candidate_await_target(const struct move *move, const char *id, const char *node,
 				  const json_t *status, struct fault *fault)
@@ -88,8 +91,10 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 }
 
 /*
- * The constraint would override a promotion score of 0 or less, with which an agent declines the role.
- * For agents without replication status, the score and RESOURCE-degraded are the only evidence.
+ * Checks that the resource may be promoted on the node. An agent declines promotion with a score of
+ * 0 or less, which the switchover's constraint would override, so the score is checked here. For
+ * agents that report no replication status, the score and the RESOURCE-degraded attribute are the
+ * only evidence.
  */
 static int candidate_check_promotion(const struct move *move, const char *id, const char *node,
 				     struct fault *fault)
@@ -180,7 +185,10 @@ static bool candidate_refers(const struct move *move, const xmlNode *constraint,
 	return id && !strcmp(cib_outermost(&move->start->cib, id), move->resource);
 }
 
-/* Returns a constraint on the resource without which the simulation has another result, or NULL. */
+/*
+ * Returns the id of a constraint that prevents or would undo the move, or NULL. It is found by
+ * simulating the move without each of the resource's constraints in turn.
+ */
 static const char *candidate_find_obstacle(const struct move *move,
 					   const struct constraint *constraint, int result)
 {
@@ -214,7 +222,7 @@ static int candidate_explain(const struct move *move, const struct constraint *c
 	if (result == CANDIDATE_NOT_MOVED)
 		return candidate_reject(
 			fault,
-			"Pacemaker would not place it there; check fail counts and scores with crm_simulate --live-check --show-scores");
+			"Pacemaker would not place the resource on that node; check fail counts and scores with crm_simulate --live-check --show-scores");
 	if (obstacle)
 		return candidate_reject(
 			fault,

@@ -110,7 +110,7 @@ int constraint_check_others(const struct cib *cib, struct fault *fault)
 	return 0;
 }
 
-/* Succeeds if nothing matches. */
+/* Deletes the CIB element that the XPath selects. Also succeeds if there is none. */
 static int constraint_delete(const char *xpath, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(CONSTRAINT_TIME_MS);
@@ -138,8 +138,9 @@ static int constraint_delete_expired(const struct cib *cib, struct fault *fault)
 }
 
 /*
- * The guard waits until the command writes a byte, which dismisses it, or dies. It repeats the deletion
- * because a request of the killed command may still be creating the constraint.
+ * Runs in the guard process, which deletes the constraint if the switchover command dies. The
+ * command dismisses it by writing one byte to the pipe. The deletion is repeated, because a
+ * cibadmin started by the dead command may still be creating the constraint.
  */
 static void constraint_guard(const struct constraint *constraint, int command)
 {
@@ -190,8 +191,10 @@ int constraint_create(struct constraint *constraint, const struct move *move, st
 	int r = constraint_start_guard(constraint);
 
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot start the guard process: %s",
-				 strerror(-r));
+		return fault_set(
+			fault, FAULT_GENERIC, r,
+			"cannot start the process that removes the temporary constraint if this command is killed: %s",
+			strerror(-r));
 	r = constraint_delete_expired(&move->start->cib, fault);
 	if (!r)
 		r = program_read(argv, &deadline, fault, &output);
@@ -201,7 +204,7 @@ int constraint_create(struct constraint *constraint, const struct move *move, st
 	return r;
 }
 
-/* After a failure the guard stays, and tries again when the command exits. */
+/* If the deletion fails, the guard process keeps running and tries again when the command exits. */
 int constraint_remove(struct constraint *constraint, struct fault *fault)
 {
 	const int r = constraint_delete(constraint->xpath.data, fault);

@@ -2,9 +2,10 @@
 /*
  * The temporary location constraint that drives a switchover, quorate-switchover.
  *
- * It prefers the destination and bans no node, so Pacemaker can still recover the resource anywhere. Three
- * mechanisms end it: the command removes it; a guard process removes it if the command is killed; and its
- * rule expires if the node crashes. The fixed id makes concurrent switchovers of a resource exclude each other.
+ * It prefers the destination and bans no node, so Pacemaker can still recover the resource
+ * anywhere. Three mechanisms end it: the command removes it; a guard process removes it if the
+ * command is killed; and its rule expires if the node crashes. The fixed id makes concurrent
+ * switchovers exclude each other.
  */
 #pragma once
 
@@ -15,7 +16,7 @@
 struct constraint {
 	struct buf id, xml;
 	struct buf xpath; /* matches only the constraint that this process created */
-	pid_t guard;	  /* 0: none */
+	pid_t guard;	  /* process that removes the constraint if this one dies; 0 if none */
 	int guard_pipe;
 };
 

@@ -61,7 +61,7 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 	if (primitive->clone && !primitive->promotable)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
-			"it is a clone without a promoted role; to vacate a node, put the node in standby");
+			"the resource is a clone without a promoted role; to vacate a node, put the node in standby");
 	STATE_EACH(instance, state_resource(state, primitive->id)) {
 		if (!instance->node || instance->managed)
 			continue;

@@ -15,16 +15,26 @@ struct move {
 };
 
 /*
- * Sets resource, promotable and from for the resource that has or contains that id. Returns 0, or -errno
- * with the fault set if it cannot be moved to any node.
+ * Sets move->resource, move->promotable and move->from for the top-level resource that has or
+ * contains this id. Returns 0, or -errno with the fault set if the resource cannot be moved to any
+ * node.
  */
 int move_resolve(struct move *move, const char *id, struct fault *fault);
 
-/* Returns whether the primitive is part of the moved resource and was serving at the start. */
+/*
+ * Returns whether the primitive is part of the moved resource and was running (if promotable:
+ * promoted) before the move.
+ */
 bool move_includes(const struct move *move, const struct cib_resource *primitive);
 
-/* Returns whether all those primitives serve on the destination. */
+/*
+ * Returns whether all primitives of the move (see move_includes()) are running or promoted on the
+ * destination.
+ */
 bool move_has_arrived(const struct move *move, const struct cluster_state *state);
 
-/* Returns a primitive that serves on fewer nodes than at the start, or NULL. */
+/*
+ * Returns a primitive that is running (if promotable: promoted) on fewer nodes than before the
+ * move, or NULL.
+ */
 const char *move_find_stopped(const struct move *move, const struct cluster_state *state);

@@ -79,7 +79,10 @@ static void placement_set_score(struct cib *cib, const char *primitive, const ch
 	}
 }
 
-/* crm_simulate runs no agent, so the previous holder of a role would keep its higher score. */
+/*
+ * Swaps the promotion scores of the old and the new promoted node after a simulated move.
+ * crm_simulate runs no agent, so the old node would otherwise keep its higher score.
+ */
 static void placement_swap_scores(const struct cluster_state *before, struct placement *after)
 {
 	for (size_t i = 0; i < before->count; i++) {

@@ -12,7 +12,11 @@
 
 #define PROGRESS_POLL_MS 250
 #define PROGRESS_PREDICT_MS 3000 /* between simulations while the move is incomplete */
-#define PROGRESS_DOUBTS_MAX 3	 /* scores can be low for a moment while roles change */
+/*
+ * Consecutive simulations that must reject the destination before the move is abandoned. Promotion
+ * scores can be low for a moment while roles change.
+ */
+#define PROGRESS_DOUBTS_MAX 3
 #define PROGRESS_VERIFY_MS 30000
 
 struct progress {
@@ -75,7 +79,10 @@ static void progress_report_changes(const struct progress *progress, const struc
 		}
 }
 
-/* Pauses, then updates progress->seen. Returns -EINTR after a signal, and -ETIMEDOUT with the given reason. */
+/*
+ * Pauses, then reads the cluster state into progress->seen. Returns 0; -EINTR after a signal;
+ * -ETIMEDOUT with `late` in the message after the deadline; or another -errno.
+ */
 static int progress_poll(struct progress *progress, const char *late, struct fault *fault)
 {
 	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_MS * 1000000L};
@@ -162,8 +169,9 @@ static int progress_await_arrival(struct progress *progress, struct fault *fault
 }
 
 /*
- * Waits until the resource and everything that follows it serve, and the resource would stay without the
- * constraint. An agent may update the promotion scores only in the monitor that follows the promotion.
+ * Waits until the resource is active on the destination, all dependent resources are active again,
+ * and the resource would stay there without the constraint. The last condition can take time,
+ * because an agent may update the promotion scores only in the monitor that follows the promotion.
  */
 static int progress_await_stable(struct progress *progress, struct fault *fault)
 {
@@ -179,7 +187,10 @@ static int progress_await_stable(struct progress *progress, struct fault *fault)
 		if (stopped)
 			buf_addf(&late, "%s has not resumed service", stopped);
 		else
-			buf_addf(&late, "it moved, but does not stay on %s", progress->move->to);
+			buf_addf(
+				&late,
+				"the resource moved, but would not stay on %s without the temporary constraint",
+				progress->move->to);
 		r = progress_poll(progress, late.data, fault);
 		if (r)
 			return r;

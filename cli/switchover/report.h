@@ -10,7 +10,7 @@
 
 enum report_result {
 	REPORT_REFUSED, /* nothing was changed */
-	REPORT_FAILED,	/* the move was started */
+	REPORT_FAILED,	/* the move was started, but did not succeed */
 	REPORT_UNCHANGED,
 	REPORT_DRY_RUN,
 	REPORT_MOVED,

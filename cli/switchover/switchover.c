@@ -59,7 +59,10 @@ static int switchover_perform(const struct command_line *line, struct move *move
 	AUTO_CONSTRAINT struct constraint constraint = CONSTRAINT_INIT;
 	int r = move_resolve(move, line->operands[0], fault);
 
-	/* A switchover in progress also explains why the resource serves nowhere. */
+	/*
+	 * Report another switchover first: it may be the reason why the resource is not active
+	 * anywhere.
+	 */
 	if (move->resource && constraint_check_others(&move->start->cib, fault))
 		return -EBUSY;
 	if (r)

@@ -9,7 +9,7 @@
 
 #include "base/line.h"
 
-/* Messages whose first word after `before` is the node, and which continue with `after`. */
+/* Log messages about a node. Each has the form `before` NODE `after`. */
 static const struct {
 	const char *before, *after;
 	enum event_kind kind;
@@ -118,7 +118,11 @@ static bool events_fencing(const char *line, struct event *event)
 	return true;
 }
 
-/* The only sign of a planned shutdown in the log of a node that is not the DC. Joining resets it. */
+/*
+ * Recognizes the setting of a node's "shutdown" attribute, the only sign of a planned shutdown in
+ * the log of a node that is not the DC. A value of 0, which is set when the node joins, does not
+ * count.
+ */
 static bool events_shutdown_attribute(const char *line, struct event *event)
 {
 	const char *rest = text_after(line, "Setting shutdown[");

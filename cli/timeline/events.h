@@ -14,9 +14,9 @@
 /* Events with equal timestamps are sorted in this order. */
 enum event_kind {
 	/* The subject is a node. */
-	EVENT_SHUTDOWN,	    /* it requested an orderly shutdown */
-	EVENT_LOST,	    /* it is no longer a member */
-	EVENT_NO_QUORUM,    /* it lost quorum */
+	EVENT_SHUTDOWN,	    /* the node requested an orderly shutdown */
+	EVENT_LOST,	    /* the node left the cluster membership */
+	EVENT_NO_QUORUM,    /* the node lost quorum */
 	EVENT_UNCLEAN,	    /* the scheduler decided to fence it; detail: the reason */
 	EVENT_FENCE_FAILED, /* detail: the error */
 	EVENT_FENCED,	    /* detail: the node that fenced it */
@@ -41,9 +41,10 @@ struct event {
 struct events {
 	struct event *items; /* owned */
 	size_t count;
-	size_t lines;		      /* Pacemaker messages with a timestamp, events or not */
-	struct timestamp first, last; /* the period that those cover */
-	int error;		      /* 0 or -ENOMEM */
+	size_t lines; /* Pacemaker messages with a timestamp, events or not */
+	/* timestamps of the earliest and the latest Pacemaker message */
+	struct timestamp first, last;
+	int error; /* 0 or -ENOMEM */
 };
 
 #define EVENTS_INIT ((struct events){.items = NULL})

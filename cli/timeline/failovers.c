@@ -7,22 +7,26 @@
 
 #include "base/buf.h"
 
-/* The longest pause between two steps. Only the DC logs the end of a transition. */
+/*
+ * An event this long after a failover's previous step no longer belongs to that failover. A limit
+ * is needed because only the DC logs the end of a transition.
+ */
 #define FAILOVER_PAUSE_MS 600000
 /* How long after the end of a transition a promotion still counts: agents may hold an election first. */
 #define FAILOVER_ELECTION_MS 60000
 
 enum presence {
 	PRESENCE_MEMBER,
-	PRESENCE_LEAVING, /* it requested a shutdown */
-	PRESENCE_LEFT, /* as planned; Corosync may stop much later, which is logged as another loss */
+	PRESENCE_LEAVING, /* the node requested a shutdown */
+	/* the node left as planned; when Corosync stops later, that is logged as another loss */
+	PRESENCE_LEFT,
 	PRESENCE_FAILED,
 };
 
 struct member {
 	const char *name;
 	enum presence presence;
-	size_t failover; /* index, if it has failed */
+	size_t failover; /* index of the node's failover, if `presence` is PRESENCE_FAILED */
 };
 
 struct search {
@@ -91,7 +95,7 @@ static bool failover_includes(const struct failover *failover, const struct even
 
 static int search_open(struct search *search, struct member *member, const struct event *event)
 {
-	/* It disappeared before its shutdown was complete. */
+	/* A node that is fenced after a seemingly planned departure crashed during its shutdown. */
 	const bool crashed = member->presence == PRESENCE_LEFT && event->kind == EVENT_UNCLEAN;
 	struct failovers *failovers = search->failovers;
 	struct failover *items =

@@ -11,13 +11,13 @@
 struct buf;
 
 struct failover {
-	struct event start; /* the first sign of it; its subject is the node */
+	struct event start; /* the first sign of the failure; its subject is the failed node */
 	struct event steps[FAILOVER_STEPS_MAX];
 	size_t count;
 	long long last; /* time of the latest step, or of the start */
-	bool lost;	/* the node left the membership; a member can be fenced too */
-	bool unfenced;	/* the cluster waits for fencing */
-	bool idle;	/* the controller became idle after the latest step */
+	bool lost; /* the node left the membership; false if it was fenced while still a member */
+	bool unfenced; /* the cluster waits for fencing */
+	bool idle;     /* the controller became idle after the latest step */
 	bool rejoined;
 	bool truncated; /* there were more than FAILOVER_STEPS_MAX steps */
 };
@@ -25,7 +25,7 @@ struct failover {
 struct failovers {
 	struct failover *items; /* owned; oldest first */
 	size_t count;
-	size_t shutdowns; /* planned ones, which are not failovers */
+	size_t shutdowns; /* number of planned shutdowns, which are not failovers */
 };
 
 #define FAILOVERS_INIT ((struct failovers){.items = NULL})

@@ -7,7 +7,10 @@
 #include <string.h>
 #include <time.h>
 
-/* A file copied from another time zone can contain lines that seem later than the file. */
+/*
+ * Tolerance for guessing a timestamp's year. A log from another time zone can contain times that
+ * seem later than the file's modification time.
+ */
 #define TIMESTAMP_SLACK_S (2 * 24 * 3600)
 #define TIMESTAMP_UNIX_DIGITS 10
 
