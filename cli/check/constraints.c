@@ -15,8 +15,8 @@ struct order_graph {
 	const struct cib *cib;
 	struct order_vertex {
 		size_t first_edge; /* 0 ends the list */
-		size_t visit;	   /* the last search that reached it */
-		size_t below;	   /* on that search's stack */
+		size_t visit;	   /* number of the last search that reached this vertex */
+		size_t below;	   /* the vertex below this one on that search's stack */
 	} * vertices;
 	struct order_edge {
 		size_t to, next;
@@ -88,7 +88,11 @@ static bool constraint_attracts(const struct resource_link *link)
 	return xml_is(link->source, "rsc_colocation") && link->score > 0;
 }
 
-/* Returns an order that waits for the primary's start, unless another waits for its promotion. */
+/*
+ * Returns an existing ordering constraint that waits only for the start of wanted->first, not for
+ * its promotion. Returns NULL if there is none, or if another constraint already waits for the
+ * promotion.
+ */
 static const xmlNode *constraint_early_order(const struct check_input *input,
 					     const struct new_order *wanted)
 {
@@ -110,7 +114,10 @@ static const xmlNode *constraint_early_order(const struct check_input *input,
 	return early;
 }
 
-/* Each missing order joins the graph, so that the suggestions cannot contradict each other. */
+/*
+ * Finds the colocations that lack an ordering constraint, and returns their number. Each suggested
+ * constraint is added to the graph, so that later suggestions cannot contradict it.
+ */
 static size_t constraint_find_orders(const struct check_input *input, struct order_graph *graph,
 				     struct new_order *orders)
 {

@@ -16,7 +16,10 @@ bool findings_prefer_crm(void)
 	return program_find("pcs", NULL, 0) && !program_find("crm", NULL, 0);
 }
 
-/* A line break in a name must not start a line that looks like a suggested command. */
+/*
+ * Appends formatted text with control characters replaced by spaces, so that a line break in a name
+ * cannot start a line that looks like a suggested command.
+ */
 static void findings_put(struct buf *to, const char *format, va_list arguments)
 {
 	AUTO_FREE char *text = NULL;

@@ -23,7 +23,7 @@ struct finding {
 struct findings {
 	struct finding *items; /* owned */
 	size_t count;
-	const char *rule, *resource; /* of the next finding; resource may be NULL */
+	const char *rule, *resource; /* stored in the findings added next; resource may be NULL */
 	bool crm;		     /* suggest crm commands instead of pcs commands */
 	int error;		     /* -ENOMEM if findings are missing */
 };
@@ -41,7 +41,10 @@ void findings_more(struct findings *findings, const char *format, ...) PRINTF_LI
 /* Appends commands that shell_format() has built to the last finding's remedy, without duplicates. */
 void findings_add_commands(struct findings *findings, const struct buf *commands);
 
-/* Append one command, quoted by shell_format(): for both tools, only for pcs, only for crm. */
+/*
+ * These append one command, quoted by shell_format(), to the last finding's remedy. findings_pcs()
+ * and findings_crm() do so only if the user's tool is pcs or crm, respectively.
+ */
 void findings_add_fix(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 void findings_pcs(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 void findings_crm(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);

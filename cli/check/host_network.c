@@ -75,7 +75,10 @@ static void host_network_addresses(const struct check_input *input, struct findi
 	}
 }
 
-/* systemd 257 also keeps the rules with KeepConfiguration=static, but only this setting is documented to. */
+/*
+ * systemd 257 also keeps routing policy rules with KeepConfiguration=static, but only
+ * ManageForeignRoutingPolicyRules=no is documented to keep them.
+ */
 static void host_network_policy_rules(const struct check_input *input, struct findings *findings)
 {
 	if (!host_is(input, "networkd-rules", "drops"))

@@ -9,7 +9,10 @@
 
 #define NEW_ORDER_NODES 3
 
-/* Omits the settings that would keep a resource stopped and so hide the effect on it. */
+/*
+ * Selects the settings to omit from the simulation: those that would keep a resource stopped and so
+ * hide the effect of a new ordering constraint on it.
+ */
 static bool cold_start_omits(const xmlNode *element, const void *context)
 {
 	return xml_is(element, "rsc_location") || xml_is(element, "rsc_ticket") ||
@@ -52,7 +55,10 @@ static void cold_start_print_order(const struct new_order *order, size_t number,
 	buf_adds(text, "\"/>");
 }
 
-/* Prints the resources and constraints, with the orders that are marked safe, on idle nodes. */
+/*
+ * Prints a CIB for simulating a cold start: idle nodes, the configured resources and constraints,
+ * and those new ordering constraints that are marked NEW_ORDER_SAFE.
+ */
 static void cold_start_print(const struct cib *cib, const struct new_order *orders, size_t count,
 			     struct buf *text)
 {

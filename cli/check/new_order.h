@@ -11,7 +11,7 @@ struct deadline;
 enum new_order_verdict {
 	NEW_ORDER_UNTESTED, /* the scheduler could not be run */
 	NEW_ORDER_SAFE,
-	NEW_ORDER_BLOCKS, /* with it, fewer resources can start or be promoted */
+	NEW_ORDER_BLOCKS, /* with this constraint, fewer resources can start or be promoted */
 };
 
 struct new_order {
@@ -23,8 +23,9 @@ struct new_order {
 };
 
 /*
- * Sets each verdict. Those that are safe are also safe together. The simulation starts all resources from
- * scratch on idle nodes, because a loop has no effect on resources that are already running.
+ * Sets the verdict of each proposed constraint. Those marked safe are also safe in combination. The
+ * simulation starts all resources from scratch on idle nodes, because an ordering loop has no
+ * effect on resources that are already running.
  */
 void new_orders_simulate(const struct cib *cib, struct new_order *orders, size_t count,
 			 const struct deadline *deadline);

@@ -190,7 +190,10 @@ static bool operation_matters(const struct operations *of, const xmlNode *recomm
 	       cib_true(cib_meta(of->cib, of->resource, "notify"), false);
 }
 
-/* Extends a single command that updates existing operations and creates missing ones. */
+/*
+ * Adds one operation with its recommended timeout to the fix: as arguments of `pcs resource update`
+ * in `pcs`, and as an <op> element for cibadmin in `crm`.
+ */
 static void operation_add_fix(const struct operations *of, const xmlNode *recommended,
 			      struct buf *pcs, struct buf *crm)
 {

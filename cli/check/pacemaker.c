@@ -10,7 +10,10 @@
 #include "cli/check/rules.h"
 #include "cli/cluster/program.h"
 
-/* Without the nodes' state, crm_verify reports errors in the configuration and no resource failures. */
+/*
+ * Selects the contents of the CIB's status section. They are omitted so that crm_verify reports
+ * only configuration errors, not resource failures.
+ */
 static bool pacemaker_is_state(const xmlNode *element, const void *context)
 {
 	return xml_is(element->parent, "status");

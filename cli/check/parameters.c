@@ -21,7 +21,7 @@ static const xmlNode *parameter_row(const xmlNode *metadata, const char *name)
 	return NULL;
 }
 
-/* crm sets these to trace any agent. */
+/* crm sets the trace_* parameters to trace any agent, so no agent's metadata lists them. */
 static bool parameter_is_trace(const char *name)
 {
 	return !strncmp(name, "trace_", strlen("trace_"));
@@ -83,7 +83,10 @@ static const char *parameter_group(const xmlNode *row)
 	return xml_get_or(row, "unique-group", xml_has(row, "unique", "1") ? "" : NULL);
 }
 
-/* Builds a key from the group's values. Returns the name of one that the resource sets, or NULL. */
+/*
+ * Builds a key from the resource's values for all parameters in the unique group of `first`.
+ * Returns the name of one of them that the resource sets and that is not a password, or NULL.
+ */
 static const char *parameter_key(const struct cib *cib, const struct cib_resource *resource,
 				 const xmlNode *first, struct buf *key)
 {
@@ -104,7 +107,10 @@ static const char *parameter_key(const struct cib *cib, const struct cib_resourc
 	return set;
 }
 
-/* owners maps each key to the first resource that has it. */
+/*
+ * Reports parameter values that must be unique but that another resource also uses. `owners` maps
+ * each key from parameter_key() to the first resource that has it.
+ */
 static void parameter_check_unique(const struct check_input *input,
 				   const struct cib_resource *resource, json_t *owners,
 				   struct findings *findings)
@@ -191,7 +197,11 @@ static void parameter_rsync_ports(const struct check_input *input, struct findin
 	}
 }
 
-/* Pacemaker 2 prints a line break as "\n". Its checksum covers the printed form; that of 3.0 does not. */
+/*
+ * Returns whether Pacemaker 2 and 3 compute different CIB checksums for this value. Pacemaker 2
+ * prints a line break as "\n" and computes the checksum over the printed form; Pacemaker 3.0 does
+ * not.
+ */
 static bool parameter_has_two_checksums(const char *value)
 {
 	return strchr(value, '\'') || strstr(value, "\\n") || strstr(value, "\\r");

@@ -25,7 +25,10 @@ static size_t quorum_nodes(const struct check_input *input)
 	return ring_nodes(&input->corosync);
 }
 
-/* pcs has no command for the options that it sets automatically. */
+/*
+ * Suggests commands that set a quorum option. pcs has no command for the options that it manages
+ * automatically, so its variant edits corosync.conf.
+ */
 static void quorum_set(struct findings *findings, const char *option, int value)
 {
 	findings_pcs(findings,

@@ -16,14 +16,14 @@
 struct check_input {
 	struct cib cib;
 	struct agent_catalog catalog;
-	struct record corosync;	  /* its settings (cluster/ring.h) */
-	struct record host;	  /* of one node (host/host.h) */
+	struct record corosync;	  /* Corosync's settings (cluster/ring.h) */
+	struct record host;	  /* facts about one node's host (host/host.h) */
 	long long now;		  /* when the configuration was read, in seconds since 1970 */
 	struct deadline deadline; /* for Pacemaker's tools */
 	struct links links;
 	struct cluster_state state;
 	struct buf verify_messages;   /* from crm_verify */
-	struct fault pacemaker_fault; /* why the state or those messages are missing */
+	struct fault pacemaker_fault; /* why crm_mon or crm_verify could not be run */
 };
 
 struct rule {

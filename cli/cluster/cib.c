@@ -311,7 +311,10 @@ static void cib_fill(const struct cib *cib, const xmlNode *node, struct cib_reso
 			resource->promotable = true;
 }
 
-/* The id of a node is its Corosync node ID, and that of a reference is the id of its target. */
+/*
+ * Returns whether the element defines an XML id. The id of a <node> is only its Corosync node ID,
+ * and the id of a reference is that of its target.
+ */
 static bool cib_defines_id(const xmlNode *node)
 {
 	return xml_get(node, "id") && !xml_is(node, "node") && !xml_is(node, "resource_ref") &&

@@ -21,7 +21,7 @@ struct cib_resource {
 	const char *id;
 	const char *class, *provider, *type; /* "ocf", "heartbeat", "IPaddr2"; provider may be "" */
 	const xmlNode *node, *template;	     /* template may be NULL */
-	const xmlNode *group, *clone;	     /* that contain the primitive, or NULL */
+	const xmlNode *group, *clone;	     /* the enclosing group and clone, or NULL */
 	bool promotable;
 };
 
@@ -30,7 +30,7 @@ struct cib {
 	const xmlNode *configuration, *status; /* status may be NULL */
 	struct cib_resource *resources;	       /* the primitives; owned */
 	size_t count;
-	const xmlNode **elements; /* all that define an id; owned */
+	const xmlNode **elements; /* all elements that define an id; owned */
 	size_t element_count;
 	struct hash_index by_id, by_resource;
 };
@@ -69,13 +69,18 @@ const xmlNode *cib_unmanaged(const struct cib *cib, const xmlNode *resource);
 /* Returns the id of the resource that holds an <nvpair>, or a section's name such as "rsc_defaults". */
 const char *cib_owner(const xmlNode *pair);
 
-/* Return the <nvpair>, or its value, from the node's own sets ("instance_attributes"), or NULL. */
+/*
+ * Return the <nvpair>, or its value, from the element's own sets ("instance_attributes"), or NULL.
+ */
 const xmlNode *cib_pair(const struct cib *cib, const xmlNode *node, const char *set,
 			const char *name);
 const char *cib_value(const struct cib *cib, const xmlNode *node, const char *set,
 		      const char *name);
 
-/* Returns whether a rule restricts one of the node's sets that contain the name, so that its value is unknown. */
+/*
+ * Returns whether a rule restricts one of the element's sets that contain the name, so that its
+ * value is unknown.
+ */
 bool cib_is_conditional(const struct cib *cib, const xmlNode *node, const char *set,
 			const char *name);
 
@@ -90,7 +95,7 @@ const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char
 const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resource *resource,
 				  const xmlNode *after);
 
-/* Returns the target of the node's id-ref, or the node itself if it is not a reference. */
+/* Returns the target of the element's id-ref, or the element itself if it is not a reference. */
 const xmlNode *cib_resolve(const struct cib *cib, const xmlNode *node);
 
 /* Return the configuration element, or the primitive, with that id (which may be NULL), or NULL. */
@@ -103,13 +108,13 @@ size_t cib_position(const struct cib *cib, const char *id);
 /* Returns the id of the top-level resource that contains this one, or the id itself. */
 const char *cib_outermost(const struct cib *cib, const char *id);
 
-/* Returns whether the node is a primitive, group, clone or bundle. */
+/* Returns whether the element is a primitive, group, clone or bundle. */
 bool cib_is_resource(const xmlNode *node);
 
 /* Returns whether the resource element, or a resource that contains it, has that id. */
 bool cib_is_within(const xmlNode *resource, const char *id);
 
-/* Parse a boolean, a score and a role as Pacemaker does. NULL yields otherwise, 0 and false. */
+/* Parse a boolean, a score and a role as Pacemaker does. NULL gives `otherwise`, 0 and false. */
 bool cib_true(const char *text, bool otherwise);
 long cib_score(const char *text);
 bool cib_is_promoted(const char *role);

@@ -30,7 +30,10 @@ static void links_append(struct links *links, const struct resource_link *link)
 	links->items[links->count++] = *link;
 }
 
-/* Returns the next resource that an id stands for, or NULL. *at starts as NULL. */
+/*
+ * Iterates over the resources that an id names, expanding tags and templates. *at starts as NULL.
+ * Returns the next resource's id, or NULL.
+ */
 static const char *links_member(const struct cib *cib, const char *id, const xmlNode **at)
 {
 	const xmlNode *element = cib_element(cib, id), *top = cib_section(cib, "resources");
@@ -57,7 +60,10 @@ static bool links_is_promotion(const char *role)
 	return cib_is_promoted(role) || (role && !strcmp(role, "promote"));
 }
 
-/* set is the primary's resource set, whose options override the constraint's; it may be NULL. */
+/*
+ * Adds the links between two sides of a constraint. `set` is the primary's resource set, whose
+ * options override the constraint's; it may be NULL.
+ */
 static void links_add(const struct cib *cib, struct links *links, const xmlNode *source,
 		      const xmlNode *set, struct side dependent, struct side primary)
 {
@@ -96,7 +102,10 @@ static bool links_is_sequential(const xmlNode *set)
 	return cib_true(xml_get(set, "sequential"), true);
 }
 
-/* A sequential set depends through its first member, and is depended on through its last. */
+/*
+ * Links two resource sets. In a sequential set, only the first member depends on the other set, and
+ * only the last member is depended on.
+ */
 static void links_between_sets(const struct cib *cib, struct links *links, const xmlNode *source,
 			       const xmlNode *dependents, const xmlNode *primaries)
 {

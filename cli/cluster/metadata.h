@@ -37,7 +37,10 @@ void agent_catalog_release(struct agent_catalog *catalog);
 const xmlNode *agent_metadata_of(const struct agent_catalog *catalog,
 				 const struct cib_resource *resource);
 
-/* Returns the action with that name for the promoted role, or for any other if role is NULL; or NULL. */
+/*
+ * Returns the <action> with that name, or NULL. A non-NULL `role` selects the action for the
+ * promoted role; NULL selects one for any other role.
+ */
 const xmlNode *agent_metadata_action(const xmlNode *metadata, const char *name, const char *role);
 
 /*

@@ -17,14 +17,14 @@ int ring_read_file(const char *text, struct record *settings);
 /* The same for the lines "NAME (TYPE) = VALUE" of corosync-cmapctl. */
 int ring_read_cmap(const char *text, struct record *settings);
 
-/* Returns a numeric setting, or otherwise if it is missing or invalid. */
+/* Returns a numeric setting, or `otherwise` if it is missing or invalid. */
 long long ring_number(const struct record *settings, const char *name, long long otherwise);
 
 /* Return the number of nodes in the nodelist, and their total votes. */
 size_t ring_nodes(const struct record *settings);
 long long ring_votes(const struct record *settings);
 
-/* Milliseconds. */
+/* Corosync's membership timeouts, in milliseconds. */
 struct ring {
 	long long token, consensus; /* effective values, including token_coefficient */
 	long long device; /* how long a quorum device may take to vote; 0 without a device */

@@ -15,7 +15,7 @@
 struct graph_action {
 	const xmlNode *element;
 	size_t waiting;	   /* inputs that have not run */
-	size_t first_edge; /* to the actions that wait for this one; 0 ends the list */
+	size_t first_edge; /* first edge to an action that waits for this one; 0: none */
 };
 
 struct graph_edge {
@@ -32,7 +32,10 @@ static const xmlNode *graph_action_of(const xmlNode *synapse)
 	return xml_first(xml_first(synapse, "action_set"), NULL);
 }
 
-/* Runs every action whose inputs have run, as the controller would. queue has room for all actions. */
+/*
+ * Simulates running every action whose inputs have run, as the controller would. queue has room for
+ * all actions.
+ */
 static void graph_execute(struct graph_action *actions, size_t count,
 			  const struct graph_edge *edges, size_t *queue)
 {

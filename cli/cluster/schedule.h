@@ -39,7 +39,7 @@ const xmlNode *schedule_activation(const struct schedule *schedule, const char *
 /* Returns one of the resource's blocked actions, or NULL. */
 const xmlNode *schedule_blocked(const struct schedule *schedule, const char *resource);
 
-/* Returns the node on which an action leaves, or stops, its resource. */
+/* Returns the node of an <rsc_action>; for a move, that is the destination. */
 const char *schedule_node(const xmlNode *action);
 
 /*

@@ -113,5 +113,5 @@ bool state_failure_is_degraded(const xmlNode *failure);
 /* Appends the agent's exit reason, or else Pacemaker's description of the result. */
 void state_failure_reason(const xmlNode *failure, struct buf *reason);
 
-/* Appends an attribute's value without the second level of escaping that Pacemaker 2.1 applies. */
+/* Appends an XML attribute's value, decoding the entities that Pacemaker 2.1 escapes twice. */
 void state_unescape(const char *value, struct buf *plain);

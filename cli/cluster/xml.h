@@ -15,8 +15,8 @@ struct buf;
 struct fault;
 
 /*
- * Parses without loading DTDs or external entities. Returns 0, or -EBADMSG with the fault set; what
- * names the document in that message.
+ * Parses without loading DTDs or external entities. Returns 0, or -EBADMSG with the fault set;
+ * `what` names the document in that message.
  */
 int xml_parse(const char *what, const char *text, size_t length, struct fault *fault,
 	      xmlDoc **ret_document);
@@ -24,7 +24,10 @@ void xml_release(xmlDoc **document);
 
 #define AUTO_XML CLEANUP(xml_release)
 
-/* Return the attribute's value. If it is missing, they return NULL and otherwise, respectively. */
+/*
+ * Return the attribute's value. If it is missing, xml_get() returns NULL and xml_get_or() returns
+ * `otherwise`.
+ */
 const char *xml_get(const xmlNode *node, const char *name);
 const char *xml_get_or(const xmlNode *node, const char *name, const char *otherwise);
 

@@ -16,7 +16,11 @@
 
 #define HEALTH_QUERY_MS 5000 /* a hung daemon must not hide the rest of the output */
 
-/* The status commands print a status and fail if it lists an unresponsive node. */
+/*
+ * Runs the agent's status command. Returns its JSON output, or a JSON string with the error. Output
+ * is accepted despite a non-zero exit status, because the command fails if any node is
+ * unresponsive.
+ */
 static json_t *health_query(const struct state_instance *instance, enum daemon_agent agent)
 {
 	static const char *const programs[DAEMON_NONE] = {[DAEMON_MYSQL] = "quorate-mysql",
@@ -85,7 +89,10 @@ static void health_add(json_t **problems, json_t *problem)
 		json_release(problems);
 }
 
-/* A daemon of mysql or rsync queries those of all other nodes. */
+/*
+ * Adds the problems in the per-node reports, which the local mysql or rsync daemon collects from
+ * all nodes.
+ */
 static void health_of_nodes(const struct state_resource *resource, const char *id,
 			    const json_t *status, json_t **problems)
 {

@@ -64,7 +64,8 @@ int daemon_status_read(enum daemon_agent agent, const char *resource, struct fau
 				daemon_agents[agent].kind.json_request, &deadline, &answer, fault);
 		return r ? r : json_read(answer.data, answer.length, fault, ret_status);
 	}
-	return fault_set(fault, FAULT_GENERIC, -ESRCH, "its daemon is not running on this node");
+	return fault_set(fault, FAULT_GENERIC, -ESRCH,
+			 "the resource's daemon is not running on this node");
 }
 
 const char *daemon_status_text(const json_t *object, const char *key)

@@ -7,5 +7,8 @@
 struct deadline;
 struct record;
 
-/* Adds the service., networkd and needrestart facts; none without systemd. Returns 0 or -ENOMEM. */
+/*
+ * Adds the facts service.*, networkd-*, networks.* and needrestart, if the host runs systemd.
+ * Returns 0 or -ENOMEM.
+ */
 int systemd_read(const struct deadline *deadline, struct record *facts);

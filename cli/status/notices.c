@@ -55,7 +55,10 @@ static void notices_of_cluster(const struct cluster_state *state, struct notices
 			       xml_get_or(ban, "node", ""));
 }
 
-/* A failed attempt stays in the history. If it still matters, its target is listed as unclean. */
+/*
+ * A failed fencing attempt stays in the history, so it does not count as a current problem. If it
+ * still matters, its target is listed as unclean.
+ */
 static void notices_of_fencing(const struct cluster_state *state, struct notices *notices)
 {
 	const xmlNode *history = state_section(state, "fence_history");

@@ -66,7 +66,7 @@ static bool entry_is_promotable(const struct entry *entry)
 	return entry->resource->promotable || (entry->primitive && entry->primitive->promotable);
 }
 
-/* Returns the node on which it is active, or promoted if it is promotable; or null. */
+/* Returns the node on which the resource is active, or promoted if it is promotable; or null. */
 static json_t *entry_node(const struct entry *entry)
 {
 	AUTO_JSON json_t *nodes =
@@ -176,7 +176,10 @@ static json_t *entry_directory(struct entry *entry)
 			 copies);
 }
 
-/* Every watcher receives the reports of all nodes, so the local one knows each replica's lag. */
+/*
+ * The local mysql daemon receives the reports of all nodes, so its status includes each replica's
+ * lag.
+ */
 static json_t *entry_replica(const struct entry *entry, const char *name)
 {
 	const json_t *report = daemon_status_node(entry->daemon, name);

@@ -46,7 +46,7 @@ static bool summary_nodes(const struct cluster_state *state, json_t *summary)
 	return all_well;
 }
 
-/* well: the entry does not affect the exit status. */
+/* Builds one element of "failures". If `well` is true, it does not affect the exit status. */
 static json_t *summary_failure(json_t *resource, const char *node, const char *task,
 			       const char *reason, bool degraded, bool well)
 {
@@ -83,7 +83,10 @@ static bool summary_degraded(const struct cluster_state *state, json_t *list)
 	return well;
 }
 
-/* A result of 190 or 191 stays listed until a cleanup, so it does not prove a current problem. */
+/*
+ * Lists failed operations. A "degraded" result (exit code 190 or 191) stays listed until a cleanup,
+ * so it does not count as a current problem.
+ */
 static bool summary_failures(const struct cluster_state *state, json_t *summary)
 {
 	json_t *list = json_array();

@@ -14,7 +14,7 @@ struct step {
 	const struct state_resource *resource;
 	const struct state_resource
 		*direct;		  /* the direct dependency through which it was reached */
-	const struct resource_link *link; /* to that dependency; NULL within a bundle's replica */
+	const struct resource_link *link; /* link to `direct`; NULL within a bundle's replica */
 };
 
 struct search {
@@ -42,7 +42,10 @@ static const struct dependency_memo *search_memo(const struct evidence *evidence
 	return memo;
 }
 
-/* Queues a dependency unless it is, or is about to be, in the required role. Returns true if it is not. */
+/*
+ * Queues a dependency that is not in the required role and is not about to be. Returns true for
+ * such a dependency, even if it was queued before.
+ */
 static bool search_require(struct search *search, const struct step *from, const char *id,
 			   const struct resource_link *link)
 {

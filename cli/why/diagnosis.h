@@ -24,15 +24,16 @@ struct evidence {
 };
 
 /*
- * Completes evidence of which cib, deadline and optionally schedule are set. Returns 0, or -errno with the
- * fault set. Release it in either case.
+ * Fills in the rest of the evidence. The caller must set `cib` and `deadline`, and may set
+ * `schedule`. Returns 0, or -errno with the fault set. Call evidence_release() in either case.
  */
 int evidence_read(struct evidence *evidence, struct fault *fault);
 void evidence_release(struct evidence *evidence);
 
 /* The options, node attributes and constraints that a suggested fix removes. */
 struct settings {
-	const xmlNode *items[64]; /* further ones are found again when the fix is verified */
+	/* settings that do not fit are found again when the fix is verified */
+	const xmlNode *items[64];
 	size_t count;
 };
 
@@ -42,7 +43,8 @@ void settings_add(struct settings *settings, const xmlNode *element);
 /* What the search through dependencies has learned about a resource. */
 struct dependency_memo {
 	bool known;
-	bool starts, promotes; /* it is, or is about to be, in that role */
+	/* whether the resource is, or is about to be, started or promoted */
+	bool starts, promotes;
 	bool has_own_cause;
 };
 
@@ -51,7 +53,7 @@ struct diagnosis {
 	const struct state_resource *resource;
 	const char *id;
 	const xmlNode *element; /* its <primitive>, or the <bundle> that creates it */
-	bool promotion;		/* it is running; the question is why it is not promoted */
+	bool promotion; /* the resource is running; the question is why it is not promoted */
 	struct findings *findings;
 	struct settings
 		*settings; /* filled by causes that do not simulate their fix; may be NULL */
@@ -74,7 +76,10 @@ const char *diagnosis_goal(const struct diagnosis *diagnosis);
 /* Adds exactly one finding: the first cause that applies, or that none can be determined. */
 void diagnosis_explain(const struct diagnosis *diagnosis);
 
-/* Tries the tables above, which need neither other resources nor further simulations. */
+/*
+ * Tries the causes that need neither other resources nor further simulations: the four tables of
+ * struct cause. Returns whether one applies.
+ */
 bool diagnosis_own_cause(const struct diagnosis *diagnosis);
 
 /* Applies if the resource depends, directly or not, on a resource that has a cause of its own. */
@@ -92,7 +97,10 @@ bool cause_lost_instance(const struct diagnosis *diagnosis);
 /* Appends to the last finding why individual nodes are excluded, if any are. */
 void cause_add_excluded_nodes(const struct diagnosis *diagnosis);
 
-/* Returns the probe in an <lrm_resource> that found the node unsuitable, or NULL; and its reason. */
+/*
+ * cause_rejected_probe() returns the probe in an <lrm_resource> that reported "not installed" or
+ * "invalid parameter", or NULL. cause_probe_reason() appends that probe's reason.
+ */
 const xmlNode *cause_rejected_probe(const xmlNode *history);
 void cause_probe_reason(const xmlNode *probe, struct buf *reason);
 

@@ -20,7 +20,7 @@ struct exclusion {
 	const char *node;
 	const char *rule; /* NULL, or a more specific rule than no-node */
 	struct buf reason, fix;
-	const xmlNode *setting; /* that the fix removes, or NULL */
+	const xmlNode *setting; /* the CIB element that the fix removes, or NULL */
 };
 
 static void exclusion_release(struct exclusion *exclusion)
@@ -144,7 +144,10 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis, struct exclus
 	return true;
 }
 
-/* Pacemaker bans the node after such a probe, but crm_mon does not list it as a failure. */
+/*
+ * Pacemaker bans the node after a probe that returns "not installed" or "invalid parameter", but
+ * crm_mon does not list it as a failure.
+ */
 const xmlNode *cause_rejected_probe(const xmlNode *history)
 {
 	XML_EACH(operation, history, "lrm_rsc_op") {

@@ -26,7 +26,8 @@ struct trial {
 	size_t count;
 	size_t omitted; /* this many leading candidates are omitted, in addition to those found */
 	struct obstacles found;
-	bool looping; /* the loop itself must be broken, not just the way from it to the resource */
+	/* the resource waits for an ordering loop; success requires that no loop remains */
+	bool looping;
 };
 
 static bool trial_names_resource(const struct trial *trial, const xmlNode *constraint)
@@ -219,12 +220,18 @@ bool obstacles_find(const struct diagnosis *diagnosis, struct obstacles *ret_obs
 		*ret_obstacles = trial.found;
 		return true;
 	}
-	/* If the resource starts without the unrelated ones, they are not unrelated. */
+	/*
+	 * If the resource starts once the elements outside its scope are omitted, those elements do
+	 * matter, so search the whole CIB.
+	 */
 	if (trial_activates(&trial, 0))
 		scope_release(&trial.scope);
 	if (!trial_collect(&trial))
 		return false;
-	/* The last element of the shortest prefix is necessary; any others precede it. */
+	/*
+	 * The last candidate of the shortest sufficient prefix is an obstacle. Any further
+	 * obstacles are among the candidates before it.
+	 */
 	for (size_t limit = trial.count; trial.found.count < OBSTACLES_MAX;) {
 		limit = trial_shortest(&trial, limit);
 		if (!limit)

@@ -13,7 +13,10 @@ static bool scope_is_unit(const xmlNode *element)
 	       xml_is(element->parent, "tags");
 }
 
-/* Returns the set of the element's unit. Anything outside a unit is in the set that is included. */
+/*
+ * Returns the disjoint set of the top-level resource, constraint or tag that contains the element.
+ * All other elements, and NULL, belong to the set that is always in scope.
+ */
 static size_t scope_set(const struct scope *scope, const xmlNode *element)
 {
 	size_t set;

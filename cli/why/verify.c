@@ -55,7 +55,10 @@ static void verify_print(const struct diagnosis *diagnosis, struct buf *text)
 	scope_release(&omission.scope);
 }
 
-/* Returns 0 if the fix activates the resource, 1 with a complete outcome if not, or -errno with the fault set. */
+/*
+ * Simulates the suggested fix. Returns 0 if it activates the resource; 1 if it does not, with
+ * `outcome` filled in for finding the next cause; or -errno with the fault set.
+ */
 static int verify_simulate(const struct diagnosis *diagnosis, struct fault *fault,
 			   struct outcome *outcome)
 {
@@ -112,7 +115,8 @@ void verify_fix(const struct diagnosis *diagnosis)
 	while (r > 0 && current.settings->count) {
 		r = used < VERIFY_ROUNDS ?
 			    verify_simulate(&current, &fault, &outcomes[used++]) :
-			    fault_set(&fault, FAULT_GENERIC, -E2BIG, "there are too many causes");
+			    fault_set(&fault, FAULT_GENERIC, -E2BIG,
+				      "too many separate causes keep the resource inactive");
 		if (r > 0)
 			current = verify_add_cause(diagnosis->id, &outcomes[used - 1],
 						   diagnosis->findings);

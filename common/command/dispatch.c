@@ -13,7 +13,10 @@
 
 #define DISPATCH_COMPLETE "__complete"
 
-/* Executes the delegate with the operands between first and last, either of which may be NULL. */
+/*
+ * Replaces this process with the command's delegate program. Its arguments are `first`, the
+ * operands and `last`; `first` and `last` may be NULL.
+ */
 static int dispatch_delegate(const struct command_line *line, const char *first, const char *last)
 {
 	AUTO_FREE const char **argv = calloc(line->operand_count + 4, sizeof(*argv));

@@ -10,8 +10,8 @@
 void help_print(const struct command_line *line, struct buf *text);
 
 /*
- * Appends the candidates for the word that is being typed, one per line; the shell selects those that match.
- * The line holds the preceding words, the last of which is previous.
+ * Appends the candidates for the word that is being typed, one per line; the shell selects those
+ * that match. `line` holds the preceding words, and `previous` is the last of them.
  */
 void help_complete(const struct command_line *line, const char *previous, const char *word,
 		   struct buf *candidates);

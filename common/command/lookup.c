@@ -41,7 +41,11 @@ static void lookup_decode(char *name)
 	*to = '\0';
 }
 
-/* A socket whose path would be too long has a hash for a name; the daemon's lock file identifies it. */
+/*
+ * Returns whether a file in the run directory belongs to a daemon of this kind that has a control
+ * socket, and fills in `daemon`. Lock files count too, because a socket whose path would be too
+ * long is named by a hash instead of the resource.
+ */
 static bool lookup_identify(const struct daemon_kind *kind, const char *file,
 			    struct local_daemon *daemon)
 {
@@ -98,7 +102,9 @@ static bool lookup_is_equal(const char *name, const char *resource)
 	return !strcmp(name, resource);
 }
 
-/* Returns whether numbered is plain followed by a clone instance number. */
+/*
+ * Returns whether `numbered` is `plain` followed by a clone instance number, as "db:0" is for "db".
+ */
 static bool lookup_is_instance_of(const char *numbered, const char *plain)
 {
 	const char *colon = strrchr(numbered, ':');
@@ -113,7 +119,10 @@ static bool lookup_is_numbered(const char *name, const char *resource)
 	return lookup_is_instance_of(name, resource) || lookup_is_instance_of(resource, name);
 }
 
-/* The suffix "-clone" is only a convention, so the CIB decides. */
+/*
+ * Returns whether `name` is a clone or group that contains the resource. The CIB is queried,
+ * because the suffix "-clone" is only a convention.
+ */
 static bool lookup_is_parent(const char *name, const char *resource)
 {
 	const struct deadline deadline = deadline_in(LOOKUP_CIB_MS);
@@ -131,7 +140,10 @@ static bool lookup_is_parent(const char *name, const char *resource)
 	       !status;
 }
 
-/* Keeps the daemons that the first successful rule selects. */
+/*
+ * Keeps only the daemons that match `name`. An exact match takes precedence over one by clone
+ * instance number, and that over one by enclosing clone or group.
+ */
 static void lookup_filter(struct local_daemons *daemons, const char *name)
 {
 	static bool (*const rules[])(const char *name, const char *resource) = {

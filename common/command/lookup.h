@@ -25,7 +25,7 @@ struct fault;
 
 struct local_daemon {
 	char name[LOOKUP_NAME_MAX];  /* of the resource */
-	char base[COMMAND_PATH_MAX]; /* as in daemon/keeper.h */
+	char base[COMMAND_PATH_MAX]; /* path prefix of the daemon's files (daemon/keeper.h) */
 	struct keeper keeper;
 };
 
@@ -37,9 +37,9 @@ struct local_daemons {
 struct daemon_kind {
 	const char *program;	     /* the daemon's executable */
 	const char *prefix, *suffix; /* of the base name, around the resource's name */
-	int ambiguous_status;	     /* exit status if a command needs one of several */
-	const char *json_request;    /* returns the status as a JSON object */
-	size_t json_flags;	     /* for json_dumps() */
+	int ambiguous_status;	  /* exit status if several daemons match but a command needs one */
+	const char *json_request; /* the request that returns the status as a JSON object */
+	size_t json_flags;	  /* for json_dumps() */
 	/*
 	 * Replaces the daemon, whose instance is locked, with the installed program. Returns 0, or -errno with the
 	 * fault set. The default is renewal_adopt_context() followed by keeper_renew().

@@ -11,7 +11,7 @@
 
 #define PARSE_OPTIONS_MAX 32
 #define PARSE_OPERAND 1 /* what getopt_long returns for an operand */
-#define PARSE_FIRST 256 /* plus the index: what it returns for a long option */
+#define PARSE_FIRST 256 /* getopt_long returns this plus the option's index for a long option */
 
 static const struct command_option parse_help = {.name = "help", .letter = 'h'};
 static const struct command_option parse_version = {.name = "version"};
@@ -47,7 +47,10 @@ static void parse_table_add(struct parse_table *table, const struct command_opti
 		letter[1] = ':';
 }
 
-/* "+" stops at the command's name, and "-" keeps the order of options and operands. */
+/*
+ * A leading "+" makes getopt stop at the command's name. After the command, a leading "-" makes it
+ * return options and operands in their original order.
+ */
 static void parse_table_init(struct parse_table *table, const struct command_line *line)
 {
 	const struct command_option *const lists[] = {line->command ? line->command->options : NULL,

@@ -37,7 +37,10 @@ int query_print(const struct command_line *line, const struct local_daemon *daem
 	return status ? status : command_print(line, &answer);
 }
 
-/* Stores "" if the daemon does not respond. The oldest daemons reject the request. */
+/*
+ * Stores the daemon's version, or "" if it does not respond. The oldest daemons reject the request,
+ * and are reported as "an earlier release".
+ */
 static void query_version(const struct local_daemon *daemon, char version[QUERY_VERSION_MAX])
 {
 	const struct deadline deadline = deadline_in(QUERY_ANSWER_MS);

@@ -26,8 +26,10 @@ int renewal_adopt_context(const struct local_daemon *daemon, struct fault *fault
 		*strrchr(directory, '/') = '\0';
 		r = setenv("QUORATE_LIBEXECDIR", directory, 1) ? -errno : 0;
 	}
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot adopt the context of process %d: %s",
-			     (int)pid, strerror(-r)) :
+	return r ? fault_set(
+			   fault, FAULT_GENERIC, r,
+			   "cannot adopt the environment, limits, control group and network namespace of the running daemon (process %d): %s",
+			   (int)pid, strerror(-r)) :
 		   0;
 }
 
@@ -48,7 +50,8 @@ static int renewal_replace(const struct daemon_kind *kind, const struct local_da
 				 r == -ETIMEDOUT ? "another operation holds the resource lock" :
 						   strerror(-r));
 	if (keeper_holder(&daemon->keeper) <= 0)
-		return fault_set(fault, FAULT_GENERIC, -ESRCH, "its daemon is not running");
+		return fault_set(fault, FAULT_GENERIC, -ESRCH,
+				 "the resource's daemon is not running");
 	if (kind->replace)
 		return kind->replace(daemon, &deadline, fault);
 	r = renewal_adopt_context(daemon, fault);
