@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include <errno.h>
+#include <regex.h>
 #include <string.h>
 
 #include "base/fault.h"
@@ -106,13 +107,18 @@ const struct param fence_cloud_params[] = {
 /* Plain HTTP would expose the credentials, so it is allowed only for the local host. */
 static bool params_url_is_safe(const char *url)
 {
-	static const char *const safe[] = {"https://", "http://127.", "http://[::1]",
-					   "http://localhost"};
+	static const char local[] =
+		"^http://(localhost|127(\\.[0-9]+){1,3}|\\[::1])(:[0-9]+)?(/|$)";
+	regex_t pattern;
+	bool safe;
 
-	for (size_t i = 0; i < ARRAY_SIZE(safe); i++)
-		if (!strncmp(url, safe[i], strlen(safe[i])))
-			return true;
-	return false;
+	if (!strncmp(url, "https://", strlen("https://")))
+		return true;
+	if (regcomp(&pattern, local, REG_EXTENDED | REG_NOSUB))
+		return false;
+	safe = !regexec(&pattern, url, 0, NULL, 0);
+	regfree(&pattern);
+	return safe;
 }
 
 int fence_cloud_check(const struct fence_cloud_config *config,
