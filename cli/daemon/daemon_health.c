@@ -94,10 +94,14 @@ static void health_add(json_t **problems, json_t *problem)
  * all nodes.
  */
 static void health_of_nodes(const struct state_resource *resource, const char *id,
-			    const json_t *status, json_t **problems)
+			    enum daemon_agent agent, const json_t *status, json_t **problems)
 {
 	const json_t *reports = json_object_get(status, "nodes");
+	const json_t *primary = daemon_status_primary(agent, status);
 
+	/* A daemon notices a lost node seconds before Corosync has formed a new membership. */
+	if (json_array_size(reports) > 1 && json_is_false(json_object_get(status, "quorate")))
+		health_add(problems, json_string("quorum is not confirmed on this node"));
 	STATE_EACH(instance, reports ? resource : NULL)
 		if (instance->running && !strcmp(instance->id, id) &&
 		    !daemon_health_node(status, xml_first(instance->element, "node")))
@@ -111,6 +115,9 @@ static void health_of_nodes(const struct state_resource *resource, const char *i
 			health_add(problems, json_sprintf("errant transactions on %s", node));
 		if (daemon_status_flag(report, "stale"))
 			health_add(problems, json_sprintf("not responding on %s", node));
+		else if (primary && report != primary && !daemon_status_flag(primary, "stale") &&
+			 !daemon_status_is_replicating(agent, status, report))
+			health_add(problems, json_sprintf("not replicating on %s", node));
 	}
 }
 
@@ -161,7 +168,7 @@ json_t *daemon_health_problems(const struct state_resource *resource, const char
 	if (agent == DAEMON_IPVS)
 		health_of_balancer(status, &problems);
 	else
-		health_of_nodes(resource, id, status, &problems);
+		health_of_nodes(resource, id, agent, status, &problems);
 	if (agent == DAEMON_MYSQL)
 		health_of_database(status, &problems);
 	return problems;

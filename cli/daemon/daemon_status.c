@@ -105,6 +105,11 @@ const json_t *daemon_status_role(const json_t *status, const char *role)
 	return daemon_status_find(status, "role", role);
 }
 
+const json_t *daemon_status_primary(enum daemon_agent agent, const json_t *status)
+{
+	return daemon_status_role(status, agent == DAEMON_MYSQL ? "writer" : "source");
+}
+
 /* A database reports no lag while its applier is stopped. */
 bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status, const json_t *node)
 {

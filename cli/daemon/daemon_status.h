@@ -29,6 +29,9 @@ int daemon_status_read(enum daemon_agent agent, const char *resource, struct fau
 const json_t *daemon_status_node(const json_t *status, const char *node);
 const json_t *daemon_status_role(const json_t *status, const char *role);
 
+/* Returns the report of the mysql primary or the rsync source, or NULL if there is none. */
+const json_t *daemon_status_primary(enum daemon_agent agent, const json_t *status);
+
 /* Return a member of an object, which may be NULL; "", false or 0 if it is absent. */
 const char *daemon_status_text(const json_t *object, const char *key);
 bool daemon_status_flag(const json_t *object, const char *key);

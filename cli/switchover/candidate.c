@@ -76,8 +76,14 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 
 	if (daemon_status_read(agent, id, &query, &status))
 		return candidate_reject(
-			fault, "cannot verify that %s is in sync: %s; run this command on %s", id,
+			fault,
+			"cannot verify that %s is in sync: %s; run this command as root on %s", id,
 			query.reason, node);
+	if (daemon_status_flag(daemon_status_primary(agent, status), "stale"))
+		return candidate_reject(
+			fault,
+			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
+			id, id);
 	replica = daemon_status_node(status, node);
 	problem = daemon_status_replica_problem(agent, status, replica);
 	if (problem)

@@ -17,6 +17,8 @@
  */
 static bool status_is_stale(const struct status *s, const struct peer_entry *entry)
 {
+	if (s->clustered && !s->last_question) /* the other nodes could not be queried */
+		return strcmp(entry->report.vote.node, s->self) != 0;
 	return entry->answered < (entry->report.settled ? s->first_question : s->last_question);
 }
 
