@@ -94,6 +94,13 @@ bool cause_unclean_node(const struct diagnosis *diagnosis);
 /* Applies if an instance has failed or is on an unclean node. */
 bool cause_lost_instance(const struct diagnosis *diagnosis);
 
+/*
+ * Explains the stopped instances of a clone, except for reasons that the text `reported` contains. A failure
+ * adds a finding. Any other reason adds a line to the notes, if some instance is running.
+ */
+void cause_stopped_instances(const struct diagnosis *diagnosis, const char *reported,
+			     struct buf *notes);
+
 /* Appends to the last finding why individual nodes are excluded, if any are. */
 void cause_add_excluded_nodes(const struct diagnosis *diagnosis);
 

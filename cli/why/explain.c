@@ -67,15 +67,23 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 			 diagnosis->id);
 }
 
-/* One serving instance of a clone says nothing about the others. */
-static void explain_instances(const struct diagnosis *serving, struct findings *findings)
+/* The state of a clone as a whole says nothing about its individual instances. */
+static void explain_instances(const struct diagnosis *whole, struct explanation *explanation)
 {
-	struct diagnosis diagnosis = *serving;
+	const bool serving = state_is_serving(whole->resource);
+	const struct findings *earlier = whole->findings;
+	struct findings *findings = &explanation->instances;
+	struct diagnosis diagnosis = *whole;
 
 	diagnosis.promotion = false;
 	diagnosis.findings = findings;
 	findings->resource = diagnosis.id;
-	(void)cause_lost_instance(&diagnosis);
+	if (serving)
+		(void)cause_lost_instance(&diagnosis);
+	cause_stopped_instances(
+		&diagnosis,
+		serving || !earlier->count ? "" : earlier->items[earlier->count - 1].text.data,
+		&explanation->active);
 	findings->resource = NULL;
 }
 
@@ -100,12 +108,11 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
 	diagnosis->findings->resource = diagnosis->id;
-	if (state_is_serving(diagnosis->resource)) {
+	if (state_is_serving(diagnosis->resource))
 		explain_active(diagnosis, explanation);
-		explain_instances(diagnosis, &explanation->instances);
-	} else {
+	else
 		explain_inactive(diagnosis, explanation);
-	}
+	explain_instances(diagnosis, explanation);
 	cause_add_degraded(diagnosis, &reasons);
 	if (!reasons.length)
 		return;

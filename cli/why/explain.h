@@ -14,7 +14,7 @@ struct explanation {
 	struct findings findings; /* for inactive, degraded and unhealthy resources */
 	struct findings
 		stopping; /* for active resources that Pacemaker is about to stop or demote */
-	struct findings instances; /* for active clones with a failed or lost instance */
+	struct findings instances; /* for clone instances that failed or were lost */
 	struct buf active;	   /* where the other resources are running, one line each */
 	size_t verified;	   /* resources whose fix needed a simulation */
 };

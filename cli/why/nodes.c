@@ -263,6 +263,69 @@ void cause_add_excluded_nodes(const struct diagnosis *diagnosis)
 	findings_add_commands(diagnosis->findings, &all.fixes);
 }
 
+/* Returns whether the node has no instance for a known reason, which it stores in the exclusion. */
+static bool excluded_instance(const struct diagnosis *diagnosis, const xmlNode *node,
+			      struct exclusion *exclusion)
+{
+	const struct schedule *schedule = &diagnosis->evidence->schedule;
+
+	STATE_EACH(instance, diagnosis->resource)
+		if (instance->node && !strcmp(instance->node, exclusion->node))
+			return false;
+	for (const xmlNode *action = NULL;
+	     (action = schedule_next(schedule, diagnosis->id, action));)
+		if (!strcmp(schedule_node(action), exclusion->node) &&
+		    !state_flag(action, "blocked")) {
+			buf_adds(&exclusion->reason, "it is scheduled to start");
+			return true;
+		}
+	if (state_flag(node, "standby_onfail"))
+		exclusion->rule = "failed";
+	/* Failures come first: they persist when a standby or a ban ends. */
+	return excluded_by_failure(diagnosis, exclusion) ||
+	       excluded_by_probe(diagnosis, exclusion) ||
+	       excluded_by_state(diagnosis, node, exclusion) ||
+	       excluded_by_ban(diagnosis, exclusion);
+}
+
+void cause_stopped_instances(const struct diagnosis *diagnosis, const char *reported,
+			     struct buf *notes)
+{
+	size_t stopped = 0, explained = 0;
+
+	STATE_EACH(instance, diagnosis->resource)
+		stopped += !instance->node && !instance->orphaned &&
+			   xml_enclosing(instance->element, "clone");
+	XML_EACH(node, stopped ? state_section(&diagnosis->evidence->state, "nodes") : NULL,
+		 "node") {
+		CLEANUP(exclusion_release)
+		struct exclusion one = {xml_get_or(node, "name", ""), NULL, BUF_INIT, BUF_INIT,
+					NULL};
+		AUTO_BUF struct buf text = BUF_INIT;
+
+		if (!exclusion_is_candidate(diagnosis, node) ||
+		    !excluded_instance(diagnosis, node, &one))
+			continue;
+		explained++;
+		buf_addf(&text, " %s: %s", one.node, one.reason.data);
+		if (strstr(reported, text.data))
+			continue;
+		if (one.rule) {
+			diagnosis->findings->rule = one.rule;
+			findings_add(diagnosis->findings, "%s is stopped on%s", diagnosis->id,
+				     text.data);
+			findings_add_commands(diagnosis->findings, &one.fix);
+		} else if (diagnosis->resource->running) {
+			buf_addf(notes, "%s is stopped on%s.\n", diagnosis->id, text.data);
+		}
+	}
+	if (stopped > explained && diagnosis->resource->running)
+		buf_addf(
+			notes,
+			"%s has %zu stopped instance%s that no node's state, ban or failure explains; check clone-max and the constraints with crm_simulate --live-check --show-scores.\n",
+			diagnosis->id, stopped - explained, stopped - explained == 1 ? "" : "s");
+}
+
 static bool cause_no_node(const struct diagnosis *diagnosis)
 {
 	CLEANUP(exclusions_release) struct exclusions all = exclusions_find(diagnosis);

@@ -92,6 +92,33 @@ static void test_causes(void **state)
 	assert_true(planted_each("causes", expect) >= 35);
 }
 
+/* The rule "none" expects a line of the description instead of a finding. */
+static void expect_of_instances(const struct planted *planted)
+{
+	AUTO_EXPLANATION struct explanation explanation = EXPLANATION_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	const struct findings *findings = &explanation.instances;
+
+	assert_int_equal(run(planted, planted->subject, NULL, &explanation), 0);
+	if (!strcmp(planted->rule, "none")) {
+		assert_int_equal(findings->count + explanation.findings.count, 0);
+		buf_addf(&text, "%s\n", planted->text.data);
+		assert_string_equal(strchr(explanation.active.data, '\n') + 1, text.data);
+		return;
+	}
+	for (size_t i = 0; i < findings->count; i++) {
+		buf_addf(&text, "%s%s", i ? "\n" : "", findings->items[i].text.data);
+		assert_string_equal(findings->items[i].rule, planted->rule);
+		assert_string_equal(findings->items[i].remedy.data, planted->remedy.data);
+	}
+	assert_string_equal(text.data, planted->text.data);
+}
+
+static void test_instances(void **state)
+{
+	assert_int_equal(planted_each("instances", expect_of_instances), 5);
+}
+
 /* The subject is the resource, and the changes apply to the daemons' reports. */
 static void expect_of_daemon(const struct planted *planted)
 {
@@ -126,9 +153,8 @@ static void test_daemons(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_sound),
-		cmocka_unit_test(test_unknown_resource),
-		cmocka_unit_test(test_causes),
+		cmocka_unit_test(test_sound),	  cmocka_unit_test(test_unknown_resource),
+		cmocka_unit_test(test_instances), cmocka_unit_test(test_causes),
 		cmocka_unit_test(test_daemons),
 	};
 
