@@ -30,6 +30,7 @@ static const struct {
 } local_messages[] = {
 	{"Shutting down Pacemaker", EVENT_SHUTDOWN},
 	{"Quorum lost", EVENT_NO_QUORUM},
+	{"Calculated transition ", EVENT_TRANSITION},
 	{"-> S_IDLE", EVENT_IDLE},
 };
 
@@ -64,6 +65,13 @@ static bool events_operation(const char *key, struct event *event, char task[EVE
 	return strcmp(interval, "_0") || strcmp(task, "monitor");
 }
 
+/* Takes the first word of a result. A cancelled monitor and a degraded result are not failures. */
+static bool events_is_failure(const char *result)
+{
+	return !strcasecmp(result, "error") || !strcasecmp(result, "not") ||
+	       !strcasecmp(result, "timed") || !strcasecmp(result, "failed");
+}
+
 /* Pacemaker 2 writes "ok", Pacemaker 3 "OK". */
 static bool events_task(const char *task, const char *result, struct event *event)
 {
@@ -75,6 +83,8 @@ static bool events_task(const char *task, const char *result, struct event *even
 		event->kind = succeeded ? EVENT_PROMOTED : EVENT_PROMOTE_FAILED;
 	else if (!strcmp(task, "monitor") && succeeded)
 		event->kind = EVENT_ANSWERED;
+	else if (!strcmp(task, "monitor") && events_is_failure(result))
+		event->kind = EVENT_MONITOR_FAILED;
 	else
 		return false;
 	return true;
@@ -94,6 +104,30 @@ static bool events_result(const char *line, struct event *event)
 	return sscanf(remote, "Transition %*d action %*d (%127s on %127[^)]) confirmed: %31s", key,
 		      event->detail, result) >= 2 &&
 	       events_operation(key, event, task) && events_task(task, result, event);
+}
+
+static bool events_request(const char *line, struct event *event)
+{
+	const char *rest = text_after(line, "Requesting local execution of ");
+	char task[16];
+
+	event->kind = EVENT_REQUESTED;
+	return rest &&
+	       sscanf(rest, "%15s operation for %127s on %127s", task, event->subject,
+		      event->detail) == 3 &&
+	       (!strcmp(task, "start") || !strcmp(task, "promote"));
+}
+
+/* Every node logs "Setting fail-count-db#monitor_10000[n1]: (unset) -> 1", wherever the monitor ran. */
+static bool events_fail_count(const char *line, struct event *event)
+{
+	const char *rest = text_after(line, "Setting fail-count-");
+	const char *value = rest ? text_after(rest, "-> ") : NULL;
+
+	event->kind = EVENT_MONITOR_FAILED;
+	return value && *value >= '1' && *value <= '9' &&
+	       sscanf(rest, "%127[^#]#monitor_%*[0-9][%127[^]]", event->subject, event->detail) ==
+		       2;
 }
 
 /* "Peer n1 was [not] terminated (reboot) by n2 on behalf of CLIENT: RESULT" */
@@ -193,6 +227,7 @@ void events_read(struct events *events, const char *line, long long written)
 		events->last = event.stamp;
 	if (events_result(line, &event) || events_fencing(line, &event) ||
 	    events_node(line, &event) || events_shutdown_attribute(line, &event) ||
+	    events_request(line, &event) || events_fail_count(line, &event) ||
 	    events_local(line, &event))
 		events_append(events, &event);
 }

@@ -22,13 +22,16 @@ enum event_kind {
 	EVENT_FENCED,	    /* detail: the node that fenced it */
 	EVENT_JOINED,
 	/* The subject is a resource, and the detail is its node. */
+	EVENT_MONITOR_FAILED,
+	EVENT_REQUESTED, /* a start or promotion began */
 	EVENT_START_FAILED,
 	EVENT_STARTED,
 	EVENT_PROMOTE_FAILED,
 	EVENT_PROMOTED,
 	EVENT_ANSWERED, /* a recurring monitor succeeded */
 	/* No subject. */
-	EVENT_IDLE, /* the controller completed a transition and has no further work */
+	EVENT_TRANSITION, /* the DC calculated a transition */
+	EVENT_IDLE,	  /* the controller completed a transition and has no further work */
 };
 
 struct event {

@@ -14,6 +14,10 @@
 #define FAILOVER_PAUSE_MS 600000
 /* How long after the end of a transition a promotion still counts: agents may hold an election first. */
 #define FAILOVER_ELECTION_MS 60000
+/* Without the DC's log, recovery has ended if no operation begins for this long after a step. */
+#define FAILOVER_QUIET_MS 30000
+/* A resource failure this soon after the loss or the fencing precedes the recovery instead of ending it. */
+#define FAILOVER_REACTION_MS 5000
 
 enum presence {
 	PRESENCE_MEMBER,
@@ -30,6 +34,7 @@ struct member {
 };
 
 struct search {
+	const struct events *events;
 	struct failovers *failovers;
 	struct member *members; /* owned */
 	size_t count;
@@ -59,6 +64,15 @@ static bool failover_has(const struct failover *failover, enum event_kind kind, 
 	return false;
 }
 
+static bool failover_has_recovered(const struct failover *failover)
+{
+	for (size_t i = 0; i < failover->count; i++)
+		if (failover->steps[i].kind == EVENT_STARTED ||
+		    failover->steps[i].kind == EVENT_PROMOTED)
+			return true;
+	return false;
+}
+
 static void failover_add(struct failover *failover, const struct event *event)
 {
 	if (failover_has(failover, event->kind, event->subject))
@@ -71,10 +85,51 @@ static void failover_add(struct failover *failover, const struct event *event)
 		return;
 	failover->last = event->at;
 	failover->idle = false;
+	failover->disturbed = 0;
+}
+
+/* Records an event that is not a step, but helps to determine the end of the recovery. */
+static void failover_observe(struct failover *failover, const struct event *event)
+{
+	failover->idle |= event->kind == EVENT_IDLE;
+	failover->has_dc_log |= event->kind == EVENT_TRANSITION;
+	if (event->kind == EVENT_MONITOR_FAILED && !failover->disturbed &&
+	    (failover_has_recovered(failover) ||
+	     event->at - failover->last >= FAILOVER_REACTION_MS))
+		failover->disturbed = event->at;
+}
+
+/* Returns when an operation began, or the time of its result if that is not logged since the failure. */
+static long long failover_operation_start(const struct failover *failover,
+					  const struct events *events, const struct event *result)
+{
+	for (size_t i = (size_t)(result - events->items);
+	     i-- && events->items[i].at >= failover->start.at;) {
+		const struct event *event = &events->items[i];
+
+		if (event->kind == EVENT_REQUESTED && !strcmp(event->subject, result->subject) &&
+		    !strcmp(event->detail, result->detail))
+			return event->at;
+	}
+	return result->at;
+}
+
+/* Returns whether the recovery had ended when the operation with this result began. */
+static bool failover_has_ended(const struct failover *failover, const struct events *events,
+			       const struct event *result)
+{
+	long long began;
+
+	if (failover->idle || failover->has_dc_log)
+		return failover->idle;
+	began = failover_operation_start(failover, events, result);
+	return (failover->disturbed && began >= failover->disturbed) ||
+	       (failover->count && began - failover->last >= FAILOVER_QUIET_MS);
 }
 
 /* Returns whether a resource event or a loss of quorum is part of the response to this failure. */
-static bool failover_includes(const struct failover *failover, const struct event *event)
+static bool failover_includes(const struct failover *failover, const struct events *events,
+			      const struct event *event)
 {
 	const long long pause = event->at - failover->last;
 
@@ -86,7 +141,7 @@ static bool failover_includes(const struct failover *failover, const struct even
 	if (event->kind == EVENT_ANSWERED)
 		return failover_has(failover, EVENT_STARTED, event->subject) ||
 		       failover_has(failover, EVENT_PROMOTED, event->subject);
-	if (!failover->idle)
+	if (!failover_has_ended(failover, events, event))
 		return true;
 	return !failover->rejoined && pause < FAILOVER_ELECTION_MS &&
 	       (!failover->count || event->kind == EVENT_PROMOTED ||
@@ -208,16 +263,17 @@ static int search_event(struct search *search, const struct event *event)
 	if (event->kind <= EVENT_JOINED && event->kind != EVENT_NO_QUORUM)
 		return search_node(search, event->subject, event);
 	current = search_current(search);
-	if (current && event->kind == EVENT_IDLE)
-		current->idle = true;
-	else if (current && failover_includes(current, event))
+	if (current && (event->kind >= EVENT_TRANSITION || event->kind == EVENT_MONITOR_FAILED ||
+			event->kind == EVENT_REQUESTED))
+		failover_observe(current, event);
+	else if (current && failover_includes(current, search->events, event))
 		failover_add(current, event);
 	return event->kind == EVENT_STARTED ? search_node(search, event->detail, event) : 0;
 }
 
 int failovers_find(const struct events *events, struct failovers *ret_failovers)
 {
-	struct search search = {.failovers = ret_failovers};
+	struct search search = {.events = events, .failovers = ret_failovers};
 	int r = 0;
 
 	for (size_t i = 0; !r && i < events->count; i++)
@@ -264,9 +320,7 @@ const char *failover_remark(const struct failover *failover)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";
 	if (failover->truncated)
 		return "Further steps are omitted.";
-	for (size_t i = 0; i < failover->count; i++)
-		if (failover->steps[i].kind == EVENT_STARTED ||
-		    failover->steps[i].kind == EVENT_PROMOTED)
-			return NULL;
+	if (failover_has_recovered(failover))
+		return NULL;
 	return "These logs show no resource that was started or promoted on another node.";
 }

@@ -98,6 +98,8 @@ static void test_two_logs(void **state)
 #define RESULT(task, resource, node, result)                                                       \
 	"Result of " task " operation for " resource " on " node ": " result
 #define STARTED RESULT("start", "web", "n2", "ok")
+#define REQUEST(resource) "Requesting local execution of start operation for " resource " on n2"
+#define TRANSITION "Calculated transition 4, saving inputs in pe-input-9.bz2"
 
 struct message {
 	int second;
@@ -127,6 +129,36 @@ static const struct scenario {
 	{"a later switchover",
 	 "lost [1 web started on n2]",
 	 {{0, LOST}, {1, STARTED}, {2, IDLE}, {300, RESULT("promote", "db", "n2", "ok")}}},
+	{"a later resource failure, without the DC's log",
+	 "lost [1 n1 fenced by n2] [10 db promoted on n3]",
+	 {{0, LOST},
+	  {1, FENCED},
+	  {10, RESULT("promote", "db", "n3", "OK")},
+	  {15, RESULT("monitor", "db", "n2", "Error occurred")},
+	  {16, REQUEST("db")},
+	  {20, RESULT("start", "db", "n2", "OK")},
+	  {25, STARTED}}},
+	{"a later failure on a node whose log is missing",
+	 "lost [1 n1 fenced by n2] !",
+	 {{0, LOST},
+	  {1, FENCED},
+	  {12, "Setting fail-count-web#monitor_5000[n3] in instance_attributes: (unset) -> 1"},
+	  {13, STARTED}}},
+	{"a resource that is enabled later, without the DC's log",
+	 "lost [1 web started on n2]",
+	 {{0, LOST}, {1, STARTED}, {50, REQUEST("db")}, {54, RESULT("start", "db", "n2", "ok")}}},
+	{"a slow start, without the DC's log",
+	 "lost [1 fs started on n2] [200 db started on n2] [201 web started on n2]",
+	 {{0, LOST},
+	  {1, RESULT("start", "fs", "n2", "ok")},
+	  {1, RESULT("monitor", "ip", "n2", "Cancelled")},
+	  {2, REQUEST("db")},
+	  {90, RESULT("monitor", "other", "n2", "not running")},
+	  {200, RESULT("start", "db", "n2", "ok")},
+	  {201, STARTED}}},
+	{"a long transition in the DC's log",
+	 "lost [1 fs started on n2] [200 web started on n2]",
+	 {{0, LOST}, {0, TRANSITION}, {1, RESULT("start", "fs", "n2", "ok")}, {200, STARTED}}},
 	{"a loss without any recovery", "lost !", {{0, LOST}, {1, IDLE}}},
 	{"failed fencing",
 	 "lost [20 n1 could not be fenced: No fence device] !",
