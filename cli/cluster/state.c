@@ -157,6 +157,33 @@ void state_unescape(const char *value, struct buf *plain)
 	}
 }
 
+static bool state_failure_is_promotable(const xmlNode *failure)
+{
+	const char *key = state_failure_key(failure);
+	const size_t length = state_failure_id_length(failure);
+
+	XML_ALL(element, xml_first(xmlDocGetRootElement(failure->doc), "resources")) {
+		const char *id = xml_get_or(element, "id", "");
+
+		if (xml_is(element, "resource") && strlen(id) == length &&
+		    !strncmp(id, key, length))
+			return state_flag(xml_enclosing(element, "clone"), "multi_state");
+	}
+	return false;
+}
+
+/* A monitor also fails if it finds a healthy instance in the wrong role: exit code 0 or 8. */
+static const char *state_failure_result(const xmlNode *failure)
+{
+	if (xml_has(failure, "task", "monitor") && xml_has(failure, "exitcode", "8"))
+		return "was unexpectedly running promoted";
+	if (xml_has(failure, "task", "monitor") && xml_has(failure, "exitcode", "0"))
+		return state_failure_is_promotable(failure) ?
+			       "was unexpectedly running unpromoted" :
+			       "was unexpectedly running";
+	return xml_get_or(failure, "exitstatus", "failed");
+}
+
 void state_failure_reason(const xmlNode *failure, struct buf *reason)
 {
 	const char *own = xml_get_or(failure, "exitreason", "");
@@ -168,7 +195,7 @@ void state_failure_reason(const xmlNode *failure, struct buf *reason)
 	else if (strcasecmp(status, "complete") != 0 && strcasecmp(status, "done") != 0)
 		buf_adds(reason, status);
 	else
-		buf_adds(reason, xml_get_or(failure, "exitstatus", "failed"));
+		buf_adds(reason, state_failure_result(failure));
 }
 
 /* While an operation is pending, crm_mon prints its name ("Promoting") in place of the role. */
