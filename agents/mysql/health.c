@@ -8,6 +8,7 @@
 #include "mysql/observe.h"
 #include "mysql/roles/follow.h"
 #include "mysql/roles/primary.h"
+#include "mysql/roles/replica.h"
 #include "mysql/roles/standby.h"
 #include "ocf/call.h"
 
@@ -169,7 +170,8 @@ static bool health_replica_failed(const struct observation *o, struct fault *fau
 		return false;
 	if (v->conflict)
 		return REPORT(fault, "the GTID positions of the server contradict each other");
-	if (v->has_source && !v->applying && v->sql_error)
+	if (v->has_source && !v->applying && v->sql_error &&
+	    !(context_is_clustered(ctx) && replica_has_data_error(v, o->verdict)))
 		return REPORT(fault, "the applier has stopped: %s", v->error);
 	if (health_lags(ctx) && ctx->config->evict_outdated_slaves)
 		return REPORT(fault, "replication lag is %lld s, more than max_slave_lag", v->lag);
@@ -191,6 +193,8 @@ static bool health_replica_unready(const struct observation *o, struct fault *fa
 			       REPORT(fault, "the full copy failed and will be retried: %s",
 				      v->copy) :
 			       REPORT(fault, "waiting for a full copy; see quorate-mysql status");
+	if (replica_has_data_error(v, o->verdict))
+		return REPORT(fault, "the applier has stopped: %s", v->error);
 	if (problem)
 		return REPORT(fault, "%s", problem);
 	if (o->verdict != DATA_VERIFIED)
@@ -237,7 +241,7 @@ static struct role_decision health_of_replica(const struct observation *o, struc
 	if (decision.repair || health_replica_warning(o, fault))
 		decision.state = ROLE_LAGGING;
 	decision.repair |= ctx->view.outdated || ctx->view.settled != o->may_vote ||
-			   health_recorded(o, RECORD_UNELECTABLE);
+			   health_recorded(o, RECORD_UNELECTABLE) || replica_is_replaying(ctx);
 	return decision;
 }
 
@@ -275,7 +279,8 @@ enum health_score health_replica_score(const struct observation *o)
 
 	if (!o->server || o->error)
 		return SCORE_LAST_RESORT;
-	if (o->verdict != DATA_VERIFIED || (ctx->ledger.epoch && !health_is_in_sync(ctx)))
+	if (o->verdict != DATA_VERIFIED || (ctx->ledger.epoch && !health_is_in_sync(ctx)) ||
+	    replica_has_data_error(v, o->verdict))
 		return SCORE_UNELECTABLE;
 	if (ctx->state.partial || o->disk_full)
 		return SCORE_LAST_RESORT;

@@ -90,7 +90,8 @@ static bool reconcile_needs_follow(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
 
-	if (!follow_is_configured(ctx) || v->delayed || proof_verdict(ctx) != DATA_VERIFIED)
+	if (!follow_is_configured(ctx) || v->delayed || replica_is_replaying(ctx) ||
+	    proof_verdict(ctx) != DATA_VERIFIED)
 		return true;
 	if (!v->receiving)
 		return !view_is_reconnecting(v);
@@ -127,6 +128,8 @@ static int reconcile_follow(struct context *ctx)
 		reconcile_relay_log(ctx);
 	if (r != -ESTALE)
 		return r == -EEXIST ? -ESTALE : r;
+	if (replica_has_data_error(&ctx->view, proof_verdict(ctx)))
+		return -EAGAIN;
 	if (ctx->view.io_error != VIEW_SOURCE_FATAL || ctx->view.errant ||
 	    ctx->config->resync == RESYNC_NONE)
 		return r;
@@ -160,6 +163,16 @@ static void reconcile_candidacy(struct context *ctx, bool no_primary)
 	context_set_flag(ctx, RECORD_UNELECTABLE, !standby_may_be_promoted(ctx));
 }
 
+/*
+ * Leaves a replica with a data error running, so that the administrator can repair or rebuild it.
+ * Once the primary has removed it from the in-sync set, its receiver is stopped: a commit that only
+ * this node had acknowledged could not be applied, and would block a failover.
+ */
+static int reconcile_data_error(struct context *ctx)
+{
+	return node_names_has(&ctx->ledger.sync, ctx->self) ? 0 : replica_freeze(ctx);
+}
+
 static int reconcile_replica(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
@@ -183,6 +196,8 @@ static int reconcile_replica(struct observation *o)
 	}
 	if (reconcile_is_set(ctx, RECORD_REINIT) || standby_waits_for_copy(ctx))
 		return reconcile_copy(ctx, no_primary);
+	if (replica_has_data_error(&ctx->view, proof_verdict(ctx)))
+		return reconcile_data_error(ctx);
 	if (o->occasion == OCCASION_MONITOR)
 		r = reconcile_follow(ctx);
 	else if (!reconcile_is_in_sync(ctx, no_primary))

@@ -144,7 +144,7 @@ static int follow_stop_replication(struct context *ctx)
 		if (r == -EIO && ctx->view.sql_error)
 			return -ESTALE;
 	} else if (!r && ctx->view.has_source) {
-		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+		r = replica_stop_applier(ctx);
 	}
 	if (!r)
 		r = replica_restore_durability(ctx);
@@ -317,7 +317,7 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
 				 eligibility_explain(DATA_TAINTED));
 	if (!follow_is_configured(ctx) || v->delayed || !v->applying || v->io_error ||
-	    v->semi_writer || !follow_converges(ctx, &theirs)) {
+	    v->semi_writer || replica_is_replaying(ctx) || !follow_converges(ctx, &theirs)) {
 		r = follow_configure(ctx, primary);
 		return r ? r : follow_start(ctx, ctx->dialect->start);
 	}

@@ -191,8 +191,30 @@ int replica_restore_durability(struct context *ctx)
 	return 0;
 }
 
-/* Stops the applier, and restores the number of parallel appliers from before a replay. */
-static int replica_stop_applier(struct context *ctx)
+bool replica_is_replaying(const struct context *ctx)
+{
+	return replica_kept_setting(ctx, REPLICA_APPLIERS) >= 0;
+}
+
+bool replica_has_data_error(const struct view *view, enum data_verdict verdict)
+{
+	static const long long transient[] = {
+		1205,  /* lock wait timeout */
+		1213,  /* deadlock */
+		1317,  /* query interrupted */
+		1594,  /* MariaDB: cannot read the relay log */
+		1927,  /* MariaDB: connection killed */
+		13121, /* MySQL: cannot read the relay log */
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(transient); i++)
+		if (view->sql_error == transient[i])
+			return false;
+	return view->has_source && !view->applying && view->sql_error && !view->errant &&
+	       verdict != DATA_ERRANT && verdict != DATA_TAINTED;
+}
+
+int replica_stop_applier(struct context *ctx)
 {
 	const long long appliers = replica_kept_setting(ctx, REPLICA_APPLIERS);
 	int r = context_execute(ctx, "%s", ctx->dialect->stop_all);

@@ -11,6 +11,7 @@
 #pragma once
 
 #include "mysql/context.h"
+#include "mysql/ledger/eligibility.h"
 
 /*
  * Stops the receiver, so that the old primary gets no more acknowledgements. The applier keeps
@@ -44,3 +45,18 @@ int replica_attach(struct context *ctx, const struct config_node *node,
  */
 int replica_fetch(struct context *ctx, const struct config_node *voter,
 		  const struct gtid_set *position);
+
+/* Stops replication, and restores the number of parallel appliers from before a replay. */
+int replica_stop_applier(struct context *ctx);
+
+/*
+ * Returns whether a replay of the relay log is unfinished. The server then does not replicate by
+ * GTID, and replication must be set up again.
+ */
+bool replica_is_replaying(const struct context *ctx);
+
+/*
+ * Returns whether the applier has stopped at a transaction that conflicts with the local data, which
+ * a restart does not fix. Excludes errant transactions and tainted data, which a start deals with.
+ */
+bool replica_has_data_error(const struct view *view, enum data_verdict verdict);

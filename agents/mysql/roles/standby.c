@@ -148,8 +148,8 @@ static int standby_prepare_election(struct context *ctx)
 		r = replica_drain(ctx);
 	if (!r)
 		r = proof_publish(ctx);
-	/* -ESTALE (errant transactions) can be repaired later, once there is a primary. */
-	if (r && r != -ESTALE)
+	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */
+	if (r && r != -ESTALE && !replica_has_data_error(&ctx->view, proof_verdict(ctx)))
 		return r;
 	/*
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
