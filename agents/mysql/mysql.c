@@ -14,6 +14,7 @@
 #include "mysql/roles/demote.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
+#include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/standby.h"
 #include "mysql/server/dialect.h"
@@ -62,6 +63,12 @@ static int mysql_stand_by(struct call *call, const void *config)
 		standby_update_copy_job(&ctx);
 	if (!server)
 		return r;
+	/*
+	 * The watcher starts a server read-only. Killing it would make both processes start another
+	 * one, possibly without discarding the unacknowledged commits.
+	 */
+	if (demote && r == -ECONNREFUSED && recovery_waits(call))
+		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
 		return !r && ctx.view.read_only ? 0 : demote_server(&ctx);
 	if (!r && !ctx.view.read_only) {
