@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Causes in other resources. A breadth-first search follows mandatory constraints through inactive
- * resources to the nearest one that does not merely wait for another, so a referral never goes in a circle.
+ * Finds the other resource that keeps a resource from running. A breadth-first search follows mandatory
+ * constraints through inactive resources. It ends at the nearest one that has a cause of its own, so
+ * two resources never blame each other.
  */
 
 #include <stdlib.h>

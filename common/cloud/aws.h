@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Definitions shared by the Amazon EC2 tables. */
+/* Definitions shared by the provider descriptions for Amazon EC2. */
 #pragma once
 
 #include "cloud/address_api.h"

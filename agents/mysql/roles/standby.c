@@ -108,7 +108,7 @@ static int standby_await_event(struct context *ctx)
 		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s",
 			    ctx->dialect->channels);
 		log = rows_get(&rows, 0, "Master_Log_File");
-		/* MySQL has no such column: there the next monitor finds a refusal. */
+		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
 		if (r || !log || *log)
 			break;
 		(void)poll(NULL, 0, STANDBY_POLL_MS);

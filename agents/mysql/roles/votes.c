@@ -162,7 +162,10 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 	(void)votes_add(votes, node->name, ctx->ledger.epoch, frozen, &view);
 }
 
-/* Uses the watcher's report if it qualifies as a vote. Otherwise the server is queried. */
+/*
+ * Takes the node's vote from its watcher daemon's report, if the reported position is frozen and there
+ * are no errant transactions. Otherwise the caller queries the node's server.
+ */
 static void votes_take_report(struct context *ctx, const struct config_node *node,
 			      struct votes *votes)
 {

@@ -109,7 +109,8 @@ static int server_job_tend(struct server_job *job)
 	job->verdict = proof_verdict(ctx);
 	job->may_vote = proof_may_vote(ctx);
 	job->errant = proof_errant(ctx);
-	if (!job->question_count) /* skip this file write while a node waits for a vote */
+	/* Writing the watermark file would delay a node that is waiting for this server's position. */
+	if (!job->question_count)
 		proof_advance(ctx);
 	if (limit) {
 		log_line(

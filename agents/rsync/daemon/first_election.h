@@ -22,7 +22,7 @@ struct first_election {
 	uint64_t weight; /* the directory's weight plus 1; 0: not known yet */
 };
 
-/* Starts measuring the directory's weight, unless some node has already been the source. */
+/* Starts counting the directory's files and bytes, unless some node has already been the source. */
 void first_election_read(struct first_election *election);
 void first_election_close(struct first_election *election);
 

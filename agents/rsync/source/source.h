@@ -38,8 +38,8 @@ struct source_ops {
 	void (*failing)(const struct fault *fault, void *data);
 
 	/*
-	 * Called when source_facts.emptied, .refilling or .refilled has changed during a
-	 * deployment.
+	 * Called when source_facts.emptied, .refilling or .refilled has changed, while a
+	 * deployment empties the directory and fills it again.
 	 */
 	void (*refilling)(void *data);
 

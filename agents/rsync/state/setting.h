@@ -14,7 +14,7 @@ struct setting {
 	const struct rsync_config *config;
 	const struct filter *filter;
 	struct hooks *hooks;	 /* may be NULL */
-	struct history *history; /* a target's history; may be NULL */
+	struct history *history; /* what earlier passes did; may be NULL */
 	const struct log *log;	 /* used to log saved conflicts; may be NULL */
 	/*
 	 * The openssl option that verifies the source's certificate, or NULL

@@ -8,7 +8,7 @@
 #include "base/hash.h"
 #include "rsync/state/entry.h"
 
-#define RENAMES_CANDIDATES 64 /* maximum candidates examined for one suffix */
+#define RENAMES_CANDIDATES 64 /* most deleted files examined per path suffix */
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAMES_ANY_NAME (1U << 20)
 
