@@ -152,6 +152,8 @@ static void test_table(void **state)
 				.reports = &reports,
 				.baseline = &baseline,
 				.baseline_count = 1,
+				.first_question = 50,
+				.last_question = 60,
 				.clustered = true,
 				.quorate = true,
 				.error = "",
@@ -159,6 +161,8 @@ static void test_table(void **state)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	fill(&reports);
+	for (uint32_t node = 1; node <= 3; node++)
+		peer_reports_note_answer(&reports, node, 60);
 	assert_int_equal(gtid_parse(&baseline.received, "0-1-98,4-3-5"), 0);
 	status_print(&status, &text);
 	print_message("%s", text.data);
@@ -173,6 +177,13 @@ static void test_table(void **state)
 	print_message("%s", text.data);
 	assert_non_null(strstr(text.data, "\"milliseconds\":{\"ledger\":12,\"votes\":3}"));
 	assert_non_null(strstr(text.data, "\"errant_position\":\"4-3-5\""));
+
+	/* If the other nodes could not be queried, only the local report is current. */
+	status.first_question = status.last_question = 0;
+	buf_clear(&text);
+	status_print(&status, &text);
+	assert_non_null(strstr(text.data, "0-1-100, not responding (last role: writer)"));
+	assert_non_null(strstr(text.data, "* db2              following "));
 	gtid_release(&baseline.received);
 	peer_reports_release(&reports);
 }
