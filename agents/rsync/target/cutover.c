@@ -126,10 +126,10 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 	if (!t->switches.count && !deletions->entries.count)
 		return;
 	c->top = realpath(directory, NULL);
-	if (order->patient && order->later) {
-		cutover_expect_all(c, order->later);
+	if (order->later) /* needs no patience: the next pass contains those links */
 		cutover_await_links(c, order->later);
-	}
+	if (order->patient && order->later)
+		cutover_expect_all(c, order->later);
 	cutover_expect_all(c, &t->retry);
 	c->unsettled = order->patient && !deletions->replaced &&
 		       (t->outdated || c->incomplete.count ||
