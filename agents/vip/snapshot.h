@@ -56,7 +56,7 @@ int snapshot_addresses_again(struct snapshot *snapshot, struct call *call);
  */
 void snapshot_keep(struct snapshot *snapshot, struct call *call);
 
-/* Takes back the snapshot that snapshot_keep() stored in `call`. Returns false if there is none. */
+/* Retrieves the snapshot that snapshot_keep() stored in `call`. Returns false if there is none. */
 bool snapshot_recall(struct snapshot *snapshot, struct call *call);
 
 /* Returns the snapshot that snapshot_keep() stored, or NULL. `call` still owns it. */
