@@ -16,6 +16,7 @@ static long long history_now(void)
 void history_release(struct history *history)
 {
 	path_times_release(&history->arrivals);
+	path_times_release(&history->destinations);
 	changes_release(&history->held);
 	changes_release(&history->approved);
 	changes_release(&history->unverified);
@@ -85,12 +86,37 @@ bool history_is_unverified(const struct history *history, const char *path)
 	return history && changes_find(&history->unverified, path);
 }
 
+void history_note_destination(struct history *history, const char *path)
+{
+	const long long now = deadline_now();
+
+	if (history && !history_destination_noted(history, path))
+		path_times_set(&history->destinations, path, now,
+			       now - HISTORY_REPLACED_S * 1000000000LL);
+}
+
+long long history_destination_noted(const struct history *history, const char *path)
+{
+	return history ? path_times_get(&history->destinations, path) : 0;
+}
+
+void history_drop_destination(struct history *history, const char *path)
+{
+	if (history)
+		path_times_drop(&history->destinations, path);
+}
+
 void history_approve(struct history *history, const char *path)
 {
 	if (!history)
 		return;
 	history->approved.limit = CHANGES_UNLIMITED;
 	changes_add(&history->approved, CHANGE_GONE, path);
+}
+
+bool history_is_approved(const struct history *history, const char *path)
+{
+	return history && changes_find(&history->approved, path);
 }
 
 void history_clear_approvals(struct history *history)

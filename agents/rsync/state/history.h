@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * What a target remembers between passes, so that the deletion guard counts only content that is
- * really lost, not every deletion. None of it is needed to protect data, and none of it survives
- * the daemon.
+ * really lost, not every deletion, and deferred changes do not wait twice. None of it is needed to
+ * protect data, and none of it survives the daemon.
  *
  * The daemon owns it and passes borrow it (rsync/state/setting.h). Except for history_release() and
  * history_find_conflicts(), all functions accept NULL, which remembers nothing.
@@ -22,7 +22,9 @@
 
 struct history {
 	struct path_times arrivals; /* when new paths arrived, in seconds of deadline_now() */
-	struct changes held;	    /* deletions that wait for the administrator */
+	/* when a link to this destination was first postponed, in nanoseconds of deadline_now() */
+	struct path_times destinations;
+	struct changes held; /* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes approved;
 	/* existing files not yet proven to be copies (rsync/target/adoption.h) */
@@ -50,7 +52,13 @@ size_t history_count_arrivals(const struct history *history);
 void history_note_unverified(struct history *history, const char *path);
 bool history_is_unverified(const struct history *history, const char *path);
 
+/* Records the current time for a link's destination, unless it already has one. */
+void history_note_destination(struct history *history, const char *path);
+long long history_destination_noted(const struct history *history, const char *path); /* or 0 */
+void history_drop_destination(struct history *history, const char *path);
+
 void history_approve(struct history *history, const char *path);
+bool history_is_approved(const struct history *history, const char *path);
 void history_clear_approvals(struct history *history);
 
 /*

@@ -26,19 +26,27 @@ enum cutover_round {
 	CUTOVER_ROUNDS,
 };
 
+static void cutover_add_parents(struct changes *set, const char *path)
+{
+	AUTO_FREE char *part = strdup(path);
+
+	for (char *end = part ? strrchr(part, '/') : NULL; end; end = strrchr(part, '/')) {
+		*end = '\0';
+		if (!changes_find(set, part))
+			changes_add(set, CHANGE_DIRECTORY, part);
+	}
+}
+
 /* Marks the path and its parents as incomplete, unless some version of it exists here. */
 static void cutover_expect(const char *path, void *data)
 {
 	struct cutover *c = data;
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	AUTO_FREE char *part = strdup(path);
 
-	if (!part || !entry_open(c->transfer->install->top, path, &live))
+	if (!entry_open(c->transfer->install->top, path, &live))
 		return;
-	for (char *end = strchr(part, '\0'); end; end = strrchr(part, '/')) {
-		*end = '\0';
-		changes_add(&c->incomplete, CHANGE_FILE, part);
-	}
+	changes_add(&c->incomplete, CHANGE_FILE, path);
+	cutover_add_parents(&c->incomplete, path);
 }
 
 static void cutover_expect_all(struct cutover *c, const struct changes *changes)
@@ -65,7 +73,8 @@ static char *cutover_destination(const struct cutover *c, const struct entry *li
 	    readlinkat(link->parent, link->name, text, PATH_MAX) < 0)
 		return NULL;
 	if (*text != '/')
-		buf_addf(&path, "%s/%.*s", c->top, (int)(link->name - link->path), link->path);
+		buf_addf(&path, "%s/%.*s", c->top, (int)(strlen(link->path) - strlen(link->name)),
+			 link->path);
 	buf_adds(&path, text);
 	while (!(real = realpath(path.data, NULL))) {
 		char *slash = strrchr(path.data, '/');
@@ -83,22 +92,32 @@ static char *cutover_destination(const struct cutover *c, const struct entry *li
 }
 
 /*
- * Defers deletions in the directory to which the currently installed entry points, if that entry is
- * a symbolic link.
+ * Returns what must stay for an installed link to keep working: its destination, or the deleted
+ * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
+ * Returns NULL if the entry is not a working link into the replicated directory.
  */
-static void cutover_keep_destination(struct cutover *c, const struct entry *live)
+static char *cutover_needed_by(const struct cutover *c, const struct entry *live)
 {
 	bool dangling = false;
 	AUTO_FREE char *destination = cutover_destination(c, live, &dangling);
+	const struct change *root;
 
-	if (destination)
-		changes_add(&c->in_use, CHANGE_DIRECTORY, destination);
+	if (!destination || dangling)
+		return NULL;
+	root = changes_find_above(c->deletions->roots, destination);
+	return root ? strdup(root->path) : TAKE(destination);
 }
 
-/*
- * Defers deletions in the current destinations of newly announced links. A full comparison may have
- * seen a link before the source switched it, and the old destination after the source deleted it.
- */
+/* Defers the deletions that would break the installed entry, if it is a symbolic link. */
+static void cutover_keep_destination(struct cutover *c, const struct entry *live)
+{
+	AUTO_FREE char *needed = cutover_needed_by(c, live);
+
+	if (needed)
+		changes_add(&c->in_use, CHANGE_DIRECTORY, needed);
+}
+
+/* Defers deletions in the current destinations of links that were announced during the pass. */
 static void cutover_await_links(struct cutover *c, const struct changes *announced)
 {
 	for (size_t i = 0; i < announced->count; i++) {
@@ -109,8 +128,31 @@ static void cutover_await_links(struct cutover *c, const struct changes *announc
 	}
 }
 
+/* Collects the deletions that were neither announced nor deferred before the pass started. */
+static void cutover_find_unannounced(struct cutover *c)
+{
+	const struct transfer *t = c->transfer;
+	const struct changes *roots = c->deletions->roots;
+
+	for (size_t i = 0; t->order->later && i < roots->count; i++) {
+		const char *path = roots->items[i].path;
+		const struct change *announced = changes_find(t->order->paths, path);
+
+		if (roots->items[i].kind != CHANGE_GONE ||
+		    (announced && announced->kind == CHANGE_GONE) ||
+		    history_is_approved(t->install->setting->history, path) ||
+		    !changes_find(&c->deletions->entries, path))
+			continue;
+		changes_add(&c->unannounced, CHANGE_GONE, path);
+		cutover_add_parents(&c->unannounced, path);
+	}
+	c->searching = t->order->full && c->unannounced.count;
+	if (c->searching)
+		walk_start(&c->links, t->install->top, "", t->install->setting->filter);
+}
+
 void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
-		   const struct deletions *deletions)
+		   const struct deletions *deletions, long long started)
 {
 	const struct changes empty = CHANGES_INIT(CHANGES_UNLIMITED);
 	const struct pass_order *order = t->order;
@@ -121,7 +163,13 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 			      .deferred = empty,
 			      .incomplete = empty,
 			      .in_use = empty,
-			      .done = empty};
+			      .done = empty,
+			      .unannounced = empty,
+			      .linked = empty,
+			      .links = WALK_INIT,
+			      .started = started};
+	cutover_find_unannounced(c);
+	history_clear_approvals(t->install->setting->history);
 	changes_add_all(&c->deferred, &t->retry);
 	if (!t->switches.count && !deletions->entries.count)
 		return;
@@ -148,6 +196,30 @@ void cutover_release(struct cutover *c)
 	changes_release(&c->incomplete);
 	changes_release(&c->in_use);
 	changes_release(&c->done);
+	changes_release(&c->unannounced);
+	changes_release(&c->linked);
+	walk_release(&c->links);
+}
+
+/*
+ * Returns whether a working link keeps its old destination because announcements for the new one
+ * may still be in transit. Only a patient batch has seen those that precede the link's own.
+ */
+static bool cutover_in_grace(const struct cutover *c, const struct entry *live,
+			     const char *destination)
+{
+	const struct pass_order *order = c->transfer->order;
+	struct history *history = c->transfer->install->setting->history;
+	bool dangling = false;
+	AUTO_FREE char *current = cutover_destination(c, live, &dangling);
+	long long noted;
+
+	if (!order->later || !current || dangling || !strcmp(current, destination))
+		return false;
+	if (order->full || !order->patient)
+		history_note_destination(history, destination);
+	noted = history_destination_noted(history, destination);
+	return noted && c->started < noted + CUTOVER_GRACE_MS * 1000000LL;
 }
 
 static bool cutover_must_wait(const struct cutover *c, const struct entry *staged,
@@ -165,8 +237,11 @@ static bool cutover_must_wait(const struct cutover *c, const struct entry *stage
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
 	 */
-	return changes_find(&c->incomplete, destination) ||
-	       (order->patient && live->st.stx_mode && (dangling || order->full || c->unsettled));
+	if (cutover_in_grace(c, live, destination) || changes_find(&c->incomplete, destination) ||
+	    (order->patient && live->st.stx_mode && (dangling || order->full || c->unsettled)))
+		return true;
+	history_drop_destination(c->transfer->install->setting->history, destination);
+	return false;
 }
 
 static void cutover_defer_switch(struct cutover *c, const struct entry *live)
@@ -201,6 +276,29 @@ static void cutover_switch(struct cutover *c, const struct change *change, enum 
 	}
 }
 
+/* Has the next pass read the link again if this one has found its destination deleted. */
+static void cutover_check_link(struct cutover *c, const struct entry *live)
+{
+	AUTO_FREE char *needed = NULL;
+
+	if (!entry_is_link(live) || changes_find_above(c->deletions->roots, live->path))
+		return;
+	needed = cutover_needed_by(c, live);
+	if (!needed || !changes_find(&c->unannounced, needed))
+		return;
+	changes_add(&c->linked, CHANGE_DIRECTORY, needed);
+	changes_add(&c->deferred, CHANGE_FILE, live->path);
+}
+
+/* A batch must not cost a search of the whole directory, so it assumes that there is such a link. */
+static bool cutover_may_break_link(const struct cutover *c, const char *root)
+{
+	const struct change *unannounced = changes_find(&c->unannounced, root);
+
+	return unannounced && unannounced->kind == CHANGE_GONE &&
+	       (!c->transfer->order->full || changes_find_above(&c->linked, root));
+}
+
 static bool cutover_is_large(const struct cutover *c, const char *path)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
@@ -219,6 +317,7 @@ static void cutover_remove(struct cutover *c, const char *path)
 		return;
 	if (root->kind == CHANGE_GONE) {
 		if (c->unsettled || changes_find_above(&c->in_use, path) ||
+		    cutover_may_break_link(c, root->path) ||
 		    (c->large_pending && !changes_find(&c->transfer->skipped, root->path) &&
 		     cutover_is_large(c, path)))
 			changes_add(&c->deferred, CHANGE_GONE, root->path);
@@ -238,6 +337,10 @@ bool cutover_step(struct cutover *c)
 		cutover_switch(c, &switches->items[c->switched % switches->count],
 			       (enum cutover_round)(c->switched / switches->count));
 		c->switched++;
+	} else if (c->searching) {
+		c->searching = walk_next_replicated(&c->links);
+		if (c->searching)
+			cutover_check_link(c, &c->links.entry);
 	} else if (c->removed < d->entries.count) {
 		const size_t i = d->entries.count - ++c->removed;
 

@@ -9,7 +9,13 @@
  *  - any deletion while the source has changes that it has not announced yet, for the same reason
  *
  * Waiting for announcements is bounded by pass_order.patient, since a busy source always has
- * unannounced changes.
+ * unannounced changes. A pass does not see the source at one instant, so two more rules apply
+ * regardless of that bound:
+ *
+ *  - An unannounced deletion that may break a link waits for one more pass, which reads the link
+ *    again. The source may have switched the link after this pass read it.
+ *  - A working link that a full or impatient pass would switch waits CUTOVER_GRACE_MS, so that the
+ *    announcements of its new destination can arrive.
  */
 #pragma once
 
@@ -17,6 +23,9 @@
 #include <stddef.h>
 
 #include "rsync/state/changes.h"
+#include "rsync/state/walk.h"
+
+#define CUTOVER_GRACE_MS 2000
 
 struct deletions;
 struct transfer;
@@ -30,6 +39,12 @@ struct cutover {
 	struct changes incomplete; /* paths that have not arrived yet, and their parents */
 	struct changes in_use;	   /* current destinations of links that are still to be switched */
 	struct changes done;	   /* links and changes of type that have been handled */
+	/* unannounced deletions (CHANGE_GONE) and their parents (CHANGE_DIRECTORY) */
+	struct changes unannounced;
+	struct changes linked; /* destinations of links that unannounced deletions would break */
+	struct walk links;     /* searches the directory for such links */
+	bool searching;
+	long long started; /* when the pass started, from deadline_now() */
 	/*
 	 * more additions may follow that belong to the same operation on the source, such as a
 	 * rename
@@ -39,8 +54,8 @@ struct cutover {
 	size_t switched, removed;
 };
 
-/* The transfer and the deletions are borrowed. */
+/* The transfer and the deletions are borrowed. Replaces history.approved with what it defers. */
 void cutover_start(struct cutover *cutover, const char *directory, struct transfer *transfer,
-		   const struct deletions *deletions);
+		   const struct deletions *deletions, long long started);
 bool cutover_step(struct cutover *cutover);    /* handles one entry; false when finished */
 void cutover_release(struct cutover *cutover); /* also accepts a zeroed struct */

@@ -43,8 +43,7 @@ static enum deletion_class deletions_classify(const struct deletions *d, const s
 {
 	const struct history *history = d->install->setting->history;
 
-	if (changes_find(d->moved, e->path) ||
-	    (history && changes_find(&history->approved, e->path)))
+	if (changes_find(d->moved, e->path) || history_is_approved(history, e->path))
 		return DELETION_FREE;
 	if (history && changes_find(&history->held, e->path))
 		return DELETION_HELD;

@@ -591,8 +591,7 @@ static enum pass_step pass_guard(struct pass *p)
 		install_begin_replacement(&p->install);
 	p->result.losses = p->deletions.losses;
 	p->result.pruned = p->deletions.pruned;
-	history_clear_approvals(p->setting->history);
-	cutover_start(&p->cutover, p->into.data, &p->transfer, &p->deletions);
+	cutover_start(&p->cutover, p->into.data, &p->transfer, &p->deletions, p->started);
 	return PASS_CUTOVER;
 }
 
