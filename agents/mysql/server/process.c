@@ -318,6 +318,12 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 	if (maria)
 		process_add_argument(a, "--init-rpl-role=%s",
 				     role == PROCESS_AS_REPLICA ? "SLAVE" : "MASTER");
+	/*
+	 * An emptied former primary must apply the transactions that it once wrote. The GTIDs prevent
+	 * loops; MySQL refuses this option without them, and a standalone server may have none.
+	 */
+	if (!maria && c->node_list)
+		process_add_argument(a, "--replicate-same-server-id");
 	if (number && maria)
 		process_add_argument(a, "--gtid-domain-id=%d", number);
 	if (number) {
