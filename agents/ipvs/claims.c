@@ -98,8 +98,10 @@ int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd, 
 		       path);
 	r = lockfile_take(lock, deadline, ret_fd);
 	if (r == -ETIMEDOUT)
-		return fault_set(fault, FAULT_TIMEOUT, r,
-				 "cannot lock %s: another ipvs resource still holds it", lock);
+		return fault_set(
+			fault, FAULT_TIMEOUT, r,
+			"cannot lock %s: another ipvs operation on this node has not finished",
+			lock);
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot lock %s: %s", lock, strerror(-r)) : 0;
 }
 

@@ -125,7 +125,7 @@ static int auth_check_token(const char *token, struct fault *fault)
 		       0 :
 		       fault_set(
 			       fault, FAULT_ARGS, -EINVAL,
-			       "token_file: the token contains a character that is not ASCII: copy it again");
+			       "token_file: the token contains a character that is not printable ASCII: copy it again");
 }
 
 static int auth_obtain(struct cloud *cloud, struct fault *fault)

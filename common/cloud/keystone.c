@@ -213,8 +213,8 @@ int keystone_login(struct cloud *cloud, struct fault *fault)
 		buf_adds(&url, "/v3");
 	buf_adds(&url, "/auth/tokens");
 	if (strncmp(url.data, "https://", 8))
-		return fault_set(fault, FAULT_ARGS, -EINVAL,
-				 "token_file: OS_AUTH_URL must begin with https://");
+		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must begin with https://",
+				 cloud->config->api_url ? "api_url" : "token_file: OS_AUTH_URL");
 	request.url = url.data;
 	request.body = text;
 	cloud->requests++;

@@ -167,8 +167,10 @@ int setup_begin(struct instance *i, const char *record, struct fault *fault)
 	i->lock = -1;
 	i->record_path = record;
 	if (*record != '/')
-		return fault_set(fault, FAULT_GENERIC, -EINVAL,
-				 "the run record's path must be absolute, not '%.80s'", record);
+		return fault_set(
+			fault, FAULT_GENERIC, -EINVAL,
+			"the path of the daemon's record file must be absolute, not '%.80s'",
+			record);
 	setup_resource(i);
 	log_init(&i->log, "quorate-rsync", i->resource);
 	r = keeper_init(&i->keeper, record);
