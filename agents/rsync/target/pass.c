@@ -72,6 +72,7 @@ struct pass {
 	size_t here;		    /* number of local paths, according to the comparison */
 	int64_t compared;	    /* entry_now() before the comparison */
 	bool top_differs;
+	bool hard_links; /* the comparison has found names that must share an inode */
 
 	struct install install;
 	struct adoption adoption;
@@ -132,7 +133,9 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 		.checksum = kind == PULL_PATHS,
 		.paths = paths,
 		.prewarmed = kind == PULL_PATHS && !p->order.full ? p->order.prewarmed : NULL,
-		.limit = big_files_limit(p->order.big_files),
+		/* rsync links only the names that one run transfers, so none may be left out. */
+		.limit = kind == PULL_PATHS && p->hard_links ? 0 :
+							       big_files_limit(p->order.big_files),
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -177,6 +180,7 @@ static void pass_differs(const struct pull_item *item, void *data)
 	p->top_differs = p->top_differs || !*item->path;
 	if (item->kind != CHANGE_GONE || !changes_find(&p->differences, item->path))
 		changes_add(&p->differences, item->kind, item->path);
+	p->hard_links = p->hard_links || item->linked_to;
 	if (item->linked_to)
 		changes_add(&p->differences, CHANGE_FILE, item->linked_to);
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
