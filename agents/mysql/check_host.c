@@ -77,9 +77,7 @@ static int check_host_report(struct call *call, const struct rows *settings,
 	return -EINVAL;
 }
 
-/*
- * A server drops the transactions that carry its own server_id, so two servers must not share one.
- */
+/* Replication identifies a server by its server_id, so two servers must not share one. */
 static int check_host_server_id(struct context *ctx, const struct config_node *node,
 				const char *own)
 {
@@ -150,7 +148,7 @@ static struct settings_scope check_host_scope(const struct context *ctx,
 
 	return (struct settings_scope){
 		.flavour = dialect->gtid,
-		.replicates = ctx->call->promotable && ctx->nodes.count > 1,
+		.replicates = context_replicates(ctx),
 		.clones = ctx->config->resync == RESYNC_CLONE,
 		.remote = self && strncmp(self->address, "127.", 4) != 0,
 	};

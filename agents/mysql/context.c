@@ -150,6 +150,11 @@ bool context_is_clustered(const struct context *ctx)
 	return ctx->call->promotable && ctx->nodes.count > 0;
 }
 
+bool context_replicates(const struct context *ctx)
+{
+	return context_is_clustered(ctx) && ctx->nodes.count > 1;
+}
+
 bool context_is_dual_primary(const struct context *ctx)
 {
 	return context_is_clustered(ctx) && config_is_dual_primary(&ctx->nodes);

@@ -145,18 +145,20 @@ int recovery_start_server(struct context *ctx)
 	/* A crashed primary's events are still enabled. */
 	const bool hold_events = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
 				 check_host_runs_events(ctx);
+	struct process_plan plan = {
+		.role = role, .hold_events = hold_events, .replicates = context_replicates(ctx)};
 	int r;
 
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
 		 role == PROCESS_AS_REPLICA ? " as a replica" : "");
-	r = process_start(ctx->config, role, hold_events, ctx->self, &ctx->deadline, ctx->fault);
+	r = process_start(ctx->config, &plan, ctx->self, &ctx->deadline, ctx->fault);
 	if (r != -ECHILD || role != PROCESS_AS_REPLICA)
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
 	context_log_fault(ctx, LOG_WARNING);
-	return process_start(ctx->config, PROCESS_AS_WRITER, hold_events, ctx->self, &ctx->deadline,
-			     ctx->fault);
+	plan.role = PROCESS_AS_WRITER;
+	return process_start(ctx->config, &plan, ctx->self, &ctx->deadline, ctx->fault);
 }
 
 /* A primary has no relay logs, so its binary log determines its vote. */

@@ -283,7 +283,7 @@ static void PRINTF_LIKE(2, 3)
 
 /* The agent's own options come last, and so override the others. */
 static int process_fill_arguments(struct process_arguments *a, const struct mysql_config *c,
-				  const struct dialect *dialect, enum process_role role,
+				  const struct dialect *dialect, const struct process_plan *plan,
 				  const char *name)
 {
 	const bool maria = dialect->gtid == GTID_MARIADB;
@@ -314,15 +314,15 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 		process_add_argument(a, "%s", *option);
 	if (maria)
 		process_add_argument(a, "--rpl-semi-sync-slave-enabled=%d",
-				     role == PROCESS_AS_REPLICA);
+				     plan->role == PROCESS_AS_REPLICA);
 	if (maria)
 		process_add_argument(a, "--init-rpl-role=%s",
-				     role == PROCESS_AS_REPLICA ? "SLAVE" : "MASTER");
+				     plan->role == PROCESS_AS_REPLICA ? "SLAVE" : "MASTER");
 	/*
 	 * An emptied former primary must apply the transactions that it once wrote. The GTIDs prevent
 	 * loops; MySQL refuses this option without them, and a standalone server may have none.
 	 */
-	if (!maria && c->node_list)
+	if (!maria && plan->replicates)
 		process_add_argument(a, "--replicate-same-server-id");
 	if (number && maria)
 		process_add_argument(a, "--gtid-domain-id=%d", number);
@@ -330,6 +330,8 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 		process_add_argument(a, "--auto-increment-increment=2");
 		process_add_argument(a, "--auto-increment-offset=%d", number);
 	}
+	if (plan->hold_events)
+		process_add_argument(a, PROCESS_HOLD_EVENTS);
 	return a->error;
 }
 
@@ -559,7 +561,7 @@ static int process_prepare(const struct mysql_config *c, struct process_launch *
 	return launch->log < 0 ? launch->log : 0;
 }
 
-int process_start(const struct mysql_config *config, enum process_role role, bool hold_events,
+int process_start(const struct mysql_config *config, const struct process_plan *plan,
 		  const char *name, const struct deadline *deadline, struct fault *fault)
 {
 	CLEANUP(process_release_arguments) struct process_arguments arguments = {.count = 0};
@@ -572,11 +574,7 @@ int process_start(const struct mysql_config *config, enum process_role role, boo
 		r = process_ask_version(config, deadline, fault, version, &dialect);
 	if (r)
 		return r;
-	r = process_fill_arguments(&arguments, config, dialect, role, name);
-	if (!r && hold_events) {
-		process_add_argument(&arguments, PROCESS_HOLD_EVENTS);
-		r = arguments.error;
-	}
+	r = process_fill_arguments(&arguments, config, dialect, plan, name);
 	if (r)
 		return fault_set(fault, r == -E2BIG ? FAULT_CONFIGURED : FAULT_GENERIC, r,
 				 "additional_parameters: %s",

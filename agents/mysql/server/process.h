@@ -55,13 +55,18 @@ enum process_role {
 	PROCESS_AS_REPLICA, /* discards them */
 };
 
+struct process_plan {
+	enum process_role role;
+	bool hold_events; /* turns the event scheduler off */
+	bool replicates;  /* see context_replicates() */
+};
+
 /*
  * Starts the server read-only, without replication. Returns when it is ready, when it exits (the
  * fault quotes its log), or at the deadline, which kills it. `name` identifies this node in replica
- * lists. `hold_events` turns the event scheduler off. Under systemd, the server gets a scope of its
- * own.
+ * lists. Under systemd, the server gets a scope of its own.
  */
-int process_start(const struct mysql_config *config, enum process_role role, bool hold_events,
+int process_start(const struct mysql_config *config, const struct process_plan *plan,
 		  const char *name, const struct deadline *deadline, struct fault *fault);
 
 /*
