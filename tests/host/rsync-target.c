@@ -5,7 +5,7 @@
  *
  * Messages are read from stdin, until end of file. "+PATH", "-PATH" and "/PATH" are changes, and
  * tabs separate several in one message. "full" announces a full comparison. "tell" prints the state
- * of the target in one line.
+ * of the target in one line. "allow" is the administrator's command of that name.
  */
 
 #include <poll.h>
@@ -76,6 +76,19 @@ static void announce(struct here *here, char *line)
 		target_notify(here->target, &message);
 }
 
+static void allowed(int result, const struct fault *fault, void *data)
+{
+	if (result)
+		(void)fprintf(stderr, "allow: %s\n", fault->reason);
+}
+
+static void allow(const struct here *here)
+{
+	struct fault fault = FAULT_INIT;
+
+	allowed(target_sync(here->target, true, allowed, NULL, &fault), &fault, NULL);
+}
+
 static void readable(int fd, short events, void *data)
 {
 	struct here *here = data;
@@ -88,6 +101,8 @@ static void readable(int fd, short events, void *data)
 	} else {
 		if (!strcmp(here->line.data, "tell"))
 			tell(here);
+		else if (!strcmp(here->line.data, "allow"))
+			allow(here);
 		else if (here->line.length > 1)
 			announce(here, here->line.data);
 		buf_clear(&here->line);

@@ -16,7 +16,7 @@ static long long history_now(void)
 void history_release(struct history *history)
 {
 	path_times_release(&history->arrivals);
-	path_times_release(&history->destinations);
+	path_times_release(&history->links);
 	changes_release(&history->held);
 	changes_release(&history->approved);
 	changes_release(&history->unverified);
@@ -86,24 +86,23 @@ bool history_is_unverified(const struct history *history, const char *path)
 	return history && changes_find(&history->unverified, path);
 }
 
-void history_note_destination(struct history *history, const char *path)
+void history_note_link(struct history *history, const char *path)
 {
 	const long long now = deadline_now();
 
-	if (history && !history_destination_noted(history, path))
-		path_times_set(&history->destinations, path, now,
-			       now - HISTORY_REPLACED_S * 1000000000LL);
+	if (history)
+		path_times_set(&history->links, path, now, now - HISTORY_REPLACED_S * 1000000000LL);
 }
 
-long long history_destination_noted(const struct history *history, const char *path)
+long long history_link_noted(const struct history *history, const char *path)
 {
-	return history ? path_times_get(&history->destinations, path) : 0;
+	return history ? path_times_get(&history->links, path) : 0;
 }
 
-void history_drop_destination(struct history *history, const char *path)
+void history_drop_link(struct history *history, const char *path)
 {
 	if (history)
-		path_times_drop(&history->destinations, path);
+		path_times_drop(&history->links, path);
 }
 
 void history_approve(struct history *history, const char *path)

@@ -22,9 +22,8 @@
 
 struct history {
 	struct path_times arrivals; /* when new paths arrived, in seconds of deadline_now() */
-	/* when a link to this destination was first postponed, in nanoseconds of deadline_now() */
-	struct path_times destinations;
-	struct changes held; /* deletions that wait for the administrator */
+	struct path_times links;    /* when each link's grace period began, from deadline_now() */
+	struct changes held;	    /* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes approved;
 	/* existing files not yet proven to be copies (rsync/target/adoption.h) */
@@ -52,10 +51,10 @@ size_t history_count_arrivals(const struct history *history);
 void history_note_unverified(struct history *history, const char *path);
 bool history_is_unverified(const struct history *history, const char *path);
 
-/* Records the current time for a link's destination, unless it already has one. */
-void history_note_destination(struct history *history, const char *path);
-long long history_destination_noted(const struct history *history, const char *path); /* or 0 */
-void history_drop_destination(struct history *history, const char *path);
+/* The start of a symbolic link's grace period (rsync/target/cutover.h). */
+void history_note_link(struct history *history, const char *path);
+long long history_link_noted(const struct history *history, const char *path); /* 0: none */
+void history_drop_link(struct history *history, const char *path);
 
 void history_approve(struct history *history, const char *path);
 bool history_is_approved(const struct history *history, const char *path);

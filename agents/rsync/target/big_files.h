@@ -9,6 +9,7 @@
  * before its transfer starts, and retried when there is space. The copy is incomplete while any
  * file is outstanding ("owed").
  *
+ * A pass that creates hard links skips nothing (transfer_limit()).
  * mode=snapshot does not use this, since a snapshot appears only when it is complete. All functions except
  * big_files_add() accept NULL, which has no files and no limit.
  */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rsync/config.h"
 #include "rsync/state/history.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/big_files.h"
@@ -64,6 +65,7 @@ static void cutover_expect_all(struct cutover *c, const struct changes *changes)
 static char *cutover_destination(const struct cutover *c, const struct entry *link,
 				 bool *ret_dangling)
 {
+	const char *directory = c->transfer->install->setting->config->directory;
 	AUTO_BUF struct buf path = BUF_INIT, resolved = BUF_INIT;
 	char text[PATH_MAX + 1] = "";
 	AUTO_FREE char *real = NULL;
@@ -73,9 +75,13 @@ static char *cutover_destination(const struct cutover *c, const struct entry *li
 	    readlinkat(link->parent, link->name, text, PATH_MAX) < 0)
 		return NULL;
 	if (*text != '/')
-		buf_addf(&path, "%s/%.*s", c->top, (int)(strlen(link->path) - strlen(link->name)),
-			 link->path);
-	buf_adds(&path, text);
+		buf_addf(&path, "%s/%.*s%s", c->top, (int)(strlen(link->path) - strlen(link->name)),
+			 link->path, text);
+	else if (entry_is_within(text,
+				 directory)) /* `top` may be a snapshot that is not current yet */
+		buf_addf(&path, "%s%s", c->top, text + strlen(directory));
+	else
+		buf_adds(&path, text);
 	while (!(real = realpath(path.data, NULL))) {
 		char *slash = strrchr(path.data, '/');
 
@@ -92,7 +98,7 @@ static char *cutover_destination(const struct cutover *c, const struct entry *li
 }
 
 /*
- * Returns what must stay for an installed link to keep working: its destination, or the deleted
+ * Returns the path that must remain for an installed link to keep working: its destination, or the deleted
  * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
  * Returns NULL if the entry is not a working link into the replicated directory.
  */
@@ -128,18 +134,31 @@ static void cutover_await_links(struct cutover *c, const struct changes *announc
 	}
 }
 
-/* Collects the deletions that were neither announced nor deferred before the pass started. */
+static bool cutover_lists_deletion(const struct changes *announced, const char *path)
+{
+	const struct change *change = changes_find(announced, path);
+
+	return change && change->kind == CHANGE_GONE;
+}
+
+/*
+ * Collects the deletions that were neither announced nor deferred before. It collects none if a later
+ * pass would apply them differently: without the administrator's permission, or without saving the
+ * replaced content.
+ */
 static void cutover_find_unannounced(struct cutover *c)
 {
 	const struct transfer *t = c->transfer;
 	const struct changes *roots = c->deletions->roots;
 
-	for (size_t i = 0; t->order->later && i < roots->count; i++) {
+	if (!t->order->later || t->order->let_through || c->deletions->replaced)
+		return;
+	for (size_t i = 0; i < roots->count; i++) {
 		const char *path = roots->items[i].path;
-		const struct change *announced = changes_find(t->order->paths, path);
 
 		if (roots->items[i].kind != CHANGE_GONE ||
-		    (announced && announced->kind == CHANGE_GONE) ||
+		    cutover_lists_deletion(t->order->paths, path) ||
+		    cutover_lists_deletion(t->order->later, path) ||
 		    history_is_approved(t->install->setting->history, path) ||
 		    !changes_find(&c->deletions->entries, path))
 			continue;
@@ -201,15 +220,24 @@ void cutover_release(struct cutover *c)
 	walk_release(&c->links);
 }
 
+/* Starts a link's grace period, unless an earlier pass has started it and deferred the link. */
+static void cutover_start_grace(const struct cutover *c, const char *link)
+{
+	const struct changes *paths = c->transfer->order->paths;
+	struct history *history = c->transfer->install->setting->history;
+
+	if (!history_link_noted(history, link) || !(paths->full || changes_find(paths, link)))
+		history_note_link(history, link);
+}
+
 /*
- * Returns whether a working link keeps its old destination because announcements for the new one
- * may still be in transit. Only a patient batch has seen those that precede the link's own.
+ * Returns whether a working link keeps its old destination for now. A patient batch needs no grace
+ * period for an announced link, because the source announces a release before the link to it.
  */
 static bool cutover_in_grace(const struct cutover *c, const struct entry *live,
 			     const char *destination)
 {
 	const struct pass_order *order = c->transfer->order;
-	struct history *history = c->transfer->install->setting->history;
 	bool dangling = false;
 	AUTO_FREE char *current = cutover_destination(c, live, &dangling);
 	long long noted;
@@ -217,12 +245,12 @@ static bool cutover_in_grace(const struct cutover *c, const struct entry *live,
 	if (!order->later || !current || dangling || !strcmp(current, destination))
 		return false;
 	if (order->full || !order->patient)
-		history_note_destination(history, destination);
-	noted = history_destination_noted(history, destination);
+		cutover_start_grace(c, live->path);
+	noted = history_link_noted(c->transfer->install->setting->history, live->path);
 	return noted && c->started < noted + CUTOVER_GRACE_MS * 1000000LL;
 }
 
-static bool cutover_must_wait(const struct cutover *c, const struct entry *staged,
+static bool cutover_must_wait(struct cutover *c, const struct entry *staged,
 			      const struct entry *live)
 {
 	const struct pass_order *order = c->transfer->order;
@@ -233,15 +261,16 @@ static bool cutover_must_wait(const struct cutover *c, const struct entry *stage
 		return true;
 	if (!destination)
 		return false;
+	if (cutover_in_grace(c, live, destination)) {
+		c->in_grace = true;
+		return true;
+	}
 	/*
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
 	 */
-	if (cutover_in_grace(c, live, destination) || changes_find(&c->incomplete, destination) ||
-	    (order->patient && live->st.stx_mode && (dangling || order->full || c->unsettled)))
-		return true;
-	history_drop_destination(c->transfer->install->setting->history, destination);
-	return false;
+	return changes_find(&c->incomplete, destination) ||
+	       (order->patient && live->st.stx_mode && (dangling || order->full || c->unsettled));
 }
 
 static void cutover_defer_switch(struct cutover *c, const struct entry *live)
@@ -271,12 +300,13 @@ static void cutover_switch(struct cutover *c, const struct change *change, enum 
 		cutover_defer_switch(c, &live);
 	} else if (install_entry(t->install, change->path) > 0) {
 		t->brought++;
+		history_drop_link(t->install->setting->history, change->path);
 		if (!exists && !t->order->full)
 			history_note_arrival(t->install->setting->history, change->path);
 	}
 }
 
-/* Has the next pass read the link again if this one has found its destination deleted. */
+/* Defers a link whose destination this pass found deleted, so that the next pass reads it again. */
 static void cutover_check_link(struct cutover *c, const struct entry *live)
 {
 	AUTO_FREE char *needed = NULL;
@@ -286,11 +316,15 @@ static void cutover_check_link(struct cutover *c, const struct entry *live)
 	needed = cutover_needed_by(c, live);
 	if (!needed || !changes_find(&c->unannounced, needed))
 		return;
+	cutover_start_grace(c, live->path);
 	changes_add(&c->linked, CHANGE_DIRECTORY, needed);
 	changes_add(&c->deferred, CHANGE_FILE, live->path);
 }
 
-/* A batch must not cost a search of the whole directory, so it assumes that there is such a link. */
+/*
+ * Returns whether the deletion is unannounced and a link may point to it. A batch assumes such a link,
+ * because searching the whole directory would cost too much.
+ */
 static bool cutover_may_break_link(const struct cutover *c, const char *root)
 {
 	const struct change *unannounced = changes_find(&c->unannounced, root);

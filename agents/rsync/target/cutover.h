@@ -12,10 +12,10 @@
  * unannounced changes. A pass does not see the source at one instant, so two more rules apply
  * regardless of that bound:
  *
- *  - An unannounced deletion that may break a link waits for one more pass, which reads the link
- *    again. The source may have switched the link after this pass read it.
- *  - A working link that a full or impatient pass would switch waits CUTOVER_GRACE_MS, so that the
- *    announcements of its new destination can arrive.
+ *  - An unannounced deletion that may break a link waits for one more pass, because the source may
+ *    have switched the link meanwhile. After a full pass, that pass reads the link again.
+ *  - A working link whose change a full or impatient pass finds has a grace period. It is not
+ *    switched for CUTOVER_GRACE_MS, so that the announcements of its new destination can arrive.
  */
 #pragma once
 
@@ -44,6 +44,7 @@ struct cutover {
 	struct changes linked; /* destinations of links that unannounced deletions would break */
 	struct walk links;     /* searches the directory for such links */
 	bool searching;
+	bool in_grace;	   /* a link was deferred for its grace period */
 	long long started; /* when the pass started, from deadline_now() */
 	/*
 	 * more additions may follow that belong to the same operation on the source, such as a

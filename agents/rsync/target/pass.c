@@ -72,7 +72,6 @@ struct pass {
 	size_t here;		    /* number of local paths, according to the comparison */
 	int64_t compared;	    /* entry_now() before the comparison */
 	bool top_differs;
-	bool hard_links; /* the comparison has found names that must share an inode */
 
 	struct install install;
 	struct adoption adoption;
@@ -133,9 +132,8 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 		.checksum = kind == PULL_PATHS,
 		.paths = paths,
 		.prewarmed = kind == PULL_PATHS && !p->order.full ? p->order.prewarmed : NULL,
-		/* rsync links only the names that one run transfers, so none may be left out. */
-		.limit = kind == PULL_PATHS && p->hard_links ? 0 :
-							       big_files_limit(p->order.big_files),
+		.limit = kind == PULL_PATHS ? transfer_limit(&p->transfer) :
+					      big_files_limit(p->order.big_files),
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -180,7 +178,7 @@ static void pass_differs(const struct pull_item *item, void *data)
 	p->top_differs = p->top_differs || !*item->path;
 	if (item->kind != CHANGE_GONE || !changes_find(&p->differences, item->path))
 		changes_add(&p->differences, item->kind, item->path);
-	p->hard_links = p->hard_links || item->linked_to;
+	p->transfer.hard_links = p->transfer.hard_links || item->linked_to;
 	if (item->linked_to)
 		changes_add(&p->differences, CHANGE_FILE, item->linked_to);
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
@@ -716,6 +714,7 @@ static void pass_finish(void *data)
 	result->repaired = p->transfer.repaired;
 	result->deleted = p->install.deleted;
 	result->deferred = &p->cutover.deferred;
+	result->in_grace = p->cutover.in_grace;
 	result->milliseconds = (deadline_now() - p->started) / 1000000;
 	p->done(result, p->data);
 }

@@ -31,6 +31,7 @@ struct pass_result {
 	 */
 	size_t repaired;
 	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
+	bool in_grace;			/* a deferred link only waits for its grace period to end */
 	size_t withheld;		/* deletions that were not done */
 	uint64_t files;			/* number of paths on the source; 0 if unknown */
 	bool differed;			/* a full pass found something to do */

@@ -48,10 +48,11 @@ struct target {
 	bool full_due;		     /* a full pass is due, because changes may have been missed */
 	bool verify_due;	     /* the periodic check is due; nothing is known to be missing */
 	bool running_full;
-	bool resuming;	   /* deferred paths are part of `running`, or pending again */
-	bool deferred_due; /* the deferred paths justify a pass on their own */
-	bool whole;	   /* the copy is complete, except for outstanding large files */
-	bool unreported;   /* a full pass has succeeded, but large files were outstanding */
+	bool resuming;		  /* deferred paths are part of `running`, or pending again */
+	bool deferred_due;	  /* the deferred paths justify a pass on their own */
+	bool whole;		  /* the copy is complete, except for outstanding large files */
+	bool unreported;	  /* a full pass has succeeded, but large files were outstanding */
+	bool in_grace, low_space; /* see pass_result and pass_order */
 	bool held, sick;
 	bool late;	   /* backing off: the next attempt waits for the `retry` timer */
 	unsigned failures; /* consecutive failures */
@@ -235,6 +236,8 @@ static void target_passed(const struct pass_result *passed, void *data)
 	struct target *t = data;
 
 	t->pass = NULL;
+	t->in_grace = result.in_grace;
+	t->low_space = result.outcome == OUTCOME_SPACE;
 	if (t->running_full && result.outcome == OUTCOME_DONE)
 		big_files_compare(t->big_files, false);
 	big_files_pause(t->big_files, false);
@@ -274,7 +277,7 @@ static void target_rest(struct target *t)
 	 * files have arrived, not by the timer.
 	 */
 	if (!t->pass && !t->late && changes_any(&t->deferred) &&
-	    (t->deferrals || !big_files_owed(t->big_files)))
+	    (t->deferrals || t->in_grace || !big_files_owed(t->big_files)))
 		(void)loop_timer_set(&t->retry, TARGET_DEFER_MS);
 	if (!t->pass && t->whole && !t->failures)
 		target_prewarm(t);
@@ -356,6 +359,7 @@ static void target_kick(struct target *t)
 		.later_full = &t->full_due,
 		.patient = t->failures < TARGET_PATIENCE && t->deferrals < TARGET_DEFERRALS,
 		.unshare = t->repairs != 0,
+		.low_space = t->low_space,
 	};
 
 	if (t->pass || !t->following)

@@ -52,6 +52,11 @@ void transfer_release(struct transfer *t)
 	walk_release(&t->walk);
 }
 
+uint64_t transfer_limit(const struct transfer *t)
+{
+	return t->hard_links && !t->order->low_space ? 0 : big_files_limit(t->order->big_files);
+}
+
 bool transfer_overflowed(const struct transfer *t)
 {
 	return t->changes->full || t->wanted.full || t->portion.full || t->listed.full ||
@@ -211,6 +216,9 @@ bool transfer_seed_step(struct transfer *t)
 	    (t->portion.count == TRANSFER_PORTION && !t->install->setting->config->hard_links))
 		return false;
 	c = &t->wanted.items[t->seeded];
+	if (c->kind == CHANGE_FILE && t->hard_links && !transfer_limit(t))
+		big_files_forget(t->order->big_files,
+				 c->path); /* or it would be transferred twice */
 	transfer_seed(t, c, &t->items[t->seeded++]);
 	changes_add(&t->portion, c->kind, c->path);
 	return true;
@@ -329,7 +337,7 @@ static void transfer_add_file(struct transfer *t, const struct entry *staged,
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
 		transfer_add_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
-		return;
+		history_drop_link(t->install->setting->history, live->path);
 	} else if (entry_is_link(staged) || entry_is_directory(live)) {
 		changes_add(&t->switches, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))

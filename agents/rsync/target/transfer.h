@@ -43,6 +43,7 @@ struct transfer {
 	struct changes updated;	     /* listed, and rsync changed only their attributes */
 	struct changes skipped;	     /* listed, but too large for a pass */
 	struct changes suspects;     /* files that differ from the source only in checksum */
+	bool hard_links;	     /* the comparison has found names that must share an inode */
 	bool top_listed;
 	bool complete; /* the last pull succeeded */
 
@@ -72,6 +73,13 @@ struct transfer {
 void transfer_init(struct transfer *transfer, struct install *install,
 		   const struct pass_order *order, const struct changes *changes);
 void transfer_release(struct transfer *transfer);
+
+/*
+ * Returns the size above which the pulls skip a file (rsync/target/big_files.h), or 0 for no limit.
+ * rsync links only the names that one run transfers, so nothing is skipped when hard links differ,
+ * unless that has just filled the disk.
+ */
+uint64_t transfer_limit(const struct transfer *transfer);
 
 bool transfer_select_step(struct transfer *transfer); /* fills `wanted` */
 bool transfer_seed_step(struct transfer *transfer);   /* fills `portion`, which the caller clears */
