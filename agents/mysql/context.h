@@ -81,8 +81,7 @@ bool context_is_primary(const struct context *ctx);
 
 /* Returns whether this is a promotable instance with a node_list. */
 bool context_is_clustered(const struct context *ctx);
-/* Returns whether it also has other nodes, which makes the replication settings mandatory. */
-bool context_replicates(const struct context *ctx);
+bool context_replicates(const struct context *ctx); /* clustered, with more than one node */
 
 /* Returns whether two nodes are configured to accept writes (roles/dual_primary.h). */
 bool context_is_dual_primary(const struct context *ctx);
