@@ -181,8 +181,8 @@ check-more: check-programs objects ## run the tests that check and check-long om
 .PHONY: check-metadata check-unit check-conformance check-host check-kernel check-fuzz check-cluster check-san check-more check-long
 check-metadata: all $(RENDERERS) ## verify that the generated metadata and pages are current
 	$(Q)tests/run conformance/test-rendered
-check-unit: $(call programs,unit) ## run the unit tests
-	$(Q)tests/run unit
+check-unit: $(call programs,unit) ## run the unit tests, except those listed in OMIT
+	$(Q)tests/run $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vxF $(OMIT:%=-e %)),unit)
 check-conformance: all $(RENDERERS) $(call programs,conformance) ## test every agent against OCF 1.1, pcs, crmsh and ocf-tester
 	$(Q)tests/run conformance
 check-host: all $(call programs,host) ## test the agents on this host, in network namespaces (root)
