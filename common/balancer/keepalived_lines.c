@@ -116,7 +116,7 @@ static int lines_file(struct ka_input *in, const char *path)
 	if (!lines_is_read(in, path, st))
 		return 0;
 	if (lines_is_open(in, st))
-		return reading_fault(in->at, "cannot include '%.160s': the file includes itself",
+		return reading_fault(in->at, "the file includes itself: cannot include '%.160s'",
 				     path);
 	r = file_read_text(path, LINES_FILE_MAX, &text);
 	if (r)
