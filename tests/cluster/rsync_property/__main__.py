@@ -232,7 +232,7 @@ def main() -> int:
         if options.upgrade_from:
             run.upgrade(options.build, source_first=options.seed % 2 == 0)
         run.play(rounds, options.operations)
-    except Violation as violation:
+    except (Violation, ConnectionError) as violation:
         print(*run.work.log, sep='\n')
         for node in run.source, run.target:
             print(f'log of {node.name}:', *node.last_log_lines(), sep='\n')
