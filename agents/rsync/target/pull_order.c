@@ -43,8 +43,11 @@ static void pull_argv_attributes(const struct rsync_config *config, struct argv 
 		argv_add(argv, "--acls");
 	if (config->xattrs)
 		argv_add(argv, "--xattrs");
-	if (config->hard_links)
+	if (config->hard_links) {
 		argv_add(argv, "--hard-links");
+		/* With hard links, an incremental dry run can stall until rsync's timeout. */
+		argv_add(argv, "--no-inc-recursive");
+	}
 }
 
 static void pull_argv_kind(const struct pull_order *order, const struct pull_run *run,
