@@ -106,11 +106,12 @@ class Workload:
         self.stamps[stamp(path)] += 1
 
     def has_twin(self, path: str) -> bool:
-        """Returns whether two files in random/ have had the size and time of this one.
+        """Returns whether two different contents on the source have had the size and time of this file.
 
-        If a comparison finds one renamed over a copy of the other, the target cannot tell which side has changed.
+        They are files in random/, of which one can be renamed over the other, or versions of the mapped file. If a
+        comparison finds one in the place of the other, the target cannot tell which side has changed.
         """
-        return '/random/' in path and self.stamps[stamp(Path(path))] > 1
+        return ('/random/' in path or path.endswith('/mapped')) and self.stamps[stamp(Path(path))] > 1
 
     def large_file(self, path: Path) -> None:
         self.write(path, LARGE)
@@ -131,6 +132,7 @@ class Workload:
             with open(self.tree / 'mapped', 'r+b') as file:
                 self.mapping = mmap.mmap(file.fileno(), 0)
         self.mapping[:] = self.record()
+        self.stamps[stamp(self.tree / 'mapped')] += 1
 
     def close_files(self) -> None:
         while self.descriptors:
