@@ -65,7 +65,7 @@ WARNINGS += -Werror -Wfloat-equal -Wformat=2 -Winit-self -Wmissing-declarations 
 	-Wpointer-arith -Wredundant-decls -Wstrict-prototypes -Wundef -Wvla -Wwrite-strings
 ifneq ($(findstring clang,$(CC)),clang)
 WARNINGS += -Wduplicated-branches -Wduplicated-cond -Wjump-misses-init -Wlogical-op \
-	-Wrestrict -Wshadow=local -Wtrampolines
+	-Wrestrict -Wshadow=local -Wsuggest-attribute=format -Wtrampolines
 endif
 endif
 

@@ -20,6 +20,7 @@ bool findings_prefer_crm(void)
  * Appends formatted text with control characters replaced by spaces, so that a line break in a name
  * cannot start a line that looks like a suggested command.
  */
+PRINTF_LIKE(2, 0)
 static void findings_put(struct buf *to, const char *format, va_list arguments)
 {
 	AUTO_FREE char *text = NULL;

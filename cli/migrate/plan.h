@@ -103,7 +103,7 @@ void plan_release(struct plan *plan);
 
 /* These return a string that the plan owns, or "" if memory is exhausted. */
 const char *plan_text(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
-const char *plan_format(struct plan *plan, const char *format, va_list arguments);
+const char *plan_format(struct plan *plan, const char *format, va_list arguments) PRINTF_LIKE(2, 0);
 const char *plan_join(struct plan *plan, const char *list, const char *word); /* with a space */
 const char *plan_id(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3); /* unique */
 

@@ -115,8 +115,8 @@ static void log_write(const struct log *log, int level, bool quiet, const char *
 }
 
 PRINTF_LIKE(4, 0)
-static void PRINTF_LIKE(4, 0)
-	log_format(const struct log *log, int level, bool quiet, const char *format, va_list args)
+static void log_format(const struct log *log, int level, bool quiet, const char *format,
+		       va_list args)
 {
 	char text[LOG_LINE_MAX];
 	size_t used = (size_t)snprintf(text, sizeof(text), "%s: ", log_level_name(level));

@@ -46,7 +46,7 @@ void outcome_set(struct outcome *outcome, enum outcome_code code, const char *fo
 	PRINTF_LIKE(3, 4);
 
 void outcome_vset(struct outcome *outcome, enum outcome_code code, const char *format,
-		  va_list arguments);
+		  va_list arguments) PRINTF_LIKE(3, 0);
 
 /* Sets the outcome from an errno of connect(2), or of recv(2) or send(2) if `connected` is set. */
 void outcome_set_errno(struct outcome *outcome, int error, bool connected);
