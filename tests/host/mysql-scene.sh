@@ -39,6 +39,8 @@ mysql_scene() {
 	# A client must not get a server's port as its source port while that server is down.
 	echo '40000 60999' >/proc/sys/net/ipv4/ip_local_port_range
 	wrap=()
+	# shellcheck disable=SC2034 # for the tests' wrap=()
+	traced=(env ASAN_OPTIONS=detect_leaks=0 strace -f) # LeakSanitizer fails under ptrace
 	SCENE_PARAMETERS=()
 	set -m
 	mount --make-rprivate /
