@@ -143,8 +143,11 @@ void sql_close(struct sql **sql)
 {
 	struct sql *s = *sql;
 
-	if (s && s->mysql)
+	if (s && s->mysql) {
+		/* Connector/C 3.3 does not free this option when it closes the connection. */
+		(void)s->lib.option(s->mysql, MYSQL_SERVER_PUBLIC_KEY, NULL);
 		s->lib.close(s->mysql);
+	}
 	free(s);
 	*sql = NULL;
 }
