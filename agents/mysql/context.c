@@ -203,9 +203,13 @@ int context_observe(struct context *ctx)
 {
 	const int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
 
-	if (!r)
-		ctx->dialect = dialect_with_plugins(ctx->dialect, ctx->view.semi_old);
-	return r;
+	if (r)
+		return r;
+	ctx->dialect = dialect_with_plugins(ctx->dialect, ctx->view.semi_old);
+	/* Record it now: the next start of the applier replaces the error, the only evidence. */
+	if (view_has_unlogged(&ctx->view) && !ctx->tainted)
+		ctx->tainted = !taint_set(ctx->config->datadir, true);
+	return 0;
 }
 
 int context_observe_within(struct context *ctx, pid_t server, long long ms)

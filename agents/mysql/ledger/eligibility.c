@@ -53,7 +53,7 @@ const char *eligibility_explain(enum data_verdict verdict)
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",
 		[DATA_ERRANT] = "errant transactions were written on this replica",
 		[DATA_TAINTED] =
-			"the tables may differ from the primary's after filtered or skipped transactions or an interrupted rollback; rebuild this replica",
+			"the tables may differ from the primary's after filtered, skipped or unlogged transactions or an interrupted rollback; rebuild this replica",
 	};
 
 	return messages[verdict];

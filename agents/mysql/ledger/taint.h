@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A data directory is tainted if its tables may differ from what its GTID history says:
- * transactions were filtered or skipped, or a flashback was interrupted. The GTID position does not
- * reveal that, so it is recorded in a marker file, quorate.tainted. A full copy replaces the whole
- * directory, and so removes the marker.
+ * transactions were filtered, skipped or applied without being logged, or a flashback was
+ * interrupted. The GTID position does not reveal that, so it is recorded in a marker file,
+ * quorate.tainted. A full copy replaces the whole directory, and so removes the marker.
  */
 #pragma once
 

@@ -220,6 +220,14 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 			 "cannot start replication yet: a new promotion has just taken place");
 }
 
+static int follow_refuse_tainted(struct context *ctx)
+{
+	if (proof_verdict(ctx) != DATA_TAINTED)
+		return 0;
+	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
+			 eligibility_explain(DATA_TAINTED));
+}
+
 /*
  * Stops replication, verifies the history and points the server at the primary. The primary is
  * queried after replication has stopped, or its newest commits would seem errant.
@@ -229,6 +237,8 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r = follow_stop_replication(ctx);
 
+	if (!r) /* the applier's last statement may have tainted the data */
+		r = follow_refuse_tainted(ctx);
 	if (!r)
 		r = events_disable(ctx);
 	if (!r)
@@ -311,11 +321,10 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 	const struct view *v = &ctx->view;
 	int r = follow_view_primary(ctx, primary, &theirs);
 
+	if (!r)
+		r = follow_refuse_tainted(ctx);
 	if (r)
 		return r;
-	if (proof_verdict(ctx) == DATA_TAINTED)
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
-				 eligibility_explain(DATA_TAINTED));
 	if (!follow_is_configured(ctx) || v->delayed || !v->applying || v->io_error ||
 	    v->semi_writer || replica_is_replaying(ctx) || !follow_converges(ctx, &theirs)) {
 		r = follow_configure(ctx, primary);

@@ -28,7 +28,8 @@ static struct data_facts proof_facts(const struct context *ctx)
 				   .ledger = &ctx->ledger,
 				   .datadir = &ctx->state.ledger,
 				   .errant = proof_errant(ctx) > 0,
-				   .tainted = ctx->tainted || ctx->view.filtered};
+				   .tainted = ctx->tainted || ctx->view.filtered ||
+					      view_has_unlogged(&ctx->view)};
 	char files[WATERMARK_FILES_MAX];
 
 	if (!mark->position)

@@ -13,6 +13,7 @@
 #include "mysql/server/sql.h"
 
 /* MySQL 8 reports VIEW_SOURCE_FATAL under its own number. */
+#define VIEW_OUT_OF_ORDER 1950 /* ER_GTID_STRICT_OUT_OF_ORDER */
 #define VIEW_SOURCE_FATAL_MYSQL 13114
 
 void view_release(struct view *view)
@@ -341,6 +342,15 @@ long long view_count_from(const struct view *view, const char *identity)
 			count += range->to - range->from + 1;
 	}
 	return (long long)(count & GTID_NUMBER_MAX);
+}
+
+bool view_has_unlogged(const struct view *view)
+{
+	/* The check before execution has the same number, but not this prefix of a failed query. */
+	static const char executed[] = "Error '";
+
+	return view->sql_error == VIEW_OUT_OF_ORDER &&
+	       !strncmp(view->error, executed, sizeof(executed) - 1);
 }
 
 bool view_is_reconnecting(const struct view *view)

@@ -124,4 +124,11 @@ long long view_count_from(const struct view *view, const char *identity);
 /* Returns whether the receiver is reconnecting after an error that needs no change on this node. */
 bool view_is_reconnecting(const struct view *view);
 
+/*
+ * Returns whether MariaDB's applier has executed a statement but could not log it, because a local
+ * transaction took its sequence number meanwhile. The position does not include that statement, and
+ * an ALTER TABLE is not undone, so resuming replication could execute it twice.
+ */
+bool view_has_unlogged(const struct view *view);
+
 #define AUTO_VIEW CLEANUP(view_release)

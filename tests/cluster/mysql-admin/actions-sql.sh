@@ -15,8 +15,8 @@ do_table_maintenance()
 	sql "$primary" "${1^^} TABLE app.t, app.orders"
 }
 
-# These statements must not cost a restart or a full copy. However, a promotion that comes before the next monitor
-# has removed them is refused, and Pacemaker restarts an instance whose promotion failed.
+# These statements must not cost a restart or a full copy, unless they race a replicated schema change (`unlogged`).
+# Also, a promotion that comes before the next monitor has removed them is refused, and Pacemaker then restarts the instance.
 action routine replica_maintenance analyze optimize flush
 do_replica_maintenance()
 {

@@ -168,15 +168,22 @@ observe()
 	done
 }
 
+# unlogged NODE: counts the replicated statements that its server executed but could not log. Each costs a full copy.
+unlogged()
+{
+	on "$1" grep -c 'ERROR.*out-of-order.* on query' /var/log/db.log
+}
+
 start_observing()
 {
 	local node
 
 	: >"$work/violations"
 	pause_limit=$stall_limit restartable='' first_ack=$(acked)
-	declare -gA pids=()
+	declare -gA pids=() unlogged_before=()
 	for node in "${nodes[@]}"; do
 		pids[$node]=$(server_pid "$node")
+		unlogged_before[$node]=$(unlogged "$node")
 	done
 	observe &>/dev/null &
 	observer=$!
@@ -207,6 +214,7 @@ verify_client_view()
 	((pause <= pause_limit * 1000)) || violation "writes paused for $pause ms; the limit is $pause_limit s"
 	for node in "${nodes[@]}"; do
 		[[ $restartable == *$node* || $(server_pid "$node") == "${pids[$node]}" ]] ||
+			[[ $(unlogged "$node") -gt ${unlogged_before[$node]} ]] ||
 			violation "the server on $node was restarted or stopped"
 		writable "$node" || continue
 		lost=$(missing_at "$node")
