@@ -161,7 +161,7 @@ enum keeper_state keeper_ping(const struct keeper *keeper, const struct deadline
 
 	/*
 	 * Retry, because a new daemon that replaces the old one answers on the socket before it
-	 * holds the lock.
+	 * holds the lock. Finding the lock free twice proves nothing: a holder may have come and gone.
 	 */
 	for (int tries = 0; tries < KEEPER_TRIES; tries++) {
 		if (pid == 0 && access(keeper->socket, F_OK) < 0)
@@ -169,7 +169,7 @@ enum keeper_state keeper_ping(const struct keeper *keeper, const struct deadline
 		*fault = FAULT_INIT;
 		if (keeper_answers(keeper, deadline, fault, &pid))
 			return KEEPER_ANSWERS;
-		if (pid == before || deadline_passed(deadline))
+		if ((pid && pid == before) || deadline_passed(deadline))
 			break;
 		before = pid;
 	}
