@@ -201,14 +201,20 @@ static int context_take_view(const struct context *ctx, struct view *view,
 
 int context_observe(struct context *ctx)
 {
-	const int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
+	int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
 
 	if (r)
 		return r;
 	ctx->dialect = dialect_with_plugins(ctx->dialect, ctx->view.semi_old);
 	/* Record it now: the next start of the applier replaces the error, the only evidence. */
-	if (view_has_unlogged(&ctx->view) && !ctx->tainted)
-		ctx->tainted = !taint_set(ctx->config->datadir, true);
+	if (!view_has_unlogged(&ctx->view) || ctx->tainted || !context_is_clustered(ctx))
+		return 0;
+	r = taint_set(ctx->config->datadir, true);
+	if (r)
+		log_line(&ctx->call->log, LOG_ERR,
+			 "cannot create quorate.tainted in %s: %s; rebuild this replica",
+			 ctx->config->datadir, strerror(-r));
+	ctx->tainted = !r;
 	return 0;
 }
 

@@ -92,7 +92,7 @@ bool context_is_dual_primary(const struct context *ctx);
  */
 int context_connect(struct context *ctx, pid_t server);
 
-/* Reads the state of the local server into ctx->view. */
+/* Reads the local server's state into ctx->view, and taints the data if view_has_unlogged(). */
 int context_observe(struct context *ctx);
 
 /* Connects to the local server and reads its state into ctx->view, within `ms` and the deadline. */

@@ -23,8 +23,12 @@ enum data_verdict eligibility_verdict(const struct data_facts *f)
 
 bool eligibility_may_vote(const struct data_facts *f)
 {
-	const enum data_verdict verdict = eligibility_verdict(f);
+	struct data_facts voter = *f;
+	enum data_verdict verdict;
 
+	/* An election fetches nothing from an errant voter, so only its position matters. */
+	voter.tainted = f->tainted && !f->errant;
+	verdict = eligibility_verdict(&voter);
 	if (verdict == DATA_VERIFIED || verdict == DATA_ERRANT)
 		return true;
 	/*

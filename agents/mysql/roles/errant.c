@@ -324,6 +324,31 @@ static int errant_remove(struct context *ctx, const struct errant_home *home,
 	return obstacle ? errant_refuse(ctx, obstacle) : errant_undo(ctx, home, tail);
 }
 
+/* Finds the errant transactions of the running server. `home` borrows from `settings`. */
+static int errant_find(struct context *ctx, const struct view *primary, struct rows *settings,
+		       struct errant_home *home, struct relay *tail)
+{
+	int r = sql_ask(
+		ctx->sql, &ctx->deadline, ctx->fault, settings,
+		"SELECT @@global.log_bin_index AS path, @@global.binlog_row_image AS image");
+
+	home->logs.index = rows_get(settings, 0, "path");
+	if (r || !home->logs.index)
+		return r ? r : errant_refuse(ctx, "the binary log is off");
+	r = errant_open(ctx, home);
+	return r ? r : relay_read_tail(tail, &home->logs, &primary->binlog_state, ctx->fault);
+}
+
+int errant_export(struct context *ctx, const struct view *primary)
+{
+	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
+	AUTO_RELAY struct relay tail = {.undrained = false};
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	const int r = errant_find(ctx, primary, &rows, &home, &tail);
+
+	return r || tail.maintenance == tail.count ? r : errant_save(ctx, &home, &tail);
+}
+
 int errant_rollback(struct context *ctx, const struct view *primary)
 {
 	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
@@ -333,15 +358,7 @@ int errant_rollback(struct context *ctx, const struct view *primary)
 	int r = errant_find_common(ctx, primary, &common);
 
 	if (!r)
-		r = sql_ask(
-			ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			"SELECT @@global.log_bin_index AS path, @@global.binlog_row_image AS image");
-	home.logs.index = rows_get(&rows, 0, "path");
-	if (r || !home.logs.index)
-		return r ? r : errant_refuse(ctx, "the binary log is off");
-	r = errant_open(ctx, &home);
-	if (!r)
-		r = relay_read_tail(&tail, &home.logs, &primary->binlog_state, ctx->fault);
+		r = errant_find(ctx, primary, &rows, &home, &tail);
 	if (!r && (!tail.undrained || tail.count < (uint64_t)ctx->view.errant))
 		r = errant_refuse(ctx, "the transactions were purged from the binary log");
 	if (!r)

@@ -20,6 +20,9 @@ struct view;
  */
 int errant_keep(struct context *ctx, const struct binlog_state *theirs);
 
+/* Like errant_keep(), for the data changes on a running server that the primary lacks. */
+int errant_export(struct context *ctx, const struct view *primary);
+
 /*
  * Removes the transactions that the primary lacks from the history of the running, read-only server.
  * Maintenance statements are dropped. Data changes are saved, and undone with rejoin=auto. Returns 0,

@@ -167,6 +167,21 @@ static int follow_remove_errant(struct context *ctx, const struct view *theirs)
 						  errant_rollback(ctx, theirs);
 }
 
+/* Returns -ESTALE for tainted data. A start first saves the errant transactions, which a full copy discards. */
+static int follow_refuse_tainted(struct context *ctx, const struct view *theirs)
+{
+	int r = 0;
+
+	if (proof_verdict(ctx) != DATA_TAINTED)
+		return 0;
+	if (ctx->dialect->gtid == GTID_MARIADB && context_is_action(ctx, "start") &&
+	    follow_has_errant(ctx, theirs))
+		r = errant_export(ctx, theirs);
+	return r ? r :
+		   fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
+			     eligibility_explain(DATA_TAINTED));
+}
+
 /* Removes errant transactions, and sets the position from which the data count as complete. */
 static int follow_verify_history(struct context *ctx, const struct view *theirs)
 {
@@ -220,14 +235,6 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 			 "cannot start replication yet: a new promotion has just taken place");
 }
 
-static int follow_refuse_tainted(struct context *ctx)
-{
-	if (proof_verdict(ctx) != DATA_TAINTED)
-		return 0;
-	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
-			 eligibility_explain(DATA_TAINTED));
-}
-
 /*
  * Stops replication, verifies the history and points the server at the primary. The primary is
  * queried after replication has stopped, or its newest commits would seem errant.
@@ -237,12 +244,12 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r = follow_stop_replication(ctx);
 
-	if (!r) /* the applier's last statement may have tainted the data */
-		r = follow_refuse_tainted(ctx);
 	if (!r)
 		r = events_disable(ctx);
 	if (!r)
 		r = follow_view_primary(ctx, primary, &theirs);
+	if (!r) /* the applier's last statement may have tainted the data */
+		r = follow_refuse_tainted(ctx, &theirs);
 	if (!r)
 		r = follow_await_admission(ctx, &theirs);
 	if (!r)
@@ -322,7 +329,7 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 	int r = follow_view_primary(ctx, primary, &theirs);
 
 	if (!r)
-		r = follow_refuse_tainted(ctx);
+		r = follow_refuse_tainted(ctx, &theirs);
 	if (r)
 		return r;
 	if (!follow_is_configured(ctx) || v->delayed || !v->applying || v->io_error ||

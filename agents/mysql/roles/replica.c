@@ -73,7 +73,7 @@ int replica_freeze(struct context *ctx)
 
 	if (!v->has_source || (!v->receiving && !v->connecting))
 		return 0;
-	if (!v->applying)
+	if (!v->applying && !view_has_unlogged(v))
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
 	if (!r)
 		r = replica_kill_receiver(ctx);

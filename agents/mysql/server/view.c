@@ -12,8 +12,9 @@
 #include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 
-/* MySQL 8 reports VIEW_SOURCE_FATAL under its own number. */
 #define VIEW_OUT_OF_ORDER 1950 /* ER_GTID_STRICT_OUT_OF_ORDER */
+#define VIEW_PRIOR_FAILED 1964 /* ER_PRIOR_COMMIT_FAILED, with parallel appliers */
+/* MySQL 8 reports VIEW_SOURCE_FATAL under its own number. */
 #define VIEW_SOURCE_FATAL_MYSQL 13114
 
 void view_release(struct view *view)
@@ -349,7 +350,8 @@ bool view_has_unlogged(const struct view *view)
 	/* The check before execution has the same number, but not this prefix of a failed query. */
 	static const char executed[] = "Error '";
 
-	return view->sql_error == VIEW_OUT_OF_ORDER &&
+	return (view->sql_error == VIEW_OUT_OF_ORDER ||
+		(view->sql_error == VIEW_PRIOR_FAILED && view->errant)) &&
 	       !strncmp(view->error, executed, sizeof(executed) - 1);
 }
 
