@@ -3,6 +3,7 @@
 #include "cluster/ring_timing.h"
 
 #include <errno.h>
+#include <pthread.h>
 #include <string.h>
 
 #include <corosync/cmap.h>
@@ -77,15 +78,32 @@ static cs_error_t ring_read(cmap_handle_t cmap, struct ring_timing *timing)
 	return CS_OK;
 }
 
-int ring_timing_read(struct ring_timing *timing, struct fault *fault)
+/*
+ * libcmap has one table of handles per process, and can give two threads the same entry. Waiting for
+ * this lock costs nothing: its holder blocks only while corosync does not answer.
+ */
+static pthread_mutex_t ring_mutex = PTHREAD_MUTEX_INITIALIZER;
+
+/* Connects to corosync, and reads the timeouts unless `timing` is NULL. */
+static cs_error_t ring_visit(struct ring_timing *timing)
 {
 	cmap_handle_t cmap;
-	cs_error_t error = cmap_initialize(&cmap);
+	cs_error_t error;
 
+	(void)pthread_mutex_lock(&ring_mutex);
+	error = cmap_initialize(&cmap);
 	if (error == CS_OK) {
-		error = ring_read(cmap, timing);
+		error = timing ? ring_read(cmap, timing) : CS_OK;
 		(void)cmap_finalize(cmap);
 	}
+	(void)pthread_mutex_unlock(&ring_mutex);
+	return error;
+}
+
+int ring_timing_read(struct ring_timing *timing, struct fault *fault)
+{
+	const cs_error_t error = ring_visit(timing);
+
 	if (error == CS_OK)
 		return 0;
 	return fault_set(fault, FAULT_GENERIC, error == CS_ERR_NOT_EXIST ? -ENOENT : -ENOTCONN,
@@ -94,10 +112,5 @@ int ring_timing_read(struct ring_timing *timing, struct fault *fault)
 
 bool ring_answers(void)
 {
-	cmap_handle_t cmap;
-
-	if (cmap_initialize(&cmap) != CS_OK)
-		return false;
-	(void)cmap_finalize(cmap);
-	return true;
+	return ring_visit(NULL) == CS_OK;
 }
