@@ -62,3 +62,8 @@ write_on_replica() {
 refused() {
 	! agent "$1" promote && grep "$2" "$WORK/said" && [[ $(sql "$1" 'SELECT @@read_only') == 1 ]]
 }
+
+# needs_rebuild ACTION [K=V...]: the action fails on node 2 because its data is tainted.
+needs_rebuild() {
+	! agent 2 "$@" && grep 'tables may differ' "$WORK/said"
+}
