@@ -9,10 +9,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <corosync/cmap.h>
-
 #include "base/attr.h"
 #include "base/fault.h"
+#include "cluster/cmap_session.h"
 
 #define NODE_KEY_MAX 64
 
@@ -67,13 +66,14 @@ static bool node_read(cmap_handle_t cmap, unsigned place, struct node *node)
 	return true;
 }
 
-static int node_list_fill(struct node_list *list, cmap_handle_t cmap)
+static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
 {
+	struct node_list *list = data;
 	uint32_t own = NODE_MAX;
 
 	list->nodes = calloc(NODE_MAX, sizeof(struct node));
 	if (!list->nodes)
-		return -ENOMEM;
+		return CS_ERR_NO_MEMORY;
 	(void)cmap_get_uint32(cmap, "nodelist.local_node_pos", &own);
 	for (unsigned place = 0; place < NODE_MAX; place++) {
 		struct node *node = &list->nodes[list->count];
@@ -87,19 +87,14 @@ static int node_list_fill(struct node_list *list, cmap_handle_t cmap)
 		}
 		list->count++;
 	}
-	return list->own ? 0 : -ENOENT;
+	return list->own ? CS_OK : CS_ERR_NOT_EXIST;
 }
 
 int node_list_read(struct node_list *list, struct fault *fault)
 {
 	struct node_list found = NODE_LIST_INIT;
-	cmap_handle_t cmap;
-	int r = node_error(cmap_initialize(&cmap));
+	const int r = node_error(cmap_session(node_list_fill, &found));
 
-	if (!r) {
-		r = node_list_fill(&found, cmap);
-		(void)cmap_finalize(cmap);
-	}
 	if (r) {
 		node_list_release(&found);
 		return fault_set(fault, FAULT_GENERIC, r, "cannot read the corosync node list: %s",

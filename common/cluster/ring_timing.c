@@ -3,13 +3,11 @@
 #include "cluster/ring_timing.h"
 
 #include <errno.h>
-#include <pthread.h>
 #include <string.h>
-
-#include <corosync/cmap.h>
 
 #include "base/attr.h"
 #include "base/fault.h"
+#include "cluster/cmap_session.h"
 
 #define RING_DEVICE_MS 30000 /* corosync's default for quorum.device.sync_timeout */
 
@@ -57,8 +55,9 @@ bool ring_expired(const struct ring_timing *timing, const struct ring_doubt *dou
 	return false;
 }
 
-static cs_error_t ring_read(cmap_handle_t cmap, struct ring_timing *timing)
+static cs_error_t ring_read(cmap_handle_t cmap, void *data)
 {
+	struct ring_timing *timing = data;
 	uint32_t token = 0, consensus = 0, device = RING_DEVICE_MS;
 	AUTO_FREE char *model = NULL;
 	cs_error_t error = cmap_get_uint32(cmap, "runtime.config.totem.token", &token);
@@ -78,31 +77,9 @@ static cs_error_t ring_read(cmap_handle_t cmap, struct ring_timing *timing)
 	return CS_OK;
 }
 
-/*
- * libcmap has one table of handles per process, and can give two threads the same entry. Waiting for
- * this lock costs nothing: its holder blocks only while corosync does not answer.
- */
-static pthread_mutex_t ring_mutex = PTHREAD_MUTEX_INITIALIZER;
-
-/* Connects to corosync, and reads the timeouts unless `timing` is NULL. */
-static cs_error_t ring_visit(struct ring_timing *timing)
-{
-	cmap_handle_t cmap;
-	cs_error_t error;
-
-	(void)pthread_mutex_lock(&ring_mutex);
-	error = cmap_initialize(&cmap);
-	if (error == CS_OK) {
-		error = timing ? ring_read(cmap, timing) : CS_OK;
-		(void)cmap_finalize(cmap);
-	}
-	(void)pthread_mutex_unlock(&ring_mutex);
-	return error;
-}
-
 int ring_timing_read(struct ring_timing *timing, struct fault *fault)
 {
-	const cs_error_t error = ring_visit(timing);
+	const cs_error_t error = cmap_session(ring_read, timing);
 
 	if (error == CS_OK)
 		return 0;
@@ -112,5 +89,5 @@ int ring_timing_read(struct ring_timing *timing, struct fault *fault)
 
 bool ring_answers(void)
 {
-	return ring_visit(NULL) == CS_OK;
+	return cmap_session(NULL, NULL) == CS_OK;
 }

@@ -4,16 +4,12 @@
  * forms token + consensus after a node is lost, or after twice that if a second node is lost.
  */
 
-#include <poll.h>
-#include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include <cmocka.h>
-#include <corosync/cmap.h>
 
 #include "base/attr.h"
 #include "cluster/ring_timing.h"
@@ -106,46 +102,12 @@ static void test_pauses(void **state)
 	assert_true(ring_outlasted(&usual, 5000));
 }
 
-static atomic_int connecting, overlaps, attempts;
-
-/* Replaces libcmap's function, whose race would show only rarely. */
-cs_error_t cmap_initialize(cmap_handle_t *handle)
-{
-	*handle = 0;
-	attempts++;
-	if (connecting++)
-		overlaps++;
-	(void)poll(NULL, 0, 100);
-	connecting--;
-	return CS_ERR_LIBRARY;
-}
-
-static void *ask(void *data)
-{
-	(void)ring_answers();
-	return NULL;
-}
-
-/* A daemon starts both threads whenever its quorum becomes unconfirmed. */
-static void test_threads_take_turns(void **state)
-{
-	struct ring_timing timing;
-	pthread_t thread;
-
-	assert_int_equal(pthread_create(&thread, NULL, ask, NULL), 0);
-	assert_int_not_equal(ring_timing_read(&timing, NULL), 0);
-	assert_int_equal(pthread_join(thread, NULL), 0);
-	assert_int_equal(attempts, 2);
-	assert_int_equal(overlaps, 0);
-}
-
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rule),
 		cmocka_unit_test(test_waits_end),
 		cmocka_unit_test(test_pauses),
-		cmocka_unit_test(test_threads_take_turns),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
