@@ -206,7 +206,7 @@ int context_observe(struct context *ctx)
 	if (r)
 		return r;
 	ctx->dialect = dialect_with_plugins(ctx->dialect, ctx->view.semi_old);
-	/* Record it now: the next start of the applier replaces the error, the only evidence. */
+	/* Record it now: the next start of the applier replaces the error. */
 	if (!view_has_unlogged(&ctx->view) || ctx->tainted || !context_is_clustered(ctx))
 		return 0;
 	r = taint_set(ctx->config->datadir, true);

@@ -111,19 +111,6 @@ static long long mysql_stop_step(const struct call *call)
 	return share < MYSQL_STOP_STEP_MS ? share : MYSQL_STOP_STEP_MS;
 }
 
-/*
- * With errant transactions, the statement that is being applied may fail to be logged
- * (view_has_unlogged()). Nothing would see that during the shutdown, so the applier stops first.
- */
-static void mysql_stop_errant_applier(struct context *ctx)
-{
-	if (!ctx->view.errant || !ctx->view.applying || ctx->dialect->gtid != GTID_MARIADB)
-		return;
-	ctx->deadline = deadline_in(mysql_stop_step(ctx->call));
-	if ((replica_stop_applier(ctx) || context_observe(ctx)) && proof_taint(ctx, true))
-		context_log_fault(ctx, LOG_ERR);
-}
-
 /* Stores what later elections need to know about this node. No step may fail the stop. */
 static void mysql_leave_cluster(struct context *ctx, bool answers)
 {
@@ -133,8 +120,6 @@ static void mysql_leave_cluster(struct context *ctx, bool answers)
 		if (demote_publish_position(ctx))
 			context_log_fault(ctx, LOG_INFO);
 	}
-	if (answers)
-		mysql_stop_errant_applier(ctx);
 	ctx->deadline = deadline_in(mysql_stop_step(ctx->call));
 	context_withdraw_ledger(ctx);
 }

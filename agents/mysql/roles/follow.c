@@ -245,6 +245,8 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	int r = follow_stop_replication(ctx);
 
 	if (!r)
+		r = replica_record_unlogged(ctx);
+	if (!r)
 		r = events_disable(ctx);
 	if (!r)
 		r = follow_view_primary(ctx, primary, &theirs);

@@ -13,6 +13,7 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "mysql/progress.h"
+#include "mysql/roles/proof.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
@@ -100,6 +101,82 @@ static long long replica_kept_setting(const struct context *ctx, const char *key
 }
 
 /*
+ * Locates MariaDB's relay logs. `logs` borrows from `settings`, which also holds the number of
+ * parallel appliers. Its index is NULL if the server has no relay logs.
+ */
+static int replica_find_logs(struct context *ctx, struct rows *settings, struct logfile_set *logs)
+{
+	struct stat home;
+	const int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, settings,
+			      "SELECT NULLIF(@@global.relay_log_index, '') AS path, "
+			      "@@global.slave_parallel_threads AS appliers");
+
+	*logs = (struct logfile_set){.index = rows_get(settings, 0, "path")};
+	if (r || !logs->index)
+		return r;
+	if (stat(ctx->config->datadir, &home) < 0)
+		return fault_set(ctx->fault, FAULT_GENERIC, -errno, "%s: %s", ctx->config->datadir,
+				 strerror(errno));
+	logs->user = home.st_uid;
+	return 0;
+}
+
+/*
+ * Returns 1 if the server may have restarted since its first errant transaction, 0 if not, or
+ * -errno. A restart forgets what was received, and begins a new binary log file.
+ */
+static int replica_may_have_restarted(struct context *ctx)
+{
+	AUTO_GTID struct gtid_set start = GTID_SET_INIT(GTID_MARIADB);
+	AUTO_ROWS struct rows log = ROWS_INIT, rows = ROWS_INIT;
+	AUTO_BUF struct buf file = BUF_INIT;
+	const char *text;
+	int r;
+
+	if (!gtid_covers(&ctx->view.applied, &ctx->view.relayed))
+		return 0;
+	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &log, "SHOW MASTER STATUS");
+	text = rows_get(&log, 0, "File");
+	if (r || !text)
+		return r ? r : 1;
+	sql_quote(&file, text);
+	if (buf_error(&file))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+		    "SELECT BINLOG_GTID_POS(%s, 4) AS start", file.data);
+	text = rows_get(&rows, 0, "start");
+	return r ? r :
+		   !text || gtid_parse(&start, text) || !gtid_covers(&ctx->view.applied, &start);
+}
+
+int replica_record_unlogged(struct context *ctx)
+{
+	AUTO_RELAY struct relay pending = {.undrained = false};
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	struct logfile_set logs;
+	uint64_t appliers;
+	int r = 0;
+
+	if (ctx->view.errant && !ctx->tainted && ctx->dialect->gtid == GTID_MARIADB)
+		r = replica_may_have_restarted(ctx);
+	if (r <= 0)
+		return r;
+	r = replica_find_logs(ctx, &rows, &logs);
+	if (r || !logs.index)
+		return r;
+	/* No unapplied transaction can commit, so each applier has begun at most one. */
+	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
+	if (relay_read_tail(&pending, &logs, &ctx->view.binlog_state, ctx->fault))
+		context_log_fault(ctx, LOG_WARNING);
+	else if (!pending.irreversible || pending.irreversible > (appliers ? appliers : 1))
+		return 0;
+	log_line(
+		&ctx->call->log, LOG_WARNING,
+		"a full copy is needed: the server restarted with errant transactions, and may have applied a change from its relay log without logging it");
+	return proof_taint(ctx, true);
+}
+
+/*
  * After a restart only the relay log files show what was received. The server applies them from
  * there, without a purge, and with one applier: MariaDB 10.11 crashes when parallel appliers begin
  * in the middle of a relay log.
@@ -110,18 +187,10 @@ static int replica_replay(struct context *ctx)
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_set logs;
-	struct stat home;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			"SELECT @@global.relay_log_index AS path, "
-			"@@global.slave_parallel_threads AS appliers");
+	int r = replica_find_logs(ctx, &rows, &logs);
 
-	logs.index = rows_get(&rows, 0, "path");
-	if (r || !logs.index || !*logs.index)
+	if (r || !logs.index)
 		return r;
-	if (stat(ctx->config->datadir, &home) < 0)
-		return fault_set(ctx->fault, FAULT_GENERIC, -errno, "%s: %s", ctx->config->datadir,
-				 strerror(errno));
-	logs.user = home.st_uid;
 	r = relay_read(&relay, &logs, &ctx->view.executed, &ctx->view.binlog_state, ctx->fault);
 	if (r || !relay.undrained)
 		return r;

@@ -50,6 +50,13 @@ int replica_fetch(struct context *ctx, const struct config_node *voter,
 int replica_stop_applier(struct context *ctx);
 
 /*
+ * Taints the data if a restart may have erased the error that view_has_unlogged() looks for: the
+ * server has errant transactions, and its relay log continues with a change that cannot be rolled
+ * back, or is unreadable. Call it with replication stopped, before anything purges the relay log.
+ */
+int replica_record_unlogged(struct context *ctx);
+
+/*
  * Returns whether a replay of the relay log is unfinished. The server then does not replicate by
  * GTID, and replication must be set up again.
  */

@@ -15,7 +15,8 @@
 #define RELAY_MAP_HEADER 8 /* table ID and flags of a table map event */
 
 /* Flags of a GTID event. */
-#define RELAY_STANDALONE 1 /* one event follows, and no commit */
+#define RELAY_STANDALONE 1    /* one event follows, and no commit */
+#define RELAY_TRANSACTIONAL 4 /* a rollback undoes all of it */
 #define RELAY_DDL 32
 
 void relay_release(struct relay *relay)
@@ -62,6 +63,8 @@ static void relay_open_group(struct relay_group *group, const struct binlog_even
 	group->domain = binlog_u32(event->body + 8);
 	group->standalone = event->body[12] & RELAY_STANDALONE;
 	group->statement = event->body[12] & (RELAY_STANDALONE | RELAY_DDL);
+	group->irreversible = (event->body[12] & (RELAY_TRANSACTIONAL | RELAY_DDL)) !=
+			      RELAY_TRANSACTIONAL;
 }
 
 static void relay_mark(struct relay *relay, const char *text)
@@ -72,6 +75,8 @@ static void relay_mark(struct relay *relay, const char *text)
 	relay->maintenance += group->maintenance;
 	relay->statements |= group->statement && !group->maintenance;
 	relay->unprintable |= group->unprintable;
+	if (group->irreversible && !group->maintenance && !relay->irreversible)
+		relay->irreversible = relay->count;
 	(void)snprintf(relay->to, sizeof(relay->to), "%s", text);
 	if (relay->undrained)
 		return;

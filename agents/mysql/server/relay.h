@@ -26,7 +26,7 @@ struct logfile_set;
 
 /* A transaction that is being read; it may continue in the next file. */
 struct relay_group {
-	bool open, standalone, statement, maintenance, unprintable;
+	bool open, standalone, statement, maintenance, unprintable, irreversible;
 	uint32_t domain, server;
 	uint64_t sequence, position;
 	char file[RELAY_NAME_MAX];
@@ -47,16 +47,19 @@ struct relay {
 	const struct binlog_state *executed;
 
 	/*
-	 * Set to scan a binary log instead: the transactions that this history lacks are errant,
-	 * and form the "tail" that the fields below describe. `received` stays empty.
+	 * Set to find the transactions that this history lacks instead: errant ones in a binary log,
+	 * unapplied ones in a relay log. They form the "tail" that the fields below describe.
+	 * `received` stays empty.
 	 */
 	const struct binlog_state *known;
-	uint64_t count;	      /* number of errant transactions */
-	uint64_t maintenance; /* number of errant transactions that change no data */
-	bool interleaved;     /* a transaction in `known` follows an errant one */
-	bool statements;      /* the tail contains statements, which flashback cannot undo */
-	bool unprintable;     /* control characters in a table name could inject SQL */
-	bool before;	      /* a transaction in `known` precedes the first errant one */
+	uint64_t count;	      /* number of transactions */
+	uint64_t maintenance; /* number of transactions that change no data */
+	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
+	uint64_t irreversible;
+	bool interleaved; /* a transaction in `known` follows an errant one */
+	bool statements;  /* the tail contains statements, which flashback cannot undo */
+	bool unprintable; /* control characters in a table name could inject SQL */
+	bool before;	  /* a transaction in `known` precedes the first errant one */
 	char from[64], to[64];
 };
 
@@ -77,8 +80,8 @@ int relay_read(struct relay *relay, const struct logfile_set *logs, const struct
 	       const struct binlog_state *history, struct fault *fault);
 
 /*
- * Scans a binary log for the trailing transactions that `known` lacks. Returns 0, or -errno with
- * the fault set.
+ * Scans binary or relay logs for the trailing transactions that `known` lacks. Returns 0, or -errno
+ * with the fault set.
  */
 int relay_read_tail(struct relay *relay, const struct logfile_set *logs,
 		    const struct binlog_state *known, struct fault *fault);

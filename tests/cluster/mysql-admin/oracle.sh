@@ -171,7 +171,7 @@ observe()
 # unlogged NODE: counts the replicated statements that its server executed but could not log. Each costs a full copy.
 unlogged()
 {
-	on "$1" grep -c 'ERROR.*out-of-order.* on query' /var/log/db.log
+	on "$1" grep -cE 'ERROR.*(out-of-order|failure of an earlier commit).* on query' /var/log/db.log
 }
 
 start_observing()
