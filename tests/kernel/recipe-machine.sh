@@ -124,6 +124,7 @@ director() {
 	host_settings "$pid"
 }
 
+# A node takes ten seconds to boot. One that rejoined before the other had begun to take over could be promoted again.
 power_switch() {
 	local request node
 	while sleep 0.3; do
@@ -131,7 +132,7 @@ power_switch() {
 			node=${request##*/}
 			case $node in
 			*.off) lab poweroff "${node%.off}" ;;
-			*.on) lab boot "${node%.on}" nowait && director "${node%.on}" ;;
+			*.on) LAB_FIRMWARE=10 lab boot "${node%.on}" nowait && director "${node%.on}" ;;
 			*) continue ;;
 			esac
 			rm "$request"
