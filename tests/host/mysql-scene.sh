@@ -299,6 +299,14 @@ has() {
 	[[ $(sql "$1" "SELECT COUNT(*) FROM app.t WHERE id = $2") == 1 ]]
 }
 
+# start_manually N OPTION...: starts the node's server in the background, without the agent.
+start_manually() {
+	local n=$1
+	shift
+	mariadbd --defaults-file="$WORK/db$n.cnf" --datadir="$WORK/db$n" --user=mysql \
+		--pid-file="$WORK/run$n/pid" --log-error="$WORK/run$n/log" "$@" >/dev/null 2>&1 &
+}
+
 crash() {
 	kill -KILL "$(server "$1")" && eventually 60 gone "$1"
 }

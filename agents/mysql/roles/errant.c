@@ -301,22 +301,8 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 }
 
 /*
- * Returns -ESTALE, which leaves the errant data changes to the following restart. The applier is
- * known to have left nothing unlogged. If a flashback follows, the relay log is purged now, so that
- * replica_record_unlogged() does not suspect it after the restart.
- */
-static int errant_defer(struct context *ctx, const struct relay *tail, bool undoes)
-{
-	if (undoes && context_execute(ctx, "CHANGE MASTER TO MASTER_USE_GTID=slave_pos"))
-		context_log_fault(ctx, LOG_WARNING);
-	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-			 "errant transactions have changed data on this replica: %s to %s",
-			 tail->from, tail->to);
-}
-
-/*
- * Saves errant data changes and, if possible, undoes them. A monitor does neither, because its short
- * timeout could interrupt a flashback.
+ * Saves errant data changes and, if possible, undoes them. A monitor returns -ESTALE instead, which
+ * leaves them to the following restart: its short timeout could interrupt a flashback.
  */
 static int errant_remove(struct context *ctx, const struct errant_home *home,
 			 const struct relay *tail, const char *image)
@@ -326,10 +312,12 @@ static int errant_remove(struct context *ctx, const struct errant_home *home,
 
 	if (!obstacle && tail->maintenance == tail->count)
 		return 0;
+	if (context_is_action(ctx, "monitor"))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
+				 "errant transactions have changed data on this replica: %s to %s",
+				 tail->from, tail->to);
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
-	if (context_is_action(ctx, "monitor"))
-		return errant_defer(ctx, tail, !obstacle && ctx->view.errant);
 	r = errant_save(ctx, home, tail);
 	if (r)
 		return r;

@@ -244,7 +244,7 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r = follow_stop_replication(ctx);
 
-	if (!r)
+	if (!r) /* the server may have been restarted outside the cluster */
 		r = replica_record_unlogged(ctx);
 	if (!r)
 		r = events_disable(ctx);

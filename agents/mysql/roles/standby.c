@@ -307,6 +307,8 @@ int standby_start(struct context *ctx)
 		r = standby_load_copied_position(ctx);
 	if (!r)
 		r = context_observe(ctx);
+	if (!r && clustered)
+		r = replica_record_unlogged(ctx);
 	return r || !clustered ? r : standby_join_cluster(ctx);
 }
 
