@@ -5,12 +5,12 @@
 #include <signal.h>
 #include <string.h>
 
+#include "mysql/act.h"
 #include "mysql/check_host.h"
-#include "mysql/health.h"
+#include "mysql/decide.h"
 #include "mysql/notify.h"
 #include "mysql/observe.h"
 #include "mysql/publish.h"
-#include "mysql/reconcile.h"
 #include "mysql/roles/demote.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
@@ -44,23 +44,35 @@ static void mysql_start_watcher(struct context *ctx)
 		context_log_fault(ctx, LOG_WARNING);
 }
 
+/* Starts or adopts the server with `prepare`, and then lets it join the cluster. */
+static int mysql_join(struct observation *o, int (*prepare)(struct context *))
+{
+	const int r = prepare(&o->ctx);
+
+	if (r || !o->ctx.sql)
+		return r;
+	o->server = sql_owner(o->ctx.sql);
+	return act_run(o);
+}
+
 static int mysql_stand_by(struct call *call, const void *config)
 {
-	AUTO_CONTEXT struct context ctx = {.sql = NULL};
+	AUTO_OBSERVATION struct observation o = {.trigger = TRIGGER_START};
+	struct context *ctx = &o.ctx;
 	const struct mysql_config *c = config;
 	const pid_t server = process_find(c);
-	int r = mysql_begin(&ctx, call, c, c->retire_timeout);
-	const bool demote = context_is_action(&ctx, "demote");
-	const bool start = context_is_action(&ctx, "start");
+	int r = mysql_begin(ctx, call, c, c->retire_timeout);
+	const bool demote = context_is_action(ctx, "demote");
+	const bool start = context_is_action(ctx, "start");
 
-	context_set_flag(&ctx, RECORD_FENCED, false);
+	context_set_flag(ctx, RECORD_FENCED, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
-	if (!server && !r && !(demote && context_has_role(&ctx, "active")))
-		r = standby_start(&ctx);
+	if (!server && !r && !(demote && context_has_role(ctx, "active")))
+		r = mysql_join(&o, standby_start);
 	if (!r)
-		mysql_start_watcher(&ctx);
-	if (!r && standby_waits_for_copy(&ctx))
-		standby_update_copy_job(&ctx);
+		mysql_start_watcher(ctx);
+	if (!r && standby_waits_for_copy(ctx))
+		standby_update_copy_job(ctx);
 	if (!server)
 		return r;
 	/*
@@ -70,14 +82,16 @@ static int mysql_stand_by(struct call *call, const void *config)
 	if (demote && r == -ECONNREFUSED && recovery_waits(call))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
-		return !r && ctx.view.read_only ? 0 : demote_server(&ctx);
-	if (!r && !ctx.view.read_only) {
+		return !r && ctx->view.read_only ? 0 : demote_server(ctx);
+	if (!r && !ctx->view.read_only) {
 		if (start)
 			log_line(&call->log, LOG_WARNING,
 				 "adopting a running server that was accepting writes");
-		r = demote_server(&ctx);
+		r = demote_server(ctx);
 	}
-	return r || !start || !ctx.sql ? r : standby_adopt_running(&ctx);
+	if (r || !start || !ctx->sql || !context_is_clustered(ctx) || standby_waits_for_copy(ctx))
+		return r;
+	return mysql_join(&o, standby_adopt_running);
 }
 
 static int mysql_activate(struct call *call, const void *config)
@@ -181,12 +195,22 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 	return r ? r : mysql_check_order(call, c);
 }
 
+static struct role_decision mysql_decide(const void *config, const void *observation,
+					 struct fault *fault)
+{
+	const struct decision decision = decide(observation, fault);
+
+	return (struct role_decision){.state = decision.state,
+				      .repair = decision.action != ACTION_NONE,
+				      .warning_only = decision.warning_only};
+}
+
 static const struct role_ops mysql_role = {
 	.observation_size = sizeof(struct observation),
 	.release = observe_release,
 	.observe = observe_instance,
-	.decide = health_decide,
-	.reconcile = reconcile_instance,
+	.decide = mysql_decide,
+	.reconcile = act_reconcile,
 	.publish = publish_result,
 	.activate = mysql_activate,
 	.stand_by = mysql_stand_by,

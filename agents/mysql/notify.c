@@ -8,14 +8,9 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "mysql/context.h"
-#include "mysql/roles/dual_primary.h"
-#include "mysql/roles/in_sync.h"
-#include "mysql/roles/proof.h"
+#include "mysql/act.h"
+#include "mysql/observe.h"
 #include "mysql/roles/recovery.h"
-#include "mysql/roles/replica.h"
-#include "mysql/roles/sessions.h"
-#include "mysql/roles/standby.h"
 #include "mysql/server/process.h"
 #include "mysql/timer.h"
 #include "ocf/call.h"
@@ -47,62 +42,6 @@ static bool notify_lists(const char *list, const char *node)
 }
 
 /*
- * Disconnects clients whose locks block the applier, if the node being promoted needs transactions
- * from this replica's relay log. That node can fetch only transactions that have been applied here.
- */
-static int notify_serve_candidate(struct context *ctx)
-{
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	bool needed = notify_lists("promote_uname", ctx->self);
-
-	if (gtid_covers(&ctx->view.executed, &ctx->view.received))
-		return 0;
-	for (size_t i = 0; !needed && i < ctx->nodes.count; i++) {
-		const struct config_node *node = &ctx->nodes.nodes[i];
-		AUTO_VIEW struct view theirs = {.lag = 0};
-
-		needed = notify_lists("promote_uname", node->name) &&
-			 !context_view_peer(ctx, node, &visit, &theirs) &&
-			 !gtid_covers(&theirs.received, &ctx->view.received);
-	}
-	*ctx->fault = FAULT_INIT;
-	return needed ? sessions_unblock_applier(ctx) : 0;
-}
-
-/* Stops the receiver before an election. In dual-primary mode, the promote action does that. */
-static int notify_freeze(struct context *ctx)
-{
-	int r;
-
-	/* A running primary needs its replicas to acknowledge its last commits. */
-	if (context_is_dual_primary(ctx) || (notify_is("pre", "demote") && ctx->view.receiving))
-		return 0;
-	r = replica_freeze(ctx);
-	if (!r && ctx->view.applying)
-		r = proof_publish(ctx);
-	return r || !notify_is("pre", "promote") ? r : notify_serve_candidate(ctx);
-}
-
-/*
- * Starts replicating from the new primary. If either node is not ready yet, the next monitor
- * retries.
- */
-static int notify_follow(struct context *ctx)
-{
-	int r = context_read_ledger(ctx);
-	const struct config_node *primary = context_other_primary(ctx);
-
-	if (r || !primary || standby_waits_for_copy(ctx))
-		return r;
-	r = standby_join_writer(ctx, primary);
-	if (r && r != -EAGAIN)
-		return r;
-	context_log_fault(ctx, LOG_INFO);
-	context_set_flag(ctx, RECORD_PROBLEM, false);
-	return 0;
-}
-
-/*
  * Returns whether the node no longer runs an instance. Pacemaker drops the notification of a stop when
  * the transition is aborted, but every later notification lists the active instances.
  */
@@ -114,50 +53,38 @@ static bool notify_is_stopped(const struct context *ctx, const char *node)
 	       !notify_lists("slave_uname", node) && !notify_lists("start_uname", node);
 }
 
-static int notify_primary(struct context *ctx)
-{
-	struct sync_facts facts = {.stalled = false};
-	int r = 0;
-
-	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		const char *node = ctx->nodes.nodes[i].name;
-
-		if (!strcmp(node, ctx->self))
-			continue;
-		if (notify_is("pre", "start") && notify_lists("start_uname", node))
-			(void)node_names_add(&facts.starting, node);
-		else if (notify_is_stopped(ctx, node))
-			(void)node_names_add(&facts.stopped, node);
-	}
-	if (!facts.starting.count && !facts.stopped.count && !notify_is("post", "promote"))
-		return 0;
-	if (context_is_dual_primary(ctx))
-		r = facts.starting.count || facts.stopped.count ? dual_primary_lead(ctx, true) :
-								  dual_primary_follow(ctx);
-	return r ? r :
-		   in_sync_reconcile(ctx, &facts,
-				     facts.stopped.count ? IN_SYNC_NOTIFY_MS : IN_SYNC_MONITOR_MS);
-}
-
 static bool notify_concerns_primary(void)
 {
 	return notify_is("post", "promote") || notify_is("pre", "start") ||
 	       notify_is("pre", "stop") || notify_is("post", "stop");
 }
 
+static void notify_observe(struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+
+	o->trigger = notify_is("post", "promote") ? TRIGGER_POST_PROMOTE :
+		     notify_is("pre", "promote")  ? TRIGGER_PRE_PROMOTE :
+		     notify_is("pre", "demote")	  ? TRIGGER_PRE_DEMOTE :
+						    TRIGGER_MEMBERS;
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const char *node = ctx->nodes.nodes[i].name;
+
+		if (notify_lists("promote_uname", node))
+			(void)node_names_add(&o->candidates, node);
+		if (!strcmp(node, ctx->self) || !notify_concerns_primary())
+			continue;
+		if (notify_is("pre", "start") && notify_lists("start_uname", node))
+			(void)node_names_add(&o->members.starting, node);
+		else if (notify_is_stopped(ctx, node))
+			(void)node_names_add(&o->members.stopped, node);
+	}
+}
+
 static bool notify_concerns_replica(void)
 {
 	return notify_is("pre", "demote") || notify_is("pre", "promote") ||
 	       notify_is("post", "promote");
-}
-
-static int notify_act(struct context *ctx)
-{
-	if (!ctx->view.read_only)
-		return notify_concerns_primary() ? notify_primary(ctx) : 0;
-	if (!notify_concerns_replica())
-		return 0;
-	return notify_is("post", "promote") ? notify_follow(ctx) : notify_freeze(ctx);
 }
 
 /* Returns whether Pacemaker may notify another replica of the promotion after this node. */
@@ -205,8 +132,8 @@ static int notify_connect(struct context *ctx, pid_t server)
 
 int notify_run(struct call *call)
 {
-	AUTO_CONTEXT struct context ctx = {.call = call};
-	pid_t server;
+	AUTO_OBSERVATION struct observation o = {.ctx.call = call};
+	struct context *ctx = &o.ctx;
 	int r;
 
 	if (!call->config)
@@ -215,21 +142,26 @@ int notify_run(struct call *call)
 	 * Skip notifications that do not concern the role in the run record, without querying the
 	 * server, which may hang. If no role is recorded, both are possible.
 	 */
-	if ((context_has_role(&ctx, "standby") || !notify_concerns_primary()) &&
-	    (context_has_role(&ctx, "active") || !notify_concerns_replica()))
+	if ((context_has_role(ctx, "standby") || !notify_concerns_primary()) &&
+	    (context_has_role(ctx, "active") || !notify_concerns_replica()))
 		return 0;
-	r = context_open(&ctx, call, call->config);
-	if (r || !context_is_clustered(&ctx) || !notify_await_recovery(&ctx))
+	r = context_open(ctx, call, call->config);
+	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
 		return r;
-	server = process_find(call->config);
-	if (!server)
+	o.server = process_find(call->config);
+	if (!o.server)
 		return 0;
 	r = role_lock(call);
-	context_load_state(&ctx);
+	context_load_state(ctx);
 	if (!r)
-		r = notify_connect(&ctx, server);
+		r = notify_connect(ctx, o.server);
+	notify_observe(&o);
 	if (!r)
-		r = notify_act(&ctx);
+		r = act_run(&o);
+	if (!r && o.follow) {
+		context_log_fault(ctx, LOG_INFO);
+		context_set_flag(ctx, RECORD_PROBLEM, false);
+	}
 	if (r)
 		fault_prefix(&call->fault, "%s-%s: ", notify_value("type"),
 			     notify_value("operation"));

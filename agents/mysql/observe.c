@@ -30,24 +30,24 @@ void observe_release(void *observation)
 	context_close(&((struct observation *)observation)->ctx);
 }
 
-static enum observe_occasion observe_occasion(const struct call *call)
+static enum observe_trigger observe_trigger(const struct call *call)
 {
 	if (!strcmp(call->action, "monitor"))
-		return call->probe ? OCCASION_PROBE : OCCASION_MONITOR;
-	return strcmp(call->action, OBSERVE_REFRESH) ? OCCASION_ACTION : OCCASION_REFRESH;
+		return call->probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
+	return strcmp(call->action, OBSERVE_REFRESH) ? TRIGGER_ACTION : TRIGGER_REFRESH;
 }
 
 /*
  * Returns how long to wait for the server. Actions other than monitor use a quarter of their time,
  * and keep the rest to deal with a hung server.
  */
-static long long observe_patience(const struct observation *o)
+static long long observe_timeout(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
-	if (o->occasion == OCCASION_ACTION)
+	if (o->trigger == TRIGGER_ACTION)
 		return deadline_left(&ctx->deadline) / 4;
-	if (o->occasion != OCCASION_REFRESH &&
+	if (o->trigger != TRIGGER_REFRESH &&
 	    !(context_is_clustered(ctx) && context_has_role(ctx, "standby")))
 		return deadline_left(&ctx->deadline);
 	return record_get(&ctx->call->record, RECORD_SILENT) ? OBSERVE_SILENT_MS :
@@ -61,16 +61,16 @@ static long long observe_patience(const struct observation *o)
 static int observe_server(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	const struct deadline patience = deadline_within(&ctx->deadline, observe_patience(o));
-	const int r = o->occasion != OCCASION_ACTION && context_is_clustered(ctx) ?
-			      watcher_client_poll(ctx->call, &patience, o->server, &ctx->view) :
+	const struct deadline wait = deadline_within(&ctx->deadline, observe_timeout(o));
+	const int r = o->trigger != TRIGGER_ACTION && context_is_clustered(ctx) ?
+			      watcher_client_poll(ctx->call, &wait, o->server, &ctx->view) :
 			      -ESRCH;
 
 	o->watched = r != -ESRCH;
 	if (o->watched)
 		return r;
 	*ctx->fault = FAULT_INIT;
-	return context_observe_within(ctx, o->server, deadline_left(&patience));
+	return context_observe_within(ctx, o->server, deadline_left(&wait));
 }
 
 static int observe_test_table(struct observation *o)
@@ -79,7 +79,7 @@ static int observe_test_table(struct observation *o)
 	AUTO_BUF struct buf table = BUF_INIT;
 	int r;
 
-	if (o->occasion != OCCASION_MONITOR || ctx->call->check_level < 10 ||
+	if (o->trigger != TRIGGER_MONITOR || ctx->call->check_level < 10 ||
 	    !ctx->config->test_table)
 		return 0;
 	r = ctx->sql ? 0 : context_connect(ctx, o->server);
@@ -96,7 +96,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 
 	context_close(ctx);
 	*o = (struct observation){.ctx = {.config = config, .call = call},
-				  .occasion = observe_occasion(call),
+				  .trigger = observe_trigger(call),
 				  .server = process_find(config),
 				  .watcher_fault = o->watcher_fault};
 	if (o->server) {
@@ -107,13 +107,15 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	}
 	if (!o->server || o->error) {
 		o->recovering = (!o->server || o->error == -ECONNREFUSED) && recovery_waits(call);
-		o->patient = o->error == -ETIMEDOUT && o->occasion != OCCASION_ACTION &&
-			     context_has_role(ctx, "standby") && !deadline_passed(&ctx->deadline) &&
-			     timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
-				     deadline_left(&ctx->deadline);
+		o->within_timeout = o->error == -ETIMEDOUT && o->trigger != TRIGGER_ACTION &&
+				    context_has_role(ctx, "standby") &&
+				    !deadline_passed(&ctx->deadline) &&
+				    timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
+					    deadline_left(&ctx->deadline);
 		return 0;
 	}
 	o->reload = o->watched && call->config && ctx->view.peers_hash != config_peers_hash(config);
+	o->no_primary = ctx->view.no_primary;
 	o->ours = process_is_ours(o->server);
 	o->disk_full = directories_disk_is_full(config);
 	o->stalled = primary_stalled_for(ctx) >= OBSERVE_STALLED_MS;

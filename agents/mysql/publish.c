@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/num.h"
-#include "mysql/health.h"
+#include "mysql/decide.h"
 #include "mysql/observe.h"
 #include "mysql/roles/proof.h"
 #include "mysql/timer.h"
@@ -45,7 +45,7 @@ void publish_unreadable(struct call *call, const struct mysql_config *config)
 		publish_reader(call, config, false);
 }
 
-static bool publish_is_readable(struct call *call, enum health_readers readers)
+static bool publish_is_readable(struct call *call, enum decide_readers readers)
 {
 	const long long grace = timer_track(call, PUBLISH_GRACE, readers == READERS_GRACE);
 	const char *last = record_get(&call->record, PUBLISH_READER);
@@ -77,7 +77,7 @@ static void publish_steady_reason(struct call *call)
  */
 static bool publish_may_refresh(const struct observation *o, enum role_state state)
 {
-	if (o->ctx.call->lock < 0 && !o->patient)
+	if (o->ctx.call->lock < 0 && !o->within_timeout)
 		return false;
 	return context_has_role(
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
@@ -106,21 +106,21 @@ int publish_result(struct call *call, const void *config, const void *observatio
 	const struct observation *o = observation;
 	char score[16];
 
-	if (o->occasion == OCCASION_REFRESH && !publish_may_refresh(o, state))
+	if (o->trigger == TRIGGER_REFRESH && !publish_may_refresh(o, state))
 		return -EBUSY;
 	if (state == ROLE_ABSENT) {
 		publish_unreadable(call, config);
 		return 0;
 	}
-	if (o->occasion == OCCASION_REFRESH)
+	if (o->trigger == TRIGGER_REFRESH)
 		publish_resend(call, config);
 	(void)timer_track(call, RECORD_SILENT, o->error == -ETIMEDOUT);
 	if (o->server && !o->error && !o->watched)
 		proof_advance(&o->ctx);
-	publish_reader(call, config, publish_is_readable(call, health_readers(o, state)));
+	publish_reader(call, config, publish_is_readable(call, decide_readers(o, state)));
 	if (o->ctx.ledger.epoch)
 		publish_steady_reason(call);
-	(void)snprintf(score, sizeof(score), "%d", health_replica_score(o));
+	(void)snprintf(score, sizeof(score), "%d", decide_replica_score(o));
 	(void)record_set(&call->record, PUBLISH_SCORE, score);
 	return 0;
 }

@@ -41,12 +41,6 @@ void standby_keep_problem(struct context *ctx)
 	*ctx->fault = FAULT_INIT;
 }
 
-bool standby_may_discard_data(const struct context *ctx)
-{
-	return !ctx->ledger.revision || !node_names_has(&ctx->ledger.sync, ctx->self) ||
-	       proof_verdict(ctx) != DATA_VERIFIED;
-}
-
 int standby_request_copy(struct context *ctx)
 {
 	int r;
@@ -136,8 +130,7 @@ bool standby_may_be_promoted(struct context *ctx)
 	return (ctx->ledger.epoch || origin_rank(ctx) == ORIGIN_FIRST) && promote_is_possible(ctx);
 }
 
-/* Without a primary: applies the relay log, and finds out whether this node can be elected. */
-static int standby_prepare_election(struct context *ctx)
+int standby_prepare_election(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 	int r;
@@ -168,27 +161,6 @@ static int standby_prepare_election(struct context *ctx)
 	return 0;
 }
 
-static int standby_follow_or_wait(struct context *ctx)
-{
-	const struct config_node *primary = context_other_primary(ctx);
-	int r = -EAGAIN;
-
-	if (!ctx->ledger.epoch && origin_rank(ctx) == ORIGIN_STRANGE)
-		return -EEXIST;
-	if (primary)
-		r = standby_join_writer(ctx, primary);
-	if (r == -ESTALE && ctx->config->resync != RESYNC_NONE)
-		r = standby_may_discard_data(ctx) ? standby_request_copy(ctx) : -EAGAIN;
-	else if (!r)
-		context_set_flag(ctx, RECORD_UNELECTABLE,
-				 context_is_dual_primary(ctx) ||
-					 !node_names_has(&ctx->ledger.sync, ctx->self) ||
-					 proof_verdict(ctx) != DATA_VERIFIED);
-	if (r == -EAGAIN || r == -ECONNREFUSED || r == -ETIMEDOUT)
-		return standby_prepare_election(ctx);
-	return r;
-}
-
 /*
  * Reads the replication state. Fails if the data directory is from a later epoch than the
  * cluster's: it may belong to another cluster, and must not be repaired or replaced.
@@ -211,14 +183,11 @@ static int standby_join_cluster(struct context *ctx)
 
 	if (!r && !ctx->state.ledger.epoch)
 		r = origin_declare(ctx);
-	if (!r &&
-	    /*
-	 * Store a watermark now, so that this node can vote even if it never connects to the first
-	 * primary.
-	 */
-	    !ctx->ledger.epoch)
-		r = proof_reset(ctx, &ctx->view, &ctx->view);
-	return r ? r : standby_follow_or_wait(ctx);
+	if (r || ctx->ledger.epoch)
+		return r;
+	/* With a watermark, this node can vote even if it never connects to the first primary. */
+	r = proof_reset(ctx, &ctx->view, &ctx->view);
+	return !r && origin_rank(ctx) == ORIGIN_STRANGE ? -EEXIST : r;
 }
 
 /*
@@ -282,11 +251,8 @@ static int standby_load_copied_position(struct context *ctx)
 
 int standby_adopt_running(struct context *ctx)
 {
-	int r;
+	const int r = standby_read_ledger(ctx);
 
-	if (!context_is_clustered(ctx) || standby_waits_for_copy(ctx))
-		return 0;
-	r = standby_read_ledger(ctx);
 	return r ? r : standby_join_cluster(ctx);
 }
 

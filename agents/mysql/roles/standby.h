@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Starts a server as a replica. It installs a completed full copy, if any, then follows the primary
- * or waits for an election or a full copy. The resource's run record carries state to the next
- * action.
+ * Starts a server as a replica, and provides the steps with which it follows the primary or waits
+ * for an election or a full copy. The resource's run record carries state to the next action.
  */
 #pragma once
 
@@ -11,7 +10,10 @@
 struct config_node;
 struct context;
 
-/* Starts the server read-only, as described above. Returns 0, or -errno with the fault set. */
+/*
+ * Installs a completed full copy, if any, and starts the server read-only. Returns 0, or -errno with
+ * the fault set. ctx->sql stays NULL if the server is not up yet (roles/recovery.h).
+ */
 int standby_start(struct context *ctx);
 
 /* Like standby_start(), for a server that is already running when the node joins the cluster. */
@@ -22,12 +24,6 @@ int standby_adopt_running(struct context *ctx);
  * fault. If no fault is set, removes the saved message.
  */
 void standby_keep_problem(struct context *ctx);
-
-/*
- * Returns whether the data may be replaced automatically. A verified in-sync replica keeps its data
- * until the primary removes it from the set, because it may be the primary that has lost data.
- */
-bool standby_may_discard_data(const struct context *ctx);
 
 /*
  * Stops replication and requests a full copy, for the reason in the fault. The server keeps its data
@@ -41,6 +37,9 @@ int standby_request_copy(struct context *ctx);
  * databases, which are never replaced.
  */
 int standby_join_writer(struct context *ctx, const struct config_node *writer);
+
+/* Without a primary: applies the relay log, and finds out whether this node can be elected. */
+int standby_prepare_election(struct context *ctx);
 
 /* Returns whether a promotion would succeed and, in epoch 0, no other node is ahead. */
 bool standby_may_be_promoted(struct context *ctx);

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/act.h"
+
+#include <errno.h>
+#include <poll.h>
+
+#include "mysql/decide.h"
+#include "mysql/observe.h"
+#include "mysql/roles/demote.h"
+#include "mysql/roles/dual_primary.h"
+#include "mysql/roles/follow.h"
+#include "mysql/roles/in_sync.h"
+#include "mysql/roles/primary.h"
+#include "mysql/roles/promote.h"
+#include "mysql/roles/proof.h"
+#include "mysql/roles/replica.h"
+#include "mysql/roles/sessions.h"
+#include "mysql/roles/standby.h"
+#include "mysql/watcher_client.h"
+#include "ocf/call.h"
+
+#define ACT_QUORUM_MS 5000
+#define ACT_POLL_MS 50
+
+/* A failure is only reported: the instance works without a watcher. */
+static int act_start_watcher(struct observation *o)
+{
+	struct call *call = o->ctx.call;
+
+	if (o->reload ? watcher_client_renew(call) : watcher_client_ensure(call))
+		o->watcher_fault = call->fault;
+	call->fault = FAULT_INIT;
+	return 0;
+}
+
+static int act_stop_writes(struct observation *o)
+{
+	const int r = context_observe_within(&o->ctx, o->server, CONTEXT_PEER_MS);
+
+	log_line(&o->ctx.call->log, LOG_WARNING,
+		 "this replica accepts writes: making it read-only");
+	return r ? r : demote_stop_writes(&o->ctx, o->server);
+}
+
+/* A replica's monitor also updates whether the server may vote under the new state. */
+static int act_read_state(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	const struct view *v = &ctx->view;
+	int r = context_read_ledger(ctx);
+
+	if (r || !v->read_only || o->trigger == TRIGGER_POST_PROMOTE)
+		return r;
+	r = context_observe_within(ctx, o->server, CONTEXT_PEER_MS);
+	if (!r && (v->settled || v->applying || !v->has_source || ctx->ledger.forced))
+		r = proof_publish(ctx);
+	return r;
+}
+
+static enum observe_follow act_follow(struct context *ctx)
+{
+	switch (standby_join_writer(ctx, context_other_primary(ctx))) {
+	case 0:
+		return FOLLOW_OK;
+	case -EAGAIN:
+		return FOLLOW_NOT_READY;
+	case -ECONNREFUSED:
+	case -ETIMEDOUT:
+		return FOLLOW_NO_ANSWER;
+	case -ESTALE:
+		return FOLLOW_DIVERGED;
+	case -EEXIST:
+		return FOLLOW_FOREIGN;
+	default:
+		return FOLLOW_FAILED;
+	}
+}
+
+/* After a success, the fault still says why the node does not replicate. */
+static int act_apply_relay_log(struct context *ctx)
+{
+	const struct fault replication = *ctx->fault;
+
+	if (!replica_drain(ctx) && !proof_publish(ctx))
+		*ctx->fault = replication;
+	return 0;
+}
+
+static int act_update_sync_set(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	const struct sync_facts *members = &o->members;
+	int r = 0;
+
+	if (context_is_dual_primary(ctx))
+		r = members->starting.count || members->stopped.count ?
+			    dual_primary_lead(ctx, true) :
+			    dual_primary_follow(ctx);
+	return r ? r :
+		   in_sync_reconcile(ctx, members,
+				     members->stopped.count ? IN_SYNC_NOTIFY_MS :
+							      IN_SYNC_MONITOR_MS);
+}
+
+/*
+ * Makes a primary writable again after the write fence made it read-only. Runs in the probe that
+ * follows a restart of the cluster stack, and holds a regular election to verify that no other node
+ * was promoted in the meantime. Pacemaker promotes no node before it has the probe's result.
+ */
+static int act_resume_primary(struct context *ctx)
+{
+	const struct deadline wait = deadline_within(&ctx->deadline, ACT_QUORUM_MS);
+	/* The old watcher may not have reconnected to Corosync yet, and would stop writes again. */
+	int r = watcher_client_renew(ctx->call);
+
+	while (!r && !watcher_client_is_quorate(ctx->call, &wait) && !deadline_passed(&wait))
+		(void)poll(NULL, 0, ACT_POLL_MS);
+	if (!r)
+		r = promote_server(ctx);
+	if (!r)
+		log_line(
+			&ctx->call->log, LOG_NOTICE,
+			"quorum is back and this node is still the primary: accepting writes again");
+	return r;
+}
+
+/*
+ * Returns whether the node being promoted needs transactions from this replica's relay log. That
+ * node can fetch only transactions that have been applied here.
+ */
+static bool act_candidate_needs_relay_log(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+	bool needed = node_names_has(&o->candidates, ctx->self);
+
+	if (gtid_covers(&ctx->view.executed, &ctx->view.received))
+		return false;
+	for (size_t i = 0; !needed && i < o->candidates.count; i++) {
+		AUTO_VIEW struct view theirs = {.lag = 0};
+
+		needed = !context_view_peer(ctx,
+					    config_find_node(&ctx->nodes, o->candidates.names[i]),
+					    &visit, &theirs) &&
+			 !gtid_covers(&theirs.received, &ctx->view.received);
+	}
+	*ctx->fault = FAULT_INIT;
+	return needed;
+}
+
+static int act_prepare_vote(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	int r = replica_freeze(ctx);
+
+	if (!r && ctx->view.applying)
+		r = proof_publish(ctx);
+	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !act_candidate_needs_relay_log(o))
+		return r;
+	return sessions_unblock_applier(ctx);
+}
+
+static int act_request_copy(struct observation *o, const char *reason)
+{
+	struct context *ctx = &o->ctx;
+	int r;
+
+	if (!o->follow) /* otherwise the fault gives the exact reason */
+		(void)fault_set(ctx->fault, FAULT_GENERIC, 0, "%s", reason);
+	r = standby_request_copy(ctx);
+	if (r)
+		return r;
+	context_set_flag(ctx, RECORD_REINIT, false);
+	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
+		standby_update_copy_job(ctx);
+	return 0;
+}
+
+/*
+ * Cancels the full copy after a forced election, and if this node is in sync (the copy was
+ * requested with reinit) and the primary is gone, so that the node can take part in the failover.
+ */
+static int act_await_copy(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+
+	if (ctx->ledger.forced ||
+	    (!decide_may_discard_data(o) && (o->no_primary || !follow_primary_answers(ctx)))) {
+		context_set_flag(ctx, RECORD_RESYNC, false);
+		(void)watcher_client_copy(ctx->call, &ctx->deadline, false);
+	} else {
+		standby_update_copy_job(ctx);
+	}
+	return 0;
+}
+
+/*
+ * While a primary is running, the replication error is kept, because it is more useful than the
+ * reason why an election would fail.
+ */
+static int act_check_candidacy(struct context *ctx)
+{
+	const struct fault replication = *ctx->fault;
+
+	if (follow_primary_answers(ctx)) {
+		*ctx->fault = replication;
+		return 0;
+	}
+	*ctx->fault = FAULT_INIT;
+	context_set_flag(ctx, RECORD_UNELECTABLE, !standby_may_be_promoted(ctx));
+	return 0;
+}
+
+static int act(struct observation *o, const struct decision *decision)
+{
+	struct context *ctx = &o->ctx;
+
+	switch (decision->action) {
+	case ACTION_NONE:
+		break;
+	case ACTION_START_WATCHER:
+		return act_start_watcher(o);
+	case ACTION_STOP_WRITES:
+		return act_stop_writes(o);
+	case ACTION_READ_STATE:
+		return act_read_state(o);
+	case ACTION_RECORD_DEMOTION:
+		call_keep(ctx->call, "role", "standby");
+		context_set_flag(ctx, RECORD_FENCED, false);
+		break;
+	case ACTION_FOLLOW:
+		o->follow = act_follow(ctx);
+		break;
+	case ACTION_APPLY_RELAY_LOG:
+		return act_apply_relay_log(ctx);
+	case ACTION_FAIL:
+		return -EIO; /* the previous action has set the fault */
+	case ACTION_MAINTAIN_PRIMARY:
+		return primary_reconcile(ctx,
+					 o->trigger != TRIGGER_MONITOR ||
+						 record_get(&ctx->call->record, RECORD_PROBLEM));
+	case ACTION_UPDATE_SYNC_SET:
+		return act_update_sync_set(o);
+	case ACTION_RESUME_PRIMARY:
+		return act_resume_primary(ctx);
+	case ACTION_STOP_RECEIVER:
+		return replica_freeze(ctx);
+	case ACTION_PREPARE_VOTE:
+		return act_prepare_vote(o);
+	case ACTION_PREPARE_ELECTION:
+		return standby_prepare_election(ctx);
+	case ACTION_REQUEST_COPY:
+		return act_request_copy(o, decision->reason);
+	case ACTION_AWAIT_COPY:
+		return act_await_copy(o);
+	case ACTION_CHECK_CANDIDACY:
+		return act_check_candidacy(ctx);
+	case ACTION_ALLOW_CANDIDACY:
+	case ACTION_DENY_CANDIDACY:
+		context_set_flag(ctx, RECORD_UNELECTABLE,
+				 decision->action == ACTION_DENY_CANDIDACY);
+		break;
+	}
+	return 0;
+}
+
+int act_run(struct observation *o)
+{
+	int r = 0;
+
+	while (!r) {
+		struct fault problem = FAULT_INIT;
+		struct decision decision;
+
+		o->verdict = proof_verdict(&o->ctx);
+		decision = decide(o, &problem);
+		if (decision.action == ACTION_NONE)
+			break;
+		log_line(&o->ctx.call->log, LOG_DEBUG, "next step: %s", decision.reason);
+		o->done |= 1U << decision.action;
+		r = act(o, &decision);
+	}
+	return r;
+}
+
+int act_reconcile(struct call *call, const void *config, void *observation)
+{
+	struct observation *o = observation;
+	struct context *ctx = &o->ctx;
+	int r;
+
+	/* Keep a third of the remaining time, to observe the server again after the repair. */
+	ctx->deadline = deadline_within(&ctx->deadline, deadline_left(&ctx->deadline) * 2LL / 3);
+	r = act_run(o);
+	if (decide_has_done(o, ACTION_FAIL))
+		return r;
+	/* If no repair was attempted, the problem that the last one saved still applies. */
+	if (r || o->done >> ACTION_FIRST_FINAL)
+		standby_keep_problem(ctx);
+	return 0;
+}

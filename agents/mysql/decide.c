@@ -1,0 +1,543 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "mysql/decide.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "mysql/observe.h"
+#include "mysql/roles/follow.h"
+#include "mysql/roles/primary.h"
+#include "mysql/roles/replica.h"
+#include "mysql/roles/standby.h"
+#include "ocf/call.h"
+
+#define DECIDE_BACKLOG_S 3
+#define DECIDE_LONG_BACKLOG_S 30
+
+/* Sets the fault's message, and evaluates to true. */
+#define REPORT(fault, ...) (fault_set(fault, FAULT_GENERIC, 1, __VA_ARGS__) > 0)
+#define DO(what, why) ((struct decision){.action = ACTION_##what, .reason = (why)})
+#define NOTHING DO(NONE, "")
+
+bool decide_has_done(const struct observation *o, enum decide_action action)
+{
+	return o->done & 1U << action;
+}
+
+static const char *decide_recorded(const struct observation *o, const char *key)
+{
+	return record_get(&o->ctx.call->record, key);
+}
+
+/* Returns whether this is a monitor of any kind, and not a role change or a notification. */
+static bool decide_is_check(const struct observation *o)
+{
+	return o->trigger == TRIGGER_PROBE || o->trigger == TRIGGER_MONITOR ||
+	       o->trigger == TRIGGER_REFRESH;
+}
+
+static bool decide_lags(const struct context *ctx)
+{
+	return ctx->view.has_source && ctx->view.lag > ctx->config->max_slave_lag;
+}
+
+static bool decide_is_in_sync(const struct context *ctx)
+{
+	return node_names_has(&ctx->ledger.sync, ctx->self);
+}
+
+static bool decide_replicates(const struct context *ctx)
+{
+	return follow_is_configured(ctx) && ctx->view.receiving && !ctx->view.no_primary;
+}
+
+/* Returns whether a server accepts writes although the cluster has not made it the primary. */
+static bool decide_is_stray_primary(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+
+	return context_is_clustered(ctx) && !ctx->view.read_only && ctx->ledger.epoch &&
+	       (!context_is_primary(ctx) || context_has_role(ctx, "standby"));
+}
+
+/* The state ------------------------------------------------------------------------------------ */
+
+static enum role_state decide_without_answer(const struct observation *o, struct fault *fault)
+{
+	if (o->recovering) {
+		(void)REPORT(fault, "the server is being recovered after a crash");
+		return ROLE_LAGGING;
+	}
+	if (!o->server) {
+		(void)REPORT(fault, "no server is running on the data directory");
+		return ROLE_ABSENT;
+	}
+	if (o->error == -ECONNREFUSED && o->trigger != TRIGGER_ACTION)
+		return ROLE_ABSENT;			       /* starting or shutting down */
+	if (o->error == -EUSERS && decide_recorded(o, "role")) /* overloaded, not down */
+		return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_LAGGING;
+	return o->within_timeout ? ROLE_LAGGING : ROLE_BROKEN;
+}
+
+/* Detects failures that apply to both roles and that only a restart fixes. */
+static bool decide_instance_failed(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+
+	if (o->table_failed)
+		return true;
+	if (!context_is_clustered(ctx) || !decide_is_check(o))
+		return false;
+	if (!o->ours && ctx->ledger.epoch && !decide_recorded(o, "role"))
+		return REPORT(
+			fault,
+			"the server was started outside the cluster and must be restarted; disable its systemd service");
+	if (!config_find_node(&ctx->nodes, ctx->self))
+		return REPORT(fault, "node %s is not in node_list", ctx->self);
+	return false;
+}
+
+static bool decide_primary_failed(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+
+	if (decide_is_stray_primary(o))
+		return REPORT(fault, "the server accepts writes although it has not been promoted");
+	/*
+	 * If the agent itself started this primary, missing transactions mean that its GTID history
+	 * was reset, not that data was lost. That is repaired without failing the resource.
+	 */
+	if (o->verdict != DATA_VERIFIED && !(o->ours && o->verdict == DATA_BEHIND))
+		return REPORT(fault, "%s", eligibility_explain(o->verdict));
+	if (o->stalled && ctx->ledger.epoch && !decide_is_in_sync(ctx))
+		return REPORT(fault,
+			      "commits are stalled, and primary %s has continued without this node",
+			      ctx->ledger.writer);
+	return false;
+}
+
+static bool decide_primary_degraded(const struct observation *o, struct fault *fault)
+{
+	const struct view *v = &o->ctx.view;
+
+	if (v->has_source && v->sql_error)
+		return REPORT(fault, "write conflict with the other primary: %s", v->error);
+	if (o->disk_full)
+		return REPORT(
+			fault,
+			"the disk of %s is full: commits wait, and resume up to a minute after space is freed",
+			o->ctx.config->datadir);
+	return o->watcher_fault.kind && REPORT(fault, "%s", o->watcher_fault.reason);
+}
+
+static bool decide_primary_warning(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+	const char *problem = decide_recorded(o, RECORD_PROBLEM);
+
+	if (!context_is_clustered(ctx))
+		return false;
+	if (!ctx->ledger.epoch)
+		return REPORT(
+			fault,
+			"the server was found accepting writes and is not replicated; restart the resource");
+	if (o->stalled)
+		return REPORT(fault, "commits are stalled: no replica acknowledges them");
+	if (problem)
+		return REPORT(fault, "%s", problem);
+	if (ctx->nodes.count > 1 && (ctx->ledger.sync.count == 1 || !ctx->view.semi_writer))
+		return REPORT(fault, "no replica is in sync: failover is not possible");
+	for (size_t i = 0; i < ctx->nodes.count; i++)
+		if (!node_names_has(&ctx->ledger.sync, ctx->nodes.nodes[i].name))
+			return REPORT(fault, "node %s is not in sync", ctx->nodes.nodes[i].name);
+	if (ctx->view.saturated)
+		return REPORT(fault, "max_connections is exhausted: clients are being refused");
+	return false;
+}
+
+static struct role_decision decide_primary_state(const struct observation *o, struct fault *fault)
+{
+	if (decide_primary_failed(o, fault))
+		return (struct role_decision){.state = ROLE_BROKEN,
+					      .repair = context_has_role(&o->ctx, "standby")};
+	struct role_decision health = {.state = ROLE_DEGRADED,
+				       .repair = primary_needs_repair(&o->ctx) ||
+						 o->verdict != DATA_VERIFIED ||
+						 decide_recorded(o, RECORD_PROBLEM)};
+
+	if (decide_primary_degraded(o, fault))
+		return health;
+	health.warning_only = true;
+	if (!decide_primary_warning(o, fault))
+		health.state = ROLE_ACTIVE;
+	return health;
+}
+
+static bool decide_replica_failed(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+	const struct view *v = &ctx->view;
+
+	/* The administrator may demote a plain primitive. */
+	if (!ctx->call->promotable && !context_is_action(ctx, "demote") &&
+	    !context_has_role(ctx, "standby"))
+		return REPORT(fault, "the server is read-only");
+	if (v->errant || standby_waits_for_copy(ctx) || decide_recorded(o, RECORD_REINIT))
+		return false;
+	if (v->conflict)
+		return REPORT(fault, "the GTID positions of the server contradict each other");
+	if (v->has_source && !v->applying && v->sql_error &&
+	    !(context_is_clustered(ctx) && replica_has_data_error(v, o->verdict)))
+		return REPORT(fault, "the applier has stopped: %s", v->error);
+	if (decide_lags(ctx) && ctx->config->evict_outdated_slaves)
+		return REPORT(fault, "replication lag is %lld s, more than max_slave_lag", v->lag);
+	return false;
+}
+
+/*
+ * Detects replica problems that act.c tries to repair. The messages contain no counters,
+ * because they become a node attribute, and every change of it starts a Pacemaker transition.
+ */
+static bool decide_replica_unready(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+	const char *problem = decide_recorded(o, RECORD_PROBLEM);
+	const struct view *v = &ctx->view;
+
+	if (standby_waits_for_copy(ctx) || decide_recorded(o, RECORD_REINIT))
+		return *v->copy ?
+			       REPORT(fault, "the full copy failed and will be retried: %s",
+				      v->copy) :
+			       REPORT(fault, "waiting for a full copy; see quorate-mysql status");
+	if (replica_has_data_error(v, o->verdict))
+		return REPORT(fault, "the applier has stopped: %s", v->error);
+	if (problem)
+		return REPORT(fault, "%s", problem);
+	if (o->verdict != DATA_VERIFIED)
+		return REPORT(fault, "%s", eligibility_explain(o->verdict));
+	if (!context_other_primary(ctx) || v->no_primary)
+		return REPORT(fault, "there is no primary");
+	if (!decide_replicates(ctx))
+		return REPORT(fault, "not replicating from primary %s%s%s", ctx->ledger.writer,
+			      *v->error ? ": " : "", v->error);
+	if (v->delayed)
+		return REPORT(fault, "a replication delay is set, which would hold up a failover");
+	if (!decide_is_in_sync(ctx) || !v->semi_replica)
+		return REPORT(fault, "not in sync with primary %s", ctx->ledger.writer);
+	return false;
+}
+
+static bool decide_replica_warning(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+
+	if (o->disk_full)
+		return REPORT(fault, "the disk of %s is full", ctx->config->datadir);
+	if (!ctx->view.applying)
+		return REPORT(fault, "the applier is stopped; run START REPLICA SQL_THREAD");
+	if (decide_lags(ctx))
+		return REPORT(fault, "replication lag exceeds max_slave_lag");
+	if (ctx->view.blocked)
+		return REPORT(
+			fault,
+			"the applier makes no progress: it waits for a lock or applies a large transaction");
+	return o->watcher_fault.kind && REPORT(fault, "%s", o->watcher_fault.reason);
+}
+
+static struct role_decision decide_replica_state(const struct observation *o, struct fault *fault)
+{
+	const struct context *ctx = &o->ctx;
+	struct role_decision decision = {.state = ROLE_STANDBY, .warning_only = true};
+
+	if (decide_replica_failed(o, fault))
+		return (struct role_decision){.state = ROLE_BROKEN};
+	if (!context_is_clustered(ctx))
+		return decision;
+	decision.repair = decide_replica_unready(o, fault);
+	if (decision.repair || decide_replica_warning(o, fault))
+		decision.state = ROLE_LAGGING;
+	decision.repair |= ctx->view.outdated || ctx->view.settled != o->may_vote ||
+			   decide_recorded(o, RECORD_UNELECTABLE) || replica_is_replaying(ctx);
+	return decision;
+}
+
+/* The action ----------------------------------------------------------------------------------- */
+
+static struct decision decide_for_primary(const struct observation *o, enum role_state state)
+{
+	if (o->trigger == TRIGGER_POST_PROMOTE || o->members.starting.count ||
+	    o->members.stopped.count)
+		return DO(UPDATE_SYNC_SET, "an instance starts, has stopped or was promoted");
+	if (!decide_is_check(o) || decide_has_done(o, ACTION_READ_STATE) ||
+	    decide_has_done(o, ACTION_STOP_WRITES))
+		return NOTHING;
+	if (decide_is_stray_primary(o) && o->trigger == TRIGGER_MONITOR)
+		return DO(STOP_WRITES, "this replica accepts writes");
+	if (state == ROLE_BROKEN || !o->ctx.ledger.epoch)
+		return DO(READ_STATE, "the local replication state may be outdated");
+	return DO(MAINTAIN_PRIMARY, "the in-sync set or the settings may need an update");
+}
+
+bool decide_may_discard_data(const struct observation *o)
+{
+	return !o->ctx.ledger.revision || !decide_is_in_sync(&o->ctx) ||
+	       o->verdict != DATA_VERIFIED;
+}
+
+/* Returns whether the node is in sync with a primary that is running. */
+static bool decide_follows_in_sync(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+
+	return !o->no_primary && follow_is_configured(ctx) && ctx->view.receiving &&
+	       ctx->ledger.trust == LEDGER_CURRENT && decide_is_in_sync(ctx) &&
+	       o->verdict == DATA_VERIFIED;
+}
+
+/*
+ * Returns whether replication from the primary must be set up or restarted. A stopped applier is
+ * left to the administrator, because backup tools stop it on purpose.
+ */
+static bool decide_needs_follow(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+	const struct view *v = &ctx->view;
+
+	if (!follow_is_configured(ctx) || v->delayed || replica_is_replaying(ctx) ||
+	    o->verdict != DATA_VERIFIED)
+		return true;
+	if (!v->receiving)
+		return !view_is_reconnecting(v);
+	return !v->semi_replica || (v->applying && !decide_is_in_sync(ctx));
+}
+
+/* Returns whether the node cannot vote until it has applied a relay log from before its start. */
+static bool decide_needs_replay(const struct context *ctx)
+{
+	const struct view *v = &ctx->view;
+
+	return !v->settled && v->has_source && !v->applying && !v->receiving && !v->connecting &&
+	       ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger);
+}
+
+static struct decision decide_at_start(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+
+	switch (o->follow) {
+	case FOLLOW_UNTRIED:
+		return context_other_primary(ctx) ? DO(FOLLOW, "the server has started") :
+						    DO(PREPARE_ELECTION, "there is no primary");
+	case FOLLOW_OK:
+		if (context_is_dual_primary(ctx) || !decide_is_in_sync(ctx) ||
+		    o->verdict != DATA_VERIFIED)
+			return DO(DENY_CANDIDACY, "the replica is not in sync yet");
+		return DO(ALLOW_CANDIDACY, "the replica is in sync");
+	case FOLLOW_DIVERGED:
+		if (ctx->config->resync == RESYNC_NONE)
+			break;
+		return decide_may_discard_data(o) ?
+			       DO(REQUEST_COPY, "the replica cannot be repaired") :
+			       DO(PREPARE_ELECTION, "the primary may have lost data");
+	case FOLLOW_NOT_READY:
+	case FOLLOW_NO_ANSWER:
+		return DO(PREPARE_ELECTION, "the primary is not available");
+	case FOLLOW_FOREIGN:
+	case FOLLOW_FAILED:
+		break;
+	}
+	return DO(FAIL, "the server cannot replicate");
+}
+
+static struct decision decide_at_notification(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+
+	if (o->trigger == TRIGGER_MEMBERS)
+		return NOTHING;
+	if (o->trigger != TRIGGER_POST_PROMOTE) {
+		/*
+		 * A running primary needs its replicas to acknowledge its last commits. In
+		 * dual-primary mode, the promote action stops the receiver.
+		 */
+		if (context_is_dual_primary(ctx) ||
+		    (o->trigger == TRIGGER_PRE_DEMOTE && ctx->view.receiving))
+			return NOTHING;
+		return DO(PREPARE_VOTE, "an election follows");
+	}
+	if (!decide_has_done(o, ACTION_READ_STATE))
+		return DO(READ_STATE, "a node was promoted");
+	if (!o->follow && context_other_primary(ctx) && !standby_waits_for_copy(ctx))
+		return DO(FOLLOW, "another node was promoted");
+	/* If either node is not ready yet, the next monitor retries. */
+	return o->follow <= FOLLOW_NOT_READY ? NOTHING : DO(FAIL, "the server cannot replicate");
+}
+
+/* Nodes whose votes were missing may be back, so an unelectable node keeps checking. */
+static struct decision decide_candidacy(const struct observation *o)
+{
+	if (decide_follows_in_sync(o))
+		return DO(ALLOW_CANDIDACY, "the replica is in sync");
+	if (o->trigger != TRIGGER_MONITOR)
+		return NOTHING;
+	if (decide_is_in_sync(&o->ctx) && !decide_recorded(o, RECORD_UNELECTABLE))
+		return DO(ALLOW_CANDIDACY, "the replica is still in the in-sync set");
+	return DO(CHECK_CANDIDACY, "a promotion may not be possible");
+}
+
+/* A failed monitor leads to a restart, which repairs the replica or says what to do. */
+static struct decision decide_after_follow(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+	const struct view *v = &ctx->view;
+
+	if (o->follow == FOLLOW_FOREIGN)
+		return DO(FAIL, "the server holds databases that the primary lacks");
+	if (o->follow == FOLLOW_DIVERGED && !replica_has_data_error(v, o->verdict)) {
+		if (v->io_error != VIEW_SOURCE_FATAL || v->errant ||
+		    ctx->config->resync == RESYNC_NONE)
+			return DO(FAIL, "only a restart can repair the replica");
+		if (decide_may_discard_data(o))
+			return DO(REQUEST_COPY, "the primary cannot send the missing transactions");
+	}
+	if (o->follow == FOLLOW_NOT_READY && decide_needs_replay(ctx) &&
+	    !decide_has_done(o, ACTION_APPLY_RELAY_LOG))
+		return DO(APPLY_RELAY_LOG, "an election needs the commits in the relay log");
+	return decide_candidacy(o);
+}
+
+/*
+ * Only Pacemaker's recurring monitor reconfigures replication. Probes and refreshes also run in
+ * maintenance mode, where the administrator is in charge of the server.
+ */
+static struct decision decide_for_replica(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+	const bool promoted = context_has_role(ctx, "active");
+
+	if (o->trigger == TRIGGER_START)
+		return decide_at_start(o);
+	if (!decide_is_check(o))
+		return decide_at_notification(o);
+	if (o->follow)
+		return decide_after_follow(o);
+	if (!decide_has_done(o, ACTION_READ_STATE))
+		return DO(READ_STATE, "the local replication state may be outdated");
+	if (promoted && o->trigger == TRIGGER_PROBE && decide_recorded(o, RECORD_FENCED) &&
+	    context_is_primary(ctx))
+		return DO(RESUME_PRIMARY, "the write fence has stopped this primary");
+	if (promoted && o->trigger != TRIGGER_REFRESH &&
+	    !decide_has_done(o, ACTION_RECORD_DEMOTION))
+		return DO(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
+	if (decide_recorded(o, RECORD_REINIT))
+		return DO(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
+	if (standby_waits_for_copy(ctx))
+		return DO(AWAIT_COPY, "a full copy was requested");
+	/*
+	 * A replica with a data error keeps running, so that the administrator can repair it. A
+	 * commit that only this node had acknowledged could not be applied, and would block a failover.
+	 */
+	if (replica_has_data_error(&ctx->view, o->verdict))
+		return decide_is_in_sync(ctx) ?
+			       NOTHING :
+			       DO(STOP_RECEIVER, "the applier cannot apply what it receives");
+	if (o->trigger == TRIGGER_MONITOR && context_other_primary(ctx) && decide_needs_follow(o))
+		return DO(FOLLOW, "the replica is not in sync with the primary");
+	return decide_candidacy(o);
+}
+
+/*
+ * A healthy monitor does nothing. A probe and a refresh always compare this node's copy of the
+ * replication state with the cluster's.
+ */
+static struct decision decide_next(const struct observation *o, const struct role_decision *health)
+{
+	const bool repairing = o->done & ~(1U << ACTION_START_WATCHER);
+
+	if (!context_is_clustered(&o->ctx) || o->trigger == TRIGGER_ACTION ||
+	    o->done >> ACTION_FIRST_FINAL)
+		return NOTHING;
+	if (o->trigger == TRIGGER_MONITOR && !repairing) {
+		if ((!o->watched || o->reload) && !o->done &&
+		    (health->state != ROLE_BROKEN || health->repair))
+			return DO(START_WATCHER, "the watcher is missing or outdated");
+		if (!health->repair)
+			return NOTHING;
+	}
+	return o->ctx.view.read_only ? decide_for_replica(o) : decide_for_primary(o, health->state);
+}
+
+struct decision decide(const struct observation *o, struct fault *problem)
+{
+	struct role_decision health = {.state = ROLE_BROKEN};
+	struct decision decision = NOTHING;
+
+	if (!o->server || o->error) {
+		health.state = decide_without_answer(o, problem);
+		health.warning_only = true;
+	} else if (!decide_instance_failed(o, problem)) {
+		health = o->ctx.view.read_only ? decide_replica_state(o, problem) :
+						 decide_primary_state(o, problem);
+		decision = decide_next(o, &health);
+	}
+	decision.state = health.state;
+	decision.warning_only = health.warning_only;
+	return decision;
+}
+
+/* The score and the readers -------------------------------------------------------------------- */
+
+enum decide_score decide_replica_score(const struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+	const struct view *v = &ctx->view;
+
+	if (!o->server || o->error)
+		return SCORE_LAST_RESORT;
+	if (o->verdict != DATA_VERIFIED || (ctx->ledger.epoch && !decide_is_in_sync(ctx)) ||
+	    replica_has_data_error(v, o->verdict))
+		return SCORE_UNELECTABLE;
+	if (ctx->state.partial || o->disk_full)
+		return SCORE_LAST_RESORT;
+	if (decide_lags(ctx))
+		return SCORE_LAGS;
+	if (gtid_covers(&v->executed, &v->received))
+		return SCORE_REPLICA;
+	if (v->blocked || !v->applying)
+		return SCORE_BLOCKED;
+	if (v->lag >= DECIDE_LONG_BACKLOG_S)
+		return SCORE_LONG_BACKLOG;
+	/* The server reports no lag once the primary is gone. */
+	return v->lag >= DECIDE_BACKLOG_S || !v->receiving ? SCORE_BACKLOG : SCORE_REPLICA;
+}
+
+/*
+ * Returns whether the replica has applied the floor, the minimum position in the replication state.
+ * Receiving it is enough to join the in-sync set, but not to serve reads.
+ */
+static bool decide_has_applied_floor(const struct context *ctx)
+{
+	AUTO_GTID struct gtid_set floor = GTID_SET_INIT(ctx->view.executed.flavour);
+
+	return !gtid_parse(&floor, ctx->ledger.floor) && gtid_covers(&ctx->view.executed, &floor);
+}
+
+enum decide_readers decide_readers(const struct observation *o, enum role_state state)
+{
+	const struct context *ctx = &o->ctx;
+	const struct view *v = &ctx->view;
+
+	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+		return READERS_YES;
+	if (o->error == -EUSERS)
+		return READERS_GRACE;
+	if (state == ROLE_BROKEN || !o->server || o->error || o->verdict != DATA_VERIFIED ||
+	    standby_waits_for_copy(ctx) || decide_lags(ctx) || (v->has_source && !v->applying))
+		return READERS_NO;
+	if (!context_is_clustered(ctx))
+		return v->receiving ? READERS_YES : READERS_GRACE;
+	return decide_replicates(ctx) && decide_is_in_sync(ctx) && decide_has_applied_floor(ctx) ?
+		       READERS_YES :
+		       READERS_GRACE;
+}

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* The decision table of the mysql agent: the state, the actions and the score of node n1. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <errno.h>
+#include <string.h>
+
+#include "mysql/decide.h"
+#include "mysql/observe.h"
+#include "ocf/call.h"
+
+/* Deviations from a healthy replica of n2. */
+enum {
+	PRIMARY = 1 << 0,
+	WRITABLE = 1 << 1,
+	PROMOTED = 1 << 2, /* according to the run record */
+	UNWATCHED = 1 << 3,
+	DISCONNECTED = 1 << 4,
+	OUT_OF_SYNC = 1 << 5,
+	PURGED = 1 << 6, /* the primary lacks the binary logs that this replica needs */
+	DATA_ERROR = 1 << 7,
+	RESTARTED = 1 << 8,
+	NO_RESYNC = 1 << 9,
+	NO_ANSWER = 1 << 10,
+	BACKLOG = 1 << 11,
+};
+
+struct row {
+	const char *name;
+	enum observe_trigger trigger;
+	unsigned facts;
+	enum role_state state;
+	enum decide_action actions[5];
+	enum observe_follow follow; /* the result of ACTION_FOLLOW */
+	const char *flag;	    /* set in the run record */
+};
+
+static void describe_server(struct view *v, unsigned facts)
+{
+	*v = (struct view){.read_only = !(facts & (PRIMARY | WRITABLE)),
+			   .settled = !(facts & RESTARTED),
+			   .has_source = !(facts & PRIMARY),
+			   .receiving = !(facts & (PRIMARY | DISCONNECTED | PURGED | RESTARTED)),
+			   .applying = !(facts & (PRIMARY | DATA_ERROR | RESTARTED)),
+			   .semi_replica = !(facts & PRIMARY),
+			   .semi_writer = facts & PRIMARY,
+			   .semi_clients = facts & PRIMARY ? 1 : 0,
+			   .io_error = facts & PURGED ? VIEW_SOURCE_FATAL : 0,
+			   .sql_error = facts & DATA_ERROR ? 1062 : 0,
+			   .source_host = "n2",
+			   .executed = GTID_SET_INIT(GTID_MARIADB),
+			   .received = GTID_SET_INIT(GTID_MARIADB)};
+	assert_int_equal(gtid_parse(&v->executed, "0-2-10"), 0);
+	assert_int_equal(gtid_parse(&v->received, facts & BACKLOG ? "0-2-11" : "0-2-10"), 0);
+}
+
+static void describe(struct observation *o, struct call *call, struct mysql_config *config,
+		     const struct row *row)
+{
+	const unsigned facts = row->facts;
+	const bool was_primary = facts & (PRIMARY | PROMOTED);
+	struct context *ctx = &o->ctx;
+
+	*config = (struct mysql_config){.max_slave_lag = 3600,
+					.resync = facts & NO_RESYNC ? RESYNC_NONE : RESYNC_BACKUP};
+	*call = (struct call){.action = "monitor", .promotable = true};
+	assert_int_equal(record_set(&call->record, "role", was_primary ? "active" : "standby"), 0);
+	if (row->flag)
+		assert_int_equal(record_set(&call->record, row->flag, "yes"), 0);
+	*o = (struct observation){.ctx = {.config = config,
+					  .call = call,
+					  .self = "n1",
+					  .nodes = {{{"n1", "n1", 0}, {"n2", "n2", 0}}, 2}},
+				  .trigger = row->trigger,
+				  .server = 1,
+				  .error = facts & NO_ANSWER ? -ECONNREFUSED : 0,
+				  .ours = true,
+				  .watched = !(facts & UNWATCHED),
+				  .may_vote = true};
+	assert_int_equal(ledger_parse(&ctx->ledger,
+				      was_primary ? "epoch=3 writer=n1 sync=n1,n2 acks=n1,n2" :
+				      facts & OUT_OF_SYNC ?
+						    "epoch=3 writer=n2 sync=n2 acks=n1,n2" :
+						    "epoch=3 writer=n2 sync=n1,n2 acks=n1,n2"),
+			 0);
+	ctx->ledger.revision = 7;
+	ctx->ledger.trust = LEDGER_CURRENT;
+	ctx->state = (struct node_state){.ledger = ctx->ledger,
+					 .state = was_primary ? STATE_WRITER : STATE_FOLLOWING};
+	describe_server(&ctx->view, facts);
+}
+
+static void check_row(const struct row *row)
+{
+	AUTO_OBSERVATION struct observation o = {.server = 0};
+	struct mysql_config config;
+	struct call call;
+
+	describe(&o, &call, &config, row);
+	for (size_t i = 0; i < ARRAY_SIZE(row->actions); i++) {
+		struct fault problem = FAULT_INIT;
+		const struct decision d = decide(&o, &problem);
+
+		if (d.action != row->actions[i] || (!i && d.state != row->state))
+			fail_msg("%s: step %zu: action %d (%s), state %d (%s)", row->name, i,
+				 d.action, d.reason, d.state, problem.reason);
+		if (d.action == ACTION_NONE)
+			break;
+		assert_true(*d.reason);
+		o.done |= 1U << d.action;
+		if (d.action == ACTION_FOLLOW)
+			o.follow = row->follow;
+		if (d.action == ACTION_STOP_WRITES)
+			o.ctx.view.read_only = true;
+	}
+	record_release(&call.record);
+}
+
+#define CHECK_ROWS(rows)                                                                           \
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)                                              \
+	check_row(&(rows)[i])
+
+/* clang-format off */
+static const struct row monitors[] = {
+	{"healthy replica", TRIGGER_MONITOR, 0, ROLE_STANDBY, .actions = {ACTION_NONE}},
+	{"healthy primary", TRIGGER_MONITOR, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_NONE}},
+	{"no answer", TRIGGER_MONITOR, NO_ANSWER, ROLE_ABSENT, .actions = {ACTION_NONE}},
+	{"dead watcher", TRIGGER_MONITOR, UNWATCHED, ROLE_STANDBY,
+	 .actions = {ACTION_START_WATCHER}},
+	{"writable replica", TRIGGER_MONITOR, WRITABLE, ROLE_BROKEN,
+	 .actions = {ACTION_STOP_WRITES, ACTION_READ_STATE, ACTION_ALLOW_CANDIDACY}},
+	{"stopped receiver", TRIGGER_MONITOR, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_OK},
+	{"unreplayed relay log", TRIGGER_MONITOR, RESTARTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_CANDIDACY},
+	 FOLLOW_NOT_READY, RECORD_UNELECTABLE},
+	{"purged logs", TRIGGER_MONITOR, PURGED | OUT_OF_SYNC, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
+	{"purged logs, but in sync", TRIGGER_MONITOR, PURGED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_DIVERGED},
+	{"purged logs, resync=none", TRIGGER_MONITOR, PURGED | NO_RESYNC, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	{"data error in sync", TRIGGER_MONITOR, DATA_ERROR, ROLE_LAGGING,
+	 .actions = {ACTION_READ_STATE}},
+	{"data error out of sync", TRIGGER_MONITOR, DATA_ERROR | OUT_OF_SYNC, ROLE_LAGGING,
+	 .actions = {ACTION_READ_STATE, ACTION_STOP_RECEIVER}},
+	{"waiting for a copy", TRIGGER_MONITOR, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_AWAIT_COPY}, .flag = RECORD_RESYNC},
+	{"fenced primary", TRIGGER_MONITOR, PROMOTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_RECORD_DEMOTION, ACTION_ALLOW_CANDIDACY},
+	 .flag = RECORD_FENCED},
+};
+
+static const struct row probes[] = {
+	{"fenced primary", TRIGGER_PROBE, PROMOTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_RESUME_PRIMARY}, .flag = RECORD_FENCED},
+	{"stopped receiver", TRIGGER_PROBE, DISCONNECTED, ROLE_LAGGING,
+	 .actions = {ACTION_READ_STATE}},
+	{"stopped receiver", TRIGGER_REFRESH, DISCONNECTED, ROLE_LAGGING,
+	 .actions = {ACTION_READ_STATE}},
+	{"writable replica", TRIGGER_REFRESH, WRITABLE, ROLE_BROKEN,
+	 .actions = {ACTION_READ_STATE}},
+	{"primary", TRIGGER_REFRESH, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_MAINTAIN_PRIMARY}},
+	{"reinit", TRIGGER_REFRESH, 0, ROLE_LAGGING, {ACTION_READ_STATE, ACTION_REQUEST_COPY},
+	 .flag = RECORD_REINIT},
+};
+
+static const struct row starts[] = {
+	{"in sync", TRIGGER_START, RESTARTED, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_OK},
+	{"out of sync", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_DENY_CANDIDACY}, .follow = FOLLOW_OK},
+	{"primary down", TRIGGER_START, RESTARTED, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_PREPARE_ELECTION}, .follow = FOLLOW_NOT_READY},
+	{"last primary", TRIGGER_START, RESTARTED | PROMOTED, ROLE_LAGGING,
+	 .actions = {ACTION_PREPARE_ELECTION}},
+	{"diverged", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
+	{"diverged, but in sync", TRIGGER_START, RESTARTED, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_PREPARE_ELECTION}, .follow = FOLLOW_DIVERGED},
+	{"diverged, resync=none", TRIGGER_START, RESTARTED | NO_RESYNC, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	{"pre-existing databases", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_LAGGING,
+	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_FOREIGN},
+};
+
+static const struct row notifications[] = {
+	{"primary running", TRIGGER_PRE_DEMOTE, 0, ROLE_STANDBY, .actions = {ACTION_NONE}},
+	{"primary gone", TRIGGER_PRE_DEMOTE, DISCONNECTED, ROLE_LAGGING,
+	 .actions = {ACTION_PREPARE_VOTE}},
+	{"election", TRIGGER_PRE_PROMOTE, 0, ROLE_STANDBY, .actions = {ACTION_PREPARE_VOTE}},
+	{"new primary", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW}, .follow = FOLLOW_NOT_READY},
+	{"diverged", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	{"waiting for a copy", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE}, .flag = RECORD_RESYNC},
+	{"promoted", TRIGGER_POST_PROMOTE, PRIMARY, ROLE_ACTIVE,
+	 .actions = {ACTION_UPDATE_SYNC_SET}},
+};
+/* clang-format on */
+
+static void test_monitor_repairs(void **state)
+{
+	CHECK_ROWS(monitors);
+}
+
+static void test_probe_and_refresh_leave_replication_alone(void **state)
+{
+	CHECK_ROWS(probes);
+}
+
+static void test_start_follows_or_prepares_an_election(void **state)
+{
+	CHECK_ROWS(starts);
+}
+
+static void test_notifications(void **state)
+{
+	CHECK_ROWS(notifications);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_monitor_repairs),
+		cmocka_unit_test(test_probe_and_refresh_leave_replication_alone),
+		cmocka_unit_test(test_start_follows_or_prepares_an_election),
+		cmocka_unit_test(test_notifications),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
