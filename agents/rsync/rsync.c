@@ -30,6 +30,7 @@
 #include "rsync/source/module.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/other_resource.h"
+#include "rsync/state/trusted_path.h"
 
 #define RSYNC_DAEMON "quorate-rsync"
 
@@ -247,19 +248,21 @@ static int rsync_check_file(struct call *call, const char *name, const char *pat
 
 static int rsync_check_directory(struct call *call, const struct rsync_config *c)
 {
-	struct stat st;
+	struct fault fault = FAULT_INIT;
+	AUTO_CLOSE int top = -1;
+	const int r = trusted_path_open(c->directory, &top, &fault);
 
-	/*
-	 * With mode=snapshot the daemon creates the link. Otherwise the error is FAULT_GENERIC, since a
-	 * later mount may provide the directory.
-	 */
-	if (stat(c->directory, &st) < 0 && !(errno == ENOENT && c->mode == CONFIG_SNAPSHOT))
-		return fault_set(&call->fault, errno == ENOENT ? FAULT_GENERIC : FAULT_ARGS, -errno,
-				 "directory: %s: %s", c->directory, strerror(errno));
-	if (c->mode != CONFIG_SNAPSHOT && !S_ISDIR(st.st_mode))
-		return fault_set(&call->fault, FAULT_ARGS, -ENOTDIR,
-				 "directory: %s is not a directory", c->directory);
-	return 0;
+	/* With mode=snapshot the daemon creates the link. */
+	if (!r || (r == -ENOENT && c->mode == CONFIG_SNAPSHOT))
+		return 0;
+	if (r == -ELOOP)
+		return fault_set(&call->fault, FAULT_GENERIC, r, "%s", fault.reason);
+	if (r == -ENOTDIR)
+		return fault_set(&call->fault, FAULT_ARGS, r, "directory: %s is not a directory",
+				 c->directory);
+	/* A later mount may provide a missing directory. */
+	return fault_set(&call->fault, r == -ENOENT ? FAULT_GENERIC : FAULT_ARGS, r,
+			 "directory: %s: %s", c->directory, strerror(-r));
 }
 
 static int rsync_check_host(struct call *call, const void *config)

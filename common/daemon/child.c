@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
@@ -160,12 +161,20 @@ static int child_open_streams(struct child *child, struct launch *launch, bool i
 static int child_launch(struct child *child, const struct child_plan *plan)
 {
 	struct launch launch = LAUNCH_INIT;
+	char first[32], second[32];
+	const char *const places[] = {first, second, NULL};
 	int r = child_open_streams(child, &launch, plan->input || plan->later);
 
 	launch.argv = plan->argv;
 	launch.environment = plan->environment;
 	launch.directory = plan->directory;
-	launch.places = plan->places;
+	if (plan->places) {
+		(void)snprintf(first, sizeof(first), "/proc/self/fd/%d", plan->places[0]);
+		(void)snprintf(second, sizeof(second), "/proc/self/fd/%d", plan->places[1]);
+		launch.directory = first;
+		launch.fourth = plan->places[1];
+		launch.places = places;
+	}
 	launch.mortal = true;
 	launch.most = plan->most;
 	if (!r)

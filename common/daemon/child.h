@@ -24,6 +24,7 @@ struct loop;
 struct privileges;
 
 #define CHILD_GRACE_MS 500
+#define CHILD_PLACE "/proc/self/fd/3" /* see child_plan.places */
 
 struct child_ops {
 	/*
@@ -44,8 +45,12 @@ struct child_plan {
 	const char *const *argv;	/* argv[0] must be an absolute path */
 	const char *const *environment; /* NULL: inherited */
 	const char *directory;		/* NULL: inherited */
-	const char *const *places;	/* writable paths (host/landlock.h); NULL: unrestricted */
-	const void *input;		/* data for its stdin, copied; NULL: /dev/null */
+	/*
+	 * Descriptors of two directories, or NULL. The child starts in the first one, finds the
+	 * second one at CHILD_PLACE, and cannot write anywhere else (host/landlock.h).
+	 */
+	const int *places;
+	const void *input; /* data for its stdin, copied; NULL: /dev/null */
 	size_t input_length;
 	bool later;		       /* stdin is a pipe that child_give() fills later */
 	long long milliseconds;	       /* time limit; 0: none */

@@ -85,14 +85,14 @@ static int launch_become(const struct launch *launch, int rules, pid_t parent)
 	else
 		(void)setpgid(0, 0);
 	launch_settle_signals();
+	if (launch->directory && chdir(launch->directory) < 0)
+		return -errno;
 	if (rules >= 0)
 		r = landlock_enter(rules);
 	if (!r)
 		r = launch_settle_streams(launch);
 	if (r)
 		return r;
-	if (launch->directory && chdir(launch->directory) < 0)
-		return -errno;
 	r = launch->most ? privileges_limit(launch->most) : 0;
 	if (r)
 		return r;

@@ -6,11 +6,11 @@
 #include <stdlib.h>
 
 #include "base/deadline.h"
-#include "base/owned_dir.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 
 struct flush {
@@ -22,7 +22,7 @@ int flush_open(const struct setting *setting, struct flush **ret_flush)
 {
 	const struct rsync_config *config = setting->config;
 	AUTO_CLOSE int top = -1;
-	const int r = owned_dir_open(config->directory, &top);
+	const int r = trusted_path_open(config->directory, &top, NULL);
 	struct flush *f = r ? NULL : malloc(sizeof(*f));
 
 	if (!f)

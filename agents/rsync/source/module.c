@@ -31,9 +31,12 @@
 #include "rsync/source/connections.h"
 #include "rsync/state/other_resource.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 
 #define MODULE_RSYNC "/usr/bin/rsync"
 #define MODULE_STUNNEL "/usr/bin/stunnel"
+#define MODULE_INHERITED "/proc/self/cwd"
+#define MODULE_CONF_MAX 65536
 #define MODULE_PROBE_MS 10
 #define MODULE_POLL_MS 5000    /* interval of checks for abandoned connections */
 #define MODULE_STEADY_MS 60000 /* the count of failures is reset if the server has run this long */
@@ -48,7 +51,8 @@ struct module {
 	struct buf conf, tls_conf, secrets; /* paths of the generated files */
 	/* stat(2) result of secrets_file when it was last read */
 	struct stat secrets_seen;
-	bool copied; /* rsync reads a cleaned copy of the secrets */
+	char root[32]; /* how rsync reaches the directory; "" if it needs the directory's path */
+	bool copied;   /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct report report;
 	struct loop_timer timer; /* the next test connection, or the next start of the server */
@@ -82,7 +86,7 @@ static bool module_can_hold(const char *path)
 	return !strpbrk(path, "\r\n") && last != '\\' && !isspace((unsigned char)last);
 }
 
-/* Generates rsyncd.conf. `path` is the served directory, with symbolic links resolved. */
+/* Generates rsyncd.conf for serving `path`. */
 static int module_conf(const struct module *m, const char *path, struct buf *text)
 {
 	const struct rsync_config *config = m->config;
@@ -162,20 +166,20 @@ static int module_write_secrets(struct module *m, struct fault *fault)
 
 static int module_write_confs(struct module *m, struct fault *fault)
 {
-	AUTO_FREE char *path = realpath(m->config->directory, NULL);
+	AUTO_FREE char *path = trusted_path_resolve(m->config->directory);
 	AUTO_BUF struct buf text = BUF_INIT, tls = BUF_INIT;
 	int r;
 
 	if (!path)
-		return fault_set(fault, FAULT_GENERIC, -errno, "cannot resolve %s: %s",
-				 m->config->directory, strerror(errno));
+		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s",
+				 m->config->directory);
 	r = module_write_secrets(m, fault);
 	if (!r && !module_can_hold(path))
 		r = fault_set(fault, FAULT_GENERIC, -EINVAL,
 			      "rsync cannot serve a directory with this name; rename it: '%s'",
 			      path);
 	if (!r)
-		r = module_conf(m, path, &text);
+		r = module_conf(m, *m->root ? m->root : path, &text);
 	if (!r)
 		r = module_write(m->conf.data, &text, fault);
 	if (r || m->config->transport != CONFIG_TLS)
@@ -301,6 +305,37 @@ static int module_check_port(const struct module *m, struct fault *fault)
 	return other_resource_blame_port(m->record, m->config->port, fault);
 }
 
+/*
+ * rsync would resolve a path for each connection, and follow any link that has appeared in it. The
+ * directory therefore becomes this process's working directory, which the server inherits.
+ */
+static int module_enter(struct module *m, struct fault *fault)
+{
+	AUTO_CLOSE int top = -1;
+	const int r = trusted_path_open(m->config->directory, &top, fault);
+
+	if (r)
+		return r;
+	if (fchdir(top) < 0)
+		return fault_set(fault, FAULT_GENERIC, -errno, "cannot enter %s: %s",
+				 m->config->directory, strerror(errno));
+	if (m->config->transport == CONFIG_SSH)
+		(void)snprintf(m->root, sizeof(m->root), "/proc/%d/cwd", (int)getpid());
+	else
+		(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
+	return 0;
+}
+
+/* A server that an earlier release has started does not run in the directory. */
+static void module_resume(struct module *m)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (!file_read(m->conf.data, MODULE_CONF_MAX, &text) &&
+	    strstr(text.data, "\npath = " MODULE_INHERITED "\n"))
+		(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
+}
+
 static int module_run(struct module *m, struct fault *fault);
 
 static void module_fire(void *data)
@@ -359,6 +394,10 @@ static int module_run(struct module *m, struct fault *fault)
 	report_init(&m->report, NULL, NULL);
 	m->started = deadline_now();
 	r = child_adopt(m->loop, &ops, m, &m->child) ? module_check_port(m, fault) : 0;
+	if (m->child)
+		module_resume(m);
+	else if (!r)
+		r = module_enter(m, fault);
 	if (!r)
 		r = module_write_confs(m, fault);
 	if (!r && !m->child)
@@ -403,6 +442,8 @@ int module_start(const struct setting *setting, const struct inet *address,
 	buf_addf(&m->tls_conf, "%s" MODULE_TLS_CONF, setting->base);
 	buf_addf(&m->secrets, "%s" MODULE_SECRETS, setting->base);
 	r = buf_error(&m->conf) || buf_error(&m->tls_conf) ? -ENOMEM : buf_error(&m->secrets);
+	if (!r && ssh)
+		r = module_enter(m, fault);
 	if (!r && ssh)
 		r = module_write_confs(m, fault);
 	if (!r)
@@ -451,6 +492,7 @@ void module_stop(struct module **module)
 	file_remove(m->conf.data);
 	file_remove(m->tls_conf.data);
 	file_remove(m->secrets.data);
+	(void)!chdir("/");
 	module_free(module);
 }
 

@@ -20,7 +20,7 @@
 #include "rsync/source/flush.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/entry.h"
-#include "base/owned_dir.h"
+#include "rsync/state/trusted_path.h"
 
 #define SOURCE_AGAIN_MS 1000	/* retry delay for an announcement that could not be sent */
 #define SOURCE_PATIENCE_S 60	/* how long the directory may be empty during a deployment */
@@ -234,7 +234,7 @@ static bool source_has_hard_link(const struct source *s, const struct changes *c
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 	AUTO_CLOSE int top = -1;
 
-	if (owned_dir_open(s->setting->config->directory, &top))
+	if (trusted_path_open(s->setting->config->directory, &top, NULL))
 		return false;
 	for (size_t i = 0; i < changes->count; i++)
 		if (!entry_open(top, changes->items[i].path, &e) && entry_is_file(&e) &&

@@ -13,14 +13,32 @@
 #include "base/fault.h"
 #include "base/owned_dir.h"
 #include "rsync/source/tree_ops.h"
+#include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/trusted_path.h"
+
+static void tree_leave(struct tree *tree)
+{
+	const int top = TAKE_FD(tree->top);
+
+	attr_close(&top);
+}
+
+/* Opens the watched directory. Returns false if its path now leads elsewhere. */
+static bool tree_enter(struct tree *tree)
+{
+	struct stat st;
+
+	return tree->top >= 0 || (!trusted_path_open(tree->directory.data, &tree->top, NULL) &&
+				  !fstat(tree->top, &st) && st.st_dev == tree->identity.st_dev &&
+				  st.st_ino == tree->identity.st_ino);
+}
 
 int tree_open(const char *directory, const struct filter *filter, bool fanotify,
 	      struct tree **ret_tree, struct fault *fault)
 {
 	AUTO_TREE struct tree *tree = calloc(1, sizeof(*tree));
-	AUTO_FREE char *real = realpath(directory, NULL);
-	struct stat st = {.st_dev = 0};
+	AUTO_FREE char *real = trusted_path_resolve(directory);
 	int r;
 
 	if (!tree)
@@ -32,28 +50,19 @@ int tree_open(const char *directory, const struct filter *filter, bool fanotify,
 			      .path = BUF_INIT,
 			      .top = -1,
 			      .fd = -1};
-	if (!real || stat(real, &st) < 0)
-		r = -errno;
-	else
-		r = S_ISDIR(st.st_mode) ? 0 : -ENOTDIR;
+	r = trusted_path_open(directory, &tree->top, fault);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "directory: %s: %s", directory,
-				 strerror(-r));
-	tree->device = st.st_dev;
+		return r;
+	if (!real || fstat(tree->top, &tree->identity) < 0)
+		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s", directory);
 	buf_adds(&tree->directory, real);
 	r = buf_error(&tree->directory);
 	if (!r)
 		r = tree->ops->open(tree, fault);
+	tree_leave(tree);
 	if (!r)
 		*ret_tree = TAKE(tree);
 	return r;
-}
-
-static void tree_leave(struct tree *tree)
-{
-	const int top = TAKE_FD(tree->top);
-
-	attr_close(&top);
 }
 
 void tree_close(struct tree **tree)
@@ -82,7 +91,7 @@ int tree_fd(const struct tree *tree)
 int tree_step(struct tree *tree, struct changes *changes)
 {
 	/* Events have priority, because a queue overflow costs a full comparison. */
-	int r = tree->ops->events(tree, changes);
+	int r = tree_enter(tree) ? tree->ops->events(tree, changes) : TREE_LOST;
 
 	if (!r)
 		r = tree->ops->work(tree, changes);
@@ -117,14 +126,21 @@ static bool tree_is_directory(DIR *directory, const struct dirent *entry)
 	       S_ISDIR(st.st_mode);
 }
 
-/* Opens by descriptor, because the directory may have become a link that leads outside. */
+int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st)
+{
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	const int r = entry_open(tree->top, path, &e);
+
+	*ret_st = e.st;
+	return e.st.stx_mode ? 0 : r;
+}
+
 static int tree_open_directory(struct tree *tree, const char *path, DIR **ret_directory)
 {
 	AUTO_CLOSE int fd = -1;
-	int r = tree->top < 0 ? owned_dir_open(tree->directory.data, &tree->top) : 0;
+	const int r = tree_enter(tree) ? owned_dir_enter(tree->top, *path ? path : ".", &fd) :
+					 -ENOENT;
 
-	if (!r)
-		r = owned_dir_enter(tree->top, *path ? path : ".", &fd);
 	if (r)
 		return r;
 	*ret_directory = fdopendir(fd);
@@ -146,7 +162,7 @@ int tree_list(struct tree *tree, const char *path,
 	if (r)
 		return r;
 	/* Another filesystem may have been mounted there, and is not replicated. */
-	if (fstat(dirfd(directory), &st) < 0 || st.st_dev != tree->device)
+	if (fstat(dirfd(directory), &st) < 0 || st.st_dev != tree->identity.st_dev)
 		return -EXDEV;
 	for (const struct dirent *e; (e = readdir(directory));) {
 		bool is_directory;

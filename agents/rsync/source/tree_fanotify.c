@@ -25,7 +25,6 @@
 #define FANOTIFY_WORK 256 /* directories listed per tree_step() */
 
 struct fanotify {
-	ino_t inode;	/* inode of the watched directory, to detect its replacement */
 	char **waiting; /* owned: directories that were moved in and must be listed */
 	size_t count, room;
 };
@@ -37,7 +36,6 @@ static struct fanotify *fanotify_of(const struct tree *tree)
 
 static int fanotify_open(struct tree *tree, struct fault *fault)
 {
-	struct stat st = {.st_ino = 0};
 	int r = 0;
 
 	tree->kind = calloc(1, sizeof(struct fanotify));
@@ -46,9 +44,8 @@ static int fanotify_open(struct tree *tree, struct fault *fault)
 	tree->fd = fanotify_init(FAN_CLASS_NOTIF | FAN_REPORT_DFID_NAME | FAN_NONBLOCK |
 					 FAN_CLOEXEC | FAN_UNLIMITED_QUEUE,
 				 O_RDONLY | O_CLOEXEC);
-	if (tree->fd < 0 || stat(tree->directory.data, &st) < 0 ||
-	    fanotify_mark(tree->fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM, FANOTIFY_MASK, AT_FDCWD,
-			  tree->directory.data) < 0)
+	if (tree->fd < 0 || fanotify_mark(tree->fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM,
+					  FANOTIFY_MASK, tree->top, NULL) < 0)
 		r = -errno;
 	if (r == -EPERM)
 		return fault_set(fault, FAULT_PERM, r, "fanotify needs CAP_SYS_ADMIN");
@@ -56,7 +53,6 @@ static int fanotify_open(struct tree *tree, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "fanotify: cannot watch the filesystem of %s: %s",
 				 tree->directory.data, strerror(-r));
-	fanotify_of(tree)->inode = st.st_ino;
 	tree->facts.scanning = true;
 	return 0;
 }
@@ -97,11 +93,11 @@ static int fanotify_wait(struct fanotify *f, const char *path)
  * Stores the event's relative path in tree->path. Returns false if it is outside the watched
  * directory, or if its parent directory was deleted (that deletion has its own event).
  */
-static bool fanotify_path(struct tree *tree, int root, const struct fanotify_event_info_fid *info)
+static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fid *info)
 {
 	const struct file_handle *handle = (const struct file_handle *)info->handle;
 	const char *name = (const char *)handle->f_handle + handle->handle_bytes;
-	AUTO_CLOSE int fd = open_by_handle_at(root, (struct file_handle *)(uintptr_t)handle,
+	AUTO_CLOSE int fd = open_by_handle_at(tree->top, (struct file_handle *)(uintptr_t)handle,
 					      O_PATH | O_CLOEXEC);
 	char link[64], path[PATH_MAX];
 	const size_t length = tree->directory.length;
@@ -129,16 +125,14 @@ static void fanotify_report(struct tree *tree, const struct fanotify_event_metad
 {
 	const bool directory = event->mask & FAN_ONDIR;
 	const char *path = tree->path.data;
-	struct stat st;
-	AUTO_BUF struct buf full = BUF_INIT;
+	struct statx st;
 
 	if (filter_hides(tree->filter, path, directory))
 		return;
 	if (event->mask & (FAN_DELETE | FAN_MOVED_FROM) && !strchr(path, '/'))
 		top_entries_remove(&tree->top_entries, path, directory);
 	/* The kernel merges the events of one name, so only the current state counts. */
-	buf_addf(&full, "%s/%s", tree->directory.data, path);
-	if (buf_error(&full) || lstat(full.data, &st) < 0) {
+	if (tree_stat(tree, path, &st)) {
 		changes_add(changes, CHANGE_GONE, path);
 		return;
 	}
@@ -146,23 +140,15 @@ static void fanotify_report(struct tree *tree, const struct fanotify_event_metad
 		top_entries_add(&tree->top_entries, path);
 	/* A new file is reported when it is closed. */
 	if (!(event->mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
-	    S_ISREG(st.st_mode) && st.st_nlink == 1)
+	    S_ISREG(st.stx_mode) && st.stx_nlink == 1)
 		return;
-	changes_add(changes, S_ISDIR(st.st_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (S_ISDIR(st.st_mode) && event->mask & FAN_MOVED_TO &&
+	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
+	if (S_ISDIR(st.stx_mode) && event->mask & FAN_MOVED_TO &&
 	    fanotify_wait(fanotify_of(tree), path))
 		changes_fill(changes);
 }
 
-static bool fanotify_is_lost(const struct tree *tree, int root)
-{
-	struct stat st;
-
-	return root < 0 || fstat(root, &st) < 0 || st.st_dev != tree->device ||
-	       st.st_ino != fanotify_of(tree)->inode;
-}
-
-static void fanotify_event(struct tree *tree, int root, const struct fanotify_event_metadata *event,
+static void fanotify_event(struct tree *tree, const struct fanotify_event_metadata *event,
 			   struct changes *changes)
 {
 	const struct fanotify_event_info_fid *info =
@@ -175,7 +161,7 @@ static void fanotify_event(struct tree *tree, int root, const struct fanotify_ev
 		tree->facts.scanning = true;
 	} else if (event->event_len > sizeof(*event) &&
 		   info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME &&
-		   fanotify_path(tree, root, info)) {
+		   fanotify_path(tree, info)) {
 		fanotify_report(tree, event, changes);
 	}
 }
@@ -185,13 +171,9 @@ static int fanotify_events(struct tree *tree, struct changes *changes)
 	char bytes[FANOTIFY_READ];
 	/* A copy, since the kernel does not align the events in its buffer. */
 	char event[FANOTIFY_EVENT] __attribute__((aligned(__alignof__(uint64_t))));
-	/* Opened for each call, because an open directory would prevent unmounting. */
-	AUTO_CLOSE int root = open(tree->directory.data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	uint32_t length;
 	ssize_t n;
 
-	if (fanotify_is_lost(tree, root))
-		return TREE_LOST;
 	n = read(tree->fd, bytes, sizeof(bytes));
 	for (ssize_t at = 0; n - at >= (ssize_t)FAN_EVENT_METADATA_LEN; at += length) {
 		memcpy(&length, bytes + at, sizeof(length));
@@ -200,7 +182,7 @@ static int fanotify_events(struct tree *tree, struct changes *changes)
 			break;
 		}
 		memcpy(event, bytes + at, length);
-		fanotify_event(tree, root, (const struct fanotify_event_metadata *)event, changes);
+		fanotify_event(tree, (const struct fanotify_event_metadata *)event, changes);
 	}
 	return n > (ssize_t)(sizeof(bytes) / 2) ? TREE_MORE : 0;
 }

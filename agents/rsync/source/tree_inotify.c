@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/inotify.h>
@@ -9,13 +10,14 @@
 #include <unistd.h>
 
 #include "base/fault.h"
+#include "base/owned_dir.h"
 #include "rsync/source/tree_ops.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/filter.h"
 
 #define INOTIFY_MASK                                                                               \
 	(IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO | IN_CLOSE_WRITE | IN_ATTRIB |        \
-	 IN_ONLYDIR | IN_DONT_FOLLOW | IN_EXCL_UNLINK)
+	 IN_ONLYDIR | IN_EXCL_UNLINK)
 #define INOTIFY_MASK_ROOT (IN_DELETE_SELF | IN_MOVE_SELF)
 #define INOTIFY_READ 16384 /* bytes read per step: at least 50 events */
 #define INOTIFY_WORK 256   /* directories listed per tree_step() */
@@ -255,16 +257,19 @@ static void inotify_watch(struct tree *tree, uint32_t parent, const char *path, 
 	struct inotify *n = inotify_of(tree);
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
-	AUTO_BUF struct buf full = BUF_INIT;
+	AUTO_CLOSE int directory = -1;
+	int r = owned_dir_enter(tree->top, *path ? path : ".", &directory), wd = -1;
+	char link[32];
 	uint32_t index;
-	int wd;
 
-	buf_addf(&full, "%s/%s", tree->directory.data, path);
-	wd = inotify_add_watch(tree->fd, full.data,
-			       *path ? INOTIFY_MASK : INOTIFY_MASK | INOTIFY_MASK_ROOT);
+	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", directory);
+	if (!r)
+		wd = inotify_add_watch(tree->fd, link,
+				       *path ? INOTIFY_MASK : INOTIFY_MASK | INOTIFY_MASK_ROOT);
 	if (wd < 0) {
-		if (errno != ENOENT && errno != ENOTDIR)
-			tree->facts.blind = errno;
+		r = r ? r : -errno;
+		if (r != -ENOENT && r != -ENOTDIR && r != -ELOOP)
+			tree->facts.blind = -r;
 		return;
 	}
 	index = inotify_find(n, wd);
@@ -358,16 +363,14 @@ static void inotify_restart(struct tree *tree, struct changes *changes)
 static void inotify_check_vacated(struct tree *tree, uint32_t parent, const char *path,
 				  struct changes *changes)
 {
-	AUTO_BUF struct buf full = BUF_INIT;
-	struct stat st;
+	struct statx st;
 
-	buf_addf(&full, "%s/%s", tree->directory.data, path);
-	if (lstat(full.data, &st) < 0 || filter_excludes(tree->filter, path, S_ISDIR(st.st_mode)))
+	if (tree_stat(tree, path, &st) || filter_excludes(tree->filter, path, S_ISDIR(st.stx_mode)))
 		return;
-	changes_add(changes, S_ISDIR(st.st_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
+	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	if (!parent)
 		top_entries_add(&tree->top_entries, path);
-	if (S_ISDIR(st.st_mode))
+	if (S_ISDIR(st.stx_mode))
 		inotify_watch(tree, parent, path, true);
 }
 
@@ -411,13 +414,13 @@ static void inotify_entry_event(struct tree *tree, const struct inotify_event *e
 static bool inotify_waits_for_close(struct tree *tree, uint32_t parent,
 				    const struct inotify_event *event)
 {
-	AUTO_BUF struct buf full = BUF_INIT;
-	struct stat st;
+	AUTO_BUF struct buf path = BUF_INIT;
+	struct statx st;
 
 	if (!(event->mask & IN_CREATE) || event->mask & IN_ISDIR)
 		return false;
-	buf_addf(&full, "%s/%s/%s", tree->directory.data, inotify_path(tree, parent), event->name);
-	return !lstat(full.data, &st) && S_ISREG(st.st_mode) && st.st_nlink == 1;
+	buf_addf(&path, "./%s/%s", inotify_path(tree, parent), event->name);
+	return !tree_stat(tree, path.data, &st) && S_ISREG(st.stx_mode) && st.stx_nlink == 1;
 }
 
 static int inotify_event(struct tree *tree, const struct inotify_event *event,

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <sys/types.h>
+#include <sys/stat.h>
 
 #include "base/buf.h"
 #include "rsync/source/top_entries.h"
@@ -18,7 +18,7 @@ struct tree {
 	const struct tree_ops *ops;
 	const struct filter *filter;
 	struct buf directory; /* absolute, symbolic links resolved */
-	dev_t device;
+	struct stat identity;
 	int top; /* the watched directory; -1 outside tree_step(), so that it can be unmounted */
 	int fd;
 	struct tree_facts facts;
@@ -39,6 +39,9 @@ struct tree_ops {
 };
 
 extern const struct tree_ops tree_inotify, tree_fanotify;
+
+/* Like lstat(2) for a relative path, but follows no symbolic link at all. Returns 0 or -errno. */
+int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st);
 
 /*
  * Calls found() for each entry of a directory that is not excluded. The path is relative, "" for the top,

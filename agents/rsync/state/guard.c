@@ -2,10 +2,8 @@
 
 #include "rsync/state/guard.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <fts.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -20,43 +18,24 @@
 #include "rsync/config.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/trusted_path.h"
+#include "rsync/state/walk.h"
 
 #define GUARD_TOKEN_MAX 64
 #define GUARD_ALWAYS 10 /* this many deletions are allowed regardless of the percentage */
 
-static void guard_close_directory(DIR **directory)
-{
-	if (*directory)
-		(void)closedir(*directory);
-}
-
-static bool guard_is_nothing(const char *name)
-{
-	return !strcmp(name, ".") || !strcmp(name, "..") || !strcmp(name, CONFIG_OWN_DIRECTORY) ||
-	       !strcmp(name, "lost+found");
-}
-
-static bool guard_is_directory(DIR *directory, const struct dirent *entry)
-{
-	struct stat st;
-
-	if (entry->d_type != DT_UNKNOWN)
-		return entry->d_type == DT_DIR;
-	return !fstatat(dirfd(directory), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) &&
-	       S_ISDIR(st.st_mode);
-}
-
 bool guard_is_empty(const char *path, const struct filter *filter)
 {
-	CLEANUP(guard_close_directory) DIR *directory = opendir(path);
-	const struct dirent *entry;
-	bool empty = true;
+	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_CLOSE int top = -1;
 
-	while (empty && directory && (entry = readdir(directory)))
-		empty = guard_is_nothing(entry->d_name) ||
-			filter_excludes(filter, entry->d_name,
-					guard_is_directory(directory, entry));
-	return empty;
+	if (trusted_path_open(path, &top, NULL))
+		return true;
+	for (walk_start(&walk, top, "", filter); walk_next(&walk); walk.descend = false)
+		if (!walk.excluded && strcmp(walk.entry.name, CONFIG_OWN_DIRECTORY) != 0 &&
+		    strcmp(walk.entry.name, "lost+found") != 0)
+			return false;
+	return true;
 }
 
 /* Returns the mount ID, or 0 on kernels before 5.8. */
@@ -121,15 +100,10 @@ static int guard_inspect_open(int fd, const struct guard_anchor *anchor, struct 
 static void guard_inspect_parent(const char *directory, const struct guard_anchor *anchor,
 				 struct guard_view *view)
 {
-	AUTO_FREE char *above = strdup(directory);
-	char *slash = above ? strrchr(above, '/') : NULL;
 	AUTO_CLOSE int fd = -1;
 	struct stat st;
 
-	if (slash)
-		slash[slash == above] = '\0';
-	if (slash)
-		fd = open(above, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	(void)trusted_path_open_parent(directory, &fd, NULL);
 	view->moved = anchor->set;
 	view->remounted = anchor->set && (fd < 0 || fstat(fd, &st) < 0 ||
 					  guard_is_remounted(fd, st.st_dev, anchor));
@@ -138,16 +112,16 @@ static void guard_inspect_parent(const char *directory, const struct guard_ancho
 int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
 		  struct guard_view *ret_view, struct fault *fault)
 {
-	AUTO_CLOSE int fd = open(config->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct guard_view view = {.there = fd >= 0};
-	int r = 0;
+	AUTO_CLOSE int fd = -1;
+	struct fault unopened = FAULT_INIT;
+	int r = trusted_path_open(config->directory, &fd, &unopened);
+	struct guard_view view = {.there = !r};
 
-	if (fd < 0 && errno != ENOENT && errno != ENOTDIR)
-		r = -errno;
-	if (fd >= 0)
-		r = guard_inspect_open(fd, anchor, &view);
-	else if (!r)
+	if (r && r != -ENOENT && r != -ENOTDIR)
+		return fault_set(fault, FAULT_GENERIC, r, "%s", unopened.reason);
+	if (r)
 		guard_inspect_parent(config->directory, anchor, &view);
+	r = r ? 0 : guard_inspect_open(fd, anchor, &view);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot inspect %s: %s",
 				 config->directory, strerror(-r));
@@ -160,11 +134,12 @@ int guard_inspect(const struct rsync_config *config, const struct guard_anchor *
 
 int guard_set_anchor(const char *directory, struct guard_anchor *ret_anchor)
 {
-	AUTO_CLOSE int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	AUTO_CLOSE int fd = -1;
+	const int r = trusted_path_open(directory, &fd, NULL);
 	struct stat st;
 
-	if (fd < 0 || fstat(fd, &st) < 0)
-		return -errno;
+	if (r || fstat(fd, &st) < 0)
+		return r ? r : -errno;
 	*ret_anchor = (struct guard_anchor){
 		.device = st.st_dev, .inode = st.st_ino, .mount = guard_mount(fd), .set = true};
 	return 0;
@@ -266,35 +241,17 @@ int guard_check_deletions(const struct rsync_config *config, size_t deletions, s
 	return 0;
 }
 
-static void guard_close_fts(FTS **fts)
-{
-	if (*fts)
-		(void)fts_close(*fts);
-}
-
 uint64_t guard_weigh(const char *directory, const struct filter *filter)
 {
-	const size_t above = strlen(directory) + 1;
-	AUTO_FREE char *root = strdup(directory);
-	char *roots[2] = {root, NULL};
+	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_CLOSE int top = -1;
 	uint64_t files = 0, bytes = 0;
 
-	if (!root)
+	if (trusted_path_open(directory, &top, NULL))
 		return 0;
-	/* FTS_COMFOLLOW: with mode=snapshot the directory is a symbolic link. */
-	CLEANUP(guard_close_fts)
-	FTS *fts = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_XDEV | FTS_NOCHDIR, NULL);
-	for (FTSENT *e; fts && (e = fts_read(fts));) {
-		if (e->fts_info == FTS_DP || e->fts_level == 0)
-			continue;
-		if (filter_excludes(filter, e->fts_path + above, e->fts_info == FTS_D)) {
-			(void)fts_set(fts, e, FTS_SKIP);
-			continue;
-		}
-		if (e->fts_info == FTS_D)
-			continue;
-		files++;
-		bytes += e->fts_info == FTS_F ? (uint64_t)e->fts_statp->st_size : 0;
+	for (walk_start(&walk, top, "", filter); walk_next_replicated(&walk);) {
+		files += !entry_is_directory(&walk.entry);
+		bytes += entry_is_file(&walk.entry) ? walk.entry.st.stx_size : 0;
 	}
 	if (files > INT32_MAX)
 		files = INT32_MAX;

@@ -10,6 +10,7 @@
 #include "base/fault.h"
 #include "base/owned_dir.h"
 #include "rsync/config.h"
+#include "rsync/state/trusted_path.h"
 
 int own_directory_blame(const char *tree, const char *path, int error, struct fault *fault)
 {
@@ -23,13 +24,6 @@ int own_directory_blame(const char *tree, const char *path, int error, struct fa
 			tree, slash, path);
 	return fault_set(fault, FAULT_GENERIC, error, "%s/" CONFIG_OWN_DIRECTORY "%s%s: %s", tree,
 			 slash, path, strerror(-error));
-}
-
-static int own_directory_open_tree(const char *tree, int *ret_dir, struct fault *fault)
-{
-	int r = owned_dir_open(tree, ret_dir);
-
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot open %s: %s", tree, strerror(-r)) : 0;
 }
 
 /* `chmod -R` and `chown -R` on the replicated directory also change .quorate. This undoes that. */
@@ -55,7 +49,7 @@ int own_directory_open(const char *tree, const char *path, int *ret_dir, struct 
 {
 	AUTO_CLOSE int top = -1;
 	AUTO_CLOSE int own = -1;
-	int r = own_directory_open_tree(tree, &top, fault);
+	int r = trusted_path_open(tree, &top, fault);
 
 	if (r)
 		return r;
@@ -65,16 +59,23 @@ int own_directory_open(const char *tree, const char *path, int *ret_dir, struct 
 	return r ? own_directory_blame(tree, own < 0 ? "" : path, r, fault) : 0;
 }
 
+int own_directory_enter(int parent, const char *name, int *ret_dir)
+{
+	const int r = owned_dir_make(parent, name, ret_dir);
+
+	if (!r)
+		(void)own_directory_restrict(*ret_dir);
+	return r;
+}
+
 int own_directory_make(const char *tree, int *ret_dir, struct fault *fault)
 {
 	AUTO_CLOSE int top = -1;
-	int r = own_directory_open_tree(tree, &top, fault);
+	int r = trusted_path_open(tree, &top, fault);
 
 	if (r)
 		return r;
-	r = owned_dir_make(top, CONFIG_OWN_DIRECTORY, ret_dir);
-	if (!r)
-		(void)own_directory_restrict(*ret_dir);
+	r = own_directory_enter(top, CONFIG_OWN_DIRECTORY, ret_dir);
 	return r ? own_directory_blame(tree, "", r, fault) : 0;
 }
 

@@ -19,6 +19,12 @@ int own_directory_open(const char *tree, const char *path, int *ret_dir, struct 
 /* Opens .quorate, and creates it if it is missing. */
 int own_directory_make(const char *tree, int *ret_dir, struct fault *fault);
 
+/*
+ * Opens a subdirectory, creating it if necessary, and makes it root's with mode 0700. That also
+ * locks out a user who has it open. Returns 0 or -errno.
+ */
+int own_directory_enter(int parent, const char *name, int *ret_dir);
+
 /* Restores the owner and mode 0700 of .quorate, if it exists. */
 void own_directory_protect(const char *tree);
 

@@ -19,6 +19,7 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/large_file.h"
@@ -148,13 +149,13 @@ static void big_files_postpone(struct big_file *item, const char *reason)
 
 static uint64_t big_files_size_here(const struct big_files *b, const char *path)
 {
-	AUTO_BUF struct buf full = BUF_INIT;
-	struct stat st;
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_CLOSE int top = -1;
 
-	buf_addf(&full, "%s/%s", b->setting->config->directory, path);
-	return !buf_error(&full) && !lstat(full.data, &st) && S_ISREG(st.st_mode) ?
-		       (uint64_t)st.st_size :
-		       0;
+	if (trusted_path_open(b->setting->config->directory, &top, NULL) ||
+	    entry_open(top, path, &e))
+		return 0;
+	return entry_is_file(&e) ? e.st.stx_size : 0;
 }
 
 static void big_files_measured(const char *path, uint64_t size, void *data)
@@ -319,14 +320,14 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 			   struct fault *fault)
 {
 	static const struct pull_ops ops = {.seen = big_files_seen, .done = big_files_come};
-	const struct pull_order order = {.kind = PULL_PATHS,
-					 .source = b->source,
-					 .port = b->port,
-					 .into = b->setting->config->directory,
-					 .checksum = item->content,
-					 .paths = &lane->paths,
-					 .own = lane->own,
-					 .size = item->size};
+	struct pull_order order = {.kind = PULL_PATHS,
+				   .source = b->source,
+				   .port = b->port,
+				   .into = b->setting->config->directory,
+				   .checksum = item->content,
+				   .paths = &lane->paths,
+				   .own = lane->own,
+				   .size = item->size};
 	int r = big_files_may_write(b, fault);
 
 	if (!r)
@@ -342,6 +343,7 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 					 .suspect = item->doubted,
 					 .generation = b->generation};
 	r = large_file_stage(&lane->file, b->setting, fault);
+	order.destination = lane->file.install.stage;
 	if (!r)
 		r = pull_start(b->setting, &order, &ops, lane, &lane->pull, fault);
 	if (r) {

@@ -3,9 +3,9 @@
 #include "rsync/target/checksum_portion.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/buf.h"
+#include "rsync/state/entry.h"
 #include "rsync/target/pull_order.h"
 
 void checksum_portion_settle(struct checksum_portion *portion, const char *path)
@@ -16,14 +16,9 @@ void checksum_portion_settle(struct checksum_portion *portion, const char *path)
 /* Returns the size of the local regular file, or 0 for anything else. */
 static uint64_t checksum_portion_size(const struct pull_order *order, const char *path)
 {
-	AUTO_BUF struct buf full = BUF_INIT;
-	struct stat st;
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
 
-	pull_destination(order, &full);
-	buf_addf(&full, "/%s", path);
-	if (buf_error(&full) || lstat(full.data, &st) < 0 || !S_ISREG(st.st_mode))
-		return 0;
-	return (uint64_t)st.st_size;
+	return !entry_open(order->destination, path, &e) && entry_is_file(&e) ? e.st.stx_size : 0;
 }
 
 uint64_t checksum_portion_next(struct checksum_portion *portion, const struct pull_order *order,

@@ -20,6 +20,7 @@
 #include "rsync/state/history.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/adoption.h"
 #include "rsync/target/big_files.h"
 #include "rsync/target/checksum_sample.h"
@@ -128,6 +129,7 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 		.source = p->order.source,
 		.port = p->order.port,
 		.into = p->into.data,
+		.destination = p->install.stage,
 		/* Two edits within one tick of the kernel's clock can have the same size and time. */
 		.checksum = kind == PULL_PATHS,
 		.paths = paths,
@@ -374,21 +376,23 @@ static void pass_child_done(int status, bool late, void *data)
 	pass_run(p);
 }
 
-/* Runs a command that may write only to the snapshots. An empty command does nothing. */
-static void pass_child(struct pass *p, const struct argv *argv)
+/* Runs a command in the directory of the snapshots, or the copy command in the new snapshot. */
+static void pass_child(struct pass *p, const struct argv *argv, bool copies)
 {
 	static const struct child_ops ops = {.done = pass_child_done};
-	AUTO_BUF struct buf store = BUF_INIT;
-	const int r = snapshot_store_path(p->setting->config->directory, &store);
-	const char *const places[] = {p->setting->config->directory, store.data, NULL};
+	int places[2] = {-1, -1};
 	const struct child_plan plan = {
 		.argv = (const char *const *)argv->items, .places = places, .ops = &ops, .data = p};
 	struct fault fault = FAULT_INIT;
 
-	if (r || argv_error(argv))
+	if (argv_error(argv))
 		pass_note(p, OUTCOME_BROKEN, "out of memory");
-	else if (argv->count && child_start(p->setting->loop, &plan, &p->child, &fault))
+	else if (argv->count &&
+		 (snapshot_open_places(p->setting->config->directory, copies, places, &fault) ||
+		  child_start(p->setting->loop, &plan, &p->child, &fault)))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
+	attr_close(&places[0]);
+	attr_close(&places[1]);
 }
 
 static enum pass_step pass_clear(struct pass *p)
@@ -396,8 +400,8 @@ static enum pass_step pass_clear(struct pass *p)
 	AUTO_ARGV struct argv argv = ARGV_INIT;
 
 	install_close(&p->install);
-	snapshot_clear_argv(p->setting->config->directory, &argv);
-	pass_child(p, &argv);
+	snapshot_clear_argv(&argv);
+	pass_child(p, &argv, false);
 	return p->copied ? PASS_END : PASS_COPY;
 }
 
@@ -405,8 +409,8 @@ static enum pass_step pass_copy(struct pass *p)
 {
 	AUTO_ARGV struct argv argv = ARGV_INIT;
 
-	snapshot_copy_argv(p->setting->config->directory, &argv);
-	pass_child(p, &argv);
+	snapshot_copy_argv(&argv);
+	pass_child(p, &argv, true);
 	return PASS_ENTER;
 }
 
@@ -428,7 +432,7 @@ static enum pass_step pass_enter(struct pass *p)
 
 	p->copied = true;
 	buf_clear(&p->into);
-	(void)snapshot_new_path(p->setting->config->directory, &p->into);
+	(void)snapshot_path(p->setting->config->directory, SNAPSHOT_NEW, &p->into);
 	if (pass_open_install(p, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
 	return PASS_SEED;
@@ -437,7 +441,7 @@ static enum pass_step pass_enter(struct pass *p)
 static enum pass_step pass_flip(struct pass *p)
 {
 	const struct rsync_config *config = p->setting->config;
-	AUTO_FREE char *previous = p->copied ? realpath(config->directory, NULL) : NULL;
+	AUTO_FREE char *previous = p->copied ? trusted_path_resolve(config->directory) : NULL;
 	struct fault fault = FAULT_INIT;
 
 	if (!p->copied || p->install.error || p->result.outcome != OUTCOME_DONE)
@@ -456,18 +460,22 @@ static enum pass_step pass_flip(struct pass *p)
 
 static enum pass_step pass_rescue(struct pass *p)
 {
+	AUTO_BUF struct buf path = BUF_INIT;
+
 	if (snapshot_rescue_step(&p->rescue))
 		return PASS_RESCUE;
 	if (p->rescued >= p->prune.count)
 		return PASS_PRUNE;
-	snapshot_rescue_start(&p->rescue, &p->install, p->prune.items[p->rescued++], true);
+	if (snapshot_path(p->setting->config->directory, p->prune.items[p->rescued++], &path))
+		return PASS_END;
+	snapshot_rescue_start(&p->rescue, &p->install, path.data, true);
 	return PASS_RESCUE;
 }
 
 static enum pass_step pass_prune(struct pass *p)
 {
 	if (!p->install.error)
-		pass_child(p, &p->prune);
+		pass_child(p, &p->prune, false);
 	return PASS_END;
 }
 

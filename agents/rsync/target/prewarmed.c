@@ -11,6 +11,7 @@
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "rsync/process/argv.h"
+#include "rsync/state/own_directory.h"
 #include "rsync/target/transport.h"
 
 #define PREWARMED_RENEW_MS (TRANSPORT_SILENT_S * 750LL)
@@ -18,24 +19,14 @@
 struct prewarmed {
 	struct loop *loop;
 	struct argv argv, environment;
-	struct argv places; /* the directories that it may write to */
+	int place; /* its working directory */
 	const struct privileges *most;
 	struct child *child; /* the idle rsync, or NULL */
-	struct stat place;   /* stat(2) result of places[0] when the rsync started */
 	bool leaving;	     /* the rsync was sent an empty list, and will be replaced */
 	struct loop_timer renew;
 };
 
 static void prewarmed_begin(struct prewarmed *prewarmed);
-
-static struct stat prewarmed_place(const struct prewarmed *prewarmed)
-{
-	struct stat st = {.st_ino = 0};
-
-	if (prewarmed->places.count)
-		(void)stat(prewarmed->places.items[0], &st);
-	return st;
-}
 
 static void prewarmed_ended(int status, bool late, void *data)
 {
@@ -54,14 +45,13 @@ static void prewarmed_begin(struct prewarmed *prewarmed)
 	const struct child_plan plan = {.argv = (const char *const *)prewarmed->argv.items,
 					.environment =
 						(const char *const *)prewarmed->environment.items,
-					.places = (const char *const *)prewarmed->places.items,
+					.places = (const int[]){prewarmed->place, prewarmed->place},
 					.later = true,
 					.most = prewarmed->most,
 					.ops = &ops,
 					.data = prewarmed};
 
 	prewarmed->leaving = false;
-	prewarmed->place = prewarmed_place(prewarmed);
 	if (!child_start(prewarmed->loop, &plan, &prewarmed->child, NULL))
 		(void)loop_timer_set(&prewarmed->renew, PREWARMED_RENEW_MS);
 }
@@ -86,7 +76,7 @@ int prewarmed_open(struct loop *loop, struct prewarmed **ret_spare)
 	if (!prewarmed)
 		return -ENOMEM;
 	*prewarmed = (struct prewarmed){
-		.loop = loop, .argv = ARGV_INIT, .environment = ARGV_INIT, .places = ARGV_INIT};
+		.loop = loop, .argv = ARGV_INIT, .environment = ARGV_INIT, .place = -1};
 	loop_timer_init(&prewarmed->renew, loop, prewarmed_renew, prewarmed);
 	*ret_spare = prewarmed;
 	return 0;
@@ -102,42 +92,37 @@ void prewarmed_close(struct prewarmed **prewarmed)
 	free(given);
 }
 
-/*
- * Returns whether the directory is still the same inode. The idle rsync may write only to the
- * directory that existed at its start, even if another one has that path now.
- */
-static bool prewarmed_has_place(const struct prewarmed *prewarmed)
-{
-	const struct stat now = prewarmed_place(prewarmed);
-
-	return now.st_dev == prewarmed->place.st_dev && now.st_ino == prewarmed->place.st_ino;
-}
-
 static bool prewarmed_fits(const struct prewarmed *prewarmed, const struct argv *argv,
-			   const struct argv *environment)
+			   const struct argv *environment, int place)
 {
+	struct stat own, wanted;
+
 	return prewarmed->child && !prewarmed->leaving && argv_same(&prewarmed->argv, argv) &&
-	       argv_same(&prewarmed->environment, environment) && prewarmed_has_place(prewarmed);
+	       argv_same(&prewarmed->environment, environment) && !fstat(prewarmed->place, &own) &&
+	       !fstat(place, &wanted) && own.st_dev == wanted.st_dev && own.st_ino == wanted.st_ino;
 }
 
 void prewarmed_prepare(struct prewarmed *prewarmed, struct argv *argv, struct argv *environment,
-		       struct argv *places, const struct privileges *most)
+		       const char *directory, const struct privileges *most)
 {
-	if (prewarmed_fits(prewarmed, argv, environment))
+	AUTO_CLOSE int place = -1;
+
+	if (own_directory_open(directory, "", &place, NULL) ||
+	    prewarmed_fits(prewarmed, argv, environment, place))
 		return;
 	prewarmed_drop(prewarmed);
 	argv_move(&prewarmed->argv, argv);
 	argv_move(&prewarmed->environment, environment);
-	argv_move(&prewarmed->places, places);
+	prewarmed->place = TAKE_FD(place);
 	prewarmed->most = most;
 	prewarmed_begin(prewarmed);
 }
 
 struct child *prewarmed_take(struct prewarmed *prewarmed, const struct argv *argv,
-			     const struct argv *environment)
+			     const struct argv *environment, int place)
 {
 	struct child *child =
-		prewarmed_fits(prewarmed, argv, environment) ? TAKE(prewarmed->child) : NULL;
+		prewarmed_fits(prewarmed, argv, environment, place) ? TAKE(prewarmed->child) : NULL;
 
 	prewarmed_drop(prewarmed);
 	return child;
@@ -150,5 +135,6 @@ void prewarmed_drop(struct prewarmed *prewarmed)
 	prewarmed->leaving = false;
 	argv_release(&prewarmed->argv);
 	argv_release(&prewarmed->environment);
-	argv_release(&prewarmed->places);
+	attr_close(&prewarmed->place);
+	prewarmed->place = -1;
 }

@@ -3,6 +3,7 @@
 #include "rsync/target/pull.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +20,9 @@
 #include "rsync/process/privileges.h"
 #include "rsync/process/protocol.h"
 #include "rsync/process/report.h"
+#include "rsync/state/own_directory.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/checksum_portion.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/prewarmed.h"
@@ -33,7 +36,7 @@ struct pull {
 	struct pull_order order;
 	struct child *child;
 	struct argv argv, environment;
-	struct argv places; /* the directories that it may write to */
+	int place; /* rsync's working directory, outside which it cannot write */
 	struct buf input;
 	bool prewarmed; /* it uses a prewarmed rsync */
 	struct pull_run run;
@@ -151,7 +154,7 @@ static void pull_free(struct pull **pull)
 		return;
 	argv_release(&(*pull)->argv);
 	argv_release(&(*pull)->environment);
-	argv_release(&(*pull)->places);
+	attr_close(&(*pull)->place);
 	buf_release(&(*pull)->input);
 	report_release(&(*pull)->report);
 	checksum_portion_release(&(*pull)->portion);
@@ -285,7 +288,7 @@ static int pull_run(struct pull *pull, struct fault *fault)
 	const struct child_plan plan = {
 		.argv = (const char *const *)pull->argv.items,
 		.environment = (const char *const *)pull->environment.items,
-		.places = (const char *const *)pull->places.items,
+		.places = (const int[]){pull->place, pull->place},
 		.input = pull_has_list(&pull->order) ? pull->input.data : NULL,
 		.input_length = pull->input.length,
 		.most = privileges_of_pull(pull->setting->config),
@@ -300,7 +303,8 @@ static int pull_run(struct pull *pull, struct fault *fault)
 static int pull_begin(struct pull *pull, struct prewarmed *prewarmed, struct fault *fault)
 {
 	if (prewarmed)
-		pull->child = prewarmed_take(prewarmed, &pull->argv, &pull->environment);
+		pull->child =
+			prewarmed_take(prewarmed, &pull->argv, &pull->environment, pull->place);
 	if (!pull->child)
 		return pull_run(pull, fault);
 	pull->prewarmed = true;
@@ -308,14 +312,18 @@ static int pull_begin(struct pull *pull, struct prewarmed *prewarmed, struct fau
 	return child_give(pull->child, pull->input.data, pull->input.length);
 }
 
-/*
- * The kernel confines rsync to the directory, whose owner can replace anything in it with a symbolic
- * link at any time. That includes .quorate, which therefore cannot be the boundary.
- */
-static int pull_places(const struct pull_order *order, struct argv *places)
+static int pull_open_place(struct pull *pull, struct fault *fault)
 {
-	argv_add(places, order->into);
-	return argv_error(places);
+	struct pull_order *order = &pull->order;
+	int r;
+
+	if (order->kind != PULL_PATHS) {
+		r = trusted_path_open(order->into, &pull->place, fault);
+		order->destination = pull->place;
+		return r;
+	}
+	pull->place = openat(order->destination, "..", O_PATH | O_CLOEXEC);
+	return pull->place < 0 ? own_directory_blame(order->into, "", -errno, fault) : 0;
 }
 
 int pull_start(const struct setting *setting, const struct pull_order *order,
@@ -331,7 +339,7 @@ int pull_start(const struct setting *setting, const struct pull_order *order,
 		.order = *order,
 		.argv = ARGV_INIT,
 		.environment = ARGV_INIT,
-		.places = ARGV_INIT,
+		.place = -1,
 		.input = BUF_INIT,
 		.run = pull_first_run(order),
 		.portion = CHECKSUM_PORTION_INIT(order->paths ? order->paths->count + 1 : 0),
@@ -342,7 +350,7 @@ int pull_start(const struct setting *setting, const struct pull_order *order,
 		pull->run.manner = PULL_SIZING;
 	pull_begin_report(pull);
 
-	r = pull_places(order, &pull->places);
+	r = pull_open_place(pull, fault);
 	if (!r)
 		r = pull_argv(setting, order, &pull->run, &pull->argv);
 	if (!r)
@@ -363,13 +371,12 @@ void pull_prewarm(const struct setting *setting, const struct pull_order *order)
 {
 	AUTO_ARGV struct argv argv = ARGV_INIT;
 	AUTO_ARGV struct argv environment = ARGV_INIT;
-	AUTO_ARGV struct argv places = ARGV_INIT;
 	struct fault fault = FAULT_INIT;
 	const struct pull_run run = pull_first_run(order);
 
-	if (!pull_argv(setting, order, &run, &argv) && !pull_places(order, &places) &&
+	if (!pull_argv(setting, order, &run, &argv) &&
 	    !transport_environment(setting, &order->source, order->port, &environment, &fault))
-		prewarmed_prepare(order->prewarmed, &argv, &environment, &places,
+		prewarmed_prepare(order->prewarmed, &argv, &environment, order->into,
 				  privileges_of_pull(setting->config));
 }
 

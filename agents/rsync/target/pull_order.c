@@ -3,13 +3,13 @@
 #include "rsync/target/pull_order.h"
 
 #include "base/attr.h"
+#include "daemon/child.h"
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
 #include "rsync/process/report.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/transport.h"
-#include "base/buf.h"
 #include "rsync/target/stage.h"
 
 #define PULL_RSYNC "/usr/bin/rsync"
@@ -84,14 +84,9 @@ static void pull_argv_kind(const struct pull_order *order, const struct pull_run
 static void pull_argv_places(const struct rsync_config *config, const struct pull_order *order,
 			     struct argv *argv)
 {
-	if (order->own)
-		argv_addf(argv, "--temp-dir=%s/" CONFIG_OWN_DIRECTORY "/%s", order->into,
-			  order->own);
-	else
-		argv_add(argv, "--temp-dir=" STAGE_TEMPORARY);
+	argv_add(argv, order->own ? "--temp-dir=" CHILD_PLACE : "--temp-dir=" STAGE_TEMPORARY);
 	if (config->partial)
-		argv_addf(argv, "--partial-dir=%s/" CONFIG_OWN_DIRECTORY "/%s%spartial",
-			  order->into, order->own ? order->own : "", order->own ? "/" : "");
+		argv_add(argv, "--partial-dir=" CHILD_PLACE "/" STAGE_PARTIAL);
 }
 
 void pull_argv_filter(const struct filter *filter, struct argv *argv)
@@ -104,22 +99,10 @@ void pull_argv_filter(const struct filter *filter, struct argv *argv)
 	}
 }
 
-void pull_destination(const struct pull_order *order, struct buf *path)
-{
-	buf_adds(path, order->into);
-	if (order->kind != PULL_PATHS)
-		return;
-	if (order->own)
-		buf_addf(path, "/" CONFIG_OWN_DIRECTORY "/%s/" STAGE_OF_LANE, order->own);
-	else
-		buf_adds(path, "/" CONFIG_OWN_DIRECTORY "/" STAGE_OF_PASS);
-}
-
 int pull_argv(const struct setting *setting, const struct pull_order *order,
 	      const struct pull_run *run, struct argv *argv)
 {
 	const struct rsync_config *config = setting->config;
-	AUTO_BUF struct buf destination = BUF_INIT;
 
 	argv_add(argv, PULL_RSYNC);
 	argv_add(argv, "--one-file-system");
@@ -140,7 +123,9 @@ int pull_argv(const struct setting *setting, const struct pull_order *order,
 	if (!pull_has_list(order))
 		pull_argv_filter(setting->filter, argv);
 	transport_argv(setting, &order->source, order->port, run->silent, argv);
-	pull_destination(order, &destination);
-	argv_addf(argv, "%s/", destination.data);
-	return buf_error(&destination) ? buf_error(&destination) : argv_error(argv);
+	argv_addf(argv, "%s/",
+		  order->kind != PULL_PATHS ? "." :
+		  order->own		    ? STAGE_OF_LANE :
+					      STAGE_OF_PASS);
+	return argv_error(argv);
 }

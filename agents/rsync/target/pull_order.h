@@ -10,7 +10,6 @@
 #include "base/inet.h"
 
 struct argv;
-struct buf;
 struct changes;
 struct filter;
 struct prewarmed;
@@ -28,7 +27,9 @@ struct pull_order {
 	struct inet source; /* the source's address */
 	int port;
 	const char *into; /* absolute path of the directory, or of a new snapshot */
-	bool checksum;	  /* PULL_PATHS: compare by checksum if size and time are equal */
+	/* descriptor of the staging directory for PULL_PATHS; pull_start() sets it for dry runs */
+	int destination;
+	bool checksum; /* PULL_PATHS: compare by checksum if size and time are equal */
 	/* the paths to handle, except for PULL_SCAN; borrowed until done() */
 	const struct changes *paths;
 	struct prewarmed *prewarmed; /* PULL_PATHS: an idle rsync to use, or NULL */
@@ -53,9 +54,10 @@ struct pull_run {
 /* Returns whether an order of this kind has a list of paths. */
 bool pull_has_list(const struct pull_order *order);
 
-/* Appends the path of the staging directory for PULL_PATHS, otherwise of the directory itself. */
-void pull_destination(const struct pull_order *order, struct buf *path);
-
+/*
+ * Builds the command line. It contains no path that another user can change: rsync must start in
+ * the staging directory's parent for PULL_PATHS, and otherwise in the replicated directory.
+ */
 int pull_argv(const struct setting *setting, const struct pull_order *order,
 	      const struct pull_run *run, struct argv *argv);
 

@@ -4,6 +4,8 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,27 +14,35 @@
 
 #include "base/attr.h"
 #include "base/fault.h"
-#include "base/file.h"
 #include "base/num.h"
+#include "base/owned_dir.h"
+#include "daemon/child.h"
 #include "rsync/process/argv.h"
+#include "rsync/state/own_directory.h"
+#include "rsync/state/trusted_path.h"
 
-#define SNAPSHOT_SUFFIX ".snapshots"
-#define SNAPSHOT_NEW "new"
 #define SNAPSHOT_DIGITS                                                                            \
 	9 /* "000000012.000000047": generation and number, so that names sort by age */
 #define SNAPSHOT_NAME_MAX 64
 
-/* The names of the snapshots, oldest first. */
-struct snapshot_list {
-	struct dirent **entries; /* owned, including the entries */
+struct snapshots {
+	int parent, store;	 /* the directories that contain the link and the snapshots */
+	const char *link;	 /* the link's name; borrowed */
+	struct dirent **entries; /* the snapshots, oldest first; owned */
 	int count;
+	int current; /* index of the snapshot that the link names, or -1 */
 };
 
-static void snapshot_list_release(struct snapshot_list *list)
+#define AUTO_SNAPSHOTS CLEANUP(snapshot_close)
+#define SNAPSHOTS_INIT ((struct snapshots){.parent = -1, .store = -1, .current = -1})
+
+static void snapshot_close(struct snapshots *s)
 {
-	for (int i = 0; i < list->count; i++)
-		free(list->entries[i]);
-	free(list->entries);
+	for (int i = 0; i < s->count; i++)
+		free(s->entries[i]);
+	free(s->entries);
+	attr_close(&s->parent);
+	attr_close(&s->store);
 }
 
 static int snapshot_is_one(const struct dirent *entry)
@@ -48,193 +58,172 @@ static int snapshot_order(const struct dirent **a, const struct dirent **b)
 	return strcmp((*a)->d_name, (*b)->d_name);
 }
 
-static int snapshot_read(const char *directory, struct snapshot_list *list)
+static int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
 
-	buf_addf(&path, "%s" SNAPSHOT_SUFFIX, directory);
-	if (buf_error(&path))
-		return -ENOMEM;
-	list->count = scandir(path.data, &list->entries, snapshot_is_one, snapshot_order);
-	if (list->count >= 0)
-		return 0;
-	list->count = 0;
-	return -errno;
+	buf_addf(&path, "%s" TRUSTED_PATH_SNAPSHOTS, directory);
+	return buf_error(&path) ? -ENOMEM : trusted_path_make(path.data, ret_store, fault);
 }
 
-/* Reads the current snapshot's name from the link. Returns 0 or -errno. */
-static int snapshot_current(const char *directory, char name[SNAPSHOT_NAME_MAX])
+static int snapshot_open(const char *directory, struct snapshots *s, struct fault *fault)
 {
-	char target[4096];
-	ssize_t n = readlink(directory, target, sizeof(target) - 1);
+	char text[PATH_MAX + 1] = "";
 	const char *slash;
+	int r = trusted_path_open_parent(directory, &s->parent, fault);
 
-	if (n < 0)
-		return -errno;
-	target[n] = '\0';
-	slash = strrchr(target, '/');
-	if (!slash || strlen(slash + 1) >= SNAPSHOT_NAME_MAX)
-		return -EINVAL;
-	(void)snprintf(name, SNAPSHOT_NAME_MAX, "%s", slash + 1);
+	if (!r)
+		r = snapshot_open_store(directory, &s->store, fault);
+	if (r)
+		return r;
+	s->link = strrchr(directory, '/') + 1;
+	s->count = scandirat(s->store, ".", &s->entries, snapshot_is_one, snapshot_order);
+	if (s->count < 0)
+		return fault_set(fault, FAULT_GENERIC, -errno,
+				 "cannot list the snapshots of %s: %s", directory, strerror(errno));
+	slash = readlinkat(s->parent, s->link, text, PATH_MAX) < 0 ? NULL : strrchr(text, '/');
+	for (int i = 0; slash && i < s->count; i++)
+		if (!strcmp(s->entries[i]->d_name, slash + 1))
+			s->current = i;
 	return 0;
 }
 
 /* Switches the link atomically, by creating a new one and renaming it over the old one. */
-static int snapshot_point(const char *directory, const char *name)
+static int snapshot_point(const struct snapshots *s, const char *name)
 {
-	AUTO_BUF struct buf target = BUF_INIT, link = BUF_INIT;
-	const char *slash = strrchr(directory, '/');
+	AUTO_BUF struct buf text = BUF_INIT;
 
-	buf_addf(&target, "%s" SNAPSHOT_SUFFIX "/%s", slash + 1, name);
-	buf_addf(&link, "%s" SNAPSHOT_SUFFIX "/link", directory);
-	if (buf_error(&target) || buf_error(&link))
+	if (snapshot_path(s->link, name, &text))
 		return -ENOMEM;
-	(void)unlink(link.data);
+	(void)unlinkat(s->store, "link", 0);
 	/* The link's target is relative to its final location, not its temporary one. */
-	if (symlink(target.data, link.data) < 0 || rename(link.data, directory) < 0)
+	if (symlinkat(text.data, s->store, "link") < 0 ||
+	    renameat(s->store, "link", s->parent, s->link) < 0)
 		return -errno;
 	return 0;
-}
-
-static int snapshot_first(const char *directory, bool there)
-{
-	AUTO_BUF struct buf path = BUF_INIT;
-	char name[SNAPSHOT_NAME_MAX];
-
-	(void)snprintf(name, sizeof(name), "%0*d.%0*d", SNAPSHOT_DIGITS, 0, SNAPSHOT_DIGITS, 0);
-	buf_addf(&path, "%s" SNAPSHOT_SUFFIX "/%s", directory, name);
-	if (buf_error(&path))
-		return -ENOMEM;
-	if (there ? rename(directory, path.data) < 0 :
-		    mkdir(path.data, 0755) < 0 && errno != EEXIST)
-		return -errno;
-	return snapshot_point(directory, name);
 }
 
 int snapshot_prepare(const char *directory, struct fault *fault)
 {
-	AUTO_BUF struct buf store = BUF_INIT;
+	static const char first[] = "000000000.000000000";
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	struct stat st;
-	int r;
+	int r = snapshot_open(directory, &s, fault);
 
-	if (lstat(directory, &st) < 0)
-		r = errno == ENOENT ? 0 : -errno;
+	if (r)
+		return r;
+	if (fstatat(s.parent, s.link, &st, AT_SYMLINK_NOFOLLOW) < 0)
+		r = errno != ENOENT || (mkdirat(s.store, first, 0755) < 0 && errno != EEXIST) ?
+			    -errno :
+			    0;
 	else if (S_ISLNK(st.st_mode))
 		return 0;
-	else
-		r = S_ISDIR(st.st_mode) ? 1 : -ENOTDIR;
-	buf_addf(&store, "%s" SNAPSHOT_SUFFIX, directory);
-	if (r >= 0 && buf_error(&store))
-		r = -ENOMEM;
-	if (r >= 0) {
-		const bool there = r;
+	else if (!S_ISDIR(st.st_mode))
+		r = -ENOTDIR;
+	else if (renameat(s.parent, s.link, s.store, first) < 0)
+		r = -errno;
+	if (!r)
+		r = snapshot_point(&s, first);
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot convert %s to a snapshot: %s",
+			     directory, strerror(-r)) :
+		   0;
+}
 
-		r = file_directory(store.data);
-		if (!r)
-			r = snapshot_first(directory, there);
-	}
-	if (r < 0)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot convert %s to a snapshot: %s",
+int snapshot_path(const char *directory, const char *name, struct buf *path)
+{
+	buf_addf(path, "%s" TRUSTED_PATH_SNAPSHOTS "/%s", directory, name);
+	return buf_error(path);
+}
+
+int snapshot_open_places(const char *directory, bool copies, int places[2], struct fault *fault)
+{
+	AUTO_CLOSE int store = -1;
+	int r = snapshot_open_store(directory, &store, fault);
+
+	if (r)
+		return r;
+	/* cp applies the current snapshot's owner and mode last, so no other user can enter before. */
+	r = copies ? own_directory_enter(store, SNAPSHOT_NEW, &places[0]) :
+		     owned_dir_enter(store, ".", &places[0]);
+	if (r)
+		return fault_set(fault, FAULT_GENERIC, r, "cannot create a snapshot of %s: %s",
 				 directory, strerror(-r));
+	if (copies)
+		return trusted_path_open(directory, &places[1], fault);
+	places[1] = TAKE_FD(store);
 	return 0;
 }
 
-int snapshot_store_path(const char *directory, struct buf *path)
-{
-	buf_addf(path, "%s" SNAPSHOT_SUFFIX, directory);
-	return buf_error(path);
-}
-
-int snapshot_new_path(const char *directory, struct buf *path)
-{
-	buf_addf(path, "%s" SNAPSHOT_SUFFIX "/" SNAPSHOT_NEW, directory);
-	return buf_error(path);
-}
-
-void snapshot_copy_argv(const char *directory, struct argv *argv)
+void snapshot_copy_argv(struct argv *argv)
 {
 	argv_add(argv, "/bin/cp");
 	argv_add(argv, "-al");
-	argv_add(argv, "--");
-	argv_addf(argv, "%s/.", directory);
-	argv_addf(argv, "%s" SNAPSHOT_SUFFIX "/" SNAPSHOT_NEW, directory);
+	argv_add(argv, CHILD_PLACE "/.");
+	argv_add(argv, ".");
 }
 
-static void snapshot_remove_words(struct argv *argv)
+static void snapshot_remove_argv(const char *name, struct argv *argv)
 {
-	argv_add(argv, "/bin/rm");
-	argv_add(argv, "-rf");
-	argv_add(argv, "--one-file-system");
-	argv_add(argv, "--");
-}
-
-void snapshot_clear_argv(const char *directory, struct argv *argv)
-{
-	snapshot_remove_words(argv);
-	argv_addf(argv, "%s" SNAPSHOT_SUFFIX "/" SNAPSHOT_NEW, directory);
-}
-
-/* Finds the next unused number, so that names sort by age. */
-static int snapshot_next_number(const char *directory, long long *ret_number)
-{
-	CLEANUP(snapshot_list_release) struct snapshot_list list = {.entries = NULL};
-	int r = snapshot_read(directory, &list);
-
-	*ret_number = 0;
-	for (int i = 0; !r && i < list.count; i++) {
-		const char *dot = strchr(list.entries[i]->d_name, '.');
-		long long number;
-
-		if (!num_parse(dot + 1, 0, INT64_MAX - 1, &number) && number >= *ret_number)
-			*ret_number = number + 1;
+	if (!argv->count) {
+		argv_add(argv, "/bin/rm");
+		argv_add(argv, "-rf");
+		argv_add(argv, "--one-file-system");
+		argv_add(argv, "--");
 	}
-	return r;
+	argv_addf(argv, "./%s", name);
+}
+
+void snapshot_clear_argv(struct argv *argv)
+{
+	snapshot_remove_argv(SNAPSHOT_NEW, argv);
+}
+
+/* Returns the next unused number, so that names sort by age. */
+static long long snapshot_next_number(const struct snapshots *s)
+{
+	long long next = 0, number;
+
+	for (int i = 0; i < s->count; i++)
+		if (!num_parse(strchr(s->entries[i]->d_name, '.') + 1, 0, INT64_MAX - 1, &number) &&
+		    number >= next)
+			next = number + 1;
+	return next;
+}
+
+static int snapshot_switched(const char *directory, int error, struct fault *fault)
+{
+	return error ? fault_set(fault, FAULT_GENERIC, error,
+				 "cannot switch the current snapshot of %s: %s", directory,
+				 strerror(-error)) :
+		       0;
 }
 
 int snapshot_flip(const char *directory, uint64_t generation, struct fault *fault)
 {
-	AUTO_BUF struct buf from = BUF_INIT, to = BUF_INIT;
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	char name[SNAPSHOT_NAME_MAX];
-	long long number;
-	int r = snapshot_next_number(directory, &number);
+	int r = snapshot_open(directory, &s, fault);
 
-	if (!r)
-		r = snapshot_new_path(directory, &from);
-	if (!r) {
-		(void)snprintf(name, sizeof(name), "%0*llu.%0*lld", SNAPSHOT_DIGITS,
-			       (unsigned long long)generation, SNAPSHOT_DIGITS, number);
-		buf_addf(&to, "%s" SNAPSHOT_SUFFIX "/%s", directory, name);
-		r = buf_error(&to);
-	}
-	if (!r && rename(from.data, to.data) < 0)
-		r = -errno;
-	if (!r)
-		r = snapshot_point(directory, name);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r,
-				 "cannot switch the current snapshot of %s: %s", directory,
-				 strerror(-r));
-	return 0;
+		return r;
+	(void)snprintf(name, sizeof(name), "%0*llu.%0*lld", SNAPSHOT_DIGITS,
+		       (unsigned long long)generation, SNAPSHOT_DIGITS, snapshot_next_number(&s));
+	r = renameat(s.store, SNAPSHOT_NEW, s.store, name) < 0 ? -errno : snapshot_point(&s, name);
+	return snapshot_switched(directory, r, fault);
 }
 
 int snapshot_prune_argv(const char *directory, long keep, struct argv *argv)
 {
-	CLEANUP(snapshot_list_release) struct snapshot_list list = {.entries = NULL};
-	char current[SNAPSHOT_NAME_MAX];
-	int r = snapshot_current(directory, current);
-	long surplus;
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
+	const int r = snapshot_open(directory, &s, NULL);
+	long surplus = s.count - 1 - keep; /* `keep` does not count the current snapshot */
 
-	if (!r)
-		r = snapshot_read(directory, &list);
-	if (r)
-		return r;
-	surplus = list.count - 1 - keep; /* `keep` does not count the current snapshot */
-	for (int i = 0; i < list.count && surplus > 0; i++) {
-		if (!strcmp(list.entries[i]->d_name, current))
+	if (r || s.current < 0)
+		return r ? r : -ENOENT;
+	for (int i = 0; i < s.count && surplus > 0; i++) {
+		if (i == s.current)
 			continue;
-		if (!argv->count)
-			snapshot_remove_words(argv);
-		argv_addf(argv, "%s" SNAPSHOT_SUFFIX "/%s", directory, list.entries[i]->d_name);
+		snapshot_remove_argv(s.entries[i]->d_name, argv);
 		surplus--;
 	}
 	return argv_error(argv);
@@ -242,25 +231,14 @@ int snapshot_prune_argv(const char *directory, long keep, struct argv *argv)
 
 int snapshot_roll_back(const char *directory, struct fault *fault)
 {
-	CLEANUP(snapshot_list_release) struct snapshot_list list = {.entries = NULL};
-	char current[SNAPSHOT_NAME_MAX];
-	int r = snapshot_current(directory, current);
-	int at = 0;
+	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
+	const int r = snapshot_open(directory, &s, fault);
 
-	if (!r)
-		r = snapshot_read(directory, &list);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot list the snapshots of %s: %s",
-				 directory, strerror(-r));
-	while (at < list.count && strcmp(list.entries[at]->d_name, current))
-		at++;
-	if (at == 0 || at == list.count)
+		return r;
+	if (s.current < 1)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "%s has no snapshot older than %s",
-				 directory, current);
-	r = snapshot_point(directory, list.entries[at - 1]->d_name);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r,
-				 "cannot switch the current snapshot of %s: %s", directory,
-				 strerror(-r));
-	return 0;
+				 directory, s.current ? "the current one" : s.entries[0]->d_name);
+	return snapshot_switched(directory, snapshot_point(&s, s.entries[s.current - 1]->d_name),
+				 fault);
 }

@@ -12,6 +12,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/buf.h"
@@ -23,16 +24,19 @@ struct rsync_config;
 /* Turns the directory into a link to a first snapshot, which takes over any existing content. */
 int snapshot_prepare(const char *directory, struct fault *fault);
 
-int snapshot_store_path(const char *directory, struct buf *path); /* DIRECTORY.snapshots */
+#define SNAPSHOT_NEW "new"
+
+/* Appends the path DIRECTORY.snapshots/NAME. Returns 0 or -ENOMEM. */
+int snapshot_path(const char *directory, const char *name, struct buf *path);
 
 /*
- * Appends the path DIRECTORY.snapshots/new. Run the command from snapshot_clear_argv() first to
- * remove the remains of a killed pass.
+ * Opens the directories in which the commands of this file run (child_plan.places). For the copy
+ * command it creates the new snapshot, so run the clear command first. Returns 0, or -errno with the
+ * fault set. The caller closes the descriptors in either case.
  */
-int snapshot_new_path(const char *directory, struct buf *path);
-void snapshot_copy_argv(const char *directory,
-			struct argv *argv); /* cp -al of the current snapshot */
-void snapshot_clear_argv(const char *directory, struct argv *argv); /* rm -rf of the new snapshot */
+int snapshot_open_places(const char *directory, bool copies, int places[2], struct fault *fault);
+void snapshot_copy_argv(struct argv *argv);  /* cp -al of the current snapshot */
+void snapshot_clear_argv(struct argv *argv); /* rm -rf of the new snapshot */
 
 /* Gives the new snapshot its name and switches to it. Returns 0, or -errno with the fault set. */
 int snapshot_flip(const char *directory, uint64_t generation, struct fault *fault);

@@ -21,14 +21,20 @@ int stage_clear(int stage)
 
 int stage_open(const char *directory, const char *lane, int *ret_stage, struct fault *fault)
 {
-	AUTO_CLOSE int parent = -1;
-	int r = own_directory_open(directory, lane ? lane : "", &parent, fault);
+	const char *name = lane ? STAGE_OF_LANE : STAGE_OF_PASS;
+	AUTO_CLOSE int own = -1, parent = -1, partial = -1;
+	int r = own_directory_make(directory, &own, fault);
 
 	if (r)
 		return r;
-	r = owned_dir_make(parent, lane ? STAGE_OF_LANE : STAGE_OF_PASS, ret_stage);
+	r = own_directory_enter(own, lane ? lane : ".", &parent);
 	if (!r)
-		r = stage_clear(*ret_stage);
+		r = own_directory_enter(parent, STAGE_PARTIAL, &partial);
+	/* rsync addresses the stage by path. No other user can have a new directory open. */
+	if (!r)
+		r = owned_dir_remove(parent, name);
+	if (!r)
+		r = owned_dir_make(parent, name, ret_stage);
 	if (!r && mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0)
 		r = -errno;
 	return r ? own_directory_blame(directory, lane ? lane : STAGE_OF_PASS, r, fault) : 0;

@@ -14,7 +14,8 @@
 #include "rsync/config.h"
 
 #define STAGE_OF_PASS "tmp"
-#define STAGE_OF_LANE "stage" /* in the directory of a lane (rsync/target/disk.h) */
+#define STAGE_OF_LANE "stage"	/* in the directory of a lane (rsync/target/disk.h) */
+#define STAGE_PARTIAL "partial" /* interrupted transfers, next to the stage */
 /* rsync's temporary directory in the stage; no replicated path has this name */
 #define STAGE_TEMPORARY CONFIG_OWN_DIRECTORY
 

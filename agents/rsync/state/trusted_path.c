@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/state/trusted_path.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/attr.h"
+#include "base/fault.h"
+
+#define TRUSTED_PATH_LINKS 40 /* the kernel's limit for one path */
+
+struct resolution {
+	int directory; /* the directory reached so far */
+	bool exposed;  /* another user can replace one of the components so far */
+	unsigned links;
+	char refused[NAME_MAX + 1];
+};
+
+static bool trusted_path_is_privileged(uid_t user)
+{
+	return !user || user == geteuid();
+}
+
+/* Returns whether an unprivileged user can replace the entry in its directory. */
+static bool trusted_path_is_exposed(const struct stat *parent, const struct statx *entry)
+{
+	if (!trusted_path_is_privileged(parent->st_uid))
+		return true;
+	return parent->st_mode & (S_IWGRP | S_IWOTH) &&
+	       !(parent->st_mode & S_ISVTX && trusted_path_is_privileged(entry->stx_uid));
+}
+
+/* A rename updates the ctime. The margin allows for "ln -sfn", which renames a new link. */
+static bool trusted_path_is_unchanged(const struct statx *link)
+{
+	return link->stx_ctime.tv_sec - 1 <=
+	       (link->stx_mask & STATX_BTIME ? link->stx_btime : link->stx_mtime).tv_sec;
+}
+
+static bool trusted_path_is_snapshot(const char *name, const char *text)
+{
+	static const char store[] = TRUSTED_PATH_SNAPSHOTS "/0";
+	const size_t length = strlen(name);
+
+	if (strncmp(text, name, length) != 0 || strncmp(text + length, store, strlen(store)) != 0)
+		return false;
+	text += length + strlen(store);
+	return !text[strspn(text, "0123456789.")];
+}
+
+static int trusted_path_walk(struct resolution *at, const char *path);
+
+static int trusted_path_follow(struct resolution *at, const char *name, int link,
+			       const struct statx *st, const struct stat *parent)
+{
+	char text[PATH_MAX + 1] = "";
+	struct stat reached;
+	bool trusted;
+	int r;
+
+	if (readlinkat(link, "", text, PATH_MAX) < 0)
+		return -errno;
+	if (++at->links > TRUSTED_PATH_LINKS)
+		return -ELOOP;
+	trusted = !at->exposed || trusted_path_is_snapshot(name, text);
+	if (trusted || trusted_path_is_privileged(st->stx_uid)) {
+		r = trusted_path_walk(at, text);
+		if (r || trusted || !trusted_path_is_exposed(parent, st) ||
+		    trusted_path_is_unchanged(st) ||
+		    (parent->st_uid && !fstat(at->directory, &reached) &&
+		     reached.st_uid == parent->st_uid))
+			return r;
+	}
+	(void)snprintf(at->refused, sizeof(at->refused), "%s", name);
+	return -ELOOP;
+}
+
+/* The component is inspected through its descriptor, so that it cannot change after the check. */
+static int trusted_path_step(struct resolution *at, const char *name)
+{
+	AUTO_CLOSE int next =
+		openat(at->directory, name, O_PATH | O_NOFOLLOW | O_DIRECTORY | O_CLOEXEC);
+	struct stat parent;
+	struct statx st;
+
+	/* The first attempt needs O_DIRECTORY to trigger an automount. */
+	if (next < 0 && errno == ENOTDIR)
+		next = openat(at->directory, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	if (next < 0 || fstat(at->directory, &parent) < 0 ||
+	    statx(next, "", AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_BTIME, &st) < 0)
+		return -errno;
+	at->exposed = at->exposed || trusted_path_is_exposed(&parent, &st);
+	if (S_ISLNK(st.stx_mode))
+		return trusted_path_follow(at, name, next, &st, &parent);
+	attr_close(&at->directory);
+	at->directory = TAKE_FD(next);
+	return S_ISDIR(st.stx_mode) ? 0 : -ENOTDIR;
+}
+
+static int trusted_path_walk(struct resolution *at, const char *path)
+{
+	AUTO_FREE char *copy = strdup(path);
+	int r = copy ? 0 : -ENOMEM;
+
+	if (*path == '/' || at->directory < 0) {
+		attr_close(&at->directory);
+		at->directory = open(*path == '/' ? "/" : ".", O_PATH | O_CLOEXEC);
+	}
+	for (char *rest = copy, *name; !r && (name = strsep(&rest, "/"));)
+		r = *name ? trusted_path_step(at, name) : 0;
+	return r;
+}
+
+int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
+{
+	struct resolution at = {.directory = -1};
+	int r = *path ? trusted_path_walk(&at, path) : -ENOENT;
+
+	*ret_dir = r ? -1 : openat(at.directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (!r && *ret_dir < 0)
+		r = -errno;
+	attr_close(&at.directory);
+	if (*at.refused)
+		return fault_set(
+			fault, FAULT_GENERIC, r,
+			"refusing symbolic link %.40s in %.100s: a user other than root may have placed it; remove it, or recreate it as root",
+			at.refused, path);
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot open %s: %s", path, strerror(-r)) : 0;
+}
+
+static int trusted_path_parent(const char *path, int (*get)(const char *, int *, struct fault *),
+			       int *ret_dir, struct fault *fault)
+{
+	const char *slash = strrchr(path, '/');
+	AUTO_FREE char *parent = strndup(path, slash > path ? (size_t)(slash - path) : 1);
+
+	return parent ? get(parent, ret_dir, fault) : -ENOMEM;
+}
+
+int trusted_path_open_parent(const char *path, int *ret_dir, struct fault *fault)
+{
+	return trusted_path_parent(path, trusted_path_open, ret_dir, fault);
+}
+
+int trusted_path_make(const char *path, int *ret_dir, struct fault *fault)
+{
+	AUTO_CLOSE int parent = -1;
+	int r = trusted_path_open(path, ret_dir, NULL);
+
+	if (!r)
+		return 0;
+	if (r == -ENOENT && !trusted_path_parent(path, trusted_path_make, &parent, NULL))
+		(void)mkdirat(parent, strrchr(path, '/') + 1, 0755);
+	return trusted_path_open(path, ret_dir, fault);
+}
+
+char *trusted_path_resolve(const char *path)
+{
+	char link[32], text[PATH_MAX + 1] = "";
+	AUTO_CLOSE int directory = -1;
+
+	if (trusted_path_open(path, &directory, NULL))
+		return NULL;
+	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", directory);
+	return readlink(link, text, PATH_MAX) < 0 ? NULL : strdup(text);
+}

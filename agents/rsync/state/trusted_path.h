@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Resolves the configured paths: the replicated directory, its snapshots and conflict_dir. Their
+ * parents may belong to the web server's user, so a symbolic link is followed only if no
+ * unprivileged user can have placed it:
+ *
+ * - only root can change the directories that lead to it; or
+ * - root owns it. If another user can rename it, it must be unchanged since its creation, or lead
+ *   to a directory of that user; or
+ * - it is the link of mode=snapshot, which grants no more than renaming the snapshot would.
+ *
+ * Everything below the result is accessed by descriptor (rsync/state/entry.h). The functions that
+ * return int return 0, or -errno with the fault (may be NULL) set; -ELOOP for a refused link.
+ */
+#pragma once
+
+#define TRUSTED_PATH_SNAPSHOTS                                                                     \
+	".snapshots" /* suffix of the directory that contains the snapshots */
+
+struct fault;
+
+/* Opens a directory for reading. */
+int trusted_path_open(const char *path, int *ret_dir, struct fault *fault);
+
+/* Opens the directory that contains the last component of an absolute path. */
+int trusted_path_open_parent(const char *path, int *ret_dir, struct fault *fault);
+
+/* Opens a directory, after creating it and its missing parents with mode 0755. */
+int trusted_path_make(const char *path, int *ret_dir, struct fault *fault);
+
+/* Returns the directory's path without symbolic links, which the caller frees, or NULL. */
+char *trusted_path_resolve(const char *path);
