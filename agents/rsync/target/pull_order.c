@@ -123,7 +123,8 @@ int pull_argv(const struct setting *setting, const struct pull_order *order,
 	if (!pull_has_list(order))
 		pull_argv_filter(setting->filter, argv);
 	transport_argv(setting, &order->source, order->port, run->silent, argv);
-	argv_addf(argv, "%s/",
+	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
+	argv_addf(argv, CHILD_PLACE "/%s/",
 		  order->kind != PULL_PATHS ? "." :
 		  order->own		    ? STAGE_OF_LANE :
 					      STAGE_OF_PASS);
