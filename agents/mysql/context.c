@@ -3,19 +3,22 @@
 #include "mysql/context.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/fault.h"
 #include "base/owned_dir.h"
 #include "base/secret.h"
 #include "mysql/ledger/store.h"
-#include "mysql/ledger/taint.h"
 #include "mysql/ledger/tools.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
+
+#define CONTEXT_TAINT_FILE "quorate.tainted"
 
 static int context_read_password(struct context *ctx)
 {
@@ -41,6 +44,7 @@ void context_load_state(struct context *ctx)
 {
 	struct node_names none = {.count = 0};
 	AUTO_CLOSE int dir = -1;
+	struct stat st;
 	int r = owned_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
@@ -53,7 +57,7 @@ void context_load_state(struct context *ctx)
 		ctx->state = (struct node_state){.ledger = ledger_first(&none)};
 	if (!context_is_clustered(ctx))
 		return;
-	ctx->tainted = dir >= 0 && taint_is_set(dir);
+	ctx->tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
 	watermark_load(&ctx->mark, ctx->call->instance);
 	if (ledger_store_load(ctx->call->instance, &ctx->ledger) ||
 	    ctx->ledger.epoch < ctx->state.ledger.epoch)
@@ -199,22 +203,55 @@ static int context_take_view(const struct context *ctx, struct view *view,
 		       0;
 }
 
+int context_taint(struct context *ctx, bool tainted)
+{
+	AUTO_CLOSE int dir = -1;
+	int r = owned_dir_open(ctx->config->datadir, &dir);
+
+	if (!r)
+		r = tainted ? owned_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
+			      owned_dir_remove(dir, CONTEXT_TAINT_FILE);
+	if (r)
+		return fault_set(ctx->fault, FAULT_GENERIC, r,
+				 "cannot create or remove quorate.tainted in data directory %s: %s",
+				 ctx->config->datadir, strerror(-r));
+	ctx->tainted = tainted;
+	return 0;
+}
+
 int context_observe(struct context *ctx)
 {
-	int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
+	const struct view *v = &ctx->view;
+	const int r = context_take_view(ctx, &ctx->view, ctx->dialect, ctx->sql, &ctx->deadline);
 
 	if (r)
 		return r;
-	ctx->dialect = dialect_with_plugins(ctx->dialect, ctx->view.semi_old);
-	/* Record it now: the next start of the applier replaces the error. */
-	if (!view_has_unlogged(&ctx->view) || ctx->tainted || !context_is_clustered(ctx))
-		return 0;
-	r = taint_set(ctx->config->datadir, true);
-	if (r)
-		log_line(&ctx->call->log, LOG_ERR,
-			 "cannot create quorate.tainted in %s: %s; rebuild this replica",
-			 ctx->config->datadir, strerror(-r));
-	ctx->tainted = !r;
+	ctx->dialect = dialect_with_plugins(ctx->dialect, v->semi_old);
+	/* A restart erases the applier's error and removes the filter, but not their effect. */
+	if ((view_has_unlogged(v) || (v->filtered && (v->applying || v->receiving))) &&
+	    !ctx->tainted && context_is_clustered(ctx) && context_taint(ctx, true))
+		context_log_fault(ctx, LOG_ERR);
+	return 0;
+}
+
+int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs)
+{
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	const int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+			      "SELECT NULLIF(@@global.%s_index, '') AS path",
+			      kind == LOGFILE_RELAY ? "relay_log" : "log_bin");
+	const char *path = rows_get(&rows, 0, "path");
+	struct stat home;
+
+	*logs = (struct logfile_set){.kind = kind, .sql = ctx->sql, .deadline = &ctx->deadline};
+	if (r || !path)
+		return r;
+	if (stat(ctx->config->datadir, &home) < 0)
+		return fault_set(ctx->fault, FAULT_GENERIC, -errno, "%s: %s", ctx->config->datadir,
+				 strerror(errno));
+	(void)snprintf(logs->path, sizeof(logs->path), "%s", path);
+	logs->index = logs->path;
+	logs->user = home.st_uid;
 	return 0;
 }
 

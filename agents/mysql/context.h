@@ -12,6 +12,7 @@
 #include "mysql/config.h"
 #include "mysql/ledger/node_state.h"
 #include "mysql/ledger/watermark.h"
+#include "mysql/server/logfile.h"
 #include "mysql/server/view.h"
 
 struct call;
@@ -32,7 +33,7 @@ struct context {
 	const struct dialect *dialect;
 	struct view view;	 /* snapshot of the local server, from context_observe() */
 	struct node_state state; /* read from the state file */
-	bool tainted;		 /* see ledger/taint.h */
+	bool tainted;		 /* see context_taint() */
 	/* The position that the data must contain; loaded before `view`, so never newer. */
 	struct watermark mark;
 	/* The replication state: the local copy, or the cluster's after context_read_ledger(). */
@@ -92,8 +93,18 @@ bool context_is_dual_primary(const struct context *ctx);
  */
 int context_connect(struct context *ctx, pid_t server);
 
-/* Reads the local server's state into ctx->view, and taints the data if view_has_unlogged(). */
+/*
+ * Durably creates or removes quorate.tainted in the data directory. It records that the tables may
+ * differ from the GTID history: transactions were filtered, skipped or applied without being logged,
+ * or a flashback was interrupted. Returns 0, or -errno with the fault set.
+ */
+int context_taint(struct context *ctx, bool tainted);
+
+/* Reads the local server's state into ctx->view, and taints the data if that state requires it. */
 int context_observe(struct context *ctx);
+
+/* Locates the running server's logs; logs->index is NULL if it has none. Returns 0 or -errno. */
+int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs);
 
 /* Connects to the local server and reads its state into ctx->view, within `ms` and the deadline. */
 int context_observe_within(struct context *ctx, pid_t server, long long ms);

@@ -37,15 +37,30 @@ static void read_events(int fd, const uint8_t *data, size_t size)
 	}
 }
 
+/* Uses the input as the server's description of an encrypted event. */
+static void read_description(const uint8_t *data, size_t size)
+{
+	AUTO_FREE char *info = strndup((const char *)data, size);
+	struct binlog_event event = {.type = BINLOG_QUERY, .info = info};
+	struct binlog_query query;
+	struct binlog_gtid gtid;
+
+	demand(info && binlog_query_parse(&event, &query) && query.text_length <= size);
+	(void)binlog_query_is_maintenance(&event);
+	event.type = BINLOG_MARIADB_GTID;
+	(void)binlog_gtid_parse(&event, &gtid);
+}
+
 /* Reads the file twice, because a transaction can continue in the next relay log. */
 static void read_as_relay_log(int fd)
 {
 	AUTO_RELAY struct relay relay = {.received = GTID_SET_INIT(GTID_MARIADB)};
+	AUTO_BINLOG_READER struct binlog_reader first = BINLOG_READER_INIT(fd), second = first;
 
 	demand(!gtid_parse(&relay.received, "0-1-3"));
-	if (relay_scan(&relay, "relay.000001", fd))
+	if (relay_scan(&relay, "relay.000001", &first))
 		return;
-	(void)relay_scan(&relay, "relay.000002", fd);
+	(void)relay_scan(&relay, "relay.000002", &second);
 	demand(gtid_size(&relay.received) >= 3);
 	demand(!relay.undrained || (*relay.file && relay.position >= 4));
 }
@@ -54,9 +69,10 @@ static void read_sequence(int fd, size_t offset)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	struct binlog_sequence sequence = {.position = &position};
+	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 
 	demand(!gtid_parse(&position, "0-1-3"));
-	(void)binlog_follow_file(&sequence, fd, offset);
+	(void)binlog_follow_file(&sequence, &reader, offset);
 	demand(sequence.advanced == (position.ranges[0].to > 3));
 	demand(sequence.advanced || !sequence.gap);
 }
@@ -80,6 +96,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	demand(fd >= 0 && !file_write_open(fd, (const char *)data, size));
 	read_events(fd, data, size);
+	read_description(data, size);
 	read_as_relay_log(fd);
 	read_sequence(fd, 0);
 	read_sequence(fd, size / 2);

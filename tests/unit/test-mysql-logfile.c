@@ -40,7 +40,7 @@ static void make_index(struct scratch *scratch, const char *lines, struct logfil
 	scratch_write(scratch, "relay.index", lines);
 	(void)snprintf(path, sizeof(path), "%s", scratch_path(scratch, "relay.index"));
 	assert_int_equal(chmod(path, 0644), 0);
-	*logs = (struct logfile_set){path, user};
+	*logs = (struct logfile_set){.index = path, .user = user};
 }
 
 static void names_are_beside_the_index(void **state)
@@ -95,7 +95,8 @@ static void no_index_is_nothing_received(void **state)
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_RELAY struct relay relay = {.undrained = true};
-	const struct logfile_set logs = {scratch_path(scratch, "relay.index"), user};
+	const struct logfile_set logs = {.index = scratch_path(scratch, "relay.index"),
+					 .user = user};
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(relay_read(&relay, &logs, &none, NULL, &fault), 0);

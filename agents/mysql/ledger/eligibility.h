@@ -19,7 +19,7 @@ enum data_verdict {
 	DATA_REPLACED,
 	DATA_BEHIND,  /* lacks transactions that this node is expected to hold */
 	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
-	DATA_TAINTED, /* the tables may differ from the position (ledger/taint.h) */
+	DATA_TAINTED, /* the tables may differ from the position (context_taint()) */
 };
 
 struct data_facts {

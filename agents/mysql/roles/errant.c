@@ -5,9 +5,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -17,21 +18,197 @@
 #include "base/owned_dir.h"
 #include "host/spawn.h"
 #include "mysql/context.h"
-#include "mysql/roles/errant_file.h"
-#include "mysql/roles/proof.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/logfile.h"
+#include "mysql/server/mysql_tail.h"
 #include "mysql/server/relay.h"
-#include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
 
+#define ERRANT_INDEX "quorate.binlog" /* holds the path of the binary log's index */
+#define ERRANT_NAMES 99 /* limit of the counter in file names with the same timestamp */
 #define ERRANT_READER "/usr/bin/mariadb-binlog"
 #define ERRANT_CLIENT "/usr/bin/mariadb"
-#define ERRANT_ARGUMENTS 64
-/* Newer clients require TLS, even on a UNIX socket, unless verification is disabled. */
-#define ERRANT_WITHOUT_TLS "--loose-skip-ssl-verify-server-cert"
+#define ERRANT_FILES 60 /* binary log files that errant transactions may span */
+/* Newer clients verify the certificate by default, even on a UNIX socket. */
+#define ERRANT_UNVERIFIED "--loose-skip-ssl-verify-server-cert"
 #define ERRANT_UNPRINTABLE "a table name contains control characters"
+#define ERRANT_ENCRYPTED "the binary log is encrypted"
+#define ERRANT_MYSQL_UUID "auto.cnf" /* holds the server UUID; regenerated if missing */
+#define ERRANT_MYSQL_SYNTAX_ERROR 1064
+#define ERRANT_MYSQL_FILES 4 /* errant transactions are detected within seconds */
+
+/* The data directory, whose owner can replace any file in it, and the binary logs. */
+struct errant {
+	struct context *ctx;
+	int dir;
+	gid_t group;
+	struct logfile_set logs;
+	struct logfile_list files;
+	struct relay tail; /* MariaDB's errant transactions */
+};
+
+static void errant_close(struct errant *e)
+{
+	attr_close(&e->dir);
+	logfile_list_release(&e->files);
+	relay_release(&e->tail);
+}
+
+#define AUTO_ERRANT CLEANUP(errant_close)
+
+static int errant_failed(struct context *ctx, const char *path, int error)
+{
+	return fault_set(ctx->fault, FAULT_GENERIC, error, "%s: %s", path, strerror(-error));
+}
+
+static int errant_refuse(struct context *ctx, const char *why)
+{
+	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
+			 "cannot roll back errant transactions: %s", why);
+}
+
+/*
+ * Lists the binary logs. A stopped server has none if this node was never the primary, or if they
+ * were removed.
+ */
+static int errant_open(struct errant *e, bool running)
+{
+	struct context *ctx = e->ctx;
+	AUTO_BUF struct buf index = BUF_INIT;
+	struct stat st;
+	int r = owned_dir_open(ctx->config->datadir, &e->dir);
+
+	if (r || fstat(e->dir, &st) < 0)
+		return errant_failed(ctx, ctx->config->datadir, r ? r : -errno);
+	e->group = st.st_gid;
+	if (running) {
+		r = context_find_logs(ctx, LOGFILE_BINARY, &e->logs);
+		return r || !e->logs.index ? r : logfile_list_read(&e->files, &e->logs, ctx->fault);
+	}
+	r = owned_dir_read(e->dir, ERRANT_INDEX, PATH_MAX, &index);
+	if (r)
+		return r == -ENOENT ? 0 : errant_failed(ctx, ERRANT_INDEX, r);
+	(void)snprintf(e->logs.path, sizeof(e->logs.path), "%s", index.data);
+	e->logs.index = e->logs.path;
+	e->logs.user = st.st_uid;
+	r = logfile_list_read(&e->files, &e->logs, ctx->fault);
+	if (r != -ENOENT)
+		return r;
+	*ctx->fault = FAULT_INIT;
+	return 0;
+}
+
+int errant_prepare(struct context *ctx)
+{
+	AUTO_BUF struct buf kept = BUF_INIT;
+	AUTO_CLOSE int dir = -1;
+	struct logfile_set logs;
+	int r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
+
+	if (r || !logs.index)
+		return r;
+	r = owned_dir_open(ctx->config->datadir, &dir);
+	if (!r && (owned_dir_read(dir, ERRANT_INDEX, PATH_MAX, &kept) ||
+		   strcmp(kept.data, logs.index) != 0))
+		r = owned_dir_replace(dir, ERRANT_INDEX, logs.index, strlen(logs.index));
+	return r ? errant_failed(ctx, ERRANT_INDEX, r) : 0;
+}
+
+/* Saving ---------------------------------------------------------------------------------------- */
+
+struct errant_file {
+	int fd;
+	char name[64];
+};
+
+static void errant_file_close(struct errant_file *file)
+{
+	attr_close(&file->fd);
+}
+
+#define AUTO_ERRANT_FILE CLEANUP(errant_file_close)
+
+static int errant_create(struct errant *e, const char *suffix, struct errant_file *file)
+{
+	const time_t now = time(NULL);
+	char moment[32];
+	struct tm tm;
+	int r = -EEXIST;
+
+	(void)strftime(moment, sizeof(moment), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
+	for (int n = 1; r == -EEXIST && n <= ERRANT_NAMES; n++) {
+		(void)snprintf(file->name, sizeof(file->name), "quorate.errant-%s-%d.%s", moment, n,
+			       suffix);
+		r = owned_dir_create(e->dir, file->name, &file->fd);
+	}
+	return r ? errant_failed(e->ctx, file->name, r) : 0;
+}
+
+/* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
+static int errant_finish(struct errant *e, const struct errant_file *file, int error,
+			 const char *what)
+{
+	struct context *ctx = e->ctx;
+
+	if (!error && fsync(file->fd) < 0)
+		error = -errno;
+	if (!error) {
+		log_line(&ctx->call->log, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
+			 file->name);
+		return 0;
+	}
+	(void)unlinkat(e->dir, file->name, 0);
+	return ctx->fault->kind ? error : errant_failed(ctx, file->name, error);
+}
+
+static int errant_finish_range(struct errant *e, const struct errant_file *file, int error,
+			       uint64_t count, const char *from, const char *to)
+{
+	char what[200];
+
+	(void)snprintf(what, sizeof(what), "%" PRIu64 " errant transaction(s) (%s to %s) saved",
+		       count, from, to);
+	return errant_finish(e, file, error, what);
+}
+
+/* Appends a byte range of the log to fd. Returns 0, -EIO if the log has shrunk, or -errno. */
+static int errant_copy_range(int fd, int log, uint64_t from, uint64_t to)
+{
+	for (off_t at = (off_t)from; at < (off_t)to;) {
+		const ssize_t n = sendfile(fd, log, &at, (size_t)((off_t)to - at));
+
+		if (n <= 0)
+			return n ? -errno : -EIO;
+	}
+	return 0;
+}
+
+/* Saves the binary log files from number `first` onwards as they are, for the reason `why`. */
+static int errant_copy_files(struct errant *e, size_t first, const char *why)
+{
+	char what[200];
+	int r = 0;
+
+	(void)snprintf(what, sizeof(what), "%s: saved the end of the binary log", why);
+	for (size_t i = first; !r && i < e->files.count; i++) {
+		AUTO_ERRANT_FILE struct errant_file file = {.fd = -1};
+		AUTO_CLOSE int log = -1;
+		struct stat st;
+
+		r = logfile_open(&e->logs, e->files.names[i], &log);
+		if (r || fstat(log, &st) < 0)
+			return errant_failed(e->ctx, e->files.names[i], r ? r : -errno);
+		r = errant_create(e, "binlog", &file);
+		if (!r)
+			r = errant_finish(e, &file,
+					  errant_copy_range(file.fd, log, 0, (uint64_t)st.st_size),
+					  what);
+	}
+	return r;
+}
+
+/* MariaDB --------------------------------------------------------------------------------------- */
 
 static int errant_run(struct context *ctx, const struct spawn_plan *plan)
 {
@@ -49,203 +226,148 @@ static int errant_run(struct context *ctx, const struct spawn_plan *plan)
 	return 0;
 }
 
-/* The mariadb-binlog command line: options, then the files that contain the errant transactions. */
-struct errant_command {
-	const char *argv[ERRANT_ARGUMENTS + 1];
-	char *files[ERRANT_ARGUMENTS];
-	size_t count, owned;
-};
-
-static void errant_release(struct errant_command *command)
+/*
+ * Writes an option file with which mariadb-binlog reads the log from the local server, logging in as
+ * the other nodes do. Returns 0 or -errno.
+ */
+static int errant_write_login(const struct context *ctx, int *ret_fd)
 {
-	while (command->owned)
-		free(command->files[--command->owned]);
+	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
+	char password[2 * sizeof(ctx->password)], *end = password;
+	int n = -1;
+
+	if (!self)
+		return -ENOENT;
+	for (const char *c = ctx->password; *c; *end++ = *c++)
+		if (*c == '"' || *c == '\\')
+			*end++ = '\\';
+	*end = '\0';
+	*ret_fd = memfd_create("login", MFD_CLOEXEC);
+	if (*ret_fd >= 0 && !fchmod(*ret_fd, 0444)) /* a writable option file is ignored */
+		n = dprintf(
+			*ret_fd,
+			"[client]\nread-from-remote-server\nto-last-log\nprotocol=tcp\n%s\nssl=%d\nhost=%s\nport=%d\nuser=\"%s\"\npassword=\"%s\"\n",
+			&ERRANT_UNVERIFIED[2], ctx->config->replication_require_ssl, self->address,
+			self->port, ctx->config->replication_user, password);
+	explicit_bzero(password, sizeof(password));
+	return n < 0 ? -errno : 0;
 }
 
-static int errant_add_files(struct context *ctx, const struct errant_home *home,
-			    struct errant_command *command, const char *first)
+/*
+ * Writes the errant transactions to `output` as SQL. Runs mariadb-binlog as the server's user, with
+ * `how` as an additional option.
+ */
+static int errant_read(struct errant *e, const char *how, int output)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = logfile_read_index(&home->logs, &text, ctx->fault);
-	char *rest = text.data, *line;
-	bool found = false;
+	const size_t first = logfile_list_find(&e->files, e->tail.file);
+	char start[48], *paths[ERRANT_FILES] = {NULL};
+	const char *argv[ERRANT_FILES + 6] = {ERRANT_READER, "--no-defaults", how, start, "--"};
+	struct spawn_plan plan = {
+		.argv = argv, .output = output, .user = e->logs.user, .group = e->group};
+	AUTO_CLOSE int login = -1;
+	int r = e->files.count - first > ERRANT_FILES ? -E2BIG : 0;
 
-	while (!r && (line = strsep(&rest, "\n"))) {
-		found |= !strcmp(line, first);
-		if (!found || !*line)
-			continue;
-		if (command->count == ERRANT_ARGUMENTS)
-			return fault_set(ctx->fault, FAULT_GENERIC, -E2BIG,
-					 "errant transactions span too many binary log files");
-		command->files[command->owned] = logfile_path(&home->logs, line);
-		if (!command->files[command->owned])
-			return errant_no_memory(ctx);
-		command->argv[command->count++] = command->files[command->owned++];
+	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64, e->tail.position);
+	if (e->tail.encrypted) {
+		argv[1] = "--defaults-file=/dev/stdin";
+		argv[5] = basename(e->tail.file);
+		r = errant_write_login(e->ctx, &login);
 	}
+	for (size_t i = 0; !r && !e->tail.encrypted && first + i < e->files.count; i++) {
+		argv[5 + i] = paths[i] = logfile_path(&e->logs, e->files.names[first + i]);
+		r = paths[i] ? 0 : -ENOMEM;
+	}
+	plan.input = login;
+	r = r ? errant_failed(e->ctx, ERRANT_READER, r) : errant_run(e->ctx, &plan);
+	for (size_t i = 0; i < ERRANT_FILES; i++)
+		free(paths[i]);
 	return r;
 }
 
 /*
- * Writes the errant transactions (`tail`) to `output` as SQL. Runs mariadb-binlog as the server's
- * user, with `how` as an additional option.
+ * Saves the errant transactions as SQL. Copies the binary log files instead if they are encrypted,
+ * or if a table name could escape from a comment and inject a statement.
  */
-static int errant_read(struct context *ctx, const struct errant_home *home,
-		       const struct relay *tail, const char *how, int output)
+static int errant_save(struct errant *e)
 {
-	CLEANUP(errant_release) struct errant_command command = {.count = 0};
-	const struct spawn_plan plan = {.argv = command.argv,
-					.input = -1,
-					.output = output,
-					.user = home->logs.user,
-					.group = home->group};
-	AUTO_BUF struct buf start = BUF_INIT;
+	const struct relay *tail = &e->tail;
+	AUTO_ERRANT_FILE struct errant_file file = {.fd = -1};
 	int r;
 
-	buf_addf(&start, "--start-position=%" PRIu64, tail->position);
-	if (buf_error(&start))
-		return errant_no_memory(ctx);
-	command.argv[command.count++] = ERRANT_READER;
-	command.argv[command.count++] = "--no-defaults";
-	command.argv[command.count++] = how;
-	command.argv[command.count++] = start.data;
-	r = errant_add_files(ctx, home, &command, tail->file);
-	return r ? r : errant_run(ctx, &plan);
-}
-
-/* Saves one binary log file as quorate.errant-TIME.binlog. `why` is the reason that is logged. */
-static int errant_copy(struct context *ctx, const struct errant_home *home, const char *from,
-		       const char *why)
-{
-	AUTO_FREE char *path = NULL;
-	AUTO_CLOSE int in = -1, out = -1;
-	ssize_t n = 1;
-	int r = owned_file_open(from, home->logs.user, &in);
-
-	if (r)
-		return errant_failed(ctx, from, r);
-	r = errant_create(ctx, home, "binlog", &path, &out);
-	if (r)
-		return r;
-	while (n > 0)
-		n = copy_file_range(in, NULL, out, NULL, 1U << 20, 0);
-	if (n < 0 || fsync(out) < 0)
-		return errant_failed(ctx, path, -errno);
-	log_line(&ctx->call->log, LOG_WARNING, "%s: saved the end of the binary log in %s", why,
-		 path);
-	return 0;
-}
-
-/* Saves the binary log files from `first` onwards, or only the last file if `first` is NULL. */
-static int errant_copy_files(struct context *ctx, const struct errant_home *home, const char *first,
-			     const char *why)
-{
-	CLEANUP(errant_release) struct errant_command files = {.count = 0};
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = logfile_read_index(&home->logs, &text, ctx->fault);
-
-	if (r)
-		return r;
-	if (!first) {
-		while (text.length && text.data[text.length - 1] == '\n')
-			text.data[--text.length] = '\0';
-		first = text.length ? strrchr(text.data, '\n') : "";
-		first = first ? first + (*first == '\n') : text.data;
-	}
-	r = errant_add_files(ctx, home, &files, first);
-	for (size_t i = 0; !r && i < files.owned; i++)
-		r = errant_copy(ctx, home, files.files[i], why);
-	return r;
-}
-
-/*
- * Saves the errant transactions as SQL. If a table name could escape from a comment and inject a
- * statement, copies the binary log files instead.
- */
-static int errant_save(struct context *ctx, const struct errant_home *home,
-		       const struct relay *tail)
-{
-	AUTO_FREE char *path = NULL;
-	AUTO_CLOSE int fd = -1;
-	int r;
-
-	if (tail->unprintable)
-		return errant_copy_files(ctx, home, tail->file, ERRANT_UNPRINTABLE);
-	r = errant_create(ctx, home, "sql", &path, &fd);
-	if (!r) /* --verbose adds the changed rows as comments */
-		r = errant_read(ctx, home, tail, "--verbose", fd);
-	if (!r && fsync(fd) < 0)
-		r = errant_failed(ctx, path, -errno);
-	if (!r)
-		log_line(&ctx->call->log, LOG_WARNING,
-			 "%" PRIu64 " errant transaction(s) (%s to %s) saved in %s", tail->count,
-			 tail->from, tail->to, path);
-	return r;
+	if (tail->unprintable || tail->encrypted)
+		return errant_copy_files(e, logfile_list_find(&e->files, tail->file),
+					 tail->encrypted ? ERRANT_ENCRYPTED : ERRANT_UNPRINTABLE);
+	r = errant_create(e, "sql", &file);
+	/* --verbose adds the changed rows as comments */
+	return r ? r :
+		   errant_finish_range(e, &file, errant_read(e, "--verbose", file.fd), tail->count,
+				       tail->from, tail->to);
 }
 
 int errant_keep(struct context *ctx, const struct binlog_state *theirs)
 {
-	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
-	AUTO_RELAY struct relay tail = {.undrained = false};
-	AUTO_BUF struct buf index = BUF_INIT;
-	int r = errant_open(ctx, &home);
+	AUTO_ERRANT struct errant e = {.ctx = ctx, .dir = -1};
+	int r = errant_open(&e, false);
 
-	if (!r)
-		r = errant_find_logs(ctx, &home, &index);
-	if (r)
-		return r == -ENOENT ? 0 : r;
+	if (r || !e.files.count)
+		return r;
 	if (!theirs->count)
 		return errant_copy_files(
-			ctx, &home, NULL,
+			&e, e.files.count - 1,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = relay_read_tail(&tail, &home.logs, theirs, ctx->fault);
-	return r || !tail.undrained ? r : errant_save(ctx, &home, &tail);
+	r = relay_read_tail(&e.tail, &e.logs, theirs, ctx->fault);
+	if (r != -EOPNOTSUPP)
+		return r || !e.tail.undrained ? r : errant_save(&e);
+	*ctx->fault = FAULT_INIT;
+	return errant_copy_files(&e, e.files.count - 1, ERRANT_ENCRYPTED);
 }
 
 /*
- * Runs the flashback statements without logging them. Binary mode keeps the client from
- * interpreting a name as a client command.
+ * Executes the statements in `script` without logging them. The client needs root's identity to log
+ * in, and the server's user controls the statements, so its commands and its file access are off.
  */
-static int errant_undo(struct context *ctx, const struct errant_home *home,
-		       const struct relay *tail)
+static int errant_execute(struct context *ctx, int script)
 {
 	const struct mysql_config *c = ctx->config;
-	AUTO_BUF struct buf login = BUF_INIT, socket = BUF_INIT;
-	AUTO_FREE char *path = NULL;
-	AUTO_CLOSE int fd = -1;
-	int r = errant_create(ctx, home, "undo", &path, &fd);
+	char login[PATH_MAX + 20] = "--no-defaults", socket[PATH_MAX + 20];
+	const char *const argv[] = {ERRANT_CLIENT,
+				    login,
+				    socket,
+				    "--init-command=SET sql_log_bin=0",
+				    "--binary-mode",
+				    "--local-infile=0",
+				    "--loose-sandbox", /* older clients only warn */
+				    ERRANT_UNVERIFIED,
+				    c->sql_option_file ? NULL : "--user",
+				    c->sql_user,
+				    NULL};
 
-	if (r)
-		return r;
-	(void)unlinkat(home->dir, strrchr(path, '/') + 1, 0);
-	r = errant_read(ctx, home, tail, "--flashback", fd);
-	buf_addf(&login, c->sql_option_file ? "--defaults-file=%s" : "--no-defaults",
-		 c->sql_option_file);
-	buf_addf(&socket, "--socket=%s", c->socket);
-	if (!r && (buf_error(&login) || buf_error(&socket)))
-		r = errant_no_memory(ctx);
-	if (!r && lseek(fd, 0, SEEK_SET) < 0)
-		r = errant_failed(ctx, path, -errno);
-	/*
-	 * Mark the data as tainted until the flashback is complete: it is not logged, so an
-	 * interrupted one can be neither resumed nor repeated.
-	 */
+	if (c->sql_option_file)
+		(void)snprintf(login, sizeof(login), "--defaults-file=%s", c->sql_option_file);
+	(void)snprintf(socket, sizeof(socket), "--socket=%s", c->socket);
+	return errant_run(ctx, &(struct spawn_plan){.argv = argv, .input = script, .output = -1});
+}
+
+/*
+ * Undoes the errant row changes. The data is tainted meanwhile: a flashback is not logged, so an
+ * interrupted one can be neither resumed nor repeated. The script stays in memory, because it is not
+ * encrypted.
+ */
+static int errant_undo(struct errant *e)
+{
+	struct context *ctx = e->ctx;
+	AUTO_CLOSE int script = memfd_create("flashback", MFD_CLOEXEC);
+	int r = script < 0 ? errant_failed(ctx, "memfd_create", -errno) :
+			     errant_read(e, "--flashback", script);
+
+	if (!r && lseek(script, 0, SEEK_SET) < 0)
+		r = errant_failed(ctx, "lseek", -errno);
 	if (!r)
-		r = proof_taint(ctx, true);
-	if (!r) {
-		const char *const argv[] = {
-			ERRANT_CLIENT,	    login.data,
-			socket.data,	    "--init-command=SET sql_log_bin=0",
-			"--binary-mode",    "--loose-sandbox", /* older clients only warn */
-			ERRANT_WITHOUT_TLS, c->sql_option_file ? NULL : "--user",
-			c->sql_user,	    NULL};
-		const struct spawn_plan plan = {.argv = argv, .input = fd, .output = -1};
-
-		if (errant_run(ctx, &plan)) {
-			fault_prefix(ctx->fault, "cannot roll back errant transactions: ");
-			r = -ESTALE;
-		}
-	}
-	return r;
+		r = context_taint(ctx, true);
+	if (!r && !errant_execute(ctx, script))
+		return 0;
+	fault_prefix(ctx->fault, "cannot roll back errant transactions: ");
+	return -ESTALE;
 }
 
 /* Resets the server's GTID history to the last position that it shares with the primary. */
@@ -259,18 +381,14 @@ static int errant_forget(struct context *ctx, const struct view *writer,
 	gtid_print(common, &position);
 	sql_quote(&a, state.data);
 	sql_quote(&b, position.data);
-	r = buf_error(&a) || buf_error(&b) ? errant_no_memory(ctx) : 0;
+	r = buf_error(&a) || buf_error(&b) ?
+		    fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
+		    0;
 	if (!r)
 		r = context_execute(ctx, "RESET MASTER");
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL gtid_binlog_state=%s", a.data);
 	return r ? r : context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", b.data);
-}
-
-static int errant_refuse(struct context *ctx, const char *why)
-{
-	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-			 "cannot roll back errant transactions: %s", why);
 }
 
 /* Finds the last position that this server shares with the primary. */
@@ -280,7 +398,9 @@ static int errant_find_common(struct context *ctx, const struct view *primary,
 	const struct view *v = &ctx->view;
 
 	if (v->errant && view_contains(primary, &v->applied))
-		return gtid_unite(common, &v->applied) ? errant_no_memory(ctx) : 0;
+		return gtid_unite(common, &v->applied) ?
+			       fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
+			       0;
 	if (binlog_state_common(&v->binlog_state, &primary->binlog_state, common))
 		return errant_refuse(ctx, "the history of the primary does not go back far enough");
 	return 0;
@@ -301,75 +421,208 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 }
 
 /*
- * Saves errant data changes and, if possible, undoes them. A monitor returns -ESTALE instead, which
- * leaves them to the following restart: its short timeout could interrupt a flashback.
+ * Saves errant data changes and, if possible, undoes them. A monitor returns -ESTALE instead: its
+ * short timeout could interrupt a flashback.
  */
-static int errant_remove(struct context *ctx, const struct errant_home *home,
-			 const struct relay *tail, const char *image)
+static int errant_remove(struct errant *e)
 {
-	const char *obstacle = errant_obstacle(tail, image);
-	int r;
+	struct context *ctx = e->ctx;
+	const struct relay *tail = &e->tail;
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+			"SELECT @@global.binlog_row_image AS image");
+	const char *obstacle = errant_obstacle(tail, rows_get(&rows, 0, "image"));
 
-	if (!obstacle && tail->maintenance == tail->count)
-		return 0;
+	if (r || (!obstacle && tail->maintenance == tail->count))
+		return r;
 	if (context_is_action(ctx, "monitor"))
 		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
 				 "errant transactions have changed data on this replica: %s to %s",
 				 tail->from, tail->to);
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
-	r = errant_save(ctx, home, tail);
+	r = errant_save(e);
 	if (r)
 		return r;
-	return obstacle ? errant_refuse(ctx, obstacle) : errant_undo(ctx, home, tail);
+	return obstacle ? errant_refuse(ctx, obstacle) : errant_undo(e);
 }
 
-/* Finds the errant transactions of the running server. `home` borrows from `settings`. */
-static int errant_find(struct context *ctx, const struct view *primary, struct rows *settings,
-		       struct errant_home *home, struct relay *tail)
+/* Finds the errant transactions of the running server. */
+static int errant_find(struct errant *e, const struct view *primary)
 {
-	int r = sql_ask(
-		ctx->sql, &ctx->deadline, ctx->fault, settings,
-		"SELECT @@global.log_bin_index AS path, @@global.binlog_row_image AS image");
+	const int r = errant_open(e, true);
 
-	home->logs.index = rows_get(settings, 0, "path");
-	if (r || !home->logs.index)
-		return r ? r : errant_refuse(ctx, "the binary log is off");
-	r = errant_open(ctx, home);
-	return r ? r : relay_read_tail(tail, &home->logs, &primary->binlog_state, ctx->fault);
+	if (r || !e->logs.index)
+		return r ? r : errant_refuse(e->ctx, "the binary log is off");
+	return relay_read_tail(&e->tail, &e->logs, &primary->binlog_state, e->ctx->fault);
 }
 
 int errant_export(struct context *ctx, const struct view *primary)
 {
-	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
-	AUTO_RELAY struct relay tail = {.undrained = false};
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r = errant_find(ctx, primary, &rows, &home, &tail);
+	AUTO_ERRANT struct errant e = {.ctx = ctx, .dir = -1};
+	const int r = errant_find(&e, primary);
 
-	return r || tail.maintenance == tail.count ? r : errant_save(ctx, &home, &tail);
+	return r || e.tail.maintenance == e.tail.count ? r : errant_save(&e);
+}
+
+static int errant_rollback_mariadb(struct errant *e, const struct view *primary)
+{
+	struct context *ctx = e->ctx;
+	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
+	int r = errant_find_common(ctx, primary, &common);
+
+	if (!r)
+		r = errant_find(e, primary);
+	if (!r && (!e->tail.undrained || e->tail.count < (uint64_t)ctx->view.errant))
+		r = errant_refuse(ctx, "the transactions were purged from the binary log");
+	if (!r)
+		r = errant_remove(e);
+	if (!r)
+		r = errant_forget(ctx, primary, &common);
+	if (!r)
+		r = context_taint(ctx, false);
+	if (!r)
+		log_line(&ctx->call->log, LOG_WARNING,
+			 "rolled back errant transactions %s to %s on this node", e->tail.from,
+			 e->tail.to);
+	return r;
+}
+
+/* MySQL ----------------------------------------------------------------------------------------- */
+
+/* Saves the file header and the errant transactions as a self-contained binary log. */
+static int errant_cut_keep(struct errant *e, int log, const struct mysql_tail *tail)
+{
+	AUTO_ERRANT_FILE struct errant_file file = {.fd = -1};
+	int r = errant_create(e, "binlog", &file);
+
+	if (r)
+		return r;
+	r = errant_copy_range(file.fd, log, 0, tail->head);
+	if (!r)
+		r = errant_copy_range(file.fd, log, tail->begin, tail->end);
+	return errant_finish_range(e, &file, r, tail->count, tail->from, tail->to);
+}
+
+/*
+ * Truncates the log, unless the server's user has replaced it with a link to another file, and
+ * discards the server UUID. Otherwise the server would reuse the removed GTIDs, and a node that
+ * received the originals could not tell them apart. Returns 0 or -errno.
+ */
+static int errant_cut_off(struct errant *e, int log, uint64_t length)
+{
+	AUTO_CLOSE int fd = -1;
+	char opened[40];
+	struct stat st;
+
+	if (fstat(log, &st) < 0)
+		return -errno;
+	if (st.st_uid != e->logs.user || st.st_nlink != 1)
+		return -EPERM;
+	(void)snprintf(opened, sizeof(opened), "/proc/self/fd/%d", log);
+	fd = open(opened, O_WRONLY | O_CLOEXEC);
+	if (fd < 0 || ftruncate(fd, (off_t)length) < 0 || fsync(fd) < 0)
+		return -errno;
+	return unlinkat(e->dir, ERRANT_MYSQL_UUID, 0) < 0 && errno != ENOENT ? -errno : 0;
+}
+
+int errant_cut(struct context *ctx, const struct gtid_set *known)
+{
+	AUTO_ERRANT struct errant e = {.ctx = ctx, .dir = -1};
+	AUTO_CLOSE int log = -1;
+	struct mysql_tail tail = {.count = 0};
+	const char *name;
+	int r = errant_open(&e, false);
+
+	if (r || !e.files.count)
+		return r;
+	name = e.files.names[e.files.count - 1];
+	r = logfile_open(&e.logs, name, &log);
+	if (!r)
+		r = mysql_tail_find(log, known, &tail);
+	if (r)
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, r,
+			"cannot scan binary log %s for errant transactions: %s", name,
+			r == -EOPNOTSUPP ?
+				"the log is encrypted, or contains anonymous or tagged GTIDs" :
+				strerror(-r));
+	if (!tail.count)
+		return 0;
+	if (tail.lasting)
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -ESTALE,
+			"%" PRIu64
+			" errant transactions (%s to %s) cannot be rolled back: they include DDL or changes to non-InnoDB tables",
+			tail.count, tail.from, tail.to);
+	r = errant_cut_keep(&e, log, &tail);
+	if (r)
+		return r;
+	r = errant_cut_off(&e, log, tail.begin);
+	return r ? errant_failed(ctx, name, r) : 0;
+}
+
+/* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
+static uint64_t errant_mysql_count(struct errant *e, const struct gtid_set *known, uint64_t wanted)
+{
+	uint64_t count = 0;
+
+	for (size_t i = 1; i <= e->files.count && i <= ERRANT_MYSQL_FILES && count < wanted; i++) {
+		struct mysql_tail tail;
+		AUTO_CLOSE int fd = -1;
+
+		if (logfile_open(&e->logs, e->files.names[e->files.count - i], &fd) ||
+		    mysql_tail_find(fd, known, &tail))
+			break;
+		count += tail.maintenance;
+	}
+	return count;
+}
+
+static int errant_mysql_reset(struct context *ctx, const struct gtid_set *kept)
+{
+	AUTO_BUF struct buf text = BUF_INIT, quoted = BUF_INIT;
+	int r;
+
+	gtid_print(kept, &text);
+	sql_quote(&quoted, text.data);
+	if (buf_error(&text) || buf_error(&quoted))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	r = context_execute(ctx, "RESET BINARY LOGS AND GTIDS");
+	if (r && sql_error(ctx->sql) == ERRANT_MYSQL_SYNTAX_ERROR) { /* before 8.2 */
+		*ctx->fault = FAULT_INIT;
+		r = context_execute(ctx, "RESET MASTER");
+	}
+	return r ? r : context_execute(ctx, "SET GLOBAL gtid_purged=%s", quoted.data);
+}
+
+static int errant_rollback_mysql(struct errant *e, const struct view *primary)
+{
+	struct context *ctx = e->ctx;
+	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(GTID_MYSQL),
+				  kept = GTID_SET_INIT(GTID_MYSQL);
+	int r;
+
+	if (view_find_errant(&ctx->view, primary, &errant) ||
+	    gtid_errant(&ctx->view.executed, &errant, &kept))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	r = errant_open(e, true);
+	if (!r && errant_mysql_count(e, &kept, gtid_size(&errant)) != gtid_size(&errant))
+		r = errant_refuse(ctx, "MySQL has no flashback");
+	if (!r)
+		r = errant_mysql_reset(ctx, &kept);
+	if (!r)
+		log_line(&ctx->call->log, LOG_WARNING,
+			 "removed %" PRIu64 " errant maintenance statements from the GTID history",
+			 gtid_size(&errant));
+	return r;
 }
 
 int errant_rollback(struct context *ctx, const struct view *primary)
 {
-	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_ERRANT_HOME struct errant_home home = ERRANT_HOME_INIT;
-	AUTO_RELAY struct relay tail = {.undrained = false};
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = errant_find_common(ctx, primary, &common);
+	AUTO_ERRANT struct errant e = {.ctx = ctx, .dir = -1};
+	const int r = ctx->dialect->gtid == GTID_MYSQL ? errant_rollback_mysql(&e, primary) :
+							 errant_rollback_mariadb(&e, primary);
 
-	if (!r)
-		r = errant_find(ctx, primary, &rows, &home, &tail);
-	if (!r && (!tail.undrained || tail.count < (uint64_t)ctx->view.errant))
-		r = errant_refuse(ctx, "the transactions were purged from the binary log");
-	if (!r)
-		r = errant_remove(ctx, &home, &tail, rows_get(&rows, 0, "image"));
-	if (!r)
-		r = errant_forget(ctx, primary, &common);
-	if (!r)
-		r = proof_taint(ctx, false);
-	if (!r)
-		log_line(&ctx->call->log, LOG_WARNING,
-			 "rolled back errant transactions %s to %s on this node", tail.from,
-			 tail.to);
 	return r ? r : context_observe(ctx);
 }

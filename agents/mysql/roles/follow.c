@@ -10,7 +10,6 @@
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
 #include "mysql/roles/errant.h"
-#include "mysql/roles/errant_mysql.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
@@ -163,8 +162,7 @@ static int follow_remove_errant(struct context *ctx, const struct view *theirs)
 			ctx->fault, FAULT_GENERIC, -ESTALE,
 			"cannot replicate from %s: this server has errant transactions, and rejoin=manual",
 			ctx->ledger.writer);
-	return ctx->dialect->gtid == GTID_MYSQL ? errant_mysql_forget(ctx, theirs) :
-						  errant_rollback(ctx, theirs);
+	return errant_rollback(ctx, theirs);
 }
 
 /* Returns -ESTALE for tainted data. A start first saves the errant transactions, which a full copy discards. */

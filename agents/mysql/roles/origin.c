@@ -7,7 +7,6 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <poll.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -396,12 +395,11 @@ static int origin_link(const char *path, uid_t user)
 
 static int origin_keep(struct context *ctx, const struct logfile_set *logs)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = logfile_read_index(logs, &text, ctx->fault);
-	char *rest = text.data, *line;
+	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
+	int r = logfile_list_read(&files, logs, ctx->fault);
 
-	while (!r && (line = strsep(&rest, "\n"))) {
-		AUTO_FREE char *path = *line ? logfile_path(logs, line) : NULL;
+	for (size_t i = 0; !r && i < files.count; i++) {
+		AUTO_FREE char *path = logfile_path(logs, files.names[i]);
 
 		if (path && *path == '/')
 			r = origin_link(path, logs->user);
@@ -442,16 +440,12 @@ static int origin_purge(struct context *ctx)
 
 int origin_begin_log(struct context *ctx)
 {
-	const struct passwd *user = getpwnam(ctx->config->user);
-	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_set logs;
 	int r;
 
-	if (!user || ctx->dialect->gtid != GTID_MARIADB)
+	if (ctx->dialect->gtid != GTID_MARIADB)
 		return 0;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT @@global.log_bin_index AS path");
-	logs = (struct logfile_set){rows_get(&rows, 0, "path"), user->pw_uid};
+	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
 	if (r || !logs.index)
 		return r;
 	r = origin_is_whole(ctx, &logs);

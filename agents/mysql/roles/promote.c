@@ -12,7 +12,7 @@
 #include "mysql/copy/staging.h"
 #include "mysql/ledger/state_machine.h"
 #include "mysql/roles/dual_primary.h"
-#include "mysql/roles/errant_file.h"
+#include "mysql/roles/errant.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/origin.h"
 #include "mysql/roles/promotion_timing.h"
@@ -152,7 +152,7 @@ static int promote_become_writer(struct context *ctx, const struct node_names *v
 	if (!r)
 		r = proof_reset(ctx, &ctx->view, &ctx->view);
 	if (!r && ctx->tainted) /* after force-election, this node's data is authoritative */
-		r = proof_taint(ctx, false);
+		r = context_taint(ctx, false);
 	if (!r)
 		r = promote_forget_source(ctx);
 	if (!r)

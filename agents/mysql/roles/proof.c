@@ -7,7 +7,6 @@
 
 #include "base/fault.h"
 #include "mysql/context.h"
-#include "mysql/ledger/taint.h"
 #include "mysql/server/directories.h"
 #include "ocf/call.h"
 
@@ -122,25 +121,11 @@ static bool proof_position_is_reliable(const struct context *ctx)
 	return context_is_primary(ctx) && !directories_disk_is_full(ctx->config);
 }
 
-/*
- * Marks the data as tainted if replication runs with a filter: a restart removes the filter, but
- * the filtered transactions stay missing. A failure is retried at the next call.
- */
-static void proof_record_filter(const struct context *ctx)
-{
-	const struct view *v = &ctx->view;
-
-	if (v->filtered && (v->applying || v->receiving) && !ctx->tainted &&
-	    context_is_clustered(ctx))
-		(void)taint_set(ctx->config->datadir, true);
-}
-
 void proof_advance(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
 	struct watermark mark;
 
-	proof_record_filter(ctx);
 	if (proof_may_advance(ctx, &mark) && proof_position_is_reliable(ctx))
 		(void)proof_save(ctx, mark, v->read_only ? &v->received : &v->executed,
 				 v->durable ? &v->executed : NULL, &ctx->mark);
@@ -150,7 +135,6 @@ void proof_seal(const struct context *ctx)
 {
 	struct watermark mark;
 
-	proof_record_filter(ctx);
 	if (!proof_may_advance(ctx, &mark))
 		return;
 	mark.files = "";
@@ -159,14 +143,7 @@ void proof_seal(const struct context *ctx)
 
 int proof_taint(struct context *ctx, bool tainted)
 {
-	const int r = taint_set(ctx->config->datadir, tainted);
-
-	if (r)
-		return fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "cannot create or remove quorate.tainted in data directory %s: %s",
-				 ctx->config->datadir, strerror(-r));
-	ctx->tainted = tainted;
-	return 0;
+	return context_taint(ctx, tainted);
 }
 
 int proof_reset(struct context *ctx, const struct view *required, const struct view *primary)

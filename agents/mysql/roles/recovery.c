@@ -11,7 +11,6 @@
 #include "mysql/context.h"
 #include "mysql/ledger/resolve.h"
 #include "mysql/roles/errant.h"
-#include "mysql/roles/errant_cut.h"
 #include "mysql/roles/follow.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/votes.h"

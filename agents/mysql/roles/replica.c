@@ -8,7 +8,6 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/fault.h"
 #include "base/num.h"
@@ -100,25 +99,14 @@ static long long replica_kept_setting(const struct context *ctx, const char *key
 	return text && !num_parse(text, 0, LLONG_MAX, &value) ? value : -1;
 }
 
-/*
- * Locates MariaDB's relay logs. `logs` borrows from `settings`, which also holds the number of
- * parallel appliers. Its index is NULL if the server has no relay logs.
- */
+/* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
 static int replica_find_logs(struct context *ctx, struct rows *settings, struct logfile_set *logs)
 {
-	struct stat home;
-	const int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, settings,
-			      "SELECT NULLIF(@@global.relay_log_index, '') AS path, "
-			      "@@global.slave_parallel_threads AS appliers");
+	const int r = context_find_logs(ctx, LOGFILE_RELAY, logs);
 
-	*logs = (struct logfile_set){.index = rows_get(settings, 0, "path")};
-	if (r || !logs->index)
-		return r;
-	if (stat(ctx->config->datadir, &home) < 0)
-		return fault_set(ctx->fault, FAULT_GENERIC, -errno, "%s: %s", ctx->config->datadir,
-				 strerror(errno));
-	logs->user = home.st_uid;
-	return 0;
+	return r ? r :
+		   sql_ask(ctx->sql, &ctx->deadline, ctx->fault, settings,
+			   "SELECT @@global.slave_parallel_threads AS appliers");
 }
 
 /*
@@ -173,7 +161,7 @@ int replica_record_unlogged(struct context *ctx)
 	log_line(
 		&ctx->call->log, LOG_WARNING,
 		"a full copy is needed: the server restarted with errant transactions, and may have applied a change from its relay log without logging it");
-	return proof_taint(ctx, true);
+	return context_taint(ctx, true);
 }
 
 /*

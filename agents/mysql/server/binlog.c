@@ -13,7 +13,6 @@
 #include "mysql/server/logfile.h"
 
 #define BINLOG_COUNT_MASK 0x0fffffffU
-#define BINLOG_GTID_BODY 12 /* sequence, domain */
 
 bool binlog_has_all(const struct binlog_search *search)
 {
@@ -78,27 +77,21 @@ int binlog_scan(struct binlog_search *search, int fd)
 	return 0;
 }
 
-static int binlog_scan_file(struct binlog_search *search, const struct logfile_set *logs,
-			    const char *name)
-{
-	AUTO_CLOSE int fd = -1;
-	int r = logfile_open(logs, name, &fd);
-
-	return r ? r : binlog_scan(search, fd);
-}
-
 int binlog_search(struct binlog_search *search, const struct logfile_set *logs, struct fault *fault)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = logfile_read_index(logs, &text, fault);
-	char *rest = text.data, *line;
+	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
+	int r = logfile_list_read(&files, logs, fault);
 
-	while (!r && (!search->files || !binlog_has_all(search)) && (line = strsep(&rest, "\n"))) {
-		if (*line)
-			r = binlog_scan_file(search, logs, line);
+	for (size_t i = 0; !r && i < files.count && (!search->files || !binlog_has_all(search));
+	     i++) {
+		AUTO_CLOSE int fd = -1;
+
+		r = logfile_open(logs, files.names[i], &fd);
+		if (!r)
+			r = binlog_scan(search, fd);
 		if (r)
 			(void)fault_set(fault, FAULT_GENERIC, r, "cannot read binary log %s: %s",
-					line, strerror(-r));
+					files.names[i], strerror(-r));
 	}
 	return r;
 }
@@ -116,17 +109,18 @@ static void binlog_advance(struct binlog_sequence *sequence, uint32_t domain, ui
 	}
 }
 
-int binlog_follow_file(struct binlog_sequence *sequence, int fd, uint64_t offset)
+int binlog_follow_file(struct binlog_sequence *sequence, struct binlog_reader *reader,
+		       uint64_t offset)
 {
-	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
+	struct binlog_gtid gtid;
 	int r;
 
-	while ((r = binlog_reader_next(&reader, &event)) > 0) {
-		if (event.type == BINLOG_MARIADB_GTID && event.length >= BINLOG_GTID_BODY)
-			binlog_advance(sequence, binlog_u32(event.body + 8),
-				       binlog_u64(event.body));
-		binlog_reader_skip_to(&reader, offset);
+	for (bool first = true; (r = binlog_reader_next(reader, &event)) > 0; first = false) {
+		if (event.position >= offset && binlog_gtid_parse(&event, &gtid))
+			binlog_advance(sequence, gtid.domain, gtid.sequence);
+		if (!first)
+			binlog_reader_skip_to(reader, offset);
 	}
 	return r;
 }
@@ -134,26 +128,19 @@ int binlog_follow_file(struct binlog_sequence *sequence, int fd, uint64_t offset
 int binlog_follow(struct binlog_sequence *sequence, const struct logfile_set *logs,
 		  const char *file, uint64_t offset, struct fault *fault)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = logfile_read_index(logs, &text, fault);
-	char *rest = text.data, *line;
-	bool found = false;
+	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
+	int r = logfile_list_read(&files, logs, fault);
+	const size_t first = logfile_list_find(&files, file);
 
-	while (!r && (line = strsep(&rest, "\n"))) {
-		const bool first = !strcmp(basename(line), file);
-		AUTO_CLOSE int fd = -1;
+	if (!r && first == files.count)
+		return fault_set(fault, FAULT_GENERIC, -ENOENT, "binary log %s was purged", file);
+	for (size_t i = first; !r && i < files.count; i++) {
+		AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(-1);
 
-		found |= first;
-		if (!found || !*line)
-			continue;
-		r = logfile_open(logs, line, &fd);
+		r = binlog_reader_open(&reader, logs, files.names[i]);
 		if (!r)
-			r = binlog_follow_file(sequence, fd, first ? offset : 0);
-		if (r)
-			(void)fault_set(fault, FAULT_GENERIC, r, "cannot read binary log %s: %s",
-					line, strerror(-r));
+			r = binlog_follow_file(sequence, &reader, i == first ? offset : 0);
+		r = binlog_reader_explain(&reader, r, fault);
 	}
-	return r || found ?
-		       r :
-		       fault_set(fault, FAULT_GENERIC, -ENOENT, "binary log %s was purged", file);
+	return r;
 }

@@ -14,6 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct binlog_reader;
 struct fault;
 struct gtid_set;
 struct logfile_set;
@@ -51,9 +52,10 @@ struct binlog_sequence {
 
 /*
  * Checks one open file for gaps, starting with the event at `offset`. Returns the same as
- * binlog_scan().
+ * binlog_reader_next(), but never 1.
  */
-int binlog_follow_file(struct binlog_sequence *sequence, int fd, uint64_t offset);
+int binlog_follow_file(struct binlog_sequence *sequence, struct binlog_reader *reader,
+		       uint64_t offset);
 
 /*
  * Checks the binary log for gaps, from `offset` in `file` to the end of the log. Returns 0, or

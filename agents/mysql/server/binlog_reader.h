@@ -6,6 +6,9 @@
  * fixed buffer: truncating a mapped file would kill the agent with SIGBUS. Checksums are not
  * verified.
  *
+ * MariaDB encrypts all of an event except its length. The events of such a file are therefore
+ * counted here, and described by the server (SHOW BINLOG EVENTS), which has the keys.
+ *
  * Sources: mariadb.com/kb/en/replication-protocol; dev.mysql.com/doc/dev/mysql-server, "Binary log
  * event structure".
  */
@@ -15,7 +18,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/attr.h"
+#include "base/fault.h"
+#include "mysql/server/rows.h"
+
+struct logfile_set;
 
 /* Longer bodies are cut off. A query event's statement always starts within the first 65 KiB. */
 #define BINLOG_BODY_MAX ((size_t)128 * 1024)
@@ -42,6 +48,8 @@ struct binlog_event {
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
 	size_t length;	     /* length of `body`, at most BINLOG_BODY_MAX */
+	/* The server's description of an encrypted event, which has no body or time; else NULL. */
+	const char *info;
 };
 
 struct binlog_reader {
@@ -50,23 +58,50 @@ struct binlog_reader {
 	uint64_t position; /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
 	uint64_t buffer_start, buffer_end; /* the range of the file that is in the buffer */
+	const struct logfile_set *logs;	   /* set by binlog_reader_open(), which owns `fd` */
+	const char *name;
+	bool encrypted;
+	struct rows listed; /* the server's descriptions of the next encrypted events */
+	size_t row;
+	struct fault fault; /* the server's error */
 };
 
 #define BINLOG_READER_INIT(file) ((struct binlog_reader){.fd = (file)})
 
+/* Opens an entry of the index; the arguments are borrowed. Returns 0 or -errno. */
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_set *logs,
+		       const char *name);
+
+/* Sets the fault for an error of a reader that binlog_reader_open() was called on. Returns `error`. */
+int binlog_reader_explain(const struct binlog_reader *reader, int error, struct fault *fault);
+
 /*
  * Reads the next event. Returns 1, or 0 at the end of the file. An incomplete event also ends the
  * file, because the server is still writing it or crashed while doing so. Returns -EINVAL if a
- * non-empty file is not a binary log, -EOPNOTSUPP if it is encrypted, -EIO if it shrank while being
- * read, or another -errno.
+ * non-empty file is not a binary log, -EOPNOTSUPP if it is encrypted and no server can
+ * read it, -EIO if it shrank while being read, or another -errno.
  */
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event);
 
-/* Skips forward to the event at `offset`; never moves backward. Call it after the first read. */
+/* Skips forward to the event at `offset`; never moves backward. Call it after the second read, which detects encryption. */
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset);
 void binlog_reader_release(struct binlog_reader *reader);
 
 #define AUTO_BINLOG_READER CLEANUP(binlog_reader_release)
+
+struct binlog_gtid {
+	uint32_t domain, server;
+	uint64_t sequence;
+	bool standalone;    /* one event follows, and no commit */
+	bool ddl;	    /* for an encrypted event, known only if it is standalone */
+	bool transactional; /* a rollback undoes all of it; assumed for an encrypted event */
+};
+
+/* Decodes a MariaDB GTID event. Returns false for a malformed one and for any other type. */
+bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid);
+
+/* Returns whether this is a table map with control characters, which mariadb-binlog would not escape. */
+bool binlog_map_is_unprintable(const struct binlog_event *event);
 
 /* Points into an event's body; the strings are not NUL-terminated. */
 struct binlog_query {

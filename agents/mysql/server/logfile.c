@@ -24,6 +24,38 @@ int logfile_read_index(const struct logfile_set *set, struct buf *text, struct f
 		   0;
 }
 
+int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
+{
+	int r;
+
+	list->text = BUF_INIT;
+	r = logfile_read_index(set, &list->text, fault);
+	if (r || !list->text.length)
+		return r;
+	list->names = calloc(list->text.length, sizeof(*list->names));
+	if (!list->names)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	for (char *rest = list->text.data, *line; (line = strsep(&rest, "\n"));)
+		if (*line)
+			list->names[list->count++] = line;
+	return 0;
+}
+
+void logfile_list_release(struct logfile_list *list)
+{
+	free(list->names);
+	buf_release(&list->text);
+}
+
+size_t logfile_list_find(const struct logfile_list *list, const char *name)
+{
+	size_t i = 0;
+
+	while (i < list->count && strcmp(basename(list->names[i]), basename(name)) != 0)
+		i++;
+	return i;
+}
+
 char *logfile_path(const struct logfile_set *set, const char *name)
 {
 	const char *slash = strrchr(set->index, '/');

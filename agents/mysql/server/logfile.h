@@ -6,15 +6,45 @@
  */
 #pragma once
 
+#include <limits.h>
 #include <sys/types.h>
 
-struct buf;
+#include "base/buf.h"
+
+struct deadline;
 struct fault;
+struct sql;
+
+enum logfile_kind {
+	LOGFILE_BINARY,
+	LOGFILE_RELAY,
+};
 
 struct logfile_set {
 	const char *index; /* path of the index, which lists one file per line */
 	uid_t user;	   /* the user that runs the server */
+	enum logfile_kind kind;
+	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
+	const struct deadline *deadline;
+	char path[PATH_MAX]; /* storage for `index` */
 };
+
+/* The entries of an index, oldest first. */
+struct logfile_list {
+	char **names;
+	size_t count;
+	struct buf text;
+};
+
+/* Reads the index into a zeroed list. Returns 0, or -errno with the fault set. */
+int logfile_list_read(struct logfile_list *list, const struct logfile_set *set,
+		      struct fault *fault);
+void logfile_list_release(struct logfile_list *list);
+
+/* Returns the position of the file with that base name, or list->count if it is not listed. */
+size_t logfile_list_find(const struct logfile_list *list, const char *name);
+
+#define AUTO_LOGFILE_LIST CLEANUP(logfile_list_release)
 
 /* Appends the contents of the index to text. Returns 0, or -errno with the fault set. */
 int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault);

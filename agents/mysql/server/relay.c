@@ -11,14 +11,6 @@
 #include "mysql/server/binlog_state.h"
 #include "mysql/server/logfile.h"
 
-#define RELAY_GTID_BODY 13 /* sequence, domain, flags */
-#define RELAY_MAP_HEADER 8 /* table ID and flags of a table map event */
-
-/* Flags of a GTID event. */
-#define RELAY_STANDALONE 1    /* one event follows, and no commit */
-#define RELAY_TRANSACTIONAL 4 /* a rollback undoes all of it */
-#define RELAY_DDL 32
-
 void relay_release(struct relay *relay)
 {
 	gtid_release(&relay->received);
@@ -43,9 +35,9 @@ static bool relay_closes(const struct relay_group *group, const struct binlog_ev
 	case BINLOG_XID:
 	case BINLOG_XA_PREPARE:
 	case BINLOG_MARIADB_QUERY_COMPRESSED:
-		return event->type != BINLOG_MARIADB_QUERY_COMPRESSED || group->standalone;
+		return event->type != BINLOG_MARIADB_QUERY_COMPRESSED || group->gtid.standalone;
 	case BINLOG_QUERY:
-		return group->standalone || relay_ends(event);
+		return group->gtid.standalone || relay_ends(event);
 	default:
 		return false;
 	}
@@ -54,17 +46,11 @@ static bool relay_closes(const struct relay_group *group, const struct binlog_ev
 static void relay_open_group(struct relay_group *group, const struct binlog_event *event,
 			     const char *name)
 {
-	*group = (struct relay_group){.position = event->position, .server = event->server};
+	*group = (struct relay_group){.position = event->position};
 	(void)snprintf(group->file, sizeof(group->file), "%s", name);
-	if (event->length < RELAY_GTID_BODY)
-		return;
-	group->open = true;
-	group->sequence = binlog_u64(event->body);
-	group->domain = binlog_u32(event->body + 8);
-	group->standalone = event->body[12] & RELAY_STANDALONE;
-	group->statement = event->body[12] & (RELAY_STANDALONE | RELAY_DDL);
-	group->irreversible = (event->body[12] & (RELAY_TRANSACTIONAL | RELAY_DDL)) !=
-			      RELAY_TRANSACTIONAL;
+	group->open = binlog_gtid_parse(event, &group->gtid);
+	group->statement = group->gtid.standalone || group->gtid.ddl;
+	group->irreversible = group->gtid.ddl || !group->gtid.transactional;
 }
 
 static void relay_mark(struct relay *relay, const char *text)
@@ -91,7 +77,8 @@ static void relay_take_tail(struct relay *relay, const char *text)
 {
 	const struct relay_group *group = &relay->group;
 
-	if (binlog_state_sequence(relay->known, group->domain, group->server) < group->sequence)
+	if (binlog_state_sequence(relay->known, group->gtid.domain, group->gtid.server) <
+	    group->gtid.sequence)
 		relay_mark(relay, text);
 	else if (relay->undrained)
 		relay->interleaved = true;
@@ -108,7 +95,8 @@ static int relay_skip(struct relay *relay, const char *text)
 	const struct relay_group *group = &relay->group;
 
 	if (!relay->executed || relay->undrained ||
-	    binlog_state_sequence(relay->executed, group->domain, group->server) >= group->sequence)
+	    binlog_state_sequence(relay->executed, group->gtid.domain, group->gtid.server) >=
+		    group->gtid.sequence)
 		return 0;
 	(void)snprintf(relay->from, sizeof(relay->from), "%s", text);
 	return -ESTALE;
@@ -122,8 +110,8 @@ static int relay_take(struct relay *relay)
 	int r;
 
 	group->open = false;
-	(void)snprintf(text, sizeof(text), "%u-%u-%llu", group->domain, group->server,
-		       (unsigned long long)group->sequence);
+	(void)snprintf(text, sizeof(text), "%u-%u-%llu", group->gtid.domain, group->gtid.server,
+		       (unsigned long long)group->gtid.sequence);
 	if (relay->known) {
 		relay_take_tail(relay, text);
 		return 0;
@@ -137,25 +125,6 @@ static int relay_take(struct relay *relay)
 	return r == -ESTALE ? relay_skip(relay, text) : r;
 }
 
-/*
- * Returns whether the database or table name in a table map event contains control characters,
- * which mariadb-binlog would print unescaped. Each name follows a length byte.
- */
-static bool relay_is_unprintable(const struct binlog_event *map)
-{
-	size_t at = RELAY_MAP_HEADER;
-
-	for (int name = 0; name < 2 && at < map->length; name++) {
-		const size_t end = at + 1 + map->body[at];
-
-		for (at++; at < end && at < map->length; at++)
-			if (map->body[at] < ' ' || map->body[at] == 0x7f)
-				return true;
-		at++; /* its NUL */
-	}
-	return false;
-}
-
 /* Handles an event after a GTID event, up to the end of the transaction. */
 static int relay_go_on(struct relay *relay, const struct binlog_event *event)
 {
@@ -163,22 +132,24 @@ static int relay_go_on(struct relay *relay, const struct binlog_event *event)
 
 	if (!group->open)
 		return 0;
-	group->maintenance = group->standalone && binlog_query_is_maintenance(event);
+	group->maintenance = group->gtid.standalone && binlog_query_is_maintenance(event);
+	/* In row format, only DDL and non-transactional changes include a query event. */
+	group->irreversible |= event->info && event->type == BINLOG_QUERY;
+	relay->encrypted |= event->info != NULL;
 	if (relay_closes(group, event))
 		return relay_take(relay);
-	group->unprintable |= event->type == BINLOG_TABLE_MAP && relay_is_unprintable(event);
+	group->unprintable |= binlog_map_is_unprintable(event);
 	group->statement |= event->type == BINLOG_QUERY ||
 			    event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
 }
 
-int relay_scan(struct relay *relay, const char *name, int fd)
+int relay_scan(struct relay *relay, const char *name, struct binlog_reader *reader)
 {
-	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
 	int r;
 
-	while ((r = binlog_reader_next(&reader, &event)) > 0) {
+	while ((r = binlog_reader_next(reader, &event)) > 0) {
 		if (event.type == BINLOG_MARIADB_GTID)
 			relay_open_group(&relay->group, &event, name);
 		else
@@ -192,82 +163,55 @@ int relay_scan(struct relay *relay, const char *name, int fd)
 static int relay_read_named(struct relay *relay, const struct logfile_set *logs, const char *name,
 			    struct fault *fault)
 {
-	AUTO_CLOSE int fd = -1;
-	int r = logfile_open(logs, name, &fd);
+	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(-1);
+	int r = binlog_reader_open(&reader, logs, name);
 
 	if (!r)
-		r = relay_scan(relay, name, fd);
+		r = relay_scan(relay, name, &reader);
 	if (r == -ESTALE)
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
 			relay->from);
-	if (r == -EOPNOTSUPP)
-		return fault_set(fault, FAULT_ARGS, r,
-				 "encrypt_binlog must be off: cannot read encrypted log %s", name);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read log %s: %s", name,
-			     strerror(-r)) :
-		   0;
+	return binlog_reader_explain(&reader, r, fault);
 }
 
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,
 	       const struct binlog_state *history, struct fault *fault)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = logfile_read_index(logs, &text, fault);
-	char *line = text.data, *end;
+	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
+	int r = logfile_list_read(&files, logs, fault);
 
 	*relay = (struct relay){.received = GTID_SET_INIT(GTID_MARIADB), .executed = history};
 	if (r == -ENOENT)
 		*fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
 		r = gtid_unite(&relay->received, executed);
-	for (; !r && text.length && (end = strchr(line, '\n')); line = end + 1) {
-		*end = '\0';
-		r = relay_read_named(relay, logs, line, fault);
-	}
+	for (size_t i = 0; !r && i < files.count; i++)
+		r = relay_read_named(relay, logs, files.names[i], fault);
 	return r;
 }
 
 /*
- * Searches backward for the last file that starts with a transaction in relay->known, then scans
- * forward from there: the errant transactions start in that file or a later one.
+ * Searches backward for the last file that starts with a transaction in `known`, then scans forward
+ * from there: the errant transactions start in that file or a later one.
  */
-static int relay_scan_back(struct relay *relay, const struct logfile_set *logs, char **names,
-			   size_t count, struct fault *fault)
-{
-	size_t first = count;
-	int r = 0;
-
-	while (!r && first) {
-		struct relay one = {.known = relay->known};
-
-		r = relay_read_named(&one, logs, names[--first], fault);
-		if (one.before)
-			break;
-	}
-	for (; !r && first < count; first++)
-		r = relay_read_named(relay, logs, names[first], fault);
-	return r;
-}
-
 int relay_read_tail(struct relay *relay, const struct logfile_set *logs,
 		    const struct binlog_state *known, struct fault *fault)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_FREE char **names = NULL;
-	int r = logfile_read_index(logs, &text, fault);
-	char *rest = text.data, *line;
-	size_t count = 0;
+	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
+	int r = logfile_list_read(&files, logs, fault);
+	size_t first = files.count;
 
 	*relay = (struct relay){.received = GTID_SET_INIT(GTID_MARIADB), .known = known};
-	if (r)
-		return r;
-	names = calloc(text.length + 1, sizeof(*names));
-	if (!names)
-		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	while ((line = strsep(&rest, "\n")))
-		if (*line)
-			names[count++] = line;
-	return relay_scan_back(relay, logs, names, count, fault);
+	while (!r && first) {
+		struct relay one = {.known = known};
+
+		r = relay_read_named(&one, logs, files.names[--first], fault);
+		if (one.before)
+			break;
+	}
+	for (; !r && first < files.count; first++)
+		r = relay_read_named(relay, logs, files.names[first], fault);
+	return r;
 }

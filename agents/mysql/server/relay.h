@@ -16,6 +16,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "mysql/server/binlog_reader.h"
 #include "mysql/server/gtid.h"
 
 struct fault;
@@ -26,9 +27,9 @@ struct logfile_set;
 
 /* A transaction that is being read; it may continue in the next file. */
 struct relay_group {
-	bool open, standalone, statement, maintenance, unprintable, irreversible;
-	uint32_t domain, server;
-	uint64_t sequence, position;
+	bool open, statement, maintenance, unprintable, irreversible;
+	struct binlog_gtid gtid;
+	uint64_t position;
 	char file[RELAY_NAME_MAX];
 };
 
@@ -60,6 +61,7 @@ struct relay {
 	bool statements;  /* the tail contains statements, which flashback cannot undo */
 	bool unprintable; /* control characters in a table name could inject SQL */
 	bool before;	  /* a transaction in `known` precedes the first errant one */
+	bool encrypted;	  /* the server has described some of the events */
 	char from[64], to[64];
 };
 
@@ -67,10 +69,10 @@ void relay_release(struct relay *relay);
 
 /*
  * Scans one open file; `name` is its entry in the index. relay->received must start as a copy of
- * the server's executed position. Returns 0, -EINVAL if the file is not a log, -EOPNOTSUPP if it is
- * encrypted, or -ENOMEM. A damaged last event ends the file without an error.
+ * the server's executed position. Returns 0, -ESTALE (see `executed`), or an error of
+ * binlog_reader_next(). A damaged last event ends the file without an error.
  */
-int relay_scan(struct relay *relay, const char *name, int fd);
+int relay_scan(struct relay *relay, const char *name, struct binlog_reader *reader);
 
 /*
  * Scans all relay logs in the order of their index. Returns 0 (also if there is no index, because

@@ -171,12 +171,14 @@ static void sql_insist_on_tls(struct sql *sql, const struct sql_target *target)
 static void sql_set_options(struct sql *sql, const struct sql_target *target)
 {
 	char named = target->named;
+	unsigned off = 0;
 
 	(void)sql->lib.option(sql->mysql, MYSQL_OPT_NONBLOCK, NULL);
 	if (target->option_file) {
 		(void)sql->lib.option(sql->mysql, MYSQL_READ_DEFAULT_FILE, target->option_file);
 		(void)sql->lib.option(sql->mysql, MYSQL_READ_DEFAULT_GROUP, "client");
 	}
+	(void)sql->lib.option(sql->mysql, MYSQL_OPT_LOCAL_INFILE, &off);
 	/* Connector/C 3.4 verifies by default, and then refuses a server without TLS. */
 	(void)sql->lib.option(sql->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &named);
 	if (target->logins)
