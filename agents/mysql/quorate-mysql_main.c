@@ -9,8 +9,6 @@
 #include "command/renewal.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/watcher/force_election.h"
-#include "mysql/watcher/refresh.h"
-#include "mysql/watcher/reinit.h"
 #include "mysql/watcher/watcher.h"
 
 static int run_reinit(const struct command_line *line)

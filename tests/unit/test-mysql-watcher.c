@@ -15,19 +15,18 @@
 #include "mysql/roles/promotion_timing.h"
 #include "mysql/server/view.h"
 #include "mysql/server/view_text.h"
-#include "mysql/watcher/headroom.h"
 #include "mysql/watcher/peer_reports.h"
+#include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
-#include "mysql/watcher/write_fence.h"
 
-static const struct write_fence_view well = {
+static const struct write_fence_facts well = {
 	.writes = true,
-	.watched = true,
+	.enabled = true,
 	.retiring = -1,
-	.bound = 10000,
+	.timeout = 10000,
 };
 
-static void expect(const struct write_fence_view *view, enum write_fence_decision verdict,
+static void expect(const struct write_fence_facts *view, enum write_fence_decision verdict,
 		   long long wait)
 {
 	long long got = -2;
@@ -38,20 +37,20 @@ static void expect(const struct write_fence_view *view, enum write_fence_decisio
 
 static void test_calm(void **state)
 {
-	struct write_fence_view v = well;
+	struct write_fence_facts v = well;
 
 	expect(&v, WRITE_FENCE_IDLE, -1);
 	v.lost = v.replaced = v.expired = true;
 	v.writes = false;
 	expect(&v, WRITE_FENCE_IDLE, -1);
 	v.writes = true;
-	v.watched = false; /* no other node could take its place */
+	v.enabled = false; /* no other node could take its place */
 	expect(&v, WRITE_FENCE_IDLE, -1);
 }
 
 static void test_signs(void **state)
 {
-	struct write_fence_view v = well;
+	struct write_fence_facts v = well;
 
 	v.lost = true;
 	expect(&v, WRITE_FENCE_STOP_WRITES, -1);
@@ -66,7 +65,7 @@ static void test_signs(void **state)
 /* Once the fence has started, it completes even if quorum returns. */
 static void test_bound(void **state)
 {
-	struct write_fence_view v = well;
+	struct write_fence_facts v = well;
 
 	v.retiring = 0;
 	expect(&v, WRITE_FENCE_STOP_WRITES, 10000);
@@ -74,8 +73,6 @@ static void test_bound(void **state)
 	expect(&v, WRITE_FENCE_STOP_WRITES, 1);
 	v.retiring = 10000;
 	expect(&v, WRITE_FENCE_KILL, -1);
-	v.shut = true;
-	expect(&v, WRITE_FENCE_IDLE, -1);
 }
 
 static void take(struct peer_reports *reports, uint32_t node, uint32_t pid, const char *text)

@@ -1,214 +1,182 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/watcher/cluster_link.h"
+#include <stdio.h>
+#include <string.h>
 
-#include "base/fault.h"
 #include "cluster/group_name.h"
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
-#include "mysql/watcher/environment.h"
+#include "mysql/watcher/copy_jobs.h"
+#include "mysql/watcher/private.h"
 
-/*
- * Sending ----------------------------------------------------------------------------------------
- */
+#define CLUSTER_LINK_LEDGER_MS 10000 /* timeout of a poll that reads the replication state */
 
-static int cluster_link_make_report(struct cluster_link *link, const struct peer_question *asked,
-				    struct peer_report *report)
+static enum server_state cluster_link_server_state(const struct watcher *w)
 {
-	*report = (struct peer_report){.lag = PEER_REPORT_LAG_UNKNOWN};
-	report->asked = *asked;
-	if (link->peers)
-		peers_ring(link->peers, &report->ring_node, &report->ring_seq);
-	return link->ops->report(report, link->data);
+	const struct view *v = &w->server.view;
+
+	if (!w->server.pid || !w->server.seen)
+		return STATE_DOWN;
+	if (w->fence.retiring_since >= 0)
+		return STATE_RETIRING;
+	if (!v->read_only)
+		return STATE_WRITER;
+	if (v->conflict)
+		return STATE_DIVERGED;
+	if (v->has_source && (v->receiving || v->connecting))
+		return STATE_FOLLOWING;
+	return v->has_source && v->applying ? STATE_FROZEN : STATE_DETACHED;
 }
 
-static void cluster_link_send_answer(struct cluster_link *link, const struct peer_question *asked)
+/* Returns the timing of this node's promotion, which the promote action saves in the run record. */
+static const char *cluster_link_promotion(struct watcher *w)
+{
+	char epoch[32];
+	const char *kept;
+
+	(void)snprintf(epoch, sizeof(epoch), "%lld@", w->server.state.ledger.epoch);
+	if (!poll_is_writable(w) || !strncmp(w->promotion, epoch, strlen(epoch)))
+		return w->promotion;
+	call_load_record(&w->call);
+	kept = record_get(&w->call.record, "office");
+	(void)snprintf(w->promotion, sizeof(w->promotion), "%s", kept ? kept : "");
+	return w->promotion;
+}
+
+int cluster_link_report(struct watcher *w, struct peer_report *report)
+{
+	const struct local_server *s = &w->server;
+	const struct view *v = &s->view;
+
+	*report = (struct peer_report){
+		.vote = {.epoch = s->state.ledger.epoch,
+			 .partial = s->state.partial,
+			 .received.flavour = v->received.flavour},
+		.state = cluster_link_server_state(w),
+		.lag = PEER_REPORT_LAG_UNKNOWN,
+		.copying = copy_jobs_is_wanted(w->copies) && !v->semi_replica,
+		.sync = s->ledger.sync,
+	};
+	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
+	(void)snprintf(report->promotion, sizeof(report->promotion), "%s",
+		       cluster_link_promotion(w));
+	if (w->peers)
+		peers_ring(w->peers, &report->ring_node, &report->ring_seq);
+	if (!s->seen)
+		return 0;
+	/* A server that no longer answers must not vote with its last known position. */
+	report->settled = !s->result && s->found.may_vote && v->settled;
+	report->errant = s->found.errant;
+	report->vote.frozen = report->settled && state_traits(report->state)->votes;
+	report->lag = !s->result && v->has_source ? v->lag : PEER_REPORT_LAG_UNKNOWN;
+	report->semi = v->semi_writer  ? SEMISYNC_WRITER :
+		       v->semi_replica ? SEMISYNC_REPLICA :
+					 SEMISYNC_OFF;
+	report->waiting = v->semi_waiting;
+	return gtid_unite(&report->vote.received, &v->received);
+}
+
+void cluster_link_send(struct watcher *w, const struct peer_question *question)
 {
 	AUTO_PEER_REPORT struct peer_report report = {.lag = PEER_REPORT_LAG_UNKNOWN};
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!link->peers || cluster_link_make_report(link, asked, &report))
+	if (!w->peers || cluster_link_report(w, &report))
 		return;
+	if (question)
+		report.asked = *question;
 	peer_report_print(&report, &text);
 	if (!buf_error(&text))
-		(void)peers_send(link->peers, text.data, text.length);
-}
-
-void cluster_link_send(struct cluster_link *link)
-{
-	cluster_link_send_answer(link, &(struct peer_question){.node = 0});
-}
-
-void cluster_link_answer(struct cluster_link *link, const struct peer_question *questions,
-			 size_t count)
-{
-	if (!count)
-		cluster_link_send(link);
-	for (size_t i = 0; i < count; i++)
-		cluster_link_send_answer(link, &questions[i]);
-}
-
-int cluster_link_ask(struct cluster_link *link, long long number)
-{
-	const struct peer_question question = {peers_self(link->peers).node, number};
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	peer_question_print(&question, &text);
-	return buf_error(&text) ? buf_error(&text) :
-				  peers_send(link->peers, text.data, text.length);
-}
-
-void cluster_link_add_own(struct cluster_link *link)
-{
-	struct peer_report report;
-
-	if (cluster_link_make_report(link, &(struct peer_question){.node = 0}, &report))
-		peer_report_release(&report);
-	else
-		(void)peer_reports_take(&link->reports, 0, 0, &report);
-}
-
-void cluster_link_drop_own(struct cluster_link *link)
-{
-	peer_reports_drop(&link->reports, 0, 0);
-}
-
-/*
- * Receiving --------------------------------------------------------------------------------------
- */
-
-static bool cluster_link_answers(const struct cluster_link *link, const struct peer_report *report,
-				 long long number)
-{
-	return report->asked.node == peers_self(link->peers).node && report->asked.number == number;
-}
-
-bool cluster_link_is_answer(const struct cluster_link *link, const struct peer_report *report,
-			    long long number)
-{
-	uint32_t ring_node;
-	uint64_t ring_seq;
-
-	peers_ring(link->peers, &ring_node, &ring_seq);
-	return cluster_link_answers(link, report, number) && report->ring_node == ring_node &&
-	       report->ring_seq == ring_seq;
-}
-
-bool cluster_link_all_answered(const struct cluster_link *link, long long number)
-{
-	size_t members = 0, answers = 0;
-
-	(void)peers_members(link->peers, &members);
-	for (size_t i = 0; i < link->reports.count; i++)
-		answers += cluster_link_answers(link, &link->reports.entries[i].report, number);
-	return answers >= members;
+		(void)peers_send(w->peers, text.data, text.length);
 }
 
 static void cluster_link_message(struct peer from, const void *bytes, size_t length, void *data)
 {
-	struct cluster_link *link = data;
+	struct watcher *w = data;
+	struct poll_order *next = &w->polls.next;
 	struct peer_question question;
 	struct peer_report report = {.lag = 0};
 
 	if (!peer_question_parse(&question, bytes, length)) {
-		link->ops->asked(&question, link->data);
+		if (next->question_count < WATCHER_QUEUE_MAX)
+			next->questions[next->question_count++] = question;
+		poll_start(w, POLL_MS);
 		return;
 	}
-	report.vote.received = GTID_SET_INIT(link->ops->flavour(link->data));
+	report.vote.received = GTID_SET_INIT(w->server.view.received.flavour);
 	if (peer_report_parse(&report, bytes, length)) {
-		log_line(&link->env->log, LOG_WARNING,
+		log_line(&w->log, LOG_WARNING,
 			 "ignoring an unrecognized message from the watcher on Corosync node %u",
 			 from.node);
 		return;
 	}
 	question = report.asked;
-	if (peer_reports_take(&link->reports, from.node, from.pid, &report))
+	if (peer_reports_take(&w->reports, from.node, from.pid, &report))
 		return;
-	if (question.node == peers_self(link->peers).node)
-		peer_reports_note_answer(&link->reports, from.node, question.number);
-	link->ops->reported(link->data);
+	if (question.node == peers_self(w->peers).node)
+		peer_reports_note_answer(&w->reports, from.node, question.number);
+	/* If another node reports a later epoch, this primary may have been replaced. */
+	if (poll_is_writable(w) && !w->polls.job &&
+	    peer_reports_epoch(&w->reports) > w->server.state.ledger.epoch)
+		poll_start(w, POLL_MS);
+	requests_check(w);
 }
 
 static void cluster_link_changed(const struct peers_change *changes, size_t count, void *data)
 {
-	struct cluster_link *link = data;
+	struct watcher *w = data;
 
 	for (size_t i = 0; i < count; i++)
 		if (changes[i].reason != PEERS_JOIN)
-			peer_reports_drop(&link->reports, changes[i].peer.node,
-					  changes[i].peer.pid);
-	cluster_link_send(link);
-	link->ops->changed(link->data);
+			peer_reports_drop(&w->reports, changes[i].peer.node, changes[i].peer.pid);
+	cluster_link_send(w, NULL);
+	requests_check(w);
 }
 
 static void cluster_link_state(enum peers_state state, void *data)
 {
-	struct cluster_link *link = data;
+	struct watcher *w = data;
 
 	if (state == PEERS_AWAY)
-		peer_reports_release(&link->reports);
+		peer_reports_release(&w->reports);
 	else
-		cluster_link_send(link);
+		cluster_link_send(w, NULL);
 }
 
-static void cluster_link_signs(unsigned signs, const struct quorum_view *view, void *data)
+/* Rereads the replication state after any event that may have led to another promotion. */
+static void cluster_link_quorum(unsigned events, const struct quorum_view *view, void *data)
 {
-	struct cluster_link *link = data;
+	struct watcher *w = data;
 	char text[128];
 
-	log_line(&link->env->log, LOG_INFO, "cluster: %s", quorum_signs_text(signs, text));
-	link->ops->quorum(signs, link->data);
+	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_signs_text(events, text));
+	write_fence_quorum_changed(w, events);
+	if (events & (QUORUM_BACK | QUORUM_LEFT) && poll_is_writable(w)) {
+		w->polls.next.with_ledger = true;
+		poll_start(w, CLUSTER_LINK_LEDGER_MS);
+	}
+	write_fence_step(w);
 }
 
-/*
- * Quorum -----------------------------------------------------------------------------------------
- */
-
-bool cluster_link_is_joined(const struct cluster_link *link)
-{
-	return link->peers && peers_state(link->peers) == PEERS_JOINED;
-}
-
-bool cluster_link_is_quorate(const struct cluster_link *link)
-{
-	return link->quorum && quorum_holds(link->quorum);
-}
-
-bool cluster_link_is_inquorate(const struct cluster_link *link)
-{
-	const struct quorum_view *view = link->quorum ? quorum_view(link->quorum) : NULL;
-
-	return view && view->connected && !view->quorate;
-}
-
-bool cluster_link_is_expired(const struct cluster_link *link)
-{
-	return link->quorum && quorum_expired(link->quorum);
-}
-
-int cluster_link_open(struct cluster_link *link, struct environment *env,
-		      const struct cluster_link_ops *ops, void *data, struct fault *fault)
+int cluster_link_open(struct watcher *w, struct fault *fault)
 {
 	static const struct peers_ops peers_ops = {.message = cluster_link_message,
 						   .changed = cluster_link_changed,
 						   .state = cluster_link_state};
-	static const struct quorum_ops quorum_ops = {.changed = cluster_link_signs};
+	static const struct quorum_ops quorum_ops = {.changed = cluster_link_quorum};
 	char group[GROUP_NAME_MAX];
 	int r;
 
-	*link = (struct cluster_link){.env = env, .ops = ops, .data = data};
-	if (!env->clustered)
+	if (!w->clustered)
 		return 0;
-	group_name("mysql", env->resource, group);
-	r = peers_open(env->loop, group, &peers_ops, link, &link->peers, fault);
-	if (!r)
-		r = quorum_open(env->loop, link->peers, &quorum_ops, link, &link->quorum, fault);
-	return r;
+	group_name("mysql", w->resource, group);
+	r = peers_open(w->loop, group, &peers_ops, w, &w->peers, fault);
+	return r ? r : quorum_open(w->loop, w->peers, &quorum_ops, w, &w->quorum, fault);
 }
 
-void cluster_link_close(struct cluster_link *link)
+void cluster_link_close(struct watcher *w)
 {
-	quorum_close(&link->quorum);
-	peers_close(&link->peers);
-	peer_reports_release(&link->reports);
+	quorum_close(&w->quorum);
+	peers_close(&w->peers);
+	peer_reports_release(&w->reports);
 }

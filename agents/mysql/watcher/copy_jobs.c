@@ -15,7 +15,7 @@
 #include "host/privileges.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/progress.h"
-#include "mysql/watcher/environment.h"
+#include "mysql/watcher/private.h"
 
 #define COPY_JOBS_PROGRAM "quorate-mysql"
 #define COPY_JOBS_RETRY_MS 10000 /* initial retry delay */
@@ -49,9 +49,7 @@ struct copy_job {
 };
 
 struct copy_jobs {
-	struct environment *env;
-	const struct copy_jobs_ops *ops;
-	void *data;
+	struct watcher *watcher;
 	struct copy_job donor, joiner;
 	bool wanted; /* a full copy has been requested */
 	/* The copy has been received, and waits for Pacemaker to restart the instance. */
@@ -79,7 +77,7 @@ static void copy_job_log_progress(struct copy_job *job)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	copy_job_print(job, &text);
-	log_line(&job->jobs->env->log, LOG_INFO, "%s", text.data);
+	log_line(&job->jobs->watcher->log, LOG_INFO, "%s", text.data);
 }
 
 static void copy_job_read_line(struct copy_job *job, const char *text)
@@ -119,6 +117,13 @@ static void copy_job_output(bool errors, const char *bytes, size_t length, void 
 	}
 }
 
+void copy_jobs_request_restart(const struct copy_jobs *jobs)
+{
+	if (jobs && jobs->complete && !jobs->watcher->failure.delivered)
+		failure_report_send(jobs->watcher,
+				    "a full copy is complete; restarting to install it");
+}
+
 static void copy_job_ended(int status, bool late, void *data)
 {
 	struct copy_job *job = data;
@@ -129,12 +134,14 @@ static void copy_job_ended(int status, bool late, void *data)
 	if (!status && job == &jobs->joiner) {
 		jobs->wanted = false;
 		jobs->complete = true;
-		jobs->ops->complete(jobs->data);
+		jobs->watcher->failure.delivered = false;
+		copy_jobs_request_restart(jobs);
 		return;
 	}
 	if (!*job->error)
 		(void)snprintf(job->error, sizeof(job->error), "the process was terminated");
-	log_line(&jobs->env->log, LOG_WARNING, "cannot %s a full copy: %s", job->name, job->error);
+	log_line(&jobs->watcher->log, LOG_WARNING, "cannot %s a full copy: %s", job->name,
+		 job->error);
 	retry_later(&job->retry);
 }
 
@@ -142,7 +149,7 @@ static void copy_job_ended(int status, bool late, void *data)
 static int copy_job_launch(struct copy_job *job, struct call *call)
 {
 	static const struct child_ops ops = {.output = copy_job_output, .done = copy_job_ended};
-	struct environment *env = job->jobs->env;
+	struct watcher *w = job->jobs->watcher;
 	char program[READY_PATH_MAX];
 	const char *const argv[] = {program, job->name, NULL};
 	struct child_plan plan = {
@@ -160,19 +167,19 @@ static int copy_job_launch(struct copy_job *job, struct call *call)
 	job->active = false;
 	*job->error = '\0';
 	buf_clear(&job->line);
-	r = child_start(env->loop, &plan, &job->child, &call->fault);
+	r = child_start(w->loop, &plan, &job->child, &call->fault);
 	context_close(&ctx);
 	return r;
 }
 
 static void copy_job_start(struct copy_job *job)
 {
-	struct environment *env = job->jobs->env;
-	struct call call = env->call;
+	struct watcher *w = job->jobs->watcher;
+	struct call call = w->call;
 
 	if (!copy_job_launch(job, &call))
 		return;
-	log_line(&env->log, LOG_WARNING, "cannot %s a full copy: %s", job->name, call.fault.reason);
+	log_line(&w->log, LOG_WARNING, "cannot %s a full copy: %s", job->name, call.fault.reason);
 	retry_later(&job->retry);
 }
 
@@ -189,29 +196,25 @@ static void copy_job_init(struct copy_job *job, struct copy_jobs *jobs, const ch
 	job->jobs = jobs;
 	job->name = name;
 	job->line = BUF_INIT;
-	retry_init(&job->retry, jobs->env->loop, COPY_JOBS_RETRY_MS, COPY_JOBS_RETRY_MAX_MS,
+	retry_init(&job->retry, jobs->watcher->loop, COPY_JOBS_RETRY_MS, COPY_JOBS_RETRY_MAX_MS,
 		   copy_job_due, job);
 }
 
-int copy_jobs_open(struct environment *env, const struct copy_jobs_ops *ops, void *data,
-		   struct copy_jobs **ret_jobs)
+int copy_jobs_open(struct watcher *w)
 {
-	const struct mysql_config *config = env->call.config;
 	struct copy_jobs *jobs;
 
-	if (!env->clustered || config->resync == RESYNC_NONE)
+	if (!w->clustered || w->config->resync == RESYNC_NONE)
 		return 0;
 	jobs = calloc(1, sizeof(*jobs));
 	if (!jobs)
 		return -ENOMEM;
-	jobs->env = env;
-	jobs->ops = ops;
-	jobs->data = data;
+	jobs->watcher = w;
 	copy_job_init(&jobs->donor, jobs, "donate");
 	copy_job_init(&jobs->joiner, jobs, "receive");
-	if (config->resync == RESYNC_BACKUP)
+	if (w->config->resync == RESYNC_BACKUP)
 		(void)loop_timer_set(&jobs->donor.retry.timer, 0);
-	*ret_jobs = jobs;
+	w->copies = jobs;
 	return 0;
 }
 

@@ -11,15 +11,16 @@
 
 struct copy_jobs;
 struct copy_status;
-struct environment;
+struct watcher;
 
-struct copy_jobs_ops {
-	void (*complete)(void *data); /* a copy was received; the next start installs it */
-};
+/* Sets w->copies, except with resync=none. Returns 0 or -ENOMEM. */
+int copy_jobs_open(struct watcher *w);
 
-/* Creates the supervisor. Returns 0 or -ENOMEM. *ret_jobs is not set with resync=none. */
-int copy_jobs_open(struct environment *env, const struct copy_jobs_ops *ops, void *data,
-		   struct copy_jobs **ret_jobs);
+/*
+ * If a copy is complete, reports a failure so that Pacemaker restarts the instance, which installs
+ * it. No monitor would fail for that reason, so call this until Pacemaker has accepted the report.
+ */
+void copy_jobs_request_restart(const struct copy_jobs *jobs);
 
 /* Requests or cancels a full copy. Returns 0, or -ENOENT with resync=none. */
 int copy_jobs_want(struct copy_jobs *jobs, bool wanted);

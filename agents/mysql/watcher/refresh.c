@@ -1,38 +1,85 @@
 // SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Runs the agent's monitor from the watcher, so that a stalled primary, a changed in-sync set or a
+ * blocked applier is handled within seconds instead of at Pacemaker's next interval.
+ *
+ * A refresh is a child process ("quorate-mysql refresh") that takes the instance lock like any monitor.
+ * It updates the replication state and the node attributes, and never reports a failure.
+ */
 
-#include "mysql/watcher/refresh.h"
-
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/hash.h"
 #include "daemon/child.h"
 #include "daemon/ready.h"
 #include "mysql/observe.h"
-#include "mysql/watcher/environment.h"
+#include "mysql/watcher/private.h"
+#include "mysql/watcher/watcher.h"
 #include "ocf/agent.h"
 #include "ocf/role.h"
 
 #define REFRESH_MS 15000
 #define REFRESH_PASSWORD_MAX 4096
 
-static void refresh_done(int status, bool late, void *data)
-{
-	struct refresh *refresh = data;
+/* Intervals between refreshes while nothing changes. */
+#define REFRESH_URGENT_MS 1
+#define REFRESH_JOINING_MS 1500
+#define REFRESH_REPLICA_MS 30000
+#define REFRESH_PRIMARY_MS 10000 /* only a query notices that the CIB option has changed */
 
-	refresh->child = NULL;
+/* Returns a hash of everything that can change the result of the agent's monitor. */
+static uint64_t refresh_hash(const struct watcher *w)
+{
+	const struct local_server *s = &w->server;
+	const struct view *v = &s->view;
+	const long long own[] = {s->pid,       s->result,      s->found.verdict, s->ledger.epoch,
+				 v->read_only, v->receiving,   v->applying,	 v->blocked,
+				 v->saturated, v->semi_writer, v->semi_clients,	 v->event_changes,
+				 v->outdated,  s->stalled};
+	uint64_t hash = hash_more(hash_text(v->copy), own, sizeof(own));
+
+	for (size_t i = 0; i < w->reports.count; i++) {
+		const struct peer_report *r = &w->reports.entries[i].report;
+		const long long peer[] = {
+			w->reports.entries[i].node, r->state,	r->vote.epoch, r->semi,
+			(long long)r->sync.count,   r->settled, r->errant > 0, r->copying};
+
+		hash = hash_more(hash, peer, sizeof(peer));
+	}
+	return hash;
+}
+
+static long long refresh_interval(const struct watcher *w)
+{
+	const struct local_server *s = &w->server;
+	const long long replicas = (long long)s->ledger.sync.count - 1;
+
+	if (!poll_is_writable(w))
+		return s->view.outdated && s->ledger.epoch == s->state.ledger.epoch ?
+			       REFRESH_JOINING_MS :
+			       REFRESH_REPLICA_MS;
+	if (s->stalled || s->view.semi_clients < replicas || (replicas && !s->view.semi_writer))
+		return REFRESH_URGENT_MS;
+	return s->view.semi_clients > replicas ? REFRESH_JOINING_MS : REFRESH_PRIMARY_MS;
+}
+
+static void refresh_done(int status, bool timed_out, void *data)
+{
+	struct watcher *w = data;
+
+	w->refresh.child = NULL;
 	if (status)
-		refresh->handled = 0; /* try again */
+		w->refresh.handled = 0; /* try again */
 }
 
 /* replication_passwd is passed through a pipe, which keeps it out of /proc/PID/environ. */
-static void refresh_start(struct refresh *refresh)
+static void refresh_start(struct watcher *w)
 {
 	static const struct child_ops ops = {.done = refresh_done};
-	const struct mysql_config *config = refresh->env->call.config;
-	const char *password = config->replication_passwd;
+	const char *password = w->config->replication_passwd;
 	char program[READY_PATH_MAX];
 	const char *const argv[] = {program, OBSERVE_REFRESH, NULL};
 	const struct child_plan plan = {.argv = argv,
@@ -40,34 +87,35 @@ static void refresh_start(struct refresh *refresh)
 					.input_length = password ? strlen(password) : 0,
 					.milliseconds = REFRESH_MS,
 					.ops = &ops,
-					.data = refresh};
+					.data = w};
 	struct fault fault = FAULT_INIT;
 
 	if (ready_find("quorate-mysql", program, &fault) ||
-	    child_start(refresh->env->loop, &plan, &refresh->child, &fault))
-		log_line(&refresh->env->log, LOG_WARNING,
+	    child_start(w->loop, &plan, &w->refresh.child, &fault))
+		log_line(&w->log, LOG_WARNING,
 			 "cannot start the background monitor (quorate-mysql refresh): %s",
 			 fault.reason);
 }
 
-void refresh_tick(struct refresh *refresh, uint64_t situation, long long interval_ms)
+/* A change counts once it has lasted for one tick, which keeps a refresh out of a failover's way. */
+void refresh_tick(struct watcher *w)
 {
-	const long long now = environment_now();
-	const bool changed = situation != refresh->handled && situation == refresh->seen;
+	const uint64_t hash = refresh_hash(w);
+	const bool changed = hash != w->refresh.handled && hash == w->refresh.seen;
+	const long long now = watcher_now();
 
-	refresh->seen = situation;
-	if (refresh->child || !(changed || now - refresh->started >= interval_ms))
+	w->refresh.seen = hash;
+	if (w->refresh.child || !(changed || now - w->refresh.started >= refresh_interval(w)))
 		return;
-	refresh->handled = situation;
-	refresh->started = now;
-	refresh_start(refresh);
+	w->refresh.handled = hash;
+	w->refresh.started = now;
+	refresh_start(w);
 }
 
-void refresh_cancel(struct refresh *refresh)
+void refresh_cancel(struct watcher *w)
 {
-	if (refresh->child)
-		child_kill(&refresh->child);
-	refresh->handled = 0;
+	child_kill(&w->refresh.child);
+	w->refresh.handled = 0;
 }
 
 int refresh_run(void)

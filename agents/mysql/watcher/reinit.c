@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "mysql/watcher/reinit.h"
+/*
+ * "quorate-mysql reinit": replaces a replica's data by a full copy of another node.
+ *
+ * The watcher records the request, and a refresh starts the copy. The command then follows it across
+ * the restart of the resource. The watcher's answers are "FILES STAGE", where FILES identifies the data
+ * directory (ledger/watermark.h) and so shows when the copy is installed.
+ */
 
 #include <errno.h>
 #include <poll.h>
@@ -10,8 +15,8 @@
 #include "daemon/control.h"
 #include "daemon/server.h"
 #include "mysql/watcher/copy_jobs.h"
-#include "mysql/watcher/environment.h"
-#include "mysql/watcher/server_monitor.h"
+#include "mysql/watcher/private.h"
+#include "mysql/watcher/watcher.h"
 
 #define REINIT_POLL_MS 500
 #define REINIT_ANSWER_MS 10000
@@ -21,18 +26,18 @@
 #define REINIT_CATCHING_UP "catching up with the primary"
 #define REINIT_IN_SYNC "in sync"
 
-static int reinit_record(const struct server_monitor *m, struct copy_jobs *copies,
-			 struct fault *fault)
+static int reinit_record(struct watcher *w, struct fault *fault)
 {
-	struct call *call = &m->env->call;
+	const struct local_server *m = &w->server;
+	struct call *call = &w->call;
 
-	if (!copies)
+	if (!w->copies)
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 				 "set resync=backup (MariaDB) or resync=clone (MySQL) first");
 	if (!m->seen || m->result)
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 				 "the local server does not answer");
-	if (server_monitor_writes(m))
+	if (poll_is_writable(w))
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP, "this node is the primary");
 	if (!m->ledger.epoch || m->view.no_primary)
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
@@ -42,39 +47,41 @@ static int reinit_record(const struct server_monitor *m, struct copy_jobs *copie
 	if (!record_get(&call->record, RECORD_REINIT))
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another operation holds the resource lock");
-	copy_jobs_retry(copies);
+	copy_jobs_retry(w->copies);
 	return 0;
 }
 
-void reinit_answer(struct server_request *request, bool start, const struct server_monitor *m,
-		   struct copy_jobs *copies)
+void reinit_answer(struct watcher *w, struct server_request *request, bool start)
 {
-	struct call *call = &m->env->call;
+	const struct local_server *m = &w->server;
+	struct call *call = &w->call;
 	AUTO_BUF struct buf text = BUF_INIT, copy = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	char files[WATERMARK_FILES_MAX];
-	int r = start ? reinit_record(m, copies, &fault) : 0;
+	int r = start ? reinit_record(w, &fault) : 0;
 	const char *stage = REINIT_CATCHING_UP;
 
-	if (!r && *copy_jobs_error(copies))
+	if (start)
+		w->refresh.handled = 0;
+	if (!r && *copy_jobs_error(w->copies))
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
-			      copy_jobs_error(copies));
+			      copy_jobs_error(w->copies));
 	if (r) {
 		server_answer_fault(request, r, &fault);
 		return;
 	}
 	call_load_record(call);
-	copy_jobs_print(copies, &copy);
-	if (copy_jobs_is_wanted(copies))
+	copy_jobs_print(w->copies, &copy);
+	if (copy_jobs_is_wanted(w->copies))
 		stage = copy.length ? copy.data : "waiting for Pacemaker to restart the server";
 	else if (record_get(&call->record, RECORD_REINIT) ||
 		 record_get(&call->record, RECORD_RESYNC))
 		stage = "stopping replication";
-	else if (m->seen && m->verdict == DATA_VERIFIED &&
-		 node_names_has(&m->ledger.sync, m->env->self))
+	else if (m->seen && m->found.verdict == DATA_VERIFIED &&
+		 node_names_has(&m->ledger.sync, w->self))
 		stage = REINIT_IN_SYNC;
-	watermark_identify(((const struct mysql_config *)call->config)->datadir, files);
+	watermark_identify(w->config->datadir, files);
 	buf_addf(&text, "%s %s", files, stage);
 	server_answer(request, buf_error(&text), text.data);
 }

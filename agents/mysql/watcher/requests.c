@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "mysql/watcher/requests.h"
+/*
+ * Handles the requests on the watcher's control socket, from the agent ("look MS", "quorum",
+ * "votes", "copy yes", "copy no", "release", "recover", "recovering") and from the administrator
+ * ("status", "status --json", "reinit", "reinit progress").
+ *
+ * "votes" and "status" ask the watchers of all nodes for new reports first.
+ */
 
 #include <errno.h>
 #include <limits.h>
@@ -8,13 +13,15 @@
 #include <string.h>
 
 #include "base/num.h"
+#include "cluster/peers.h"
+#include "cluster/quorum.h"
 #include "daemon/server.h"
-#include "mysql/watcher/cluster_link.h"
-#include "mysql/watcher/environment.h"
+#include "mysql/watcher/copy_jobs.h"
+#include "mysql/watcher/private.h"
 
 #define REQUESTS_REPORTS_MS 1000 /* timeout for the other nodes' reports */
 
-static void requests_drop_baseline(struct requests *r)
+static void requests_drop_baseline(struct report_round *r)
 {
 	while (r->baseline_count)
 		gtid_release(&r->baseline[--r->baseline_count].received);
@@ -24,10 +31,8 @@ static void requests_drop_baseline(struct requests *r)
  * Saves the nodes' current positions. A transaction in them that is missing from the primary's next
  * report is errant.
  */
-static void requests_keep_baseline(struct requests *r)
+static void requests_keep_baseline(struct report_round *r, const struct peer_reports *reports)
 {
-	const struct peer_reports *reports = &r->link->reports;
-
 	requests_drop_baseline(r);
 	for (size_t i = 0; i < reports->count; i++) {
 		const struct election_vote *vote = &reports->entries[i].report.vote;
@@ -45,54 +50,79 @@ static void requests_reply(struct server_request *request, const struct buf *tex
 	server_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
-static void requests_answer_status(struct requests *r, const struct requests_waiting *waiting)
+static bool requests_is_quorate(const struct watcher *w)
+{
+	return w->quorum && quorum_holds(w->quorum);
+}
+
+static void requests_answer_status(struct watcher *w, const struct round_request *waiting)
 {
 	AUTO_BUF struct buf copy = BUF_INIT, text = BUF_INIT;
 	struct status status = {
-		.resource = r->env->resource,
-		.self = r->env->self,
-		.reports = &r->link->reports,
-		.baseline = r->baseline,
-		.baseline_count = r->baseline_count,
+		.resource = w->resource,
+		.self = w->self,
+		.reports = &w->reports,
+		.baseline = w->round.baseline,
+		.baseline_count = w->round.baseline_count,
 		.first_question = waiting->first,
-		.last_question = waiting->first ? r->number : 0,
-		.clustered = r->env->clustered,
-		.quorate = cluster_link_is_quorate(r->link),
+		.last_question = waiting->first ? w->round.question : 0,
+		.clustered = w->clustered,
+		.quorate = requests_is_quorate(w),
+		.fenced = w->fence.fenced,
+		.died = w->server.died,
+		.error = w->server.result ? w->server.fault.reason : "",
+		.receiving = copy_jobs_receiving(w->copies),
 	};
 
-	r->ops->status(&status, &copy, r->data);
-	if (waiting->answer == REQUESTS_STATUS)
+	copy_jobs_print(w->copies, &copy);
+	status.copy = copy.data;
+	if (waiting->answer == ANSWER_STATUS)
 		status_print(&status, &text);
 	else
 		status_print_json(&status, &text);
 	requests_reply(waiting->request, &text);
 }
 
-/* Replies with one report per line. */
-static void requests_answer_votes(struct requests *r, const struct requests_waiting *waiting)
+static bool requests_is_answer(const struct watcher *w, const struct peer_report *report)
 {
-	const struct peer_reports *reports = &r->link->reports;
-	AUTO_BUF struct buf text = BUF_INIT;
+	return report->asked.node == peers_self(w->peers).node &&
+	       report->asked.number == w->round.question;
+}
 
-	for (size_t i = 0; i < reports->count; i++) {
-		if (!cluster_link_is_answer(r->link, &reports->entries[i].report, r->number))
+/* Replies with one report per line. Only an answer from the current membership is a vote. */
+static void requests_answer_votes(struct watcher *w, struct server_request *request)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	uint32_t ring_node;
+	uint64_t ring_seq;
+
+	peers_ring(w->peers, &ring_node, &ring_seq);
+	for (size_t i = 0; i < w->reports.count; i++) {
+		const struct peer_report *report = &w->reports.entries[i].report;
+
+		if (!requests_is_answer(w, report) || report->ring_node != ring_node ||
+		    report->ring_seq != ring_seq)
 			continue;
-		peer_report_print(&reports->entries[i].report, &text);
+		peer_report_print(report, &text);
 		buf_adds(&text, "\n");
 	}
-	requests_reply(waiting->request, &text);
+	requests_reply(request, &text);
 }
 
 /* Queries all nodes once on behalf of all pending requests. */
-static void requests_ask(struct requests *r)
+static void requests_ask(struct watcher *w)
 {
+	const struct peer_question question = {peers_self(w->peers).node, watcher_now()};
+	struct report_round *r = &w->round;
+	AUTO_BUF struct buf text = BUF_INIT;
+	bool sent;
+
 	for (size_t i = 0; i < r->count; i++)
 		r->waiting[i].asked = true;
-	if (!r->count)
-		return;
-	r->number = environment_now();
-	(void)loop_timer_set(&r->late,
-			     cluster_link_ask(r->link, r->number) ? 0 : REQUESTS_REPORTS_MS);
+	r->question = question.number;
+	peer_question_print(&question, &text);
+	sent = !buf_error(&text) && !peers_send(w->peers, text.data, text.length);
+	(void)loop_timer_set(&r->timer, sent ? REQUESTS_REPORTS_MS : 0);
 }
 
 /*
@@ -100,115 +130,133 @@ static void requests_ask(struct requests *r)
  * positions from the first are compared with the primary's from the second, to find errant
  * transactions.
  */
-static void requests_end_question(void *data)
+static void requests_end_round(void *data)
 {
-	struct requests *r = data;
+	struct watcher *w = data;
+	struct report_round *r = &w->round;
 	size_t kept = 0;
 
-	loop_timer_clear(&r->late);
+	loop_timer_clear(&r->timer);
 	for (size_t i = 0; i < r->count; i++) {
-		struct requests_waiting *waiting = &r->waiting[i];
+		struct round_request *waiting = &r->waiting[i];
 
-		if (!waiting->asked || (waiting->answer != REQUESTS_VOTES && !waiting->round)) {
-			waiting->round += waiting->asked;
-			waiting->first = waiting->asked ? r->number : 0;
+		if (!waiting->asked || (waiting->answer != ANSWER_VOTES && !waiting->first)) {
+			waiting->first = waiting->asked ? r->question : 0;
 			r->waiting[kept++] = *waiting;
-		} else if (waiting->answer == REQUESTS_VOTES) {
-			requests_answer_votes(r, waiting);
+		} else if (waiting->answer == ANSWER_VOTES) {
+			requests_answer_votes(w, waiting->request);
 		} else {
-			requests_answer_status(r, waiting);
+			requests_answer_status(w, waiting);
 		}
 	}
 	r->count = kept;
-	r->number = 0;
-	requests_keep_baseline(r);
-	requests_ask(r);
+	r->question = 0;
+	requests_keep_baseline(r, &w->reports);
+	if (r->count)
+		requests_ask(w);
 }
 
-void requests_check(struct requests *r)
+void requests_check(struct watcher *w)
 {
-	if (r->number && cluster_link_all_answered(r->link, r->number))
-		requests_end_question(r);
+	size_t members = 0, answers = 0;
+
+	if (!w->round.question)
+		return;
+	(void)peers_members(w->peers, &members);
+	for (size_t i = 0; i < w->reports.count; i++)
+		answers += requests_is_answer(w, &w->reports.entries[i].report);
+	if (answers >= members)
+		requests_end_round(w);
 }
 
-static void requests_wait(struct requests *r, struct server_request *request,
-			  enum requests_answer answer)
+/* Without a cluster to deliver it, the local report is added for the duration of the answer. */
+static void requests_answer_locally(struct watcher *w, const struct round_request *waiting)
 {
-	const struct requests_waiting waiting = {request, answer, false, 0, 0};
+	AUTO_PEER_REPORT struct peer_report own;
 
-	if (!cluster_link_is_joined(r->link)) {
-		if (answer == REQUESTS_VOTES) {
-			server_answer(request, -ENOTCONN, "not connected to the cluster");
-			return;
-		}
-		cluster_link_add_own(r->link);
-		requests_answer_status(r, &waiting);
-		cluster_link_drop_own(r->link);
-		return;
-	}
-	if (r->count == REQUESTS_MAX) {
-		server_answer(request, -EBUSY, "too many concurrent requests");
-		return;
-	}
-	r->waiting[r->count++] = waiting;
-	if (!r->number)
-		requests_ask(r);
+	if (!cluster_link_report(w, &own))
+		(void)peer_reports_take(&w->reports, 0, 0, &own);
+	requests_answer_status(w, waiting);
+	peer_reports_drop(&w->reports, 0, 0);
 }
 
-static void requests_poll(struct requests *r, struct server_request *request, const char *number)
+static void requests_wait(struct watcher *w, const struct round_request waiting)
+{
+	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
+
+	if (!joined && waiting.answer == ANSWER_VOTES) {
+		server_answer(waiting.request, -ENOTCONN, "not connected to the cluster");
+	} else if (!joined) {
+		requests_answer_locally(w, &waiting);
+	} else if (w->round.count == WATCHER_QUEUE_MAX) {
+		server_answer(waiting.request, -EBUSY, "too many concurrent requests");
+	} else {
+		w->round.waiting[w->round.count++] = waiting;
+		if (!w->round.question)
+			requests_ask(w);
+	}
+}
+
+static void requests_poll(struct watcher *w, struct server_request *request, const char *number)
 {
 	long long milliseconds;
 
 	if (num_parse(number, 1, INT_MAX, &milliseconds))
 		server_answer(request, -EINVAL, "look requires a timeout in milliseconds");
 	else
-		r->ops->look(request, milliseconds, r->data);
+		poll_request(w, request, milliseconds);
 }
 
-static void requests_copy(struct requests *r, struct server_request *request, bool wanted)
+static void requests_copy(struct watcher *w, struct server_request *request, bool wanted)
 {
-	int error = r->ops->copy(wanted, r->data);
+	const int error = copy_jobs_want(w->copies, wanted);
 
 	server_answer(request, error, error ? "full copies are disabled (resync=none)" : "");
 }
 
-void requests_handle(struct server_request *request, const char *line, void *data)
+static void requests_release(struct watcher *w, struct server_request *request)
 {
-	struct requests *r = data;
+	w->polls.next.release = true;
+	poll_request(w, request, POLL_MS);
+}
+
+static void requests_handle(struct server_request *request, const char *line, void *data)
+{
+	struct watcher *w = data;
 
 	if (!strncmp(line, "look ", 5))
-		requests_poll(r, request, line + 5);
+		requests_poll(w, request, line + 5);
 	else if (!strcmp(line, "copy yes") || !strcmp(line, "copy no"))
-		requests_copy(r, request, line[5] == 'y');
+		requests_copy(w, request, line[5] == 'y');
 	else if (!strcmp(line, "release"))
-		r->ops->release(request, r->data);
+		requests_release(w, request);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
-		r->ops->reinit(request, !strcmp(line, "reinit"), r->data);
+		reinit_answer(w, request, !strcmp(line, "reinit"));
 	else if (!strcmp(line, "quorum"))
-		server_answer(request, cluster_link_is_quorate(r->link) ? 0 : -EPERM, "");
+		server_answer(request, requests_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "recover"))
-		server_answer(request, r->ops->recover(r->data), "");
+		server_answer(request, server_job_recover(w, false), "");
 	else if (!strcmp(line, "recovering"))
-		server_answer(request, r->ops->is_recovering(r->data) ? 0 : -ENOENT, "");
+		server_answer(request, w->change ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "votes"))
-		requests_wait(r, request, REQUESTS_VOTES);
+		requests_wait(w, (struct round_request){request, .answer = ANSWER_VOTES});
 	else if (!strcmp(line, "status"))
-		requests_wait(r, request, REQUESTS_STATUS);
+		requests_wait(w, (struct round_request){request, .answer = ANSWER_STATUS});
 	else if (!strcmp(line, "status --json"))
-		requests_wait(r, request, REQUESTS_STATUS_JSON);
+		requests_wait(w, (struct round_request){request, .answer = ANSWER_STATUS_JSON});
 	else
 		server_answer(request, -EINVAL, "unknown request");
 }
 
-void requests_init(struct requests *r, struct environment *env, struct cluster_link *link,
-		   const struct requests_ops *ops, void *data)
+int requests_open(struct watcher *w, struct fault *fault)
 {
-	*r = (struct requests){.env = env, .link = link, .ops = ops, .data = data};
-	loop_timer_init(&r->late, env->loop, requests_end_question, r);
+	loop_timer_init(&w->round.timer, w->loop, requests_end_round, w);
+	return server_open(w->loop, w->keeper.socket, requests_handle, w, &w->control, fault);
 }
 
-void requests_close(struct requests *r)
+void requests_close(struct watcher *w)
 {
-	loop_timer_clear(&r->late);
-	requests_drop_baseline(r);
+	server_close(&w->control);
+	loop_timer_clear(&w->round.timer);
+	requests_drop_baseline(&w->round);
 }

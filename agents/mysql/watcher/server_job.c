@@ -1,42 +1,26 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/watcher/server_job.h"
-
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "daemon/blocking_job.h"
 #include "host/lockfile.h"
-#include "mysql/roles/demote.h"
-#include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
+#include "mysql/watcher/private.h"
 
-struct server_job *server_job_new(const struct call *call, const struct deadline *deadline)
+#define SERVER_JOB_RESTART_MS 120000   /* time for a server that the fence killed to restart */
+#define SERVER_JOB_RECOVERY_MS 3600000 /* time limit of a crash recovery */
+
+static void server_job_free(void *data)
 {
-	struct server_job *job = calloc(1, sizeof(*job));
+	struct server_job *job = data;
 
-	if (!job)
-		return NULL;
-	job->call = *call;
-	job->call.fault = FAULT_INIT;
-	job->call.lock = job->pidfd = -1;
-	job->call.deadline = *deadline;
-	return job;
-}
-
-static void server_job_free(struct server_job *job)
-{
-	if (!job)
-		return;
 	context_close(&job->ctx);
-	if (job->pidfd >= 0)
-		(void)close(job->pidfd);
+	attr_close(&job->pidfd);
 	free(job);
 }
 
@@ -56,28 +40,36 @@ static void server_job_done(void *data)
 {
 	struct server_job *job = data;
 
-	job->done(job, job->data);
+	job->done(job->watcher, job);
 	server_job_free(job);
 }
 
-static void server_job_abandon(void *data)
-{
-	server_job_free(data);
-}
-
-int server_job_start(struct loop *loop, struct server_job *job, struct blocking_job **ret_job)
+int server_job_start(struct watcher *w, const struct server_job *plan, long long milliseconds,
+		     struct blocking_job **ret_job)
 {
 	static const struct blocking_job_ops ops = {
-		.run = server_job_run, .done = server_job_done, .abandon = server_job_abandon};
-	int r = blocking_job_start(loop, &ops, job, ret_job, NULL);
+		.run = server_job_run, .done = server_job_done, .abandon = server_job_free};
+	struct server_job *job = malloc(sizeof(*job));
+	int r;
 
+	if (!job) {
+		sql_close(&(struct sql *){plan->ctx.sql});
+		return -ENOMEM;
+	}
+	*job = *plan;
+	job->watcher = w;
+	job->server = w->server.pid;
+	job->call = w->call;
+	job->call.fault = FAULT_INIT;
+	job->call.lock = job->pidfd = -1;
+	job->call.deadline = deadline_in(milliseconds);
+	r = blocking_job_start(w->loop, &ops, job, ret_job, NULL);
 	if (r)
 		server_job_free(job);
 	return r;
 }
 
-/* Reuses the cached connection if it still reaches the same server, otherwise reconnects. */
-static int server_job_connect(struct server_job *job)
+int server_job_connect(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	const pid_t server = process_find(ctx->config);
@@ -99,78 +91,8 @@ static int server_job_connect(struct server_job *job)
 	return r ? r : context_observe(ctx);
 }
 
-static int server_job_tend(struct server_job *job)
-{
-	struct context *ctx = &job->ctx;
-	const long long limit = headroom_plan(&job->headroom, &ctx->view);
-
-	if (skips_check(&job->skips, ctx, job->server))
-		context_log_fault(ctx, LOG_WARNING);
-	job->verdict = proof_verdict(ctx);
-	job->may_vote = proof_may_vote(ctx);
-	job->errant = proof_errant(ctx);
-	/* Writing the watermark file would delay a node that is waiting for this server's position. */
-	if (!job->question_count)
-		proof_advance(ctx);
-	if (limit) {
-		log_line(
-			&ctx->call->log, LOG_WARNING,
-			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
-			limit, job->headroom.configured);
-		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
-			context_log_fault(ctx, LOG_WARNING);
-	}
-	return job->release && ctx->ledger.sync.count == 1 ? semisync_set_writer(ctx, false) : 0;
-}
-
-/*
- * The stored replication state is reloaded after the query, so that it is at least as new as the
- * snapshot of the server.
- */
-int server_job_poll(struct server_job *job)
-{
-	struct context *ctx = &job->ctx;
-	const pid_t known = job->server;
-	int r = server_job_connect(job);
-
-	if (job->server && job->server != known)
-		job->pidfd = process_open(ctx->config);
-	if (!r)
-		r = view_take_counters(&ctx->view, ctx->sql, &ctx->deadline, ctx->fault);
-	if (!r)
-		r = server_job_tend(job);
-	if (r)
-		sql_close(&ctx->sql);
-	context_load_state(ctx);
-	return r;
-}
-
-int server_job_poll_with_ledger(struct server_job *job)
-{
-	int r = server_job_poll(job);
-
-	if (r)
-		return r;
-	(void)context_read_ledger(&job->ctx);
-	job->call.fault = FAULT_INIT;
-	return 0;
-}
-
-int server_job_stop_writes(struct server_job *job)
-{
-	struct context *ctx = &job->ctx;
-	int r = server_job_connect(job);
-
-	if (!r)
-		r = demote_stop_writes(ctx, job->server);
-	/*
-	 * No commit is waiting any more. If semi-synchronous commits stayed enabled, they would
-	 * block the applier once this server is a replica.
-	 */
-	return r ? r : semisync_end_writer(ctx);
-}
-
-int server_job_recover(struct server_job *job)
+/* Waits for any running action, then starts the stopped server. */
+static int server_job_start_server(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	int lock, r = lockfile_take(job->call.lock_path, &ctx->deadline, &lock);
@@ -181,4 +103,31 @@ int server_job_recover(struct server_job *job)
 			"cannot start recovery: another operation holds the resource lock");
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
 	return process_find(ctx->config) ? 0 : recovery_run(ctx);
+}
+
+static void server_job_recovered(struct watcher *w, struct server_job *job)
+{
+	w->change = NULL;
+	if (job->result)
+		log_line(&w->log, LOG_WARNING, "cannot restart the database server: %s",
+			 job->call.fault.reason);
+	else
+		log_line(&w->log, LOG_INFO, "restarted the database server");
+	poll_start(w, POLL_MS);
+}
+
+static void server_job_restarted(struct watcher *w, struct server_job *job)
+{
+	write_fence_end(w);
+	server_job_recovered(w, job);
+}
+
+int server_job_recover(struct watcher *w, bool fenced)
+{
+	const struct server_job plan = {.act = server_job_start_server,
+					.done = fenced ? server_job_restarted :
+							 server_job_recovered};
+	const long long limit = fenced ? SERVER_JOB_RESTART_MS : SERVER_JOB_RECOVERY_MS;
+
+	return w->change ? 0 : server_job_start(w, &plan, limit, &w->change);
 }

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "mysql/watcher/write_fence.h"
+/*
+ * The write fence stops writes on the local server when another node may be promoted.
+ *
+ * An election requires quorum and a new ring without this node. A primary therefore refuses writes
+ * when it loses quorum, cannot confirm quorum within the time a ring takes to form
+ * (cluster/ring_timing.h), or learns of a later epoch. This works even if Pacemaker and Corosync
+ * hang. After a restart of the cluster stack, the probe may resume writes.
+ *
+ * Semi-synchronous replication already protects acknowledged commits, because replicas stop
+ * acknowledging before they vote. The fence keeps clients from hanging or reading stale data, and
+ * discards unreplicated commits whose clients get an error.
+ */
 
 #include <errno.h>
 #include <signal.h>
@@ -10,100 +20,82 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "cluster/quorum.h"
 #include "daemon/blocking_job.h"
-#include "mysql/config.h"
-#include "mysql/watcher/environment.h"
-#include "mysql/watcher/server_job.h"
+#include "mysql/roles/demote.h"
+#include "mysql/roles/semisync.h"
+#include "mysql/watcher/private.h"
 
-#define WRITE_FENCE_START_MS 120000	/* time for a server that the fence killed to restart */
-#define WRITE_FENCE_RECOVERY_MS 3600000 /* time limit of a crash recovery */
 #define WRITE_FENCE_SCORE "5" /* promotion score of a primary that may have been replaced */
 
-enum write_fence_decision write_fence_decide(const struct write_fence_view *view,
-					     long long *ret_wait)
+static struct write_fence_facts write_fence_facts(const struct watcher *w)
 {
-	*ret_wait = -1;
-	if (view->retiring >= 0) {
-		if (view->shut)
-			return WRITE_FENCE_IDLE;
-		if (view->retiring >= view->bound)
-			return WRITE_FENCE_KILL;
-		*ret_wait = view->bound - view->retiring;
-		return WRITE_FENCE_STOP_WRITES;
-	}
-	if (!view->writes || !view->watched)
-		return WRITE_FENCE_IDLE;
-	return view->lost || view->expired || view->replaced ? WRITE_FENCE_STOP_WRITES :
-							       WRITE_FENCE_IDLE;
-}
+	const struct quorum_view *quorum = w->quorum ? quorum_view(w->quorum) : NULL;
+	const struct write_fence *f = &w->fence;
 
-static struct write_fence_facts write_fence_read(const struct write_fence *f)
-{
-	struct write_fence_facts facts = {.pidfd = -1};
-
-	f->ops->read(&facts, f->data);
-	return facts;
-}
-
-static struct write_fence_view write_fence_view(const struct write_fence *f)
-{
-	const struct mysql_config *config = f->env->call.config;
-	const struct write_fence_facts facts = write_fence_read(f);
-	const long long now = environment_now();
-
-	return (struct write_fence_view){
-		.writes = facts.writes,
-		.watched = f->env->clustered && config->write_fence && f->armed,
-		.lost = f->gone || facts.lost,
-		.expired = facts.expired,
+	return (struct write_fence_facts){
+		.writes = poll_is_writable(w),
+		.enabled = w->clustered && w->config->write_fence && f->armed,
+		.lost = f->gone || (quorum && quorum->connected && !quorum->quorate),
+		.expired = w->quorum && quorum_expired(w->quorum),
 		.replaced = f->replaced,
-		.retiring = f->retiring_since < 0 ? -1 : now - f->retiring_since,
-		.bound = config->retire_timeout,
+		.retiring = f->retiring_since < 0 ? -1 : watcher_now() - f->retiring_since,
+		.timeout = w->config->retire_timeout,
 	};
 }
 
-/* Records that writes have stopped, and resets the state for the next decision. */
-static void write_fence_end(struct write_fence *f)
+void write_fence_end(struct watcher *w)
 {
-	f->retiring_since = -1;
-	f->killed = f->replaced = false;
-	f->fenced = true;
+	w->fence.retiring_since = -1;
+	w->fence.killed = w->fence.replaced = false;
+	w->fence.fenced = true;
 }
 
-static void write_fence_kill(struct write_fence *f, const char *why)
+static void write_fence_kill(struct watcher *w, const char *why)
 {
-	const struct write_fence_facts facts = write_fence_read(f);
-
-	if (f->killed || facts.pidfd < 0)
+	if (w->fence.killed || w->server.pidfd < 0)
 		return;
-	log_line(&f->env->log, LOG_WARNING, "killing the server: %s", why);
-	f->killed = true;
-	if (syscall(SYS_pidfd_send_signal, facts.pidfd, SIGKILL, NULL, 0) < 0)
-		log_line(&f->env->log, LOG_ERR, "cannot send SIGKILL to the database server: %s",
+	log_line(&w->log, LOG_WARNING, "killing the server: %s", why);
+	w->fence.killed = true;
+	if (syscall(SYS_pidfd_send_signal, w->server.pidfd, SIGKILL, NULL, 0) < 0)
+		log_line(&w->log, LOG_ERR, "cannot send SIGKILL to the database server: %s",
 			 strerror(errno));
 }
 
-static void write_fence_stopped(struct server_job *job, void *data)
+/* Refuses writes and waits for pending commits. Runs in a job. */
+static int write_fence_make_read_only(struct server_job *job)
 {
-	struct write_fence *f = data;
+	int r = server_job_connect(job);
 
-	f->job = NULL;
-	if (f->killed)
-		return; /* write_fence_server_died() follows */
-	if (job->result == -ESRCH || job->server != write_fence_read(f).server) {
-		write_fence_end(f);
+	if (!r)
+		r = demote_stop_writes(&job->ctx, job->server);
+	/*
+	 * No commit is waiting any more. If semi-synchronous commits stayed enabled, they would
+	 * block the applier once this server is a replica.
+	 */
+	return r ? r : semisync_end_writer(&job->ctx);
+}
+
+static void write_fence_stopped(struct watcher *w, struct server_job *job)
+{
+	w->change = NULL;
+	if (w->fence.killed)
+		return; /* write_fence_restart() follows */
+	if (job->result == -ESRCH || job->server != w->server.pid) {
+		write_fence_end(w);
 		return;
 	}
 	if (job->result) {
-		write_fence_kill(f, job->call.fault.reason);
+		write_fence_kill(w, job->call.fault.reason);
 		return;
 	}
-	log_line(&f->env->log, LOG_WARNING,
-		 "the server is read-only and all clients are disconnected");
-	write_fence_end(f);
-	f->ops->stopped(&job->ctx.sql, f->data);
+	log_line(&w->log, LOG_WARNING, "the server is read-only and all clients are disconnected");
+	write_fence_end(w);
+	if (!w->server.sql)
+		w->server.sql = TAKE(job->ctx.sql);
+	w->server.view.read_only = true;
+	cluster_link_send(w, NULL);
+	poll_start(w, POLL_MS);
 }
 
 /*
@@ -111,67 +103,50 @@ static void write_fence_stopped(struct server_job *job, void *data)
  * which must not be this one. The low score is also saved in the run record, so that the agent
  * later notices the difference and restores the normal score.
  */
-static void write_fence_lower_score(struct write_fence *f)
+static void write_fence_lower_score(struct watcher *w)
 {
-	call_load_record(&f->env->call);
-	call_keep(&f->env->call, "score", WRITE_FENCE_SCORE);
-	attribute_set(&f->score, WRITE_FENCE_SCORE);
-	attribute_again(&f->score); /* the agent may have changed it meanwhile */
+	call_load_record(&w->call);
+	call_keep(&w->call, "score", WRITE_FENCE_SCORE);
+	attribute_set(&w->fence.score, WRITE_FENCE_SCORE);
+	attribute_again(&w->fence.score); /* the agent may have changed it meanwhile */
 }
 
-static void write_fence_stop_writes(struct write_fence *f, const struct write_fence_view *view)
+static void write_fence_stop_writes(struct watcher *w, const struct write_fence_facts *facts)
 {
-	const struct deadline deadline = deadline_in(view->bound);
-	struct server_job *job;
+	struct server_job plan = {.act = write_fence_make_read_only, .done = write_fence_stopped};
 
-	if (f->retiring_since >= 0)
-		return;
-	log_line(&f->env->log, LOG_WARNING, "refusing writes: %s",
-		 view->replaced ? "another node is the primary" :
-		 view->lost	? "quorum is lost" :
-				  "quorum was not confirmed in time");
-	f->retiring_since = environment_now();
-	write_fence_lower_score(f);
-	job = server_job_new(&f->env->call, &deadline);
-	if (!job) {
-		write_fence_kill(f, "out of memory");
-		return;
-	}
-	job->act = server_job_stop_writes;
-	job->done = write_fence_stopped;
-	job->data = f;
-	job->server = write_fence_read(f).server;
-	job->ctx.sql = f->ops->take_sql(f->data);
-	if (server_job_start(f->env->loop, job, &f->job))
-		write_fence_kill(f, "cannot start a thread");
-	f->ops->begun(f->data);
+	log_line(&w->log, LOG_WARNING, "refusing writes: %s",
+		 facts->replaced ? "another node is the primary" :
+		 facts->lost	 ? "quorum is lost" :
+				   "quorum was not confirmed in time");
+	w->fence.retiring_since = watcher_now();
+	write_fence_lower_score(w);
+	plan.ctx.sql = TAKE(w->server.sql);
+	if (server_job_start(w, &plan, facts->timeout, &w->change))
+		write_fence_kill(w, "cannot start a thread");
+	refresh_cancel(w);
+	call_keep(&w->call, RECORD_FENCED, "yes");
+	cluster_link_send(w, NULL);
 }
 
-void write_fence_step(struct write_fence *f)
+void write_fence_step(struct watcher *w)
 {
-	struct write_fence_view view;
+	struct write_fence_facts facts = write_fence_facts(w);
 	long long wait = -1;
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
-	if (write_fence_read(f).writes && f->retiring_since < 0)
-		attribute_release(&f->score);
-	view = write_fence_view(f);
-	switch (write_fence_decide(&view, &wait)) {
-	case WRITE_FENCE_IDLE:
-		break;
-	case WRITE_FENCE_STOP_WRITES:
-		write_fence_stop_writes(f, &view);
-		view = write_fence_view(f);
-		(void)write_fence_decide(&view, &wait);
-		break;
-	case WRITE_FENCE_KILL:
-		write_fence_kill(f, "writes did not stop within retire_timeout");
-		break;
+	if (facts.writes && facts.retiring < 0)
+		attribute_release(&w->fence.score);
+	if (write_fence_decide(&facts, &wait) == WRITE_FENCE_STOP_WRITES && facts.retiring < 0) {
+		write_fence_stop_writes(w, &facts);
+		facts = write_fence_facts(w);
 	}
+	if (write_fence_decide(&facts, &wait) == WRITE_FENCE_KILL)
+		write_fence_kill(w, "writes did not stop within retire_timeout");
 	if (wait >= 0)
-		(void)loop_timer_set(&f->timer, wait);
+		(void)loop_timer_set(&w->fence.timer, wait);
 	else
-		loop_timer_clear(&f->timer);
+		loop_timer_clear(&w->fence.timer);
 }
 
 static void write_fence_due(void *data)
@@ -179,121 +154,37 @@ static void write_fence_due(void *data)
 	write_fence_step(data);
 }
 
-bool write_fence_take_signs(struct write_fence *f, unsigned signs)
+void write_fence_quorum_changed(struct watcher *w, unsigned events)
 {
-	const bool fenced = f->fenced;
+	struct write_fence *f = &w->fence;
 
-	if (signs & QUORUM_GONE)
+	if (events & QUORUM_GONE)
 		f->gone = true;
-	if (!(signs & QUORUM_BACK))
-		return false;
+	if (!(events & QUORUM_BACK))
+		return;
+	if (f->fenced)
+		failure_report_send(w, "this node was the primary when quorum was lost");
 	f->armed = true;
 	f->gone = f->fenced = false;
-	return fenced;
 }
 
-static void write_fence_restarted(struct server_job *job, void *data)
+/* The run record holds a role only while the resource is started on this node. */
+void write_fence_restart(struct watcher *w)
 {
-	struct write_fence *f = data;
-
-	f->job = NULL;
-	if (job->result)
-		log_line(&f->env->log, LOG_WARNING, "cannot restart the server: %s",
-			 job->call.fault.reason);
-	else
-		log_line(&f->env->log, LOG_INFO, "restarted the server as a replica");
-	write_fence_end(f);
-	f->ops->restarted(f->data);
+	call_load_record(&w->call);
+	blocking_job_abandon(&w->change);
+	if (!record_get(&w->call.record, "role") || server_job_recover(w, true))
+		write_fence_end(w);
 }
 
-/*
- * Restarts the killed server, but only if the resource is started on this node, as shown by a role
- * in the run record.
- */
-static void write_fence_restart(struct write_fence *f)
-{
-	const struct deadline deadline = deadline_in(WRITE_FENCE_START_MS);
-	struct server_job *job;
-
-	call_load_record(&f->env->call);
-	job = record_get(&f->env->call.record, "role") ? server_job_new(&f->env->call, &deadline) :
-							 NULL;
-	blocking_job_abandon(&f->job);
-	if (!job) {
-		write_fence_end(f);
-		return;
-	}
-	job->act = server_job_recover;
-	job->done = write_fence_restarted;
-	job->data = f;
-	if (server_job_start(f->env->loop, job, &f->job))
-		write_fence_end(f);
-}
-
-bool write_fence_server_died(struct write_fence *f)
-{
-	if (!f->killed)
-		return false;
-	write_fence_restart(f);
-	return true;
-}
-
-static void write_fence_recovered(struct server_job *job, void *data)
-{
-	struct write_fence *f = data;
-
-	f->job = NULL;
-	if (job->result)
-		log_line(&f->env->log, LOG_WARNING,
-			 "cannot restart the database server after its crash: %s",
-			 job->call.fault.reason);
-	else
-		log_line(&f->env->log, LOG_INFO, "restarted the database server after its crash");
-	f->ops->restarted(f->data);
-}
-
-int write_fence_recover(struct write_fence *f)
-{
-	const struct deadline deadline = deadline_in(WRITE_FENCE_RECOVERY_MS);
-	struct server_job *job = f->job ? NULL : server_job_new(&f->env->call, &deadline);
-
-	if (!job)
-		return f->job ? 0 : -ENOMEM;
-	job->act = server_job_recover;
-	job->done = write_fence_recovered;
-	job->data = f;
-	return server_job_start(f->env->loop, job, &f->job);
-}
-
-bool write_fence_is_busy(const struct write_fence *f)
-{
-	return f->job != NULL;
-}
-
-/* Pacemaker's daemons pass the name of the cluster layer on in their environment. */
-static bool write_fence_has_cluster(void)
-{
-	return getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
-}
-
-void write_fence_init(struct write_fence *f, struct environment *env,
-		      const struct write_fence_ops *ops, void *data)
+void write_fence_init(struct watcher *w)
 {
 	char name[ATTRIBUTE_NAME_MAX];
 
-	*f = (struct write_fence){.env = env,
-				  .ops = ops,
-				  .data = data,
-				  .armed = write_fence_has_cluster(),
-				  .retiring_since = -1};
-	(void)snprintf(name, sizeof(name), "master-%s", env->resource);
-	attribute_init(&f->score, env->loop, name);
-	loop_timer_init(&f->timer, env->loop, write_fence_due, f);
-}
-
-void write_fence_close(struct write_fence *f)
-{
-	blocking_job_abandon(&f->job);
-	loop_timer_clear(&f->timer);
-	attribute_release(&f->score);
+	/* Pacemaker's daemons pass the name of the cluster layer on in their environment. */
+	w->fence.armed = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
+	w->fence.retiring_since = -1;
+	(void)snprintf(name, sizeof(name), "master-%s", w->resource);
+	attribute_init(&w->fence.score, w->loop, name);
+	loop_timer_init(&w->fence.timer, w->loop, write_fence_due, w);
 }

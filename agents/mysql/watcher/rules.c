@@ -1,12 +1,26 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/watcher/headroom.h"
+#include "mysql/watcher/rules.h"
 
 #include "mysql/server/view.h"
 
 /* Clients compete for the new connections, so the limit rises in steps. */
 #define HEADROOM_STEP 16
 #define HEADROOM_MAX 128
+
+enum write_fence_decision write_fence_decide(const struct write_fence_facts *f, long long *ret_wait)
+{
+	*ret_wait = -1;
+	if (f->retiring >= f->timeout)
+		return WRITE_FENCE_KILL;
+	if (f->retiring >= 0) {
+		*ret_wait = f->timeout - f->retiring;
+		return WRITE_FENCE_STOP_WRITES;
+	}
+	return f->writes && f->enabled && (f->lost || f->expired || f->replaced) ?
+		       WRITE_FENCE_STOP_WRITES :
+		       WRITE_FENCE_IDLE;
+}
 
 long long headroom_plan(struct headroom *h, const struct view *view)
 {

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#include "daemon/blocking_job.h"
+#include "daemon/ready.h"
+#include "daemon/server.h"
+#include "mysql/roles/proof.h"
+#include "mysql/roles/semisync.h"
+#include "mysql/server/process.h"
+#include "mysql/server/sql.h"
+#include "mysql/server/view_text.h"
+#include "mysql/watcher/copy_jobs.h"
+#include "mysql/watcher/private.h"
+
+#define POLL_STALLED_MS 500
+#define POLL_BLOCKED_MS 1500
+
+/* In the job's thread -------------------------------------------------------------------------- */
+
+static int poll_inspect(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+	struct poll_findings *found = &job->found;
+	const long long limit = headroom_plan(&found->headroom, &ctx->view);
+
+	if (skips_check(&found->skips, ctx, job->server))
+		context_log_fault(ctx, LOG_WARNING);
+	found->verdict = proof_verdict(ctx);
+	found->may_vote = proof_may_vote(ctx);
+	found->errant = proof_errant(ctx);
+	/* Writing the watermark file would delay a node that is waiting for this server's position. */
+	if (!job->order.question_count)
+		proof_advance(ctx);
+	if (limit) {
+		log_line(
+			&ctx->call->log, LOG_WARNING,
+			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
+			limit, found->headroom.configured);
+		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
+			context_log_fault(ctx, LOG_WARNING);
+	}
+	if (job->order.release && ctx->ledger.sync.count == 1)
+		return semisync_set_writer(ctx, false);
+	return 0;
+}
+
+/*
+ * The stored replication state is reloaded after the query, so that it is at least as new as the
+ * status of the server.
+ */
+static int poll_query(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+	const pid_t known = job->server;
+	int r = server_job_connect(job);
+
+	if (job->server && job->server != known)
+		job->pidfd = process_open(ctx->config);
+	if (!r)
+		r = view_take_counters(&ctx->view, ctx->sql, &ctx->deadline, ctx->fault);
+	if (!r)
+		r = poll_inspect(job);
+	if (r)
+		sql_close(&ctx->sql);
+	context_load_state(ctx);
+	if (!r && job->order.with_ledger) {
+		(void)context_read_ledger(ctx);
+		job->call.fault = FAULT_INIT;
+	}
+	return r;
+}
+
+/* The server's process ------------------------------------------------------------------------- */
+
+bool poll_is_writable(const struct watcher *w)
+{
+	return w->server.pid && w->server.seen && !w->server.view.read_only;
+}
+
+static void poll_forget_server(struct watcher *w)
+{
+	if (w->server.pidfd >= 0)
+		loop_unwatch(w->loop, w->server.pidfd);
+	attr_close(&w->server.pidfd);
+	w->server.pidfd = -1;
+	w->server.pid = 0;
+	w->server.seen = false;
+}
+
+static void poll_server_died(int fd, short events, void *data)
+{
+	struct watcher *w = data;
+	struct timespec now;
+
+	(void)clock_gettime(CLOCK_REALTIME, &now);
+	w->server.died = (double)now.tv_sec + (double)now.tv_nsec / 1e9;
+	log_line(&w->log, LOG_INFO, "server process %d has exited", (int)w->server.pid);
+	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
+	poll_forget_server(w);
+	cluster_link_send(w, NULL);
+	if (w->fence.killed)
+		write_fence_restart(w);
+	else
+		failure_report_send(w, "the server has died");
+	poll_start(w, POLL_MS);
+}
+
+static void poll_watch_server(struct watcher *w, struct server_job *job)
+{
+	poll_forget_server(w);
+	w->server.pid = job->server;
+	w->server.pidfd = TAKE_FD(job->pidfd);
+	if (loop_watch(w->loop, w->server.pidfd, POLLIN, poll_server_died, w))
+		log_line(&w->log, LOG_ERR, "cannot watch the server process");
+	else
+		log_line(&w->log, LOG_INFO, "watching server process %d", (int)w->server.pid);
+}
+
+/* The results ---------------------------------------------------------------------------------- */
+
+/* Detects stalled commits and a blocked applier by comparing a new status with the previous one. */
+static void poll_track_progress(struct local_server *s, struct view *next)
+{
+	const struct view *last = &s->view;
+	const long long now = watcher_now();
+
+	if (!s->seen || last->semi_waiting <= 0 || next->semi_waiting <= 0 ||
+	    next->semi_acked != last->semi_acked)
+		s->acked_at = now;
+	if (!s->seen || gtid_covers(&last->executed, &last->received) ||
+	    gtid_compare(&next->executed, &last->executed) != GTID_EQUAL)
+		s->applied_at = now;
+	s->stalled = now - s->acked_at >= POLL_STALLED_MS;
+	next->blocked = now - s->applied_at >= POLL_BLOCKED_MS;
+}
+
+static void poll_take_results(struct local_server *s, struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+
+	s->result = job->result;
+	s->fault = job->call.fault;
+	s->state = ctx->state;
+	s->ledger = ctx->ledger;
+	s->found.headroom = job->found.headroom;
+	s->found.skips = job->found.skips;
+	if (ctx->sql) {
+		sql_close(&s->sql);
+		s->sql = TAKE(ctx->sql);
+	}
+	if (job->result || s->pid != job->server)
+		return;
+	poll_track_progress(s, &ctx->view);
+	s->found = job->found;
+	view_release(&s->view);
+	s->view = ctx->view;
+	ctx->view = (struct view){.lag = VIEW_LAG_UNKNOWN};
+	s->seen = true;
+}
+
+/* Returns whether nodes may need new connections: a failover, a start or a repair is in progress. */
+static bool poll_expects_connections(const struct watcher *w)
+{
+	const struct peer_entry *primary = peer_reports_writer(&w->reports);
+	const struct local_server *s = &w->server;
+
+	if (!primary || s->stalled || s->ledger.acks.count > s->ledger.sync.count)
+		return true;
+	return primary->report.sync.count != w->reports.count ||
+	       (poll_is_writable(w) && s->view.semi_clients + 1 < (long long)w->reports.count);
+}
+
+/* Adds what only the watcher knows to the server's status. */
+static void poll_annotate(struct watcher *w)
+{
+	struct local_server *s = &w->server;
+	const struct peer_entry *named = peer_reports_find(&w->reports, s->ledger.writer);
+
+	s->view.no_primary = named && !state_traits(named->report.state)->writes;
+	s->view.outdated = peer_reports_epoch(&w->reports) > s->state.ledger.epoch ||
+			   (named && !node_names_equal(&named->report.sync, &s->ledger.sync));
+	s->view.peers_hash = config_peers_hash(w->config);
+	s->found.headroom.wanted = poll_expects_connections(w);
+	(void)snprintf(s->view.copy, sizeof(s->view.copy), "%s", copy_jobs_error(w->copies));
+}
+
+static void poll_reply(const struct local_server *s, struct server_request *request)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	const int r = s->result ? s->result : view_print(&s->view, s->pid, &text);
+
+	if (r)
+		server_answer_fault(request, r, &s->fault);
+	else
+		server_answer(request, 0, text.data);
+}
+
+/*
+ * A request is answered only by a poll that started after it, because the agent may just have
+ * changed the server. After a timeout it waits for another poll, until its own deadline.
+ */
+static void poll_reply_all(struct watcher *w)
+{
+	struct poll_queue *q = &w->polls;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < q->request_count; i++)
+		if ((w->server.result == -ETIMEDOUT || i >= q->served) &&
+		    !deadline_passed(&q->requests[i].deadline))
+			q->requests[kept++] = q->requests[i];
+		else
+			poll_reply(&w->server, q->requests[i].request);
+	q->request_count = kept;
+}
+
+static void poll_done(struct watcher *w, struct server_job *job)
+{
+	struct poll_queue *q = &w->polls;
+	const struct ledger *ledger = &job->ctx.ledger;
+	const long long epoch = job->ctx.state.ledger.epoch;
+
+	q->job = NULL;
+	if (job->pidfd >= 0)
+		poll_watch_server(w, job);
+	poll_take_results(&w->server, job);
+	poll_annotate(w);
+	(void)ready_say(NULL); /* a server exit is detected from now on */
+	poll_reply_all(w);
+	w->fence.replaced = poll_is_writable(w) &&
+			    (peer_reports_epoch(&w->reports) > epoch ||
+			     (ledger->epoch > epoch && strcmp(ledger->writer, w->self) != 0));
+	write_fence_step(w);
+	if (!job->order.question_count)
+		cluster_link_send(w, NULL);
+	for (size_t i = 0; i < job->order.question_count; i++)
+		cluster_link_send(w, &job->order.questions[i]);
+	copy_jobs_check_password(w->copies, job->ctx.password);
+	if (q->ticked && w->server.pid && !w->change)
+		refresh_tick(w);
+	q->ticked = false;
+	if (q->again || q->request_count)
+		poll_start(w, q->request_count ? deadline_left(&q->requests[0].deadline) : POLL_MS);
+}
+
+void poll_start(struct watcher *w, long long milliseconds)
+{
+	struct poll_queue *q = &w->polls;
+	struct server_job plan = {
+		.act = poll_query, .done = poll_done, .order = q->next, .found = w->server.found};
+
+	q->again = q->job != NULL;
+	if (q->job)
+		return;
+	plan.ctx.sql = TAKE(w->server.sql);
+	q->next = (struct poll_order){.question_count = 0};
+	q->served = q->request_count;
+	if (server_job_start(w, &plan, milliseconds, &q->job))
+		log_line(&w->log, LOG_ERR, "cannot start a thread to query the server");
+}
+
+void poll_request(struct watcher *w, struct server_request *request, long long milliseconds)
+{
+	struct poll_queue *q = &w->polls;
+
+	if (q->request_count == WATCHER_QUEUE_MAX) {
+		server_answer(request, -EBUSY, "too many concurrent monitors");
+		return;
+	}
+	q->requests[q->request_count].request = request;
+	q->requests[q->request_count++].deadline = deadline_in(milliseconds);
+	if (!q->job)
+		poll_start(w, milliseconds);
+}
+
+void poll_close(struct watcher *w)
+{
+	blocking_job_abandon(&w->polls.job);
+	poll_forget_server(w);
+	sql_close(&w->server.sql);
+	view_release(&w->server.view);
+}

@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The watcher's state, and the functions that its files call in each other. All of it belongs to the
+ * event loop's thread. Anything that may block runs as a server_job, which sees only its own data.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+#include "cluster/attribute.h"
+#include "daemon/keeper.h"
+#include "daemon/loop.h"
+#include "mysql/context.h"
+#include "mysql/ledger/eligibility.h"
+#include "mysql/watcher/rules.h"
+#include "mysql/watcher/skips.h"
+#include "mysql/watcher/status.h"
+#include "ocf/call.h"
+
+struct blocking_job;
+struct server_request;
+struct watcher;
+
+#define WATCHER_QUEUE_MAX 8 /* pending requests or questions of one kind */
+#define POLL_MS 2000	    /* timeout of a background poll */
+
+/* What a poll is asked to do in addition to reading the server's status. */
+struct poll_order {
+	bool release;	  /* turn semi-synchronous replication off, to release stalled commits */
+	bool with_ledger; /* read the cluster's replication state */
+	struct peer_question questions[WATCHER_QUEUE_MAX]; /* answer these with a report */
+	size_t question_count;
+};
+
+/* What a poll derives from the server's status, and passes on to the next poll. */
+struct poll_findings {
+	struct headroom headroom;
+	struct skips skips;
+	enum data_verdict verdict; /* like the next two, from roles/proof.h */
+	bool may_vote;
+	long long errant;
+};
+
+/* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
+struct server_job {
+	struct context ctx; /* ctx.fault points to call.fault */
+	struct call call;   /* a shallow copy of the watcher's call, with its own fault */
+	pid_t server;	    /* updated by server_job_connect(); 0: none */
+	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
+	struct poll_order order;
+	struct poll_findings found;
+	int result;			    /* return value of act() */
+	int (*act)(struct server_job *job); /* runs in the thread */
+	/* Runs in the loop after act(). Whatever it does not take from the job is then freed. */
+	void (*done)(struct watcher *w, struct server_job *job);
+	struct watcher *watcher;
+};
+
+/* The local server, as of the last poll. */
+struct local_server {
+	struct sql *sql; /* cached between jobs */
+	pid_t pid;	 /* 0: no server */
+	int pidfd;
+	double died; /* when the server last exited, in seconds since 1970; 0: never */
+	int result;  /* of the last poll */
+	struct fault fault;
+	struct node_state state;
+	struct ledger ledger; /* this node's copy of the replication state */
+	bool seen;	      /* the remaining fields describe the current server process */
+	struct view view;
+	struct poll_findings found;
+	bool stalled; /* commits are waiting, and none was acknowledged for a while */
+	/* When a commit was last acknowledged, and when the applier last advanced or was idle. */
+	long long acked_at, applied_at;
+};
+
+struct poll_queue {
+	struct blocking_job *job; /* the running poll */
+	bool again;		  /* another poll is queued */
+	bool ticked;		  /* the next completed poll may start a refresh */
+	struct poll_order next;
+	struct {
+		struct server_request *request;
+		struct deadline deadline;
+	} requests[WATCHER_QUEUE_MAX]; /* monitor operations that wait for a poll */
+	size_t request_count;
+	size_t served; /* number of requests that arrived before the running poll started */
+};
+
+struct write_fence {
+	bool armed;		  /* Pacemaker started this watcher, or the node has had quorum */
+	bool gone;		  /* Corosync is gone */
+	bool replaced;		  /* another node is the primary of a later epoch */
+	bool killed;		  /* SIGKILL was sent; the server has not been restarted yet */
+	bool fenced;		  /* writes were stopped, and quorum has not returned */
+	long long retiring_since; /* when stopping writes started; -1: not in progress */
+	struct attribute score;	  /* the node's promotion score */
+	struct loop_timer timer;  /* schedules the next write_fence_step() */
+};
+
+/* Requests that wait for new reports from all nodes. */
+struct report_round {
+	struct round_request {
+		struct server_request *request;
+		enum {
+			ANSWER_VOTES,
+			ANSWER_STATUS,
+			ANSWER_STATUS_JSON
+		} answer;
+		bool asked;	 /* the outstanding question was sent after this request arrived */
+		long long first; /* the first question that was completed for it, or 0 */
+	} waiting[WATCHER_QUEUE_MAX];
+	size_t count;
+	long long question;	 /* identifies the outstanding question; 0: none */
+	struct loop_timer timer; /* stops waiting for nodes that have not reported */
+	struct status_baseline baseline[NODE_NAMES_MAX]; /* the nodes' previous positions */
+	size_t baseline_count;
+};
+
+/* Times are those of watcher_now(). */
+struct watcher {
+	struct loop *loop;
+	struct log log;
+	struct call call;
+	const struct mysql_config *config;
+	char resource[200], self[NODE_NAME_MAX];
+	bool clustered; /* a promotable instance with a node_list */
+	struct keeper keeper;
+	int lock;
+	struct server *control;
+	struct loop_timer tick;
+
+	struct local_server server;
+	struct poll_queue polls;
+	/* The job that stops writes or starts the server. Only one at a time may change it. */
+	struct blocking_job *change;
+	struct write_fence fence;
+
+	struct peers *peers;   /* NULL without a cluster */
+	struct quorum *quorum; /* NULL without a cluster */
+	struct peer_reports reports;
+	char promotion[PEER_REPORT_PROMOTION_MAX]; /* the timing of this node's promotion */
+	struct report_round round;
+
+	struct {
+		struct child *child;
+		uint64_t seen, handled; /* the cluster's state at the last tick and the last run */
+		long long started;
+	} refresh;
+	struct {
+		struct child *child;
+		bool delivered; /* Pacemaker has accepted the last report */
+	} failure;
+	struct copy_jobs *copies; /* NULL with resync=none */
+};
+
+/* watcher.c ------------------------------------------------------------------------------------ */
+
+/* Returns deadline_now() in milliseconds. */
+long long watcher_now(void);
+
+/* server_job.c --------------------------------------------------------------------------------- */
+
+/*
+ * Starts a job with a time limit, and stores its handle in *ret_job. The job is a copy of `plan`,
+ * which must set `act` and `done`. It takes over plan->ctx.sql, even on failure. Returns 0 or -errno.
+ */
+int server_job_start(struct watcher *w, const struct server_job *plan, long long milliseconds,
+		     struct blocking_job **ret_job);
+
+/*
+ * For act(): finds the server and reads its status, over the job's connection if that still reaches
+ * it. Returns -ESRCH without a server, or the result of sql_open().
+ */
+int server_job_connect(struct server_job *job);
+
+/*
+ * Starts the stopped server in a job (roles/recovery.h); `fenced` if the write fence killed it.
+ * Returns 0, also if w->change is already running, or -errno.
+ */
+int server_job_recover(struct watcher *w, bool fenced);
+
+/* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
+
+/* Starts a poll that carries out w->polls.next, or queues one if a poll is running. */
+void poll_start(struct watcher *w, long long milliseconds);
+
+/* Answers the agent's monitor with a status of the server that is read after the request. */
+void poll_request(struct watcher *w, struct server_request *request, long long milliseconds);
+
+/* Returns whether the server accepts writes. */
+bool poll_is_writable(const struct watcher *w);
+void poll_close(struct watcher *w);
+
+/* cluster_link.c: reports between watchers, and quorum; no-ops without a cluster --------------- */
+
+/* Returns 0, or -errno with the fault set. */
+int cluster_link_open(struct watcher *w, struct fault *fault);
+
+/* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */
+int cluster_link_report(struct watcher *w, struct peer_report *ret_report);
+
+/* Broadcasts this node's report, as the answer to `question` unless that is NULL. */
+void cluster_link_send(struct watcher *w, const struct peer_question *question);
+void cluster_link_close(struct watcher *w);
+
+/* write_fence.c -------------------------------------------------------------------------------- */
+
+void write_fence_init(struct watcher *w);
+
+/*
+ * Decides whether writes must stop or the server must be killed, and acts on that. Call it whenever
+ * quorum, the epoch or the server's state may have changed.
+ */
+void write_fence_step(struct watcher *w);
+
+/* Handles quorum events (cluster/quorum.h). */
+void write_fence_quorum_changed(struct watcher *w, unsigned events);
+
+/* Records that writes have stopped, and resets the state for the next decision. */
+void write_fence_end(struct watcher *w);
+
+/* Restarts the server after the fence has killed it. */
+void write_fence_restart(struct watcher *w);
+
+/* refresh.c ------------------------------------------------------------------------------------ */
+
+/* Called every second. Starts a refresh if one is due. */
+void refresh_tick(struct watcher *w);
+
+/* Ends a running refresh, which releases the instance lock, and makes the next one due. */
+void refresh_cancel(struct watcher *w);
+
+/* requests.c: the control socket --------------------------------------------------------------- */
+
+/* Returns 0, or -errno with the fault set. */
+int requests_open(struct watcher *w, struct fault *fault);
+
+/* Answers the waiting requests if all nodes have reported. */
+void requests_check(struct watcher *w);
+void requests_close(struct watcher *w);
+
+/* failure_report.c ----------------------------------------------------------------------------- */
+
+/*
+ * Reports a resource failure to Pacemaker without waiting for the next monitor. Does nothing if the
+ * resource is not started on this node, or while an agent action is running: that action either
+ * stopped the server or will detect the failure.
+ */
+void failure_report_send(struct watcher *w, const char *why);
+
+/* reinit.c ------------------------------------------------------------------------------------- */
+
+/* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
+void reinit_answer(struct watcher *w, struct server_request *request, bool start);
