@@ -141,11 +141,6 @@ void proof_seal(const struct context *ctx)
 	(void)proof_save(ctx, mark, &ctx->view.received, &ctx->view.received, NULL);
 }
 
-int proof_taint(struct context *ctx, bool tainted)
-{
-	return context_taint(ctx, tainted);
-}
-
 int proof_reset(struct context *ctx, const struct view *required, const struct view *primary)
 {
 	const struct watermark mark = {.epoch = ctx->ledger.epoch,

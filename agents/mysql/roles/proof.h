@@ -24,12 +24,6 @@ long long proof_errant(const struct context *ctx);
 int proof_require(struct context *ctx);
 
 /*
- * Creates or removes the marker that the tables may differ from the GTID history (context_taint()).
- * Returns 0, or -errno with the fault set.
- */
-int proof_taint(struct context *ctx, bool tainted);
-
-/*
  * Raises the watermark to the server's position if the data is verified. Needs no lock.
  */
 void proof_advance(const struct context *ctx);

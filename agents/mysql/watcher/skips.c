@@ -5,11 +5,9 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/fault.h"
 #include "mysql/context.h"
-#include "mysql/roles/proof.h"
 #include "mysql/server/binlog.h"
 #include "mysql/server/logfile.h"
 #include "mysql/server/rows.h"
@@ -32,24 +30,23 @@ static int skips_count(struct context *ctx, const char *pattern, long long *ret_
  * they include every statement that affected the position. Without row format, a replica does not
  * log a transaction that changes nothing, and gaps are normal.
  */
-static int skips_read(struct context *ctx, struct skips *now, struct rows *variables)
+static int skips_read(struct context *ctx, struct skips *now)
 {
-	AUTO_ROWS struct rows log = ROWS_INIT;
+	AUTO_ROWS struct rows log = ROWS_INIT, variables = ROWS_INIT;
 	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &log, "SHOW MASTER STATUS");
 	const char *file = rows_get(&log, 0, "File"), *position;
 
 	if (!r)
 		r = sql_ask(
-			ctx->sql, &ctx->deadline, ctx->fault, variables,
-			"SELECT @@global.gtid_binlog_pos AS position, @@global.log_bin_index AS path, "
-			"@@global.binlog_format = 'ROW' AS row_format");
+			ctx->sql, &ctx->deadline, ctx->fault, &variables,
+			"SELECT @@global.gtid_binlog_pos AS position, @@global.binlog_format = 'ROW' AS row_format");
 	if (!r)
 		r = skips_count(ctx, "Com_start%slave%", &now->starts);
 	if (!r)
 		r = skips_count(ctx, "Com_reset", &now->resets);
-	position = rows_get(variables, 0, "position");
+	position = rows_get(&variables, 0, "position");
 	if (r || !file || !position || strlen(position) >= sizeof(now->position) ||
-	    !rows_get(variables, 0, "path") || !rows_true(variables, 0, "row_format"))
+	    !rows_true(&variables, 0, "row_format"))
 		return r;
 	(void)snprintf(now->file, sizeof(now->file), "%s", file);
 	(void)snprintf(now->position, sizeof(now->position), "%s", position);
@@ -72,21 +69,20 @@ static bool skips_applier_is_ahead(const struct gtid_set *applied, const struct 
 }
 
 /* Reads the log from where the previous check ended, and updates now->pending. */
-static int skips_scan(const struct skips *last, struct skips *now, struct context *ctx,
-		      const char *index)
+static int skips_scan(const struct skips *last, struct skips *now, struct context *ctx)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	struct binlog_sequence sequence = {.position = &position};
-	struct logfile_set logs = {.index = index};
+	struct logfile_set logs;
 	long long resets = 0;
-	struct stat home;
-	int r = stat(ctx->config->datadir, &home) < 0 ? -errno :
-							gtid_parse(&position, last->position);
+	int r = gtid_parse(&position, last->position);
 
 	if (r)
 		return fault_set(ctx->fault, FAULT_GENERIC, r,
 				 "cannot check for skipped transactions: %s", strerror(-r));
-	logs.user = home.st_uid;
+	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
+	if (r || !logs.index)
+		return r;
 	r = binlog_follow(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
 	if (r)
 		return r;
@@ -99,20 +95,19 @@ static int skips_scan(const struct skips *last, struct skips *now, struct contex
 	log_line(&ctx->call->log, LOG_ERR,
 		 "this replica has skipped transactions of the primary after %s", last->position);
 	ctx->view.filtered = true; /* a running monitor may already have checked the taint marker */
-	return proof_taint(ctx, true);
+	return context_taint(ctx, true);
 }
 
 int skips_check(struct skips *skips, struct context *ctx, pid_t server)
 {
 	const struct skips last = *skips;
-	AUTO_ROWS struct rows variables = ROWS_INIT;
 	int r;
 
 	*skips = (struct skips){.server = server};
 	if (ctx->view.executed.flavour != GTID_MARIADB || !ctx->view.read_only || ctx->tainted ||
 	    !ctx->view.has_source || !context_is_clustered(ctx) || context_is_dual_primary(ctx))
 		return 0;
-	r = skips_read(ctx, skips, &variables);
+	r = skips_read(ctx, skips);
 	if (r) {
 		*skips = last;
 		return r;
@@ -127,5 +122,5 @@ int skips_check(struct skips *skips, struct context *ctx, pid_t server)
 	if (!*last.file || !*skips->file || last.server != server ||
 	    (last.starts == skips->starts && !last.pending))
 		return 0;
-	return skips_scan(&last, skips, ctx, rows_get(&variables, 0, "path"));
+	return skips_scan(&last, skips, ctx);
 }
