@@ -20,7 +20,7 @@
 
 #define CONTEXT_TAINT_FILE "quorate.tainted"
 
-static int context_read_password(struct context *ctx)
+int context_read_password(struct context *ctx)
 {
 	const struct mysql_config *c = ctx->config;
 	const char *text = c->replication_passwd;

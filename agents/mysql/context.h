@@ -61,6 +61,9 @@ struct context {
 int context_open(struct context *ctx, struct call *call, const struct mysql_config *config);
 void context_close(struct context *ctx);
 
+/* The part of context_open() that fills ctx->password. Needs only ctx->config and ctx->fault. */
+int context_read_password(struct context *ctx);
+
 /* Reloads from disk: quorate.state, the taint marker, the watermark and the replication state. */
 void context_load_state(struct context *ctx);
 

@@ -3,6 +3,7 @@
 #include "mysql/watcher/copy_jobs.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,7 +40,8 @@ struct copy_job {
 	struct copy_jobs *jobs;
 	const char *name; /* subcommand */
 	struct child *child;
-	bool active; /* a transfer is in progress */
+	bool cancelled; /* the child was killed */
+	bool active;	/* a transfer is in progress */
 	struct copy_status status;
 	struct progress progress;
 	struct buf line; /* incomplete input line */
@@ -131,6 +133,11 @@ static void copy_job_ended(int status, bool late, void *data)
 
 	job->child = NULL;
 	job->active = false;
+	if (job->cancelled) {
+		job->cancelled = false;
+		(void)loop_timer_set(&job->retry.timer, 0);
+		return;
+	}
 	if (!status && job == &jobs->joiner) {
 		jobs->wanted = false;
 		jobs->complete = true;
@@ -154,11 +161,11 @@ static int copy_job_launch(struct copy_job *job, struct call *call)
 	const char *const argv[] = {program, job->name, NULL};
 	struct child_plan plan = {
 		.argv = argv, .most = &copy_job_privileges, .ops = &ops, .data = job};
-	struct context ctx;
+	struct context ctx = {.config = w->config, .fault = &call->fault};
 	int r = ready_find(COPY_JOBS_PROGRAM, program, &call->fault);
 
 	if (!r)
-		r = context_open(&ctx, call, call->config);
+		r = context_read_password(&ctx);
 	if (r)
 		return r;
 	job->password = hash_text(ctx.password);
@@ -218,6 +225,14 @@ int copy_jobs_open(struct watcher *w)
 	return 0;
 }
 
+/* Does not wait for the process, which may be blocked on the data disk. */
+static void copy_job_cancel(struct copy_job *job)
+{
+	job->cancelled = true;
+	job->active = false;
+	(void)kill(-child_pid(job->child), SIGKILL);
+}
+
 int copy_jobs_want(struct copy_jobs *jobs, bool wanted)
 {
 	if (!jobs)
@@ -226,7 +241,7 @@ int copy_jobs_want(struct copy_jobs *jobs, bool wanted)
 		return 0;
 	jobs->wanted = wanted;
 	if (!wanted && jobs->joiner.child)
-		child_kill(&jobs->joiner.child);
+		copy_job_cancel(&jobs->joiner);
 	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.set)
 		(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
 	return 0;
@@ -237,8 +252,7 @@ void copy_jobs_check_password(struct copy_jobs *jobs, const char *password)
 	if (!jobs || !*password || !jobs->donor.child || jobs->donor.active ||
 	    jobs->donor.password == hash_text(password))
 		return;
-	child_kill(&jobs->donor.child);
-	(void)loop_timer_set(&jobs->donor.retry.timer, 0);
+	copy_job_cancel(&jobs->donor);
 }
 
 bool copy_jobs_is_wanted(const struct copy_jobs *jobs)

@@ -31,7 +31,11 @@ void failure_report_send(struct watcher *w, const char *why)
 	AUTO_CLOSE int lock = -1;
 	struct fault fault = FAULT_INIT;
 
-	refresh_cancel(w); /* it holds the instance lock */
+	refresh_cancel(w);
+	if (w->refresh.child) {
+		w->failure.pending = why;
+		return;
+	}
 	call_load_record(&w->call);
 	if (w->failure.child || !record_get(&w->call.record, "role") ||
 	    lockfile_take(w->call.lock_path, &now, &lock))

@@ -150,7 +150,8 @@ struct watcher {
 	} refresh;
 	struct {
 		struct child *child;
-		bool delivered; /* Pacemaker has accepted the last report */
+		const char *pending; /* the reason of a report that waits for a refresh to end */
+		bool delivered;	     /* Pacemaker has accepted the last report */
 	} failure;
 	struct copy_jobs *copies; /* NULL with resync=none */
 };
@@ -229,7 +230,10 @@ void write_fence_restart(struct watcher *w);
 /* Called every second. Starts a refresh if one is due. */
 void refresh_tick(struct watcher *w);
 
-/* Ends a running refresh, which releases the instance lock, and makes the next one due. */
+/*
+ * Ends a running refresh, and makes the next one due. Does not wait for the process, which may be
+ * blocked on the data disk; it holds the instance lock until w->refresh.child is NULL.
+ */
 void refresh_cancel(struct watcher *w);
 
 /* requests.c: the control socket --------------------------------------------------------------- */
@@ -246,7 +250,7 @@ void requests_close(struct watcher *w);
 /*
  * Reports a resource failure to Pacemaker without waiting for the next monitor. Does nothing if the
  * resource is not started on this node, or while an agent action is running: that action either
- * stopped the server or will detect the failure.
+ * stopped the server or will detect the failure. `why` must be a string literal.
  */
 void failure_report_send(struct watcher *w, const char *why);
 

@@ -7,6 +7,7 @@
  * It updates the replication state and the node attributes, and never reports a failure.
  */
 
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -73,6 +74,8 @@ static void refresh_done(int status, bool timed_out, void *data)
 	w->refresh.child = NULL;
 	if (status)
 		w->refresh.handled = 0; /* try again */
+	if (w->failure.pending)
+		failure_report_send(w, TAKE(w->failure.pending));
 }
 
 /* replication_passwd is passed through a pipe, which keeps it out of /proc/PID/environ. */
@@ -114,7 +117,8 @@ void refresh_tick(struct watcher *w)
 
 void refresh_cancel(struct watcher *w)
 {
-	child_kill(&w->refresh.child);
+	if (w->refresh.child)
+		(void)kill(-child_pid(w->refresh.child), SIGKILL);
 	w->refresh.handled = 0;
 }
 

@@ -106,7 +106,7 @@ static void watcher_close(struct watcher *w)
 {
 	if (w->loop) {
 		requests_close(w);
-		refresh_cancel(w);
+		child_kill(&w->refresh.child);
 		copy_jobs_close(&w->copies);
 		cluster_link_close(w);
 		blocking_job_abandon(&w->change);
