@@ -314,23 +314,23 @@ int call_record_params(struct call *call)
 	return r;
 }
 
-void call_keep(struct call *call, const char *key, const char *value)
+int call_keep(struct call *call, const char *key, const char *value)
 {
 	const struct deadline at_once = {.at = 0};
 	AUTO_RECORD struct record now = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
 	struct record *record = &call->record;
+	int r = record_set(&call->record, key, value);
 
-	(void)record_set(&call->record, key, value);
-	if (call->lock < 0) {
-		if (lockfile_take(call->lock_path, &at_once, &lock) ||
-		    record_load(&now, call->record_path))
-			return;
+	if (!r && call->lock < 0) {
 		record = &now;
-		(void)record_set(record, key, value);
+		r = lockfile_take(call->lock_path, &at_once, &lock);
+		if (!r)
+			r = record_load(record, call->record_path);
+		if (!r)
+			r = record_set(record, key, value);
 	}
-	if (record_get(record, "role"))
-		(void)record_save(record, call->record_path);
+	return r || !record_get(record, "role") ? r : record_save(record, call->record_path);
 }
 
 void call_hide_secrets(const struct call *call)

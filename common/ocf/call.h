@@ -90,8 +90,10 @@ void call_forget_record(struct call *call);
 /*
  * Stores a value in the run record, and saves the record if the instance has been started. A caller
  * without the instance lock (a monitor) saves only if the lock is free, and rereads the file first.
+ * Returns 0, -ETIMEDOUT if another operation holds the lock, or another -errno. A value that the
+ * next monitor would not store again needs a retry.
  */
-void call_keep(struct call *call, const char *key, const char *value);
+int call_keep(struct call *call, const char *key, const char *value);
 
 /*
  * Discards the cached results of check_host. ocf/role.c calls this before it stops the resource or

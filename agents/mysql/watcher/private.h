@@ -94,6 +94,7 @@ struct write_fence {
 	bool replaced;		  /* another node is the primary of a later epoch */
 	bool killed;		  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
+	bool unrecorded;	  /* the run record does not show the fence yet */
 	long long retiring_since; /* when stopping writes started; -1: not in progress */
 	struct attribute score;	  /* the node's promotion score */
 	struct loop_timer timer;  /* schedules the next write_fence_step() */

@@ -74,6 +74,7 @@ static void refresh_done(int status, bool timed_out, void *data)
 	w->refresh.child = NULL;
 	if (status)
 		w->refresh.handled = 0; /* try again */
+	write_fence_step(w);		/* the instance lock is free */
 	if (w->failure.pending)
 		failure_report_send(w, TAKE(w->failure.pending));
 }

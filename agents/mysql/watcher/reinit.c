@@ -29,7 +29,6 @@
 static int reinit_record(struct watcher *w, struct fault *fault)
 {
 	const struct local_server *m = &w->server;
-	struct call *call = &w->call;
 
 	if (!w->copies)
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
@@ -42,9 +41,7 @@ static int reinit_record(struct watcher *w, struct fault *fault)
 	if (!m->ledger.epoch || m->view.no_primary)
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 				 "there is no primary to copy from");
-	call_keep(call, RECORD_REINIT, "yes");
-	call_load_record(call);
-	if (!record_get(&call->record, RECORD_REINIT))
+	if (call_keep(&w->call, RECORD_REINIT, "yes"))
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another operation holds the resource lock");
 	copy_jobs_retry(w->copies);

@@ -99,16 +99,33 @@ static void write_fence_stopped(struct watcher *w, struct server_job *job)
 }
 
 /*
- * When partitions merge, Pacemaker finds two primaries and keeps the one with the higher score,
- * which must not be this one. The low score is also saved in the run record, so that the agent
- * later notices the difference and restores the normal score.
+ * Lowers the promotion score: when partitions merge, Pacemaker finds two primaries and keeps the one
+ * with the higher score, which must not be this one.
  */
 static void write_fence_lower_score(struct watcher *w)
 {
-	call_load_record(&w->call);
-	call_keep(&w->call, "score", WRITE_FENCE_SCORE);
 	attribute_set(&w->fence.score, WRITE_FENCE_SCORE);
 	attribute_again(&w->fence.score); /* the agent may have changed it meanwhile */
+}
+
+/*
+ * Tells the agent about the fence, and about the low score so that it later restores the normal one.
+ * The run record is locked while an operation runs, so every step retries this.
+ */
+static void write_fence_record(struct watcher *w)
+{
+	const char *role;
+
+	if (call_keep(&w->call, "score", WRITE_FENCE_SCORE) == -ETIMEDOUT)
+		return;
+	call_load_record(&w->call);
+	role = record_get(&w->call.record, "role");
+	if (role && !strcmp(role, "active") &&
+	    call_keep(&w->call, RECORD_FENCED, "yes") == -ETIMEDOUT)
+		return;
+	w->fence.unrecorded = false;
+	if (role)
+		write_fence_lower_score(w);
 }
 
 static void write_fence_stop_writes(struct watcher *w, const struct write_fence_facts *facts)
@@ -125,7 +142,7 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 	if (server_job_start(w, &plan, facts->timeout, &w->change))
 		write_fence_kill(w, "cannot start a thread");
 	refresh_cancel(w);
-	call_keep(&w->call, RECORD_FENCED, "yes");
+	w->fence.unrecorded = true;
 	cluster_link_send(w, NULL);
 }
 
@@ -135,14 +152,18 @@ void write_fence_step(struct watcher *w)
 	long long wait = -1;
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
-	if (facts.writes && facts.retiring < 0)
+	if (facts.writes && facts.retiring < 0) {
 		attribute_release(&w->fence.score);
+		w->fence.unrecorded = false;
+	}
 	if (write_fence_decide(&facts, &wait) == WRITE_FENCE_STOP_WRITES && facts.retiring < 0) {
 		write_fence_stop_writes(w, &facts);
 		facts = write_fence_facts(w);
 	}
 	if (write_fence_decide(&facts, &wait) == WRITE_FENCE_KILL)
 		write_fence_kill(w, "writes did not stop within retire_timeout");
+	if (w->fence.unrecorded)
+		write_fence_record(w);
 	if (wait >= 0)
 		(void)loop_timer_set(&w->fence.timer, wait);
 	else
