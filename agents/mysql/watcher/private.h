@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
@@ -45,7 +46,7 @@ struct poll_findings {
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
 struct server_job {
 	struct context ctx; /* ctx.fault points to call.fault */
-	struct call call;   /* a shallow copy of the watcher's call, with its own fault */
+	struct call call;   /* shares only `config` with the watcher's call */
 	pid_t server;	    /* updated by server_job_connect(); 0: none */
 	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
 	struct poll_order order;
@@ -54,7 +55,7 @@ struct server_job {
 	int (*act)(struct server_job *job); /* runs in the thread */
 	/* Runs in the loop after act(). Whatever it does not take from the job is then freed. */
 	void (*done)(struct watcher *w, struct server_job *job);
-	struct watcher *watcher;
+	struct watcher *watcher; /* not for act() */
 };
 
 /* The local server, as of the last poll. */
@@ -132,6 +133,7 @@ struct watcher {
 	struct server *control;
 	struct loop_timer tick;
 
+	atomic_int jobs; /* server jobs that exist, including abandoned ones */
 	struct local_server server;
 	struct poll_queue polls;
 	/* The job that stops writes or starts the server. Only one at a time may change it. */

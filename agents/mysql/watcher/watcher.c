@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include "daemon/blocking_job.h"
 #include "daemon/child.h"
@@ -117,7 +118,6 @@ static void watcher_close(struct watcher *w)
 		loop_timer_clear(&w->tick);
 	}
 	loop_free(&w->loop);
-	call_release(&w->call);
 }
 
 int watcher_run(const char *base)
@@ -139,6 +139,10 @@ int watcher_run(const char *base)
 			(void)fprintf(stderr, "quorate-mysql: %s\n", fault.reason);
 	}
 	watcher_close(w);
+	/* An abandoned job still uses the configuration, and libraries that exit() would clean up. */
+	if (w->jobs)
+		_exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
+	call_release(&w->call);
 	free(w);
 	return r ? EXIT_FAILURE : EXIT_SUCCESS;
 }
