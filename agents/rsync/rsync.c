@@ -172,6 +172,9 @@ static int rsync_stand_by(struct call *call, const void *config)
 	(void)snprintf(request, sizeof(request), "demote %d",
 		       deadline_left(&call->deadline) / 1000 * 3 / 4);
 	r = rsync_request(call, request);
+	/* Two resources that start concurrently find each other only once their daemons run. */
+	if (!r && !strcmp(call->action, "start"))
+		return other_resource_check_directory(call->record_path, config, &call->fault);
 	if (r != -EINVAL)
 		return r;
 	call->fault = FAULT_INIT; /* an earlier release accepts "demote" only without an argument */
@@ -280,7 +283,7 @@ static int rsync_check_host(struct call *call, const void *config)
 	if (!r)
 		r = rsync_check_directory(call, c);
 	if (!r)
-		r = other_resource_check_tree(call->record_path, c->directory, &call->fault);
+		r = other_resource_check_directory(call->record_path, c, &call->fault);
 	if (!r)
 		r = rsync_check_plain(call, "ssh_key_file", c->ssh_key_file);
 	if (!r)

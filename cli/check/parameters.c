@@ -3,6 +3,7 @@
  * Checks resource parameters against their agents' metadata, and against each other.
  */
 
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -198,6 +199,73 @@ static void parameter_rsync_ports(const struct check_input *input, struct findin
 }
 
 /*
+ * Returns whether a pattern of the list may exclude the path or one of its parents. The path has a
+ * leading slash. It errs towards true, because the agent makes the exact check when it starts.
+ */
+static bool parameter_may_exclude(const char *list, const char *path)
+{
+	AUTO_FREE char *words = strdup(list ? list : "");
+
+	for (char *rest = words, *word; rest && (word = strsep(&rest, " \t\n"));) {
+		AUTO_BUF struct buf pattern = BUF_INIT;
+		const int length = (int)strlen(word);
+
+		if (!length)
+			continue;
+		buf_addf(&pattern, "%s%.*s", *word == '/' ? "" : "*/",
+			 length - (word[length - 1] == '/'), word);
+		if (!fnmatch(pattern.data, path, FNM_LEADING_DIR))
+			return true;
+	}
+	return false;
+}
+
+static const char *parameter_rsync_directory(const struct cib *cib,
+					     const struct cib_resource *resource)
+{
+	return cib_is(resource, "ocf:quorate:rsync") ? cib_parameter(cib, resource, "directory") :
+						       NULL;
+}
+
+static void parameter_rsync_check_nested(const struct cib *cib, const struct cib_resource *outer,
+					 const char *top, struct findings *findings)
+{
+	const char *exclude = cib_parameter(cib, outer, "exclude");
+	const size_t length = strlen(top);
+
+	for (size_t i = 0; i < cib->count; i++) {
+		const char *path = parameter_rsync_directory(cib, &cib->resources[i]);
+		AUTO_BUF struct buf value = BUF_INIT;
+
+		if (!path || strncmp(path, top, length) != 0 || path[length] != '/' ||
+		    parameter_may_exclude(exclude, path + length))
+			continue;
+		findings_add(
+			findings,
+			"the directory of rsync resource %s lies inside that of %s, which does not exclude it: only one of them can start",
+			cib->resources[i].id, outer->id);
+		buf_addf(&value, "%s%s%s/", exclude ? exclude : "", exclude ? " " : "",
+			 path + length);
+		findings_add_fix(
+			findings,
+			"crm_resource --resource %s --set-parameter exclude --parameter-value %s",
+			outer->id, value.data);
+	}
+}
+
+/* The rules of a filter_file are not in the CIB. */
+static void parameter_rsync_nested(const struct check_input *input, struct findings *findings)
+{
+	for (size_t i = 0; i < input->cib.count; i++) {
+		const struct cib_resource *outer = &input->cib.resources[i];
+		const char *top = parameter_rsync_directory(&input->cib, outer);
+
+		if (top && !cib_parameter(&input->cib, outer, "filter_file"))
+			parameter_rsync_check_nested(&input->cib, outer, top, findings);
+	}
+}
+
+/*
  * Returns whether Pacemaker 2 and 3 compute different CIB checksums for this value. Pacemaker 2
  * prints a line break as "\n" and computes the checksum over the printed form; Pacemaker 3.0 does
  * not.
@@ -249,6 +317,7 @@ const struct rule parameter_rules[] = {
 	{"parameter-missing", parameter_missing},
 	{"parameter-not-unique", parameter_twice},
 	{"rsync-port-twice", parameter_rsync_ports},
+	{"rsync-directory-nested", parameter_rsync_nested},
 	{"value-with-two-checksums", parameter_checksums},
 	{.name = NULL},
 };

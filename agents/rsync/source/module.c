@@ -302,7 +302,7 @@ static int module_check_port(const struct module *m, struct fault *fault)
 	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) < 0 ||
 	    !bind(fd, (const struct sockaddr *)&at, length) || errno != EADDRINUSE)
 		return 0;
-	return other_resource_blame_port(m->record, m->config->port, fault);
+	return other_resource_blame_port(m->record, m->config, fault);
 }
 
 /*

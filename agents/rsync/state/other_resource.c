@@ -3,8 +3,10 @@
 #include "rsync/state/other_resource.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -13,6 +15,11 @@
 #include "daemon/keeper.h"
 #include "ocf/record.h"
 #include "ocf/siblings.h"
+#include "rsync/config.h"
+#include "rsync/params.h"
+#include "rsync/state/entry.h"
+#include "rsync/state/filter.h"
+#include "rsync/state/trusted_path.h"
 
 static bool other_resource_lives(const char *record_path)
 {
@@ -21,68 +28,132 @@ static bool other_resource_lives(const char *record_path)
 	return !keeper_init(&keeper, record_path) && keeper_holder(&keeper) > 0;
 }
 
-/* Finds the first other running instance whose run record satisfies matches(). */
-static bool other_resource_find(const char *own_record,
-				bool (*matches)(const struct record *, const void *),
-				const void *data, char name[128])
+/* Calls check() for the other running instances, and returns its first result other than 0. */
+static int other_resource_each(const char *own_record, const struct rsync_config *own,
+			       int (*check)(const struct rsync_config *own,
+					    const struct rsync_config *other, const char *name,
+					    struct fault *fault),
+			       struct fault *fault)
 {
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	int r = 0;
 
 	(void)siblings_list(own_record, &records, NULL);
-	for (size_t i = 0; i < records.count; i++) {
+	for (size_t i = 0; !r && i < records.count; i++) {
 		const struct sibling *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;
+		AUTO_CONFIG struct rsync_config *config = NULL;
+		struct fault ignored = FAULT_INIT;
 
-		if (!record_load(&record, other->path) && matches(&record, data) &&
-		    other_resource_lives(other->path)) {
-			(void)snprintf(name, 128, "%s", other->name);
-			return true;
-		}
+		if (!record_load(&record, other->path) && other_resource_lives(other->path) &&
+		    !config_read(&record, &config, &ignored))
+			r = check(own, config, other->name, fault);
 	}
-	return false;
+	return r;
 }
 
-/* Compares inodes, since a symbolic link or a bind mount gives the same directory another path. */
-static bool other_resource_has_tree(const struct record *record, const void *data)
+/*
+ * Returns the path that `inner` has in the mount of `outer`, which differs from its own path if it
+ * is a bind mount. Returns NULL if they are on different filesystems.
+ */
+static char *other_resource_path_in_mount(const char *inner, const char *outer)
 {
-	const char *directory = record_get(record, "param.directory");
-	struct stat ours, theirs;
+	AUTO_FREE struct file_handle *handle = calloc(1, sizeof(*handle) + MAX_HANDLE_SZ);
+	AUTO_CLOSE int mount = open(outer, O_RDONLY | O_DIRECTORY | O_CLOEXEC), alias = -1;
+	struct stat wanted, found;
+	char link[32];
+	int id;
 
-	return directory && (!strcmp(directory, data) ||
-			     (!stat(directory, &theirs) && !stat(data, &ours) &&
-			      ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino));
+	if (!handle)
+		return NULL;
+	handle->handle_bytes = MAX_HANDLE_SZ;
+	if (!name_to_handle_at(AT_FDCWD, inner, handle, &id, 0))
+		alias = open_by_handle_at(mount, handle, O_PATH | O_CLOEXEC);
+	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", alias);
+	if (stat(inner, &wanted) < 0 || stat(link, &found) < 0 || wanted.st_dev != found.st_dev)
+		return NULL;
+	/* Outside the mount's root, the kernel reports a path that leads elsewhere. */
+	AUTO_FREE char *path = realpath(link, NULL);
+	return path && !stat(path, &found) && found.st_dev == wanted.st_dev &&
+			       found.st_ino == wanted.st_ino ?
+		       TAKE(path) :
+		       NULL;
 }
 
-int other_resource_check_tree(const char *own_record, const char *directory, struct fault *fault)
+/* Returns whether `path` is `top`, or lies below it and is not excluded. */
+static bool other_resource_includes(const struct filter *filter, const char *top, const char *path)
 {
-	char name[128];
-
-	if (!other_resource_find(own_record, other_resource_has_tree, directory, name))
-		return 0;
-	return fault_set(
-		fault, FAULT_GENERIC, -EBUSY,
-		"%.100s is already replicated by resource %s: each resource needs its own directory",
-		directory, name);
+	if (!top || !path || !entry_is_within(path, top))
+		return false;
+	path += strlen(top);
+	return !*path || !filter_hides(filter, path + 1, true);
 }
 
-static bool other_resource_has_port(const struct record *record, const void *data)
+/* Returns whether the resource replicates the directory. */
+static bool other_resource_covers(const struct rsync_config *outer, const char *directory)
 {
-	const char *port = record_get(record, "param.port");
+	AUTO_FREE char *top = trusted_path_resolve(outer->directory);
+	AUTO_FREE char *real = trusted_path_resolve(directory);
+	AUTO_FREE char *alias = top && real ? other_resource_path_in_mount(real, top) : NULL;
+	AUTO_FILTER struct filter filter = FILTER_INIT;
+	struct fault ignored = FAULT_INIT;
 
-	return port && !strcmp(port, data);
+	(void)filter_read(outer, &filter, &ignored);
+	if (!top || !real) /* mode=snapshot creates its directory later */
+		return other_resource_includes(&filter, outer->directory, directory);
+	return other_resource_includes(&filter, top, real) ||
+	       other_resource_includes(&filter, top, alias);
 }
 
-int other_resource_blame_port(const char *own_record, int port, struct fault *fault)
+static int other_resource_check_overlap(const struct rsync_config *own,
+					const struct rsync_config *other, const char *name,
+					struct fault *fault)
 {
-	char name[128], text[16];
+	const bool inside = other_resource_covers(other, own->directory);
+	const bool around = other_resource_covers(own, other->directory);
 
-	(void)snprintf(text, sizeof(text), "%d", port);
-	if (other_resource_find(own_record, other_resource_has_port, text, name))
+	if (inside && around)
 		return fault_set(
-			fault, FAULT_GENERIC, -EADDRINUSE,
-			"port %d is already used by resource %s: each resource needs its own port",
-			port, name);
+			fault, FAULT_GENERIC, -EBUSY,
+			"%.100s is already replicated by resource %s: each resource needs its own directory",
+			own->directory, name);
+	if (inside)
+		return fault_set(
+			fault, FAULT_GENERIC, -EBUSY,
+			"%.100s lies inside the directory of resource %s: add it to that resource's exclude parameter",
+			own->directory, name);
+	if (around)
+		return fault_set(
+			fault, FAULT_GENERIC, -EBUSY,
+			"%.100s is replicated by resource %s and lies inside this directory: add it to the exclude parameter",
+			other->directory, name);
+	return 0;
+}
+
+int other_resource_check_directory(const char *own_record, const struct rsync_config *config,
+				   struct fault *fault)
+{
+	return other_resource_each(own_record, config, other_resource_check_overlap, fault);
+}
+
+static int other_resource_check_port(const struct rsync_config *own,
+				     const struct rsync_config *other, const char *name,
+				     struct fault *fault)
+{
+	if (own->port != other->port)
+		return 0;
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE,
-			 "port %d is in use by another program; identify it with \"ss -ltnp\"",
-			 port);
+			 "port %d is already used by resource %s: each resource needs its own port",
+			 own->port, name);
+}
+
+int other_resource_blame_port(const char *own_record, const struct rsync_config *config,
+			      struct fault *fault)
+{
+	const int r = other_resource_each(own_record, config, other_resource_check_port, fault);
+
+	return r ? r :
+		   fault_set(fault, FAULT_GENERIC, -EADDRINUSE,
+			     "port %d is in use by another program; identify it with \"ss -ltnp\"",
+			     config->port);
 }
