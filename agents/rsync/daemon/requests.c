@@ -89,6 +89,14 @@ static void requests_print_content(struct buf *text, const struct roster_entry *
 			 (unsigned long long)GUARD_WEIGHT_FILES(e->sequence));
 }
 
+static void requests_print_survey(const struct survey *survey, struct buf *text)
+{
+	if (survey->omitted.length)
+		buf_addf(text, "  %s\n", survey->omitted.data);
+	if (survey->database.length)
+		buf_addf(text, "  %s\n", survey->database.data);
+}
+
 static void requests_status_text(struct requests *q, uint64_t updates, struct buf *text)
 {
 	struct source_facts source = {.serving = false};
@@ -101,6 +109,7 @@ static void requests_status_text(struct requests *q, uint64_t updates, struct bu
 		 status.quorate ? "" : ", no quorum");
 	if (status.text[0])
 		buf_addf(text, "  %s\n", status.text);
+	requests_print_survey(&q->instance->survey, text);
 	if (*q->copy->history.replaced)
 		buf_addf(text, "  the previous release is saved in %s\n",
 			 q->copy->history.replaced);
@@ -160,7 +169,7 @@ static void requests_status_json(struct requests *q, uint64_t updates, struct bu
 			json_release(&nodes);
 	json_print_new(
 		json_pack(
-			"{s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o}",
+			"{s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
 			"quorate", s.quorate, "serving", s.serving, "sick", s.sick, "held", s.held,
 			"score", s.score, "watches", (json_int_t)source.tree.watches, "watch_bytes",
 			(json_int_t)source.tree.memory, "scanning", source.tree.scanning,
@@ -171,7 +180,8 @@ static void requests_status_json(struct requests *q, uint64_t updates, struct bu
 			target.busy ? json_pack("{s:I, s:I}", "done", (json_int_t)target.named,
 						"total", (json_int_t)target.expected) :
 				      json_null(),
-			"nodes", nodes),
+			"omitted", json_line(q->instance->survey.omitted.data), "warning",
+			json_line(q->instance->survey.database.data), "nodes", nodes),
 		JSON_COMPACT, text);
 }
 
@@ -238,6 +248,7 @@ static void requests_status(struct server_request *request, const char *line, st
 		.updates = q->cluster->roster.updates,
 		.deadline = deadline_in(REQUESTS_STATES_MS),
 	};
+	survey_refresh(q->instance->setting.survey);
 	publish_query(q->publish); /* also refreshes this node's own row */
 	requests_check(q);
 }
@@ -245,8 +256,15 @@ static void requests_status(struct server_request *request, const char *line, st
 static void requests_synced(int result, const struct fault *fault, void *data)
 {
 	struct requests *q = data;
+	const struct roster_entry *source = roster_source(&q->cluster->roster);
+	AUTO_BUF struct buf text = BUF_INIT;
 
-	requests_answer(TAKE(q->sync), result, "in sync\n", fault);
+	buf_adds(&text, "in sync\n");
+	survey_refresh(q->instance->setting.survey);
+	requests_print_survey(&q->instance->survey, &text);
+	if (source && !strncmp(source->state.error, SURVEY_OMITTED, strlen(SURVEY_OMITTED)))
+		buf_addf(&text, "  on the source, %s\n", source->state.error);
+	requests_answer(TAKE(q->sync), result, text.data, fault);
 }
 
 static void requests_sync(struct server_request *request, const char *line, struct requests *q)

@@ -199,11 +199,16 @@ int setup_join(struct instance *i, struct fault *fault)
 	if (!r)
 		r = setup_address(i, fault);
 	i->setting.loop = i->loop;
-	return r;
+	if (r)
+		return r;
+	survey_open(&i->survey, &i->setting);
+	i->setting.survey = &i->survey;
+	return 0;
 }
 
 void setup_end(struct instance *i)
 {
+	survey_close(&i->survey);
 	hooks_free(&i->hooks);
 	config_free(&i->config);
 	filter_release(&i->filter);

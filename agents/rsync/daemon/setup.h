@@ -16,6 +16,7 @@
 #include "rsync/daemon/certificate.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/survey.h"
 
 struct fault;
 struct rsync_config;
@@ -34,6 +35,7 @@ struct instance {
 	struct node_list nodes;
 	struct inet address;		   /* where this node serves */
 	char peer[CERTIFICATE_OPTION_MAX]; /* buffer that setting.peer points to */
+	struct survey survey;
 	struct setting setting;
 };
 

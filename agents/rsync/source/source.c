@@ -20,6 +20,7 @@
 #include "rsync/source/flush.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/entry.h"
+#include "rsync/state/survey.h"
 #include "rsync/state/trusted_path.h"
 
 #define SOURCE_AGAIN_MS 1000	/* retry delay for an announcement that could not be sent */
@@ -249,6 +250,8 @@ static bool source_has_hard_link(const struct source *s, const struct changes *c
  */
 static bool source_send(const struct source *s, const struct changes *changes)
 {
+	for (size_t i = 0; i < changes->count; i++)
+		survey_note_change(s->setting->survey, changes->items[i].path);
 	return s->ops->announce(changes, s->data) &&
 	       (!s->setting->config->hard_links || !source_has_hard_link(s, changes) ||
 		source_send_full(s));
@@ -531,6 +534,7 @@ int source_start(const struct setting *setting, const struct inet *address,
 	loop_timer_init(&s->flush_step, setting->loop, source_flush_step, s);
 	loop_timer_init(&s->mark, setting->loop, source_mark, s);
 	loop_timer_init(&s->rest, setting->loop, source_rest, s);
+	survey_set_role(setting->survey, true);
 	r = source_open(s, fault);
 	if (!r)
 		*ret_source = TAKE(s);
@@ -550,6 +554,7 @@ void source_stop(struct source **source)
 	loop_timer_clear(&s->mark);
 	source_end_flush(s);
 	changes_release(&s->changes);
+	survey_set_role(s->setting->survey, false);
 	free(s);
 	*source = NULL;
 }

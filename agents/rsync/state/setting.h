@@ -8,6 +8,7 @@ struct hooks;
 struct log;
 struct loop;
 struct rsync_config;
+struct survey;
 
 struct setting {
 	struct loop *loop;
@@ -15,6 +16,7 @@ struct setting {
 	const struct filter *filter;
 	struct hooks *hooks;	 /* may be NULL */
 	struct history *history; /* what earlier passes did; may be NULL */
+	struct survey *survey;	 /* may be NULL */
 	const struct log *log;	 /* used to log saved conflicts; may be NULL */
 	/*
 	 * The openssl option that verifies the source's certificate, or NULL

@@ -59,7 +59,11 @@ static bool walk_read(struct walk *w)
 	buf_adds(&w->path, found->d_name);
 	w->entry.path = w->path.data;
 	w->entry.name = found->d_name;
-	r = buf_error(&w->path) ? -ENOMEM : entry_stat(&w->entry);
+	r = buf_error(&w->path);
+	if (w->types_only && found->d_type == DT_REG)
+		w->entry.st = (struct statx){.stx_mode = S_IFREG};
+	else if (!r)
+		r = entry_stat(&w->entry);
 	w->mounted = r == -EXDEV || r == -EBUSY;
 	if (r && !w->mounted) {
 		walk_fail(w, r);

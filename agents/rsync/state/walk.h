@@ -19,8 +19,9 @@ struct filter;
 struct walk {
 	struct entry entry; /* the current entry; valid until the next walk_next() */
 	bool mounted, excluded;
-	bool descend; /* enter the current entry; the caller may clear it */
-	int error;    /* the first -errno; if set, part of the directory was skipped */
+	bool descend;	 /* enter the current entry; the caller may clear it */
+	bool types_only; /* set after walk_start(): for a regular file, entry.st has only the type */
+	int error;	 /* the first -errno; if set, part of the directory was skipped */
 
 	int top;
 	const struct filter *filter;

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/state/survey.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/line.h"
+#include "base/log.h"
+#include "rsync/config.h"
+#include "rsync/state/filter.h"
+#include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
+
+#define SURVEY_PAUSE_MIN_MS 5000
+#define SURVEY_PAUSE_MAX_MS 3600000
+#define SURVEY_NAMED 20			     /* further omitted paths are only counted */
+#define SURVEY_LIVE_NS (7200 * 1000000000LL) /* how long a database stays live after a write */
+
+/* Returns the length of the database's path if this may be one of its journals, otherwise 0. */
+static size_t survey_database_length(const char *path)
+{
+	const char *suffix = strrchr(path, '-');
+
+	return suffix && (!strcmp(suffix, "-wal") || !strcmp(suffix, "-journal")) ?
+		       (size_t)(suffix - path) :
+		       0;
+}
+
+static bool survey_is_database(const struct setting *setting, const char *path)
+{
+	static const char magic[] = "SQLite format 3";
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	AUTO_CLOSE int top = -1, file = -1;
+	char header[sizeof(magic)];
+
+	if (filter_hides(setting->filter, path, false) ||
+	    trusted_path_open(setting->config->directory, &top, NULL) ||
+	    entry_open(top, path, &e) || !entry_is_file(&e))
+		return false;
+	file = openat(e.parent, e.name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	return file >= 0 && read(file, header, sizeof(header)) == sizeof(header) &&
+	       !memcmp(header, magic, sizeof(magic));
+}
+
+/* Replaces a result, and logs it if it is new. */
+static void survey_report(const struct survey *s, struct buf *result, struct buf *text)
+{
+	if (text->length)
+		line_clean(text->data);
+	if (text->length && strcmp(text->data, result->data) != 0 && s->setting->log)
+		log_line(s->setting->log, LOG_WARNING, "%s", text->data);
+	buf_clear(result);
+	buf_adds(result, text->data);
+}
+
+void survey_note_change(struct survey *s, const char *path)
+{
+	const size_t length = s && s->source ? survey_database_length(path) : 0;
+	AUTO_FREE char *database = length ? strndup(path, length) : NULL;
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (!database || (s->database.length && !strstr(s->database.data, database)) ||
+	    !survey_is_database(s->setting, database))
+		return;
+	s->written = deadline_now();
+	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
+		 database);
+	survey_report(s, &s->database, &text);
+}
+
+/* Returns why the walk's current entry is not replicated, or NULL if it is. */
+static const char *survey_reason(const struct survey *s)
+{
+	const struct entry *e = &s->walk.entry;
+	struct stat parent;
+
+	if (!s->walk.mounted)
+		return S_ISSOCK(e->st.stx_mode) ? "socket" : NULL;
+	if (!(e->st.stx_attributes & STATX_ATTR_MOUNT_ROOT))
+		return "subvolume";
+	/* The source's rsync enters a bind mount of the same filesystem. */
+	if (s->source && !fstat(e->parent, &parent) &&
+	    parent.st_dev == makedev(e->st.stx_dev_major, e->st.stx_dev_minor))
+		return NULL;
+	return "mount";
+}
+
+static void survey_end(struct survey *s)
+{
+	walk_release(&s->walk);
+	attr_close(&s->top);
+	s->top = -1;
+	buf_clear(&s->found);
+	s->count = 0;
+}
+
+static void survey_finish(struct survey *s)
+{
+	const long long pause = s->cost / 1000; /* in milliseconds: a thousand times the cost */
+
+	if (s->count > SURVEY_NAMED)
+		buf_addf(&s->found, " and %zu more", s->count - SURVEY_NAMED);
+	survey_report(s, &s->omitted, &s->found);
+	if (deadline_now() - s->written > SURVEY_LIVE_NS)
+		buf_clear(&s->database);
+	survey_end(s);
+	(void)loop_timer_set(&s->step,
+			     SURVEY_PAUSE_MIN_MS +
+				     (pause < SURVEY_PAUSE_MAX_MS ? pause : SURVEY_PAUSE_MAX_MS));
+}
+
+static void survey_step(void *data)
+{
+	struct survey *s = data;
+	const struct deadline slice = deadline_in(WALK_SLICE_MS);
+	const long long started = deadline_now();
+	bool more = true;
+
+	if (s->top < 0 && !trusted_path_open(s->setting->config->directory, &s->top, NULL)) {
+		s->cost = 0;
+		walk_start(&s->walk, s->top, "", s->setting->filter);
+		s->walk.types_only = true;
+	}
+	while (!deadline_passed(&slice) && (more = walk_next(&s->walk))) {
+		const char *reason = s->walk.excluded ? NULL : survey_reason(s);
+
+		survey_note_change(s, s->walk.entry.path);
+		if (reason && s->count++ < SURVEY_NAMED)
+			buf_addf(&s->found, "%s%s (%s)", s->found.length ? ", " : SURVEY_OMITTED,
+				 s->walk.entry.path, reason);
+	}
+	s->cost += deadline_now() - started;
+	if (more)
+		(void)loop_timer_set(&s->step, WALK_SLICE_MS);
+	else
+		survey_finish(s);
+}
+
+void survey_refresh(struct survey *s)
+{
+	if (s && s->top < 0 && s->cost < WALK_SLICE_MS * 1000000LL)
+		survey_step(s);
+}
+
+const char *survey_note(const struct survey *s)
+{
+	return s->omitted.length ? s->omitted.data : s->database.length ? s->database.data : "";
+}
+
+void survey_set_role(struct survey *s, bool source)
+{
+	if (!s || !s->setting)
+		return;
+	s->source = source;
+	buf_clear(&s->database);
+	survey_end(s);
+	(void)loop_timer_set(&s->step, SURVEY_PAUSE_MIN_MS);
+}
+
+void survey_open(struct survey *s, const struct setting *setting)
+{
+	*s = (struct survey){.omitted = BUF_INIT,
+			     .database = BUF_INIT,
+			     .setting = setting,
+			     .top = -1,
+			     .walk = WALK_INIT,
+			     .found = BUF_INIT};
+	loop_timer_init(&s->step, setting->loop, survey_step, s);
+	survey_set_role(s, false);
+}
+
+void survey_close(struct survey *s)
+{
+	if (!TAKE(s->setting))
+		return;
+	loop_timer_clear(&s->step);
+	survey_end(s);
+	buf_release(&s->found);
+	buf_release(&s->omitted);
+	buf_release(&s->database);
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Finds the paths for which "in sync" does not mean equal, so that the status can name them: mounts,
+ * subvolumes and sockets that are not excluded, and on the source a live SQLite database.
+ *
+ * The survey reads only directories, in slices, and pauses so that it takes a thousandth of the
+ * time. A database in WAL mode is recognized by its -wal file. A rollback journal exists too briefly
+ * for that, so the source also reports its changes.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "daemon/loop.h"
+#include "rsync/state/walk.h"
+
+#define SURVEY_OMITTED "not replicated: " /* the start of survey.omitted */
+
+struct setting;
+
+struct survey {
+	struct buf omitted;  /* a line that names the first omitted paths, or empty */
+	struct buf database; /* a warning about a database, or empty */
+
+	const struct setting *setting;
+	bool source;
+	struct loop_timer step;
+	int top; /* -1 between two surveys */
+	struct walk walk;
+	struct buf found;
+	size_t count;
+	long long cost,
+		written; /* nanoseconds spent; deadline_now() when `database` was last live */
+};
+
+void survey_open(struct survey *survey, const struct setting *setting);
+void survey_close(struct survey *survey); /* also accepts a zeroed struct */
+
+/* Returns the more important of the two results, or "". */
+const char *survey_note(const struct survey *survey);
+
+/* The following functions do nothing if `survey` is NULL. */
+void survey_set_role(struct survey *survey, bool source);
+void survey_note_change(struct survey *survey, const char *path);
+
+/* Updates the results now, if that takes only a moment. */
+void survey_refresh(struct survey *survey);
