@@ -148,6 +148,13 @@ paths. Range: 0 to 100.</longdesc>
       <shortdesc lang="en">maximum percentage deleted per minute</shortdesc>
       <content type="integer" default="50"/>
     </parameter>
+    <parameter name="max_delete_exempt" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">Patterns as in exclude. Deletions inside a matching directory count against
+neither max_delete nor max_delete_percent, unless the directory itself is
+deleted. Use /.quorate to exempt nothing.</longdesc>
+      <shortdesc lang="en">directories whose cleanup is not limited</shortdesc>
+      <content type="string" default=".git node_modules"/>
+    </parameter>
     <parameter name="mountpoint" unique="0" required="0" reloadable="0">
       <longdesc lang="en">If yes, the directory is neither served nor written to unless a filesystem is
 mounted on it.</longdesc>
@@ -171,6 +178,21 @@ twice the limit, and then not overwritten. Conflicts are never deleted
 automatically. Range: 0 to 1000000000.</longdesc>
       <shortdesc lang="en">size limit of the conflict store in MiB</shortdesc>
       <content type="integer" default="1024"/>
+    </parameter>
+    <parameter name="trash_age" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">A target moves each file that it deletes or overwrites into its trash, and
+keeps it this long unless trash_limit is reached or the disk is nearly full. 0
+turns the trash off and empties it. Units: ms, s (the default), min, h. Range:
+0 to 87840h.</longdesc>
+      <shortdesc lang="en">how long deleted files are kept</shortdesc>
+      <content type="string" default="168h"/>
+    </parameter>
+    <parameter name="trash_limit" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">0 means a tenth of the filesystem, plus the largest single deletion. At the
+limit, old files from frequently changing directories are discarded first.
+Each file counts as at least 4 KiB. Range: 0 to 1000000000.</longdesc>
+      <shortdesc lang="en">size limit of the trash in MiB</shortdesc>
+      <content type="integer" default="0"/>
     </parameter>
     <parameter name="mode" unique="0" required="0" reloadable="0">
       <longdesc lang="en">live: each file is replaced atomically. snapshot: the directory is a symbolic

@@ -31,9 +31,12 @@ struct rsync_config {
 	int mode;
 	long keep; /* snapshots to keep in addition to the current one */
 	long max_delete, max_delete_percent;
+	const char *max_delete_exempt;
 	bool mountpoint;
 	const char *conflict_dir; /* NULL: .quorate/conflicts */
 	long conflict_limit;	  /* MiB; 0: unlimited */
+	long long trash_age;	  /* milliseconds; 0: no trash */
+	long trash_limit;	  /* MiB; 0: automatic */
 	const char *hooks;
 	long long hook_timeout;
 	int transport;
@@ -51,6 +54,6 @@ struct rsync_config {
 /*
  * The agent's private directory (mode 0700) inside the replicated directory. It is never
  * replicated, and contains the generation token (rsync/state/guard.h), rsync's temporary and
- * partial files, and the conflict store.
+ * partial files, the conflict store and the trash.
  */
 #define CONFIG_OWN_DIRECTORY ".quorate"

@@ -184,6 +184,16 @@ const struct param rsync_params[] = {
 			"never all paths.",
 	},
 	{
+		.name = "max_delete_exempt",
+		IN(PARAM_STRING, max_delete_exempt),
+		.fallback = ".git node_modules",
+		.reloadable = true,
+		.brief = "directories whose cleanup is not limited",
+		.text = "Patterns as in exclude. Deletions inside a matching directory count against "
+			"neither max_delete nor max_delete_percent, unless the directory itself is "
+			"deleted. Use /.quorate to exempt nothing.",
+	},
+	{
 		.name = "mountpoint",
 		IN(PARAM_BOOLEAN, mountpoint),
 		.fallback = "no",
@@ -212,6 +222,28 @@ const struct param rsync_params[] = {
 			"source lacks stay in place, the node reports it, and replication continues. Local files that "
 			"must be overwritten are saved up to twice the limit, and then not overwritten. Conflicts are "
 			"never deleted automatically.",
+	},
+	{
+		.name = "trash_age",
+		IN(PARAM_DURATION, trash_age),
+		.fallback = "168h",
+		.max = 3660L * ONE_DAY_MS,
+		.reloadable = true,
+		.brief = "how long deleted files are kept",
+		.text = "A target moves each file that it deletes or overwrites into its trash, and "
+			"keeps it this long unless trash_limit is reached or the disk is nearly "
+			"full. 0 turns the trash off and empties it.",
+	},
+	{
+		.name = "trash_limit",
+		IN(PARAM_INTEGER, trash_limit),
+		.fallback = "0",
+		.max = 1000000000,
+		.reloadable = true,
+		.brief = "size limit of the trash in MiB",
+		.text = "0 means a tenth of the filesystem, plus the largest single deletion. At "
+			"the limit, old files from frequently changing directories are discarded "
+			"first. Each file counts as at least 4 KiB.",
 	},
 	{
 		.name = "mode",
@@ -457,6 +489,10 @@ int rsync_check(const void *config, struct fault *fault)
 		r = config_check_words(c, fault);
 	if (!r)
 		r = config_check_sizes(c, fault);
+	if (!r)
+		r = filter_read(&words, &filter, fault);
+	filter_release(&filter);
+	words.exclude = c->max_delete_exempt;
 	if (!r)
 		r = filter_read(&words, &filter, fault);
 	if (!r)

@@ -28,15 +28,28 @@ static int run_daemon(const struct command_line *line)
 	return daemon_run(line->operands[0]);
 }
 
+#define TRASH_OPTION                                                                               \
+	{                                                                                          \
+		"trash", NULL, "use the trash: files that replication deleted or overwrote", NULL, \
+			0                                                                          \
+	}
+#define SINCE_OPTION                                                                               \
+	{                                                                                          \
+		"since", "TIME", "only files saved since YYYYMMDD[-HH[MM[SS]]], in UTC", NULL, 0   \
+	}
+
 static const struct command restore_command = {
 	.name = "restore",
 	.operands = "CONFLICT [RESOURCE]",
 	.min = 1,
 	.max = 2,
-	.summary = "move saved files out of the conflict store",
-	.details = "CONFLICT is a name that 'conflicts' lists, or a directory above it.",
+	.summary = "move saved files out of the conflict store or the trash",
+	.details =
+		"CONFLICT is a name that 'conflicts' lists, or a directory above it.\n"
+		"With --since it is an original path, or . for all; the oldest version is restored.",
 	.options = COMMAND_OPTIONS({"to", "DIRECTORY", "restore below this directory, not in place",
-				    command_files, 0}),
+				    command_files, 0},
+				   TRASH_OPTION, SINCE_OPTION),
 	.run = cli_restore,
 };
 
@@ -55,7 +68,8 @@ static const struct command *const commands[] = {
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 request_options),
 	RESOURCE_COMMAND("conflicts", cli_list_conflicts,
-			 "list the local files that were saved as conflicts", NULL),
+			 "list the local files that were saved as conflicts",
+			 COMMAND_OPTIONS(TRASH_OPTION, SINCE_OPTION)),
 	&restore_command,
 	&renewal_command,
 	&(const struct command){

@@ -168,17 +168,33 @@ static int cli_require_source(const struct local_daemon *daemon, struct fault *f
 		"cannot restore in place on a target: promote this node first, or use --to DIRECTORY and copy the files to the source");
 }
 
+static bool cli_is_time(const char *text)
+{
+	const char *time = text + strspn(text, "0123456789");
+	const size_t digits = *time == '-' ? strspn(time + 1, "0123456789") : 0;
+
+	return time - text == 8 &&
+	       (!*time || (digits && digits <= 6 && !(digits % 2) && !time[digits + 1]));
+}
+
 /* Restores the saved files named by `conflict`, or lists all conflicts if it is NULL. */
 static int cli_conflicts(const struct command_line *line, const char *resource,
 			 const char *conflict)
 {
 	const char *to = command_value(line, "to");
+	struct cli_selection selection = {.trash = command_flag(line, "trash"),
+					  .since = command_value(line, "since"),
+					  .name = conflict};
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	struct fault fault = FAULT_INIT;
 	struct local_daemon daemon;
-	int r = lookup_one(line, resource, &daemon);
+	int r;
 
+	if (selection.since && !cli_is_time(selection.since))
+		return command_usage_error(line,
+					   "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]");
+	r = lookup_one(line, resource, &daemon);
 	if (r)
 		return r;
 	r = record_load(&record, daemon.base);
@@ -186,10 +202,10 @@ static int cli_conflicts(const struct command_line *line, const char *resource,
 		r = config_read(&record, &config, &fault);
 	if (!r && conflict && !to)
 		r = cli_require_source(&daemon, &fault);
+	if (!r && conflict)
+		selection.destination = to ? to : config->directory;
 	if (!r)
-		r = conflict ? cli_conflicts_restore(config, conflict, to ? to : config->directory,
-						     &fault) :
-			       cli_conflicts_list(config, &fault);
+		r = cli_conflicts_run(config, &selection, &fault);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;
 }

@@ -110,9 +110,6 @@ static void requests_status_text(struct requests *q, uint64_t updates, struct bu
 	if (status.text[0])
 		buf_addf(text, "  %s\n", status.text);
 	requests_print_survey(&q->instance->survey, text);
-	if (*q->copy->history.replaced)
-		buf_addf(text, "  the previous release is saved in %s\n",
-			 q->copy->history.replaced);
 	if (q->role_change->source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.tree.watches,
 			 source.tree.memory / 1024, source.tree.scanning ? ", scanning" : "");

@@ -3,93 +3,125 @@
 #include "rsync/state/conflicts.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/fault.h"
-#include "base/file.h"
 #include "base/owned_dir.h"
 #include "rsync/config.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 
 #define CONFLICTS_ATTEMPTS 1000 /* maximum versions of one path saved within one second */
-/* minimum size counted per file, so that conflict_limit also bounds the number of inodes */
-#define CONFLICTS_BLOCK 4096
+#define CONFLICTS_DATE "%Y%m%d-%H%M%S"
 #define CONFLICTS_PATTERN "[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]-[0-9]*-*[0-9]"
 
 static int conflicts_open_existing(const struct rsync_config *config, int *ret_store,
 				   struct fault *fault)
 {
-	int r;
-
-	if (!config->conflict_dir)
-		return own_directory_open(config->directory, GUARD_CONFLICTS, ret_store, fault);
-	r = owned_dir_open(config->conflict_dir, ret_store);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot open conflict_dir %s: %s",
-			     config->conflict_dir, strerror(-r)) :
-		   0;
+	return config->conflict_dir ?
+		       trusted_path_open(config->conflict_dir, ret_store, fault) :
+		       own_directory_open(config->directory, GUARD_CONFLICTS, ret_store, fault);
 }
 
 int conflicts_open(const struct rsync_config *config, int *ret_store, struct fault *fault)
 {
-	if (config->conflict_dir)
-		(void)file_directories(config->conflict_dir);
-	return conflicts_open_existing(config, ret_store, fault);
+	return config->conflict_dir ? trusted_path_make(config->conflict_dir, ret_store, fault) :
+				      conflicts_open_existing(config, ret_store, fault);
 }
 
-static int conflicts_save_in(int store, const char *set, int top, const struct entry *e)
+static int conflicts_save_in(int store, const char *set, int top, const struct entry *e, bool copy)
 {
 	AUTO_ENTRY struct entry saved = ENTRY_INIT;
+	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_CLOSE int dir = -1;
-	int r = owned_dir_make(store, set, &dir);
+	int r;
 
-	if (r)
-		return r;
-	r = entry_open_with_parents(dir, e->path, top, &saved);
+	buf_addf(&path, "%s%s", e->path, entry_is_directory(e) ? "/." : "");
+	r = buf_error(&path) ? -ENOMEM : owned_dir_make(store, set, &dir);
 	if (!r)
-		return entry_same_inode(e, &saved) ? 0 : -EEXIST;
-	if (r != -ENOENT)
+		r = entry_open_with_parents(dir, path.data, top, &saved);
+	if (!r)
+		return entry_is_directory(e) ? 1 : entry_same_inode(e, &saved) ? 0 : -EEXIST;
+	if (r != -ENOENT || saved.parent < 0)
 		return r;
-	r = linkat(e->parent, e->name, saved.parent, saved.name, 0) < 0 ? -errno : 0;
-	if (r == -EXDEV || r == -EMLINK)
-		r = entry_copy(e, &saved);
+	if (!copy && !linkat(e->parent, e->name, saved.parent, saved.name, 0))
+		return 1;
+	r = copy || errno == EXDEV || errno == EMLINK ? entry_copy(e, &saved, !copy) : -errno;
 	return r ? r : 1;
 }
 
-int conflicts_save(int store, const struct conflicts_set *set, int top, const struct entry *e)
+int conflicts_save(int store, const struct conflicts_set *set, int top, const struct entry *e,
+		   bool copy)
 {
 	char date[32], name[96];
 	int r = -EEXIST;
 	struct tm day;
 
-	(void)strftime(date, sizeof(date), "%Y%m%d-%H%M%S", gmtime_r(&set->time, &day));
+	(void)strftime(date, sizeof(date), CONFLICTS_DATE, gmtime_r(&set->time, &day));
 	for (int i = 0; (r == -EEXIST || r == -ENOTDIR) && i < CONFLICTS_ATTEMPTS; i++) {
-		(void)snprintf(name, sizeof(name), "%s%s%.0d-%" PRIu64 "%s", date, i ? "." : "", i,
-			       set->generation, set->replaced ? CONFLICTS_REPLACED : "");
-		r = conflicts_save_in(store, name, top, e);
+		(void)snprintf(name, sizeof(name), "%s%s%.0d-%" PRIu64, date, i ? "." : "", i,
+			       set->generation);
+		r = conflicts_save_in(store, name, top, e, copy);
 	}
 	return r;
 }
 
-static bool conflicts_is_set(const char *name, bool replaced)
+int conflicts_remove(int store, const struct entry *saved)
 {
-	return !fnmatch(replaced ? CONFLICTS_PATTERN CONFLICTS_REPLACED : CONFLICTS_PATTERN, name,
-			0);
+	AUTO_FREE char *part = strdup(saved->path);
+
+	if (unlinkat(saved->parent, saved->name, entry_is_directory(saved) ? AT_REMOVEDIR : 0) <
+		    0 &&
+	    errno != ENOENT)
+		return -errno;
+	for (char *slash; part && (slash = strrchr(part, '/'));) {
+		AUTO_ENTRY struct entry parent = ENTRY_INIT;
+
+		*slash = '\0';
+		if (entry_open(store, part, &parent) ||
+		    unlinkat(parent.parent, parent.name, AT_REMOVEDIR) < 0)
+			break;
+	}
+	return 0;
 }
 
-bool conflicts_next(struct walk *walk)
+bool conflicts_set_is_replaced(const char *name)
 {
-	while (walk_next_replicated(walk)) {
-		if (!strchr(walk->entry.path, '/'))
-			walk->descend = conflicts_is_set(walk->entry.name, false);
-		else if (!entry_is_directory(&walk->entry))
-			return true;
-	}
-	return false;
+	return !fnmatch(CONFLICTS_PATTERN CONFLICTS_REPLACED, name, 0);
+}
+
+static int conflicts_is_set(const struct dirent *e)
+{
+	return !fnmatch(CONFLICTS_PATTERN, e->d_name, 0) || conflicts_set_is_replaced(e->d_name);
+}
+
+struct conflicts_sets conflicts_list_sets(int store)
+{
+	struct conflicts_sets sets = {.items = NULL};
+
+	sets.count = scandirat(store, ".", &sets.items, conflicts_is_set, versionsort);
+	if (sets.count < 0)
+		sets.count = -errno;
+	return sets;
+}
+
+void conflicts_release_sets(struct conflicts_sets *sets)
+{
+	while (sets->count > 0)
+		free(sets->items[--sets->count]);
+	free(TAKE(sets->items));
+}
+
+time_t conflicts_set_time(const char *name)
+{
+	struct tm day = {.tm_isdst = 0};
+
+	return strptime(name, CONFLICTS_DATE, &day) ? timegm(&day) : 0;
 }
 
 uint64_t conflicts_cost(const struct entry *e)
@@ -104,41 +136,28 @@ uint64_t conflicts_usage(int store)
 	AUTO_WALK struct walk walk = WALK_INIT;
 	uint64_t bytes = 0;
 
-	for (walk_start(&walk, store, "", NULL); conflicts_next(&walk);)
-		bytes += conflicts_cost(&walk.entry);
+	for (walk_start(&walk, store, "", NULL); walk_next_replicated(&walk);)
+		if (!strchr(walk.entry.path, '/'))
+			walk.descend = !fnmatch(CONFLICTS_PATTERN, walk.entry.name, 0);
+		else if (!entry_is_directory(&walk.entry))
+			bytes += conflicts_cost(&walk.entry);
 	return bytes;
 }
 
-void conflicts_find_newest(const struct rsync_config *config, bool replaced,
-			   char path[CONFLICTS_PATH_MAX])
+void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
 {
-	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = {.items = NULL};
 	AUTO_CLOSE int store = -1;
-	char newest[96] = "";
 
 	*path = '\0';
-	if (conflicts_open_existing(config, &store, NULL))
-		return;
-	for (walk_start(&walk, store, "", NULL); walk_next(&walk); walk.descend = false)
-		if (conflicts_is_set(walk.entry.name, replaced) &&
-		    strcmp(walk.entry.name, newest) > 0)
-			(void)snprintf(newest, sizeof(newest), "%s", walk.entry.name);
-	if (*newest)
-		(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s/%s%s",
-			       config->conflict_dir ? config->conflict_dir : config->directory,
-			       config->conflict_dir ? "" :
-						      CONFIG_OWN_DIRECTORY "/" GUARD_CONFLICTS "/",
-			       newest);
-}
-
-int conflicts_discard_replaced(int store)
-{
-	AUTO_WALK struct walk walk = WALK_INIT;
-	int r = 0;
-
-	for (walk_start(&walk, store, "", NULL); !r && walk_next_replicated(&walk);
-	     walk.descend = false)
-		if (conflicts_is_set(walk.entry.name, true))
-			r = owned_dir_remove(store, walk.entry.name);
-	return r;
+	if (!conflicts_open_existing(config, &store, NULL))
+		sets = conflicts_list_sets(store);
+	for (int i = sets.count - 1; i >= 0 && !*path; i--)
+		if (!conflicts_set_is_replaced(sets.items[i]->d_name))
+			(void)snprintf(
+				path, CONFLICTS_PATH_MAX, "%.380s/%s%.95s",
+				config->conflict_dir ? config->conflict_dir : config->directory,
+				config->conflict_dir ? "" :
+						       CONFIG_OWN_DIRECTORY "/" GUARD_CONFLICTS "/",
+				sets.items[i]->d_name);
 }

@@ -3,9 +3,8 @@
  * The conflict store: .quorate/conflicts, or the parameter conflict_dir.
  *
  * It contains directories ("sets") named DATE-TIME[.N]-GENERATION (UTC), in which saved files keep
- * their paths. Only the administrator removes them. A set whose name ends with CONFLICTS_REPLACED
- * is different: it contains replicated files that a deployment replaced, and the next such set
- * supersedes it.
+ * their paths. Only the administrator removes them. The trash (rsync/state/trash.h) has the same
+ * layout, and uses the functions that take a descriptor.
  */
 #pragma once
 
@@ -13,46 +12,54 @@
 #include <stdint.h>
 #include <time.h>
 
+#include "base/attr.h"
+
+/* Earlier releases kept the content that a deployment had replaced in a set with this suffix. */
 #define CONFLICTS_REPLACED "-replaced"
+/* minimum size counted per file, so that a size limit also bounds the number of inodes */
+#define CONFLICTS_BLOCK 4096
 #define CONFLICTS_PATH_MAX 512
 
+struct dirent;
 struct entry;
 struct fault;
 struct rsync_config;
-struct walk;
 
 struct conflicts_set {
 	time_t time;
 	uint64_t generation;
-	bool replaced;
+};
+
+struct conflicts_sets {
+	struct dirent **items; /* owned, oldest first */
+	int count;	       /* -errno if the store cannot be read */
 };
 
 /* Opens the store, creating conflict_dir if needed. Returns 0, or -errno with the fault set. */
 int conflicts_open(const struct rsync_config *config, int *ret_store, struct fault *fault);
 
 /*
- * Saves an entry other than a directory in the conflict store, without overwriting an earlier
- * conflict. On the same filesystem this makes a hard link, so that later writes through an open
- * descriptor are saved too. Returns 1 if it was saved, 0 if the set contains this inode already, or
- * -errno.
+ * Saves an entry without overwriting an earlier one; a directory is saved without its contents. On
+ * the same filesystem and without `copy` this makes a hard link, so that later writes through an
+ * open descriptor are saved too. Returns 1 if it was saved, 0 if the set contains this inode
+ * already, or -errno.
  */
-int conflicts_save(int store, const struct conflicts_set *set, int top, const struct entry *entry);
+int conflicts_save(int store, const struct conflicts_set *set, int top, const struct entry *entry,
+		   bool copy);
 
-/*
- * Advances a walk of the store to the next saved file, skipping sets whose name ends with
- * CONFLICTS_REPLACED.
- */
-bool conflicts_next(struct walk *walk);
+/* Removes a saved file or an empty directory, and the parents that become empty. 0 or -errno. */
+int conflicts_remove(int store, const struct entry *saved);
+
+struct conflicts_sets conflicts_list_sets(int store); /* includes CONFLICTS_REPLACED sets */
+void conflicts_release_sets(struct conflicts_sets *sets);
+#define AUTO_CONFLICTS_SETS CLEANUP(conflicts_release_sets)
+
+time_t conflicts_set_time(const char *name);
+bool conflicts_set_is_replaced(const char *name);
 
 uint64_t conflicts_cost(const struct entry *entry); /* bytes that count against conflict_limit */
 /* total conflicts_cost() of all saved files; reads the whole store */
 uint64_t conflicts_usage(int store);
 
-/*
- * Finds the absolute path of the newest set of conflicts or, with `replaced`, of files that a
- * deployment replaced. The path is "" if there is none.
- */
-void conflicts_find_newest(const struct rsync_config *config, bool replaced,
-			   char path[CONFLICTS_PATH_MAX]);
-
-int conflicts_discard_replaced(int store); /* 0 or -errno */
+/* Finds the absolute path of the newest set of conflicts, or "" if there is none. */
+void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);

@@ -170,7 +170,7 @@ bool entry_same_content(const struct entry *a, const struct entry *b)
 	return !n;
 }
 
-static int entry_copy_file(const struct entry *from, const struct entry *to)
+static int entry_copy_file(const struct entry *from, const struct entry *to, bool durable)
 {
 	const struct timespec times[] = {{.tv_nsec = UTIME_OMIT},
 					 {.tv_sec = from->st.stx_mtime.tv_sec,
@@ -186,19 +186,20 @@ static int entry_copy_file(const struct entry *from, const struct entry *to)
 	while (n > 0)
 		n = sendfile(out, in, NULL, INT_MAX);
 	r = n < 0 ? -errno : entry_set_access(out, from);
-	if (!r && (futimens(out, times) < 0 || fsync(out) < 0 || fsync(to->parent) < 0))
+	if (!r &&
+	    (futimens(out, times) < 0 || (durable && (fsync(out) < 0 || fsync(to->parent) < 0))))
 		r = -errno;
 	if (r)
 		(void)unlinkat(to->parent, to->name, 0);
 	return r;
 }
 
-int entry_copy(const struct entry *from, const struct entry *to)
+int entry_copy(const struct entry *from, const struct entry *to, bool durable)
 {
 	char text[PATH_MAX + 1] = "";
 
 	if (entry_is_file(from))
-		return entry_copy_file(from, to);
+		return entry_copy_file(from, to, durable);
 	if (entry_is_link(from)) {
 		if (readlinkat(from->parent, from->name, text, PATH_MAX) < 0 ||
 		    symlinkat(text, to->parent, to->name) < 0)

@@ -53,9 +53,9 @@ bool entry_same_content(const struct entry *a, const struct entry *b);
 
 /*
  * Copies an entry other than a directory to an unused name, with its owner, mode and modification
- * time.
+ * time. With `durable`, a file is flushed to disk.
  */
-int entry_copy(const struct entry *from, const struct entry *to);
+int entry_copy(const struct entry *from, const struct entry *to, bool durable);
 
 int64_t entry_time(struct statx_timestamp time); /* nanoseconds */
 /*

@@ -20,6 +20,7 @@ void history_release(struct history *history)
 	changes_release(&history->held);
 	changes_release(&history->approved);
 	changes_release(&history->unverified);
+	trash_close(&history->trash);
 }
 
 void history_note_arrival(struct history *history, const char *path)
@@ -126,6 +127,5 @@ void history_clear_approvals(struct history *history)
 
 void history_find_conflicts(struct history *history, const struct rsync_config *config)
 {
-	conflicts_find_newest(config, false, history->copies);
-	conflicts_find_newest(config, true, history->replaced);
+	conflicts_find_newest(config, history->copies);
 }

@@ -15,6 +15,7 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/conflicts.h"
 #include "rsync/state/path_times.h"
+#include "rsync/state/trash.h"
 
 #define HISTORY_ARRIVAL_S 60 /* same time window as in rsync/target/recent_deletions.h */
 /* time allowed for a deployment to refill the directory that it has emptied */
@@ -36,8 +37,7 @@ struct history {
 	/* number of the source's paths that a local mount covers */
 	size_t hidden;
 	char copies[CONFLICTS_PATH_MAX]; /* path of the newest set of conflicts, or "" */
-	/* path of the content that the last deployment replaced, or "" */
-	char replaced[CONFLICTS_PATH_MAX];
+	struct trash trash;
 };
 
 void history_release(struct history *history);
@@ -70,5 +70,5 @@ void history_clear_approvals(struct history *history);
 size_t history_shrinks(struct history *history, size_t before, size_t after);
 void history_end_waiting(struct history *history);
 
-/* Updates `copies` and `replaced` from the conflict store. */
+/* Updates `copies` from the conflict store. */
 void history_find_conflicts(struct history *history, const struct rsync_config *config);

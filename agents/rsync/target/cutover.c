@@ -143,8 +143,8 @@ static bool cutover_lists_deletion(const struct changes *announced, const char *
 
 /*
  * Collects the deletions that were neither announced nor deferred before. It collects none if a later
- * pass would apply them differently: without the administrator's permission, or without saving the
- * replaced content.
+ * pass would apply them differently: without the administrator's permission, or without knowing that
+ * a deployment has replaced the content.
  */
 static void cutover_find_unannounced(struct cutover *c)
 {
@@ -355,7 +355,7 @@ static void cutover_remove(struct cutover *c, const char *path)
 		    (c->large_pending && !changes_find(&c->transfer->skipped, root->path) &&
 		     cutover_is_large(c, path)))
 			changes_add(&c->deferred, CHANGE_GONE, root->path);
-		else if (install_remove(in, path) > 0)
+		else if (install_remove(in, path, changes_find(&c->transfer->moved, path)) > 0)
 			history_drop_arrival(history, path);
 	}
 	if (changes_find(&c->deferred, root->path))

@@ -4,8 +4,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/xattr.h>
 
 #include "base/log.h"
 #include "base/owned_dir.h"
@@ -14,8 +16,9 @@
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trash.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
-#include "rsync/target/directory_attributes.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/stage.h"
 
@@ -31,6 +34,17 @@ enum install_quota {
 	INSTALL_UNLIMITED = 0,
 	INSTALL_DELETION = 1, /* up to conflict_limit */
 	INSTALL_OVERWRITE = 2,
+};
+
+enum install_phase {
+	INSTALL_CHECK, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
+	INSTALL_KEEP,
+	INSTALL_RETIRE,
+};
+
+struct install_xattrs {
+	char names[XATTR_LIST_MAX];
+	char wanted[XATTR_SIZE_MAX], present[XATTR_SIZE_MAX];
 };
 
 int install_fail(struct install *in, const char *operation, const char *path, int error)
@@ -57,14 +71,15 @@ int install_open(struct install *in, const struct setting *setting, const char *
 			       .top = -1,
 			       .stage = -1,
 			       .store = -1,
+			       .trash = -1,
 			       .receipts = receipts_open(directory),
-			       .set = {.time = time(NULL), .generation = generation},
+			       .set = {.generation = generation},
 			       .usage = UINT64_MAX,
 			       .fault = FAULT_INIT};
-	r = owned_dir_open(directory, &in->top);
+	r = trusted_path_open(directory, &in->top, fault);
 	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot open %s: %s", directory,
-				 strerror(-r));
+		return r;
+	trash_make_room(setting, 0);
 	return stage_open(directory, lane, &in->stage, fault);
 }
 
@@ -80,12 +95,23 @@ void install_close(struct install *in)
 			 in->saved - INSTALL_LOGGED);
 	if (in->store >= 0 && setting->history)
 		history_find_conflicts(setting->history, setting->config);
+	if (in->trash >= 0)
+		trash_maintain(setting);
 	if (in->stage >= 0)
 		(void)stage_clear(in->stage);
 	attr_close(&in->top);
 	attr_close(&in->stage);
 	attr_close(&in->receipts);
 	attr_close(&in->store);
+	attr_close(&in->trash);
+}
+
+/* Everything that one pass displaces is in one set, dated by its first entry. */
+static const struct conflicts_set *install_set(struct install *in)
+{
+	if (!in->set.time)
+		in->set.time = time(NULL);
+	return &in->set;
 }
 
 static int install_open_store(struct install *in)
@@ -111,7 +137,7 @@ static int install_save(struct install *in, const struct entry *e, enum install_
 		in->usage = conflicts_usage(in->store);
 	if (limit && !in->unlimited && in->usage >= limit)
 		return -ENOBUFS;
-	r = conflicts_save(in->store, &in->set, in->top, e);
+	r = conflicts_save(in->store, install_set(in), in->top, e, false);
 	if (r <= 0)
 		return r;
 	in->usage += conflicts_cost(e);
@@ -123,34 +149,71 @@ static int install_save(struct install *in, const struct entry *e, enum install_
 	return 0;
 }
 
+/* Returns whether the entry is an unmodified copy from a source, and therefore not a conflict. */
+static bool install_is_copy(const struct install *in, const struct entry *e)
+{
+	return receipts_has(in->receipts, e);
+}
+
+static bool install_has_content(const struct entry *e)
+{
+	return entry_is_file(e) || entry_is_link(e);
+}
+
 /*
- * Ensures that the entry's content survives its removal. Saves it as a conflict, unless it has a
- * receipt or equals `successor`, the entry that replaces it (may be NULL).
+ * Saves a local file as a conflict, unless it equals `successor`, the entry that replaces it (may be
+ * NULL). Returns 1 if it was saved, 0 if that is not needed, or -errno.
  */
 static int install_secure(struct install *in, const struct entry *e, const struct entry *successor,
 			  enum install_quota quota)
 {
-	int r = 0;
+	bool differs;
+	int r;
 
-	if ((!entry_is_file(e) && !entry_is_link(e)) || receipts_has(in->receipts, e))
+	if (!install_has_content(e) || install_is_copy(in, e))
 		return 0;
-	if (!successor || !entry_same_content(e, successor))
-		r = install_save(in, e, quota);
+	differs = !successor || !entry_same_content(e, successor);
+	r = differs ? install_save(in, e, quota) : 0;
 	if (!r)
 		receipts_add(in->receipts, e);
-	return r;
+	return r ? r : differs;
+}
+
+static int install_trash(struct install *in, int top, const struct entry *e)
+{
+	return install_has_content(e) || entry_is_directory(e) ?
+		       trash_put(in->setting, &in->trash, install_set(in), top, e) :
+		       0;
+}
+
+/* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
+static int install_keep(struct install *in, const struct entry *e, const struct entry *successor,
+			enum install_quota quota)
+{
+	const int r = install_secure(in, e, successor, quota);
+
+	return r < 0 ? r : r ? 0 : install_trash(in, in->top, e);
 }
 
 int install_rescue(struct install *in, const struct entry *e)
 {
 	const int r = install_secure(in, e, NULL, INSTALL_UNLIMITED);
 
-	return r ? install_fail(in, "save", e->path, r) : 0;
+	return r < 0 ? install_fail(in, "save", e->path, r) : 0;
+}
+
+int install_prune(struct install *in, int top, const struct entry *e)
+{
+	int r = e->st.stx_nlink == 1 ? install_trash(in, top, e) : 0;
+
+	if (!r && unlinkat(e->parent, e->name, 0) < 0)
+		r = -errno;
+	return r ? install_fail(in, "prune", e->path, r) : 0;
 }
 
 /*
- * Checks an entry again after it was moved out of the replicated directory, and saves it as a
- * conflict if a program has written to it or still can.
+ * Checks an entry again after it was moved out of the replicated directory: a program may have
+ * replaced it or written to it since install_keep(), or may still write to it.
  */
 static int install_retire(struct install *in, struct entry *e)
 {
@@ -159,10 +222,12 @@ static int install_retire(struct install *in, struct entry *e)
 
 	if (!r)
 		r = install_secure(in, e, NULL, INSTALL_UNLIMITED);
+	if (!r && e->st.stx_nlink == 1 && !entry_is_directory(e))
+		r = install_trash(in, in->top, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
-	if (!r && (in->setting->config->mode != CONFIG_SNAPSHOT || entry_is_directory(e)))
+	if (r >= 0 && (in->setting->config->mode != CONFIG_SNAPSHOT || entry_is_directory(e)))
 		receipts_remove(in->receipts, e);
-	return r;
+	return r < 0 ? r : 0;
 }
 
 static int install_changed(const struct install *in, const char *path)
@@ -172,25 +237,24 @@ static int install_changed(const struct install *in, const char *path)
 	return 1;
 }
 
-/*
- * Saves the local files in a directory that a file replaces. Called before the directory is moved
- * away, and again afterwards with `displaced` set.
- */
-static int install_check_below(struct install *in, const char *path, bool displaced)
+/* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
+static int install_below(struct install *in, const char *path, enum install_phase phase)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	int r = 0;
 
-	walk_start(&walk, displaced ? in->stage : in->top, path, in->setting->filter);
-	while (!r && walk_next(&walk)) {
+	walk_start(&walk, phase == INSTALL_RETIRE ? in->stage : in->top, path, in->setting->filter);
+	while (r >= 0 && walk_next(&walk)) {
 		if (walk.mounted || walk.excluded)
 			return -EBUSY;
-		r = displaced ? install_retire(in, &walk.entry) :
-				install_secure(in, &walk.entry, NULL, INSTALL_OVERWRITE);
-		if (!r && displaced)
+		if (phase == INSTALL_CHECK)
+			r = install_secure(in, &walk.entry, NULL, INSTALL_OVERWRITE);
+		else if (phase == INSTALL_KEEP)
+			r = install_trash(in, in->top, &walk.entry);
+		else if (!(r = install_retire(in, &walk.entry)))
 			in->deleted += (size_t)install_changed(in, walk.entry.path);
 	}
-	return r ? r : walk.error;
+	return r < 0 ? r : walk.error;
 }
 
 static int install_rename(const struct entry *from, const struct entry *to, unsigned flags)
@@ -229,16 +293,18 @@ static int install_exchange(const struct install *in, const struct entry *staged
 
 static int install_replace(struct install *in, struct entry *staged, const struct entry *live)
 {
-	int r = entry_is_directory(live) ? install_check_below(in, live->path, false) :
-					   install_secure(in, live, staged, INSTALL_OVERWRITE);
+	int r = entry_is_directory(live) ? install_below(in, live->path, INSTALL_CHECK) :
+					   install_keep(in, live, staged, INSTALL_OVERWRITE);
 
+	if (!r && entry_is_directory(live))
+		r = install_below(in, live->path, INSTALL_KEEP);
 	if (!r)
 		r = install_exchange(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
-		r = install_check_below(in, staged->path, true);
+		r = install_below(in, staged->path, INSTALL_RETIRE);
 	if (!r)
 		r = install_retire(in, staged);
 	if (r)
@@ -256,6 +322,38 @@ static int install_lookup(const struct install *in, const char *path, struct ent
 	return !r && filter_hides(in->setting->filter, path, entry_is_directory(live)) ? -EBUSY : r;
 }
 
+static bool install_same_endpoint(const struct entry *a, const struct entry *b)
+{
+	return !install_has_content(a) && !entry_is_directory(a) &&
+	       (a->st.stx_mode & S_IFMT) == (b->st.stx_mode & S_IFMT) &&
+	       a->st.stx_rdev_major == b->st.stx_rdev_major &&
+	       a->st.stx_rdev_minor == b->st.stx_rdev_minor;
+}
+
+/* Gives a FIFO or device new attributes but keeps its inode, which programs may have open. */
+static int install_update_endpoint(struct install *in, const struct entry *staged,
+				   const struct entry *live)
+{
+	AUTO_CLOSE int fd = openat(live->parent, live->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	const struct statx *to = &staged->st;
+	const struct timespec times[] = {{.tv_nsec = UTIME_OMIT},
+					 {.tv_sec = to->stx_mtime.tv_sec,
+					  .tv_nsec = to->stx_mtime.tv_nsec}};
+	char path[32];
+	struct stat st;
+
+	/* A user may have put another file there, which must not receive this owner and mode. */
+	if (fd < 0 || fstat(fd, &st) < 0 || st.st_ino != live->st.stx_ino ||
+	    (st.st_mode & S_IFMT) != (to->stx_mode & S_IFMT))
+		return install_fail(in, "update", live->path, -EAGAIN);
+	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+	if ((in->setting->config->owner && chown(path, to->stx_uid, to->stx_gid) < 0) ||
+	    chmod(path, to->stx_mode & 07777) < 0 || utimensat(AT_FDCWD, path, times, 0) < 0)
+		return install_fail(in, "update", live->path, -errno);
+	receipts_remove(in->receipts, live);
+	return install_changed(in, live->path);
+}
+
 int install_entry(struct install *in, const char *path)
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
@@ -267,8 +365,10 @@ int install_entry(struct install *in, const char *path)
 	r = install_lookup(in, path, &live);
 	if (r == -EXDEV && live.parent < 0)
 		return 0;
-	if (!r && entry_same_inode(&staged, &live))
+	if (!r && (entry_same_inode(&staged, &live) || S_ISSOCK(live.st.stx_mode)))
 		return 0;
+	if (!r && install_same_endpoint(&staged, &live))
+		return install_update_endpoint(in, &staged, &live);
 	arriving = staged;
 	receipts_add(in->receipts, &arriving);
 	if (!r)
@@ -279,6 +379,70 @@ int install_entry(struct install *in, const char *path)
 		return install_changed(in, path);
 	receipts_remove(in->receipts, &arriving);
 	return install_fail(in, "install", path, r == -EXDEV ? -EBUSY : r);
+}
+
+static bool install_replicates_xattr(const struct rsync_config *config, const char *name)
+{
+	if (!strncmp(name, "system.posix_acl_", strlen("system.posix_acl_")))
+		return config->acls;
+	return config->xattrs && strncmp(name, "system.", strlen("system.")) != 0;
+}
+
+static int install_copy_xattr(struct install_xattrs *a, const char *name, int from, int to)
+{
+	const ssize_t present = fgetxattr(to, name, a->present, sizeof(a->present));
+	const ssize_t wanted = fgetxattr(from, name, a->wanted, sizeof(a->wanted));
+
+	if (wanted < 0)
+		return errno != ENODATA || fremovexattr(to, name) < 0 ? -errno : 1;
+	if (wanted == present && !memcmp(a->wanted, a->present, (size_t)wanted))
+		return 0;
+	return fsetxattr(to, name, a->wanted, (size_t)wanted, 0) < 0 ? -errno : 1;
+}
+
+static int install_copy_xattrs(const struct rsync_config *config, int from, int to)
+{
+	AUTO_FREE struct install_xattrs *a = malloc(sizeof(*a));
+	int changed = 0;
+
+	if (!a)
+		return -ENOMEM;
+	for (int side = 0; side < 2; side++) {
+		const ssize_t length = flistxattr(side ? to : from, a->names, sizeof(a->names));
+
+		if (length < 0)
+			return errno == ENOTSUP ? 0 : -errno;
+		for (const char *name = a->names; name < a->names + length;
+		     name += strlen(name) + 1) {
+			const int r = install_replicates_xattr(config, name) ?
+					      install_copy_xattr(a, name, from, to) :
+					      0;
+
+			if (r < 0)
+				return r;
+			changed |= r;
+		}
+	}
+	return changed;
+}
+
+/* Copies the attributes between two directories. Returns 1 if any differed, 0 if not, or -errno. */
+static int install_copy_attributes(const struct rsync_config *config, int from, int to)
+{
+	struct stat wanted, present;
+	bool owner, mode;
+	int r;
+
+	if (fstat(from, &wanted) < 0 || fstat(to, &present) < 0)
+		return -errno;
+	owner = config->owner &&
+		(wanted.st_uid != present.st_uid || wanted.st_gid != present.st_gid);
+	mode = wanted.st_mode != present.st_mode;
+	if ((owner && fchown(to, wanted.st_uid, wanted.st_gid) < 0) ||
+	    (mode && fchmod(to, wanted.st_mode & 07777) < 0))
+		return -errno;
+	r = config->acls || config->xattrs ? install_copy_xattrs(config, from, to) : 0;
+	return r ? r : owner || mode;
 }
 
 static int install_create_directory(struct install *in, const char *path)
@@ -306,7 +470,7 @@ int install_directory(struct install *in, const char *path)
 	if (!r)
 		r = entry_open_directory(in->top, path, &live);
 	if (!r)
-		r = directory_attributes_copy(in->setting->config, staged, live);
+		r = install_copy_attributes(in->setting->config, staged, live);
 	if (r < 0)
 		return r == -EXDEV ? 0 :
 				     install_fail(in, "update directory", *path ? path : ".", r);
@@ -336,35 +500,15 @@ void install_distrust(struct install *in, const struct entry *staged, const stru
 		receipts_remove(in->receipts, live);
 }
 
-void install_begin_replacement(struct install *in)
-{
-	const int r = install_open_store(in) ? 0 : conflicts_discard_replaced(in->store);
-
-	if (r)
-		(void)install_fail(in, "delete", "the content of an earlier deployment", r);
-	in->keep_replaced = true;
-}
-
-static int install_keep_replaced(struct install *in, const struct entry *live)
-{
-	struct conflicts_set set = in->set;
-	int r = install_open_store(in);
-
-	set.replaced = true;
-	if (!r)
-		r = conflicts_save(in->store, &set, in->top, live);
-	return r < 0 ? r : 0;
-}
-
-static int install_remove_file(struct install *in, const struct entry *live)
+static int install_remove_file(struct install *in, const struct entry *live, bool renamed)
 {
 	struct entry displaced = {
 		.parent = in->stage, .name = INSTALL_DISPLACED, .path = live->path};
-	int r = in->keep_replaced && receipts_has(in->receipts, live) ?
-			install_keep_replaced(in, live) :
-			install_secure(in, live, NULL, INSTALL_DELETION);
+	int r = renamed && live->st.stx_nlink > 1 ?
+			install_secure(in, live, NULL, INSTALL_DELETION) :
+			install_keep(in, live, NULL, INSTALL_DELETION);
 
-	if (!r)
+	if (r >= 0)
 		r = install_move(live, &displaced);
 	if (r)
 		return r;
@@ -378,18 +522,31 @@ static int install_remove_file(struct install *in, const struct entry *live)
 	return r;
 }
 
-int install_remove(struct install *in, const char *path)
+static int install_remove_directory(struct install *in, const struct entry *live)
+{
+	AUTO_WALK struct walk walk = WALK_INIT;
+
+	receipts_remove(in->receipts, live);
+	walk_start(&walk, in->top, live->path, NULL);
+	if (walk_next(&walk))
+		return -ENOTEMPTY;
+	/* Only its name and mode are at stake, so a failure to keep them blocks nothing. */
+	(void)install_trash(in, in->top, live);
+	return unlinkat(live->parent, live->name, AT_REMOVEDIR) < 0 ? -errno : 0;
+}
+
+int install_remove(struct install *in, const char *path, bool renamed)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	int r = install_lookup(in, path, &live);
 
-	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY)
+	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY ||
+	    S_ISSOCK(live.st.stx_mode))
 		return 0;
 	if (!r && entry_is_directory(&live)) {
-		receipts_remove(in->receipts, &live);
-		r = unlinkat(live.parent, live.name, AT_REMOVEDIR) < 0 ? -errno : 0;
+		r = install_remove_directory(in, &live);
 	} else if (!r) {
-		r = install_remove_file(in, &live);
+		r = install_remove_file(in, &live, renamed);
 	}
 	in->left += r == -ENOBUFS;
 	if (r == -ENOBUFS || r == -ENOTEMPTY || (r == -ENOENT && entry_stat(&live) == -ENOENT))

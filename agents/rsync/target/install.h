@@ -3,11 +3,14 @@
  * The installer: the only code that overwrites or deletes anything in a target's directory. rsync
  * writes to a staging directory (rsync/target/stage.h), from which entries are moved into place.
  *
- * It enforces two invariants:
+ * It enforces three invariants:
  *
+ *  - The last name of a file or symbolic link is never removed before the trash
+ *    (rsync/state/trash.h) or the conflict store has one.
  *  - An entry without a receipt (rsync/state/receipts.h), or one that is open for writing, is saved
  *    in the conflict store before it is overwritten or deleted. If it cannot be saved, it stays.
- *  - Excluded paths and mounts are never changed, moved or removed, and keep their parents.
+ *  - Excluded paths and mounts are never changed, moved or removed, and keep their parents. Neither
+ *    is a socket, unless a file replaces its parent. A FIFO or device keeps its inode.
  *
  * An entry is checked before it is displaced, so that a crash loses nothing, and again afterwards,
  * so that a concurrent writer loses nothing. Functions that take a path return 1 if they changed
@@ -28,9 +31,8 @@ struct stage_seed;
 
 struct install {
 	const struct setting *setting; /* NULL while the installer is closed */
-	int top, stage, receipts, store;
+	int top, stage, receipts, store, trash;
 	struct conflicts_set set;
-	bool keep_replaced;
 	uint64_t usage; /* bytes in the conflict store; UINT64_MAX: not measured */
 
 	/* Set by the caller. */
@@ -56,15 +58,11 @@ int install_directory(struct install *install, const char *path);
 /* Moves the staged entry into place atomically, whatever the types of the old and the new one. */
 int install_entry(struct install *install, const char *path);
 
-/* Removes one entry. A directory that is not empty stays, which is not an error. */
-int install_remove(struct install *install, const char *path);
-
 /*
- * Call when a deployment has replaced the content. Discards the files kept from the previous
- * deployment, and keeps the replicated files that are deleted from now on in a CONFLICTS_REPLACED
- * set.
+ * Removes one entry. A directory that is not empty stays, which is not an error. A `renamed` file
+ * needs no place in the trash if it still has another name.
  */
-void install_begin_replacement(struct install *install);
+int install_remove(struct install *install, const char *path, bool renamed);
 
 /*
  * Records that rsync has found the existing file (the seed, rsync/target/stage.h) equal to the
@@ -81,11 +79,11 @@ void install_keep_seed(struct install *install, const struct stage_seed *seed,
 void install_distrust(struct install *install, const struct entry *staged,
 		      const struct entry *live);
 
-/*
- * Saves an entry of an old snapshot as a conflict, unless its receipt shows that it came from a
- * source. Returns 0 or -errno.
- */
+/* Saves an entry of an old snapshot as a conflict, unless it is a copy. Returns 0 or -errno. */
 int install_rescue(struct install *install, const struct entry *entry);
+
+/* Removes a file from the old snapshot `top`; its last name goes to the trash. 0 or -errno. */
+int install_prune(struct install *install, int top, const struct entry *entry);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
 int install_fail(struct install *install, const char *operation, const char *path, int error);

@@ -29,7 +29,6 @@
 #include "rsync/target/install.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/snapshot.h"
-#include "rsync/target/snapshot_rescue.h"
 #include "rsync/target/transfer.h"
 
 /* A full pass starts at PASS_SCAN, and a batch of announced paths at PASS_SELECT. */
@@ -597,8 +596,6 @@ static enum pass_step pass_guard(struct pass *p)
 		deletions_judge_full(&p->deletions, p->here, (size_t)p->result.files);
 	else if (!deletions_judge_batch(&p->deletions))
 		return pass_become_full(p);
-	if (p->deletions.replaced)
-		install_begin_replacement(&p->install);
 	p->result.losses = p->deletions.losses;
 	p->result.pruned = p->deletions.pruned;
 	cutover_start(&p->cutover, p->into.data, &p->transfer, &p->deletions, p->started);

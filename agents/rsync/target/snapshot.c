@@ -17,9 +17,14 @@
 #include "base/num.h"
 #include "base/owned_dir.h"
 #include "daemon/child.h"
+#include "rsync/config.h"
 #include "rsync/process/argv.h"
+#include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/receipts.h"
+#include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
+#include "rsync/target/install.h"
 
 #define SNAPSHOT_DIGITS                                                                            \
 	9 /* "000000012.000000047": generation and number, so that names sort by age */
@@ -241,4 +246,130 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 				 directory, s.current ? "the current one" : s.entries[0]->d_name);
 	return snapshot_switched(directory, snapshot_point(&s, s.entries[s.current - 1]->d_name),
 				 fault);
+}
+
+void snapshot_rescue_release(struct snapshot_rescue *s)
+{
+	walk_release(&s->walk);
+	attr_close(&s->top);
+	attr_close(&s->next);
+	s->top = s->next = -1;
+}
+
+/*
+ * Returns the value for created_since. The modification time of a snapshot's .quorate records when
+ * the snapshot was first searched. If this node may have been the source since then, applications
+ * have legitimately written to inodes that the snapshot shares. In that case only files that were
+ * created later count as local.
+ */
+static int64_t snapshot_rescue_cutoff(const struct snapshot_rescue *s, const char *snapshot)
+{
+	AUTO_ENTRY struct entry own = ENTRY_INIT;
+
+	if (!s->pruning) {
+		(void)utimensat(s->top, CONFIG_OWN_DIRECTORY, NULL, AT_SYMLINK_NOFOLLOW);
+		return 0;
+	}
+	if (strtoull(strrchr(snapshot, '/') + 1, NULL, 10) == s->install->set.generation ||
+	    entry_open(s->top, CONFIG_OWN_DIRECTORY, &own) || !(own.st.stx_mask & STATX_BTIME))
+		return 0;
+	return entry_time(own.st.stx_mtime);
+}
+
+static void snapshot_rescue_open_next(struct snapshot_rescue *s, const char *snapshot)
+{
+	AUTO_SNAPSHOTS struct snapshots all = SNAPSHOTS_INIT;
+
+	if (snapshot_open(s->install->setting->config->directory, &all, NULL))
+		return;
+	for (int i = 1; i < all.count; i++)
+		if (!strcmp(all.entries[i - 1]->d_name, strrchr(snapshot, '/') + 1))
+			(void)owned_dir_enter(all.store, all.entries[i]->d_name, &s->next);
+}
+
+void snapshot_rescue_start(struct snapshot_rescue *s, struct install *in, const char *snapshot,
+			   bool pruning)
+{
+	AUTO_ENTRY struct entry receipts = ENTRY_INIT;
+	int r;
+
+	snapshot_rescue_release(s);
+	s->install = in;
+	s->pruning = pruning;
+	if (pruning)
+		snapshot_rescue_open_next(s, snapshot);
+	r = trusted_path_open(snapshot, &s->top, NULL);
+	if (r)
+		(void)install_fail(in, "open snapshot", snapshot, r);
+	/*
+	 * Skip snapshots made by a Quorate release without receipts: every old file version in them
+	 * would look like a local change.
+	 */
+	else if (entry_open(s->top, CONFIG_OWN_DIRECTORY "/" RECEIPTS_FILE, &receipts) != -ENOENT)
+		walk_start(&s->walk, s->top, "", NULL);
+	s->created_since = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
+}
+
+/*
+ * An excluded file that was created in the old snapshot after it had been copied is linked into the
+ * current snapshot.
+ */
+static void snapshot_rescue_excluded(const struct snapshot_rescue *s, const struct entry *old)
+{
+	AUTO_ENTRY struct entry current = ENTRY_INIT;
+
+	if (s->pruning || old->st.stx_nlink > 1)
+		return;
+	if (entry_open_with_parents(s->install->top, old->path, s->top, &current) != -ENOENT ||
+	    linkat(old->parent, old->name, current.parent, current.name, 0) < 0)
+		(void)install_rescue(s->install, old);
+}
+
+static bool snapshot_contains(int top, const struct entry *e)
+{
+	AUTO_ENTRY struct entry twin = ENTRY_INIT;
+
+	return e->st.stx_nlink > 1 && !entry_open(top, e->path, &twin) &&
+	       entry_same_inode(e, &twin);
+}
+
+static void snapshot_rescue_file(const struct snapshot_rescue *s, struct entry *old)
+{
+	struct install *in = s->install;
+
+	if (filter_hides(in->setting->filter, old->path, false)) {
+		snapshot_rescue_excluded(s, old);
+		return;
+	}
+	if (snapshot_contains(in->top, old))
+		return;
+	if (entry_time(old->st.stx_btime) >= s->created_since)
+		(void)install_rescue(in, old);
+	/*
+	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
+	 * would find the file without a receipt and save it as a conflict.
+	 */
+	if (s->pruning && !in->error && !entry_stat(old) && !snapshot_contains(s->next, old) &&
+	    !install_prune(in, s->top, old))
+		receipts_remove(in->receipts, old);
+}
+
+bool snapshot_rescue_step(struct snapshot_rescue *s)
+{
+	struct entry *old = &s->walk.entry;
+
+	if (!walk_next(&s->walk)) {
+		if (s->walk.error)
+			(void)install_fail(s->install, "read", "an old snapshot", s->walk.error);
+		snapshot_rescue_release(s);
+		return false;
+	}
+	if (s->walk.mounted)
+		(void)install_fail(s->install, "prune an old snapshot that contains", old->path,
+				   -EBUSY);
+	else if (!strcmp(old->path, CONFIG_OWN_DIRECTORY))
+		s->walk.descend = false;
+	else if (!entry_is_directory(old))
+		snapshot_rescue_file(s, old);
+	return true;
 }

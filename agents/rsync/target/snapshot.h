@@ -16,10 +16,11 @@
 #include <stdint.h>
 
 #include "base/buf.h"
+#include "rsync/state/walk.h"
 
 struct argv;
 struct fault;
-struct rsync_config;
+struct install;
 
 /* Turns the directory into a link to a first snapshot, which takes over any existing content. */
 int snapshot_prepare(const char *directory, struct fault *fault);
@@ -50,3 +51,24 @@ int snapshot_prune_argv(const char *directory, long keep, struct argv *argv);
 
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);
+
+/*
+ * Saves the files that exist only in an old snapshot: programs keep writing to the current one while
+ * its successor is being prepared, and later through directories that they hold open. Each snapshot
+ * is searched when it stops being the current one, and again before it is pruned.
+ */
+struct snapshot_rescue {
+	struct install *install; /* the installer of the current snapshot; receives the errors */
+	int top, next; /* the old snapshot, -1 if no search is running, and its successor */
+	bool pruning;
+	int64_t created_since; /* files created before this time (ns) are skipped; 0 skips none */
+	struct walk walk;
+};
+
+#define SNAPSHOT_RESCUE_INIT ((struct snapshot_rescue){.top = -1, .next = -1, .walk = WALK_INIT})
+
+void snapshot_rescue_start(struct snapshot_rescue *rescue, struct install *install,
+			   const char *snapshot, bool pruning);
+bool snapshot_rescue_step(
+	struct snapshot_rescue *rescue); /* handles one entry; false when finished */
+void snapshot_rescue_release(struct snapshot_rescue *rescue);

@@ -1,0 +1,390 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/state/trash.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/statvfs.h>
+
+#include "base/deadline.h"
+#include "base/fault.h"
+#include "base/hash.h"
+#include "base/log.h"
+#include "base/owned_dir.h"
+#include "daemon/blocking_job.h"
+#include "rsync/config.h"
+#include "rsync/state/conflicts.h"
+#include "rsync/state/history.h"
+#include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
+#include "rsync/state/walk.h"
+
+/* The trash leaves a twentieth of the disk free, but no more than these amounts. */
+#define TRASH_RESERVE_BYTES (1ULL << 30)
+#define TRASH_RESERVE_INODES 100000
+#define TRASH_ENTRIES 1000000	   /* entries that fit in the automatic size limit, at most */
+#define TRASH_COPY_MAX (16U << 20) /* largest file copied; copying blocks the event loop */
+#define TRASH_WAIT_MS 200	   /* how long discarding may block the event loop */
+#define TRASH_WARNING_S 3600
+#define TRASH_COUNTERS 16384
+#define TRASH_RANKS 512
+
+struct trash_disk {
+	int64_t spare, spare_inodes; /* free space beyond the reserve; negative if it is short */
+	uint64_t size, free;	     /* bytes; the size is 0 if unknown */
+	uint64_t least;		     /* the minimum cost of an entry */
+};
+
+/* The cost of the entries at or below one path, in the sets that a sweep has visited. */
+struct trash_counter {
+	uint64_t hash;
+	uint64_t cost, newer; /* `newer` excludes the set with the number `set` */
+	int set;
+};
+
+struct trash_sweep { /* until the blocking job is done, only its thread uses this */
+	const struct setting *setting; /* not for the thread */
+	int store;
+	time_t expired;
+	uint64_t limit, wanted;
+	struct trash_usage before, usage;
+	uint64_t yielded; /* entries discarded because the disk was short */
+	struct trash_counter counters[TRASH_COUNTERS];
+	uint64_t ranks[TRASH_RANKS]; /* the cost of the entries of each trash_rank() */
+};
+
+static struct trash *trash_of(const struct setting *setting)
+{
+	return setting->history ? &setting->history->trash : NULL;
+}
+
+int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault)
+{
+	const bool snapshots = config->mode == CONFIG_SNAPSHOT;
+	const char *const names[] = {snapshots ? "." : CONFIG_OWN_DIRECTORY,
+				     snapshots ? ".trash" : "trash", "v1"};
+	AUTO_BUF struct buf top = BUF_INIT;
+	AUTO_CLOSE int dir = -1;
+	int r;
+
+	buf_addf(&top, "%s%s", config->directory, snapshots ? TRUSTED_PATH_SNAPSHOTS : "");
+	r = buf_error(&top) ? -ENOMEM : trusted_path_open(top.data, &dir, NULL);
+	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
+		AUTO_CLOSE int parent = TAKE_FD(dir);
+
+		r = create ? owned_dir_make(parent, names[i], &dir) :
+			     owned_dir_enter(parent, names[i], &dir);
+	}
+	/* Undoes a `chmod -R` or `chown -R` from above. */
+	if (!r && create && (fchown(dir, geteuid(), (gid_t)-1) < 0 || fchmod(dir, 0700) < 0))
+		r = -errno;
+	if (r)
+		return fault_set(fault, FAULT_GENERIC, r, "cannot open the trash in %s: %s",
+				 top.data, strerror(-r));
+	*ret_store = TAKE_FD(dir);
+	return 0;
+}
+
+static struct trash_disk trash_measure_disk(int store, uint64_t limit)
+{
+	struct trash_disk d = {.spare = INT64_MAX / 2, .least = CONFLICTS_BLOCK};
+	struct statvfs fs;
+
+	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
+		return d;
+	d.size = (uint64_t)fs.f_blocks * fs.f_frsize;
+	d.free = (uint64_t)fs.f_bavail * fs.f_frsize;
+	d.spare = (int64_t)(d.free - MIN(d.size / 20, TRASH_RESERVE_BYTES));
+	d.spare_inodes = (int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES));
+	/* A tenth of the disk then also means at most a tenth of its inodes. */
+	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES)
+		fs.f_files = 10ULL * TRASH_ENTRIES;
+	if (!limit)
+		d.least = MAX(d.least, d.size / fs.f_files);
+	return d;
+}
+
+/* Returns the entry's share of the disk space of its inode. */
+static uint64_t trash_bytes(const struct entry *e)
+{
+	return e->st.stx_blocks * 512 / (entry_is_directory(e) ? 1 : MAX(e->st.stx_nlink, 1));
+}
+
+/*
+ * Returns the cost to discard for the size limit, with a margin that keeps sweeps rare. The
+ * automatic limit does not count the largest set, so that one mass deletion always fits. Apart from
+ * that set, the trash takes at most half of the space that other files leave.
+ */
+static uint64_t trash_excess(const struct trash_usage *u, const struct trash_disk *d,
+			     uint64_t limit)
+{
+	const uint64_t rest = u->cost - u->largest;
+	uint64_t allowed = ((uint64_t)MAX(d->spare, 0) + rest) / 2, excess;
+
+	if (!limit && d->size)
+		allowed = MIN(allowed, d->size / 10);
+	excess = rest > allowed ? rest - allowed / 5 * 4 : 0;
+	return limit && u->cost > limit ? MAX(excess, u->cost - limit / 5 * 4) : excess;
+}
+
+/*
+ * Discards the sets from before `expired`, and then the oldest entries until `wanted` bytes and the
+ * reserve are free. It counts what it frees, because some filesystems report that late. Returns the
+ * number of entries that were discarded for space.
+ */
+static uint64_t trash_discard_oldest(int store, time_t expired, uint64_t wanted,
+				     const struct deadline *deadline)
+{
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
+	struct trash_disk d = trash_measure_disk(store, 0);
+	AUTO_WALK struct walk walk = WALK_INIT;
+	uint64_t yielded = 0;
+
+	for (int i = 0; i < sets.count; i++) {
+		const char *set = sets.items[i]->d_name;
+		const bool old = conflicts_set_time(set) < expired;
+
+		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);) {
+			if ((!old && d.spare >= (int64_t)wanted && d.spare_inodes >= 0) ||
+			    (deadline && deadline_passed(deadline)))
+				return yielded;
+			if (conflicts_remove(store, &walk.entry))
+				continue;
+			yielded += !old;
+			if (entry_is_directory(&walk.entry) || walk.entry.st.stx_nlink == 1) {
+				d.spare += (int64_t)trash_bytes(&walk.entry);
+				d.spare_inodes++;
+			}
+		}
+		(void)unlinkat(store, set, AT_REMOVEDIR);
+	}
+	return yielded;
+}
+
+/*
+ * Adds to a path's counter, and returns the cost that newer sets have at that path. Paths that share
+ * a counter wear each other down, so the costly one keeps it.
+ */
+static uint64_t trash_count(struct trash_sweep *s, uint64_t hash, int set, uint64_t cost)
+{
+	struct trash_counter *c = &s->counters[(hash ^ hash >> 32) % TRASH_COUNTERS];
+
+	if (c->hash != hash && c->cost > cost) {
+		c->cost -= cost;
+		return 0;
+	}
+	if (c->hash != hash)
+		*c = (struct trash_counter){.hash = hash, .set = set};
+	if (c->set != set)
+		c->newer = c->cost;
+	c->set = set;
+	c->cost += cost;
+	return c->newer;
+}
+
+/*
+ * Returns how expendable an entry is: the logarithm of the cost of newer trash at its path and below
+ * each of its parents. Newer trash elsewhere (`newer`) counts a little, so that age breaks ties.
+ */
+static unsigned trash_rank(struct trash_sweep *s, const char *path, int set, uint64_t cost,
+			   uint64_t newer)
+{
+	uint64_t score = newer / 16, hash = HASH_INIT;
+	unsigned shift = 0;
+
+	for (const char *end; *path; path = end) {
+		end = strchrnul(path + 1, '/');
+		hash = hash_more(hash, path, (size_t)(end - path));
+		score += trash_count(s, hash, set, cost);
+	}
+	while (score >> shift >= 16)
+		shift++;
+	return 8 * shift + (unsigned)(score >> shift);
+}
+
+/*
+ * Measures and ranks all entries, newest first. Discards those above the rank `last`, and those of
+ * that rank beyond the cost `kept`. Returns whether it discarded any.
+ */
+static bool trash_visit(struct trash_sweep *s, const struct conflicts_sets *sets, unsigned last,
+			uint64_t kept)
+{
+	const uint64_t least = trash_measure_disk(s->store, s->limit).least;
+	AUTO_WALK struct walk walk = WALK_INIT;
+	bool discarded = false;
+
+	memset(s->counters, 0, sizeof(s->counters));
+	memset(s->ranks, 0, sizeof(s->ranks));
+	s->usage = (struct trash_usage){.cost = 0};
+	for (int i = sets->count; i--;) {
+		const uint64_t newer = s->usage.cost;
+
+		walk_start(&walk, s->store, sets->items[i]->d_name, NULL);
+		while (walk_next_replicated(&walk)) {
+			const struct entry *e = &walk.entry;
+			const uint64_t cost = MAX(trash_bytes(e), least);
+			const unsigned rank = trash_rank(s, strchr(e->path, '/'), i, cost, newer);
+
+			s->usage.bytes += trash_bytes(e);
+			s->usage.cost += cost;
+			s->ranks[rank] += cost;
+			if (rank > last || (rank == last && s->ranks[rank] > kept))
+				discarded = !conflicts_remove(s->store, e) || discarded;
+		}
+		s->usage.largest = MAX(s->usage.largest, s->usage.cost - newer);
+	}
+	return discarded;
+}
+
+static void trash_sweep_run(void *data)
+{
+	struct trash_sweep *s = data;
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = {.items = NULL};
+	struct trash_disk disk;
+	unsigned last = TRASH_RANKS - 1;
+	uint64_t excess;
+
+	s->yielded = trash_discard_oldest(s->store, s->expired, s->wanted, NULL);
+	sets = conflicts_list_sets(s->store);
+	(void)trash_visit(s, &sets, TRASH_RANKS, 0);
+	disk = trash_measure_disk(s->store, s->limit);
+	excess = trash_excess(&s->usage, &disk, s->limit);
+	if (!excess)
+		return;
+	for (; last && excess > s->ranks[last]; last--)
+		excess -= s->ranks[last];
+	if (trash_visit(s, &sets, last, s->ranks[last] - MIN(excess, s->ranks[last])))
+		(void)trash_visit(s, &sets, TRASH_RANKS, 0);
+}
+
+static void trash_sweep_free(void *data)
+{
+	struct trash_sweep *s = data;
+
+	attr_close(&s->store);
+	free(s);
+}
+
+static void trash_log_yielded(const struct setting *setting, uint64_t count)
+{
+	struct trash *t = trash_of(setting);
+
+	if (!count || !t || !setting->log || llabs(time(NULL) - t->warned) < TRASH_WARNING_S)
+		return;
+	t->warned = time(NULL);
+	log_line(setting->log, LOG_WARNING,
+		 "the disk is nearly full: discarding the oldest files in the trash");
+}
+
+static void trash_sweep_done(void *data)
+{
+	struct trash_sweep *s = data;
+	struct trash *t = trash_of(s->setting);
+
+	t->job = NULL;
+	t->measured = time(NULL);
+	t->usage.bytes += s->usage.bytes - s->before.bytes;
+	t->usage.cost += s->usage.cost - s->before.cost;
+	t->usage.largest = s->usage.largest;
+	trash_log_yielded(s->setting, s->yielded);
+	trash_sweep_free(s);
+}
+
+void trash_maintain(const struct setting *setting)
+{
+	static const struct blocking_job_ops ops = {trash_sweep_run, trash_sweep_done,
+						    trash_sweep_free};
+	const uint64_t limit = (uint64_t)setting->config->trash_limit << 20;
+	const time_t now = time(NULL), age = (time_t)(setting->config->trash_age / 1000);
+	struct trash *t = trash_of(setting);
+	AUTO_CLOSE int store = -1;
+	struct trash_sweep *s;
+	struct trash_disk disk;
+	bool due;
+
+	if (!t || t->job || trash_open(setting->config, false, &store, NULL))
+		return;
+	disk = trash_measure_disk(store, limit);
+	due = llabs(now - t->measured) > age / 50 || disk.spare < (int64_t)t->wanted ||
+	      disk.spare_inodes < 0 || trash_excess(&t->usage, &disk, limit);
+	s = !t->measured || (t->usage.cost && due) ? calloc(1, sizeof(*s)) : NULL;
+	if (!s)
+		return;
+	s->setting = setting;
+	s->store = TAKE_FD(store);
+	s->expired = now - age;
+	s->limit = limit;
+	s->wanted = t->wanted;
+	s->before = t->usage;
+	t->wanted = 0;
+	if (blocking_job_start(setting->loop, &ops, s, &t->job, NULL))
+		trash_sweep_free(s);
+}
+
+void trash_close(struct trash *trash)
+{
+	blocking_job_abandon(&trash->job);
+}
+
+void trash_make_room(const struct setting *setting, uint64_t bytes)
+{
+	const struct deadline deadline = deadline_in(TRASH_WAIT_MS);
+	struct trash *t = trash_of(setting);
+	AUTO_CLOSE int store = -1;
+	struct trash_disk disk;
+
+	if (trash_open(setting->config, false, &store, NULL))
+		return;
+	disk = trash_measure_disk(store, 0);
+	if ((disk.spare >= (int64_t)bytes && disk.spare_inodes >= 0) ||
+	    (t && bytes > disk.free + t->usage.bytes))
+		return;
+	trash_log_yielded(setting, trash_discard_oldest(store, 0, bytes, &deadline));
+	if (t && deadline_passed(&deadline))
+		t->wanted = bytes;
+	if (t)
+		t->measured = 0;
+	trash_maintain(setting);
+}
+
+void trash_give_way(const struct setting *setting)
+{
+	const struct trash *t = trash_of(setting);
+	AUTO_CLOSE int store = -1;
+
+	if (t && !trash_open(setting->config, false, &store, NULL))
+		trash_make_room(setting, trash_measure_disk(store, 0).free + t->usage.bytes / 4);
+}
+
+int trash_put(const struct setting *setting, int *store, const struct conflicts_set *set, int top,
+	      const struct entry *e)
+{
+	const struct rsync_config *config = setting->config;
+	/* A link would follow later writes to the file's other names. Snapshots share all files. */
+	const bool copy = config->hard_links && config->mode == CONFIG_LIVE && entry_is_file(e) &&
+			  e->st.stx_nlink > 1 && e->st.stx_size <= TRASH_COPY_MAX;
+	struct trash *t = trash_of(setting);
+	int r = -ENOSPC;
+
+	if (!config->trash_age)
+		return 0;
+	/* A second attempt may find room, or the parents that a sweep has just removed. */
+	for (int attempt = 0; attempt < 2 && r < 0; attempt++) {
+		if (attempt)
+			trash_make_room(setting, 0);
+		r = *store < 0 ? trash_open(config, true, store, NULL) : 0;
+		if (!r)
+			r = conflicts_save(*store, set, top, e, copy && !attempt);
+	}
+	if (r > 0 && t) {
+		const uint64_t least = trash_measure_disk(*store, config->trash_limit != 0).least;
+
+		t->usage.bytes += trash_bytes(e);
+		t->usage.cost += MAX(trash_bytes(e), least) + least;
+	}
+	/* On a full disk, only deletions can free space, so they must not depend on the trash. */
+	return r > 0 || r == -ENOSPC || r == -EDQUOT ? 0 : r;
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The trash keeps the files that replication has deleted or overwritten on this node. It depends on
+ * neither receipts nor histories, so a mistake in those loses nothing.
+ *
+ * It is .quorate/trash/v1 or, with mode=snapshot, DIRECTORY.snapshots/.trash/v1, and has the layout
+ * of the conflict store (rsync/state/conflicts.h). There is no index: the directories are the only
+ * state. Files leave it for three reasons:
+ *
+ *  - They are older than trash_age.
+ *  - The disk is short of blocks or inodes. The oldest go first.
+ *  - The trash exceeds its size limit. Those with the most newer trash in their own directories go
+ *    first, so that sessions and logs displace only each other.
+ *
+ * Expiry keeps its state in the history (rsync/state/history.h); without one, nothing expires.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <time.h>
+
+struct blocking_job;
+struct conflicts_set;
+struct entry;
+struct fault;
+struct rsync_config;
+struct setting;
+
+struct trash_usage {
+	uint64_t bytes;	  /* disk space */
+	uint64_t cost;	  /* what counts against the size limit; small files are rounded up */
+	uint64_t largest; /* the cost of the largest set */
+};
+
+/* The state of expiry. Zero is the initial value. */
+struct trash {
+	struct trash_usage usage; /* the last measurement, plus the files added since */
+	time_t measured, warned;  /* 0: never */
+	uint64_t wanted;	  /* free bytes that a transfer waits for */
+	struct blocking_job *job;
+};
+
+/* Opens the trash. Returns 0, or -errno with the fault (may be NULL) set. */
+int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault);
+
+/*
+ * Adds an entry that is about to be removed from the directory `top`. *store is a descriptor that
+ * the caller closes, initially -1. Returns 0 or -errno. It also returns 0 if the trash is turned
+ * off, or if the disk is full although the trash is empty.
+ */
+int trash_put(const struct setting *setting, int *store, const struct conflicts_set *set, int top,
+	      const struct entry *entry);
+
+/*
+ * Discards the oldest files until `bytes` more fit on the disk, unless even an empty trash would not
+ * be enough. What takes longer than a moment continues in the background.
+ */
+void trash_make_room(const struct setting *setting, uint64_t bytes);
+
+/* Discards the oldest quarter, after a transfer of unknown size has filled the disk. */
+void trash_give_way(const struct setting *setting);
+
+/* Enforces the limits, in a thread. Call it every few seconds in any role; it is usually free. */
+void trash_maintain(const struct setting *setting);
+void trash_close(struct trash *trash);
