@@ -7,6 +7,7 @@
 
 #include "mysql/decide.h"
 #include "mysql/observe.h"
+#include "mysql/publish.h"
 #include "mysql/roles/demote.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/follow.h"
@@ -22,6 +23,7 @@
 
 #define ACT_QUORUM_MS 5000
 #define ACT_POLL_MS 50
+#define ACT_CANDIDATE_APPLY_MS 10000 /* the default --max-lag of quorate switchover */
 
 /* A failure is only reported: the instance works without a watcher. */
 static int act_start_watcher(struct observation *o)
@@ -41,6 +43,16 @@ static int act_stop_writes(struct observation *o)
 	log_line(&o->ctx.call->log, LOG_WARNING,
 		 "this replica accepts writes: making it read-only");
 	return r ? r : demote_stop_writes(&o->ctx, o->server);
+}
+
+static int act_finish_start(struct context *ctx)
+{
+	int r = context_read_ledger(ctx);
+
+	if (!r)
+		r = standby_finish_start(ctx);
+	context_set_flag(ctx, RECORD_STARTING, r != 0);
+	return r;
 }
 
 /* A replica's monitor also updates whether the server may vote under the new state. */
@@ -158,7 +170,20 @@ static int act_prepare_vote(struct observation *o)
 		r = proof_publish(ctx);
 	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !act_candidate_needs_relay_log(o))
 		return r;
-	return sessions_unblock_applier(ctx);
+	r = sessions_unblock_applier(ctx);
+	if (r || !ctx->view.applying || ctx->view.delayed ||
+	    !node_names_has(&o->candidates, ctx->self))
+		return r;
+	/* The promote action would wait for the applier anyway, but could no longer decline. */
+	ctx->promoting = true;
+	context_allow_wait(ctx, ACT_CANDIDATE_APPLY_MS);
+	r = replica_catch_up(ctx);
+	if (r != -EINPROGRESS)
+		return r;
+	fault_prefix(ctx->fault, "declining the promotion for now: ");
+	context_log_fault(ctx, LOG_WARNING);
+	publish_decline_promotion(ctx->call);
+	return 0;
 }
 
 static int act_request_copy(struct observation *o, const char *reason)
@@ -208,6 +233,8 @@ static int act_check_candidacy(struct context *ctx)
 		return 0;
 	}
 	*ctx->fault = FAULT_INIT;
+	if (replica_is_catching_up(ctx))
+		return sessions_unblock_applier(ctx);
 	context_set_flag(ctx, RECORD_UNELECTABLE, !standby_may_be_promoted(ctx));
 	return 0;
 }
@@ -223,6 +250,8 @@ static int act(struct observation *o, const struct decision *decision)
 		return act_start_watcher(o);
 	case ACTION_STOP_WRITES:
 		return act_stop_writes(o);
+	case ACTION_FINISH_START:
+		return act_finish_start(ctx);
 	case ACTION_READ_STATE:
 		return act_read_state(o);
 	case ACTION_RECORD_DEMOTION:
@@ -242,6 +271,8 @@ static int act(struct observation *o, const struct decision *decision)
 						 record_get(&ctx->call->record, RECORD_PROBLEM));
 	case ACTION_UPDATE_SYNC_SET:
 		return act_update_sync_set(o);
+	case ACTION_FINISH_PROMOTION:
+		return promote_begin(ctx);
 	case ACTION_RESUME_PRIMARY:
 		return act_resume_primary(ctx);
 	case ACTION_STOP_RECEIVER:
@@ -293,7 +324,7 @@ int act_reconcile(struct call *call, const void *config, void *observation)
 	/* Keep a third of the remaining time, to observe the server again after the repair. */
 	ctx->deadline = deadline_within(&ctx->deadline, deadline_left(&ctx->deadline) * 2LL / 3);
 	r = act_run(o);
-	if (decide_has_done(o, ACTION_FAIL))
+	if (r && (decide_has_done(o, ACTION_FAIL) || decide_has_done(o, ACTION_FINISH_PROMOTION)))
 		return r;
 	/* If no repair was attempted, the problem that the last one saved still applies. */
 	if (r || o->done >> ACTION_FIRST_FINAL)

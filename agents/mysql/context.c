@@ -82,6 +82,13 @@ void context_set_flag(struct context *ctx, const char *key, bool set)
 		call_keep(ctx->call, key, set ? "yes" : NULL);
 }
 
+void context_allow_wait(struct context *ctx, long long ms)
+{
+	const long long share = deadline_left(&ctx->deadline) / 4;
+
+	ctx->apply_ms = ms < share ? ms : share;
+}
+
 void context_log_fault(struct context *ctx, int priority)
 {
 	if (ctx->fault->kind != FAULT_NONE)
@@ -130,6 +137,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 
 	*ctx = (struct context){.config = config, .call = call, .fault = &call->fault};
 	ctx->deadline.at = call->deadline.at - CONTEXT_MARGIN_MS * 1000000LL;
+	ctx->apply_ms = CONTEXT_APPLY_MS;
 	config_own_name(ctx->self);
 	if (config->node_list)
 		r = config_read_nodes(config, &ctx->nodes, ctx->fault);
@@ -496,10 +504,8 @@ static int context_wait(struct sql *sql, const struct dialect *dialect,
 		return r;
 	if (!rows_number(&rows, 0, "late", -1))
 		return 0;
-	return fault_set(
-		fault, FAULT_TIMEOUT, -ETIMEDOUT,
-		"timed out applying transactions up to %.120s; increase the operation timeout",
-		text.data);
+	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
+			 "timed out applying transactions up to %.120s", text.data);
 }
 
 int context_await_peer(struct context *ctx, const struct config_node *node,

@@ -26,6 +26,9 @@ struct context {
 	struct call *call;
 	struct fault *fault;	  /* owned by the call */
 	struct deadline deadline; /* the call's deadline, minus a margin for cleanup */
+	/* How long one wait for the applier may last. After that, it continues in the background. */
+	long long apply_ms;
+	bool promoting; /* clients that block the applier may be disconnected */
 	char self[NODE_NAME_MAX];
 	struct config_nodes nodes;
 	char password[256]; /* of the replication user */
@@ -51,7 +54,11 @@ struct context {
 #define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
 #define RECORD_PROBLEM "problem"	 /* why the last repair failed */
 #define RECORD_SILENT "silent_since"	 /* since when the replica has not answered (timer.h) */
+#define RECORD_STARTING "starting"	 /* a start has left the server in crash recovery */
+#define RECORD_CATCH_UP "catch_up" /* the position that the applier must reach before a promotion */
+#define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
 
+#define CONTEXT_APPLY_MS 1000 /* the default of `apply_ms` */
 #define CONTEXT_MARGIN_MS 300
 
 /*
@@ -73,6 +80,9 @@ bool context_has_role(const struct context *ctx, const char *role);
 
 /* Sets or clears a flag in the resource's run record. */
 void context_set_flag(struct context *ctx, const char *key, bool set);
+
+/* Lets each wait for the applier last `ms`, but at most a quarter of the remaining time. */
+void context_allow_wait(struct context *ctx, long long ms);
 
 /* Logs the fault and clears it, for a failure that does not end the action. */
 void context_log_fault(struct context *ctx, int priority);

@@ -8,6 +8,7 @@
 #include "mysql/observe.h"
 #include "mysql/roles/follow.h"
 #include "mysql/roles/primary.h"
+#include "mysql/roles/promote.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/standby.h"
 #include "ocf/call.h"
@@ -35,6 +36,13 @@ static bool decide_is_check(const struct observation *o)
 {
 	return o->trigger == TRIGGER_PROBE || o->trigger == TRIGGER_MONITOR ||
 	       o->trigger == TRIGGER_REFRESH;
+}
+
+/* A probe cancels a pending promotion, because Pacemaker may have promoted another node meanwhile. */
+static bool decide_is_promoting(const struct observation *o)
+{
+	return o->trigger != TRIGGER_PROBE && o->trigger != TRIGGER_ACTION &&
+	       promote_is_pending(&o->ctx);
 }
 
 static bool decide_lags(const struct context *ctx)
@@ -212,6 +220,10 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 			       REPORT(fault, "waiting for a full copy; see quorate-mysql status");
 	if (replica_has_data_error(v, o->verdict))
 		return REPORT(fault, "the applier has stopped: %s", v->error);
+	if (replica_is_catching_up(ctx) && v->applying)
+		return REPORT(
+			fault,
+			"applying the relay log; this node can be promoted afterwards (see quorate-mysql status)");
 	if (problem)
 		return REPORT(fault, "%s", problem);
 	if (o->verdict != DATA_VERIFIED)
@@ -254,11 +266,17 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 		return (struct role_decision){.state = ROLE_BROKEN};
 	if (!context_is_clustered(ctx))
 		return decision;
+	if (decide_is_promoting(o)) {
+		(void)REPORT(
+			fault,
+			"promoted, but read-only until the relay log is applied (see quorate-mysql status)");
+		return (struct role_decision){ROLE_DEGRADED, .repair = true, .warning_only = true};
+	}
 	decision.repair = decide_replica_unready(o, fault);
 	if (decision.repair || decide_replica_warning(o, fault))
 		decision.state = ROLE_LAGGING;
 	decision.repair |= ctx->view.outdated || ctx->view.settled != o->may_vote ||
-			   decide_recorded(o, RECORD_UNELECTABLE) || replica_is_replaying(ctx);
+			   decide_recorded(o, RECORD_UNELECTABLE) || replica_is_catching_up(ctx);
 	return decision;
 }
 
@@ -304,7 +322,7 @@ static bool decide_needs_follow(const struct observation *o)
 	const struct context *ctx = &o->ctx;
 	const struct view *v = &ctx->view;
 
-	if (!follow_is_configured(ctx) || v->delayed || replica_is_replaying(ctx) ||
+	if (!follow_is_configured(ctx) || v->delayed || replica_is_catching_up(ctx) ||
 	    o->verdict != DATA_VERIFIED)
 		return true;
 	if (!v->receiving)
@@ -354,7 +372,7 @@ static struct decision decide_at_notification(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
-	if (o->trigger == TRIGGER_MEMBERS)
+	if (o->trigger == TRIGGER_MEMBERS || decide_is_promoting(o))
 		return NOTHING;
 	if (o->trigger != TRIGGER_POST_PROMOTE) {
 		/*
@@ -374,14 +392,24 @@ static struct decision decide_at_notification(const struct observation *o)
 	return o->follow <= FOLLOW_NOT_READY ? NOTHING : DO(FAIL, "the server cannot replicate");
 }
 
-/* Nodes whose votes were missing may be back, so an unelectable node keeps checking. */
+/*
+ * Nodes whose votes were missing may be back, so an unelectable node keeps checking. A refresh does
+ * so only when the node has just become ready.
+ */
 static struct decision decide_candidacy(const struct observation *o)
 {
+	const struct context *ctx = &o->ctx;
+	const bool applied = decide_has_done(o, ACTION_APPLY_RELAY_LOG);
+
+	if (replica_is_catching_up(ctx) && !ctx->view.receiving && !applied &&
+	    (ctx->view.applying ? !replica_backlog(ctx) : o->trigger == TRIGGER_MONITOR))
+		return DO(APPLY_RELAY_LOG, "the applier has finished or stopped");
 	if (decide_follows_in_sync(o))
 		return DO(ALLOW_CANDIDACY, "the replica is in sync");
-	if (o->trigger != TRIGGER_MONITOR)
+	if (o->trigger != TRIGGER_MONITOR && !applied && !decide_has_done(o, ACTION_FINISH_START))
 		return NOTHING;
-	if (decide_is_in_sync(&o->ctx) && !decide_recorded(o, RECORD_UNELECTABLE))
+	if (decide_is_in_sync(ctx) && !decide_recorded(o, RECORD_UNELECTABLE) &&
+	    !replica_is_catching_up(ctx))
 		return DO(ALLOW_CANDIDACY, "the replica is still in the in-sync set");
 	return DO(CHECK_CANDIDACY, "a promotion may not be possible");
 }
@@ -422,8 +450,15 @@ static struct decision decide_for_replica(const struct observation *o)
 		return decide_at_notification(o);
 	if (o->follow)
 		return decide_after_follow(o);
+	if (decide_recorded(o, RECORD_STARTING) && !decide_has_done(o, ACTION_FINISH_START))
+		return DO(FINISH_START, "crash recovery has finished");
 	if (!decide_has_done(o, ACTION_READ_STATE))
 		return DO(READ_STATE, "the local replication state may be outdated");
+	/* The watcher never makes a server writable. */
+	if (decide_is_promoting(o))
+		return o->trigger == TRIGGER_MONITOR ?
+			       DO(FINISH_PROMOTION, "Pacemaker has promoted this node") :
+			       NOTHING;
 	if (promoted && o->trigger == TRIGGER_PROBE && decide_recorded(o, RECORD_FENCED) &&
 	    context_is_primary(ctx))
 		return DO(RESUME_PRIMARY, "the write fence has stopped this primary");
@@ -528,7 +563,7 @@ enum decide_readers decide_readers(const struct observation *o, enum role_state 
 	const struct context *ctx = &o->ctx;
 	const struct view *v = &ctx->view;
 
-	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !decide_is_promoting(o))
 		return READERS_YES;
 	if (o->error == -EUSERS)
 		return READERS_GRACE;

@@ -38,6 +38,7 @@ enum decide_action {
 	/* Steps after which another action may follow. */
 	ACTION_START_WATCHER,
 	ACTION_STOP_WRITES,
+	ACTION_FINISH_START,
 	ACTION_READ_STATE, /* read the cluster's replication state, and update the local copy */
 	ACTION_RECORD_DEMOTION,
 	ACTION_FOLLOW,
@@ -46,6 +47,7 @@ enum decide_action {
 	ACTION_FAIL,
 	ACTION_MAINTAIN_PRIMARY,
 	ACTION_UPDATE_SYNC_SET,
+	ACTION_FINISH_PROMOTION,
 	ACTION_RESUME_PRIMARY,
 	ACTION_STOP_RECEIVER,
 	ACTION_PREPARE_VOTE,

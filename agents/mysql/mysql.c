@@ -25,6 +25,8 @@
 #include "ocf/call.h"
 
 #define MYSQL_STOP_STEP_MS 3000 /* timeout of each step before the server's shutdown */
+#define MYSQL_START_APPLY_MS 5000
+#define MYSQL_PROMOTE_APPLY_MS 30000
 
 /* Opens the context, and connects if a server is running. */
 static int mysql_begin(struct context *ctx, struct call *call, const struct mysql_config *config,
@@ -52,6 +54,7 @@ static int mysql_join(struct observation *o, int (*prepare)(struct context *))
 	if (r || !o->ctx.sql)
 		return r;
 	o->server = sql_owner(o->ctx.sql);
+	context_allow_wait(&o->ctx, MYSQL_START_APPLY_MS);
 	return act_run(o);
 }
 
@@ -66,6 +69,7 @@ static int mysql_stand_by(struct call *call, const void *config)
 	const bool start = context_is_action(ctx, "start");
 
 	context_set_flag(ctx, RECORD_FENCED, false);
+	context_set_flag(ctx, RECORD_PROMOTING, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
 	if (!server && !r && !(demote && context_has_role(ctx, "active")))
 		r = mysql_join(&o, standby_start);
@@ -79,7 +83,8 @@ static int mysql_stand_by(struct call *call, const void *config)
 	 * The watcher starts a server read-only. Killing it would make both processes start another
 	 * one, possibly without discarding the unacknowledged commits.
 	 */
-	if (demote && r == -ECONNREFUSED && recovery_waits(call))
+	if (demote && r == -ECONNREFUSED &&
+	    (record_get(&call->record, RECORD_STARTING) || recovery_waits(call)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
 		return !r && ctx->view.read_only ? 0 : demote_server(ctx);
@@ -108,8 +113,9 @@ static int mysql_activate(struct call *call, const void *config)
 		return r;
 	if (context_is_clustered(&ctx)) {
 		r = ctx.view.read_only ? 0 : demote_stop_writes(&ctx, sql_owner(ctx.sql));
+		context_allow_wait(&ctx, MYSQL_PROMOTE_APPLY_MS);
 		if (!r)
-			r = promote_server(&ctx);
+			r = promote_begin(&ctx);
 		if (!r)
 			mysql_start_watcher(&ctx);
 		return r;

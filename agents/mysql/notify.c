@@ -149,7 +149,7 @@ int notify_run(struct call *call)
 	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
 		return r;
 	o.server = process_find(call->config);
-	if (!o.server)
+	if (!o.server || record_get(&call->record, RECORD_STARTING))
 		return 0;
 	r = role_lock(call);
 	context_load_state(ctx);

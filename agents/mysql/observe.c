@@ -106,7 +106,10 @@ int observe_instance(struct call *call, const void *config, void *observation)
 			o->error = observe_server(o);
 	}
 	if (!o->server || o->error) {
-		o->recovering = (!o->server || o->error == -ECONNREFUSED) && recovery_waits(call);
+		if (o->server && record_get(&call->record, RECORD_STARTING))
+			o->recovering = o->error == -ECONNREFUSED || o->error == -ETIMEDOUT;
+		else if (!o->server || o->error == -ECONNREFUSED)
+			o->recovering = recovery_waits(call);
 		o->within_timeout = o->error == -ETIMEDOUT && o->trigger != TRIGGER_ACTION &&
 				    context_has_role(ctx, "standby") &&
 				    !deadline_passed(&ctx->deadline) &&

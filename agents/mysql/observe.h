@@ -45,7 +45,7 @@ struct observation {
 	pid_t server; /* PID of the database server; 0 if none is running */
 	/* The error from querying the server, as from sql_open(). If set, ctx.view is invalid. */
 	int error;
-	bool recovering;     /* the watcher is starting the server */
+	bool recovering;     /* the server is starting, or the watcher is about to start it */
 	bool within_timeout; /* the server has not answered, but not yet for a whole monitor timeout */
 	bool ours;	     /* the agent has started the server */
 	bool watched;	     /* the watcher answered */

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -25,6 +26,7 @@
 #define PUBLISH_GRACE_MS 20000
 #define PUBLISH_STEADY_MS 10000
 #define PUBLISH_RESEND_MS 25000
+#define PUBLISH_DELIVERY_MS 1000 /* for a node attribute to reach the controller */
 
 static void publish_reader(struct call *call, const struct mysql_config *config, bool readable)
 {
@@ -135,5 +137,19 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 	(void)record_set(&call->record, PUBLISH_SCORE, NULL);
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
-	return record_get(&call->record, RECORD_UNELECTABLE) ? SCORE_UNELECTABLE : (int)score;
+	if (record_get(&call->record, RECORD_UNELECTABLE) ||
+	    record_get(&call->record, RECORD_CATCH_UP))
+		return SCORE_UNELECTABLE;
+	return (int)score;
+}
+
+void publish_decline_promotion(struct call *call)
+{
+	char name[sizeof(call->instance) + 8], score[16];
+
+	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
+	(void)snprintf(score, sizeof(score), "%d", SCORE_UNELECTABLE);
+	call_keep(call, "score", score);
+	if (published_set(call, name, score) == PUBLISHED_SENT)
+		(void)poll(NULL, 0, PUBLISH_DELIVERY_MS);
 }

@@ -16,3 +16,9 @@ int publish_score(struct call *call, const void *config, enum role_state state);
 
 /* Sets the reader attribute to 0, if it was ever set. */
 void publish_unreadable(struct call *call, const struct mysql_config *config);
+
+/*
+ * Withdraws the promotion score in a notification. The change aborts Pacemaker's transition before
+ * the promote action, unless it arrives too late.
+ */
+void publish_decline_promotion(struct call *call);

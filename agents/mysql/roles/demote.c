@@ -19,7 +19,7 @@
 #include "ocf/call.h"
 
 #define DEMOTE_GRACE_MS 1000 /* time for running writes to finish */
-#define DEMOTE_POLL_MS 20
+#define DEMOTE_POLL_MS 5
 #define DEMOTE_PEER_MS 500
 /* Key in the run record: the primary's position when its demotion completed. */
 #define DEMOTE_FINAL "final_position"

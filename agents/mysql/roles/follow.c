@@ -22,7 +22,7 @@
 #define FOLLOW_CONNECT_MS 5000
 /* A short wait for the replication threads, because other operations wait for this one. */
 #define FOLLOW_BRIEF_MS 1000
-#define FOLLOW_POLL_MS 10
+#define FOLLOW_POLL_MS 3
 #define FOLLOW_ADMIT_MS 5000
 #define FOLLOW_ADMIT_POLL_MS 100
 
@@ -85,7 +85,7 @@ static int follow_await(struct context *ctx, bool (*holds)(const struct context 
 
 static bool follow_is_idle(const struct context *ctx)
 {
-	return !ctx->view.applying || gtid_covers(&ctx->view.executed, &ctx->view.received);
+	return !ctx->view.applying || !replica_backlog(ctx);
 }
 
 static bool follow_has_connected(const struct context *ctx)
@@ -104,18 +104,19 @@ static bool follow_has_caught_up(const struct context *ctx)
 }
 
 /*
- * Waits briefly for the applier to finish the relay log. Outside a start, returns -EAGAIN if a
- * client's lock blocks it (a backup may hold locks for hours, and STOP SLAVE would wait too), or if
- * `drains` is set and it has not finished.
+ * Waits briefly for the applier, so that STOP SLAVE neither interrupts a long statement nor waits
+ * for a client's lock, which a backup may hold for hours. Returns -EAGAIN unless the applier is idle
+ * or has completed a transaction meanwhile.
  */
-static int follow_await_applier(struct context *ctx, bool drains)
+static int follow_await_applier(struct context *ctx)
 {
+	const uint64_t before = gtid_size(&ctx->view.executed);
 	int r = follow_await(ctx, follow_is_idle, FOLLOW_BRIEF_MS);
 
-	if (r || follow_is_idle(ctx) || context_is_action(ctx, "start"))
+	if (r || follow_is_idle(ctx))
 		return r;
 	r = sessions_block_applier(ctx);
-	if (r < 0 || (!r && !drains))
+	if (r < 0 || (!r && (ctx->view.delayed || gtid_size(&ctx->view.executed) != before)))
 		return r;
 	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "cannot switch to primary %s yet: %s",
 			 ctx->ledger.writer,
@@ -129,25 +130,25 @@ static int follow_await_applier(struct context *ctx, bool drains)
  */
 static int follow_stop_replication(struct context *ctx)
 {
-	const bool drains = ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger) &&
-			    !ctx->view.delayed;
 	int r = replica_freeze(ctx);
 
 	if (ctx->view.delayed)
 		log_line(&ctx->call->log, LOG_WARNING,
 			 "removing the replication delay: it would hold up a failover");
 	if (!r)
-		r = follow_await_applier(ctx, drains);
-	if (!r && drains && !ctx->view.errant) {
-		r = replica_drain(ctx);
-		if (r == -EIO && ctx->view.sql_error)
-			return -ESTALE;
-	} else if (!r && ctx->view.has_source) {
-		r = replica_stop_applier(ctx);
+		r = follow_await_applier(ctx);
+	if (r)
+		return r;
+	if (ctx->view.delayed || ctx->view.errant ||
+	    !ledger_counts_on(&ctx->ledger, ctx->self, &ctx->state.ledger)) {
+		r = ctx->view.has_source ? replica_stop_applier(ctx) : 0;
+		return r ? r : context_observe(ctx);
 	}
-	if (!r)
-		r = replica_restore_durability(ctx);
-	return r ? r : context_observe(ctx);
+	r = replica_drain(ctx);
+	if (r != -EINPROGRESS)
+		return r == -EIO && ctx->view.sql_error ? -ESTALE : r;
+	fault_prefix(ctx->fault, "cannot switch to primary %s yet: ", ctx->ledger.writer);
+	return -EAGAIN;
 }
 
 static bool follow_has_errant(const struct context *ctx, const struct view *theirs)
@@ -333,7 +334,7 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 	if (r)
 		return r;
 	if (!follow_is_configured(ctx) || v->delayed || !v->applying || v->io_error ||
-	    v->semi_writer || replica_is_replaying(ctx) || !follow_converges(ctx, &theirs)) {
+	    v->semi_writer || replica_is_catching_up(ctx) || !follow_converges(ctx, &theirs)) {
 		r = follow_configure(ctx, primary);
 		return r ? r : follow_start(ctx, ctx->dialect->start);
 	}

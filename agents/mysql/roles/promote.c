@@ -3,11 +3,13 @@
 #include "mysql/roles/promote.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/fault.h"
+#include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
 #include "mysql/ledger/state_machine.h"
@@ -23,7 +25,7 @@
 #include "mysql/server/dialect.h"
 #include "ocf/call.h"
 
-#define PROMOTE_POLL_MS 100
+#define PROMOTE_POLL_MS 20
 #define PROMOTE_RECHECK_NS 1000000000LL /* after this long, the membership is read again */
 
 /*
@@ -181,14 +183,14 @@ static void promote_keep_timing(struct context *ctx, const struct promotion_timi
 }
 
 /*
- * Checks that the data is complete. If replication was stopped by hand, the missing transactions
- * may be in the relay log, so that is applied first.
+ * Checks that the data is complete. If replication was stopped by hand or a replay is unfinished,
+ * the missing transactions may be in the relay log, so that is applied first.
  */
 static int promote_verify_data(struct context *ctx)
 {
 	const bool behind = proof_verdict(ctx) == DATA_BEHIND && !ctx->view.applying &&
 			    node_names_has(&ctx->ledger.sync, ctx->self);
-	const int r = behind ? replica_drain(ctx) : 0;
+	const int r = behind || replica_is_replaying(ctx) ? replica_drain(ctx) : 0;
 
 	return r ? r : proof_require(ctx);
 }
@@ -243,8 +245,39 @@ int promote_server(struct context *ctx)
 		r = promote_elect(ctx, &timing);
 	if (r)
 		return r;
+	context_set_flag(ctx, RECORD_PROMOTING, false);
 	context_set_flag(ctx, RECORD_FENCED, false);
 	context_set_flag(ctx, RECORD_UNELECTABLE, false);
 	context_set_flag(ctx, RECORD_PROBLEM, false);
 	return 0;
+}
+
+int promote_begin(struct context *ctx)
+{
+	char epoch[24];
+	int r = 0;
+
+	ctx->promoting = true;
+	/* A new election would stop the receiver in the middle of a transaction that it fetches. */
+	if (promote_is_pending(ctx) && ctx->view.receiving && ctx->view.applying)
+		r = replica_catch_up(ctx);
+	if (!r)
+		r = promote_server(ctx);
+	if (r != -EINPROGRESS)
+		return r;
+	if (!promote_is_pending(ctx))
+		log_line(&ctx->call->log, LOG_WARNING, "a monitor will complete the promotion: %s",
+			 ctx->fault->reason);
+	*ctx->fault = FAULT_INIT;
+	call_keep(ctx->call, RECORD_PROMOTING, num_text((uint64_t)ctx->ledger.epoch, epoch));
+	return 0;
+}
+
+bool promote_is_pending(const struct context *ctx)
+{
+	const char *text = record_get(&ctx->call->record, RECORD_PROMOTING);
+	long long epoch;
+
+	return text && context_has_role(ctx, "active") && ctx->view.read_only &&
+	       !num_parse(text, 0, LLONG_MAX, &epoch) && epoch == ctx->ledger.epoch;
 }

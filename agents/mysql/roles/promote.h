@@ -18,6 +18,16 @@ struct context;
 int promote_server(struct context *ctx);
 
 /*
+ * Like promote_server(), but succeeds with a read-only server if the appliers need longer than
+ * ctx->apply_ms: after a failure, Pacemaker would restart the server and discard their work. The
+ * promotion is then pending, and the next call continues it.
+ */
+int promote_begin(struct context *ctx);
+
+/* Returns whether a promotion is pending. A new epoch cancels it. No I/O. */
+bool promote_is_pending(const struct context *ctx);
+
+/*
  * Returns whether a promotion would succeed now; if not, the fault says why. The promotion score
  * depends on it: while Pacemaker retries a promotion that must fail, it handles no other failure.
  */

@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "mysql/context.h"
+#include "mysql/roles/replica.h"
 #include "mysql/server/directories.h"
 #include "ocf/call.h"
 
@@ -158,7 +159,9 @@ int proof_reset(struct context *ctx, const struct view *required, const struct v
 
 int proof_publish(struct context *ctx)
 {
-	const bool settled = proof_may_vote(ctx);
+	/* During a replay, the server's position does not include the rest of the relay log. */
+	const bool settled = proof_may_vote(ctx) &&
+			     !(replica_is_replaying(ctx) && replica_backlog(ctx));
 	const int r = context_execute(ctx, "SET GLOBAL relay_log_purge=%d", settled);
 
 	if (!r)

@@ -24,6 +24,7 @@
 #define RECOVERY_POLL_MAX_MS 2000
 #define RECOVERY_HOLD_MS 15000 /* longest wait for another node to be elected */
 #define RECOVERY_AWAIT_POLL_MS 50
+#define RECOVERY_START_MS 30000 /* longest wait of an action for the server to start */
 
 /* Merges the GTID histories of all other nodes that respond into `theirs`. */
 static void recovery_ask_peers(struct context *ctx, struct binlog_state *theirs)
@@ -138,6 +139,27 @@ static enum process_role recovery_choose_role(struct context *ctx)
 	return PROCESS_AS_WRITER;
 }
 
+/* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
+static int recovery_spawn(struct context *ctx, struct process_plan *plan)
+{
+	const long long half = deadline_left(&ctx->deadline) / 2;
+	int r;
+
+	if (context_is_clustered(ctx)) /* only an action holds the lock, and the watcher has time */
+		plan->wait_ms = ctx->call->lock < 0 || half < RECOVERY_START_MS ? half :
+										  RECOVERY_START_MS;
+	r = process_start(ctx->config, plan, ctx->self, &ctx->deadline, ctx->fault);
+	if (r == -EINPROGRESS) {
+		log_line(
+			&ctx->call->log, LOG_WARNING,
+			"the server is not ready yet; its crash recovery continues in the background");
+		context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	}
+	if (plan->wait_ms)
+		context_set_flag(ctx, RECORD_STARTING, r == -EINPROGRESS);
+	return r;
+}
+
 int recovery_start_server(struct context *ctx)
 {
 	const enum process_role role = recovery_choose_role(ctx);
@@ -150,14 +172,14 @@ int recovery_start_server(struct context *ctx)
 
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
 		 role == PROCESS_AS_REPLICA ? " as a replica" : "");
-	r = process_start(ctx->config, &plan, ctx->self, &ctx->deadline, ctx->fault);
+	r = recovery_spawn(ctx, &plan);
 	if (r != -ECHILD || role != PROCESS_AS_REPLICA)
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
 	context_log_fault(ctx, LOG_WARNING);
 	plan.role = PROCESS_AS_WRITER;
-	return process_start(ctx->config, &plan, ctx->self, &ctx->deadline, ctx->fault);
+	return recovery_spawn(ctx, &plan);
 }
 
 /* A primary has no relay logs, so its binary log determines its vote. */
@@ -165,6 +187,8 @@ int recovery_restart_writer(struct context *ctx)
 {
 	int r = recovery_start_server(ctx);
 
+	if (r == -EINPROGRESS)
+		return 0;
 	if (!r)
 		r = context_connect(ctx, process_find(ctx->config));
 	if (!r)

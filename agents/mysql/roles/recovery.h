@@ -43,7 +43,10 @@ bool recovery_await(struct call *call, const struct deadline *deadline);
  */
 int recovery_run(struct context *ctx);
 
-/* Starts a stopped server in the appropriate recovery mode. Returns 0 or -errno. */
+/*
+ * Starts a stopped server in the appropriate recovery mode. Returns 0 or -errno; -EINPROGRESS, with
+ * RECORD_STARTING set, if the server is still recovering.
+ */
 int recovery_start_server(struct context *ctx);
 
 /* Starts a former primary so that it can vote, and refreshes ctx->view. */

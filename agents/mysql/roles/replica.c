@@ -90,6 +90,16 @@ static void replica_keep_setting(struct context *ctx, const char *key, long long
 	call_keep(ctx->call, key, text);
 }
 
+/* Records the position that the applier is working toward, so that later actions can resume waiting. */
+static void replica_keep_target(struct context *ctx, const struct gtid_set *position)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	gtid_print(position, &text);
+	if (!buf_error(&text))
+		call_keep(ctx->call, RECORD_CATCH_UP, text.data);
+}
+
 /* Returns the original value of a server setting from the run record, or -1 if none is saved. */
 static long long replica_kept_setting(const struct context *ctx, const char *key)
 {
@@ -187,6 +197,7 @@ static int replica_replay(struct context *ctx)
 		 relay.position);
 	if (replica_kept_setting(ctx, REPLICA_APPLIERS) < 0)
 		replica_keep_setting(ctx, REPLICA_APPLIERS, rows_number(&rows, 0, "appliers", 0));
+	replica_keep_target(ctx, &relay.received);
 	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
 	if (!r)
 		r = context_execute(ctx,
@@ -198,6 +209,7 @@ static int replica_replay(struct context *ctx)
 	if (r)
 		return r;
 	gtid_release(&ctx->view.received);
+	ctx->view.applying = true;
 	ctx->view.received = relay.received;
 	relay.received = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
@@ -209,7 +221,8 @@ static int replica_relax(struct context *ctx)
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = gtid_errant(&ctx->view.received, &ctx->view.executed, &backlog);
 
-	if (r || gtid_size(&backlog) < REPLICA_RELAX_FROM)
+	if (r || gtid_size(&backlog) < REPLICA_RELAX_FROM ||
+	    replica_kept_setting(ctx, REPLICA_FLUSH_LOG) >= 0)
 		return r;
 	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
 		    "SELECT @@global.sync_binlog AS sync_binlog, "
@@ -226,7 +239,7 @@ static int replica_relax(struct context *ctx)
  * Flushes the applied transactions before a later step depends on them. LOCAL keeps the FLUSH from
  * becoming an errant transaction.
  */
-int replica_restore_durability(struct context *ctx)
+static int replica_restore_durability(struct context *ctx)
 {
 	const long long sync_binlog = replica_kept_setting(ctx, REPLICA_SYNC_BINLOG);
 	const long long flush_log = replica_kept_setting(ctx, REPLICA_FLUSH_LOG);
@@ -253,6 +266,24 @@ bool replica_is_replaying(const struct context *ctx)
 	return replica_kept_setting(ctx, REPLICA_APPLIERS) >= 0;
 }
 
+bool replica_is_catching_up(const struct context *ctx)
+{
+	return replica_is_replaying(ctx) || record_get(&ctx->call->record, RECORD_CATCH_UP);
+}
+
+long long replica_backlog(const struct context *ctx)
+{
+	const char *target = record_get(&ctx->call->record, RECORD_CATCH_UP);
+	const struct view *v = &ctx->view;
+	AUTO_GTID struct gtid_set wanted = GTID_SET_INIT(v->executed.flavour),
+				  rest = GTID_SET_INIT(v->executed.flavour);
+
+	if ((target && gtid_parse(&wanted, target)) || gtid_unite(&wanted, &v->received) ||
+	    gtid_errant(&wanted, &v->executed, &rest))
+		return 1;
+	return (long long)(gtid_size(&rest) & GTID_NUMBER_MAX);
+}
+
 bool replica_has_data_error(const struct view *view, enum data_verdict verdict)
 {
 	static const long long transient[] = {
@@ -276,12 +307,15 @@ int replica_stop_applier(struct context *ctx)
 	const long long appliers = replica_kept_setting(ctx, REPLICA_APPLIERS);
 	int r = context_execute(ctx, "%s", ctx->dialect->stop_all);
 
-	if (r || appliers < 0)
-		return r;
-	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=%lld", appliers);
 	if (!r)
-		call_keep(ctx->call, REPLICA_APPLIERS, NULL);
-	return r;
+		r = replica_restore_durability(ctx);
+	if (!r && appliers >= 0)
+		r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=%lld", appliers);
+	if (r)
+		return r;
+	context_set_flag(ctx, REPLICA_APPLIERS, false);
+	context_set_flag(ctx, RECORD_CATCH_UP, false);
+	return 0;
 }
 
 /*
@@ -325,11 +359,12 @@ static int replica_observe_again(struct context *ctx)
 
 /*
  * Waits until `wanted` is applied, in short intervals to detect a stopped applier early. Ignores
- * locally written transactions, which no applier delivers.
+ * locally written transactions, which no applier delivers. Returns -EINPROGRESS after
+ * ctx->apply_ms.
  */
 static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool receives)
 {
-	const struct deadline whole = ctx->deadline;
+	const struct deadline whole = ctx->deadline, limit = deadline_within(&whole, ctx->apply_ms);
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(wanted->flavour);
 	struct progress progress = progress_begin(PROGRESS_TRANSACTIONS, 0);
 	int r = gtid_errant(wanted, &ctx->view.executed, &position);
@@ -344,7 +379,7 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 			break;
 		*ctx->fault = FAULT_INIT;
 		r = replica_observe_again(ctx);
-		if (!r && context_is_action(ctx, "promote"))
+		if (!r && ctx->promoting)
 			r = sessions_unblock_applier(ctx);
 		if (!r)
 			replica_log_progress(ctx, &position, &progress);
@@ -354,7 +389,12 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 		else if (!r && receives && !ctx->view.receiving && !ctx->view.connecting)
 			r = fault_set(ctx->fault, FAULT_GENERIC, -EIO,
 				      "the receiver has stopped: %s", ctx->view.error);
+		else if (!r && deadline_left(&limit) < REPLICA_WAIT_MS / 2)
+			r = fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
+				      "the relay log is still being applied");
 	}
+	if (r == -EINPROGRESS)
+		replica_keep_target(ctx, &position);
 	return r;
 }
 
@@ -393,38 +433,54 @@ static int replica_end_delay(struct context *ctx)
 	return r ? r : context_observe(ctx);
 }
 
+int replica_catch_up(struct context *ctx)
+{
+	const char *target = record_get(&ctx->call->record, RECORD_CATCH_UP);
+	AUTO_GTID struct gtid_set wanted = GTID_SET_INIT(ctx->dialect->gtid);
+	struct fault fault;
+	int r = 0, restored;
+
+	/* During a replay or a fetch, the server does not show where its work ends. */
+	if (target && (replica_is_replaying(ctx) || ctx->view.receiving))
+		r = gtid_parse(&wanted, target);
+	if (r || gtid_unite(&wanted, &ctx->view.received))
+		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
+				 "the GTID positions of the server contradict each other");
+	if (gtid_covers(&ctx->view.executed, &wanted))
+		return 0;
+	r = replica_relax(ctx);
+	if (!r)
+		r = replica_wait(ctx, &wanted, false);
+	if (r == -EINPROGRESS)
+		return r;
+	fault = *ctx->fault;
+	restored = replica_restore_durability(ctx);
+	if (r)
+		*ctx->fault = fault;
+	return r ? r : restored;
+}
+
 int replica_drain(struct context *ctx)
 {
-	struct fault fault;
-	int r = replica_restore_durability(ctx),
-	    restored; /* a killed action may have left the settings relaxed */
+	int r = replica_end_delay(ctx);
 
-	if (!r)
-		r = replica_end_delay(ctx);
 	if (r)
 		return r;
 	if (ctx->view.errant && !ctx->view.applying)
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, -ESTALE,
 			"cannot apply the relay log: errant transactions were written on this replica");
-	if (ctx->view.has_source && !ctx->view.applying)
-		r = replica_start_applier(ctx);
-	if (r || (ctx->view.has_source && gtid_covers(&ctx->view.executed, &ctx->view.received)))
-		return r ? r : replica_stop_applier(ctx);
+	if (!ctx->view.applying) /* the relay log itself shows what is left */
+		context_set_flag(ctx, RECORD_CATCH_UP, false);
 	if (!ctx->view.has_source)
-		return 0;
-	r = replica_relax(ctx);
+		return replica_restore_durability(ctx);
+	if (!ctx->view.applying)
+		r = replica_start_applier(ctx);
 	if (!r)
-		r = replica_wait(ctx, &ctx->view.received, false);
-	fault = *ctx->fault;
-	restored = replica_restore_durability(ctx);
-	if (r) {
-		*ctx->fault = fault;
-		return r;
-	}
-	if (!restored)
-		restored = replica_stop_applier(ctx);
-	return restored ? restored : context_observe(ctx);
+		r = replica_catch_up(ctx);
+	if (!r)
+		r = replica_stop_applier(ctx);
+	return r ? r : context_observe(ctx);
 }
 
 int replica_attach(struct context *ctx, const struct config_node *node,
@@ -442,6 +498,8 @@ int replica_attach(struct context *ctx, const struct config_node *node,
  */
 static int replica_await_voter(struct context *ctx, const struct config_node *voter)
 {
+	const struct deadline limit = deadline_within(&ctx->deadline, ctx->apply_ms);
+
 	for (;;) {
 		AUTO_VIEW struct view theirs = {.lag = 0};
 		int r = votes_view_voter(ctx, voter, &ctx->deadline, &theirs);
@@ -453,11 +511,14 @@ static int replica_await_voter(struct context *ctx, const struct config_node *vo
 				voter->name);
 		if (r || gtid_covers(&theirs.executed, &ctx->view.executed))
 			return r;
-		if (!theirs.applying && (theirs.sql_error || deadline_passed(&ctx->deadline)))
+		if (!theirs.applying && (theirs.sql_error || deadline_passed(&limit)))
 			return fault_set(
 				ctx->fault, FAULT_GENERIC, -EAGAIN,
 				"%s has received more transactions but cannot apply them: %s",
 				voter->name, theirs.error);
+		if (deadline_passed(&limit))
+			return fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
+					 "%s is still applying its relay log", voter->name);
 		(void)poll(NULL, 0, REPLICA_POLL_MS);
 	}
 }

@@ -20,17 +20,17 @@
 int replica_freeze(struct context *ctx);
 
 /*
- * Applies all relay logs, including those from before a restart, and stops the applier. A long
- * drain relaxes durability, then restores it and flushes to disk. Returns 0 only if everything was
- * applied.
+ * Waits for ctx->apply_ms at most until the running applier has finished the relay log, with
+ * relaxed durability if the backlog is long. Returns -EINPROGRESS if it is still working; the
+ * durability then stays relaxed, and replica_is_catching_up() holds until replica_stop_applier().
  */
-int replica_drain(struct context *ctx);
+int replica_catch_up(struct context *ctx);
 
 /*
- * Restores sync_binlog and innodb_flush_log_at_trx_commit if replica_drain() has relaxed them, also
- * in an earlier action that was killed.
+ * Applies all relay logs, including those from before a restart, and stops the applier. Returns 0
+ * only if everything was applied. After -EINPROGRESS (see replica_catch_up()), call it again later.
  */
-int replica_restore_durability(struct context *ctx);
+int replica_drain(struct context *ctx);
 
 /*
  * Starts replicating from the node. In dual-primary mode, `theirs` is that node's position if it
@@ -41,12 +41,12 @@ int replica_attach(struct context *ctx, const struct config_node *node,
 
 /*
  * Replicates from `voter` until `position` is applied, then stops replication. Call replica_drain()
- * first.
+ * first. Returns -EINPROGRESS like replica_catch_up().
  */
 int replica_fetch(struct context *ctx, const struct config_node *voter,
 		  const struct gtid_set *position);
 
-/* Stops replication, and restores the number of parallel appliers from before a replay. */
+/* Stops replication, and restores the settings that were changed to apply the relay log. */
 int replica_stop_applier(struct context *ctx);
 
 /*
@@ -61,6 +61,12 @@ int replica_record_unlogged(struct context *ctx);
  * GTID, and replication must be set up again.
  */
 bool replica_is_replaying(const struct context *ctx);
+
+/* Returns whether an earlier action has left the applier working on the relay log. No I/O. */
+bool replica_is_catching_up(const struct context *ctx);
+
+/* Returns the number of transactions that are left to apply; 1 if that is unknown. No I/O. */
+long long replica_backlog(const struct context *ctx);
 
 /*
  * Returns whether the applier has stopped at a transaction that conflicts with the local data, which

@@ -142,7 +142,8 @@ int standby_prepare_election(struct context *ctx)
 	if (!r)
 		r = proof_publish(ctx);
 	/* Errant transactions (-ESTALE) and data errors are repaired later, on a running server. */
-	if (r && r != -ESTALE && !replica_has_data_error(&ctx->view, proof_verdict(ctx)))
+	if (r && r != -ESTALE && r != -EINPROGRESS &&
+	    !replica_has_data_error(&ctx->view, proof_verdict(ctx)))
 		return r;
 	/*
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
@@ -267,8 +268,16 @@ int standby_start(struct context *ctx)
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
 		r = recovery_start_server(ctx);
-	if (!r)
-		r = context_connect(ctx, process_find(ctx->config));
+	if (r)
+		return r == -EINPROGRESS ? 0 : r;
+	return standby_finish_start(ctx);
+}
+
+int standby_finish_start(struct context *ctx)
+{
+	const bool clustered = context_is_clustered(ctx);
+	int r = context_connect(ctx, process_find(ctx->config));
+
 	if (!r && clustered)
 		r = standby_load_copied_position(ctx);
 	if (!r)

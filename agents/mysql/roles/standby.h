@@ -16,6 +16,9 @@ struct context;
  */
 int standby_start(struct context *ctx);
 
+/* The part of standby_start() that needs a running server. */
+int standby_finish_start(struct context *ctx);
+
 /* Like standby_start(), for a server that is already running when the node joins the cluster. */
 int standby_adopt_running(struct context *ctx);
 

@@ -508,7 +508,7 @@ static bool process_greets(const struct mysql_config *c)
 	return fd >= 0 && poll(&polled, 1, PROCESS_GREETING_MS) > 0 && recv(fd, &byte, 1, 0) == 1;
 }
 
-static int process_await(const struct mysql_config *c, struct process_launch *launch,
+static int process_await(const struct mysql_config *c, struct process_launch *launch, bool leave,
 			 const struct deadline *deadline, struct fault *fault)
 {
 	const pid_t pid = launch->pid;
@@ -532,6 +532,8 @@ static int process_await(const struct mysql_config *c, struct process_launch *la
 			return process_explain_end(launch->log, launch->logged, fault);
 		}
 	}
+	if (leave)
+		return -EINPROGRESS;
 	(void)syscall(SYS_pidfd_send_signal, child, SIGKILL, NULL, 0);
 	(void)waitpid(pid, NULL, 0);
 	return fault_set(
@@ -591,7 +593,9 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));
 	process_enter_scope(launch.pid, deadline);
-	return process_await(config, &launch, deadline, fault);
+	const struct deadline wait = plan->wait_ms ? deadline_in(plan->wait_ms) : *deadline;
+
+	return process_await(config, &launch, plan->wait_ms > 0, &wait, fault);
 }
 
 static bool process_wait(int fd, int milliseconds)

@@ -59,6 +59,8 @@ struct process_plan {
 	enum process_role role;
 	bool hold_events; /* turns the event scheduler off */
 	bool replicates;  /* see context_replicates() */
+	/* If not 0, a server that is not ready after this long keeps running: -EINPROGRESS. */
+	long long wait_ms;
 };
 
 /*

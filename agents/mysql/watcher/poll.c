@@ -11,6 +11,7 @@
 #include "daemon/ready.h"
 #include "daemon/server.h"
 #include "mysql/roles/proof.h"
+#include "mysql/roles/replica.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
@@ -34,6 +35,8 @@ static int poll_inspect(struct server_job *job)
 	found->verdict = proof_verdict(ctx);
 	found->may_vote = proof_may_vote(ctx);
 	found->errant = proof_errant(ctx);
+	found->backlog = replica_backlog(ctx);
+	found->caught_up = !found->backlog && replica_is_catching_up(ctx);
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
 	if (!job->order.question_count)
 		proof_advance(ctx);
