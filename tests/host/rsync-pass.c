@@ -40,7 +40,7 @@
 #include "rsync/state/setting.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
-#include "rsync/target/prewarmed.h"
+#include "rsync/target/pull.h"
 
 struct here {
 	struct record record;
@@ -54,7 +54,7 @@ struct here {
 	struct history history;
 	struct loop_timer poll; /* waits for the hooks to finish */
 	struct pass_order order;
-	struct prewarmed *prewarmed; /* NULL: none */
+	struct pull *idle;
 	struct source *source;
 	bool begun; /* the prewarmed rsync's pass has started */
 	int status;
@@ -201,11 +201,9 @@ static void pass_by_prewarmed(int number, void *data)
 
 static int pass_with_prewarmed(struct here *here)
 {
-	int r = prewarmed_open(here->setting.loop, &here->prewarmed);
+	const int r = loop_on_signal(here->setting.loop, SIGUSR1, pass_by_prewarmed, here);
 
-	here->order.prewarmed = here->prewarmed;
-	if (!r)
-		r = loop_on_signal(here->setting.loop, SIGUSR1, pass_by_prewarmed, here);
+	here->order.idle = &here->idle;
 	if (!r)
 		pass_prewarm(&here->setting, &here->order);
 	return r;
@@ -232,7 +230,7 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 	r = prewarmed ? pass_with_prewarmed(here) : pass_run(here, fault);
 	if (!r)
 		loop_run(here->setting.loop);
-	prewarmed_close(&here->prewarmed);
+	pull_kill(&here->idle);
 	return r;
 }
 

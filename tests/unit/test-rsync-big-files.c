@@ -190,7 +190,10 @@ static void measure(const struct measured *files, size_t count)
 	assert_true(pull->runs);
 	assert_int_equal(pull->order.kind, PULL_MEASURE);
 	for (size_t i = 0; i < count; i++)
-		pull->ops->measured(files[i].path, files[i].size, pull->data);
+		pull->ops->seen(&(struct pull_item){.path = files[i].path,
+						    .moved = true,
+						    .size = files[i].size},
+				pull->data);
 	end(pull, OUTCOME_DONE);
 }
 

@@ -15,7 +15,7 @@
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
 #include "rsync/state/filter.h"
-#include "rsync/target/pull_order.h"
+#include "rsync/target/pull.h"
 #include "scratch.h"
 
 static void test_matches(void **state)

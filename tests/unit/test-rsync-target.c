@@ -23,7 +23,7 @@
 #include "rsync/target/big_files.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
-#include "rsync/target/prewarmed.h"
+#include "rsync/target/pull.h"
 #include "rsync/target/target.h"
 #include "scripted-big-files.h"
 
@@ -80,17 +80,7 @@ void pass_progress(const struct pass *pass, size_t *ret_named, size_t *ret_expec
 	*ret_named = *ret_expected = 0;
 }
 
-int prewarmed_open(struct loop *loop, struct prewarmed **ret_spare)
-{
-	*ret_spare = NULL;
-	return 0;
-}
-
-void prewarmed_close(struct prewarmed **prewarmed)
-{
-}
-
-void prewarmed_drop(struct prewarmed *prewarmed)
+void pull_kill(struct pull **pull)
 {
 }
 

@@ -52,6 +52,11 @@ enum outcome outcome_of(int status, bool stopped, bool partial, bool full)
 	}
 }
 
+bool outcome_is_usable(enum outcome outcome)
+{
+	return outcome == OUTCOME_DONE || outcome == OUTCOME_PARTIAL || outcome == OUTCOME_SPACE;
+}
+
 const char *outcome_text(enum outcome outcome)
 {
 	static const char *const texts[] = {

@@ -30,6 +30,9 @@ enum outcome {
  */
 enum outcome outcome_of(int status, bool stopped, bool partial, bool full);
 
+/* Returns whether the outcome concerns only some paths, so that the others can be used. */
+bool outcome_is_usable(enum outcome outcome);
+
 /* Returns a description such as "the source does not answer". */
 const char *outcome_text(enum outcome outcome);
 

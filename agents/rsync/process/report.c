@@ -9,6 +9,7 @@
 #include "base/line.h"
 
 #define ITEM_LENGTH 11 /* length of %i: "YXcstpoguax" */
+#define LIST_COLUMN 46 /* position of the name in a line of --list-only */
 
 void report_init(struct report *report, void (*seen)(enum change_kind, const char *, void *),
 		 void *data)
@@ -123,19 +124,24 @@ static void report_item(struct report *report, char *line)
 		report->seen(kind, name, report->data);
 }
 
-/* Calls skipped() for a line such as "d/image.iso is over max-size". */
-static void report_skipped(struct report *report, char *line)
+/* Passes a path on that rsync has printed outside of an itemized line. */
+static void report_named(struct report *report, char *line)
 {
 	static const char end[] = " is over max-size";
 	const size_t length = strlen(line);
 
-	if (!report->skipped || length < sizeof(end) ||
-	    strcmp(line + length + 1 - sizeof(end), end) != 0)
-		return;
-	line[length + 1 - sizeof(end)] = '\0';
-	report_unescape(line);
-	if (changes_accepts(line))
-		report->skipped(line, report->data);
+	if (length > LIST_COLUMN && !strncmp(line, "*missing ", 9) &&
+	    strspn(line + 8, " ") >= LIST_COLUMN - 8) {
+		report_unescape(line);
+		if (report->seen && changes_accepts(line + LIST_COLUMN))
+			report->seen(CHANGE_GONE, line + LIST_COLUMN, report->data);
+	} else if (report->skipped && length >= sizeof(end) &&
+		   !strcmp(line + length + 1 - sizeof(end), end)) {
+		line[length + 1 - sizeof(end)] = '\0';
+		report_unescape(line);
+		if (changes_accepts(line))
+			report->skipped(line, report->data);
+	}
 }
 
 /*
@@ -160,7 +166,7 @@ static void report_other(struct report *report, bool errors, char *line)
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
 		report->full_disk = true;
 	if (!errors)
-		report_skipped(report, line);
+		report_named(report, line);
 	if (!errors || !*line || *report->error || report_is_progress(line))
 		return;
 	(void)snprintf(report->error, sizeof(report->error), "%s", line);

@@ -24,7 +24,7 @@
 struct report {
 	/*
 	 * Called for each path that is valid according to changes_accepts(). CHANGE_GONE is a
-	 * deletion.
+	 * deletion, or a path that --list-only reports as missing.
 	 */
 	void (*seen)(enum change_kind kind, const char *path, void *data);
 	/* Called for a file that --max-size has skipped (--info=skip1). May be NULL. */

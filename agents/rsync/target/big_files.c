@@ -158,8 +158,10 @@ static uint64_t big_files_size_here(const struct big_files *b, const char *path)
 	return entry_is_file(&e) ? e.st.stx_size : 0;
 }
 
-static void big_files_measured(const char *path, uint64_t size, void *data)
+static void big_files_measured(const struct pull_item *seen, void *data)
 {
+	const uint64_t size = seen->moved ? seen->size : 0;
+	const char *path = seen->path;
 	struct big_files_lane *lane = data;
 	struct big_file *item = big_files_find(lane->files, path);
 
@@ -200,7 +202,7 @@ static void big_files_all_measured(const struct pull_result *result, void *data)
 
 static void big_files_measure(struct big_files *b)
 {
-	static const struct pull_ops ops = {.measured = big_files_measured,
+	static const struct pull_ops ops = {.seen = big_files_measured,
 					    .done = big_files_all_measured};
 	struct big_files_lane *lane = &b->measure;
 	const struct pull_order order = {.kind = PULL_MEASURE,
@@ -326,7 +328,7 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 				   .into = b->setting->config->directory,
 				   .checksum = item->content,
 				   .paths = &lane->paths,
-				   .own = lane->own,
+				   .lane = lane->own,
 				   .size = item->size};
 	int r = big_files_may_write(b, fault);
 
@@ -343,7 +345,7 @@ static int big_files_start(struct big_files *b, struct big_files_lane *lane, str
 					 .suspect = item->doubted,
 					 .generation = b->generation};
 	r = large_file_stage(&lane->file, b->setting, fault);
-	order.destination = lane->file.install.stage;
+	order.stage = lane->file.install.stage;
 	if (!r)
 		r = pull_start(b->setting, &order, &ops, lane, &lane->pull, fault);
 	if (r) {
@@ -503,7 +505,7 @@ static uint64_t big_files_limit_of(const struct rsync_config *config)
 
 	/*
 	 * Powers of two keep the limit stable, since it is on the command line of the idle rsync
-	 * (rsync/target/prewarmed.h).
+	 * (pull_prewarm()).
 	 */
 	while (limit > BIG_FILES_LEAST &&
 	       (limit > room / 4 || (config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))

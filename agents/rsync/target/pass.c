@@ -128,11 +128,11 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 		.source = p->order.source,
 		.port = p->order.port,
 		.into = p->into.data,
-		.destination = p->install.stage,
+		.stage = p->install.stage,
 		/* Two edits within one tick of the kernel's clock can have the same size and time. */
 		.checksum = kind == PULL_PATHS,
 		.paths = paths,
-		.prewarmed = kind == PULL_PATHS && !p->order.full ? p->order.prewarmed : NULL,
+		.idle = kind == PULL_PATHS && !p->order.full ? p->order.idle : NULL,
 		.limit = kind == PULL_PATHS ? transfer_limit(&p->transfer) :
 					      big_files_limit(p->order.big_files),
 	};
@@ -160,7 +160,7 @@ void pass_prewarm(const struct setting *setting, const struct pass_order *order)
 					.port = order->port,
 					.into = setting->config->directory,
 					.checksum = true,
-					.prewarmed = order->prewarmed,
+					.idle = order->idle,
 					.limit = big_files_limit(order->big_files)};
 
 	if (setting->config->mode != CONFIG_SNAPSHOT)

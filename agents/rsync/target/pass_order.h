@@ -12,7 +12,7 @@
 
 struct big_files;
 struct changes;
-struct prewarmed;
+struct pull;
 
 struct pass_order {
 	bool full;
@@ -34,8 +34,8 @@ struct pass_order {
 	const struct changes *later; /* paths announced while the pass runs; may be NULL */
 	/* required with `later`; true if paths that it does not list may have changed too */
 	const bool *later_full;
-	long long since; /* a full pass checksums the files changed after this time; 0: none */
-	struct prewarmed *prewarmed; /* an idle rsync to use, or NULL */
+	long long since;    /* a full pass checksums the files changed after this time; 0: none */
+	struct pull **idle; /* see pull_prewarm(); may be NULL */
 	struct big_files *big_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned sample;	     /* a counter that selects the checksum sample */
 };

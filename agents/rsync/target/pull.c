@@ -10,108 +10,218 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "base/attr.h"
 #include "base/buf.h"
-#include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/child.h"
+#include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
 #include "rsync/process/privileges.h"
 #include "rsync/process/protocol.h"
 #include "rsync/process/report.h"
+#include "rsync/state/entry.h"
+#include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
-#include "rsync/target/checksum_portion.h"
 #include "rsync/target/disk.h"
-#include "rsync/target/prewarmed.h"
+#include "rsync/target/stage.h"
 #include "rsync/target/transport.h"
 
-#define PULL_SLOWEST (2ULL << 20)  /* lowest assumed disk speed, in bytes per second */
-#define PULL_ANY_SIZE (1ULL << 30) /* assumed size, in bytes, if the real one is unknown */
+#define PULL_RSYNC "/usr/bin/rsync"
+#define PULL_SLOWEST (2ULL << 20)   /* lowest assumed disk speed, in bytes per second */
+#define PULL_ANY_SIZE (1ULL << 30)  /* assumed size, in bytes, if the real one is unknown */
+#define PULL_PORTION (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
+#define PULL_RENEW_MS (TRANSPORT_SILENT_S * 750LL) /* before the source closes an idle connection */
+
+/* The rsync runs of a pull, in order. Only PULL_BY_TIME always runs. */
+enum pull_run {
+	PULL_SIZING,	 /* a dry run that sums up the sizes, before a snapshot's transfer */
+	PULL_BY_TIME,	 /* handles files that differ in size or time */
+	PULL_BY_CONTENT, /* handles files that differ in checksum; repeats for each portion */
+	PULL_PROBE,	 /* after an error: lists the paths that the source lacks */
+};
+
+enum pull_progress {
+	PULL_UNLISTED,
+	PULL_LOOKS_EQUAL,
+	PULL_SETTLED,
+};
 
 struct pull {
 	const struct setting *setting;
 	struct pull_order order;
+	const struct pull_ops *ops;
+	void *data;
+	enum pull_run run;
+	enum outcome outcome; /* of the runs so far */
 	struct child *child;
 	struct argv argv, environment;
 	int place; /* rsync's working directory, outside which it cannot write */
 	struct buf input;
-	bool prewarmed; /* it uses a prewarmed rsync */
-	struct pull_run run;
-	struct checksum_portion portion;
-	uint64_t bytes; /* space that a snapshot will need */
-	bool partial;	/* an earlier rsync run of this pull ended with OUTCOME_PARTIAL */
 	struct report report;
-	const struct pull_ops *ops;
-	void *data;
-	long long started; /* when the pull started, from deadline_now() */
+	uint8_t *progress; /* one enum pull_progress for each path of the list */
+	size_t next;	   /* index of the next path to compare by checksum */
+	bool comparing;	   /* a file waits for its checksum */
+	uint64_t bytes;	   /* space that a snapshot will need */
+
+	bool prewarmed; /* the running rsync was started before its list was known */
+	struct loop_timer renew;
 };
 
-static bool pull_compares(const struct pull_order *order)
+/* The command line ----------------------------------------------------------------------------- */
+
+static void pull_argv_attributes(const struct rsync_config *config, struct argv *argv)
 {
-	return order->kind == PULL_COMPARE || (order->kind == PULL_PATHS && order->checksum);
+	/* Compare nanoseconds, or two edits of the same size within one second would look equal. */
+	argv_add(argv, "--modify-window=-1");
+	argv_add(argv, "-lptD");
+	/*
+	 * Directory times are not replicated, because excluded local files make them differ from
+	 * the source's.
+	 */
+	argv_add(argv, "--omit-dir-times");
+	if (config->owner) {
+		argv_add(argv, "-go");
+		argv_add(argv, "--numeric-ids");
+	}
+	if (config->acls)
+		argv_add(argv, "--acls");
+	if (config->xattrs)
+		argv_add(argv, "--xattrs");
+	if (config->hard_links) {
+		argv_add(argv, "--hard-links");
+		/* With hard links, an incremental dry run can stall until rsync's timeout. */
+		argv_add(argv, "--no-inc-recursive");
+	}
 }
 
-/*
- * Returns rsync's I/O timeout in seconds, which allows for checksumming this many bytes without
- * sending data.
- */
-static int pull_patience(uint64_t bytes)
+void pull_argv_filter(const struct filter *filter, struct argv *argv)
 {
-	const uint64_t seconds = (uint64_t)transport_silent() + bytes / PULL_SLOWEST;
+	for (size_t i = 0; i < filter->count; i++) {
+		const struct filter_rule *rule = &filter->rules[i];
 
-	return seconds < PROTOCOL_SILENT_MAX_S ? (int)seconds : PROTOCOL_SILENT_MAX_S;
+		argv_addf(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
+			  rule->directory ? "/" : "");
+	}
 }
 
-static struct pull_run pull_first_run(const struct pull_order *order)
+static bool pull_is_sized(const struct pull *pull)
 {
-	const bool brings = order->kind == PULL_PATHS;
-
-	/* The sender may compare a whole large file before it sends anything. */
-	return (struct pull_run){.silent = pull_patience(brings && !order->limit && !order->size ?
-								 PULL_ANY_SIZE :
-								 order->size),
-				 .limit = brings ? order->limit : 0};
+	return pull->order.kind == PULL_MEASURE || pull->run == PULL_SIZING;
 }
 
-/* Paths get the prefix "./", since rsync treats a leading '#' or ';' as a comment. */
-static int pull_input(struct pull *pull)
+static void pull_argv_run(const struct pull *pull, struct argv *argv)
 {
+	static const char *const words[][5] = {
+		/* Without -r, a listed directory comes without its contents. -ii lists unchanged paths too. */
+		[PULL_PATHS] = {"--ignore-missing-args", "--sparse", "-ii", "--info=stats1"},
+		/* A pass confirms each deletion, so an unreadable directory need not hide them all. */
+		[PULL_SCAN] = {"--recursive", "--stats", "--delete", "--ignore-errors"},
+		[PULL_COMPARE] = {"--ignore-missing-args", "-ii"},
+		[PULL_MEASURE] = {"--ignore-missing-args"},
+	};
+	const struct rsync_config *config = pull->setting->config;
 	const struct pull_order *order = &pull->order;
 
-	for (size_t i = 0; pull_has_list(order) && i < order->paths->count; i++) {
-		const char *path = order->paths->items[i].path;
-
-		buf_add(&pull->input, "./", 2);
-		buf_add(&pull->input, path, strlen(path) + 1);
+	if (pull->run == PULL_PROBE) {
+		argv_add(argv, "--list-only");
+		argv_add(argv, "--delete-missing-args");
+		argv_add(argv, "--no-implied-dirs");
+		return;
 	}
-	return buf_error(&pull->input);
+	argv_add(argv, "--force");
+	for (const char *const *word = words[order->kind]; *word; word++)
+		argv_add(argv, *word);
+	if (pull->run == PULL_SIZING || order->kind != PULL_PATHS) {
+		argv_add(argv, "--dry-run");
+	} else {
+		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
+		argv_add(argv,
+			 order->lane ? "--temp-dir=" CHILD_PLACE : "--temp-dir=" STAGE_TEMPORARY);
+		if (config->partial)
+			argv_add(argv, "--partial-dir=" CHILD_PLACE "/" STAGE_PARTIAL);
+	}
+	if (pull->run == PULL_BY_CONTENT)
+		argv_add(argv, "--checksum");
+	if (pull->run == PULL_BY_TIME && order->kind == PULL_PATHS && order->limit) {
+		argv_addf(argv, "--max-size=%llu", (unsigned long long)order->limit);
+		argv_add(argv, "--info=skip1");
+	}
+	argv_add(argv, pull_is_sized(pull) ? "--out-format=" REPORT_FORMAT_SIZED :
+		       config->hard_links  ? "--out-format=" REPORT_FORMAT_LINKED :
+					     "--out-format=" REPORT_FORMAT);
+}
+
+/* Builds the command line, which contains no path that another user can change. The timeout allows for checksumming `bytes` without sending data. */
+static int pull_argv(struct pull *pull, uint64_t bytes)
+{
+	const uint64_t timeout = (uint64_t)transport_silent() + bytes / PULL_SLOWEST;
+	const struct setting *setting = pull->setting;
+	struct argv *argv = &pull->argv;
+
+	argv_release(argv);
+	argv_add(argv, PULL_RSYNC);
+	argv_add(argv, "--one-file-system");
+	pull_argv_attributes(setting->config, argv);
+	pull_argv_run(pull, argv);
+	/* Two rsync processes share the pipe, and block buffering would mix their lines. */
+	argv_add(argv, "--outbuf=Line");
+	argv_add(argv, "--no-motd");
+	if (setting->config->bwlimit)
+		argv_addf(argv, "--bwlimit=%ld", setting->config->bwlimit);
+	/* The source's watcher has filtered the paths of a list; rsync does not filter them. */
+	if (pull->order.kind == PULL_SCAN) {
+		pull_argv_filter(setting->filter, argv);
+	} else {
+		argv_add(argv, "--files-from=-");
+		argv_add(argv, "--from0");
+	}
+	transport_argv(setting, &pull->order.source, pull->order.port,
+		       timeout < PROTOCOL_SILENT_MAX_S ? (int)timeout : PROTOCOL_SILENT_MAX_S,
+		       argv);
+	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
+	argv_addf(argv, CHILD_PLACE "/%s/",
+		  pull->order.kind != PULL_PATHS ? "." :
+		  pull->order.lane		 ? STAGE_OF_LANE :
+						   STAGE_OF_PASS);
+	return argv_error(argv);
+}
+
+/* rsync's output ------------------------------------------------------------------------------- */
+
+static void pull_note(struct pull *pull, const char *path, enum pull_progress progress)
+{
+	const struct changes *paths = pull->order.paths;
+	const struct change *change = paths ? changes_find(paths, path) : NULL;
+
+	if (change)
+		pull->progress[change - paths->items] = (uint8_t)progress;
+	pull->comparing = pull->comparing || progress == PULL_LOOKS_EQUAL;
 }
 
 static void pull_seen(enum change_kind kind, const char *path, void *data)
 {
 	struct pull *pull = data;
+	const struct report *report = &pull->report;
 	const struct pull_item item = {.kind = kind,
 				       .path = path,
-				       .linked_to = pull->report.linked_to,
-				       .attributes_only = pull->report.attributes_only,
-				       .content_only = pull->report.content_only};
+				       .linked_to = report->linked_to,
+				       .moved = report->moved,
+				       .attributes_only = report->attributes_only,
+				       .content_only = report->content_only,
+				       .size = report->size};
+	const bool compare = (pull->order.checksum || pull->order.kind == PULL_COMPARE) &&
+			     pull->run == PULL_BY_TIME && kind == CHANGE_FILE && !item.moved;
 
-	if (pull->run.manner == PULL_SIZING) {
-		pull->bytes += pull->report.moved ? pull->report.size : 0;
+	if (pull->run == PULL_SIZING) {
+		pull->bytes += item.moved ? item.size : 0;
 		return;
 	}
-	if (pull->order.kind == PULL_MEASURE) {
-		pull->ops->measured(path, pull->report.moved ? pull->report.size : 0, pull->data);
-		return;
-	}
-	if (pull_compares(&pull->order) && pull->report.moved)
-		checksum_portion_settle(&pull->portion, path);
-	else if (pull_compares(&pull->order) && kind == CHANGE_FILE)
-		changes_add(&pull->portion.listed, kind, path);
-	if (pull->ops->seen)
+	/* Any other run deletes only what is in the way in the staging directory. */
+	if (kind != CHANGE_GONE || pull->run == PULL_PROBE)
+		pull_note(pull, path, compare ? PULL_LOOKS_EQUAL : PULL_SETTLED);
+	if (pull->ops->seen && pull->run != PULL_PROBE)
 		pull->ops->seen(&item, pull->data);
 }
 
@@ -124,18 +234,9 @@ static void pull_skipped(const char *path, void *data)
 {
 	struct pull *pull = data;
 
-	checksum_portion_settle(&pull->portion, path);
-	pull->ops->skipped(path, pull->data);
-}
-
-static void pull_begin_report(struct pull *pull)
-{
-	report_release(&pull->report);
-	report_init(&pull->report, pull_seen, pull);
-	pull->report.top = pull_seen_top;
-	pull->report.sized = pull->order.kind == PULL_MEASURE || pull->run.manner == PULL_SIZING;
-	if (pull->order.limit && pull->ops->skipped)
-		pull->report.skipped = pull_skipped;
+	pull_note(pull, path, PULL_SETTLED);
+	if (pull->ops->skipped)
+		pull->ops->skipped(path, pull->data);
 }
 
 static void pull_output(bool errors, const char *bytes, size_t length, void *data)
@@ -143,241 +244,309 @@ static void pull_output(bool errors, const char *bytes, size_t length, void *dat
 	struct pull *pull = data;
 
 	report_feed(&pull->report, errors, bytes, length);
-	if (pull->report.summarized && pull->ops->delivered && pull->run.manner == PULL_BY_TIME &&
-	    !pull->portion.listed.count && !*pull->report.error)
+	if (pull->report.summarized && pull->ops->delivered && pull->run == PULL_BY_TIME &&
+	    !pull->comparing && !*pull->report.error)
 		pull->ops->delivered(pull->data);
 }
 
-static void pull_free(struct pull **pull)
+static void pull_begin_report(struct pull *pull)
 {
-	if (!*pull)
-		return;
-	argv_release(&(*pull)->argv);
-	argv_release(&(*pull)->environment);
-	attr_close(&(*pull)->place);
-	buf_release(&(*pull)->input);
-	report_release(&(*pull)->report);
-	checksum_portion_release(&(*pull)->portion);
-	free(*pull);
-	*pull = NULL;
+	report_release(&pull->report);
+	report_init(&pull->report, pull_seen, pull);
+	pull->report.top = pull_seen_top;
+	pull->report.skipped = pull_skipped;
+	pull->report.sized = pull_is_sized(pull);
 }
 
-static int pull_run(struct pull *pull, struct fault *fault);
+/* The runs ------------------------------------------------------------------------------------- */
 
-/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-static bool pull_run_again(struct pull *pull, enum outcome outcome)
-{
-	struct fault fault = FAULT_INIT;
-
-	if (!pull->prewarmed || outcome != OUTCOME_NETWORK || pull->report.brought)
-		return false;
-	pull->prewarmed = false;
-	pull_begin_report(pull);
-	return !pull_run(pull, &fault);
-}
-
-static int pull_run_by(struct pull *pull, enum pull_manner manner, uint64_t bytes)
-{
-	pull->run = (struct pull_run){.manner = manner, .silent = pull_patience(bytes)};
-	argv_release(&pull->argv);
-	return pull_argv(pull->setting, &pull->order, &pull->run, &pull->argv);
-}
-
-/* Refuses a snapshot that would not fit on the disk, before anything is transferred. */
-static int pull_judge_size(struct pull *pull, enum outcome *outcome)
-{
-	const uint64_t room = disk_free(pull->order.into);
-	char needed[DISK_SIZE_MAX], free[DISK_SIZE_MAX];
-	int r;
-
-	if (*outcome != OUTCOME_DONE && *outcome != OUTCOME_PARTIAL)
-		return 0;
-	if (pull->bytes > room) {
-		*outcome = OUTCOME_SPACE;
-		(void)snprintf(pull->report.error, sizeof(pull->report.error),
-			       "the changes need %s, but only %s is free",
-			       disk_size_text(pull->bytes, needed), disk_size_text(room, free));
-		return 0;
-	}
-	*outcome = OUTCOME_DONE;
-	r = pull_run_by(pull, PULL_BY_TIME, PULL_ANY_SIZE);
-	pull_begin_report(pull);
-	return r ? r : 1;
-}
-
-static int pull_compare_next(struct pull *pull, enum outcome outcome)
-{
-	uint64_t bytes;
-	int r;
-
-	if (outcome != OUTCOME_DONE && outcome != OUTCOME_PARTIAL)
-		return 0;
-	buf_clear(&pull->input);
-	bytes = checksum_portion_next(&pull->portion, &pull->order, pull_skipped, pull,
-				      &pull->input);
-	if (!bytes)
-		return 0;
-	r = buf_error(&pull->input);
-	if (!r)
-		r = pull_run_by(pull, PULL_BY_CONTENT, bytes);
-	return r ? r : 1;
-}
-
-/*
- * Starts the pull's next rsync run, if any, and returns whether it did. A failure to start it fails
- * the whole pull.
- */
-static bool pull_goes_on(struct pull *pull, bool late, enum outcome *outcome)
-{
-	struct fault fault = FAULT_INIT;
-	int r = 0;
-
-	if (late)
-		return false;
-	if (pull->run.manner == PULL_SIZING)
-		r = pull_judge_size(pull, outcome);
-	else if (pull_compares(&pull->order))
-		r = pull_compare_next(pull, *outcome);
-	if (!r)
-		return false;
-	pull->partial = pull->partial || *outcome == OUTCOME_PARTIAL;
-	if (r > 0)
-		r = pull_run(pull, &fault);
-	if (!r)
-		return true;
-	*outcome = OUTCOME_BROKEN;
-	(void)snprintf(pull->report.error, sizeof(pull->report.error), "%.150s", fault.reason);
-	return false;
-}
-
-static void pull_done(int status, bool late, void *data)
-{
-	struct pull *pull = data;
-	const struct pull_ops *ops = pull->ops;
-	struct pull_result result = {.outcome = OUTCOME_DONE};
-	struct report *report = &pull->report;
-
-	pull->child = NULL;
-	report_end(report);
-	result.outcome = outcome_of(status, late, pull->partial, report->full_disk);
-	if (pull_run_again(pull, result.outcome) || pull_goes_on(pull, late, &result.outcome))
-		return;
-	if (WIFSIGNALED(status) && !late && !*report->error)
-		(void)snprintf(report->error, sizeof(report->error), "killed by signal %d",
-			       WTERMSIG(status));
-	result.files = report->files;
-	result.created = report->created;
-	result.milliseconds = (deadline_now() - pull->started) / 1000000;
-	if (result.outcome != OUTCOME_DONE)
-		(void)snprintf(result.reason, sizeof(result.reason), "%s%s%s",
-			       outcome_text(result.outcome), *report->error ? ": " : "",
-			       report->error);
-	if (result.outcome == OUTCOME_AUTH && transport_doubt(pull->setting->config))
-		(void)snprintf(result.reason, sizeof(result.reason), "%s: %s",
-			       outcome_text(result.outcome),
-			       transport_doubt(pull->setting->config));
-	data = pull->data;
-	pull_free(&pull);
-	ops->done(&result, data);
-}
+static void pull_done(int status, bool late, void *data);
 
 static const struct child_ops pull_child_ops = {.output = pull_output, .done = pull_done};
 
-static int pull_run(struct pull *pull, struct fault *fault)
+static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fault *fault)
 {
 	const struct child_plan plan = {
 		.argv = (const char *const *)pull->argv.items,
 		.environment = (const char *const *)pull->environment.items,
 		.places = (const int[]){pull->place, pull->place},
-		.input = pull_has_list(&pull->order) ? pull->input.data : NULL,
+		.input = pull->input.length ? pull->input.data : NULL,
 		.input_length = pull->input.length,
+		.later = pull->prewarmed,
 		.most = privileges_of_pull(pull->setting->config),
-		.ops = &pull_child_ops,
+		.ops = ops,
 		.data = pull,
 	};
 
 	return child_start(pull->setting->loop, &plan, &pull->child, fault);
 }
 
-/* Uses the prewarmed rsync if it matches, or starts a new one. */
-static int pull_begin(struct pull *pull, struct prewarmed *prewarmed, struct fault *fault)
+/* Paths get the prefix "./", since rsync treats a leading '#' or ';' as a comment. */
+static void pull_request(struct pull *pull, const char *path)
 {
-	if (prewarmed)
-		pull->child =
-			prewarmed_take(prewarmed, &pull->argv, &pull->environment, pull->place);
-	if (!pull->child)
-		return pull_run(pull, fault);
-	pull->prewarmed = true;
-	child_hand_over(pull->child, &pull_child_ops, pull);
-	return child_give(pull->child, pull->input.data, pull->input.length);
+	buf_add(&pull->input, "./", 2);
+	buf_add(&pull->input, path, strlen(path) + 1);
 }
 
-static int pull_open_place(struct pull *pull, struct fault *fault)
+static void pull_request_unlisted(struct pull *pull)
 {
-	struct pull_order *order = &pull->order;
-	int r;
+	for (size_t i = 0; pull->order.paths && i < pull->order.paths->count; i++)
+		if (pull->progress[i] == PULL_UNLISTED)
+			pull_request(pull, pull->order.paths->items[i].path);
+}
 
-	if (order->kind != PULL_PATHS) {
-		r = trusted_path_open(order->into, &pull->place, fault);
-		order->destination = pull->place;
-		return r;
+/* Requests the next portion of the files that look equal. Returns their total size. */
+static uint64_t pull_request_portion(struct pull *pull)
+{
+	AUTO_ENTRY struct entry e = ENTRY_INIT;
+	const int top = pull->order.kind == PULL_PATHS ? pull->order.stage : pull->place;
+	uint64_t bytes = 0;
+
+	for (; pull->comparing && pull->next < pull->order.paths->count; pull->next++) {
+		const char *path = pull->order.paths->items[pull->next].path;
+
+		if (pull->progress[pull->next] != PULL_LOOKS_EQUAL)
+			continue;
+		if (entry_open(top, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
+			pull->progress[pull->next] = PULL_SETTLED;
+		} else if (pull->order.limit && e.st.stx_size > pull->order.limit) {
+			pull_skipped(path, pull);
+		} else if (bytes && bytes + e.st.stx_size > PULL_PORTION) {
+			break;
+		} else {
+			bytes += e.st.stx_size;
+			pull_request(pull, path);
+		}
 	}
-	pull->place = openat(order->destination, "..", O_PATH | O_CLOEXEC);
-	return pull->place < 0 ? own_directory_blame(order->into, "", -errno, fault) : 0;
+	return bytes;
+}
+
+/* Refuses a snapshot that would not fit on the disk, before anything is transferred. */
+static bool pull_fits(struct pull *pull)
+{
+	const uint64_t room = disk_free(pull->order.into);
+	char needed[DISK_SIZE_MAX], free[DISK_SIZE_MAX];
+
+	if (pull->bytes <= room)
+		return true;
+	pull->outcome = OUTCOME_SPACE;
+	(void)snprintf(pull->report.error, sizeof(pull->report.error),
+		       "the changes need %s, but only %s is free",
+		       disk_size_text(pull->bytes, needed), disk_size_text(room, free));
+	return false;
+}
+
+/* Prepares the next run. Returns 1, 0 if the pull is finished, or -ENOMEM. */
+static int pull_prepare_next(struct pull *pull)
+{
+	uint64_t bytes = PULL_ANY_SIZE;
+
+	if (!outcome_is_usable(pull->outcome) || pull->run == PULL_PROBE)
+		return 0;
+	buf_clear(&pull->input);
+	if (pull->run == PULL_SIZING) {
+		pull->outcome = OUTCOME_DONE;
+		pull->run = PULL_BY_TIME;
+		pull_begin_report(pull);
+		pull_request_unlisted(pull);
+		if (!pull_fits(pull))
+			return 0;
+	} else if ((bytes = pull_request_portion(pull))) {
+		pull->run = PULL_BY_CONTENT;
+	} else if (pull->outcome != OUTCOME_DONE && pull->ops->failed) {
+		pull->run = PULL_PROBE;
+		pull_request_unlisted(pull);
+	}
+	return buf_error(&pull->input) || pull_argv(pull, bytes) ? -ENOMEM :
+								   pull->input.length != 0;
+}
+
+static void pull_report_failed(const struct pull *pull)
+{
+	const struct changes *paths = pull->order.paths;
+
+	/* A full disk ends rsync before it has set the final attributes of directories. */
+	for (size_t i = 0; i < paths->count; i++)
+		if (pull->progress[i] != PULL_SETTLED ||
+		    (pull->outcome == OUTCOME_SPACE && paths->items[i].kind == CHANGE_DIRECTORY))
+			pull->ops->failed(&paths->items[i], pull->data);
+}
+
+static void pull_finish(struct pull *pull)
+{
+	const struct pull_ops *ops = pull->ops;
+	void *data = pull->data;
+	struct pull_result result = {.outcome = pull->outcome,
+				     .files = pull->report.files,
+				     .created = pull->report.created};
+	const char *doubt =
+		result.outcome == OUTCOME_AUTH ? transport_doubt(pull->setting->config) : NULL;
+	const char *cause = doubt ? doubt : pull->report.error;
+
+	if (result.outcome != OUTCOME_DONE)
+		(void)snprintf(result.reason, sizeof(result.reason), "%s%s%s",
+			       outcome_text(result.outcome), *cause ? ": " : "", cause);
+	if (result.outcome != OUTCOME_DONE && outcome_is_usable(result.outcome) && ops->failed)
+		pull_report_failed(pull);
+	pull_kill(&pull);
+	ops->done(&result, data);
+}
+
+static void pull_done(int status, bool late, void *data)
+{
+	struct pull *pull = data;
+	struct report *report = &pull->report;
+	struct fault fault = FAULT_INIT;
+	enum outcome outcome;
+	int r = 1;
+
+	pull->child = NULL;
+	report_end(report);
+	outcome = outcome_of(status, late, pull->outcome == OUTCOME_PARTIAL, report->full_disk);
+	if (WIFSIGNALED(status) && !late && !*report->error)
+		(void)snprintf(report->error, sizeof(report->error), "killed by signal %d",
+			       WTERMSIG(status));
+	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
+	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !report->brought) {
+		pull_begin_report(pull);
+	} else {
+		if (outcome != OUTCOME_DONE)
+			pull->outcome = outcome;
+		if (late)
+			pull->outcome = OUTCOME_STOPPED;
+		r = pull_prepare_next(pull);
+	}
+	pull->prewarmed = false;
+	if (r > 0 && !pull_spawn(pull, &pull_child_ops, &fault))
+		return;
+	if (r) {
+		pull->outcome = OUTCOME_BROKEN;
+		(void)snprintf(report->error, sizeof(report->error), "%.150s",
+			       r < 0 ? strerror(-r) : fault.reason);
+	}
+	pull_finish(pull);
+}
+
+/* The idle rsync ------------------------------------------------------------------------------- */
+
+static void pull_idle_ended(int status, bool late, void *data);
+
+static void pull_idle_begin(struct pull *idle)
+{
+	static const struct child_ops ops = {.done = pull_idle_ended};
+
+	idle->prewarmed = true;
+	if (!pull_spawn(idle, &ops, NULL))
+		(void)loop_timer_set(&idle->renew, PULL_RENEW_MS);
+}
+
+static void pull_idle_ended(int status, bool late, void *data)
+{
+	struct pull *idle = data;
+
+	idle->child = NULL;
+	loop_timer_clear(&idle->renew);
+	if (!idle->prewarmed)
+		pull_idle_begin(idle);
+}
+
+/* Ends the idle rsync with an empty list, since killing it would log an error on the source. */
+static void pull_idle_renew(void *data)
+{
+	struct pull *idle = data;
+
+	idle->prewarmed = false;
+	if (child_give(idle->child, "", 0))
+		child_kill(&idle->child);
+}
+
+static bool pull_idle_matches(const struct pull *idle, const struct pull *pull)
+{
+	struct stat own, wanted;
+
+	return idle && idle->child && idle->prewarmed && argv_same(&idle->argv, &pull->argv) &&
+	       argv_same(&idle->environment, &pull->environment) && !fstat(idle->place, &own) &&
+	       !fstat(pull->place, &wanted) && own.st_dev == wanted.st_dev &&
+	       own.st_ino == wanted.st_ino;
+}
+
+/* Starting and ending -------------------------------------------------------------------------- */
+
+/* Prepares the first run. The caller frees *ret_pull also after an error. */
+static int pull_new(const struct setting *setting, const struct pull_order *order,
+		    struct pull **ret_pull, struct fault *fault)
+{
+	const bool stages = order->kind == PULL_PATHS;
+	struct pull *pull = calloc(1, sizeof(*pull));
+	int r = 0;
+
+	if (!pull)
+		return -ENOMEM;
+	*ret_pull = pull;
+	*pull = (struct pull){.setting = setting,
+			      .order = *order,
+			      .run = stages && setting->config->mode == CONFIG_SNAPSHOT ?
+					     PULL_SIZING :
+					     PULL_BY_TIME,
+			      .argv = ARGV_INIT,
+			      .environment = ARGV_INIT,
+			      .place = -1,
+			      .input = BUF_INIT,
+			      .progress = calloc(order->paths ? order->paths->count + 1 : 1, 1)};
+	loop_timer_init(&pull->renew, setting->loop, pull_idle_renew, pull);
+	pull_begin_report(pull);
+	if (!stages)
+		r = trusted_path_open(order->into, &pull->place, fault);
+	else if (!order->paths) /* an idle rsync starts before the staging directory is opened */
+		r = own_directory_open(order->into, "", &pull->place, fault);
+	else if ((pull->place = openat(order->stage, "..", O_PATH | O_CLOEXEC)) < 0)
+		r = own_directory_blame(order->into, "", -errno, fault);
+	if (r)
+		return r;
+	if (pull->progress)
+		pull_request_unlisted(pull);
+	/* The sender may compare a whole large file before it sends anything. */
+	if (!pull->progress || buf_error(&pull->input) ||
+	    pull_argv(pull, stages && !order->limit && !order->size ? PULL_ANY_SIZE : order->size))
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	return transport_environment(setting, &order->source, order->port, &pull->environment,
+				     fault);
 }
 
 int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
-	struct pull *pull = calloc(1, sizeof(*pull));
-	int r;
+	CLEANUP(pull_kill) struct pull *idle = order->idle ? TAKE(*order->idle) : NULL;
+	CLEANUP(pull_kill) struct pull *pull = NULL;
+	int r = pull_new(setting, order, &pull, fault);
 
-	if (!pull)
-		return -ENOMEM;
-	*pull = (struct pull){
-		.setting = setting,
-		.order = *order,
-		.argv = ARGV_INIT,
-		.environment = ARGV_INIT,
-		.place = -1,
-		.input = BUF_INIT,
-		.run = pull_first_run(order),
-		.portion = CHECKSUM_PORTION_INIT(order->paths ? order->paths->count + 1 : 0),
-		.ops = ops,
-		.data = data,
-		.started = deadline_now()};
-	if (setting->config->mode == CONFIG_SNAPSHOT && order->kind == PULL_PATHS)
-		pull->run.manner = PULL_SIZING;
-	pull_begin_report(pull);
-
-	r = pull_open_place(pull, fault);
-	if (!r)
-		r = pull_argv(setting, order, &pull->run, &pull->argv);
-	if (!r)
-		r = transport_environment(setting, &order->source, order->port, &pull->environment,
-					  fault);
-	if (!r)
-		r = pull_input(pull);
-	if (!r)
-		r = pull_begin(pull, order->prewarmed, fault);
 	if (r)
-		pull_kill(&pull);
-	else
-		*ret_pull = pull;
+		return r;
+	pull->ops = ops;
+	pull->data = data;
+	pull->prewarmed = pull_idle_matches(idle, pull);
+	if (pull->prewarmed) {
+		pull->child = TAKE(idle->child);
+		child_hand_over(pull->child, &pull_child_ops, pull);
+		r = child_give(pull->child, pull->input.data, pull->input.length);
+	} else {
+		r = pull_spawn(pull, &pull_child_ops, fault);
+	}
+	if (!r)
+		*ret_pull = TAKE(pull);
 	return r;
 }
 
 void pull_prewarm(const struct setting *setting, const struct pull_order *order)
 {
-	AUTO_ARGV struct argv argv = ARGV_INIT;
-	AUTO_ARGV struct argv environment = ARGV_INIT;
+	CLEANUP(pull_kill) struct pull *pull = NULL;
 	struct fault fault = FAULT_INIT;
-	const struct pull_run run = pull_first_run(order);
 
-	if (!pull_argv(setting, order, &run, &argv) &&
-	    !transport_environment(setting, &order->source, order->port, &environment, &fault))
-		prewarmed_prepare(order->prewarmed, &argv, &environment, order->into,
-				  privileges_of_pull(setting->config));
+	if (pull_new(setting, order, &pull, &fault) || pull_idle_matches(*order->idle, pull))
+		return;
+	pull_kill(order->idle);
+	pull_idle_begin(pull);
+	*order->idle = TAKE(pull);
 }
 
 void pull_end(struct pull *pull)
@@ -392,8 +561,17 @@ void pull_pause(const struct pull *pull, bool pause)
 
 void pull_kill(struct pull **pull)
 {
-	if (!*pull)
+	struct pull *p = TAKE(*pull);
+
+	if (!p)
 		return;
-	child_kill(&(*pull)->child);
-	pull_free(pull);
+	child_kill(&p->child);
+	loop_timer_clear(&p->renew);
+	argv_release(&p->argv);
+	argv_release(&p->environment);
+	attr_close(&p->place);
+	buf_release(&p->input);
+	report_release(&p->report);
+	free(p->progress);
+	free(p);
 }

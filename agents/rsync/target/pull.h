@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A pull fetches or compares content from the source, with one or more rsync runs that do not block the
- * event loop.
+ * event loop. It writes only to a staging directory (rsync/target/stage.h).
  *
- * Only PULL_PATHS writes, and only to a staging directory (rsync/target/stage.h). The other kinds are dry
- * runs against the replicated directory.
- *
- * A pull by content first transfers the files that differ in size or time, and then compares the others by
- * checksum (rsync/target/checksum_portion.h).
+ * A pull by content first handles the files that differ in size or time, and then compares the others by
+ * checksum. It does so in portions, because rsync checksums a whole list before it sends anything, and the
+ * peer would time out.
  */
 #pragma once
 
@@ -15,42 +13,71 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/inet.h"
 #include "rsync/process/outcome.h"
 #include "rsync/state/changes.h"
-#include "rsync/target/pull_order.h"
 
+struct argv;
 struct fault;
+struct filter;
 struct pull;
+struct setting;
+
+enum pull_kind {
+	PULL_PATHS,   /* transfers the listed paths */
+	PULL_SCAN,    /* dry run of the whole directory, with deletions */
+	PULL_COMPARE, /* dry run of the listed paths, by content */
+	PULL_MEASURE, /* dry run of the listed paths, which reports the sizes to transfer */
+};
+
+struct pull_order {
+	enum pull_kind kind;
+	struct inet source;
+	int port;
+	const char *into; /* absolute path of the directory, or of a new snapshot */
+	int stage;	  /* PULL_PATHS: descriptor of the staging directory */
+	bool checksum;	  /* PULL_PATHS: compare by checksum if size and time are equal */
+	const struct changes *paths; /* the list; borrowed until done() */
+	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
+	uint64_t limit;		     /* larger files are passed to skipped(); 0: no limit */
+	const char *lane;	     /* as for stage_open() */
+	uint64_t size; /* if `paths` contains a single file: its size, or 0 if unknown */
+};
 
 struct pull_result {
 	enum outcome outcome;
 	uint64_t files;	  /* PULL_SCAN: paths in the source's directory */
 	uint64_t created; /* number of those paths that are missing on this node */
-	long long milliseconds;
 	char reason[256]; /* the error, or "" */
 };
 
 struct pull_item {
 	enum change_kind kind;
 	const char *path;      /* "": the top directory */
-	const char *linked_to; /* this and the next two fields are as in struct report */
-	bool attributes_only, content_only;
+	const char *linked_to; /* this and the following fields are as in struct report */
+	bool moved, attributes_only, content_only;
+	uint64_t size; /* only for PULL_MEASURE */
 };
 
+/* Only done() is required. */
 struct pull_ops {
-	/* Called for each path that rsync lists. May be NULL. */
+	/* Called for each path that rsync lists. */
 	void (*seen)(const struct pull_item *item, void *data);
-
-	/* Replaces seen() for PULL_MEASURE, with the bytes that would be transferred. */
-	void (*measured)(const char *path, uint64_t size, void *data);
 
 	/* Called for a file that exceeds pull_order.limit and may differ. */
 	void (*skipped)(const char *path, void *data);
 
 	/*
+	 * Called at the end of a PULL_PATHS whose outcome is OUTCOME_PARTIAL or OUTCOME_SPACE, for
+	 * each path that was neither listed nor found missing on the source, or whose checksum was
+	 * not compared. All other paths are as after a successful pull, except that a listed one may
+	 * not have been staged.
+	 */
+	void (*failed)(const struct change *change, void *data);
+
+	/*
 	 * Called when every listed file is staged and none remains to be compared. rsync takes
 	 * another 20 ms to exit, which the installation need not wait for. Not every pull calls it.
-	 * May be NULL.
 	 */
 	void (*delivered)(void *data);
 
@@ -62,10 +89,17 @@ struct pull_ops {
 int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault);
 
-/* Starts an idle rsync for a later pull with the same parameters and any list of paths. */
+/*
+ * Keeps an rsync in *order->idle that has logged in to the source and waits for its list. A later pull
+ * with the same parameters takes it over, which saves a process start, a login and a fork on the source.
+ * It holds the directory open on both nodes. End it with pull_kill().
+ */
 void pull_prewarm(const struct setting *setting, const struct pull_order *order);
 
 /* Sends SIGTERM, on which rsync keeps its partial files. done() is still called. */
 void pull_end(struct pull *pull);
 void pull_kill(struct pull **pull); /* kills rsync immediately; done() is not called */
 void pull_pause(const struct pull *pull, bool pause); /* suspends or resumes rsync */
+
+/* Appends a --filter option for each rule. */
+void pull_argv_filter(const struct filter *filter, struct argv *argv);

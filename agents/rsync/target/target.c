@@ -20,7 +20,7 @@
 #include "rsync/target/big_files.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
-#include "rsync/target/prewarmed.h"
+#include "rsync/target/pull.h"
 #include "rsync/target/recent_deletions.h"
 #include "rsync/target/sync_request.h"
 
@@ -64,7 +64,7 @@ struct target {
 	unsigned sample;
 	struct recent_deletions gone, pruned; /* paths that passes have deleted */
 	struct pass *pass;
-	struct prewarmed *prewarmed; /* an idle rsync for the next batch */
+	struct pull *idle;	     /* an idle rsync for the next batch */
 	struct big_files *big_files; /* NULL with mode=snapshot */
 	struct loop_timer retry;
 	struct loop_timer verify; /* starts the periodic full pass */
@@ -256,7 +256,7 @@ static void target_prewarm(struct target *t)
 	const struct pass_order order = {
 		.source = t->source.address,
 		.port = t->source.port,
-		.prewarmed = t->prewarmed,
+		.idle = &t->idle,
 		.big_files = t->big_files,
 	};
 
@@ -352,7 +352,7 @@ static void target_kick(struct target *t)
 		.source = t->source.address,
 		.port = t->source.port,
 		.sample = t->sample,
-		.prewarmed = t->prewarmed,
+		.idle = &t->idle,
 		.big_files = t->big_files,
 		.paths = &t->running,
 		.later = &t->pending,
@@ -426,7 +426,7 @@ int target_start(const struct setting *setting, const struct target_ops *ops, vo
 	static const struct big_files_ops big_files_ops = {.changed = target_big_files_changed};
 	const size_t most = (size_t)setting->config->list_max;
 	struct target *t = calloc(1, sizeof(*t));
-	int r;
+	int r = 0;
 
 	if (!t)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
@@ -438,8 +438,7 @@ int target_start(const struct setting *setting, const struct target_ops *ops, vo
 			     .running = CHANGES_INIT(most)};
 	loop_timer_init(&t->retry, setting->loop, target_try_again, t);
 	loop_timer_init(&t->verify, setting->loop, target_verify, t);
-	r = prewarmed_open(setting->loop, &t->prewarmed);
-	if (!r && setting->config->mode != CONFIG_SNAPSHOT)
+	if (setting->config->mode != CONFIG_SNAPSHOT)
 		r = big_files_open(setting, &big_files_ops, t, &t->big_files);
 	if (r) {
 		target_stop(&t);
@@ -459,7 +458,7 @@ void target_stop(struct target **target)
 	loop_timer_clear(&t->retry);
 	loop_timer_clear(&t->verify);
 	pass_kill(&t->pass);
-	prewarmed_close(&t->prewarmed);
+	pull_kill(&t->idle);
 	big_files_close(&t->big_files);
 	(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED,
 			"sync cancelled: this node is no longer a target");
@@ -483,7 +482,7 @@ static void target_unfollow(struct target *t)
 	t->sick = false;
 	loop_timer_clear(&t->retry);
 	loop_timer_clear(&t->verify);
-	prewarmed_drop(t->prewarmed);
+	pull_kill(&t->idle);
 	/*
 	 * The large-file queue is dropped below, so first record that this copy still lacks those
 	 * files.
@@ -512,7 +511,7 @@ void target_follow(struct target *target, const struct target_source *source,
 	       inet_same(&t->source.address, &source->address) && t->source.port == source->port;
 	seen = same && t->following;
 	if (!same)
-		prewarmed_drop(t->prewarmed);
+		pull_kill(&t->idle);
 	if (!same && t->pass)
 		pass_end(t->pass);
 	if (!seen)
