@@ -5,7 +5,7 @@
  *
  * Messages are read from stdin, until end of file. "+PATH", "-PATH" and "/PATH" are changes, and
  * tabs separate several in one message. "full" announces a full comparison. "tell" prints the state
- * of the target in one line. "allow" is the administrator's command of that name.
+ * of the target in one line, and maintains the trash. "allow" is the administrator's command of that name.
  */
 
 #include <poll.h>
@@ -53,6 +53,7 @@ static void tell(const struct here *here)
 {
 	struct target_facts facts;
 
+	trash_maintain(&here->setting);
 	target_describe(here->target, &facts);
 	(void)printf("in_step=%d whole=%d failing=%d pending=%zu sequence=%llu: %s\n",
 		     facts.in_step, facts.whole, facts.failing, facts.pending,

@@ -165,41 +165,39 @@ static uint64_t trash_discard_oldest(int store, time_t expired, uint64_t wanted,
 }
 
 /*
- * Adds to a path's counter, and returns the cost that newer sets have at that path. Paths that share
- * a counter wear each other down, so the costly one keeps it.
+ * Adds a cost to the counters of a path and its parents. Returns the sum of what newer sets have
+ * added to them. Paths that share a counter wear each other down, so the costly one keeps it.
  */
-static uint64_t trash_count(struct trash_sweep *s, uint64_t hash, int set, uint64_t cost)
+static uint64_t trash_count(struct trash_sweep *s, const char *path, int set, uint64_t cost)
 {
-	struct trash_counter *c = &s->counters[(hash ^ hash >> 32) % TRASH_COUNTERS];
-
-	if (c->hash != hash && c->cost > cost) {
-		c->cost -= cost;
-		return 0;
-	}
-	if (c->hash != hash)
-		*c = (struct trash_counter){.hash = hash, .set = set};
-	if (c->set != set)
-		c->newer = c->cost;
-	c->set = set;
-	c->cost += cost;
-	return c->newer;
-}
-
-/*
- * Returns how expendable an entry is: the logarithm of the cost of newer trash at its path and below
- * each of its parents. Newer trash elsewhere (`newer`) counts a little, so that age breaks ties.
- */
-static unsigned trash_rank(struct trash_sweep *s, const char *path, int set, uint64_t cost,
-			   uint64_t newer)
-{
-	uint64_t score = newer / 16, hash = HASH_INIT;
-	unsigned shift = 0;
+	uint64_t newer = 0, hash = HASH_INIT;
 
 	for (const char *end; *path; path = end) {
+		struct trash_counter *c;
+
 		end = strchrnul(path + 1, '/');
 		hash = hash_more(hash, path, (size_t)(end - path));
-		score += trash_count(s, hash, set, cost);
+		c = &s->counters[(hash ^ hash >> 32) % TRASH_COUNTERS];
+		if (c->hash != hash && c->cost >= cost) {
+			c->cost -= cost;
+			continue;
+		}
+		if (c->hash != hash)
+			*c = (struct trash_counter){.hash = hash, .set = set};
+		if (c->set != set)
+			c->newer = c->cost;
+		c->set = set;
+		c->cost += cost;
+		newer += c->newer;
 	}
+	return newer;
+}
+
+/* Returns the logarithm of a score, in eighths. */
+static unsigned trash_rank(uint64_t score)
+{
+	unsigned shift = 0;
+
 	while (score >> shift >= 16)
 		shift++;
 	return 8 * shift + (unsigned)(score >> shift);
@@ -207,7 +205,8 @@ static unsigned trash_rank(struct trash_sweep *s, const char *path, int set, uin
 
 /*
  * Measures and ranks all entries, newest first. Discards those above the rank `last`, and those of
- * that rank beyond the cost `kept`. Returns whether it discarded any.
+ * that rank beyond the cost `kept`; they do not count against older ones. Returns whether it
+ * discarded any.
  */
 static bool trash_visit(struct trash_sweep *s, const struct conflicts_sets *sets, unsigned last,
 			uint64_t kept)
@@ -219,45 +218,60 @@ static bool trash_visit(struct trash_sweep *s, const struct conflicts_sets *sets
 	memset(s->counters, 0, sizeof(s->counters));
 	memset(s->ranks, 0, sizeof(s->ranks));
 	s->usage = (struct trash_usage){.cost = 0};
-	for (int i = sets->count; i--;) {
+	for (int i = sets->count - 1; i >= 0; i--) {
 		const uint64_t newer = s->usage.cost;
 
 		walk_start(&walk, s->store, sets->items[i]->d_name, NULL);
 		while (walk_next_replicated(&walk)) {
 			const struct entry *e = &walk.entry;
+			const char *path = strchr(e->path, '/');
 			const uint64_t cost = MAX(trash_bytes(e), least);
-			const unsigned rank = trash_rank(s, strchr(e->path, '/'), i, cost, newer);
+			/* Newer trash elsewhere counts a little, so that age breaks ties. */
+			const unsigned rank = trash_rank(newer / 16 + trash_count(s, path, i, 0));
 
+			s->ranks[rank] += cost;
+			if (rank > last || (rank == last && s->ranks[rank] > kept)) {
+				discarded = !conflicts_remove(s->store, e) || discarded;
+				continue;
+			}
+			(void)trash_count(s, path, i, cost);
 			s->usage.bytes += trash_bytes(e);
 			s->usage.cost += cost;
-			s->ranks[rank] += cost;
-			if (rank > last || (rank == last && s->ranks[rank] > kept))
-				discarded = !conflicts_remove(s->store, e) || discarded;
 		}
 		s->usage.largest = MAX(s->usage.largest, s->usage.cost - newer);
 	}
 	return discarded;
 }
 
-static void trash_sweep_run(void *data)
+/* Measures the trash and discards the highest ranks if it is too large. Returns whether it did. */
+static bool trash_shrink(struct trash_sweep *s)
 {
-	struct trash_sweep *s = data;
-	AUTO_CONFLICTS_SETS struct conflicts_sets sets = {.items = NULL};
-	struct trash_disk disk;
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(s->store);
+	const struct trash_disk disk = trash_measure_disk(s->store, s->limit);
 	unsigned last = TRASH_RANKS - 1;
+	struct trash_usage usage;
 	uint64_t excess;
 
-	s->yielded = trash_discard_oldest(s->store, s->expired, s->wanted, NULL);
-	sets = conflicts_list_sets(s->store);
 	(void)trash_visit(s, &sets, TRASH_RANKS, 0);
-	disk = trash_measure_disk(s->store, s->limit);
-	excess = trash_excess(&s->usage, &disk, s->limit);
+	usage = s->usage;
+	excess = trash_excess(&usage, &disk, s->limit);
 	if (!excess)
-		return;
+		return false;
 	for (; last && excess > s->ranks[last]; last--)
 		excess -= s->ranks[last];
 	if (trash_visit(s, &sets, last, s->ranks[last] - MIN(excess, s->ranks[last])))
-		(void)trash_visit(s, &sets, TRASH_RANKS, 0);
+		return true;
+	s->usage = usage;
+	return false;
+}
+
+static void trash_sweep_run(void *data)
+{
+	struct trash_sweep *s = data;
+
+	s->yielded = trash_discard_oldest(s->store, s->expired, s->wanted, NULL);
+	while (trash_shrink(s))
+		continue;
 }
 
 static void trash_sweep_free(void *data)

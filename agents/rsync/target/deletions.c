@@ -3,6 +3,7 @@
 #include "rsync/target/deletions.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -36,6 +37,7 @@ void deletions_release(struct deletions *d)
 {
 	changes_release(&d->entries);
 	buf_release(&d->classes);
+	filter_release(&d->exempt);
 	walk_release(&d->walk);
 }
 
@@ -92,52 +94,90 @@ static bool deletions_resembles(const struct deletions *d, const char *root, con
 	return 2 * found > tried;
 }
 
-static bool deletions_is_old_release(const struct deletions *d, const char *root)
+/* Appends "/TEXT/" for each symbolic link in the directory, both staged and installed. */
+static void deletions_read_links(const struct install *in, const char *directory, struct buf *texts)
+{
+	AUTO_WALK struct walk walk = WALK_INIT;
+	char text[PATH_MAX];
+
+	for (int side = 0; side < 2; side++) {
+		walk_start(&walk, side ? in->top : in->stage, directory, in->setting->filter);
+		for (size_t i = 0; i < DELETIONS_SIBLINGS && walk_next_replicated(&walk); i++) {
+			const ssize_t n =
+				readlinkat(walk.entry.parent, walk.entry.name, text, sizeof(text));
+
+			walk.descend = false;
+			if (n > 0)
+				buf_addf(texts, "/%.*s/", (int)n, text);
+		}
+	}
+}
+
+static char *deletions_parent(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return strndup(path, slash ? (size_t)(slash - path) : 0);
+}
+
+/* Returns DELETION_LOSS unless the deleted directory is a release; see the header. */
+static enum deletion_class deletions_classify_release(const struct deletions *d, const char *root)
 {
 	const struct install *in = d->install;
-	const struct rsync_config *config = in->setting->config;
 	const size_t size = d->entries.count - d->first;
-	const char *slash = strrchr(root, '/');
-	AUTO_FREE char *parent = strndup(root, slash ? (size_t)(slash - root) : 0);
-	AUTO_ENTRY struct entry old = ENTRY_INIT;
+	const size_t most = (size_t)in->setting->config->max_delete;
+	AUTO_FREE char *parent = deletions_parent(root);
+	AUTO_FREE char *above = parent ? deletions_parent(parent) : NULL;
+	AUTO_BUF struct buf links = BUF_INIT, name = BUF_INIT;
 	AUTO_WALK struct walk siblings = WALK_INIT;
 	const struct entry *sibling = &siblings.entry;
+	enum deletion_class class = DELETION_LOSS;
 
-	if (!config->max_delete || size < DELETIONS_RELEASE ||
-	    size < (size_t)config->max_delete / 10 || !parent || entry_open(in->top, root, &old))
-		return false;
+	if (!most || !in->setting->config->max_delete_percent || size < DELETIONS_RELEASE || !above)
+		return class;
+	deletions_read_links(in, parent, &links);
+	deletions_read_links(in, above, &links);
 	walk_start(&siblings, in->top, parent, in->setting->filter);
 	for (size_t i = 0; i < DELETIONS_SIBLINGS && walk_next_replicated(&siblings); i++) {
-		/* Each snapshot recreates all directories, so their age means nothing there. */
-		const bool newer = config->mode == CONFIG_SNAPSHOT ||
-				   entry_time(sibling->st.stx_btime) >=
-					   entry_time(old.st.stx_btime);
-
 		siblings.descend = false;
-		if (newer && !changes_find(d->roots, sibling->path) &&
-		    receipts_was_added(in->receipts, sibling->path) &&
+		if (!entry_is_directory(sibling) || changes_find(d->roots, sibling->path))
+			continue;
+		buf_clear(&name);
+		buf_addf(&name, "/%s/", sibling->name);
+		if (strstr(links.data, name.data) && deletions_resembles(d, root, sibling->path))
+			return DELETION_FREE;
+		if (class == DELETION_LOSS && size >= most / 10 &&
+		    (receipts_was_added(in->receipts, sibling->path) ||
+		     receipts_was_added(in->receipts, root)) &&
 		    deletions_resembles(d, root, sibling->path))
-			return true;
+			class = DELETION_PRUNED;
 	}
-	return false;
+	return class;
+}
+
+/* Returns whether the path is inside a directory that matches max_delete_exempt. */
+static bool deletions_is_exempt(struct deletions *d, const char *root)
+{
+	const struct rsync_config words = {.exclude =
+						   d->install->setting->config->max_delete_exempt};
+	AUTO_FREE char *parent = deletions_parent(root);
+
+	return parent && *parent && (d->exempt.count || !filter_read(&words, &d->exempt, NULL)) &&
+	       filter_hides(&d->exempt, parent, true);
 }
 
 static void deletions_end_root(struct deletions *d, const char *root)
 {
-	/*
-	 * If all files of a directory were renamed, its subdirectories and links count as renamed
-	 * too.
-	 */
-	const bool renamed = d->files && d->renamed == d->files;
+	/* If all files of a directory were renamed, so were its subdirectories and links. */
+	const bool free = (d->files && d->renamed == d->files) || deletions_is_exempt(d, root);
+	const enum deletion_class class = free ? DELETION_FREE :
+						 deletions_classify_release(d, root);
 
 	d->walking = false;
-	if (d->walk.error)
-		(void)install_fail(d->install, "read", root, d->walk.error);
-	if (d->entries.full || (!renamed && !deletions_is_old_release(d, root)))
-		return;
-	for (size_t i = d->first; i < d->entries.count; i++)
+	for (size_t i = d->first;
+	     !d->entries.full && class != DELETION_LOSS && i < d->entries.count; i++)
 		if (d->classes.data[i] != DELETION_FREE)
-			d->classes.data[i] = renamed ? DELETION_FREE : DELETION_PRUNED;
+			d->classes.data[i] = (char)class;
 }
 
 bool deletions_expand_step(struct deletions *d)
@@ -146,10 +186,14 @@ bool deletions_expand_step(struct deletions *d)
 	const struct change *root;
 
 	if (d->walking) {
-		if (walk_next_replicated(&d->walk))
+		root = &d->roots->items[d->next_root - 1];
+		if (walk_next_replicated(&d->walk)) {
 			deletions_add(d, &d->walk.entry);
-		else
-			deletions_end_root(d, d->roots->items[d->next_root - 1].path);
+			return true;
+		}
+		if (d->walk.error)
+			(void)install_fail(d->install, "read", root->path, d->walk.error);
+		deletions_end_root(d, root->path);
 		return true;
 	}
 	if (d->next_root == d->roots->count)
@@ -164,6 +208,8 @@ bool deletions_expand_step(struct deletions *d)
 	d->walking = entry_is_directory(&e);
 	if (d->walking)
 		walk_start(&d->walk, d->install->top, root->path, d->install->setting->filter);
+	else
+		deletions_end_root(d, root->path);
 	return true;
 }
 

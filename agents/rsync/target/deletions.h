@@ -3,10 +3,13 @@
  * The deletion guard of a pass: expands confirmed deletions into single entries, counts the losses
  * among them, and approves or holds them.
  *
- * These are not losses: local files (they are saved as conflicts), renamed files, and paths that
- * arrived within the last minute. An old release of a deployed application, which is a directory
- * whose files also exist in a newer sibling, counts against max_delete_percent but not against
- * max_delete.
+ * These are not losses: local files (they are saved as conflicts), renamed files, paths that arrived
+ * within the last minute, and paths inside a remaining directory that matches max_delete_exempt.
+ *
+ * A deleted directory is a release of a deployed application if most of its file names also exist in
+ * a remaining sibling. It is no loss if a symbolic link in the same or the parent directory names
+ * that sibling. Without a link it counts only against max_delete_percent, provided that one of the
+ * two arrived after the first copy.
  */
 #pragma once
 
@@ -14,6 +17,7 @@
 #include <stddef.h>
 
 #include "rsync/state/changes.h"
+#include "rsync/state/filter.h"
 #include "rsync/state/walk.h"
 
 struct install;
@@ -22,7 +26,7 @@ struct pass_order;
 enum deletion_class {
 	DELETION_FREE,
 	DELETION_LOSS,
-	DELETION_PRUNED, /* part of an old release of a deployed application */
+	DELETION_PRUNED, /* part of a release of a deployed application */
 	DELETION_HELD,	 /* waits for the administrator */
 };
 
@@ -48,6 +52,7 @@ struct deletions {
 	bool replaced;	  /* approved because a deployment has replaced the content */
 	char reason[256]; /* why entries are withheld */
 
+	struct filter exempt; /* max_delete_exempt; read when it is first needed */
 	struct walk walk;
 	bool walking;
 	size_t next_root, first; /* `first` is the current root's position in `entries` */
