@@ -137,14 +137,14 @@ h. Range: 0 to 1min.</longdesc>
       <longdesc lang="en">A target counts deletions before it applies them, including those of the last
 minute. Above this limit or max_delete_percent, it holds and reports them
 until "quorate-rsync allow" confirms them or the paths reappear. Renamed
-files, local files and pruned releases do not count. Range: 0 to 1000000000.</longdesc>
+files, local files and deleted releases do not count. Range: 0 to 1000000000.</longdesc>
       <shortdesc lang="en">maximum deletions per minute</shortdesc>
       <content type="integer" default="1000"/>
     </parameter>
     <parameter name="max_delete_percent" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">Like max_delete, as a percentage of the paths on the target; pruned releases
-count too. Up to ten paths may be deleted at any percentage, but never all
-paths. Range: 0 to 100.</longdesc>
+      <longdesc lang="en">Like max_delete, as a percentage of the paths on the target; releases without
+a link to their sibling count too. Up to ten paths may be deleted at any
+percentage, but never all paths. Range: 0 to 100.</longdesc>
       <shortdesc lang="en">maximum percentage deleted per minute</shortdesc>
       <content type="integer" default="50"/>
     </parameter>

@@ -170,7 +170,7 @@ const struct param rsync_params[] = {
 		.text = "A target counts deletions before it applies them, including those of the "
 			"last minute. Above this limit or max_delete_percent, it holds and reports "
 			"them until \"quorate-rsync allow\" confirms them or the paths reappear. "
-			"Renamed files, local files and pruned releases do not count.",
+			"Renamed files, local files and deleted releases do not count.",
 	},
 	{
 		.name = "max_delete_percent",
@@ -179,8 +179,8 @@ const struct param rsync_params[] = {
 		.max = 100,
 		.reloadable = true,
 		.brief = "maximum percentage deleted per minute",
-		.text = "Like max_delete, as a percentage of the paths on the target; pruned "
-			"releases count too. Up to ten paths may be deleted at any percentage, but "
+		.text = "Like max_delete, as a percentage of the paths on the target; releases without a "
+			"link to their sibling count too. Up to ten paths may be deleted at any percentage, but "
 			"never all paths.",
 	},
 	{
