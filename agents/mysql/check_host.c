@@ -16,40 +16,15 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "base/secret.h"
-#include "host/spawn.h"
 #include "mysql/context.h"
+#include "mysql/copy/copy_process.h"
+#include "mysql/copy/staging.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/directories.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
-
-static int check_host_error(struct call *call, int error)
-{
-	return fault_set(&call->fault, FAULT_GENERIC, error,
-			 "cannot read the server's settings: %s", strerror(-error));
-}
-
-/* Reads the options that the server finds in its option file, then additional_parameters. */
-static int check_host_read_options(struct call *call, const struct mysql_config *c,
-				   struct rows *options)
-{
-	AUTO_BUF struct buf output = BUF_INIT;
-	char file[PATH_MAX + 20];
-	const char *const argv[] = {c->binary, file, "--print-defaults", NULL};
-	int status = 0, r;
-
-	(void)snprintf(file, sizeof(file), "--defaults-file=%s", c->config);
-	r = spawn_run(argv, &call->deadline, &output, &status);
-	if (!r)
-		r = settings_begin(options);
-	if (!r)
-		r = settings_add_options(options, output.data ? output.data : "");
-	if (!r && c->additional_parameters)
-		r = settings_add_options(options, c->additional_parameters);
-	return r ? check_host_error(call, r) : 0;
-}
 
 /*
  * Reports every setting that violates a rule. The first violation of a required rule becomes the
@@ -65,7 +40,7 @@ static int check_host_report(struct call *call, const struct rows *settings,
 
 		settings_explain(d, settings, scope, &text);
 		if (buf_error(&text))
-			return check_host_error(call, -ENOMEM);
+			return fault_set(&call->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 		if (d->needed && worst.kind == FAULT_NONE)
 			(void)fault_set(&worst, FAULT_ARGS, -EINVAL, "%s", text.data);
 		else
@@ -178,7 +153,6 @@ int check_host_started(struct context *ctx)
 static int check_host_server(struct context *ctx, pid_t server)
 {
 	AUTO_ROWS struct rows variables = ROWS_INIT;
-	const char *own = NULL;
 	int r = context_connect(ctx, server);
 
 	if (!r)
@@ -187,12 +161,10 @@ static int check_host_server(struct context *ctx, pid_t server)
 		r = check_host_accounts(ctx);
 	if (!r && ctx->nodes.count > 1)
 		r = check_host_memory_tables(ctx);
-	for (size_t i = 0; !r && i < rows_count(&variables); i++)
-		if (!strcmp(rows_get(&variables, i, "Variable_name"), "server_id"))
-			own = rows_get(&variables, i, "Value");
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++)
 		if (strcmp(ctx->nodes.nodes[i].name, ctx->self) != 0)
-			r = check_host_server_id(ctx, &ctx->nodes.nodes[i], own);
+			r = check_host_server_id(ctx, &ctx->nodes.nodes[i],
+						 settings_get(&variables, "server_id"));
 	return r;
 }
 
@@ -228,6 +200,17 @@ static int check_host_secrets(struct context *ctx)
 	return c->sql_option_file ? secret_check_plain(c->sql_option_file, ctx->fault) : 0;
 }
 
+/* Only validate-all fails if full copies cannot work: the server runs without them. */
+static int check_host_copies(struct context *ctx, const struct dialect *dialect)
+{
+	const int r = ctx->config->resync == RESYNC_NONE ? 0 : copy_process_check(ctx, dialect);
+
+	if (context_is_action(ctx, "validate-all"))
+		return r;
+	context_log_fault(ctx, LOG_WARNING);
+	return 0;
+}
+
 /*
  * Logs a warning for each setting that risks data loss. validate-all also checks the variables of a
  * running server and the server_id of the other nodes. Returns -EINVAL with the fault set if a
@@ -250,12 +233,14 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 	if (!r)
 		r = process_ask_version(config, &call->deadline, &call->fault, version, &dialect);
 	if (!r)
-		r = check_host_read_options(call, config, &options);
+		r = settings_read(&options, config, &call->deadline, &call->fault);
 	if (r)
 		return r;
 	scope = check_host_scope(&ctx, dialect);
 	scope.release = (int)strtol(version, NULL, 10);
 	r = check_host_report(call, &options, &scope);
+	if (!r)
+		r = check_host_copies(&ctx, dialect);
 	server = strcmp(call->action, "validate-all") ? 0 : process_find(config);
 	(void)signal(SIGPIPE, SIG_IGN);
 	return r || !server ? r : check_host_server(&ctx, server);
@@ -299,7 +284,8 @@ static bool check_host_is_empty(const char *path)
 	bool empty = directory != NULL;
 
 	while (empty && (entry = readdir(directory)))
-		empty = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..");
+		empty = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..") ||
+			!strcmp(entry->d_name, "lost+found");
 	if (directory)
 		(void)closedir(directory);
 	return empty;
@@ -317,7 +303,7 @@ static int check_host_datadir(struct call *call, const struct mysql_config *c)
 			"datadir: %s is in use by process %d, the server of the resource %s",
 			c->datadir, other, resource);
 	(void)snprintf(tables, sizeof(tables), "%s/mysql", c->datadir);
-	if (!stat(tables, &st) && S_ISDIR(st.st_mode))
+	if ((!stat(tables, &st) && S_ISDIR(st.st_mode)) || staging_is_complete(c))
 		return 0;
 	if (check_host_is_empty(c->datadir)) /* a file system may be mounted later */
 		return fault_set(
@@ -352,6 +338,6 @@ bool check_host_runs_events(struct context *ctx)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
 
-	return !check_host_read_options(ctx->call, ctx->config, &options) &&
+	return !settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault) &&
 	       settings_run_events(&options);
 }

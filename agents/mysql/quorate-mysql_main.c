@@ -39,7 +39,12 @@ static int run_donor(const struct command_line *line)
 
 static int run_joiner(const struct command_line *line)
 {
-	return joiner_run();
+	return joiner_run(false);
+}
+
+static int run_check(const struct command_line *line)
+{
+	return joiner_run(true);
 }
 
 static int run_refresh(const struct command_line *line)
@@ -87,6 +92,7 @@ static const struct command *const commands[] = {
 		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = run_watcher},
 	&(const struct command){.name = "donate", .run = run_donor},
 	&(const struct command){.name = "receive", .run = run_joiner},
+	&(const struct command){.name = "check", .run = run_check},
 	&(const struct command){.name = "refresh", .run = run_refresh},
 	NULL,
 };

@@ -12,7 +12,7 @@
 #include "base/attr.h"
 #include "base/deadline.h"
 #include "mysql/copy/copy_process.h"
-#include "mysql/copy/tls_psk.h"
+#include "mysql/copy/tls.h"
 #include "mysql/progress.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

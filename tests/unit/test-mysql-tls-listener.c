@@ -19,7 +19,7 @@
 
 #include "base/fault.h"
 #include "base/log.h"
-#include "mysql/copy/tls_listener.h"
+#include "mysql/copy/tls.h"
 
 #define SECRET "of the test"
 #define STRANGERS 10

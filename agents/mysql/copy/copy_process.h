@@ -6,6 +6,7 @@
  *	quorate-mysql donate    listens on resync_port and sends the local data to nodes
  *	                        that know the replication password, one at a time
  *	quorate-mysql receive   fetches another node's data into the staging directory
+ *	quorate-mysql check     checks what it can of that while this node still replicates
  *
  * They inherit the watcher's environment and read the replication password from stdin. They report
  * on stdout: "at PEER PHASE DONE TOTAL" (bytes), "idle", and on error "failed MESSAGE".
@@ -24,6 +25,8 @@
 #define COPY_PROCESS_SILENCE_MS 30000L	/* timeout of each message from the peer */
 #define COPY_PROCESS_KEEPALIVE_MS 5000	/* keepalive interval while there is no data */
 
+struct passwd;
+
 struct copy_process {
 	struct call call;
 	struct context ctx;
@@ -33,6 +36,12 @@ struct copy_process {
 
 /* Loads the parameters and the password. Returns 0, or -errno with the call's fault set. */
 int copy_process_open(struct copy_process *process);
+
+/* Checks that this host can receive and install a copy. Returns 0, or -errno with the fault set. */
+int copy_process_check(struct context *ctx, const struct dialect *dialect);
+
+/* Estimates the size of a copy of the local data. Returns 0, or -EPERM with the fault set. */
+int donor_estimate(const struct mysql_config *config, struct fault *fault, long long *ret_size);
 
 /* Connects to the local server and reads its state. Returns 0 or -errno. */
 int copy_process_connect(struct copy_process *process);
@@ -45,7 +54,7 @@ void copy_process_report(struct copy_process *process, bool now, const char *pee
 int copy_process_end(struct copy_process *process, int r);
 
 int donor_run(void);
-int joiner_run(void);
+int joiner_run(bool check);
 
 /* A progress line. Its parser returns 0, or -EINVAL for any other line. */
 struct copy_status {
@@ -64,3 +73,34 @@ struct copy_request {
 };
 
 int copy_process_parse_request(const char *text, struct copy_request *ret_request);
+
+/* A child that reads or writes a stream, and dies with its parent. Its stderr explains a failure. */
+struct worker {
+	const char *name;
+	pid_t pid;
+	int process, input, output; /* pidfd and the parent's pipe ends; -1 if unused */
+	int errors;		    /* memfd that captures stderr */
+};
+
+#define WORKER_INIT ((struct worker){.process = -1, .input = -1, .output = -1, .errors = -1})
+
+enum worker_stream {
+	WORKER_NONE,
+	WORKER_READS,
+	WORKER_WRITES,
+};
+
+/*
+ * Starts the program as `user` (NULL: the current user). argv[0] must be absolute and outlive the
+ * worker. Returns 0, or -errno with the fault set.
+ */
+int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
+		 const struct passwd *user, struct fault *fault);
+
+/* Closes the stream and waits for the program to exit. Returns 0, or -EIO with the fault set. */
+int worker_finish(struct worker *worker, struct fault *fault);
+
+/* Kills the program if it still runs. */
+void worker_release(struct worker *worker);
+
+#define AUTO_WORKER CLEANUP(worker_release)

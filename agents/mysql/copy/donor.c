@@ -14,8 +14,7 @@
 
 #include "base/fault.h"
 #include "mysql/copy/copy_process.h"
-#include "mysql/copy/tls_listener.h"
-#include "mysql/copy/worker.h"
+#include "mysql/copy/tls.h"
 #include "mysql/server/sql.h"
 
 #define DONOR_QUEUE 64
@@ -72,9 +71,7 @@ static bool donor_is_foreign(const FTSENT *entry, uid_t user)
 	       !(st.st_mode & S_IROTH);
 }
 
-/* Estimates the size of a backup. Returns 0, or -EPERM with the fault set for an unsafe link. */
-static int donor_estimate(const struct mysql_config *config, struct fault *fault,
-			  long long *ret_size)
+int donor_estimate(const struct mysql_config *config, struct fault *fault, long long *ret_size)
 {
 	char *const paths[] = {(char *)(uintptr_t)config->datadir, NULL};
 	FTS *tree = fts_open(paths, FTS_COMFOLLOW | FTS_PHYSICAL | FTS_XDEV | FTS_NOCHDIR, NULL);
@@ -84,6 +81,8 @@ static int donor_estimate(const struct mysql_config *config, struct fault *fault
 	for (FTSENT *entry; !r && tree && (entry = fts_read(tree));) {
 		if (entry->fts_level == 0)
 			user = entry->fts_statp->st_uid;
+		if (entry->fts_level == 1 && *entry->fts_name == '.')
+			(void)fts_set(tree, entry, FTS_SKIP); /* staged and previous data */
 		if (donor_copies(entry))
 			*ret_size += (long long)entry->fts_statp->st_blocks * 512;
 		if (user && donor_is_foreign(entry, user))
@@ -163,15 +162,17 @@ static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const ch
 	    buf_error(&login))
 		return -ENOMEM;
 	{
-		const char *const argv[] = {COPY_PROCESS_BACKUP,
-					    options.data,
-					    "--backup",
-					    "--stream=xbstream",
-					    socket.data,
-					    data.data,
-					    target.data,
-					    c->sql_option_file ? NULL : login.data,
-					    NULL};
+		const char *const argv[] = {
+			COPY_PROCESS_BACKUP,
+			options.data,
+			"--backup",
+			"--stream=xbstream",
+			"--databases-exclude=lost+found", /* only root can read it */
+			socket.data,
+			data.data,
+			target.data,
+			c->sql_option_file ? NULL : login.data,
+			NULL};
 
 		r = worker_start(&backup, argv, WORKER_WRITES, user, &p->call.fault);
 	}

@@ -5,6 +5,7 @@
 #include <grp.h>
 #include <netdb.h>
 #include <poll.h>
+#include <pthread.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
@@ -12,71 +13,37 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/num.h"
-#include "mysql/copy/clone.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
-#include "mysql/copy/tls_psk.h"
-#include "mysql/copy/worker.h"
+#include "mysql/copy/tls.h"
 #include "mysql/server/dialect.h"
+#include "mysql/server/process.h"
 #include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 
 #define JOINER_CONNECT_MS 5000
 #define JOINER_DONOR_MS 60000 /* time for a donor to catch up with the primary */
-#define JOINER_SPARE (64LL << 20)
-/*
- * Require 1/20 more space than the estimated size, for crash recovery and in case the estimate is
- * low.
- */
-#define JOINER_SPARE_PART 20
 #define JOINER_INFO_LIMIT 65536
+#define CLONE_MOST_MS (7LL * 24 * 3600 * 1000)
+#define CLONE_ASK_MS 5000
+#define CLONE_UNKNOWN_VARIABLE 1193 /* ER_UNKNOWN_SYSTEM_VARIABLE */
 
 struct joiner {
 	struct copy_process process;
 	struct staging staging;
+	char data[PATH_MAX + 64]; /* the path of the copy */
 	const struct config_node *donor;
 	struct binlog_state binlog_state; /* the donor's binlog state before the copy started */
 	struct gtid_set had;		  /* the donor's position before the copy started */
 	struct gtid_set written; /* the primary's position after local replication stopped */
 	long long counts[2];	 /* bytes received, and the estimated total */
 };
-
-/* A full copy replaces one directory, so all of the server's files must be in it. */
-static int joiner_check_places(struct joiner *c)
-{
-	struct context *ctx = &c->process.ctx;
-	const size_t length = strlen(c->staging.datadir);
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			"SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin_basename', "
-			"'relay_log_basename', 'innodb_data_home_dir', "
-			"'innodb_log_group_home_dir', 'innodb_undo_directory')");
-
-	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
-		const char *name = rows_get(&rows, i, "Variable_name");
-		const char *value = rows_get(&rows, i, "Value");
-		AUTO_FREE char *slash = NULL, *place = NULL;
-
-		if (!value || *value != '/')
-			continue;
-		slash = strdup(value);
-		if (slash && strstr(name, "basename") && strrchr(slash, '/'))
-			*strrchr(slash, '/') = '\0';
-		place = slash ? realpath(slash, NULL) : NULL;
-		if (!place || strncmp(place, c->staging.datadir, length) != 0 ||
-		    (place[length] && place[length] != '/'))
-			r = fault_set(
-				ctx->fault, FAULT_ARGS, -EXDEV,
-				"%s is %.80s: a full copy requires all of the server's files to be inside datadir",
-				name, value);
-	}
-	return r;
-}
 
 /*
  * Reads the position that the copy must reach. The primary holds every commit acknowledged so far,
@@ -101,18 +68,19 @@ static int joiner_read_writer(struct joiner *c)
 	return r ? r : gtid_unite(&c->written, &theirs.executed);
 }
 
-static int joiner_prepare(struct joiner *c)
+static int joiner_prepare(struct joiner *c, bool check)
 {
 	struct context *ctx = &c->process.ctx;
-	int r = staging_init(&c->staging, c->process.config, ctx->fault);
+	int r = staging_open(&c->staging, ctx->call, ctx->config);
 
+	(void)snprintf(c->data, sizeof(c->data), "%s/data", c->staging.root);
 	if (!r)
 		r = copy_process_connect(&c->process);
-	if (!r && (!ctx->view.read_only || ctx->view.receiving || ctx->view.connecting))
+	if (!r && !check && (!ctx->view.read_only || ctx->view.receiving || ctx->view.connecting))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -ECANCELED,
 			      "full copy canceled: the local server is replicating or writable");
 	if (!r)
-		r = joiner_check_places(c);
+		r = copy_process_check(ctx, ctx->dialect);
 	c->written = GTID_SET_INIT(ctx->dialect ? ctx->dialect->gtid : GTID_MARIADB);
 	return r ? r : joiner_read_writer(c);
 }
@@ -229,22 +197,6 @@ static int joiner_drop_privileges(struct joiner *c)
 	return 0;
 }
 
-static int joiner_check_room(struct joiner *c, const char *text)
-{
-	const long long room = staging_room(&c->staging);
-	long long needed;
-
-	if (num_parse(text, 0, LLONG_MAX / 2, &c->counts[1]))
-		return -EPROTO;
-	needed = c->counts[1] + c->counts[1] / JOINER_SPARE_PART + JOINER_SPARE;
-	if (room >= needed)
-		return 0;
-	return fault_set(
-		&c->process.call.fault, FAULT_GENERIC, -ENOSPC,
-		"a full copy needs %lld MB on the file system of %s, but only %lld MB are free",
-		needed >> 20, c->staging.datadir, room >> 20);
-}
-
 /* Writes the bytes to mbstream. If mbstream has exited, its error message becomes the fault. */
 static int joiner_unpack(struct worker *unpack, const char *bytes, size_t length,
 			 struct fault *fault)
@@ -280,7 +232,9 @@ static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *
 		return r;
 	switch (kind) {
 	case TLS_PSK_SIZE:
-		return joiner_check_room(c, piece);
+		return num_parse(piece, 0, LLONG_MAX / 2, &c->counts[1]) ?
+			       -EPROTO :
+			       staging_check_room(&c->staging, c->counts[1]);
 	case TLS_PSK_BYTES:
 		c->counts[0] += (long long)length;
 		copy_process_report(&c->process, false, c->donor->name, "receive", c->counts);
@@ -302,7 +256,7 @@ static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *
 
 static int joiner_stream(struct joiner *c, int fd)
 {
-	const char *const argv[] = {COPY_PROCESS_UNPACK, "-x", "-C", c->staging.data, NULL};
+	const char *const argv[] = {COPY_PROCESS_UNPACK, "-x", "-C", c->data, NULL};
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
 	AUTO_WORKER struct worker unpack = WORKER_INIT;
 	struct fault *fault = &c->process.call.fault;
@@ -325,22 +279,18 @@ static int joiner_stream(struct joiner *c, int fd)
 	return worker_finish(&unpack, fault);
 }
 
+/* The backup's own option file names the donor's page size and encryption plugin. */
 static int joiner_recover(struct joiner *c)
 {
-	AUTO_BUF struct buf target = BUF_INIT;
+	char options[sizeof(c->data) + 40], target[sizeof(c->data) + 40];
+	const char *const argv[] = {COPY_PROCESS_BACKUP, options, "--prepare", target, NULL};
 	AUTO_WORKER struct worker prepare = WORKER_INIT;
 	int r;
 
-	buf_addf(&target, "--target-dir=%s", c->staging.data);
-	if (buf_error(&target))
-		return -ENOMEM;
+	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", c->data);
+	(void)snprintf(target, sizeof(target), "--target-dir=%s", c->data);
 	copy_process_report(&c->process, true, c->donor->name, "prepare", c->counts);
-	{
-		const char *const argv[] = {COPY_PROCESS_BACKUP, "--no-defaults", "--prepare",
-					    target.data, NULL};
-
-		r = worker_start(&prepare, argv, WORKER_NONE, NULL, &c->process.call.fault);
-	}
+	r = worker_start(&prepare, argv, WORKER_NONE, NULL, &c->process.call.fault);
 	return r ? r : worker_finish(&prepare, &c->process.call.fault);
 }
 
@@ -349,12 +299,12 @@ static int joiner_read_position(struct joiner *c, struct buf *text)
 {
 	static const char *const names[] = {"mariadb_backup_binlog_info", "xtrabackup_binlog_info"};
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MARIADB);
-	char path[STAGING_PATH + 64];
+	char path[sizeof(c->data) + 64];
 	char *gtid = NULL;
 	int r = -ENOENT;
 
 	for (size_t i = 0; r == -ENOENT && i < ARRAY_SIZE(names); i++) {
-		(void)snprintf(path, sizeof(path), "%s/%s", c->staging.data, names[i]);
+		(void)snprintf(path, sizeof(path), "%s/%s", c->data, names[i]);
 		r = file_read(path, JOINER_INFO_LIMIT, text);
 	}
 	gtid = r ? NULL : strchr(text->data, '\t');
@@ -400,9 +350,8 @@ static int joiner_finish(struct joiner *c)
 		r = record_set(&copied, "position", position.data);
 	if (!r)
 		r = record_set(&copied, "lineage", binlog_state.data);
-	return r ? fault_set(ctx->fault, FAULT_GENERIC, r, "%s: %s", c->staging.data,
-			     strerror(-r)) :
-		   staging_finish(&c->staging, &copied, ctx->fault);
+	return r ? fault_set(ctx->fault, FAULT_GENERIC, r, "%s: %s", c->data, strerror(-r)) :
+		   staging_finish(&c->staging, &copied);
 }
 
 static int joiner_backup(struct joiner *c, int fd)
@@ -414,53 +363,170 @@ static int joiner_backup(struct joiner *c, int fd)
 	return r ? r : joiner_recover(c);
 }
 
+struct clone {
+	struct context *ctx;
+	struct buf statement;
+	int result;
+};
+
+static void *clone_work(void *data)
+{
+	struct clone *clone = data;
+
+	clone->result = context_execute(clone->ctx, "%s", clone->statement.data);
+	return NULL;
+}
+
+/* Builds the CLONE statement. It contains the password: send it only to the local socket. */
+static int clone_build_statement(const struct context *ctx, const struct config_node *donor,
+				 const char *path, struct buf *text)
+{
+	buf_adds(text, "CLONE INSTANCE FROM ");
+	sql_quote(text, ctx->config->replication_user);
+	buf_adds(text, "@");
+	sql_quote(text, donor->address);
+	buf_addf(text, ":%d IDENTIFIED BY ", donor->port);
+	sql_quote(text, ctx->password);
+	buf_adds(text, " DATA DIRECTORY = ");
+	sql_quote(text, path);
+	if (ctx->config->replication_require_ssl)
+		buf_adds(text, " REQUIRE SSL");
+	return buf_error(text);
+}
+
+/*
+ * Reports the progress of CLONE, which is read over a second connection because CLONE blocks its
+ * own.
+ */
+static void clone_report_progress(struct copy_process *process, struct context *observer,
+				  const char *donor)
+{
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	long long counts[2] = {0, 0};
+
+	observer->deadline = deadline_in(CLONE_ASK_MS);
+	if (!observer->sql && context_connect(observer, process_find(observer->config)))
+		return;
+	if (!sql_ask(observer->sql, &observer->deadline, observer->fault, &rows,
+		     "SELECT SUM(DATA) AS done, SUM(ESTIMATE) AS total "
+		     "FROM performance_schema.clone_progress")) {
+		counts[0] = rows_number(&rows, 0, "done", 0);
+		counts[1] = rows_number(&rows, 0, "total", 0);
+	}
+	copy_process_report(process, false, donor, "clone", counts);
+}
+
+static int clone_run(struct copy_process *process, struct clone *clone, const char *donor)
+{
+	struct fault ignored = FAULT_INIT;
+	struct context observer = {
+		.config = process->config, .call = &process->call, .fault = &ignored};
+	struct timespec until;
+	pthread_t thread;
+	int r = pthread_create(&thread, NULL, clone_work, clone);
+
+	if (r)
+		return fault_set(clone->ctx->fault, FAULT_GENERIC, -r,
+				 "cannot create the clone thread: %s", strerror(r));
+	do {
+		clone_report_progress(process, &observer, donor);
+		(void)clock_gettime(CLOCK_REALTIME, &until);
+		until.tv_sec++;
+	} while (pthread_timedjoin_np(thread, NULL, &until) == ETIMEDOUT);
+	sql_close(&observer.sql);
+	return clone->result;
+}
+
+/* Clones the donor into `path`, which must not exist. The local server keeps running. */
+static int clone_into(struct copy_process *process, const struct config_node *donor,
+		      const char *path)
+{
+	struct context *ctx = &process->ctx;
+	AUTO_BUF struct buf list = BUF_INIT, quoted = BUF_INIT;
+	struct clone clone = {.ctx = ctx, .statement = BUF_INIT};
+	int r;
+
+	buf_addf(&list, "%s:%d", donor->address, donor->port);
+	sql_quote(&quoted, list.data);
+	r = buf_error(&quoted) ? -ENOMEM :
+				 clone_build_statement(ctx, donor, path, &clone.statement);
+	ctx->deadline = deadline_in(CLONE_MOST_MS);
+	if (!r)
+		r = context_execute(ctx, "SET GLOBAL clone_valid_donor_list=%s", quoted.data);
+	if (r && ctx->sql && sql_error(ctx->sql) == CLONE_UNKNOWN_VARIABLE) {
+		*ctx->fault = FAULT_INIT;
+		r = fault_set(
+			ctx->fault, FAULT_ARGS, r,
+			"cannot clone: the clone plugin is not loaded; set plugin_load_add=mysql_clone.so on every node");
+	}
+	if (!r)
+		r = clone_run(process, &clone, donor->name);
+	explicit_bzero(clone.statement.data, clone.statement.length);
+	buf_release(&clone.statement);
+	return r;
+}
+
+/*
+ * CLONE refuses a path inside the data directory, where a restart would find the tablespaces twice.
+ * That does not apply to a hidden directory, so it gets a link to the staging directory.
+ */
 static int joiner_clone(struct joiner *c)
 {
 	AUTO_CLOSE int root = -1, data = -1;
+	char link[PATH_MAX + 8], path[PATH_MAX + 16];
 	int r = staging_enter(&c->staging, &root, &data);
 
-	if (!r && unlinkat(root, "data", AT_REMOVEDIR) < 0) /* CLONE creates it */
+	(void)snprintf(link, sizeof(link), "%s.clone", c->process.call.record_path);
+	(void)snprintf(path, sizeof(path), "%s/data", link);
+	(void)unlink(link);
+	if (!r && (unlinkat(root, "data", AT_REMOVEDIR) < 0 || /* CLONE creates it */
+		   (c->staging.inside && symlink(c->staging.root, link) < 0)))
 		r = -errno;
 	if (r)
-		return fault_set(c->process.ctx.fault, FAULT_GENERIC, r, "%s: %s", c->staging.data,
+		return fault_set(c->process.ctx.fault, FAULT_GENERIC, r, "%s: %s", c->data,
 				 strerror(-r));
-	return clone_into(&c->process, c->donor, c->staging.data);
+	r = clone_into(&c->process, c->donor, c->staging.inside ? path : c->data);
+	(void)unlink(link);
+	return r;
 }
 
-static int joiner_copy(struct joiner *c)
+/* With `check`, changes nothing, and assumes that the copy is as large as the local data. */
+static int joiner_copy(struct joiner *c, bool check)
 {
-	const bool backup = c->process.config->resync == RESYNC_BACKUP;
+	const struct mysql_config *config = c->process.config;
+	const bool backup = config->resync == RESYNC_BACKUP;
 	AUTO_CLOSE int fd = -1;
-	int r = joiner_prepare(c), found;
+	int r = joiner_prepare(c, check), found;
 
-	if (r)
+	if (r || staging_is_complete(config))
 		return r;
-	if (staging_is_complete(&c->staging))
-		return 0;
-	if (backup != (c->process.ctx.dialect->gtid == GTID_MARIADB))
-		return fault_set(c->process.ctx.fault, FAULT_ARGS, -EINVAL,
-				 "resync must be backup for MariaDB, clone for MySQL");
 	found = joiner_find_donor(c);
 	if (found < 0)
 		return found;
 	fd = backup ? found : -1;
-	r = staging_begin(&c->staging, c->process.ctx.fault);
+	if (check) {
+		r = donor_estimate(config, c->process.ctx.fault, &c->counts[1]);
+		return r ? r : staging_check_room(&c->staging, c->counts[1]);
+	}
+	r = staging_begin(&c->staging);
 	if (!r)
 		r = backup ? joiner_backup(c, fd) : joiner_clone(c);
 	return r ? r : joiner_finish(c);
 }
 
-int joiner_run(void)
+int joiner_run(bool check)
 {
 	struct joiner *c = calloc(1, sizeof(*c));
 	int r = c ? copy_process_open(&c->process) : -ENOMEM;
 
 	if (!c)
 		return EXIT_FAILURE;
+	c->staging = STAGING_INIT;
 	if (!r)
-		r = joiner_copy(c);
-	if (r && *c->staging.root)
+		r = joiner_copy(c, check);
+	if (r && !check)
 		staging_discard(&c->staging);
+	staging_close(&c->staging);
 	binlog_state_release(&c->binlog_state);
 	gtid_release(&c->written);
 	gtid_release(&c->had);

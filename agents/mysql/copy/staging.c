@@ -5,209 +5,248 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
+#include <sys/sendfile.h>
 #include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/fault.h"
 #include "base/file.h"
-#include "base/log.h"
+#include "base/num.h"
 #include "base/owned_dir.h"
 #include "mysql/config.h"
-#include "ocf/record.h"
+#include "mysql/server/settings.h"
+#include "ocf/call.h"
 
-/*
- * Marker file in the staging directory: while it exists, "data" may be the previous data directory.
- */
-#define STAGING_SWAPPING "swapping"
-#define STAGING_KEPT "quorate.errant-"
+#define STAGING_HIDDEN ".quorate" /* MySQL does not search hidden directories for tablespaces */
+#define STAGING_PROGRESS "quorate.installing"
+#define STAGING_PART "quorate.part" /* a file that is being copied to another file system */
+#define STAGING_SWAPPING "swapping" /* an earlier release has begun to exchange the directories */
+#define STAGING_NAME (NAME_MAX + 64)
+/* Spare space for crash recovery, and in case the estimate is low. */
+#define STAGING_SPARE(size) ((size) / 20 + (64LL << 20))
 
-/*
- * Descriptors of the directories. Paths are unsafe, because the server's user owns the copy and
- * possibly its parent directory.
- */
-struct staging_place {
-	int above, root;  /* the data directory's parent, and the staging directory (or -1) */
-	const char *name; /* name of the data directory in its parent */
-	char copy[NAME_MAX + 16]; /* name of the staging directory in that parent */
+/* Entries of the data directory that stay in place, besides those that an option names. */
+static const char *const staging_kept[] = {STAGING_HIDDEN, STAGING_PROGRESS "*", "quorate.errant-*",
+					   "lost+found",   ".snapshot*",	 ".zfs",
+					   "mysqld.my",	   "component_keyring_*"};
+
+/* The options that move files out of the data directory, and patterns for those files. */
+static const struct staging_option {
+	const char *name;
+	enum {
+		STAGING_DIRECTORY,
+		STAGING_STEM
+	} value; /* a stem precedes the patterns */
+	const char *files[3];
+} staging_options[] = {
+	{"log_bin", STAGING_STEM, {".[0-9][0-9][0-9]*", ".index", ".state"}},
+	{"relay_log", STAGING_STEM, {".[0-9][0-9][0-9]*", ".index"}},
+	{"log_bin_index", STAGING_STEM, {".index"}},
+	{"relay_log_index", STAGING_STEM, {".index"}},
+	{"master_info_file", STAGING_STEM, {".info"}},
+	{"relay_log_info_file", STAGING_STEM, {".info"}},
+	{"innodb_data_home_dir", STAGING_DIRECTORY, {"ibdata*", "ib_buffer_pool", "#ib_*"}},
+	{"innodb_log_group_home_dir", STAGING_DIRECTORY, {"ib_logfile*", "#innodb_redo"}},
+	{"innodb_undo_directory", STAGING_DIRECTORY, {"undo[0-9_]*", "*.ibu"}},
+	{"aria_log_dir_path", STAGING_DIRECTORY, {"aria_log*"}},
 };
 
-static int staging_failed(struct fault *fault, const char *path)
-{
-	const int error = errno;
+/* Where the server keeps its files. It is read from the options, which only root controls. */
+struct staging_layout {
+	const struct staging *s;
+	struct staging_place {
+		int dir; /* -1 if the files of this option are in the data directory */
+		char stem[NAME_MAX + 1];
+	} places[ARRAY_SIZE(staging_options)];
+	struct buf kept; /* more entries that stay in place, as "/NAME/NAME/" */
+	long long time;	 /* when the installation began */
+	char suffix[32]; /* ".before-TIME" */
+};
 
-	return fault_set(fault, FAULT_GENERIC, -error, "%s: %s", path, strerror(error));
+static int staging_failed(const struct staging *s, const char *path, int error)
+{
+	if (s->call->fault.kind)
+		return error;
+	return fault_set(&s->call->fault, FAULT_GENERIC, error, "%s: %s", path, strerror(-error));
 }
 
-int staging_init(struct staging *s, const struct mysql_config *config, struct fault *fault)
+static bool staging_has(int dir, const char *name)
 {
-	if (!realpath(config->datadir, s->datadir))
-		return staging_failed(fault, config->datadir);
-	(void)snprintf(s->root, sizeof(s->root), "%s.copy", s->datadir);
-	(void)snprintf(s->data, sizeof(s->data), "%s.copy/data", s->datadir);
-	(void)snprintf(s->copied, sizeof(s->copied), "%s.copy/data/" STAGING_COPIED, s->datadir);
-	return 0;
+	return !faccessat(dir, name, F_OK, AT_SYMLINK_NOFOLLOW);
 }
 
-static void staging_close(struct staging_place *place)
+/* Returns whether rename(2) cannot move the entry out of `dir`, nor anything into it. */
+static bool staging_is_mount(int dir, const char *name)
 {
-	attr_close(&place->above);
-	attr_close(&place->root);
+	struct statx above, own;
+
+	return !statx(dir, "", AT_EMPTY_PATH, 0, &above) &&
+	       !statx(dir, name, AT_SYMLINK_NOFOLLOW, STATX_TYPE, &own) &&
+	       (own.stx_attributes & STATX_ATTR_MOUNT_ROOT ||
+		(S_ISDIR(own.stx_mode) && (own.stx_dev_major != above.stx_dev_major ||
+					   own.stx_dev_minor != above.stx_dev_minor)));
 }
 
-static int staging_open(const struct staging *s, struct staging_place *place)
+/* Calls `each` for the entries of `dir` until it fails. Returns that result, 0 or -errno. */
+static int staging_each(int dir, int (*each)(int dir, const char *name, void *data), void *data)
 {
-	char above[STAGING_PATH];
-	int r;
+	struct dirent **entries = NULL;
+	const int count = scandirat(dir, ".", &entries, NULL, NULL);
+	int r = count < 0 ? -errno : 0;
 
-	(void)snprintf(above, sizeof(above), "%s", s->datadir);
-	place->name = strrchr(s->datadir, '/') + 1;
-	above[place->name - s->datadir] = '\0';
-	(void)snprintf(place->copy, sizeof(place->copy), "%s.copy", place->name);
-	r = owned_dir_open(above, &place->above);
-	if (!r)
-		r = owned_dir_enter(place->above, place->copy, &place->root);
-	return r == -ENOENT && place->above >= 0 ? 0 : r;
-}
+	for (int i = 0; i < count; i++) {
+		const char *name = entries[i]->d_name;
 
-bool staging_is_complete(const struct staging *s)
-{
-	return !access(s->copied, F_OK);
-}
-
-/*
- * Returns whether the exchange of the data directory with the copy was interrupted, for example by
- * a power failure. The staging directory then holds the previous data and must not be removed.
- */
-static bool staging_is_cut(const struct staging *s)
-{
-	char swapping[STAGING_PATH];
-
-	(void)snprintf(swapping, sizeof(swapping), "%s.copy/" STAGING_SWAPPING, s->datadir);
-	return !access(swapping, F_OK) && !staging_is_complete(s);
-}
-
-void staging_discard(const struct staging *s)
-{
-	CLEANUP(staging_close) struct staging_place place = {.above = -1, .root = -1};
-
-	if (!staging_is_complete(s) && !staging_is_cut(s) && !staging_open(s, &place))
-		(void)owned_dir_remove(place.above, place.copy);
-}
-
-static int staging_check(const struct staging *s, struct stat *own, struct fault *fault)
-{
-	char above[STAGING_PATH];
-	struct stat parent;
-
-	(void)snprintf(above, sizeof(above), "%s/..", s->datadir);
-	if (stat(s->datadir, own) < 0 || stat(above, &parent) < 0)
-		return staging_failed(fault, s->datadir);
-	if (own->st_dev != parent.st_dev)
-		return fault_set(
-			fault, FAULT_ARGS, -EXDEV,
-			"datadir: %s is a mount point, which a full copy cannot replace: move the data to a subdirectory",
-			s->datadir);
-	return 0;
-}
-
-/* Tests RENAME_EXCHANGE on two empty directories before spending hours on a copy. */
-static int staging_try_exchange(const struct staging *s, const struct staging_place *place,
-				struct fault *fault)
-{
-	int r;
-
-	if (mkdirat(place->root, "try", 0700) < 0)
-		return staging_failed(fault, s->root);
-	r = renameat2(place->root, "try", place->root, "data", RENAME_EXCHANGE) < 0 ? -errno : 0;
-	(void)unlinkat(place->root, "try", AT_REMOVEDIR);
-	return r ? fault_set(
-			   fault, FAULT_ARGS, r,
-			   "datadir: the file system of %s cannot exchange directories atomically, which a full copy requires: %s",
-			   s->datadir, strerror(-r)) :
-		   0;
+		if (!r && strcmp(name, ".") != 0 && strcmp(name, "..") != 0)
+			r = each(dir, name, data);
+		free(entries[i]);
+	}
+	free(entries);
+	return r;
 }
 
 static int staging_own(int fd, const struct stat *like)
 {
-	return fchmod(fd, like->st_mode & 07777) < 0 ||
+	return fchmod(fd, like->st_mode & (S_ISDIR(like->st_mode) ? 07777 : 0777)) < 0 ||
 			       (!geteuid() && fchown(fd, like->st_uid, like->st_gid) < 0) ?
 		       -errno :
 		       0;
 }
 
-static int staging_make(struct staging_place *place)
+/* Opens a subdirectory, creating it if necessary, and gives it the owner and mode in `like`. */
+static int staging_make(int dir, const char *name, const struct stat *like, int *ret_fd)
 {
-	int r = owned_dir_remove(place->above, place->copy);
+	const int r = owned_dir_make(dir, name, ret_fd);
 
-	attr_close(&place->root);
-	place->root = -1;
-	if (!r && mkdirat(place->above, place->copy, 0700) < 0)
-		r = -errno;
-	if (!r)
-		r = owned_dir_enter(place->above, place->copy, &place->root);
-	return r || !mkdirat(place->root, "data", 0700) ? r : -errno;
+	return r ? r : staging_own(*ret_fd, like);
 }
 
-/*
- * Gives the staging directory and its contents the owner and mode in `like`. The top directory
- * comes last, so that only root can modify it until then.
- */
-static int staging_hand_over(const struct staging_place *place, const struct stat *like)
-{
-	AUTO_CLOSE int wanted = -1, data = -1;
-	int r = owned_dir_create(place->root, "wanted", &wanted);
+/* The staging directory ------------------------------------------------------------------------- */
 
-	if (!r)
-		r = staging_own(wanted, like);
-	if (!r)
-		r = owned_dir_enter(place->root, "data", &data);
-	if (!r)
-		r = staging_own(data, like);
-	return r ? r : staging_own(place->root, like);
+static int staging_locate(struct staging *s, const struct mysql_config *config)
+{
+	int r = realpath(config->datadir, s->datadir) ? owned_dir_open(s->datadir, &s->home) :
+							-errno;
+
+	s->config = config;
+	if (r || fstat(s->home, &s->owner) < 0)
+		return r ? r : -errno;
+	s->parent = openat(s->home, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (s->parent < 0)
+		return -errno;
+	s->inside = staging_is_mount(s->parent, basename(s->datadir));
+	(void)snprintf(s->name, sizeof(s->name), "%s", s->inside ? "data" : basename(s->datadir));
+	(void)snprintf(s->root, sizeof(s->root), "%s%s.copy", s->datadir,
+		       s->inside ? "/" STAGING_HIDDEN "/data" : "");
+	if (s->inside) {
+		attr_close(&s->parent);
+		(void)owned_dir_enter(s->home, STAGING_HIDDEN, &s->parent);
+	}
+	return 0;
 }
 
-int staging_begin(const struct staging *s, struct fault *fault)
+int staging_open(struct staging *s, struct call *call, const struct mysql_config *config)
 {
-	CLEANUP(staging_close) struct staging_place place = {.above = -1, .root = -1};
-	struct stat own;
-	int r = staging_check(s, &own, fault);
+	const int r = staging_locate(s, config);
 
-	if (r)
-		return r;
-	if (staging_is_cut(s))
-		return fault_set(
-			fault, FAULT_GENERIC, -EEXIST,
-			"cannot start a full copy: %s holds the previous data from an interrupted exchange; restart the resource on this node",
-			s->root);
-	r = staging_open(s, &place);
-	if (!r)
-		r = staging_make(&place);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", s->root, strerror(-r));
-	r = staging_try_exchange(s, &place, fault);
-	if (r)
-		return r;
-	r = staging_hand_over(&place, &own);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "%s: %s", s->root, strerror(-r)) : 0;
+	s->call = call;
+	return r ? staging_failed(s, config->datadir, r) : 0;
 }
 
-long long staging_room(const struct staging *s)
+void staging_close(struct staging *s)
 {
-	struct statvfs room;
-
-	return statvfs(s->root, &room) < 0 ? 0 :
-					     (long long)room.f_bavail * (long long)room.f_frsize;
+	attr_close(&s->home);
+	attr_close(&s->parent);
 }
 
 int staging_enter(const struct staging *s, int *ret_root, int *ret_data)
 {
-	*ret_root = open(s->root, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	return *ret_root < 0 ? -errno : owned_dir_enter(*ret_root, "data", ret_data);
+	const int r = owned_dir_enter(s->parent, basename(s->root), ret_root);
+
+	return r ? r : owned_dir_enter(*ret_root, "data", ret_data);
+}
+
+/* Returns whether the staging directory holds the previous data, after an interrupted exchange. */
+static bool staging_was_exchanged(int root, int data)
+{
+	return staging_has(root, STAGING_SWAPPING) && !staging_has(data, STAGING_COPIED);
+}
+
+static bool staging_is_pending(const struct staging *s)
+{
+	AUTO_CLOSE int root = -1, data = -1;
+
+	return staging_has(s->home, STAGING_PROGRESS) ||
+	       (!staging_enter(s, &root, &data) &&
+		(staging_has(data, STAGING_COPIED) || staging_was_exchanged(root, data)));
+}
+
+bool staging_is_complete(const struct mysql_config *config)
+{
+	AUTO_STAGING struct staging s = STAGING_INIT;
+
+	return !staging_locate(&s, config) && staging_is_pending(&s);
+}
+
+void staging_discard(const struct staging *s)
+{
+	if (s->parent >= 0 && !staging_is_pending(s))
+		(void)owned_dir_remove(s->parent, basename(s->root));
+}
+
+void staging_forget(const struct mysql_config *config)
+{
+	AUTO_STAGING struct staging s = STAGING_INIT;
+	AUTO_CLOSE int root = -1, data = -1;
+
+	if (staging_locate(&s, config) || staging_has(s.home, STAGING_PROGRESS))
+		return;
+	(void)staging_enter(&s, &root, &data);
+	/* Remove "wanted" first: a concurrent staging_finish() renames it to the other file. */
+	(void)unlinkat(root, "wanted", 0);
+	(void)unlinkat(data, STAGING_COPIED, 0);
+}
+
+int staging_check_room(const struct staging *s, long long size)
+{
+	struct statvfs disk;
+	const long long needed = size + STAGING_SPARE(size);
+	const long long room =
+		fstatvfs(s->home, &disk) < 0 ? 0 : (long long)(disk.f_bavail * disk.f_frsize);
+
+	if (room >= needed)
+		return 0;
+	return fault_set(
+		&s->call->fault, FAULT_GENERIC, -ENOSPC,
+		"a full copy needs %lld MB on the file system of %s, but only %lld MB are free",
+		needed >> 20, s->datadir, room >> 20);
+}
+
+/* The top directory changes its owner last, so that only root can modify it until then. */
+int staging_begin(struct staging *s)
+{
+	AUTO_CLOSE int root = -1, data = -1, wanted = -1;
+	int r = s->parent < 0 ? staging_make(s->home, STAGING_HIDDEN, &s->owner, &s->parent) : 0;
+
+	staging_discard(s);
+	if (!r && mkdirat(s->parent, basename(s->root), 0700) < 0)
+		r = -errno;
+	if (!r)
+		r = owned_dir_enter(s->parent, basename(s->root), &root);
+	if (!r)
+		r = owned_dir_create(root, "wanted", &wanted);
+	if (!r)
+		r = staging_own(wanted, &s->owner);
+	if (!r)
+		r = staging_make(root, "data", &s->owner, &data);
+	if (!r)
+		r = staging_own(root, &s->owner);
+	return r ? staging_failed(s, s->root, r) : 0;
 }
 
 /* Opens the marker file, which the server's user may have replaced with a link or a pipe. */
@@ -222,7 +261,7 @@ static int staging_open_wanted(int root)
 	return S_ISREG(st.st_mode) && st.st_nlink == 1 ? TAKE_FD(fd) : -EPERM;
 }
 
-int staging_finish(const struct staging *s, const struct record *copied, struct fault *fault)
+int staging_finish(const struct staging *s, const struct record *copied)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1, fd = -1;
@@ -238,127 +277,403 @@ int staging_finish(const struct staging *s, const struct record *copied, struct 
 		   syncfs(root) < 0))
 		r = -errno;
 	if (r == -ENOENT)
-		return fault_set(fault, FAULT_GENERIC, -ECANCELED,
+		return fault_set(&s->call->fault, FAULT_GENERIC, -ECANCELED,
 				 "full copy canceled: this node has resumed replication");
-	return r ? fault_set(fault, FAULT_GENERIC, r, "%s: %s", s->copied, strerror(-r)) : 0;
+	return r ? staging_failed(s, s->root, r) : 0;
 }
 
-void staging_forget(const struct mysql_config *config)
-{
-	CLEANUP(staging_close) struct staging_place place = {.above = -1, .root = -1};
-	struct fault fault = FAULT_INIT;
-	AUTO_CLOSE int data = -1;
-	struct staging s;
+/* The layout ------------------------------------------------------------------------------------ */
 
-	if (staging_init(&s, config, &fault) || staging_open(&s, &place) || place.root < 0)
-		return;
-	/* Remove "wanted" first: a concurrent staging_finish() renames it to the other file. */
-	(void)unlinkat(place.root, "wanted", 0);
-	if (!owned_dir_enter(place.root, "data", &data))
-		(void)unlinkat(data, STAGING_COPIED, 0);
+static void staging_layout_release(struct staging_layout *l)
+{
+	for (size_t i = 0; l->s && i < ARRAY_SIZE(l->places); i++)
+		attr_close(&l->places[i].dir);
+	buf_release(&l->kept);
 }
 
-/* Calls back with each name in the directory that begins with the prefix. */
-static void staging_each(int dir, const char *prefix, void (*each)(const char *name, void *data),
-			 void *data)
-{
-	int fd = openat(dir, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	DIR *directory = fd < 0 ? NULL : fdopendir(fd);
+#define AUTO_STAGING_LAYOUT CLEANUP(staging_layout_release)
 
-	if (!directory) {
-		attr_close(&fd);
-		return;
+/* Keeps the entry of the data directory through which the path leads, if there is one. */
+static void staging_keep(struct staging_layout *l, const char *path)
+{
+	const char *const homes[] = {l->s->datadir, l->s->config->datadir};
+
+	for (size_t i = 0; *path == '/' && i < ARRAY_SIZE(homes); i++) {
+		size_t length = strlen(homes[i]);
+
+		length -= homes[i][length - 1] == '/';
+		if (!strncmp(path, homes[i], length) && path[length] == '/')
+			path += length + strspn(path + length, "/");
 	}
-	for (const struct dirent *entry; (entry = readdir(directory));)
-		if (!strncmp(entry->d_name, prefix, strlen(prefix)))
-			each(entry->d_name, data);
-	(void)closedir(directory);
+	if (!strncmp(path, "./", 2))
+		path += 2;
+	buf_addf(&l->kept, "%.*s/", (int)strcspn(path, "/"), path);
 }
 
-struct staging_carried {
-	int from, to;
+static bool staging_is_kept(const struct staging_layout *l, const char *name)
+{
+	char entry[STAGING_NAME];
+
+	for (size_t i = 0; i < ARRAY_SIZE(staging_kept); i++)
+		if (!fnmatch(staging_kept[i], name, 0))
+			return true;
+	(void)snprintf(entry, sizeof(entry), "/%s/", name);
+	return strstr(l->kept.data, entry);
+}
+
+/* Returns whether the file is one of those that option number `i` places outside the data directory. */
+static bool staging_is_placed(const struct staging_layout *l, size_t i, const char *name)
+{
+	const char *const *files = staging_options[i].files;
+	const size_t length = strlen(l->places[i].stem);
+
+	if (l->places[i].dir < 0 || strncmp(name, l->places[i].stem, length) != 0)
+		return false;
+	for (size_t k = 0; k < ARRAY_SIZE(staging_options[i].files) && files[k]; k++)
+		if (!fnmatch(files[k], name + length, 0))
+			return true;
+	return false;
+}
+
+/* Root moves files there, and the server's user may control the path, so that user must own it. */
+static int staging_open_place(struct staging_layout *l, size_t i, const char *value)
+{
+	const struct staging *s = l->s;
+	struct staging_place *place = &l->places[i];
+	const char *stem = staging_options[i].value == STAGING_STEM ? basename(value) :
+								      value + strlen(value);
+	const char *extension = strchrnul(stem, '.');
+	AUTO_CLOSE int dir = -1;
+	char path[PATH_MAX];
+	struct stat st;
+
+	(void)snprintf(place->stem, sizeof(place->stem), "%.*s", (int)(extension - stem), stem);
+	(void)snprintf(path, sizeof(path), "%.*s", (int)(stem - value), value);
+	dir = openat(s->home, *path ? path : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (dir < 0 || fstat(dir, &st) < 0 || st.st_uid != s->owner.st_uid)
+		return fault_set(
+			&s->call->fault, FAULT_ARGS, -EPERM,
+			"a full copy cannot be installed: %s requires that the owner of datadir also owns directory %.100s",
+			staging_options[i].name, path);
+	if (st.st_dev == s->owner.st_dev && st.st_ino == s->owner.st_ino)
+		return 0;
+	place->dir = TAKE_FD(dir);
+	staging_keep(l, path);
+	return 0;
+}
+
+/* Keeps key files, certificates and anything else that is configured to be in the data directory. */
+static void staging_keep_configured(struct staging_layout *l, struct rows *options)
+{
+	const struct mysql_config *c = l->s->config;
+	const char *const own[] = {c->config,	       c->log,
+				   c->sql_option_file, c->replication_passwd_file,
+				   c->ssl_ca,	       c->ssl_cert,
+				   c->ssl_key};
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
+		if (own[i])
+			staging_keep(l, own[i]);
+	for (size_t i = 0; i < rows_count(options); i++) {
+		const char *name = rows_get(options, i, "Variable_name");
+		const char *value = rows_get(options, i, "Value");
+		bool path = *value == '/' ||
+			    !fnmatch("@(ssl|file?key|keyring)*", name, FNM_EXTMATCH);
+
+		for (size_t k = 0; k < ARRAY_SIZE(staging_options); k++)
+			path &= !settings_is_name(name, staging_options[k].name);
+		if (path)
+			staging_keep(l, strncmp(value, "FILE:", 5) ? value : value + 5);
+	}
+}
+
+static int staging_find_table(int dir, const char *name, void *data)
+{
+	return !fnmatch("*.@(frm|ibd)", name, FNM_EXTMATCH);
+}
+
+/* Checks that an entry of the data directory can be moved, or else holds no tables. */
+static int staging_check_entry(int dir, const char *name, void *data)
+{
+	const struct staging_layout *l = data;
+	const bool kept = staging_is_kept(l, name);
+	AUTO_CLOSE int fd = -1;
+
+	if (kept ? owned_dir_enter(dir, name, &fd) ||
+			    staging_each(fd, staging_find_table, NULL) <= 0 :
+		   !staging_is_mount(dir, name))
+		return 0;
+	return fault_set(&l->s->call->fault, FAULT_ARGS, -EXDEV,
+			 "a full copy cannot be installed: %.100s/%s %s", l->s->datadir, name,
+			 kept ? "holds tables as well as logs or keys; separate them" :
+				"is a mount point; mount the data directory as a whole");
+}
+
+static int staging_read_layout(struct staging_layout *l, const struct staging *s)
+{
+	AUTO_ROWS struct rows options = ROWS_INIT;
+	int r = settings_read(&options, s->config, &s->call->deadline, &s->call->fault);
+	const char *files = settings_get(&options, "innodb_data_file_path");
+
+	*l = (struct staging_layout){.s = s, .kept = BUF_INIT};
+	buf_adds(&l->kept, "/");
+	staging_keep_configured(l, &options);
+	for (size_t i = 0; i < ARRAY_SIZE(staging_options); i++) {
+		const char *value = settings_get(&options, staging_options[i].name);
+
+		l->places[i].dir = -1;
+		if (!r && value)
+			r = staging_open_place(l, i, value);
+	}
+	if (r || buf_error(&l->kept))
+		return staging_failed(s, s->datadir, r ? r : -ENOMEM);
+	if (files && (strchr(files, '/') || (settings_get(&options, "innodb_data_home_dir") &&
+					     strncmp(files, "ibdata", 6) != 0)))
+		return fault_set(
+			&s->call->fault, FAULT_ARGS, -EXDEV,
+			"a full copy cannot be installed: innodb_data_file_path must list files named ibdata*, without directories");
+	r = staging_each(s->home, staging_check_entry, l);
+	return r ? staging_failed(s, s->datadir, r) : 0;
+}
+
+int staging_check(const struct staging *s)
+{
+	AUTO_STAGING_LAYOUT struct staging_layout l = {.s = NULL};
+
+	return staging_read_layout(&l, s);
+}
+
+/* The installation ------------------------------------------------------------------------------ */
+
+/* Copies a regular file to another file system, where it appears only when it is complete. */
+static int staging_copy_file(int from, const char *name, int to)
+{
+	AUTO_CLOSE int in = openat(from, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	AUTO_CLOSE int out = -1;
+	struct stat st;
+	ssize_t n = 1;
+	int r;
+
+	if (in < 0 || fstat(in, &st) < 0)
+		return -errno;
+	(void)unlinkat(to, STAGING_PART, 0);
+	r = S_ISREG(st.st_mode) ? owned_dir_create(to, STAGING_PART, &out) : -EINVAL;
+	while (!r && n > 0)
+		n = sendfile(out, in, NULL, INT_MAX);
+	if (!r)
+		r = n < 0 ? -errno : staging_own(out, &st);
+	if (!r && (fsync(out) < 0 || renameat(to, STAGING_PART, to, name) < 0 || fsync(to) < 0))
+		r = -errno;
+	return r;
+}
+
+/* Moves an entry into the directory *data, also across file systems. Repeating it is safe. */
+static int staging_move(int from, const char *name, void *data)
+{
+	const int to = *(int *)data;
+	AUTO_CLOSE int source = -1, target = -1;
+	struct stat st;
+	int r;
+
+	if (!renameat(from, name, to, name))
+		return 0;
+	if (errno != EXDEV)
+		return -errno;
+	if (owned_dir_enter(from, name, &source)) {
+		r = staging_copy_file(from, name, to);
+	} else {
+		r = fstat(source, &st) < 0 ? -errno : staging_make(to, name, &st, &target);
+		if (!r)
+			r = staging_each(source, staging_move, &target);
+	}
+	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
+}
+
+/* One directory whose previous files are moved aside. */
+struct staging_save {
+	const struct staging_layout *l;
+	size_t place; /* the number of an option, or SIZE_MAX for the data directory */
+	int parent, dir;
+	char name[STAGING_NAME]; /* of `dir` in `parent` */
 };
 
-/* Hard-links one file into the new data directory. On failure, it remains only in the old one. */
-static void staging_carry(const char *name, void *data)
+static int staging_save_entry(int dir, const char *name, void *data)
 {
-	const struct staging_carried *carried = data;
+	struct staging_save *save = data;
+	int r;
 
-	(void)!linkat(carried->from, name, carried->to, name, 0);
+	if (save->place == SIZE_MAX ? staging_is_kept(save->l, name) :
+				      !staging_is_placed(save->l, save->place, name))
+		return 0;
+	/* The name exists twice if somebody has started a server on the incomplete directory. */
+	r = staging_has(save->dir, name) ? -EEXIST : staging_move(dir, name, &save->dir);
+	return r ? staging_failed(save->l->s, name, r) : 0;
 }
 
-/* Links the files of saved errant transactions into the new data directory. */
-static void staging_carry_over(const struct staging_place *place)
+static int staging_remove_older(int dir, const char *name, void *data)
 {
-	AUTO_CLOSE int from = -1, to = -1;
+	const struct staging_save *save = data;
+	const size_t length = strlen(save->name) - strlen(strchr(save->l->suffix, '-'));
 
-	if (owned_dir_enter(place->above, place->name, &from) ||
-	    owned_dir_enter(place->root, "data", &to))
-		return;
-	staging_each(from, STAGING_KEPT, staging_carry, &(struct staging_carried){from, to});
-}
-
-struct staging_older {
-	const struct staging_place *place;
-	const struct log *log;
-	const char *but;
-};
-
-static void staging_remove_older(const char *name, void *data)
-{
-	const struct staging_older *older = data;
-
-	if (!strcmp(name, older->but))
-		return;
-	log_line(older->log, LOG_WARNING,
+	if (strncmp(name, save->name, length + 1) != 0 || !strcmp(name, save->name))
+		return 0;
+	log_line(&save->l->s->call->log, LOG_WARNING,
 		 "removing the data directory saved by an earlier full copy: %s", name);
-	(void)owned_dir_remove(older->place->above, name);
+	(void)owned_dir_remove(dir, name);
+	return 0;
 }
 
-/*
- * Renames the previous data to DATADIR.before-TIME after the exchange, and removes older
- * directories of that kind. Returns 1, or -errno with the fault set.
- */
-static int staging_set_aside(const struct staging *s, const struct staging_place *place,
-			     const struct log *log, struct fault *fault)
+/* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
+static int staging_save_place(const struct staging_layout *l, size_t place, bool prune)
 {
-	const time_t now = time(NULL);
-	char prefix[NAME_MAX + 16], kept[NAME_MAX + 64], moment[32];
+	const struct staging *s = l->s;
+	const bool home = place == SIZE_MAX;
+	const int dir = home ? s->home : l->places[place].dir;
+	const char *owner = home ? s->name : s->call->instance;
+	AUTO_CLOSE int hidden = -1, saved = -1;
+	struct staging_save save = {.l = l, .place = place};
+	int r = home || dir < 0 ? 0 : staging_make(dir, STAGING_HIDDEN, &s->owner, &hidden);
+
+	if (r || dir < 0)
+		return r;
+	save.parent = home ? s->parent : hidden;
+	(void)snprintf(save.name, sizeof(save.name), "%.*s%s", (int)strcspn(owner, home ? "" : ":"),
+		       owner, l->suffix);
+	if (prune)
+		return staging_each(save.parent, staging_remove_older, &save);
+	r = staging_make(save.parent, save.name, &s->owner, &saved);
+	save.dir = saved;
+	if (!r)
+		r = staging_each(dir, staging_save_entry, &save);
+	return r || !syncfs(dir) ? r : -errno;
+}
+
+static int staging_save(const struct staging_layout *l, bool prune)
+{
+	int r = staging_save_place(l, SIZE_MAX, prune);
+
+	for (size_t i = 0; !r && i < ARRAY_SIZE(l->places); i++)
+		r = staging_save_place(l, i, prune);
+	return r;
+}
+
+/* Returns the directory in which the server expects that file of the copy. */
+static int staging_destination(const struct staging_layout *l, const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(l->places); i++)
+		if (staging_is_placed(l, i, name))
+			return l->places[i].dir;
+	return l->s->home;
+}
+
+static int staging_install_entry(int dir, const char *name, void *data)
+{
+	const struct staging_layout *l = data;
+	int to = staging_destination(l, name), r;
+
+	if (!strcmp(name, STAGING_COPIED) || staging_is_kept(l, name))
+		return 0;
+	r = staging_move(dir, name, &to);
+	if (!r && to != l->s->home && fsync(to) < 0)
+		r = -errno;
+	return r ? staging_failed(l->s, name, r) : 0;
+}
+
+/* Durably records the phase that begins: "save" or "install". */
+static int staging_write_phase(const struct staging_layout *l, const char *phase)
+{
+	char text[80];
+
+	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n", l->time, phase);
+	return owned_dir_replace(l->s->home, STAGING_PROGRESS, text, strlen(text));
+}
+
+/* Reads or starts the installation's record. Returns 1 if the previous files are saved, 0 or -errno. */
+static int staging_read_phase(struct staging_layout *l)
+{
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	int r = owned_dir_read(l->s->home, STAGING_PROGRESS, RECORD_LIMIT, &text);
+	const char *version, *began, *phase;
 	struct tm tm;
 
-	(void)strftime(moment, sizeof(moment), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
-	(void)snprintf(prefix, sizeof(prefix), "%s.before-", place->name);
-	(void)snprintf(kept, sizeof(kept), "%s%s", prefix, moment);
-	if (renameat(place->root, "data", place->above, kept) < 0)
-		return staging_failed(fault, kept);
-	log_line(log, LOG_WARNING,
-		 "installed a full copy; the previous data directory is saved as %s.before-%s",
-		 s->datadir, moment);
-	staging_each(place->above, prefix, staging_remove_older,
-		     &(struct staging_older){place, log, kept});
-	(void)owned_dir_remove(place->above, place->copy);
-	return 1;
+	l->time = time(NULL);
+	if (!r)
+		r = record_parse(&record, text.data, text.length);
+	version = record_get(&record, "version");
+	began = record_get(&record, "time");
+	phase = record_get(&record, "phase");
+	if (!r && (!version || strcmp(version, "1") != 0 || !phase || !began ||
+		   num_parse(began, 0, UINT32_MAX, &l->time)))
+		r = -EINVAL;
+	(void)strftime(l->suffix, sizeof(l->suffix), ".before-%Y%m%dT%H%M%SZ",
+		       gmtime_r(&(time_t){(time_t)l->time}, &tm));
+	if (r)
+		return r == -ENOENT ? 0 : staging_failed(l->s, STAGING_PROGRESS, r);
+	return !strcmp(phase, "install");
 }
 
-int staging_put_in_place(const struct staging *s, const struct log *log, struct fault *fault)
+/* quorate.copied moves last, so its place shows whether any part of the copy has been lost. */
+static int staging_replace(struct staging_layout *l, int root, int data)
 {
-	CLEANUP(staging_close) struct staging_place place = {.above = -1, .root = -1};
-	AUTO_CLOSE int swapping = -1;
-	const bool cut = staging_is_cut(s);
+	const struct staging *s = l->s;
+	const int saved = staging_read_phase(l);
+	char name[STAGING_NAME];
+	int r = saved < 0 ? saved : 0;
 
-	if (!cut && !staging_is_complete(s)) {
-		staging_discard(s);
-		return 0;
+	(void)snprintf(name, sizeof(name), "%s%s", s->name, l->suffix);
+	if (!r && !staging_has(s->home, STAGING_PROGRESS) && staging_was_exchanged(root, data))
+		return renameat(root, "data", s->parent, name) < 0 ? -errno : 0;
+	if (!r && !staging_has(data, STAGING_COPIED) &&
+	    !(saved && staging_has(s->home, STAGING_COPIED)))
+		return fault_set(
+			&s->call->fault, FAULT_GENERIC, -ENOENT,
+			"the copy is missing; restore the files in %s and remove " STAGING_PROGRESS,
+			name);
+	(void)unlinkat(root, STAGING_SWAPPING, 0);
+	if (!r && !saved)
+		r = staging_write_phase(l, "save");
+	if (!r && !saved)
+		r = staging_save(l, false);
+	if (!r && !saved)
+		r = staging_write_phase(l, "install");
+	if (!r && staging_has(data, STAGING_COPIED)) {
+		r = staging_each(data, staging_install_entry, l);
+		if (!r && (syncfs(s->home) < 0 ||
+			   renameat(data, STAGING_COPIED, s->home, STAGING_COPIED) < 0))
+			r = -errno;
 	}
-	if (staging_open(s, &place) || place.root < 0)
-		return staging_failed(fault, s->root);
-	if (cut)
-		return staging_set_aside(s, &place, log, fault);
-	staging_carry_over(&place);
-	(void)unlinkat(place.root, STAGING_SWAPPING, 0);
-	if (owned_dir_create(place.root, STAGING_SWAPPING, &swapping) || syncfs(place.root) < 0)
-		return staging_failed(fault, s->root);
-	if (renameat2(place.root, "data", place.above, place.name, RENAME_EXCHANGE) < 0)
-		return staging_failed(fault, s->data);
-	return staging_set_aside(s, &place, log, fault);
+	if (!r && (syncfs(s->home) < 0 || unlinkat(s->home, STAGING_PROGRESS, 0) < 0 ||
+		   fsync(s->home) < 0))
+		r = -errno;
+	return r;
+}
+
+int staging_install(struct call *call, const struct mysql_config *config)
+{
+	AUTO_STAGING struct staging s = STAGING_INIT;
+	AUTO_STAGING_LAYOUT struct staging_layout l = {.s = NULL};
+	AUTO_CLOSE int root = -1, data = -1;
+	int r = staging_open(&s, call, config);
+
+	if (r || !staging_is_pending(&s)) {
+		staging_discard(&s);
+		return r;
+	}
+	(void)staging_enter(&s, &root, &data);
+	r = staging_read_layout(&l, &s);
+	if (r)
+		return r;
+	r = staging_replace(&l, root, data);
+	if (r) {
+		(void)staging_failed(&s, s.datadir, r);
+		fault_prefix(&call->fault, "cannot install the full copy: ");
+		return r;
+	}
+	log_line(&call->log, LOG_WARNING,
+		 "installed a full copy; the previous data directory is saved as %.*s%s",
+		 (int)(strlen(s.root) - strlen(".copy")), s.root, l.suffix);
+	staging_discard(&s);
+	(void)staging_save(&l, true);
+	return 1;
 }

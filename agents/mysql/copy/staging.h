@@ -1,67 +1,83 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The staging directory, in which a full copy is assembled before it replaces the data directory.
+ * copy/: transfers full copies of a database between nodes and installs them.
  *
- * 	DATADIR.copy/          exists while a copy is in progress
- * 	DATADIR.copy/data      replaces the data directory atomically (RENAME_EXCHANGE)
- * 	DATADIR.copy/wanted    exists until this node resumes replication
- * 	DATADIR.before-TIME/   the previous data; only the latest is kept
+ * The staging directory, in which a full copy is assembled before it replaces the server's files.
+ * BASE is the data directory or, if that is a mount point, DATADIR/.quorate/data.
+ *
+ * 	BASE.copy/data                        the copy
+ * 	BASE.copy/wanted                      exists until this node resumes replication
+ * 	BASE.before-TIME/                     the previous data; only the latest is kept
+ * 	LOGDIR/.quorate/RESOURCE.before-TIME/ the same for files outside the data directory
+ * 	DATADIR/quorate.installing            the phase of an unfinished installation
  *
  * A copy started before this node resumed replication may lack commits that the node has
  * acknowledged since. staging_forget() therefore removes `wanted` before replication starts.
  * staging_finish() completes a copy by renaming `wanted` to data/quorate.copied, and that rename
  * fails if the file is gone.
+ *
+ * Unless noted otherwise, functions return 0, or -errno with the call's fault set.
  */
 #pragma once
 
 #include <limits.h>
 #include <stdbool.h>
+#include <sys/stat.h>
 
-#include "base/buf.h"
+#include "base/attr.h"
 
-struct fault;
-struct log;
+struct call;
 struct mysql_config;
 struct record;
 
 /* key=value lines: from (the donor), position and lineage (binlog state). */
 #define STAGING_COPIED "quorate.copied"
-#define STAGING_PATH (PATH_MAX + 64)
 
+/* The server's user owns these directories and can replace their entries, so root uses descriptors. */
 struct staging {
-	char datadir[PATH_MAX]; /* without symbolic links */
-	char root[STAGING_PATH], data[STAGING_PATH], copied[STAGING_PATH];
+	struct call *call;
+	const struct mysql_config *config;
+	int home, parent;	  /* the data directory, and the directory of BASE; -1 if missing */
+	struct stat owner;	  /* of the data directory */
+	bool inside;		  /* the data directory is a mount point */
+	char datadir[PATH_MAX];	  /* without symbolic links */
+	char name[NAME_MAX + 1];  /* the last component of BASE */
+	char root[PATH_MAX + 32]; /* BASE.copy */
 };
 
-/* Sets the paths. Returns 0, or -errno with the fault set. */
-int staging_init(struct staging *staging, const struct mysql_config *config, struct fault *fault);
+#define STAGING_INIT ((struct staging){.home = -1, .parent = -1})
+#define AUTO_STAGING CLEANUP(staging_close)
 
-/*
- * Creates an empty staging directory with the data directory's owner and mode, removing the remains
- * of an earlier attempt. Returns 0, -EXDEV if the data directory is a mount point, -EINVAL if its
- * file system cannot exchange directories, or another -errno.
- */
-int staging_begin(const struct staging *staging, struct fault *fault);
+int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
+void staging_close(struct staging *staging);
 
-/* Returns the free space available to the server's user, in bytes. */
-long long staging_room(const struct staging *staging);
+/* Checks that a copy can be installed, given the locations in the server's options. */
+int staging_check(const struct staging *staging);
 
-/* Opens DATADIR.copy and DATADIR.copy/data; the caller closes both. Returns 0 or -errno. */
+/* Checks that there is space for a copy of `size` bytes. */
+int staging_check_room(const struct staging *staging, long long size);
+
+/* Creates an empty staging directory for the server's user, removing an earlier attempt. */
+int staging_begin(struct staging *staging);
+
+/* Opens BASE.copy and BASE.copy/data; the caller closes both. Returns 0 or -errno. */
 int staging_enter(const struct staging *staging, int *ret_root, int *ret_data);
 
 /* Syncs the copy to disk and marks it complete. Returns -ECANCELED after staging_forget(). */
-int staging_finish(const struct staging *staging, const struct record *copied, struct fault *fault);
-
-bool staging_is_complete(const struct staging *staging);
-
-/* Invalidates a running or completed copy; the next one starts from scratch. */
-void staging_forget(const struct mysql_config *config);
+int staging_finish(const struct staging *staging, const struct record *copied);
 
 /* Removes the staging directory, unless its copy is complete. */
 void staging_discard(const struct staging *staging);
 
+/* Returns whether a complete copy waits for its installation, or that was interrupted. */
+bool staging_is_complete(const struct mysql_config *config);
+
+/* Invalidates a running or completed copy; the next one starts from scratch. */
+void staging_forget(const struct mysql_config *config);
+
 /*
- * Replaces the data directory with a complete copy; the server must be stopped. Returns 1 on
- * success, 0 if there is no such copy, or -errno with the fault set.
+ * Installs a complete copy, or resumes that; the server must be stopped. The previous files are moved
+ * aside first, and nothing is deleted before the end. Returns 1, 0 if there is no such copy, or -errno
+ * with the fault set.
  */
-int staging_put_in_place(const struct staging *staging, const struct log *log, struct fault *fault);
+int staging_install(struct call *call, const struct mysql_config *config);

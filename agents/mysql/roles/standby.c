@@ -196,13 +196,8 @@ static int standby_join_cluster(struct context *ctx)
  */
 static int standby_install_copy(struct context *ctx)
 {
-	struct staging *staging = calloc(1, sizeof(*staging));
-	int r = staging ? staging_init(staging, ctx->config, ctx->fault) :
-			  fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	const int r = staging_install(ctx->call, ctx->config);
 
-	if (!r)
-		r = staging_put_in_place(staging, &ctx->call->log, ctx->fault);
-	free(staging);
 	if (r > 0)
 		context_load_state(ctx);
 	return r < 0 ? r : 0;

@@ -295,8 +295,10 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 		return -ENOMEM;
 	process_add_argument(a, "%s", c->binary);
 	process_add_argument(a, "--defaults-file=%s", c->config);
-	if (maria)
+	if (maria) {
 		process_add_argument(a, "--slave-parallel-threads=%d", PROCESS_APPLIERS);
+		process_add_argument(a, "--ignore-db-dirs=.quorate"); /* see copy/staging.h */
+	}
 	while ((piece = strsep(&rest, " \t\n")))
 		if (*piece)
 			process_add_argument(a, "%s", piece);

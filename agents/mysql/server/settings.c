@@ -4,10 +4,15 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/wait.h>
 
+#include "base/fault.h"
 #include "base/num.h"
+#include "host/spawn.h"
+#include "mysql/config.h"
 
 #define SETTING_DAY_S 86400
 #define SETTING_GTID_RELEASE 9 /* later MySQL 9 releases enable GTIDs by default */
@@ -228,6 +233,14 @@ static const struct setting_rule setting_rules[] = {
 	 SETTING_REPLICA,
 	 false,
 	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)"},
+	{"binlog_encryption",
+	 NULL,
+	 {NULL, "OFF"},
+	 setting_off,
+	 NULL,
+	 SETTING_REPLICA,
+	 false,
+	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone"},
 	{"init_slave",
 	 "init_replica",
 	 {NULL, NULL},
@@ -310,7 +323,30 @@ int settings_add_options(struct rows *settings, const char *text)
 	return r;
 }
 
-static bool settings_is_name(const char *name, const char *wanted)
+int settings_read(struct rows *options, const struct mysql_config *config,
+		  const struct deadline *deadline, struct fault *fault)
+{
+	AUTO_BUF struct buf output = BUF_INIT;
+	char file[PATH_MAX + 20];
+	const char *const argv[] = {config->binary, file, "--print-defaults", NULL};
+	int status = 0, r;
+
+	(void)snprintf(file, sizeof(file), "--defaults-file=%s", config->config);
+	r = spawn_run(argv, deadline, &output, &status);
+	if (!r && WIFSIGNALED(status))
+		r = -EINTR;
+	if (!r)
+		r = settings_begin(options);
+	if (!r)
+		r = settings_add_options(options, output.data ? output.data : "");
+	if (!r && config->additional_parameters)
+		r = settings_add_options(options, config->additional_parameters);
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read the server's settings: %s",
+			     strerror(-r)) :
+		   0;
+}
+
+bool settings_is_name(const char *name, const char *wanted)
 {
 	if (!wanted)
 		return false;
@@ -380,11 +416,15 @@ void settings_explain(const struct setting_rule *rule, const struct rows *settin
 	buf_addf(text, "%s is %.40s: %s", rule->name, value ? value : "missing", rule->explanation);
 }
 
+const char *settings_get(const struct rows *settings, const char *name)
+{
+	return settings_find(&(struct setting_rule){.name = name}, settings,
+			     &(struct settings_scope){.running = true});
+}
+
 bool settings_run_events(const struct rows *options)
 {
-	static const struct setting_rule rule = {.name = "event_scheduler"};
-	const char *value =
-		settings_find(&rule, options, &(struct settings_scope){.running = true});
+	const char *value = settings_get(options, "event_scheduler");
 
 	return value && !setting_is_off(value) && strcasecmp(value, "DISABLED") != 0;
 }

@@ -17,6 +17,10 @@
 #include "mysql/server/gtid.h"
 #include "mysql/server/rows.h"
 
+struct deadline;
+struct fault;
+struct mysql_config;
+
 struct settings_scope {
 	enum gtid_flavour flavour;
 	bool running;	 /* variables of a running server; otherwise options, with defaults */
@@ -60,6 +64,16 @@ void settings_explain(const struct setting_rule *rule, const struct rows *settin
  */
 int settings_begin(struct rows *settings);
 int settings_add_options(struct rows *settings, const char *text);
+
+/* Reads the options that the server would start with. Returns 0, or -errno with the fault set. */
+int settings_read(struct rows *options, const struct mysql_config *config,
+		  const struct deadline *deadline, struct fault *fault);
+
+/* Returns the effective value, or NULL if it is not set. */
+const char *settings_get(const struct rows *settings, const char *name);
+
+/* Returns whether `name` is a spelling of `wanted`, which may be NULL. */
+bool settings_is_name(const char *name, const char *wanted);
 
 /* Returns whether the options turn the event scheduler on. */
 bool settings_run_events(const struct rows *options);

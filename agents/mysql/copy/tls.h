@@ -14,8 +14,10 @@
 #include <stdint.h>
 
 #include "base/attr.h"
+#include "base/deadline.h"
 
 struct fault;
+struct log;
 struct tls_psk;
 
 enum tls_psk_kind {
@@ -65,3 +67,31 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_kind *ret_kind,
 		    char bytes[TLS_PSK_MESSAGE_MAX + 1], size_t *ret_length, struct fault *fault);
 
 #define AUTO_TLS_PSK CLEANUP(tls_psk_close)
+
+#define TLS_LISTENER_CLIENTS 64 /* when exceeded, the oldest connection is closed */
+
+struct tls_listener_client {
+	int fd;
+	short wanted; /* the event of poll(2) that its handshake waits for */
+	struct tls_psk *tls;
+	struct deadline deadline;
+};
+
+/* Handshakes run concurrently, each with its own deadline, so a silent client delays no other. */
+struct tls_listener {
+	int fd; /* the non-blocking listening socket; owned */
+	struct tls_psk_plan plan;
+	const struct log *log;
+	struct tls_listener_client clients[TLS_LISTENER_CLIENTS]; /* oldest first */
+	size_t count;
+};
+
+/*
+ * Waits for an authenticated client. Returns 0 and passes ownership of the socket and the
+ * connection to the caller, or -errno with the fault set.
+ */
+int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int *ret_fd,
+			struct tls_psk **ret_tls);
+void tls_listener_close(struct tls_listener *listener);
+
+#define AUTO_TLS_LISTENER CLEANUP(tls_listener_close)
