@@ -32,6 +32,7 @@ static void vote(struct election_vote *vote, const char *text)
 static const char full[] = "epoch=7 writer=a sync=a,b,c acks=a,b,c";
 static const char pair[] = "epoch=7 writer=a sync=a,b acks=a,b";
 static const char alone[] = "epoch=7 writer=a sync=a acks=a,b";
+static const char outside[] = "epoch=7 writer=a sync=a,b acks=a,b," LEDGER_OUTSIDE;
 static const struct {
 	const char *ledger, *candidate, *votes[VOTES_MAX];
 	enum election_outcome wanted;
@@ -63,6 +64,9 @@ static const struct {
 	{full, "b", {"b 0-1-5", "c 0-2-5"}, ELECTION_DIVERGED, NULL},
 	{full, "b", {"b 0-1-5", "x 0-1-9"}, ELECTION_INCOMPLETE, NULL},
 	{full, "b", {"b -", "c 0-1-6", "a 0-1-7"}, ELECTION_BEHIND, "a"},
+	/* A client outside the cluster acknowledges, so only the last primary knows every commit. */
+	{outside, "b", {"b 0-1-5"}, ELECTION_INCOMPLETE, NULL},
+	{outside, "b", {"b 0-1-5", "a 0-1-7"}, ELECTION_BEHIND, "a"},
 	/*
 	 * c is rejoining. It is not in sync yet but may have acknowledged, so its vote is needed.
 	 */
@@ -216,6 +220,40 @@ static void test_cold_start_needs_every_member(void **state)
 		gtid_release(&votes[i].received);
 }
 
+/* 100 former primaries, of which the last one has written `last` transactions. */
+static void long_position(struct gtid_set *set, int last)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	for (int i = 1; i <= 100; i++)
+		buf_addf(&text, "%s%08d-0000-0000-0000-000000000000:1-%d", i > 1 ? "," : "", i,
+			 i < 100 ? 50 : last);
+	*set = GTID_SET_INIT(GTID_MYSQL);
+	assert_int_equal(gtid_parse(set, text.data), 0);
+}
+
+static void test_floor_of_a_long_position(void **state)
+{
+	struct election_vote own = {.node = "a", .epoch = 7, .frozen = true};
+	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MYSQL);
+	AUTO_BUF struct buf text = BUF_INIT;
+	const struct election_vote *best = NULL;
+	struct fault fault = FAULT_INIT;
+	struct ledger ledger;
+
+	assert_int_equal(ledger_parse(&ledger, pair), 0);
+	long_position(&position, 9);
+	ledger_set_floor(&ledger, &position);
+	ledger_print_full(&ledger, &text);
+	assert_int_equal(ledger_parse_full(&ledger, text.data), 0);
+	for (int last = 8; last <= 10; last++) {
+		long_position(&own.received, last);
+		assert_int_equal(election_decide(&ledger, "a", &own, 1, &best, &fault),
+				 last < 9 ? ELECTION_INCOMPLETE : ELECTION_WON);
+		gtid_release(&own.received);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -224,6 +262,7 @@ int main(void)
 		cmocka_unit_test(test_cold_start_needs_every_member),
 		cmocka_unit_test(test_ledger_decisions),
 		cmocka_unit_test(test_ledger_text),
+		cmocka_unit_test(test_floor_of_a_long_position),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

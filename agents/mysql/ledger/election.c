@@ -70,13 +70,6 @@ static const char *election_unconfirmed(const struct ledger *ledger,
 	return ledger->trust == LEDGER_CURRENT || !absent->count ? NULL : absent->names[0];
 }
 
-static bool election_reaches_floor(const struct ledger *ledger, const struct gtid_set *position)
-{
-	AUTO_GTID struct gtid_set floor = GTID_SET_INIT(position->flavour);
-
-	return !gtid_parse(&floor, ledger->floor) && gtid_covers(position, &floor);
-}
-
 /*
  * Returns the vote that contains all others, preferring `best` on a tie; NULL with the fault set if
  * none does.
@@ -121,6 +114,13 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 			*ledger->writer ? ledger->writer : "another node");
 		return ELECTION_EXCLUDED;
 	}
+	if (missing && !strcmp(missing, LEDGER_OUTSIDE)) {
+		(void)fault_set(
+			fault, FAULT_GENERIC, -EAGAIN,
+			"cannot elect a primary: a client outside node_list acknowledged commits of %s; start that node, or see quorate-mysql force-election",
+			ledger->writer);
+		return ELECTION_INCOMPLETE;
+	}
 	if (!missing)
 		missing = election_unconfirmed(ledger, votes, count, &absent);
 	if (missing || !best) {
@@ -133,7 +133,7 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 	best = election_best(ledger, best, votes, count, fault);
 	if (!best)
 		return ELECTION_DIVERGED;
-	if (!election_reaches_floor(ledger, &best->received)) {
+	if (!ledger_reaches_floor(ledger, &best->received)) {
 		(void)fault_set(
 			fault, FAULT_GENERIC, -EAGAIN,
 			"cannot elect a primary: no running node has reached the last known position %.80s. Start the other nodes, or see quorate-mysql force-election",

@@ -100,6 +100,7 @@ int ledger_parse_full(struct ledger *ledger, const char *text)
 	if (ledger_take_field(&rest, "floor=", read.floor) ||
 	    ledger_take_field(&rest, "events=", read.events))
 		return -EINVAL;
+	(void)fields_take_number(&rest, "floor_size=", 0, LLONG_MAX, &read.floor_size);
 	read.forced = forced;
 	*ledger = read;
 	return 0;
@@ -110,6 +111,8 @@ void ledger_print_full(const struct ledger *ledger, struct buf *text)
 	ledger_print(ledger, text);
 	buf_addf(text, " revision=%lld forced=%d floor=%s events=%s", ledger->revision,
 		 ledger->forced, ledger->floor, ledger->events);
+	if (ledger->floor_size)
+		buf_addf(text, " floor_size=%lld", ledger->floor_size);
 }
 
 bool ledger_is_newer(const struct ledger *a, const struct ledger *b)
@@ -120,11 +123,24 @@ bool ledger_is_newer(const struct ledger *a, const struct ledger *b)
 void ledger_set_floor(struct ledger *ledger, const struct gtid_set *position)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
+	size_t length;
 
 	gtid_print(position, &text);
-	*ledger->floor = '\0';
-	if (!buf_error(&text) && text.length < sizeof(ledger->floor))
-		memcpy(ledger->floor, text.data, text.length + 1);
+	length = buf_error(&text) ? 0 : text.length;
+	while (length >= sizeof(ledger->floor) ||
+	       (length && text.data[length] != ',' && text.data[length]))
+		length--;
+	(void)snprintf(ledger->floor, sizeof(ledger->floor), "%.*s", (int)length, text.data);
+	ledger->floor_size =
+		!buf_error(&text) && length == text.length ? 0 : (long long)gtid_size(position);
+}
+
+bool ledger_reaches_floor(const struct ledger *ledger, const struct gtid_set *position)
+{
+	AUTO_GTID struct gtid_set floor = GTID_SET_INIT(position->flavour);
+
+	return !gtid_parse(&floor, ledger->floor) && gtid_covers(position, &floor) &&
+	       gtid_size(position) >= (uint64_t)ledger->floor_size;
 }
 
 bool ledger_same(const struct ledger *a, const struct ledger *b)

@@ -24,6 +24,12 @@ struct gtid_set;
 #define LEDGER_FIELD_MAX 2048
 
 /*
+ * Represents, in `acks`, every semi-synchronous client of the primary that is not a cluster node. It
+ * never votes, so an election needs the vote of the last primary, in every release.
+ */
+#define LEDGER_OUTSIDE "outside.client"
+
+/*
  * How certain it is that no later version of the replication state exists. Set by ledger_resolve(),
  * never stored.
  */
@@ -42,7 +48,8 @@ struct ledger {
 	 * complete.
 	 */
 	bool forced;
-	char floor[LEDGER_FIELD_MAX];  /* a position that the next primary must contain, or "" */
+	char floor[LEDGER_FIELD_MAX]; /* a position that the next primary must contain, or "" */
+	long long floor_size; /* transactions in that position if `floor` holds only a part, or 0 */
 	char events[LEDGER_FIELD_MAX]; /* the disabled events (roles/events.h); "" if unknown */
 	enum ledger_trust trust;
 };
@@ -56,7 +63,8 @@ int ledger_parse(struct ledger *ledger, const char *text);
 void ledger_print(const struct ledger *ledger, struct buf *text);
 
 /*
- * Parse and print the full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-".
+ * Parse and print the full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-",
+ * and "floor_size=9" unless that is 0.
  */
 int ledger_parse_full(struct ledger *ledger, const char *text);
 void ledger_print_full(const struct ledger *ledger, struct buf *text);
@@ -67,8 +75,15 @@ bool ledger_same(const struct ledger *a, const struct ledger *b);
 /* Returns whether `a` is a later version than `b`, comparing the epoch, then the revision. */
 bool ledger_is_newer(const struct ledger *a, const struct ledger *b);
 
-/* Sets the position that the next primary must contain, or clears it if its text is too long. */
+/*
+ * Sets the position that the next primary must contain. Of a position that is too long for the
+ * field, it keeps the sources that fit and the total number of transactions. The cluster's history
+ * is linear, so an earlier position has fewer.
+ */
 void ledger_set_floor(struct ledger *ledger, const struct gtid_set *position);
+
+/* Returns whether the position contains the floor. */
+bool ledger_reaches_floor(const struct ledger *ledger, const struct gtid_set *position);
 
 /* Returns the replication state before the first promotion (epoch 0). */
 struct ledger ledger_first(const struct node_names *configured);
