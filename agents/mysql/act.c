@@ -103,12 +103,8 @@ static int act_update_sync_set(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	const struct sync_facts *members = &o->members;
-	int r = 0;
+	const int r = o->trigger == TRIGGER_POST_PROMOTE ? dual_primary_follow(ctx) : 0;
 
-	if (context_is_dual_primary(ctx))
-		r = members->starting.count || members->stopped.count ?
-			    dual_primary_lead(ctx, true) :
-			    dual_primary_follow(ctx);
 	return r ? r :
 		   in_sync_reconcile(ctx, members,
 				     members->stopped.count ? IN_SYNC_NOTIFY_MS :

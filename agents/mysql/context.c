@@ -106,7 +106,8 @@ const struct config_node *context_other_primary(const struct context *ctx)
 bool context_is_primary(const struct context *ctx)
 {
 	return ctx->state.state == STATE_WRITER && ctx->state.ledger.epoch == ctx->ledger.epoch &&
-	       (context_is_dual_primary(ctx) || !strcmp(ctx->ledger.writer, ctx->self));
+	       (context_is_dual_primary(ctx) ? node_names_has(&ctx->ledger.sync, ctx->self) :
+					       !strcmp(ctx->ledger.writer, ctx->self));
 }
 
 bool context_has_source(const struct view *view, const struct config_node *node)
@@ -400,6 +401,7 @@ int context_write_ledger(struct context *ctx, const struct ledger *next)
 	int r = 0;
 
 	if (!ledger_same(next, &ctx->ledger) || strcmp(next->floor, ctx->ledger.floor) ||
+	    next->floor_size != ctx->ledger.floor_size ||
 	    strcmp(next->events, ctx->ledger.events) ||
 	    !node_names_include(&ctx->holders, &ctx->members))
 		r = context_announce(ctx, next);

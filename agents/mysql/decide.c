@@ -110,6 +110,10 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 {
 	const struct context *ctx = &o->ctx;
 
+	if (decide_is_stray_primary(o) && context_has_role(ctx, "active") &&
+	    context_other_primary(ctx))
+		return REPORT(fault, "primary %s has continued without this node",
+			      ctx->ledger.writer);
 	if (decide_is_stray_primary(o))
 		return REPORT(fault, "the server accepts writes although it has not been promoted");
 	/*
@@ -118,10 +122,9 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	 */
 	if (o->verdict != DATA_VERIFIED && !(o->ours && o->verdict == DATA_BEHIND))
 		return REPORT(fault, "%s", eligibility_explain(o->verdict));
-	if (o->stalled && ctx->ledger.epoch && !decide_is_in_sync(ctx))
-		return REPORT(fault,
-			      "commits are stalled, and primary %s has continued without this node",
-			      ctx->ledger.writer);
+	/* Only the first of two primaries can record such a client in the replication state. */
+	if (context_other_primary(ctx) && ctx->view.semi_clients > 1)
+		return REPORT(fault, PRIMARY_OUTSIDE_CLIENT);
 	return false;
 }
 
@@ -285,8 +288,9 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 static struct decision decide_for_primary(const struct observation *o, enum role_state state)
 {
 	if (o->trigger == TRIGGER_POST_PROMOTE || o->members.starting.count ||
-	    o->members.stopped.count)
-		return DO(UPDATE_SYNC_SET, "an instance starts, has stopped or was promoted");
+	    o->members.stopped.count || o->members.unfit.count)
+		return DO(UPDATE_SYNC_SET,
+			  "an instance starts, has stopped or has changed its role");
 	if (!decide_is_check(o) || decide_has_done(o, ACTION_READ_STATE) ||
 	    decide_has_done(o, ACTION_STOP_WRITES))
 		return NOTHING;
@@ -547,17 +551,6 @@ enum decide_score decide_replica_score(const struct observation *o)
 	return v->lag >= DECIDE_BACKLOG_S || !v->receiving ? SCORE_BACKLOG : SCORE_REPLICA;
 }
 
-/*
- * Returns whether the replica has applied the floor, the minimum position in the replication state.
- * Receiving it is enough to join the in-sync set, but not to serve reads.
- */
-static bool decide_has_applied_floor(const struct context *ctx)
-{
-	AUTO_GTID struct gtid_set floor = GTID_SET_INIT(ctx->view.executed.flavour);
-
-	return !gtid_parse(&floor, ctx->ledger.floor) && gtid_covers(&ctx->view.executed, &floor);
-}
-
 enum decide_readers decide_readers(const struct observation *o, enum role_state state)
 {
 	const struct context *ctx = &o->ctx;
@@ -572,7 +565,9 @@ enum decide_readers decide_readers(const struct observation *o, enum role_state 
 		return READERS_NO;
 	if (!context_is_clustered(ctx))
 		return v->receiving ? READERS_YES : READERS_GRACE;
-	return decide_replicates(ctx) && decide_is_in_sync(ctx) && decide_has_applied_floor(ctx) ?
+	/* Receiving the floor is enough to join the in-sync set, but not to serve reads. */
+	return decide_replicates(ctx) && decide_is_in_sync(ctx) &&
+			       ledger_reaches_floor(&ctx->ledger, &v->executed) ?
 		       READERS_YES :
 		       READERS_GRACE;
 }

@@ -56,7 +56,7 @@ static bool notify_is_stopped(const struct context *ctx, const char *node)
 static bool notify_concerns_primary(void)
 {
 	return notify_is("post", "promote") || notify_is("pre", "start") ||
-	       notify_is("pre", "stop") || notify_is("post", "stop");
+	       notify_is("post", "demote") || notify_is("pre", "stop") || notify_is("post", "stop");
 }
 
 static void notify_observe(struct observation *o)
@@ -78,6 +78,9 @@ static void notify_observe(struct observation *o)
 			(void)node_names_add(&o->members.starting, node);
 		else if (notify_is_stopped(ctx, node))
 			(void)node_names_add(&o->members.stopped, node);
+		else if (notify_is("post", "demote") && notify_lists("demote_uname", node) &&
+			 context_is_dual_primary(ctx))
+			(void)node_names_add(&o->members.unfit, node);
 	}
 }
 

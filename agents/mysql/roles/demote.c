@@ -13,6 +13,7 @@
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
+#include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
@@ -135,6 +136,8 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 
 	if (!r)
 		r = demote_kill_clients(ctx);
+	if (!r && context_is_clustered(ctx))
+		r = source_stop_other_channels(ctx);
 	/* read_only does not stop a privileged event, and one may have started since the kill. */
 	if (!r && ctx->ledger.epoch) {
 		r = events_disable(ctx);

@@ -3,18 +3,25 @@
 #include "mysql/roles/dual_primary.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/fault.h"
 #include "mysql/context.h"
+#include "mysql/roles/errant.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/semisync.h"
+#include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
+
+#define DUAL_PRIMARY_POLL_MS 20
+#define DUAL_PRIMARY_GRACE_MS 1000   /* for the relay log, before clients are disconnected */
+#define DUAL_PRIMARY_DRAIN_MS 5000   /* for the rest of it, in one action */
+#define DUAL_PRIMARY_CLOSED "closed" /* key of the run record: new sessions are read-only */
 
 static size_t dual_primary_place(const struct context *ctx)
 {
@@ -31,12 +38,32 @@ const struct config_node *dual_primary_other(const struct context *ctx)
 	return &ctx->nodes.nodes[1 - dual_primary_place(ctx)];
 }
 
+/*
+ * Makes new sessions read-only or writable, and disconnects the existing ones. Unlike read_only, this
+ * does not wait for stalled commits, and the server keeps its role.
+ */
+static int dual_primary_close(struct context *ctx, bool closed)
+{
+	int r;
+
+	if (closed)
+		context_set_flag(ctx, DUAL_PRIMARY_CLOSED, true);
+	else if (!record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED))
+		return 0;
+	r = context_execute(ctx, "SET GLOBAL TRANSACTION READ %s", closed ? "ONLY" : "WRITE");
+	if (!r)
+		r = sessions_kill(ctx);
+	if (!r)
+		context_set_flag(ctx, DUAL_PRIMARY_CLOSED, closed);
+	return r;
+}
+
 int dual_primary_set_numbers(struct context *ctx)
 {
 	const int number = config_dual_primary_number(ctx->config, ctx->self);
-	int r = 0;
+	int r = dual_primary_close(ctx, false);
 
-	if (ctx->dialect->gtid == GTID_MARIADB)
+	if (!r && ctx->dialect->gtid == GTID_MARIADB)
 		r = context_execute(ctx, "SET GLOBAL gtid_domain_id=%d", number);
 	return r ? r :
 		   context_execute(ctx,
@@ -63,6 +90,20 @@ static bool dual_primary_may_join(const struct context *ctx)
 	       v->applying && v->semi_replica;
 }
 
+static int dual_primary_await(struct context *ctx, const struct gtid_set *position)
+{
+	const struct deadline whole = ctx->deadline;
+	int r;
+
+	ctx->deadline = deadline_within(&whole, ctx->apply_ms);
+	r = context_await_own(ctx, position);
+	ctx->deadline = whole;
+	return r != -ETIMEDOUT ? r :
+				 fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
+					   "the transactions of %s are still being applied",
+					   dual_primary_other(ctx)->name);
+}
+
 int dual_primary_join(struct context *ctx)
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
@@ -84,7 +125,9 @@ int dual_primary_join(struct context *ctx)
 				 dual_primary_other(ctx)->name);
 	r = proof_require(ctx);
 	if (!r)
-		r = context_await_own(ctx, &theirs.executed);
+		r = dual_primary_await(ctx, &theirs.executed);
+	if (!r)
+		r = errant_prepare(ctx);
 	if (!r)
 		r = dual_primary_set_numbers(ctx);
 	if (!r)
@@ -101,7 +144,8 @@ int dual_primary_follow(struct context *ctx)
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r;
 
-	if (ctx->view.receiving || view_is_reconnecting(&ctx->view) || ctx->view.sql_error)
+	if (!context_is_dual_primary(ctx) || ctx->view.receiving ||
+	    view_is_reconnecting(&ctx->view) || ctx->view.sql_error)
 		return 0;
 	r = context_view_peer(ctx, other, &visit, &theirs);
 	if (r || theirs.read_only) {
@@ -109,8 +153,9 @@ int dual_primary_follow(struct context *ctx)
 		return 0;
 	}
 	r = context_read_ledger(ctx);
-	if (!r)
-		r = semisync_set_replica(ctx, node_names_has(&ctx->ledger.acks, ctx->self));
+	if (r || ctx->ledger.sync.count < 2)
+		return r;
+	r = semisync_set_replica(ctx, true);
 	if (!r && ctx->view.applying && !ctx->view.io_error) /* this keeps the relay log */
 		return context_execute(ctx, "%s", ctx->dialect->start_io);
 	if (!r && (ctx->view.applying || ctx->view.connecting)) {
@@ -121,21 +166,70 @@ int dual_primary_follow(struct context *ctx)
 	return r ? r : replica_attach(ctx, other, source_position_of_writer(ctx, &theirs));
 }
 
-int dual_primary_lead(struct context *ctx, bool stopped)
+bool dual_primary_must_detach(const struct context *ctx)
 {
-	const struct config_node *other = dual_primary_other(ctx);
-	struct ledger next;
-	int r = context_read_ledger(ctx);
+	return context_is_dual_primary(ctx) && ctx->ledger.sync.count == 1 &&
+	       (ctx->view.has_source || record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED));
+}
 
-	if (r || context_other_primary(ctx) != other || !context_is_primary(ctx))
-		return r;
-	if (!node_names_has(&ctx->ledger.sync, ctx->self))
-		return fault_set(ctx->fault, FAULT_GENERIC, -EPERM,
-				 "cannot continue without %s: this node is not in sync with it",
-				 other->name);
-	r = context_require_quorum(ctx);
-	if (r || (!stopped && !node_names_has(&ctx->members, other->name)))
-		return r;
-	next = ledger_elect(&ctx->ledger, ctx->self, &ctx->ledger.acks);
-	return context_write_ledger(ctx, &next);
+/* Stops the receiver, and refuses writes unless the relay log is applied shortly. */
+static int dual_primary_freeze(struct context *ctx)
+{
+	const struct deadline grace = deadline_within(&ctx->deadline, DUAL_PRIMARY_GRACE_MS);
+	const struct view *v = &ctx->view;
+	int r = replica_freeze(ctx);
+
+	while (!r && !v->sql_error && !gtid_covers(&v->executed, &v->received) &&
+	       !record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED)) {
+		if (deadline_passed(&grace)) {
+			log_line(
+				&ctx->call->log, LOG_WARNING,
+				"disconnecting clients and refusing writes until the last transactions of %s are applied; if clients wrote the same rows on both nodes, verify the replica",
+				dual_primary_other(ctx)->name);
+			return dual_primary_close(ctx, true);
+		}
+		(void)poll(NULL, 0, DUAL_PRIMARY_POLL_MS);
+		r = context_observe(ctx);
+	}
+	return r;
+}
+
+int dual_primary_detach(struct context *ctx)
+{
+	int r = context_observe(ctx);
+
+	if (!r)
+		r = dual_primary_freeze(ctx);
+	if (!r)
+		r = semisync_set_writer(ctx, false);
+	if (!r && ctx->view.sql_error) /* the relay log stays until the conflict is resolved */
+		return dual_primary_close(ctx, false);
+	context_allow_wait(ctx, DUAL_PRIMARY_DRAIN_MS);
+	if (!r)
+		r = replica_drain(ctx);
+	if (r == -EINPROGRESS)
+		return fault_set(ctx->fault, FAULT_GENERIC, r,
+				 "writes are refused until the last transactions of %s are applied",
+				 dual_primary_other(ctx)->name);
+	if (!r)
+		r = dual_primary_close(ctx, false);
+	if (!r)
+		r = context_execute(ctx, "%s", ctx->dialect->reset);
+	return r ? r : context_observe(ctx);
+}
+
+int dual_primary_forget(struct context *ctx)
+{
+	const struct view *v = &ctx->view;
+	int r;
+
+	if (!context_is_dual_primary(ctx) || ctx->state.state != STATE_WRITER ||
+	    node_names_has(&ctx->ledger.sync, ctx->self) || !v->has_source || v->applying ||
+	    v->receiving || v->connecting || v->settled)
+		return 0;
+	r = context_execute(ctx, "%s", ctx->dialect->reset);
+	/* The other node returns this node's GTIDs, so gtid_slave_pos can include discarded ones. */
+	if (!r && ctx->dialect->gtid == GTID_MARIADB)
+		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=@@global.gtid_binlog_pos");
+	return r ? r : context_observe(ctx);
 }

@@ -3,11 +3,11 @@
  * Dual-primary mode (promoted-max=2, two nodes). Each node accepts writes and is a semi-synchronous
  * replica of the other.
  *
- * A node's position in node_list selects its GTID domain and auto-increment offset. Being ahead in
- * its own domain is not divergence. The replication state names the primary that was promoted
- * first. The second joins once it is in sync, and takes over after Pacemaker has stopped or fenced
- * the first. If the server detects conflicting writes to a row, its applier stops and the monitor
- * reports it.
+ * A node's position in node_list selects its GTID domain and auto-increment offset. The replication
+ * state names the primary that was promoted first; the second joins once it is in sync.
+ *
+ * A primary replicates from the other node only while that is in the in-sync set. A node that has
+ * left the set is an ordinary former primary: transactions that only it holds are errant.
  */
 #pragma once
 
@@ -28,16 +28,29 @@ int dual_primary_set_numbers(struct context *ctx);
 /*
  * Joins the first primary as the second. Returns 0 when this node accepts writes, -EAGAIN without
  * changes if there is no first primary, or -EBUSY with the fault set if this node is not in sync or
- * the other is still being promoted.
+ * the other is still being promoted. Returns -EINPROGRESS while the applier catches up.
  */
 int dual_primary_join(struct context *ctx);
 
-/* Makes this primary replicate from the other node, if that accepts writes. Returns 0 or -errno. */
+/*
+ * Makes this primary replicate from the other node, if that is a primary too. Does nothing with a
+ * single primary. Returns 0 or -errno.
+ */
 int dual_primary_follow(struct context *ctx);
 
+/* Returns whether the other node has left the in-sync set, and dual_primary_detach() is due. */
+bool dual_primary_must_detach(const struct context *ctx);
+
 /*
- * Starts a new epoch in which this node takes over as the first primary, because Pacemaker has
- * stopped the other node (`stopped`) or because that node no longer acknowledges. Returns 0, or
- * -errno with the fault set.
+ * Ends replication from the other node, and lets commits proceed without acknowledgements. No write
+ * is acknowledged before the relay log is applied, which could overwrite it. Returns 0, or -errno
+ * with the fault set; after -EINPROGRESS, the applier continues and a later call finishes.
  */
-int dual_primary_lead(struct context *ctx, bool stopped);
+int dual_primary_detach(struct context *ctx);
+
+/*
+ * Removes the source and the relay log of a former primary that has restarted outside the in-sync
+ * set: the log may continue after transactions that crash recovery has discarded. Does nothing on
+ * any other server. Returns 0, or -errno with the fault set.
+ */
+int dual_primary_forget(struct context *ctx);

@@ -9,6 +9,7 @@
 #include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
+#include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/proof.h"
@@ -37,6 +38,12 @@ static bool follow_may_acknowledge(const struct context *ctx)
 	return node_names_has(&ctx->ledger.acks, ctx->self);
 }
 
+static bool follow_holds_floor(const struct context *ctx, const struct view *theirs)
+{
+	return view_contains_text(theirs, ctx->ledger.floor) &&
+	       ledger_reaches_floor(&ctx->ledger, &theirs->received);
+}
+
 static int follow_view_primary(struct context *ctx, const struct config_node *primary,
 			       struct view *ret_view)
 {
@@ -50,7 +57,7 @@ static int follow_view_primary(struct context *ctx, const struct config_node *pr
 	if (ret_view->read_only)
 		return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
 				 "there is no primary: %s is read-only", primary->name);
-	if (!view_contains_text(ret_view, ctx->ledger.floor))
+	if (!follow_holds_floor(ctx, ret_view))
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, -EAGAIN,
 			"not replicating from %s: it has lost transactions since its promotion",
@@ -67,7 +74,7 @@ bool follow_primary_answers(struct context *ctx)
 
 	if (r) /* a server that refuses the login is running */
 		return r == -EACCES || r == -EPERM || r == -EUSERS;
-	return !theirs.read_only && view_contains_text(&theirs, ctx->ledger.floor);
+	return !theirs.read_only && follow_holds_floor(ctx, &theirs);
 }
 
 /* Refreshes ctx->view until the condition holds or the time is up. */
@@ -151,11 +158,6 @@ static int follow_stop_replication(struct context *ctx)
 	return -EAGAIN;
 }
 
-static bool follow_has_errant(const struct context *ctx, const struct view *theirs)
-{
-	return !context_is_dual_primary(ctx) && view_has_errant(&ctx->view, theirs);
-}
-
 static int follow_remove_errant(struct context *ctx, const struct view *theirs)
 {
 	if (ctx->config->rejoin == REJOIN_MANUAL)
@@ -174,7 +176,7 @@ static int follow_refuse_tainted(struct context *ctx, const struct view *theirs)
 	if (proof_verdict(ctx) != DATA_TAINTED)
 		return 0;
 	if (ctx->dialect->gtid == GTID_MARIADB && context_is_action(ctx, "start") &&
-	    follow_has_errant(ctx, theirs))
+	    view_has_errant(&ctx->view, theirs))
 		r = errant_export(ctx, theirs);
 	return r ? r :
 		   fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
@@ -185,7 +187,7 @@ static int follow_refuse_tainted(struct context *ctx, const struct view *theirs)
 static int follow_verify_history(struct context *ctx, const struct view *theirs)
 {
 	const bool verified = proof_verdict(ctx) == DATA_VERIFIED;
-	const bool errant = follow_has_errant(ctx, theirs);
+	const bool errant = view_has_errant(&ctx->view, theirs);
 	const bool catches_up = proof_must_catch_up(ctx, errant || ctx->view.delayed);
 	int r = 0;
 
@@ -194,6 +196,11 @@ static int follow_verify_history(struct context *ctx, const struct view *theirs)
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, -EAGAIN,
 			"not replicating from %s: it lacks transactions of this in-sync replica",
+			ctx->ledger.writer);
+	if (errant && theirs->has_source && context_is_dual_primary(ctx))
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -EAGAIN,
+			"waiting for primary %s to apply the last transactions of this node",
 			ctx->ledger.writer);
 	if (errant) {
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=0");
@@ -241,8 +248,10 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 static int follow_configure(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = follow_stop_replication(ctx);
+	int r = dual_primary_forget(ctx);
 
+	if (!r)
+		r = follow_stop_replication(ctx);
 	if (!r) /* the server may have been restarted outside the cluster */
 		r = replica_record_unlogged(ctx);
 	if (!r)
@@ -263,9 +272,7 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
 	staging_forget(ctx->config);
 	ctx->state.partial = false;
-	r = source_aim(ctx, primary,
-		       context_is_dual_primary(ctx) ? source_position_of_writer(ctx, &theirs) :
-						      NULL);
+	r = source_aim(ctx, primary, NULL);
 	/*
 	 * Save the new epoch before the receiver starts, so that after a crash the relay log is
 	 * known to belong to it.
@@ -318,7 +325,7 @@ static bool follow_converges(const struct context *ctx, const struct view *their
 {
 	const enum data_verdict verdict = proof_verdict(ctx);
 
-	return !follow_has_errant(ctx, theirs) &&
+	return !view_has_errant(&ctx->view, theirs) &&
 	       (verdict == DATA_VERIFIED ||
 		(verdict == DATA_BEHIND && view_contains_text(theirs, ctx->mark.position)));
 }

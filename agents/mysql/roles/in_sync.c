@@ -5,12 +5,16 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/ledger/tools.h"
+#include "mysql/roles/dual_primary.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/roles/votes.h"
+#include "mysql/server/dialect.h"
+#include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
@@ -26,10 +30,13 @@ static bool in_sync_is_connected(const struct context *ctx, const struct view *t
  * Returns whether the replica is writable, filters or cannot replicate, or has errant transactions.
  * ctx->view must be newer than `theirs`, or replicated transactions would appear errant.
  */
-static bool in_sync_is_unfit(const struct context *ctx, const struct view *theirs)
+static bool in_sync_is_unfit(const struct context *ctx, const char *node, const struct view *theirs)
 {
-	if (context_is_dual_primary(ctx))
-		return false;
+	if (context_is_dual_primary(ctx) && !theirs->read_only)
+		return !node_names_has(&ctx->ledger.sync, node);
+	/* As a second primary, it would take acknowledgements from a client outside the cluster. */
+	if (context_is_dual_primary(ctx) && theirs->semi_clients > ctx->view.has_source)
+		return true;
 	return !theirs->read_only || theirs->filtered || (theirs->sql_error && !theirs->applying) ||
 	       theirs->io_error == VIEW_SOURCE_FATAL || view_has_errant(theirs, &ctx->view);
 }
@@ -74,10 +81,34 @@ static int in_sync_query(struct context *ctx, const struct config_node *node,
 	return r;
 }
 
+/* Returns whether the list of connected replicas has a row with that value. */
+static bool in_sync_lists(const struct rows *replicas, const char *column, const char *value)
+{
+	for (size_t i = 0; i < rows_count(replicas); i++)
+		if (rows_get(replicas, i, column) && !strcmp(rows_get(replicas, i, column), value))
+			return true;
+	return false;
+}
+
+/* One round of queries to the replicas. */
+struct in_sync_survey {
+	struct gtid_set position;  /* the primary's, taken first */
+	struct rows replicas;	   /* the server's list of connected replicas */
+	struct node_names clients; /* nodes that may be among its semi-synchronous clients */
+};
+
+static void in_sync_survey_release(struct in_sync_survey *survey)
+{
+	gtid_release(&survey->position);
+	rows_release(&survey->replicas);
+}
+
 static int in_sync_observe_node(struct context *ctx, const struct config_node *node,
-				const struct gtid_set *position, long long patience_ms,
+				struct in_sync_survey *survey, long long patience_ms,
 				struct sync_facts *facts)
 {
+	const char *identity = ctx->dialect->gtid == GTID_MARIADB ? "Server_id" : "Replica_UUID";
+	const struct gtid_set *position = &survey->position;
 	const bool member = node_names_has(&ctx->members, node->name);
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r = in_sync_query(ctx, node, position, patience_ms, &theirs);
@@ -93,7 +124,11 @@ static int in_sync_observe_node(struct context *ctx, const struct config_node *n
 	r = context_observe(ctx);
 	if (r)
 		return r;
-	if (in_sync_is_unfit(ctx, &theirs))
+	if (theirs.receiving && !theirs.semi_replica)
+		node_names_remove(&survey->clients, node->name);
+	else if (in_sync_lists(&survey->replicas, identity, theirs.identity))
+		(void)node_names_add(&survey->clients, node->name);
+	if (in_sync_is_unfit(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->unfit, node->name);
 	if (!in_sync_is_connected(ctx, &theirs))
 		return 0;
@@ -103,23 +138,42 @@ static int in_sync_observe_node(struct context *ctx, const struct config_node *n
 	return 0;
 }
 
-/* Fills in the facts about the replicas, and the position with which they were compared. */
+/*
+ * Fills in the facts about the replicas. The server counts its semi-synchronous clients but does not
+ * name them, so those that no node accounts for are outside the cluster. A count that changes during
+ * the survey may prove nothing.
+ */
 static int in_sync_observe(struct context *ctx, long long patience_ms, struct sync_facts *facts,
-			   struct gtid_set *position)
+			   struct in_sync_survey *survey)
 {
 	int r = context_observe(ctx);
+	const long long clients = ctx->view.semi_clients;
 
 	facts->waits = ctx->view.semi_writer;
-	if (!r && gtid_unite(position, &ctx->view.executed))
+	if (!r && gtid_unite(&survey->position, &ctx->view.executed))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	if (!r && clients)
+		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &survey->replicas, "%s",
+			    ctx->dialect->replicas);
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
 
-		if (strcmp(node->name, ctx->self) && !node_names_has(&facts->stopped, node->name) &&
+		if (!strcmp(node->name, ctx->self))
+			continue;
+		if (in_sync_lists(&survey->replicas, "Host", node->name))
+			(void)node_names_add(&survey->clients, node->name);
+		if (!node_names_has(&facts->stopped, node->name) &&
 		    !node_names_has(&facts->starting, node->name) &&
 		    (node_names_has(&ctx->members, node->name) ||
 		     node_names_has(&ctx->ledger.acks, node->name)))
-			r = in_sync_observe_node(ctx, node, position, patience_ms, facts);
+			r = in_sync_observe_node(ctx, node, survey, patience_ms, facts);
+	}
+	if (MAX(clients, ctx->view.semi_clients) <= (long long)survey->clients.count) {
+		(void)node_names_add(&facts->stopped, LEDGER_OUTSIDE);
+	} else if (MIN(clients, ctx->view.semi_clients) > (long long)survey->clients.count) {
+		(void)node_names_add(&facts->running, LEDGER_OUTSIDE);
+		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
+			(void)node_names_add(&facts->unfit, dual_primary_other(ctx)->name);
 	}
 	return r;
 }
@@ -134,7 +188,7 @@ static int in_sync_observe_cluster(struct context *ctx, struct sync_facts *facts
 	for (size_t i = 0; !r && i < ctx->ledger.acks.count; i++) {
 		const char *node = ctx->ledger.acks.names[i];
 
-		if (!node_names_has(&ctx->members, node) &&
+		if (!node_names_has(&ctx->members, node) && strcmp(node, LEDGER_OUTSIDE) != 0 &&
 		    !node_names_has(&facts->stopped, node) &&
 		    !tools_node_is_down(node, &ctx->deadline))
 			(void)node_names_add(&facts->unfenced, node);
@@ -151,6 +205,7 @@ static void in_sync_observe_watchers(struct context *ctx, struct sync_facts *fac
 	AUTO_VOTES struct votes votes = {.count = 0};
 	struct node_names unlisted = ctx->ledger.acks;
 
+	node_names_remove(&unlisted, LEDGER_OUTSIDE);
 	for (size_t i = 0; i < ctx->nodes.count; i++)
 		node_names_remove(&unlisted, ctx->nodes.nodes[i].name);
 	votes_ask_watchers(ctx, &votes);
@@ -187,8 +242,11 @@ static int in_sync_release(struct context *ctx, struct sync_facts *facts)
 
 	if (r || !sync_plan_may_commit_alone(&ctx->ledger, facts))
 		return r;
-	log_line(&ctx->call->log, LOG_WARNING,
-		 "no replica is in sync: commits no longer wait for an acknowledgement");
+	if (facts->waits)
+		log_line(&ctx->call->log, LOG_WARNING,
+			 "no replica is in sync: commits no longer wait for an acknowledgement");
+	if (ctx->sql && dual_primary_must_detach(ctx))
+		return dual_primary_detach(ctx);
 	return ctx->sql ? semisync_set_writer(ctx, false) :
 			  watcher_client_release(ctx->call, &ctx->deadline);
 }
@@ -199,27 +257,48 @@ static int in_sync_release(struct context *ctx, struct sync_facts *facts)
  */
 static int in_sync_pass(struct context *ctx, struct sync_facts facts, long long patience_ms)
 {
-	AUTO_GTID struct gtid_set position = GTID_SET_INIT(ctx->view.executed.flavour);
+	CLEANUP(in_sync_survey_release)
+	struct in_sync_survey survey = {.position.flavour = ctx->view.executed.flavour};
 	const struct node_names before = ctx->ledger.sync;
 	struct sync_plan plan;
 	int r = 0;
 
 	facts.waits = ctx->view.semi_writer;
 	if (!facts.stalled)
-		r = in_sync_observe(ctx, patience_ms, &facts, &position);
+		r = in_sync_observe(ctx, patience_ms, &facts, &survey);
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->ledger, &facts);
 	if (!node_names_include(&before, &plan.ledger.sync))
-		ledger_set_floor(&plan.ledger, &position);
+		ledger_set_floor(&plan.ledger, &survey.position);
 	r = context_write_ledger(ctx, &plan.ledger);
 	in_sync_log(ctx, &before);
+	if (!r && (dual_primary_must_detach(ctx) || (facts.waits && !plan.waits)))
+		return in_sync_release(ctx, &facts);
 	if (r || plan.waits == facts.waits)
 		return r;
-	if (!plan.waits)
-		return in_sync_release(ctx, &facts);
 	r = semisync_set_writer(ctx, true);
 	return r ? r : 1;
+}
+
+/*
+ * Only the first of two primaries maintains the in-sync set. The second takes that over, in a new
+ * epoch, if the first has stopped writing or acknowledging.
+ */
+static int in_sync_take_over(struct context *ctx, struct sync_facts *facts)
+{
+	const char *first = ctx->ledger.writer;
+	struct ledger next;
+	int r;
+
+	if (!facts->stalled && !node_names_has(&facts->stopped, first) &&
+	    !node_names_has(&facts->starting, first) && !node_names_has(&facts->unfit, first))
+		return 0;
+	r = in_sync_observe_cluster(ctx, facts);
+	if (r || !sync_plan_may_commit_alone(&ctx->ledger, facts))
+		return r;
+	next = ledger_elect(&ctx->ledger, ctx->self, &ctx->ledger.acks);
+	return context_write_ledger(ctx, &next);
 }
 
 int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long long patience_ms)
@@ -227,6 +306,8 @@ int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long 
 	struct sync_facts facts = *known;
 	int r = context_read_ledger(ctx);
 
+	if (!r && context_is_primary(ctx) && context_other_primary(ctx))
+		r = in_sync_take_over(ctx, &facts);
 	if (r || !context_is_primary(ctx) || strcmp(ctx->ledger.writer, ctx->self) != 0)
 		return r;
 	if (ctx->option_stale)

@@ -14,8 +14,8 @@ struct context;
 
 /*
  * Updates the in-sync set. The caller sets these fields of `known`: stalled, overdue, on_hold,
- * stopped and starting. Stalled commits are released even without ctx->sql, through the watcher.
- * Does nothing unless the replication state names this node as the primary. Returns 0, or -errno
- * with the fault set.
+ * stopped, starting and unfit. Stalled commits are released even without ctx->sql, through the
+ * watcher. Does nothing unless this node is the primary; the second of two primaries only takes
+ * over from the first. Returns 0, or -errno with the fault set.
  */
 int in_sync_reconcile(struct context *ctx, const struct sync_facts *known, long long patience_ms);

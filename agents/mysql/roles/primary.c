@@ -88,7 +88,9 @@ static bool primary_is_complete(const struct context *ctx)
 	const struct view *v = &ctx->view;
 
 	return ctx->ledger.revision && ctx->ledger.sync.count == ctx->nodes.count &&
-	       v->semi_writer == (ctx->nodes.count > 1) && !primary_misses_replica(ctx) &&
+	       ctx->ledger.acks.count == ctx->nodes.count &&
+	       v->semi_writer == (ctx->nodes.count > 1) &&
+	       v->semi_clients + 1 == (long long)ctx->nodes.count &&
 	       (v->receiving || !context_is_dual_primary(ctx));
 }
 
@@ -196,10 +198,8 @@ int primary_publish_events(struct context *ctx)
 
 static int primary_release(struct context *ctx, const struct sync_facts *facts)
 {
-	int r = context_other_primary(ctx) ? dual_primary_lead(ctx, false) : 0;
+	const int r = in_sync_reconcile(ctx, facts, 0);
 
-	if (!r)
-		r = in_sync_reconcile(ctx, facts, 0);
 	if (r || ctx->ledger.sync.count > 1)
 		return r;
 	timer_restart(ctx->call, PRIMARY_HOLD, primary_is_recent(ctx, PRIMARY_RELEASED));
@@ -248,14 +248,19 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	}
 	if (!r && reset)
 		return primary_restart_history(ctx);
-	if (!r && context_is_dual_primary(ctx))
+	if (!r)
 		r = dual_primary_follow(ctx);
 	if (!r)
 		r = in_sync_reconcile(ctx, &facts, IN_SYNC_MONITOR_MS);
-	if (!r && ctx->view.semi_writer) /* an administrator may have changed the settings */
+	/* An administrator may have changed the settings. A second primary always waits. */
+	if (!r && context_other_primary(ctx))
+		r = semisync_set_writer(ctx, true);
+	else if (!r && ctx->view.semi_writer)
 		r = semisync_configure_writer(ctx);
 	if (!r)
 		r = primary_publish_events(ctx);
+	if (!r && ctx->nodes.count > 1 && node_names_has(&ctx->ledger.acks, LEDGER_OUTSIDE))
+		return fault_set(ctx->fault, FAULT_GENERIC, -EPERM, PRIMARY_OUTSIDE_CLIENT);
 	if (r || !ctx->refused.count)
 		return r;
 	/*

@@ -6,6 +6,9 @@
 
 struct context;
 
+#define PRIMARY_OUTSIDE_CLIENT                                                                     \
+	"failover is not possible: a semi-synchronous replica outside node_list acknowledges commits; set rpl_semi_sync_slave_enabled=0 (MySQL: rpl_semi_sync_replica_enabled) there and restart its replication"
+
 /* Returns how long commits have waited without any acknowledgement, in milliseconds, or -1. */
 long long primary_stalled_for(const struct context *ctx);
 

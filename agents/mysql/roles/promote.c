@@ -30,7 +30,7 @@
 
 /*
  * Each of two primaries may lack transactions of the other's domain. They are fetched before the
- * votes are compared.
+ * votes are compared. Those of a node that has left the in-sync set are errant.
  */
 static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 {
@@ -39,6 +39,8 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 
 	if (r || votes->count < 2 || !theirs->frozen)
 		return r;
+	if (!node_names_has(&ctx->ledger.sync, theirs->node))
+		gtid_release(&theirs->received);
 	if (!gtid_covers(&ctx->view.executed, &theirs->received))
 		r = replica_fetch(ctx, dual_primary_other(ctx), &theirs->received);
 	if (!r)

@@ -48,22 +48,73 @@ static void recovery_ask_peers(struct context *ctx, struct binlog_state *theirs)
 /* Returns whether the server was the primary when it last ran. */
 static bool recovery_was_writer(const struct context *ctx)
 {
-	return context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
-	       !strcmp(ctx->state.ledger.writer, ctx->self) && ctx->state.state != STATE_FOLLOWING;
+	if (context_is_dual_primary(ctx) && ctx->state.state == STATE_WRITER)
+		return true;
+	return context_is_clustered(ctx) && !strcmp(ctx->state.ledger.writer, ctx->self) &&
+	       ctx->state.state != STATE_FOLLOWING;
 }
 
 /*
- * Returns whether another node has since been promoted. An earlier release records that only in the
- * CIB option, which is trusted if the node that it names accepts writes.
+ * Returns whether another node has since been promoted, or the other of two primaries has continued
+ * alone. An earlier release records that only in the CIB option, which is trusted if the node that
+ * it names accepts writes.
  */
 static bool recovery_is_replaced(struct context *ctx)
 {
-	const bool replaced = ctx->ledger.epoch > ctx->state.ledger.epoch &&
-			      strcmp(ctx->ledger.writer, ctx->self) != 0 &&
+	const bool later =
+		ctx->ledger.epoch > ctx->state.ledger.epoch ||
+		(context_is_dual_primary(ctx) && ctx->ledger.epoch == ctx->state.ledger.epoch &&
+		 !node_names_has(&ctx->ledger.sync, ctx->self));
+	const bool replaced = later && strcmp(ctx->ledger.writer, ctx->self) != 0 &&
 			      (ledger_is_storable(&ctx->ledger) || follow_primary_answers(ctx));
 
 	*ctx->fault = FAULT_INIT;
 	return replaced;
+}
+
+/*
+ * Returns whether another server accepts writes. Queries the servers directly: while Corosync
+ * hangs, Pacemaker's tools still report the old quorum and replication state.
+ */
+static bool recovery_sees_primary(struct context *ctx)
+{
+	bool seen = false;
+
+	for (size_t i = 0; !seen && i < ctx->nodes.count; i++) {
+		const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+		const struct config_node *node = &ctx->nodes.nodes[i];
+		AUTO_VIEW struct view theirs = {.lag = 0};
+
+		seen = strcmp(node->name, ctx->self) &&
+		       !context_view_peer(ctx, node, &visit, &theirs) && !theirs.read_only;
+	}
+	*ctx->fault = FAULT_INIT;
+	return seen;
+}
+
+/*
+ * Returns whether the other of two primaries still replicates from this one. The server must stay
+ * down meanwhile: that receiver would reconnect, and fetch transactions that were never acknowledged.
+ */
+static bool recovery_is_followed(struct context *ctx)
+{
+	return context_is_dual_primary(ctx) && recovery_was_writer(ctx) &&
+	       !recovery_is_replaced(ctx) && recovery_sees_primary(ctx);
+}
+
+static int recovery_await_detachment(struct context *ctx)
+{
+	int r = 0;
+
+	while (!r && recovery_is_followed(ctx)) {
+		(void)poll(NULL, 0, RECOVERY_POLL_MAX_MS / 4);
+		r = context_read_ledger(ctx);
+		if (deadline_passed(&ctx->deadline))
+			r = fault_set(
+				ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
+				"cannot start: the other primary still replicates from this node; check that notify=true is set");
+	}
+	return r;
 }
 
 /* The GTID format depends on the version. The server is down, so query its executable. */
@@ -123,8 +174,7 @@ static int recovery_drop_errant(struct context *ctx)
 /*
  * Selects the crash recovery mode. Recovery as a replica discards unacknowledged commits, and
  * sometimes acknowledged ones. That is safe only after an election has collected every acknowledged
- * commit; until then, this server may hold the only copy. In dual-primary mode, the other node
- * fetches this node's transactions.
+ * commit; until then, this server may hold the only copy.
  */
 static enum process_role recovery_choose_role(struct context *ctx)
 {
@@ -162,7 +212,8 @@ static int recovery_spawn(struct context *ctx, struct process_plan *plan)
 
 int recovery_start_server(struct context *ctx)
 {
-	const enum process_role role = recovery_choose_role(ctx);
+	const int followed = recovery_await_detachment(ctx);
+	const enum process_role role = followed ? PROCESS_AS_WRITER : recovery_choose_role(ctx);
 	/* A crashed primary's events are still enabled. */
 	const bool hold_events = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
 				 check_host_runs_events(ctx);
@@ -170,6 +221,8 @@ int recovery_start_server(struct context *ctx)
 		.role = role, .hold_events = hold_events, .replicates = context_replicates(ctx)};
 	int r;
 
+	if (followed)
+		return followed;
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
 		 role == PROCESS_AS_REPLICA ? " as a replica" : "");
 	r = recovery_spawn(ctx, &plan);
@@ -182,7 +235,7 @@ int recovery_start_server(struct context *ctx)
 	return recovery_spawn(ctx, &plan);
 }
 
-/* A primary has no relay logs, so its binary log determines its vote. */
+/* A single primary has no relay logs, so its binary log determines its vote. */
 int recovery_restart_writer(struct context *ctx)
 {
 	int r = recovery_start_server(ctx);
@@ -193,7 +246,7 @@ int recovery_restart_writer(struct context *ctx)
 		r = context_connect(ctx, process_find(ctx->config));
 	if (!r)
 		r = context_observe(ctx);
-	return r || !recovery_was_writer(ctx) ? r : proof_publish(ctx);
+	return r || !recovery_was_writer(ctx) || ctx->view.has_source ? r : proof_publish(ctx);
 }
 
 /*
@@ -214,7 +267,8 @@ bool recovery_defer(struct context *ctx, bool starts)
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
-	deferred = votes_elect_another(ctx) && (!starts || !watcher_client_ensure(ctx->call)) &&
+	deferred = (recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
+		   (!starts || !watcher_client_ensure(ctx->call)) &&
 		   !watcher_client_recover(ctx->call, &ctx->deadline);
 	*ctx->fault = FAULT_INIT;
 	if (!deferred)
@@ -230,7 +284,9 @@ bool recovery_is_for_start(struct context *ctx)
 	const bool known = recovery_was_writer(ctx) && !recovery_choose_dialect(ctx);
 
 	*ctx->fault = FAULT_INIT;
-	return known && ctx->dialect->gtid == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL;
+	return known &&
+	       ((ctx->dialect->gtid == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL) ||
+		recovery_is_followed(ctx));
 }
 
 bool recovery_waits(struct call *call)
@@ -257,26 +313,6 @@ static int recovery_consult(struct context *ctx)
 	const int r = context_require_quorum(ctx);
 
 	return r ? r : context_read_ledger(ctx);
-}
-
-/*
- * Returns whether another server accepts writes. Queries the servers directly: while Corosync
- * hangs, Pacemaker's tools still report the old quorum and replication state.
- */
-static bool recovery_sees_primary(struct context *ctx)
-{
-	bool seen = false;
-
-	for (size_t i = 0; !seen && i < ctx->nodes.count && !context_is_dual_primary(ctx); i++) {
-		const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-		const struct config_node *node = &ctx->nodes.nodes[i];
-		AUTO_VIEW struct view theirs = {.lag = 0};
-
-		seen = strcmp(node->name, ctx->self) &&
-		       !context_view_peer(ctx, node, &visit, &theirs) && !theirs.read_only;
-	}
-	*ctx->fault = FAULT_INIT;
-	return seen;
 }
 
 /*

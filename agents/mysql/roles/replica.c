@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "mysql/progress.h"
+#include "mysql/roles/dual_primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
@@ -462,8 +463,10 @@ int replica_catch_up(struct context *ctx)
 
 int replica_drain(struct context *ctx)
 {
-	int r = replica_end_delay(ctx);
+	int r = dual_primary_forget(ctx);
 
+	if (!r)
+		r = replica_end_delay(ctx);
 	if (r)
 		return r;
 	if (ctx->view.errant && !ctx->view.applying)

@@ -10,8 +10,9 @@
 #include "mysql/context.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"
+#include "ocf/call.h"
 
-#define SOURCE_RETRIES "86400"
+#define SOURCE_RETRIES "86400" /* MySQL 8.4 gives up after 10 by default */
 
 const struct gtid_set *source_position_of_writer(const struct context *ctx, struct view *theirs)
 {
@@ -62,7 +63,7 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 
 	/* MySQL finds the position itself, but a restored backup names relay logs that it lacks. */
 	if (ctx->dialect->gtid != GTID_MARIADB)
-		return context_execute(ctx, "RESET REPLICA");
+		return context_execute(ctx, "RESET REPLICA" DIALECT_OWN);
 	if (theirs && source_common_position(&ctx->view.executed, theirs, &shared))
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	gtid_print(theirs ? &shared : &ctx->view.executed, &text);
@@ -118,11 +119,9 @@ static int source_point_at(struct context *ctx, const struct config_node *node)
 	buf_addf(&text, ", %s_CONNECT_RETRY=1, %s_HEARTBEAT_PERIOD=1, %s_DELAY=0", word, word,
 		 word);
 	source_ssl(ctx->config, word, &text);
-	buf_adds(
-		&text,
-		maria ? ", MASTER_USE_GTID=slave_pos" :
-			", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1, "
-			"SOURCE_RETRY_COUNT=" SOURCE_RETRIES); /* 8.4 gives up after 10 by default */
+	buf_adds(&text, maria ? ", MASTER_USE_GTID=slave_pos" :
+				", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1, "
+				"SOURCE_RETRY_COUNT=" SOURCE_RETRIES DIALECT_OWN);
 	r = buf_error(&text);
 	if (!r)
 		r = context_execute(ctx, "%s", text.data);
@@ -130,11 +129,39 @@ static int source_point_at(struct context *ctx, const struct config_node *node)
 	return r;
 }
 
+int source_stop_other_channels(struct context *ctx)
+{
+	const bool maria = ctx->dialect->gtid == GTID_MARIADB;
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s",
+			ctx->dialect->all_channels);
+
+	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
+		const char *name = rows_get(&rows, i, maria ? "Connection_name" : "Channel_Name");
+		const char *io = rows_get(&rows, i, ctx->dialect->io_running);
+		AUTO_BUF struct buf quoted = BUF_INIT;
+
+		if (!name || !*name ||
+		    (io && !strcmp(io, "No") && !rows_true(&rows, i, ctx->dialect->sql_running)))
+			continue;
+		sql_quote(&quoted, name);
+		log_line(
+			&ctx->call->log, LOG_WARNING,
+			"stopping replication channel %s, which would write to a replica; set it up on the primary",
+			quoted.data);
+		r = buf_error(&quoted);
+		if (!r)
+			r = context_execute(ctx, "STOP %s %s",
+					    maria ? "SLAVE" : "REPLICA FOR CHANNEL", quoted.data);
+	}
+	return r;
+}
+
 int source_aim(struct context *ctx, const struct config_node *node, const struct gtid_set *theirs)
 {
-	int r = source_set_position(ctx, theirs);
+	int r = ctx->view.read_only ? source_stop_other_channels(ctx) : 0;
 
 	if (!r)
-		r = source_point_at(ctx, node);
-	return r;
+		r = source_set_position(ctx, theirs);
+	return r ? r : source_point_at(ctx, node);
 }

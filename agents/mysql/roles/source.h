@@ -1,11 +1,20 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Configures the replication source and start position. */
+/*
+ * Configures the replication source and start position. The agent owns only the default channel,
+ * which has no name.
+ */
 #pragma once
 
 struct config_node;
 struct context;
 struct gtid_set;
 struct view;
+
+/*
+ * Stops the named channels, and keeps their settings and positions. They ignore read_only, so on a
+ * replica their transactions would be errant. Returns 0, or -errno with the fault set.
+ */
+int source_stop_other_channels(struct context *ctx);
 
 /*
  * Makes the node the replication source and purges the relay logs. Replication must be stopped, and

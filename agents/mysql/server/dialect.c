@@ -52,7 +52,9 @@ const struct dialect dialect_mariadb = {
 		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity",
 	.events = "SELECT db, name, definer, status, character_set_client AS charset, "
 		  "collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
-	.channels = "SHOW ALL SLAVES STATUS",
+	.channels = "SHOW SLAVE STATUS",
+	.all_channels = "SHOW ALL SLAVES STATUS",
+	.replicas = "SHOW SLAVE HOSTS",
 	.start = "START SLAVE",
 	.start_sql = "START SLAVE SQL_THREAD",
 	.start_io = "START SLAVE IO_THREAD",
@@ -80,10 +82,12 @@ const struct dialect dialect_mariadb = {
 	.events = "SELECT event_schema AS db, event_name AS name, definer, status, "                          \
 		  "character_set_client AS charset, collation_connection AS collation_name "                  \
 		  "FROM information_schema.events ORDER BY 1, 2",                                             \
-	.channels = "SHOW REPLICA STATUS", .start = "START REPLICA",                                          \
-	.start_sql = "START REPLICA SQL_THREAD", .start_io = "START REPLICA IO_THREAD",                       \
-	.stop_io = "STOP REPLICA IO_THREAD", .stop_all = "STOP REPLICA",                                      \
-	.reset = "RESET REPLICA ALL", .wait = "WAIT_FOR_EXECUTED_GTID_SET",                                   \
+	.channels = "SHOW REPLICA STATUS" DIALECT_OWN, .all_channels = "SHOW REPLICA STATUS",                 \
+	.replicas = "SHOW REPLICAS", .start = "START REPLICA" DIALECT_OWN,                                    \
+	.start_sql = "START REPLICA SQL_THREAD" DIALECT_OWN,                                                  \
+	.start_io = "START REPLICA IO_THREAD" DIALECT_OWN,                                                    \
+	.stop_io = "STOP REPLICA IO_THREAD" DIALECT_OWN, .stop_all = "STOP REPLICA" DIALECT_OWN,              \
+	.reset = "RESET REPLICA ALL" DIALECT_OWN, .wait = "WAIT_FOR_EXECUTED_GTID_SET",                       \
 	.refuse = "SET GLOBAL super_read_only=1", .allow = "SET GLOBAL read_only=0",                          \
 	.forever = "4294967295", .source_host = "Source_Host", .source_port = "Source_Port",                  \
 	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                             \

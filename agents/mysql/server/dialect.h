@@ -16,6 +16,9 @@
 
 struct fault;
 
+/* Without this clause, a MySQL statement affects every channel. */
+#define DIALECT_OWN " FOR CHANNEL ''"
+
 struct dialect {
 	const char *name;
 	enum gtid_flavour gtid;
@@ -28,7 +31,10 @@ struct dialect {
 	 * collation_name.
 	 */
 	const char *events;
-	const char *channels; /* replication status, one row per channel */
+	const char *
+		channels; /* replication status of the default channel; no row if it has no source */
+	const char *all_channels; /* the same, with one row per channel */
+	const char *replicas;	  /* the connected replicas, with the column Host */
 	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
 	/*
 	 * Name of the SQL function (position, seconds) that waits for a position and returns 0 once
