@@ -111,48 +111,64 @@ static void owned_dir_close(DIR **directory)
 		(void)closedir(*directory);
 }
 
-static int owned_dir_remove_at(int dir, const char *name, dev_t device, int depth);
+struct owned_dir_removal {
+	dev_t device;
+	int top;    /* the directory that is being removed */
+	bool moved; /* a directory was moved into it */
+};
 
-static int owned_dir_empty(int fd, int depth)
+static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const char *name,
+			       int depth);
+
+/* Removes all that it can, and returns the first error. */
+static int owned_dir_empty(struct owned_dir_removal *removal, int fd, int depth)
 {
 	CLEANUP(owned_dir_close) DIR *directory = fdopendir(fd);
-	struct stat st;
 	int r = 0;
 
 	if (!directory) {
 		(void)close(fd);
 		return -ENOMEM;
 	}
-	if (fstat(fd, &st) < 0)
-		return -errno;
-	for (const struct dirent *entry; !r && (entry = readdir(directory));)
-		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
-			r = owned_dir_remove_at(fd, entry->d_name, st.st_dev, depth);
+	if (depth == 1)
+		removal->top = fd;
+	for (const struct dirent *entry; (entry = readdir(directory));) {
+		const bool dots = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..");
+		const int error = dots ? 0 : owned_dir_remove_at(removal, fd, entry->d_name, depth);
+
+		r = r ? r : error;
+	}
 	return r;
 }
 
 /* Removes name recursively. Does not descend into mount points. */
-static int owned_dir_remove_at(int dir, const char *name, dev_t device, int depth)
+static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const char *name,
+			       int depth)
 {
+	AUTO_CLOSE int fd = -1;
+	char moved[32];
 	struct stat st;
-	int fd, r;
+	int r;
 
 	if (!unlinkat(dir, name, 0) || errno == ENOENT)
 		return 0;
 	r = -errno;
 	if (!unlinkat(dir, name, AT_REMOVEDIR))
 		return 0;
-	if (depth == OWNED_DIR_DEPTH)
-		return -ENAMETOOLONG;
 	/* Empty the directory even if it cannot be removed itself. */
 	if (owned_dir_enter(dir, name, &fd))
 		return r;
-	if (fstat(fd, &st) < 0 || st.st_dev != device) {
-		(void)close(fd);
+	if (fstat(fd, &st) < 0 || st.st_dev != removal->device)
 		return -EXDEV;
+	if (depth == OWNED_DIR_DEPTH) { /* the next round removes it from the top */
+		(void)snprintf(moved, sizeof(moved), ".deep-%llu", (unsigned long long)st.st_ino);
+		removal->moved = true;
+		return renameat(dir, name, removal->top, moved) < 0 ? -errno : 0;
 	}
-	r = owned_dir_empty(fd, depth + 1);
-	return r || !unlinkat(dir, name, AT_REMOVEDIR) ? r : -errno;
+	r = owned_dir_empty(removal, TAKE_FD(fd), depth + 1);
+	if (r || !unlinkat(dir, name, AT_REMOVEDIR))
+		return r;
+	return !depth && removal->moved ? -EAGAIN : -errno;
 }
 
 int owned_dir_sweep(int dir)
@@ -174,9 +190,15 @@ int owned_dir_sweep(int dir)
 
 int owned_dir_remove(int dir, const char *name)
 {
+	struct owned_dir_removal removal;
 	struct stat st;
+	int r;
 
 	if (fstat(dir, &st) < 0)
 		return -errno;
-	return owned_dir_remove_at(dir, name, st.st_dev, 0);
+	do {
+		removal = (struct owned_dir_removal){.device = st.st_dev};
+		r = owned_dir_remove_at(&removal, dir, name, 0);
+	} while (r == -EAGAIN && removal.moved);
+	return r;
 }

@@ -122,7 +122,7 @@ static void test_remove(void **state)
 	assert_int_equal(scratch_count(*state, ""), 0);
 }
 
-/* A directory deeper than the descriptor limit causes an error, not a crash. */
+/* The depth of a directory is not limited by the number of descriptors. */
 static void test_remove_deep(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
@@ -136,7 +136,8 @@ static void test_remove_deep(void **state)
 		(void)close(at);
 		at = next;
 	}
-	assert_int_equal(owned_dir_remove(dir, "d"), -ENAMETOOLONG);
+	assert_int_equal(owned_dir_remove(dir, "d"), 0);
+	assert_int_equal(faccessat(dir, "d", F_OK, 0), -1);
 }
 
 static void test_file_of_another(void **state)
