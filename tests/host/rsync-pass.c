@@ -172,7 +172,7 @@ static void say_result(const struct pass_result *result, void *data)
 		"rotten=%zu: %s\n",
 		result->outcome, result->held, result->brought, result->deleted, result->withheld,
 		(unsigned long long)result->files, result->differed, result->rotten,
-		result->reason);
+		*result->reason ? result->reason : result->hold);
 	here->status = result->outcome != OUTCOME_DONE;
 	hooks_run(here->setting.hooks, here->setting.loop, here->config->directory, &here->log);
 	(void)loop_timer_set(&here->poll, 0);

@@ -2,14 +2,12 @@
 
 #include "scripted-big-files.h"
 
-#include <stdio.h>
-
 struct scripted_big_files scripted_big_files;
 
-int big_files_open(const struct setting *setting, const struct big_files_ops *ops, void *data,
-		   struct big_files **ret_bulk)
+int big_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
+		   void *data, struct big_files **ret_bulk)
 {
-	scripted_big_files = (struct scripted_big_files){.ops = ops, .data = data};
+	scripted_big_files = (struct scripted_big_files){.changed = changed, .data = data};
 	*ret_bulk = NULL;
 	return 0;
 }
@@ -18,28 +16,17 @@ void big_files_close(struct big_files **big_files)
 {
 }
 
-void big_files_follow(struct big_files *big_files, const struct inet *source, int port,
-		      uint64_t generation, uint64_t known)
+void big_files_clear(struct big_files *big_files)
 {
 }
 
-void big_files_reach(struct big_files *big_files, uint64_t sequence)
+void big_files_begin_pass(struct big_files *big_files, const struct pass_order *order,
+			  uint64_t sequence)
 {
 }
 
-void big_files_compare(struct big_files *big_files, bool begins)
+void big_files_end_pass(struct big_files *big_files, bool compared)
 {
-}
-
-void big_files_forget(struct big_files *big_files, const char *path)
-{
-	(void)snprintf(scripted_big_files.forgotten, sizeof(scripted_big_files.forgotten), "%s",
-		       path);
-}
-
-void big_files_pause(struct big_files *big_files, bool pause)
-{
-	scripted_big_files.paused = pause;
 }
 
 size_t big_files_owed(const struct big_files *big_files)

@@ -11,10 +11,8 @@
 
 struct scripted_big_files {
 	struct big_files_facts facts;
-	const struct big_files_ops *ops;
+	void (*changed)(bool overflowed, void *data);
 	void *data;
-	bool paused;
-	char forgotten[64];
 };
 
 extern struct scripted_big_files scripted_big_files;

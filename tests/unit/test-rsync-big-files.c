@@ -11,25 +11,23 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include <cmocka.h>
 
 #include "base/attr.h"
 #include "base/fault.h"
-#include "base/inet.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
-#include "rsync/state/guard.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trash.h"
 #include "rsync/target/big_files.h"
 #include "rsync/target/disk.h"
-#include "rsync/target/large_file.h"
+#include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 
 #define MB (1ULL << 20)
 #define GB (1ULL << 30)
-#define PULLS 3
+#define LANES 2
 
 struct pull {
 	struct pull_order order;
@@ -38,13 +36,21 @@ struct pull {
 	bool runs;
 };
 
+struct pass {
+	struct pass_order order;
+	void (*done)(const struct pass_result *result, void *data);
+	void *data;
+	bool runs, paused;
+};
+
 struct world {
 	struct rsync_config config;
 	struct setting setting;
 	struct big_files *big_files;
 };
 
-static struct pull pulls[PULLS];
+static struct pull query;
+static struct pass passes[LANES];
 static uint64_t room;
 static struct loop_timer *timer;
 static unsigned again;
@@ -52,15 +58,35 @@ static unsigned again;
 int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
-	for (size_t i = 0; i < PULLS; i++)
-		if (!pulls[i].runs) {
-			pulls[i] = (struct pull){
-				.order = *order, .ops = ops, .data = data, .runs = true};
-			*ret_pull = &pulls[i];
-			return 0;
-		}
-	fail_msg("more than %d pulls run", PULLS);
-	return -EBUSY;
+	assert_false(query.runs);
+	assert_int_equal(order->kind, PULL_MEASURE);
+	query = (struct pull){.order = *order, .ops = ops, .data = data, .runs = true};
+	*ret_pull = &query;
+	return 0;
+}
+
+int pass_start(const struct setting *setting, const struct pass_order *order,
+	       void (*done)(const struct pass_result *, void *), void *data, struct pass **ret_pass,
+	       struct fault *fault)
+{
+	struct pass *pass = &passes[passes[0].runs];
+
+	assert_false(pass->runs || order->full || !order->lane.name);
+	*pass = (struct pass){.order = *order, .done = done, .data = data, .runs = true};
+	*ret_pass = pass;
+	return 0;
+}
+
+void pass_kill(struct pass **pass)
+{
+	if (*pass)
+		(*pass)->runs = false;
+	*pass = NULL;
+}
+
+void pass_pause(const struct pass *pass, bool pause)
+{
+	passes[pass - passes].paused = pause;
 }
 
 void pull_kill(struct pull **pull)
@@ -70,39 +96,8 @@ void pull_kill(struct pull **pull)
 	*pull = NULL;
 }
 
-void pull_pause(const struct pull *pull, bool pause)
+void trash_make_room(const struct setting *setting, uint64_t bytes)
 {
-}
-
-int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
-		  struct guard_view *ret_view, struct fault *fault)
-{
-	return 0;
-}
-
-int guard_check_target(const struct rsync_config *config, const struct guard_view *view,
-		       uint64_t generation, struct fault *fault)
-{
-	return 0;
-}
-
-int large_file_stage(struct large_file *file, const struct setting *setting, struct fault *fault)
-{
-	return 0;
-}
-
-int large_file_install(struct large_file *file, struct fault *fault)
-{
-	return 0;
-}
-
-void large_file_close(struct large_file *file)
-{
-}
-
-int disk_prepare(const char *tree, const char *name, struct fault *fault)
-{
-	return 0;
 }
 
 void disk_drop_parts(const char *tree, const char *name)
@@ -155,23 +150,32 @@ static void go(void)
 	timer->fire(timer->data);
 }
 
-static struct pull *running(const char *path)
+static struct pass *running(const char *path)
 {
-	for (size_t i = 0; i < PULLS; i++)
-		if (pulls[i].runs && pulls[i].order.kind == PULL_PATHS &&
-		    !strcmp(pulls[i].order.paths->items[0].path, path))
-			return &pulls[i];
+	for (size_t i = 0; i < LANES; i++)
+		if (passes[i].runs && changes_find(passes[i].order.paths, path))
+			return &passes[i];
 	return NULL;
 }
 
-static void end(struct pull *pull, enum outcome outcome)
+static void end(struct pass *pass, enum outcome outcome)
 {
-	const struct pull_result result = {.outcome = outcome, .reason = "as the test says"};
+	const struct pass_result result = {.outcome = outcome, .reason = "as the test says"};
 
-	assert_non_null(pull);
-	pull->runs = false;
-	pull->ops->done(&result, pull->data);
+	assert_non_null(pass);
+	pass->runs = false;
+	pass->done(&result, pass->data);
 	go();
+}
+
+/* A pass of the target starts, which deletes this path unless it is "". */
+static void begin_pass(const struct world *w, uint64_t sequence, const char *gone)
+{
+	AUTO_CHANGES struct changes paths = CHANGES_INIT(1);
+
+	changes_add(&paths, CHANGE_GONE, gone);
+	big_files_begin_pass(w->big_files, &(struct pass_order){.full = true, .paths = &paths},
+			     sequence);
 }
 
 struct measured {
@@ -182,19 +186,16 @@ struct measured {
 /* The source reports these sizes, and lists no other file. */
 static void measure(const struct measured *files, size_t count)
 {
-	struct pull *pull = pulls;
-
 	go();
-	while (pull < pulls + PULLS - 1 && !(pull->runs && pull->order.kind == PULL_MEASURE))
-		pull++;
-	assert_true(pull->runs);
-	assert_int_equal(pull->order.kind, PULL_MEASURE);
+	assert_true(query.runs);
 	for (size_t i = 0; i < count; i++)
-		pull->ops->seen(&(struct pull_item){.path = files[i].path,
+		query.ops->seen(&(struct pull_item){.path = files[i].path,
 						    .moved = true,
 						    .size = files[i].size},
-				pull->data);
-	end(pull, OUTCOME_DONE);
+				query.data);
+	query.runs = false;
+	query.ops->done(&(struct pull_result){.outcome = OUTCOME_DONE}, query.data);
+	go();
 }
 
 static struct big_files_facts facts(const struct world *w)
@@ -207,18 +208,14 @@ static struct big_files_facts facts(const struct world *w)
 
 static int world_setup(void **state)
 {
-	static const struct big_files_ops ops = {.changed = changed};
 	struct world *w = calloc(1, sizeof(*w));
-	const struct inet source = {.family = 0};
 
 	assert_non_null(w);
 	w->config = (struct rsync_config){.directory = "/nonexistent"};
 	w->setting.config = &w->config;
-	memset(pulls, 0, sizeof(pulls));
 	room = 100 * GB;
 	again = 0;
-	assert_int_equal(big_files_open(&w->setting, &ops, NULL, &w->big_files), 0);
-	big_files_follow(w->big_files, &source, 1873, 1, 1);
+	assert_int_equal(big_files_open(&w->setting, changed, NULL, &w->big_files), 0);
 	*state = w;
 	return 0;
 }
@@ -292,10 +289,10 @@ static void test_sequence(void **state)
 	static const struct measured film = {"film", 700 * MB};
 	struct world *w = *state;
 
-	big_files_reach(w->big_files, 5);
+	begin_pass(w, 5, "");
 	big_files_add(w->big_files, "film", BIG_FILES_CHANGED, NULL);
 	measure(&film, 1);
-	big_files_reach(w->big_files, 9);
+	begin_pass(w, 9, "");
 	big_files_add(w->big_files, "film", BIG_FILES_CHANGED, NULL);
 	assert_int_equal(facts(w).sequence, 5);
 	end(running("film"), OUTCOME_DONE);
@@ -314,17 +311,17 @@ static void test_gone(void **state)
 	assert_non_null(running("d/film"));
 	big_files_forget(w->big_files, "d/fil");
 	assert_non_null(running("d/film"));
-	big_files_forget(w->big_files, "d");
+	begin_pass(w, 0, "d");
 	assert_null(running("d/film"));
 	assert_int_equal(facts(w).owed, 0);
 	big_files_add(w->big_files, "d/film", BIG_FILES_DIFFERS, NULL);
 	measure(&film, 1);
-	big_files_compare(w->big_files, true);
+	begin_pass(w, 0, "");
 	big_files_add(w->big_files, "d/film", BIG_FILES_DIFFERS, NULL);
-	big_files_compare(w->big_files, false);
+	big_files_end_pass(w->big_files, true);
 	assert_non_null(running("d/film"));
-	big_files_compare(w->big_files, true);
-	big_files_compare(w->big_files, false);
+	begin_pass(w, 0, "");
+	big_files_end_pass(w->big_files, true);
 	assert_null(running("d/film"));
 }
 
@@ -357,14 +354,31 @@ static void test_limit(void **state)
 	assert_int_equal(big_files_limit(w->big_files), 2 * MB);
 }
 
+static void test_bandwidth_limit_pauses_transfers(void **state)
+{
+	static const struct measured film = {"film", 700 * MB};
+	struct world *w = *state;
+
+	big_files_add(w->big_files, "film", BIG_FILES_DIFFERS, NULL);
+	measure(&film, 1);
+	begin_pass(w, 0, "");
+	assert_false(running("film")->paused);
+	w->config.bwlimit = 100;
+	begin_pass(w, 0, "");
+	assert_true(running("film")->paused);
+	big_files_end_pass(w->big_files, false);
+	assert_false(running("film")->paused);
+}
+
 #define WITH_WORLD(test) cmocka_unit_test_setup_teardown(test, world_setup, world_teardown)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		WITH_WORLD(test_order),	   WITH_WORLD(test_room), WITH_WORLD(test_promised_room),
-		WITH_WORLD(test_sequence), WITH_WORLD(test_gone), WITH_WORLD(test_too_many),
-		WITH_WORLD(test_limit),
+		WITH_WORLD(test_order),		WITH_WORLD(test_room),
+		WITH_WORLD(test_promised_room), WITH_WORLD(test_sequence),
+		WITH_WORLD(test_gone),		WITH_WORLD(test_too_many),
+		WITH_WORLD(test_limit),		WITH_WORLD(test_bandwidth_limit_pauses_transfers),
 	};
 
 	return cmocka_run_group_tests_name("rsync-big-files", tests, NULL, NULL);

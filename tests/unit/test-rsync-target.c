@@ -89,14 +89,14 @@ bool hooks_due(const struct hooks *hooks)
 	return false;
 }
 
-/* Captures the target's two timers. */
+/* Captures the target's first two timers. */
 void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(void *), void *data)
 {
 	*timer = (struct loop_timer){.fire = fire, .data = data};
-	if (retry)
-		verify = timer;
-	else
+	if (!retry)
 		retry = timer;
+	else if (!verify)
+		verify = timer;
 }
 
 int loop_timer_set(struct loop_timer *timer, long long milliseconds)
@@ -338,6 +338,21 @@ static void test_patience(void **state)
 	assert_true(facts(w).in_step);
 }
 
+/* A busy source must not turn the retries into continuous full passes. */
+static void test_announcements_keep_retry_delay(void **state)
+{
+	struct world *w = *state;
+
+	announce(w, "one");
+	for (int i = 0; i < 5; i++) {
+		ends_with(OUTCOME_BROKEN);
+		announce(w, "busy");
+		target_notify_sequence(w->target, ++w->sequence);
+		assert_waits(retry, 1000 << i);
+		fire(retry);
+	}
+}
+
 static void test_missed_message(void **state)
 {
 	struct world *w = *state;
@@ -385,7 +400,6 @@ static void test_owes(void **state)
 	assert_int_equal(facts(w).pending, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_GONE, "image");
-	assert_string_equal(scripted_big_files.forgotten, "image");
 	scripted_big_files.facts.owed = 0;
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_step && facts(w).whole);
@@ -401,15 +415,15 @@ static void test_whole_later(void **state)
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(whole_copies, 0);
 	scripted_big_files.facts.owed = 1;
-	scripted_big_files.ops->changed(false, scripted_big_files.data);
+	scripted_big_files.changed(false, scripted_big_files.data);
 	assert_int_equal(whole_copies, 0);
 	scripted_big_files.facts.owed = 0;
-	scripted_big_files.ops->changed(false, scripted_big_files.data);
+	scripted_big_files.changed(false, scripted_big_files.data);
 	assert_int_equal(whole_copies, 1);
-	scripted_big_files.ops->changed(false, scripted_big_files.data);
+	scripted_big_files.changed(false, scripted_big_files.data);
 	assert_int_equal(whole_copies, 1);
 	assert_false(the_pass.runs);
-	scripted_big_files.ops->changed(true, scripted_big_files.data); /* the queue is full */
+	scripted_big_files.changed(true, scripted_big_files.data); /* the queue is full */
 	assert_true(the_pass.runs && the_pass.order.full);
 	ends_with(OUTCOME_DONE);
 }
@@ -435,7 +449,7 @@ static void test_sync(void **state)
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
 	scripted_big_files.facts.owed = 0;
-	scripted_big_files.ops->changed(false, scripted_big_files.data);
+	scripted_big_files.changed(false, scripted_big_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
 	assert_true(the_pass.order.full && !the_pass.order.let_through);
 	ends_with(OUTCOME_DONE);
@@ -469,19 +483,108 @@ static void test_no_convergence(void **state)
 	assert_true(facts(w).in_step);
 }
 
-/* With a bandwidth limit, big files pause during a pass. */
-static void test_pause(void **state)
+/* The running pass applies everything except this path, or except unknown paths for NULL. */
+static void ends_blocked(enum outcome outcome, const char *path)
+{
+	AUTO_CHANGES struct changes blocked = CHANGES_INIT(1);
+	const struct pass_result result = {.outcome = outcome,
+					   .blocked = &blocked,
+					   .incomplete = !path,
+					   .compared = the_pass.order.full,
+					   .reason = "blocked"};
+
+	if (path)
+		changes_add(&blocked, CHANGE_FILE, path);
+	assert_true(the_pass.runs);
+	the_pass.runs = false;
+	the_pass.done(&result, the_pass.data);
+}
+
+static void test_blocked_path_blocks_only_itself(void **state)
 {
 	struct world *w = *state;
 
-	announce(w, "one");
-	assert_false(scripted_big_files.paused);
+	announce(w, "bad");
+	ends_blocked(OUTCOME_PARTIAL, "bad");
+	assert_false(facts(w).failing);
+	for (int i = 0; i < 5; i++) {
+		assert_waits(retry, 1000 << i);
+		fire(retry);
+		assert_brings("bad", NULL);
+		ends_blocked(OUTCOME_PARTIAL, "bad");
+		announce(w, "good");
+		assert_brings("good", NULL);
+		ends_with(OUTCOME_DONE);
+		assert_true(facts(w).failing && !facts(w).in_step);
+		assert_string_equal(facts(w).error, "blocked");
+		assert_int_equal(facts(w).sequence, 0);
+	}
+	announce_kind(w, CHANGE_GONE, "bad");
 	ends_with(OUTCOME_DONE);
-	w->config.bwlimit = 100;
-	announce(w, "one");
-	assert_true(scripted_big_files.paused);
+	assert_true(facts(w).in_step && !facts(w).failing);
+	assert_string_equal(facts(w).error, "");
+	assert_int_equal(facts(w).sequence, w->sequence);
+}
+
+static void test_deletion_retries_full_disk(void **state)
+{
+	const struct pass_result deleted = {.deleted = 1};
+	struct world *w = *state;
+
+	announce(w, "new");
+	ends_blocked(OUTCOME_SPACE, "new");
+	assert_true(facts(w).failing);
+	fire(retry);
+	ends_blocked(OUTCOME_SPACE, "new");
+	announce_kind(w, CHANGE_GONE, "old");
+	assert_brings("old", NULL);
+	the_pass.runs = false;
+	the_pass.done(&deleted, the_pass.data);
+	assert_brings("new", NULL);
+}
+
+/* After a few attempts, a comparison that cannot read some paths is repeated only once per interval. */
+static void test_incomplete_comparison(void **state)
+{
+	struct world *w = *state;
+
+	fire(verify);
+	for (int i = 0; i < 3; i++) {
+		ends_blocked(OUTCOME_PARTIAL, NULL);
+		fire(retry);
+		assert_true(the_pass.order.full);
+	}
+	ends_blocked(OUTCOME_PARTIAL, NULL);
+	assert_false(retry->set);
+	announce(w, "good");
+	assert_brings("good", NULL);
 	ends_with(OUTCOME_DONE);
-	assert_false(scripted_big_files.paused);
+	assert_true(facts(w).failing && !facts(w).in_step);
+	fire(verify);
+	ends_with(OUTCOME_DONE);
+	assert_true(facts(w).in_step);
+}
+
+/* Only a full pass that succeeds ends the doubt in size and time, and a periodic one has none. */
+static void test_missed_changes_stay_doubted(void **state)
+{
+	struct world *w = *state;
+	long long since;
+
+	w->sequence++;
+	announce(w, "one");
+	since = the_pass.order.since;
+	assert_true(since > 0);
+	ends_with(OUTCOME_NETWORK);
+	fire(retry);
+	assert_int_equal(the_pass.order.since, since);
+	ends_with(OUTCOME_DONE);
+	fire(verify);
+	assert_int_equal(the_pass.order.since, 0);
+	ends_with(OUTCOME_DONE);
+	target_follow(w->target, NULL, NULL);
+	follow(w);
+	assert_true(the_pass.order.since >= since);
 }
 
 #define WITH_WORLD(test) cmocka_unit_test_setup_teardown(test, world_setup, world_teardown)
@@ -489,13 +592,23 @@ static void test_pause(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		WITH_WORLD(test_batch),		 WITH_WORLD(test_interval),
-		WITH_WORLD(test_came_back),	 WITH_WORLD(test_renamed_meanwhile),
-		WITH_WORLD(test_waits),		 WITH_WORLD(test_patience),
-		WITH_WORLD(test_missed_message), WITH_WORLD(test_refused),
-		WITH_WORLD(test_owes),		 WITH_WORLD(test_whole_later),
-		WITH_WORLD(test_sync),		 WITH_WORLD(test_no_convergence),
-		WITH_WORLD(test_pause),
+		WITH_WORLD(test_batch),
+		WITH_WORLD(test_interval),
+		WITH_WORLD(test_came_back),
+		WITH_WORLD(test_renamed_meanwhile),
+		WITH_WORLD(test_waits),
+		WITH_WORLD(test_patience),
+		WITH_WORLD(test_missed_message),
+		WITH_WORLD(test_refused),
+		WITH_WORLD(test_owes),
+		WITH_WORLD(test_whole_later),
+		WITH_WORLD(test_sync),
+		WITH_WORLD(test_no_convergence),
+		WITH_WORLD(test_blocked_path_blocks_only_itself),
+		WITH_WORLD(test_deletion_retries_full_disk),
+		WITH_WORLD(test_incomplete_comparison),
+		WITH_WORLD(test_missed_changes_stay_doubted),
+		WITH_WORLD(test_announcements_keep_retry_delay),
 	};
 
 	return cmocka_run_group_tests_name("rsync-target", tests, NULL, NULL);

@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/attr.h"
 #include "base/deadline.h"
@@ -16,6 +17,7 @@
 #include "rsync/source/module.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/guard.h"
+#include "rsync/state/replaced.h"
 #include "rsync/state/setting.h"
 #include "rsync/source/flush.h"
 #include "rsync/state/own_directory.h"
@@ -43,6 +45,7 @@ struct source {
 	struct tree *tree; /* NULL: the directory was removed, and may come back */
 	struct module *module;
 	struct changes changes;
+	struct replaced_log replaced;
 	struct guard_anchor anchor;
 	/* the generation in the directory's token when serving started */
 	uint64_t generation;
@@ -88,6 +91,7 @@ static void source_close_tree(struct source *s)
 	if (s->tree)
 		loop_unwatch(s->setting->loop, tree_fd(s->tree));
 	tree_close(&s->tree);
+	replaced_log_pause(&s->replaced);
 }
 
 static void source_end_flush(struct source *s)
@@ -164,6 +168,8 @@ static void source_mark(void *data)
 	if (source_check_directory(s, &fault) == GUARD_UNMARKED &&
 	    guard_mark(s->setting->config->directory, s->generation, &fault))
 		s->ops->failing(&fault, s->data);
+	s->replaced.unsaved = true;
+	replaced_log_save(&s->replaced);
 }
 
 /*
@@ -191,6 +197,8 @@ static bool source_has_tree(struct source *s)
 		source_wait(s);
 	if (r != GUARD_SERVED)
 		return false;
+	if (!s->unmarked)
+		replaced_log_save(&s->replaced);
 	if (s->emptied) {
 		tree_rest(s->tree);
 		s->emptied = 0;
@@ -374,13 +382,16 @@ static void source_tell_replaced(struct source *s)
 static void source_step(void *data)
 {
 	struct source *s = data;
-	int r = tree_step(s->tree, &s->changes);
+	AUTO_CHANGES struct changes seen = CHANGES_INIT(CHANGES_UNLIMITED);
+	int r = tree_step(s->tree, &seen);
 
+	changes_add_all(&s->changes, &seen);
 	if (r == TREE_LOST) { /* unmounted, moved or removed */
 		source_close_tree(s);
 		(void)source_has_tree(s);
 		return;
 	}
+	replaced_log_note(&s->replaced, &seen);
 	source_tell_blind(s);
 	source_tell_replaced(s);
 	if (r == TREE_MORE)
@@ -464,6 +475,7 @@ static int source_open_tree(struct source *s, struct fault *fault)
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", config->directory,
 				 strerror(-r));
+	replaced_log_save(&s->replaced);
 	r = tree_open(config->directory, s->setting->filter, config->fanotify, &s->tree, fault);
 	if (!r)
 		r = loop_watch(s->setting->loop, tree_fd(s->tree), POLLIN, source_readable, s);
@@ -508,6 +520,7 @@ static int source_adopt(struct source *s, struct fault *fault)
 		source_begin_refilling(s);
 	module_stop(&s->module);
 	s->serving = false;
+	s->replaced.record.everything = time(NULL);
 	r = guard_mark(s->setting->config->directory, s->generation, fault);
 	if (!r)
 		r = source_open_tree(s, fault);
@@ -535,6 +548,7 @@ int source_start(const struct setting *setting, const struct inet *address,
 	loop_timer_init(&s->mark, setting->loop, source_mark, s);
 	loop_timer_init(&s->rest, setting->loop, source_rest, s);
 	survey_set_role(setting->survey, true);
+	replaced_log_open(&s->replaced, setting);
 	r = source_open(s, fault);
 	if (!r)
 		*ret_source = TAKE(s);
@@ -555,6 +569,7 @@ void source_stop(struct source **source)
 	source_end_flush(s);
 	changes_release(&s->changes);
 	survey_set_role(s->setting->survey, false);
+	replaced_log_close(&s->replaced);
 	free(s);
 	*source = NULL;
 }

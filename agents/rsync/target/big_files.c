@@ -6,24 +6,21 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/attr.h"
-#include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "base/inet.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/process/outcome.h"
 #include "rsync/state/changes.h"
-#include "rsync/state/guard.h"
+#include "rsync/state/entry.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/disk.h"
+#include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
-#include "rsync/target/large_file.h"
-#include "rsync/state/entry.h"
 
 #define BIG_FILES_LEAST 65536 /* lower bound of big_files_limit(), in bytes */
 #define BIG_FILES_TICK_MS 10000
@@ -45,8 +42,8 @@ struct big_file {
 	bool named;	   /* added by the running full pass */
 	uint64_t size;	   /* bytes to transfer or compare */
 	bool travels;	   /* its content must be transferred */
-	uint64_t sequence; /* the value of big_files_reach() when the file was first added */
-	uint64_t later;	   /* the value of big_files_reach() when the file was added again */
+	uint64_t sequence; /* the value of big_files.sequence when the file was first added */
+	uint64_t later;	   /* the value of big_files.sequence when the file was added again */
 	unsigned failures;
 	long long wait; /* earliest retry, in milliseconds of deadline_now() */
 	char reason[160];
@@ -56,24 +53,23 @@ struct big_files_lane {
 	struct big_files *files;
 	struct big_file *item; /* the file in transit, or NULL */
 	struct changes paths;  /* the path list for rsync, which contains only that file */
-	struct pull *pull;
-	struct large_file file;
+	struct pass *pass;
 	char own[8]; /* the lane's directory (rsync/target/disk.h) */
 };
 
 struct big_files {
 	const struct setting *setting;
-	const struct big_files_ops *ops;
+	void (*changed)(bool overflowed, void *data);
 	void *data;
-	struct inet source;
-	int port;
-	uint64_t generation, known, sequence;
-	bool following, paused;
+	struct pass_order order; /* of the latest pass */
+	uint64_t sequence;	 /* the last fully applied change message when it started */
+	bool paused;
 	bool more; /* the queue has overflowed */
 	struct big_file *items[BIG_FILES_MAX];
 	size_t count;
 	struct big_files_lane lanes[BIG_FILES_LANES];
-	struct big_files_lane measure; /* queries the sizes of all BIG_FILE_ASKED files */
+	struct pull *measure; /* queries the sizes of the `asked` files */
+	struct changes asked;
 	struct loop_timer timer;
 };
 
@@ -135,7 +131,7 @@ static void big_files_changed(struct big_files *b)
 	if (again)
 		b->more = false;
 	(void)loop_timer_set(&b->timer, 0);
-	b->ops->changed(again, b->data);
+	b->changed(again, b->data);
 }
 
 static void big_files_postpone(struct big_file *item, const char *reason)
@@ -160,27 +156,23 @@ static uint64_t big_files_size_here(const struct big_files *b, const char *path)
 
 static void big_files_measured(const struct pull_item *seen, void *data)
 {
-	const uint64_t size = seen->moved ? seen->size : 0;
-	const char *path = seen->path;
-	struct big_files_lane *lane = data;
-	struct big_file *item = big_files_find(lane->files, path);
+	struct big_file *item = big_files_find(data, seen->path);
 
 	/* rsync also lists the file's parent directories. */
 	if (!item || item->stage != BIG_FILE_ASKED)
 		return;
 	item->stage = item->again ? BIG_FILE_NEW : BIG_FILE_MEASURED;
 	item->again = false;
-	item->travels = size != 0;
-	item->size = size ? size : big_files_size_here(lane->files, path);
+	item->travels = seen->moved && seen->size;
+	item->size = item->travels ? seen->size : big_files_size_here(data, seen->path);
 }
 
 static void big_files_all_measured(const struct pull_result *result, void *data)
 {
-	struct big_files_lane *lane = data;
-	struct big_files *b = lane->files;
+	struct big_files *b = data;
 
-	lane->pull = NULL;
-	changes_clear(&lane->paths);
+	b->measure = NULL;
+	changes_clear(&b->asked);
 	for (size_t i = b->count; i--;) {
 		struct big_file *item = b->items[i];
 
@@ -204,15 +196,14 @@ static void big_files_measure(struct big_files *b)
 {
 	static const struct pull_ops ops = {.seen = big_files_measured,
 					    .done = big_files_all_measured};
-	struct big_files_lane *lane = &b->measure;
 	const struct pull_order order = {.kind = PULL_MEASURE,
-					 .source = b->source,
-					 .port = b->port,
+					 .source = b->order.source,
+					 .port = b->order.port,
 					 .into = b->setting->config->directory,
-					 .paths = &lane->paths};
+					 .paths = &b->asked};
 	struct fault fault = FAULT_INIT;
 
-	if (lane->pull)
+	if (b->measure)
 		return;
 	for (size_t i = 0; i < b->count; i++) {
 		struct big_file *item = b->items[i];
@@ -221,11 +212,11 @@ static void big_files_measure(struct big_files *b)
 			continue;
 		item->stage = BIG_FILE_ASKED;
 		item->again = false;
-		changes_add(&lane->paths, CHANGE_FILE, item->path);
+		changes_add(&b->asked, CHANGE_FILE, item->path);
 	}
-	if (!lane->paths.count || !pull_start(b->setting, &order, &ops, lane, &lane->pull, &fault))
+	if (!b->asked.count || !pull_start(b->setting, &order, &ops, b, &b->measure, &fault))
 		return;
-	changes_clear(&lane->paths);
+	changes_clear(&b->asked);
 	for (size_t i = 0; i < b->count; i++)
 		if (b->items[i]->stage == BIG_FILE_ASKED)
 			big_files_postpone(b->items[i], fault.reason);
@@ -233,38 +224,20 @@ static void big_files_measure(struct big_files *b)
 
 /* Files ---------------------------------------------------------------------------------------- */
 
-static void big_files_seen(const struct pull_item *item, void *data)
-{
-	struct big_files_lane *lane = data;
-
-	if (item->kind != CHANGE_FILE || strcmp(item->path, lane->file.path) != 0)
-		return;
-	lane->file.listed = true;
-	lane->file.updated = lane->file.updated || item->attributes_only;
-}
-
-static void big_files_come(const struct pull_result *result, void *data)
+static void big_files_passed(const struct pass_result *result, void *data)
 {
 	struct big_files_lane *lane = data;
 	struct big_file *item = TAKE(lane->item);
-	struct big_files *b = lane->files;
-	struct fault fault = FAULT_INIT;
-	const int r = result->outcome == OUTCOME_DONE ? large_file_install(&lane->file, &fault) : 0;
 
-	large_file_close(&lane->file);
-	if (result->outcome == OUTCOME_DONE)
-		free(TAKE(item->origin));
-
-	lane->pull = NULL;
+	lane->pass = NULL;
 	changes_clear(&lane->paths);
-	/* Some rsync releases cannot resume a partial file, and would fail on it forever. */
-	if (result->outcome == OUTCOME_SPACE || result->outcome == OUTCOME_PARTIAL)
-		disk_drop_parts(b->setting->config->directory, lane->own);
-	if (result->outcome == OUTCOME_DONE && !r)
-		big_files_settle(b, item);
+	if (outcome_is_usable(result->outcome))
+		free(TAKE(item->origin));
+	if (result->outcome == OUTCOME_DONE)
+		big_files_settle(lane->files, item);
 	else
-		big_files_postpone(item, r ? fault.reason : result->reason);
-	big_files_changed(b);
+		big_files_postpone(item, result->reason);
+	big_files_changed(lane->files);
 }
 
 /* Returns the disk space that the files in transit will still need. */
@@ -300,6 +273,7 @@ static int big_files_find_room(const struct big_files *b, const struct big_files
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
 	disk_drop_parts(tree, lane->own);
+	trash_make_room(b->setting, item->size + promised);
 	room = disk_free(tree);
 	if (room >= item->size + promised)
 		return 0;
@@ -309,50 +283,27 @@ static int big_files_find_room(const struct big_files *b, const struct big_files
 			 disk_size_text(room, free));
 }
 
-static int big_files_may_write(const struct big_files *b, struct fault *fault)
-{
-	const struct guard_anchor none = {.set = false};
-	struct guard_view view;
-	int r = guard_inspect(b->setting->config, &none, &view, fault);
-
-	return r ? r : guard_check_target(b->setting->config, &view, b->known, fault);
-}
-
 static int big_files_start(struct big_files *b, struct big_files_lane *lane, struct big_file *item,
 			   struct fault *fault)
 {
-	static const struct pull_ops ops = {.seen = big_files_seen, .done = big_files_come};
-	struct pull_order order = {.kind = PULL_PATHS,
-				   .source = b->source,
-				   .port = b->port,
-				   .into = b->setting->config->directory,
-				   .checksum = item->content,
-				   .paths = &lane->paths,
-				   .lane = lane->own,
-				   .size = item->size};
-	int r = big_files_may_write(b, fault);
+	struct pass_order order = b->order;
+	int r = big_files_find_room(b, lane, item, fault);
 
+	order.full = order.let_through = order.unshare = false;
+	order.idle = NULL;
+	order.big_files = NULL;
+	order.paths = &lane->paths;
+	order.lane = (struct pass_lane){.name = lane->own,
+					.origin = item->origin,
+					.size = item->size,
+					.checksum = item->content,
+					.suspect = item->doubted};
+	changes_clear(&lane->paths);
+	changes_add(&lane->paths, CHANGE_FILE, item->path);
 	if (!r)
-		r = big_files_find_room(b, lane, item, fault);
-	if (!r)
-		r = disk_prepare(order.into, lane->own, fault);
+		r = pass_start(b->setting, &order, big_files_passed, lane, &lane->pass, fault);
 	if (r)
 		return r;
-	changes_add(&lane->paths, CHANGE_FILE, item->path);
-	lane->file = (struct large_file){.path = item->path,
-					 .origin = item->origin,
-					 .lane = lane->own,
-					 .suspect = item->doubted,
-					 .generation = b->generation};
-	r = large_file_stage(&lane->file, b->setting, fault);
-	order.stage = lane->file.install.stage;
-	if (!r)
-		r = pull_start(b->setting, &order, &ops, lane, &lane->pull, fault);
-	if (r) {
-		large_file_close(&lane->file);
-		changes_clear(&lane->paths);
-		return r;
-	}
 	lane->item = item;
 	item->stage = BIG_FILE_COMES;
 	item->again = false;
@@ -407,7 +358,7 @@ static void big_files_go(void *data)
 	long long next = big_files_now() + BIG_FILES_TICK_MS;
 	bool news = false, busy = false;
 
-	if (!b->following || b->paused)
+	if (b->paused)
 		return;
 	big_files_measure(b);
 	for (size_t i = 0; i < BIG_FILES_LANES; i++) {
@@ -422,22 +373,22 @@ static void big_files_go(void *data)
 				     next > big_files_now() ? next - big_files_now() : 0);
 	/* Also reports progress, which the status shows on all nodes. */
 	if (news || busy)
-		b->ops->changed(false, b->data);
+		b->changed(false, b->data);
 }
 
 /* The list ------------------------------------------------------------------------------------- */
 
-int big_files_open(const struct setting *setting, const struct big_files_ops *ops, void *data,
-		   struct big_files **ret_files)
+int big_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
+		   void *data, struct big_files **ret_files)
 {
 	struct big_files *b = calloc(1, sizeof(*b));
 
 	if (!b)
 		return -ENOMEM;
 	b->setting = setting;
-	b->ops = ops;
+	b->changed = changed;
 	b->data = data;
-	b->measure = (struct big_files_lane){.files = b, .paths = CHANGES_INIT(BIG_FILES_MAX)};
+	b->asked = CHANGES_INIT(BIG_FILES_MAX);
 	for (size_t i = 0; i < BIG_FILES_LANES; i++) {
 		b->lanes[i] = (struct big_files_lane){.files = b, .paths = CHANGES_INIT(1)};
 		(void)snprintf(b->lanes[i].own, sizeof(b->lanes[i].own), "big%zu", i);
@@ -449,16 +400,18 @@ int big_files_open(const struct setting *setting, const struct big_files_ops *op
 
 static void big_files_stop_lane(struct big_files_lane *lane)
 {
-	pull_kill(&lane->pull);
-	large_file_close(&lane->file);
+	pass_kill(&lane->pass);
 	changes_clear(&lane->paths);
 	lane->item = NULL;
 }
 
-static void big_files_drop_all(struct big_files *b)
+void big_files_clear(struct big_files *b)
 {
+	if (!b)
+		return;
 	loop_timer_clear(&b->timer);
-	big_files_stop_lane(&b->measure);
+	pull_kill(&b->measure);
+	changes_clear(&b->asked);
 	for (size_t i = 0; i < BIG_FILES_LANES; i++)
 		big_files_stop_lane(&b->lanes[i]);
 	while (b->count)
@@ -468,40 +421,15 @@ static void big_files_drop_all(struct big_files *b)
 
 void big_files_close(struct big_files **files)
 {
-	struct big_files *b = *files;
-
-	if (!b)
-		return;
-	big_files_drop_all(b);
-	free(b);
-	*files = NULL;
+	big_files_clear(*files);
+	free(TAKE(*files));
 }
 
-void big_files_follow(struct big_files *b, const struct inet *source, int port, uint64_t generation,
-		      uint64_t known)
+uint64_t big_files_limit(const struct big_files *b)
 {
-	if (!b)
-		return;
-	big_files_drop_all(b);
-	b->following = source != NULL;
-	if (!source)
-		return;
-	b->source = *source;
-	b->port = port;
-	b->generation = generation;
-	b->known = known;
-}
-
-void big_files_reach(struct big_files *b, uint64_t sequence)
-{
-	if (b)
-		b->sequence = sequence;
-}
-
-static uint64_t big_files_limit_of(const struct rsync_config *config)
-{
-	const uint64_t room = disk_free(config->directory);
-	uint64_t limit = BIG_FILES_FROM;
+	const struct rsync_config *config = b ? b->setting->config : NULL;
+	const uint64_t room = b ? disk_free(config->directory) : 0;
+	uint64_t limit = b ? BIG_FILES_FROM : 0;
 
 	/*
 	 * Powers of two keep the limit stable, since it is on the command line of the idle rsync
@@ -511,11 +439,6 @@ static uint64_t big_files_limit_of(const struct rsync_config *config)
 	       (limit > room / 4 || (config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))
 		limit /= 2;
 	return limit;
-}
-
-uint64_t big_files_limit(const struct big_files *b)
-{
-	return b ? big_files_limit_of(b->setting->config) : 0;
 }
 
 static void big_files_add_again(struct big_files *b, struct big_file *item,
@@ -579,28 +502,44 @@ void big_files_forget(struct big_files *b, const char *path)
 			big_files_drop(b, b->items[i]);
 }
 
-void big_files_pause(struct big_files *b, bool pause)
+static void big_files_pause(struct big_files *b, bool pause)
 {
-	if (!b || b->paused == pause)
+	if (b->paused == pause)
 		return;
 	b->paused = pause;
 	for (size_t i = 0; i < BIG_FILES_LANES; i++)
-		if (b->lanes[i].pull)
-			pull_pause(b->lanes[i].pull, pause);
+		if (b->lanes[i].pass)
+			pass_pause(b->lanes[i].pass, pause);
 	if (!pause)
 		big_files_soon(b);
 }
 
-void big_files_compare(struct big_files *b, bool begins)
+void big_files_begin_pass(struct big_files *b, const struct pass_order *order, uint64_t sequence)
 {
-	for (size_t i = b ? b->count : 0; i--;) {
-		struct big_file *item = b->items[i];
+	if (!b)
+		return;
+	b->order = *order;
+	b->sequence = sequence;
+	/* A file that the pass deletes must not arrive afterwards. */
+	for (size_t i = b->count; i--;) {
+		const struct change *own = changes_find(order->paths, b->items[i]->path);
+		const struct change *parent = changes_obsoletes(order->paths, b->items[i]->path);
 
-		if (begins)
-			item->named = false;
-		else if (!item->named && item->travels)
-			big_files_drop(b, item);
+		b->items[i]->named = false;
+		if (parent || (own && own->kind == CHANGE_GONE))
+			big_files_drop(b, b->items[i]);
 	}
+	big_files_pause(b, b->setting->config->bwlimit != 0);
+}
+
+void big_files_end_pass(struct big_files *b, bool compared)
+{
+	if (!b)
+		return;
+	for (size_t i = b->count; compared && i--;)
+		if (!b->items[i]->named && b->items[i]->travels)
+			big_files_drop(b, b->items[i]);
+	big_files_pause(b, false);
 }
 
 static void big_files_tell_progress(const struct big_files *b, const struct big_files_lane *lane,

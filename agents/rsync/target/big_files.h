@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Transfers each large file with a separate rsync, in parallel with the passes, so that small changes never
+ * Transfers each large file with a pass of its own, in parallel with the other passes, so that small changes never
  * wait for it.
  *
  * A pass skips files above big_files_limit() and queues them here. Their sizes are queried on the
@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 struct big_files;
-struct inet;
+struct pass_order;
 struct setting;
 
 #define BIG_FILES_FROM (16ULL << 20) /* largest file, in bytes, that a pass transfers itself */
@@ -38,38 +38,33 @@ struct big_files_facts {
 	char text[160]; /* the progress or the error, or "" */
 };
 
-struct big_files_ops {
-	/*
-	 * Called from the event loop when a file has arrived or failed. `again` is set if the queue
-	 * had overflowed and is now empty, so that a full pass must find the remaining files.
-	 */
-	void (*changed)(bool again, void *data);
-};
-
-/* Returns 0 or -ENOMEM. `setting` must outlive the queue. */
-int big_files_open(const struct setting *setting, const struct big_files_ops *ops, void *data,
-		   struct big_files **ret_files);
-void big_files_close(struct big_files **files); /* kills running transfers */
+/*
+ * Returns 0 or -ENOMEM. changed() is called from the event loop when a file has arrived or failed.
+ * `overflowed` is set if the queue was too long and is now empty, so that a full pass must find the
+ * remaining files.
+ */
+int big_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
+		   void *data, struct big_files **ret_files);
+void big_files_close(struct big_files **files);
+void big_files_clear(struct big_files *files); /* empties the queue and kills running transfers */
 
 /*
- * Clears the queue and sets the source to transfer from, or none for NULL. `generation` and `known`
- * are as in struct pass_order.
+ * Call when a pass starts. Transfers use the source of its order from now on. Files that it adds hold
+ * back the reported sequence number at `sequence` until they have arrived. With bwlimit, transfers
+ * are suspended until it ends.
  */
-void big_files_follow(struct big_files *files, const struct inet *source, int port,
-		      uint64_t generation, uint64_t known);
+void big_files_begin_pass(struct big_files *files, const struct pass_order *order,
+			  uint64_t sequence);
 
-/*
- * Records the sequence number of the last fully applied change message. Files added from now on
- * hold back the reported sequence number at this value until they have arrived.
- */
-void big_files_reach(struct big_files *files, uint64_t sequence);
+/* `compared`: it was a full pass, so the source lacks the queued files that it did not add again. */
+void big_files_end_pass(struct big_files *files, bool compared);
 
 /* Returns the largest size that a pass transfers itself. It is lower with bwlimit or a nearly full disk. */
 uint64_t big_files_limit(const struct big_files *files);
 
 /*
  * Why a file is queued. The `origin` argument of big_files_add() is copied, and is described in
- * struct large_file.
+ * struct pass_lane.
  */
 enum big_files_cause {
 	BIG_FILES_DIFFERS, /* it differs from the source in size or time */
@@ -82,14 +77,6 @@ void big_files_add(struct big_files *files, const char *path, enum big_files_cau
 /* Removes a path that no longer is a large file on the source. */
 void big_files_forget(struct big_files *files, const char *path);
 
-/*
- * Marks the start or the successful end of a full pass. At the end, queued transfers that the pass
- * did not add again are dropped, because the files no longer exist on the source.
- */
-void big_files_compare(struct big_files *files, bool begins);
-
-/* suspends or resumes the transfers, to leave the bandwidth to a pass */
-void big_files_pause(struct big_files *files, bool pause);
 size_t big_files_owed(const struct big_files *files); /* returns the number of outstanding files */
 
 void big_files_each_owed(const struct big_files *files, void (*found)(const char *path, void *data),

@@ -10,6 +10,7 @@
 #include "rsync/config.h"
 #include "rsync/state/history.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/big_files.h"
 #include "rsync/target/deletions.h"
 #include "rsync/target/install.h"
@@ -192,7 +193,7 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 	changes_add_all(&c->deferred, &t->retry);
 	if (!t->switches.count && !deletions->entries.count)
 		return;
-	c->top = realpath(directory, NULL);
+	c->top = trusted_path_resolve(directory);
 	if (order->later) /* needs no patience: the next pass contains those links */
 		cutover_await_links(c, order->later);
 	if (order->patient && order->later)
@@ -202,6 +203,9 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 		       (t->outdated || c->incomplete.count ||
 			(order->later && (order->later->full || *order->later_full)));
 	cutover_expect_all(c, &t->skipped);
+	cutover_expect_all(c, &t->blocked);
+	if (order->blocked)
+		cutover_expect_all(c, order->blocked);
 	big_files_each_owed(order->big_files, cutover_expect, c);
 	big_files_describe(order->big_files, &large);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
@@ -285,6 +289,7 @@ static void cutover_switch(struct cutover *c, const struct change *change, enum 
 	struct transfer *t = c->transfer;
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
 	bool exists;
+	int r;
 
 	if (changes_find(&c->done, change->path) ||
 	    (round == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
@@ -298,7 +303,11 @@ static void cutover_switch(struct cutover *c, const struct change *change, enum 
 	if (!entry_open(t->install->stage, change->path, &staged) &&
 	    cutover_must_wait(c, &staged, &live)) {
 		cutover_defer_switch(c, &live);
-	} else if (install_entry(t->install, change->path) > 0) {
+	} else if ((r = install_entry(t->install, change->path)) < 0) {
+		changes_add(&t->blocked, change->kind, change->path);
+		cutover_expect(change->path, c);
+		cutover_keep_destination(c, &live);
+	} else if (r) {
 		t->brought++;
 		history_drop_link(t->install->setting->history, change->path);
 		if (!exists && !t->order->full)
@@ -346,6 +355,7 @@ static void cutover_remove(struct cutover *c, const char *path)
 	struct install *in = c->transfer->install;
 	struct history *history = in->setting->history;
 	const struct change *root = changes_find_above(c->deletions->roots, path);
+	int r;
 
 	if (!root)
 		return;
@@ -355,8 +365,11 @@ static void cutover_remove(struct cutover *c, const char *path)
 		    (c->large_pending && !changes_find(&c->transfer->skipped, root->path) &&
 		     cutover_is_large(c, path)))
 			changes_add(&c->deferred, CHANGE_GONE, root->path);
-		else if (install_remove(in, path, changes_find(&c->transfer->moved, path)) > 0)
+		else if ((r = install_remove(in, path, changes_find(&c->transfer->moved, path))) >
+			 0)
 			history_drop_arrival(history, path);
+		else if (r)
+			changes_add(&c->transfer->blocked, CHANGE_GONE, root->path);
 	}
 	if (changes_find(&c->deferred, root->path))
 		history_approve(history, path);

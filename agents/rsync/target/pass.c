@@ -3,6 +3,7 @@
 #include "rsync/target/pass.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +11,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "daemon/blocking_job.h"
+#include "base/hash.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
@@ -18,23 +19,28 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
-#include "rsync/state/own_directory.h"
+#include "rsync/state/replaced.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/adoption.h"
 #include "rsync/target/big_files.h"
-#include "rsync/target/checksum_sample.h"
 #include "rsync/target/cutover.h"
 #include "rsync/target/deletions.h"
+#include "rsync/target/disk.h"
 #include "rsync/target/install.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/snapshot.h"
 #include "rsync/target/transfer.h"
 
+#define PASS_POLL_MS 200 /* while the source scans for replaced files */
+#define PASS_POLLS 300
+
 /* A full pass starts at PASS_SCAN, and a batch of announced paths at PASS_SELECT. */
 enum pass_step {
 	PASS_SCAN, /* lists the differences by size and time */
 	PASS_ADOPT,
+	PASS_FETCH,  /* fetches the source's record of replaced files */
 	PASS_SAMPLE, /* chooses files to compare by content */
 	PASS_COMPARE,
 	PASS_MERGE, /* adds the announced files, which may differ only in content */
@@ -63,14 +69,16 @@ struct pass {
 	bool ending;
 	bool copied; /* the pass works on a new snapshot */
 	bool adopts;
-	bool unlisted;	 /* a pull has failed, so a path that was not listed may still exist */
 	struct buf into; /* path of the directory that it works on */
 
 	struct changes differences; /* found by a comparison */
 	struct changes sample;	    /* files to compare by content */
-	size_t merged;		    /* position in order.paths */
-	size_t here;		    /* number of local paths, according to the comparison */
-	int64_t compared;	    /* entry_now() before the comparison */
+	struct walk walk;	    /* finds them */
+	struct replaced *replaced;  /* owned; NULL unless order.since is set */
+	unsigned polls;
+	size_t merged;	  /* position in order.paths */
+	size_t here;	  /* number of local paths, according to the comparison */
+	int64_t compared; /* entry_now() before the comparison */
 	bool top_differs;
 
 	struct install install;
@@ -84,28 +92,27 @@ struct pass {
 
 	struct pull *pull;
 	struct child *child;
-	struct blocking_job *job;
 	struct loop_timer timer, finish;
 	size_t named;
 	long long started; /* when the pass started, from deadline_now() */
 	struct pass_result result;
 };
 
-struct pass_sample {	 /* until the blocking job is done, only its thread uses this */
-	char *directory; /* owned */
-	unsigned index, percent;
-	long long since;
-	struct changes files;
-	struct pass *pass;
+/* Why a file that looks equal is compared by content. */
+enum pass_doubt {
+	PASS_TRUSTED,
+	PASS_OUTDATED, /* the source may have replaced it: a difference is an ordinary update */
+	PASS_SUSPECT,  /* either side may have changed: a difference is a conflict */
 };
 
 static void pass_run(void *data);
 
-/* Keeps the first failure, unless a later one ends the pass. */
+/* Keeps the first failure, unless a later one is more severe. */
 static void pass_note(struct pass *p, enum outcome outcome, const char *reason)
 {
 	if (outcome == OUTCOME_DONE || outcome == p->result.outcome ||
-	    (p->result.outcome != OUTCOME_DONE && p->result.outcome != OUTCOME_PARTIAL))
+	    !outcome_is_usable(p->result.outcome) ||
+	    (p->result.outcome == OUTCOME_SPACE && outcome == OUTCOME_PARTIAL))
 		return;
 	p->result.outcome = outcome;
 	(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", reason);
@@ -130,11 +137,15 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 		.into = p->into.data,
 		.stage = p->install.stage,
 		/* Two edits within one tick of the kernel's clock can have the same size and time. */
-		.checksum = kind == PULL_PATHS,
+		.checksum = kind == PULL_PATHS && (!p->order.lane.name || p->order.lane.checksum),
+		.replaced = p->step == PASS_FETCH,
+		.lane = p->order.lane.name,
+		.size = p->order.lane.size,
 		.paths = paths,
 		.idle = kind == PULL_PATHS && !p->order.full ? p->order.idle : NULL,
-		.limit = kind == PULL_PATHS ? transfer_limit(&p->transfer) :
-					      big_files_limit(p->order.big_files),
+		.limit = p->step == PASS_FETCH ? 0 :
+			 kind == PULL_PATHS    ? transfer_limit(&p->transfer) :
+						 big_files_limit(p->order.big_files),
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -147,7 +158,8 @@ static void pass_pulled(const struct pull_result *result, void *data)
 	struct pass *p = data;
 
 	p->pull = NULL;
-	p->transfer.complete = result->outcome == OUTCOME_DONE;
+	p->transfer.complete = outcome_is_usable(result->outcome);
+	p->transfer.errors = result->outcome != OUTCOME_DONE;
 	pass_note(p, result->outcome, result->reason);
 	pass_run(p);
 }
@@ -185,10 +197,6 @@ static void pass_differs(const struct pull_item *item, void *data)
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_GONE && entry_open(p->install.top, item->path, &live) != -EXDEV)
 		p->here++;
-	if (!item->content_only)
-		return;
-	p->result.rotten++;
-	changes_add(&p->transfer.suspects, CHANGE_FILE, item->path);
 }
 
 /*
@@ -215,16 +223,17 @@ static void pass_scanned(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
 	const size_t extra = p->here;
-	const bool complete = result->outcome == OUTCOME_DONE && !p->differences.full;
+	const bool complete = outcome_is_usable(result->outcome) && !p->differences.full;
 
 	p->named = 0;
+	p->result.incomplete = result->outcome != OUTCOME_DONE;
 	/* rsync also counts the top directory */
 	p->result.files = result->files ? result->files - 1 : 0;
 	p->here += p->result.files > result->created ? p->result.files - result->created : 0;
-	if (complete || result->outcome == OUTCOME_PARTIAL) {
+	if (complete) {
 		pass_check_first_copy(p, extra);
 		p->adopts = adoption_start(&p->adoption, &p->install, &p->order, &p->differences,
-					   complete ? p->compared : 0);
+					   p->compared);
 	}
 	pass_pulled(result, p);
 }
@@ -240,24 +249,7 @@ static enum pass_step pass_scan(struct pass *p)
 
 static enum pass_step pass_adopt(struct pass *p)
 {
-	return p->adopts && adoption_step(&p->adoption) ? PASS_ADOPT : PASS_SAMPLE;
-}
-
-static void pass_sample_free(void *data)
-{
-	struct pass_sample *sample = data;
-
-	free(sample->directory);
-	changes_release(&sample->files);
-	free(sample);
-}
-
-static void pass_sample_run(void *data)
-{
-	struct pass_sample *sample = data;
-
-	checksum_sample_read(sample->directory, sample->index, sample->percent, sample->since,
-			     &sample->files);
+	return p->adopts && adoption_step(&p->adoption) ? PASS_ADOPT : PASS_FETCH;
 }
 
 /* Returns whether the comparison by size and time has found no difference at the path. */
@@ -267,63 +259,115 @@ static bool pass_seems_equal(const struct pass *p, const char *path)
 	       !filter_hides(p->setting->filter, path, false);
 }
 
-static void pass_sample_done(void *data)
+static void pass_fetched(const struct pull_result *result, void *data)
 {
-	struct pass_sample *sample = data;
-	struct pass *p = sample->pass;
+	struct pass *p = data;
+	struct replaced *replaced = p->replaced;
 
-	p->job = NULL;
-	for (size_t i = 0; i < sample->files.count; i++) {
-		const char *path = sample->files.items[i].path;
-
-		if (pass_seems_equal(p, path) && !changes_find(p->order.paths, path))
-			changes_add(&p->sample, CHANGE_FILE, path);
+	p->pull = NULL;
+	if (!outcome_is_usable(result->outcome))
+		pass_note(p, result->outcome, result->reason);
+	if (result->outcome != OUTCOME_DONE || replaced_load(replaced, p->install.stage) ||
+	    (replaced->scanning && ++p->polls == PASS_POLLS)) {
+		replaced->everything = LLONG_MAX;
+		replaced->scanning = false;
 	}
-	pass_sample_free(sample);
-	pass_run(p);
+	if (replaced->scanning)
+		p->step = PASS_FETCH;
+	(void)loop_timer_set(&p->timer, replaced->scanning ? PASS_POLL_MS : 0);
+}
+
+static enum pass_step pass_fetch(struct pass *p)
+{
+	static const struct pull_ops ops = {.done = pass_fetched};
+
+	if (p->order.since || p->setting->config->checksum_slice)
+		walk_start(&p->walk, p->install.top, "", p->setting->filter);
+	if (!p->order.since)
+		return PASS_SAMPLE;
+	if (!p->replaced)
+		p->replaced = calloc(1, sizeof(*p->replaced));
+	if (p->replaced) {
+		p->replaced->scanning = false;
+		pass_pull(p, PULL_PATHS, &p->sample, &ops);
+	} else {
+		pass_note(p, OUTCOME_BROKEN, "out of memory");
+	}
+	return PASS_SAMPLE;
+}
+
+static enum pass_doubt pass_doubt(const struct pass *p, const struct entry *file)
+{
+	const uint64_t percent = (uint64_t)p->setting->config->checksum_slice;
+	const uint64_t hash = hash_text(file->path);
+	const long long since = p->order.since;
+
+	/* Pre-existing content never came from the source. */
+	if (since && replaced_when(p->replaced, file->path) >= since)
+		return p->order.conflicts && !p->order.known ? PASS_SUSPECT : PASS_OUTDATED;
+	/* It may have been written twice within one tick of the kernel's clock, and pulled in between. */
+	if (since && file->st.stx_mtime.tv_sec >= since)
+		return PASS_SUSPECT;
+	/* The sample rotates through 100 parts, so that it covers every file in turn. */
+	return ((hash ^ hash >> 32) % 100 + 100 - p->order.sample * percent % 100) % 100 < percent ?
+		       PASS_SUSPECT :
+		       PASS_TRUSTED;
 }
 
 static enum pass_step pass_sample(struct pass *p)
 {
-	static const struct blocking_job_ops ops = {pass_sample_run, pass_sample_done,
-						    pass_sample_free};
-	const unsigned percent = (unsigned)p->setting->config->checksum_slice;
-	struct pass_sample *sample = percent || p->order.since ? malloc(sizeof(*sample)) : NULL;
+	const struct entry *e = &p->walk.entry;
+	enum pass_doubt doubt;
 
-	if (!sample)
-		return PASS_MERGE;
-	*sample = (struct pass_sample){.directory = strdup(p->into.data),
-				       .index = p->order.sample,
-				       .percent = percent,
-				       .since = p->order.since,
-				       .files = CHANGES_INIT(CHANGES_UNLIMITED),
-				       .pass = p};
-	if (!sample->directory || blocking_job_start(p->setting->loop, &ops, sample, &p->job, NULL))
-		pass_sample_free(sample);
-	return PASS_COMPARE;
+	if (!walk_next_replicated(&p->walk))
+		return PASS_COMPARE;
+	doubt = entry_is_file(e) ? pass_doubt(p, e) : PASS_TRUSTED;
+	if (doubt == PASS_TRUSTED || !pass_seems_equal(p, e->path) ||
+	    changes_find(p->order.paths, e->path))
+		return PASS_SAMPLE;
+	changes_add(&p->sample, CHANGE_FILE, e->path);
+	if (doubt == PASS_SUSPECT)
+		changes_add(&p->transfer.suspects, CHANGE_FILE, e->path);
+	return PASS_SAMPLE;
 }
 
 static void pass_sample_differs(const struct pull_item *item, void *data)
 {
-	const struct pass *p = data;
+	struct pass *p = data;
 
 	/* Any other difference arose after the scan, so the source announces it. */
-	if (item->content_only && !(p->order.later && changes_find(p->order.later, item->path)))
-		pass_differs(item, data);
+	if (!item->content_only || (p->order.later && changes_find(p->order.later, item->path)))
+		return;
+	p->result.rotten++;
+	pass_differs(item, p);
 }
 
 static void pass_sample_skipped(const char *path, void *data)
 {
 	const struct pass *p = data;
 
-	big_files_add(p->order.big_files, path, BIG_FILES_DOUBTED, NULL);
+	big_files_add(p->order.big_files, path,
+		      changes_find(&p->transfer.suspects, path) ? BIG_FILES_DOUBTED :
+								  BIG_FILES_CHANGED,
+		      NULL);
+}
+
+static void pass_failed(const struct change *change, void *data)
+{
+	struct pass *p = data;
+
+	transfer_failed(&p->transfer, change);
 }
 
 static enum pass_step pass_compare(struct pass *p)
 {
-	static const struct pull_ops ops = {
-		.seen = pass_sample_differs, .skipped = pass_sample_skipped, .done = pass_pulled};
+	static const struct pull_ops ops = {.seen = pass_sample_differs,
+					    .skipped = pass_sample_skipped,
+					    .failed = pass_failed,
+					    .done = pass_pulled};
 
+	if (p->sample.full)
+		pass_note(p, OUTCOME_BROKEN, "out of memory");
 	if (p->sample.count)
 		pass_pull(p, PULL_COMPARE, &p->sample, &ops);
 	return PASS_MERGE;
@@ -418,8 +462,8 @@ static int pass_open_install(struct pass *p, struct fault *fault)
 	int r = buf_error(&p->into) ? -ENOMEM : guard_prepare(p->into.data, fault);
 
 	if (!r)
-		r = install_open(&p->install, p->setting, p->into.data, NULL, p->order.generation,
-				 fault);
+		r = install_open(&p->install, p->setting, p->into.data, p->order.lane.name,
+				 p->order.generation, fault);
 	p->install.unlimited = p->order.let_through;
 	p->install.in_service = p->order.known || !p->order.full;
 	return r;
@@ -499,15 +543,9 @@ static enum pass_step pass_seed(struct pass *p)
 static void pass_listed(const struct pull_item *item, void *data)
 {
 	struct pass *p = data;
-	struct transfer *t = &p->transfer;
 
-	if (item->kind == CHANGE_GONE) /* rsync has deleted it only in the staging directory */
-		return;
-	t->top_listed = t->top_listed || !*item->path;
-	changes_add(&t->listed, item->kind, item->path);
-	if (item->attributes_only)
-		changes_add(&t->updated, item->kind, item->path);
-	p->named = t->listed.count;
+	transfer_listed(&p->transfer, item);
+	p->named = p->transfer.listed.count;
 }
 
 static void pass_skipped(const char *path, void *data)
@@ -524,7 +562,7 @@ static void pass_delivered(void *data)
 	struct pass *p = data;
 	bool more = !p->ending && !p->transfer.skipped.count;
 
-	p->transfer.complete = false;
+	p->transfer.complete = p->transfer.errors = false;
 	while (more && !deadline_passed(&slice))
 		more = transfer_install_step(&p->transfer);
 }
@@ -533,6 +571,7 @@ static enum pass_step pass_pull_portion(struct pass *p)
 {
 	static const struct pull_ops ops = {.seen = pass_listed,
 					    .skipped = pass_skipped,
+					    .failed = pass_failed,
 					    .delivered = pass_delivered,
 					    .done = pass_pulled};
 
@@ -544,7 +583,6 @@ static enum pass_step pass_install(struct pass *p)
 {
 	if (transfer_install_step(&p->transfer))
 		return PASS_INSTALL;
-	p->unlisted = p->unlisted || !p->transfer.complete;
 	changes_clear(&p->transfer.portion);
 	return PASS_SEED;
 }
@@ -553,7 +591,9 @@ static enum pass_step pass_confirm(struct pass *p)
 {
 	if (transfer_overflowed(&p->transfer))
 		pass_note(p, OUTCOME_BROKEN, "out of memory");
-	if (p->unlisted)
+	if (p->order.lane.name && (p->transfer.retry.count || p->transfer.switches.count))
+		(void)install_fail(&p->install, "install", p->order.paths->items[0].path, -EAGAIN);
+	if (p->order.lane.name || (p->copied && p->result.outcome != OUTCOME_DONE))
 		return PASS_END;
 	p->deletions.count_local = p->adopts && !p->order.conflicts;
 	return transfer_confirm_step(&p->transfer) ? PASS_CONFIRM : PASS_GUARD;
@@ -613,28 +653,28 @@ static bool pass_continues(const struct pass *p)
 {
 	/* Complete files are installed even after a failed pull, so that retries make progress. */
 	return !p->ending && p->step != PASS_END &&
-	       (p->step == PASS_INSTALL || p->result.outcome == OUTCOME_DONE ||
-		p->result.outcome == OUTCOME_PARTIAL);
+	       (p->step == PASS_INSTALL || outcome_is_usable(p->result.outcome));
 }
 
 /* Runs steps until one waits for a child or the time slice ends. Each step returns the next one. */
 static void pass_run(void *data)
 {
 	static enum pass_step (*const steps[PASS_END])(struct pass *) = {
-		[PASS_SCAN] = pass_scan,	 [PASS_ADOPT] = pass_adopt,
-		[PASS_SAMPLE] = pass_sample,	 [PASS_COMPARE] = pass_compare,
-		[PASS_MERGE] = pass_merge,	 [PASS_SELECT] = pass_select,
-		[PASS_CLEAR] = pass_clear,	 [PASS_COPY] = pass_copy,
-		[PASS_ENTER] = pass_enter,	 [PASS_SEED] = pass_seed,
-		[PASS_PULL] = pass_pull_portion, [PASS_INSTALL] = pass_install,
-		[PASS_CONFIRM] = pass_confirm,	 [PASS_GUARD] = pass_guard,
-		[PASS_CUTOVER] = pass_cutover,	 [PASS_FLIP] = pass_flip,
-		[PASS_RESCUE] = pass_rescue,	 [PASS_PRUNE] = pass_prune,
+		[PASS_SCAN] = pass_scan,       [PASS_ADOPT] = pass_adopt,
+		[PASS_FETCH] = pass_fetch,     [PASS_SAMPLE] = pass_sample,
+		[PASS_COMPARE] = pass_compare, [PASS_MERGE] = pass_merge,
+		[PASS_SELECT] = pass_select,   [PASS_CLEAR] = pass_clear,
+		[PASS_COPY] = pass_copy,       [PASS_ENTER] = pass_enter,
+		[PASS_SEED] = pass_seed,       [PASS_PULL] = pass_pull_portion,
+		[PASS_INSTALL] = pass_install, [PASS_CONFIRM] = pass_confirm,
+		[PASS_GUARD] = pass_guard,     [PASS_CUTOVER] = pass_cutover,
+		[PASS_FLIP] = pass_flip,       [PASS_RESCUE] = pass_rescue,
+		[PASS_PRUNE] = pass_prune,
 	};
 	const struct deadline slice = deadline_in(WALK_SLICE_MS);
 	struct pass *p = data;
 
-	while (!p->pull && !p->child && !p->job) {
+	while (!p->pull && !p->child && !p->timer.set) {
 		if (!pass_continues(p) || deadline_passed(&slice)) {
 			(void)loop_timer_set(pass_continues(p) ? &p->timer : &p->finish, 0);
 			return;
@@ -659,6 +699,10 @@ static void pass_free(struct pass **pass)
 	install_close(&p->install);
 	changes_release(&p->differences);
 	changes_release(&p->sample);
+	walk_release(&p->walk);
+	if (p->replaced)
+		changes_release(&p->replaced->paths);
+	free(p->replaced);
 	argv_release(&p->prune);
 	buf_release(&p->into);
 	free(p);
@@ -684,17 +728,42 @@ static void pass_report_held(struct pass *p)
 {
 	struct pass_result *result = &p->result;
 
-	if (result->outcome != OUTCOME_DONE)
+	if (!outcome_is_usable(result->outcome))
 		return;
 	result->withheld = p->deletions.withheld + p->install.left;
 	result->held = result->withheld != 0;
 	if (p->deletions.withheld)
-		(void)snprintf(result->reason, sizeof(result->reason), "%s", p->deletions.reason);
+		(void)snprintf(result->hold, sizeof(result->hold), "%s", p->deletions.reason);
 	else if (p->install.left)
 		(void)snprintf(
-			result->reason, sizeof(result->reason),
+			result->hold, sizeof(result->hold),
 			"conflict_limit is reached: %zu local files stay in place; remove old conflicts or exclude these paths",
 			p->install.left);
+}
+
+/* Names the first blocked path, which rsync's message may not do. */
+static void pass_report_blocked(struct pass *p)
+{
+	const struct changes *blocked = &p->transfer.blocked;
+	struct pass_result *result = &p->result;
+	const char *cause = strrchr(result->reason, ':');
+	char more[48] = "", reason[sizeof(result->reason)];
+
+	if (!outcome_is_usable(result->outcome) || p->setting->config->mode == CONFIG_SNAPSHOT)
+		return;
+	result->blocked = blocked;
+	result->incomplete = result->incomplete ||
+			     (result->outcome != OUTCOME_DONE && !blocked->count);
+	if (!blocked->count || !strcmp(result->reason, p->install.fault.reason))
+		return;
+	if (blocked->count > 1)
+		(void)snprintf(more, sizeof(more), " and %zu more paths", blocked->count - 1);
+	(void)snprintf(reason, sizeof(reason), "cannot replicate %.100s%s%.90s",
+		       blocked->items[0].path, more,
+		       result->outcome == OUTCOME_SPACE ? ": the disk is full" :
+		       cause				? cause :
+							  "");
+	memcpy(result->reason, reason, sizeof(reason));
 }
 
 static void pass_finish(void *data)
@@ -711,16 +780,18 @@ static void pass_finish(void *data)
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_SPACE || result->outcome == OUTCOME_PARTIAL ||
 	    (p->order.full && !result->differed && result->outcome == OUTCOME_DONE))
-		(void)own_directory_sweep(p->into.data, "partial");
+		disk_drop_parts(p->into.data, p->order.lane.name ? p->order.lane.name : ".");
+	if (result->outcome == OUTCOME_SPACE)
+		trash_give_way(p->setting);
 	pass_queue_large_files(p);
 	pass_report_held(p);
+	pass_report_blocked(p);
 	result->compared = p->order.full;
 	result->brought += p->transfer.brought;
 	result->repaired = p->transfer.repaired;
 	result->deleted = p->install.deleted;
 	result->deferred = &p->cutover.deferred;
 	result->in_grace = p->cutover.in_grace;
-	result->milliseconds = (deadline_now() - p->started) / 1000000;
 	p->done(result, p->data);
 }
 
@@ -735,6 +806,8 @@ static int pass_prepare(struct pass *p, struct fault *fault)
 		r = guard_inspect(config, &none, &view, fault);
 	if (!r)
 		r = guard_check_target(config, &view, p->order.known, fault);
+	if (!r && p->order.lane.name)
+		r = disk_prepare(config->directory, p->order.lane.name, fault);
 	buf_adds(&p->into, config->directory);
 	return r ? r : pass_open_install(p, fault);
 }
@@ -769,6 +842,12 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 	return 0;
 }
 
+void pass_pause(const struct pass *pass, bool pause)
+{
+	if (pass->pull)
+		pull_pause(pass->pull, pause);
+}
+
 void pass_end(struct pass *pass)
 {
 	pass->ending = true;
@@ -786,7 +865,6 @@ void pass_kill(struct pass **pass)
 		return;
 	pull_kill(&p->pull);
 	child_kill(&p->child);
-	blocking_job_abandon(&p->job);
 	pass_free(pass);
 }
 

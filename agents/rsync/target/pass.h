@@ -31,13 +31,19 @@ struct pass_result {
 	 */
 	size_t repaired;
 	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
-	bool in_grace;			/* a deferred link only waits for its grace period to end */
-	size_t withheld;		/* deletions that were not done */
-	uint64_t files;			/* number of paths on the source; 0 if unknown */
-	bool differed;			/* a full pass found something to do */
-	size_t rotten;			/* files that differ only in content */
-	long long milliseconds;
+	/*
+	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a
+	 * whole, as it does for any error with mode=snapshot.
+	 */
+	const struct changes *blocked;
+	bool incomplete;  /* an error concerns paths that only a full pass can find again */
+	bool in_grace;	  /* a deferred link only waits for its grace period to end */
+	size_t withheld;  /* deletions that were not done */
+	uint64_t files;	  /* number of paths on the source; 0 if unknown */
+	bool differed;	  /* a full pass found something to do */
+	size_t rotten;	  /* files that differ only in content */
 	char reason[256]; /* the error, or "" */
+	char hold[256];	  /* why deletions are held, or "" */
 };
 
 /*
@@ -51,6 +57,7 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 /* Starts an idle rsync for the next batch from this source. */
 void pass_prewarm(const struct setting *setting, const struct pass_order *order);
 
+void pass_pause(const struct pass *pass, bool pause); /* suspends or resumes its rsync */
 void pass_end(struct pass *pass);   /* stops the pass soon; done() is called with OUTCOME_STOPPED */
 void pass_kill(struct pass **pass); /* stops the pass immediately; done() is not called */
 

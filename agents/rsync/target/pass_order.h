@@ -14,6 +14,15 @@ struct big_files;
 struct changes;
 struct pull;
 
+/* A batch of one large file, which runs in parallel with other passes and only installs that file. */
+struct pass_lane {
+	const char *name;   /* as for stage_open(); NULL for any other pass */
+	const char *origin; /* the deleted file that it was probably renamed from, or NULL */
+	uint64_t size;
+	bool checksum; /* compare by checksum if size and time are equal */
+	bool suspect;  /* no change was announced; see install_distrust() */
+};
+
 struct pass_order {
 	bool full;
 	bool let_through; /* the administrator has allowed deletions over the limit, once */
@@ -34,8 +43,12 @@ struct pass_order {
 	const struct changes *later; /* paths announced while the pass runs; may be NULL */
 	/* required with `later`; true if paths that it does not list may have changed too */
 	const bool *later_full;
-	long long since;    /* a full pass checksums the files changed after this time; 0: none */
-	struct pull **idle; /* see pull_prewarm(); may be NULL */
+	const struct changes
+		*blocked; /* paths that earlier passes could not replicate; may be NULL */
+	/* changes after this time may have been missed, and need not show in size or time; 0: none */
+	long long since;
+	struct pass_lane lane;
+	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
 	struct big_files *big_files; /* takes over large files; NULL: the pass transfers them */
 	unsigned sample;	     /* a counter that selects the checksum sample */
 };

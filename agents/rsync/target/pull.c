@@ -22,7 +22,9 @@
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/replaced.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/stage.h"
@@ -324,9 +326,11 @@ static uint64_t pull_request_portion(struct pull *pull)
 /* Refuses a snapshot that would not fit on the disk, before anything is transferred. */
 static bool pull_fits(struct pull *pull)
 {
-	const uint64_t room = disk_free(pull->order.into);
+	uint64_t room;
 	char needed[DISK_SIZE_MAX], free[DISK_SIZE_MAX];
 
+	trash_make_room(pull->setting, pull->bytes);
+	room = disk_free(pull->order.into);
 	if (pull->bytes <= room)
 		return true;
 	pull->outcome = OUTCOME_SPACE;
@@ -485,7 +489,8 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 	*ret_pull = pull;
 	*pull = (struct pull){.setting = setting,
 			      .order = *order,
-			      .run = stages && setting->config->mode == CONFIG_SNAPSHOT ?
+			      .run = stages && !order->replaced &&
+						     setting->config->mode == CONFIG_SNAPSHOT ?
 					     PULL_SIZING :
 					     PULL_BY_TIME,
 			      .argv = ARGV_INIT,
@@ -503,6 +508,8 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 		r = own_directory_blame(order->into, "", -errno, fault);
 	if (r)
 		return r;
+	if (order->replaced)
+		pull_request(pull, REPLACED_PATH);
 	if (pull->progress)
 		pull_request_unlisted(pull);
 	/* The sender may compare a whole large file before it sends anything. */

@@ -36,6 +36,7 @@ struct pull_order {
 	int port;
 	const char *into; /* absolute path of the directory, or of a new snapshot */
 	int stage;	  /* PULL_PATHS: descriptor of the staging directory */
+	bool replaced;	  /* PULL_PATHS: also fetch the source's record of replaced files */
 	bool checksum;	  /* PULL_PATHS: compare by checksum if size and time are equal */
 	const struct changes *paths; /* the list; borrowed until done() */
 	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
@@ -68,7 +69,7 @@ struct pull_ops {
 	void (*skipped)(const char *path, void *data);
 
 	/*
-	 * Called at the end of a PULL_PATHS whose outcome is OUTCOME_PARTIAL or OUTCOME_SPACE, for
+	 * Called at the end of a pull whose outcome is OUTCOME_PARTIAL or OUTCOME_SPACE, for
 	 * each path that was neither listed nor found missing on the source, or whose checksum was
 	 * not compared. All other paths are as after a successful pull, except that a listed one may
 	 * not have been staged.

@@ -4,9 +4,12 @@
  *
  * A target pulls the paths in the source's messages, one pass at a time. It compares the whole
  * directory at first, and then once per interval. A gap in the sequence numbers, a message that
- * anything may have changed, or three consecutive failures also cause a full pass. Paths that a
- * pass could not transfer stay pending, and are retried after 1, 2, 4 ... 30 s. A target is in sync
- * if nothing is pending and a full pass of this generation has succeeded.
+ * anything may have changed, or three consecutive failures also cause a full pass.
+ *
+ * A pass that fails as a whole is retried after 1, 2, 4 ... 30 s, and no other one starts meanwhile.
+ * Single paths that fail are blocked: they are retried with the same delays, while all other changes
+ * continue. A target is in sync if nothing is pending or blocked, and a full pass of this generation
+ * has succeeded.
  */
 #pragma once
 
@@ -18,7 +21,6 @@
 
 struct message;
 struct fault;
-struct pass_result;
 struct setting;
 struct target;
 

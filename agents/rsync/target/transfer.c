@@ -14,6 +14,7 @@
 #include "rsync/target/big_files.h"
 #include "rsync/target/install.h"
 #include "rsync/target/pass_order.h"
+#include "rsync/target/pull.h"
 
 #define TRANSFER_PORTION 2500 /* paths per portion */
 /* replacing a file that was modified more recently on the source does not count as a repair */
@@ -37,13 +38,15 @@ void transfer_init(struct transfer *t, struct install *install, const struct pas
 			       .gone = empty,
 			       .moved = empty,
 			       .retry = empty,
+			       .blocked = empty,
 			       .walk = WALK_INIT};
 }
 
 void transfer_release(struct transfer *t)
 {
-	struct changes *sets[] = {&t->wanted,	&t->portion, &t->listed, &t->updated, &t->skipped,
-				  &t->switches, &t->gone,    &t->moved,	 &t->retry,   &t->suspects};
+	struct changes *sets[] = {&t->wanted,  &t->portion,  &t->listed, &t->updated,
+				  &t->skipped, &t->switches, &t->gone,	 &t->moved,
+				  &t->retry,   &t->suspects, &t->blocked};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sets); i++)
 		changes_release(sets[i]);
@@ -60,7 +63,8 @@ uint64_t transfer_limit(const struct transfer *t)
 bool transfer_overflowed(const struct transfer *t)
 {
 	return t->changes->full || t->wanted.full || t->portion.full || t->listed.full ||
-	       t->skipped.full || t->suspects.full || t->switches.full || t->gone.full;
+	       t->skipped.full || t->suspects.full || t->switches.full || t->gone.full ||
+	       t->blocked.full;
 }
 
 void transfer_report_hidden(const struct transfer *t, const struct setting *setting)
@@ -104,6 +108,8 @@ static void transfer_select(struct transfer *t, const struct change *c)
 		return;
 	t->adds_files = t->adds_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->wanted, c->kind, c->path);
+	if (t->order->lane.origin && !entry_open(t->install->top, t->order->lane.origin, &live))
+		renames_offer(&t->renames, t->order->lane.origin, &live);
 }
 
 /*
@@ -234,6 +240,38 @@ static const struct transfer_item *transfer_item(const struct transfer *t, const
 	return c ? &t->items[c - t->wanted.items] : &none;
 }
 
+void transfer_listed(struct transfer *t, const struct pull_item *item)
+{
+	const struct change *wanted = changes_find(&t->wanted, item->path);
+
+	/* rsync deletes only in the staging directory. A lane leaves the parents to other passes. */
+	if (item->kind == CHANGE_GONE || (t->order->lane.name && item->kind != CHANGE_FILE))
+		return;
+	t->top_listed = t->top_listed || !*item->path;
+	changes_add(&t->listed, item->kind, item->path);
+	if (item->attributes_only)
+		changes_add(&t->updated, item->kind, item->path);
+	if (wanted && item->moved)
+		t->items[wanted - t->wanted.items].sent = true;
+}
+
+void transfer_failed(struct transfer *t, const struct change *c)
+{
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	/* A directory's unconfirmed deletion would hide later announcements of its contents. */
+	const bool directory = c->kind == CHANGE_GONE && !changes_find(t->order->paths, c->path) &&
+			       !entry_open(t->install->top, c->path, &live) &&
+			       entry_is_directory(&live);
+
+	changes_add(&t->blocked, directory ? CHANGE_DIRECTORY : c->kind, c->path);
+}
+
+/* Returns whether the pulls have shown that the source lacks the requested path. */
+static bool transfer_is_missing(const struct transfer *t, const char *path)
+{
+	return !changes_find(&t->listed, path) && !changes_find(&t->blocked, path);
+}
+
 const char *transfer_origin(const struct transfer *t, const char *path)
 {
 	const struct rename_origin *origin = transfer_item(t, path)->origin;
@@ -242,19 +280,18 @@ const char *transfer_origin(const struct transfer *t, const char *path)
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->complete && !changes_find(&t->listed, origin->root) ? origin->path :
-										  NULL;
+	return origin && t->complete && transfer_is_missing(t, origin->root) ? origin->path : NULL;
 }
 
-static void transfer_count(struct transfer *t, const struct entry *live, int result)
+static void transfer_count(struct transfer *t, enum change_kind kind, const struct entry *live,
+			   int result)
 {
-	/* Record the failed path, so that symbolic links to it are deferred. */
 	if (result < 0)
-		changes_add(&t->retry, CHANGE_FILE, live->path);
+		changes_add(&t->blocked, kind, live->path);
 	if (result <= 0)
 		return;
 	t->brought++;
-	if (!live->st.stx_mode && !t->order->full)
+	if (!live->st.stx_mode && !t->order->full && !t->order->lane.name)
 		history_note_arrival(t->install->setting->history, live->path);
 }
 
@@ -274,7 +311,7 @@ static void transfer_add_directory(struct transfer *t, const struct entry *live)
 	}
 	r = install_directory(t->install, live->path);
 	t->repaired += r > 0 && entry_is_directory(live);
-	transfer_count(t, live, r);
+	transfer_count(t, CHANGE_DIRECTORY, live, r);
 }
 
 static void transfer_add_large(struct transfer *t, const struct entry *live)
@@ -299,7 +336,9 @@ static void transfer_add_seed(struct transfer *t, const struct entry *staged,
 	const char *origin = transfer_origin(t, live->path);
 	int r;
 
-	if (!item->origin) {
+	if (t->errors && item->sent) {
+		changes_add(&t->blocked, CHANGE_FILE, live->path);
+	} else if (!item->origin) {
 		const bool updated = changes_find(&t->updated, live->path);
 
 		if (t->complete || item->seed.received)
@@ -310,8 +349,9 @@ static void transfer_add_seed(struct transfer *t, const struct entry *staged,
 	} else if (origin && intact) {
 		r = install_entry(t->install, live->path);
 		t->brought += r > 0;
-		if (r > 0)
-			changes_add(&t->moved, CHANGE_FILE, origin);
+		if (r)
+			changes_add(r > 0 ? &t->moved : &t->blocked, CHANGE_FILE,
+				    r > 0 ? origin : live->path);
 	} else {
 		changes_add(&t->retry, CHANGE_FILE, live->path);
 	}
@@ -343,11 +383,11 @@ static void transfer_add_file(struct transfer *t, const struct entry *staged,
 		if (entry_is_directory(live))
 			changes_add(&t->gone, CHANGE_FILE, live->path);
 	} else {
-		if (changes_find(&t->suspects, live->path))
+		if (t->order->lane.suspect || changes_find(&t->suspects, live->path))
 			install_distrust(t->install, staged, live);
 		t->repaired += live->st.stx_mode &&
 			       entry_time(staged->st.stx_mtime) < entry_now() - TRANSFER_RECENT_NS;
-		transfer_count(t, live, install_entry(t->install, live->path));
+		transfer_count(t, CHANGE_FILE, live, install_entry(t->install, live->path));
 	}
 }
 
@@ -361,14 +401,15 @@ static void transfer_add(struct transfer *t, const struct change *c, bool overwr
 	int r, found;
 
 	if (overwrite != (item->seed.inode && !item->origin && !directory) ||
-	    filter_hides(in->setting->filter, c->path, directory))
+	    filter_hides(in->setting->filter, c->path, directory) ||
+	    (!directory && changes_find(&t->blocked, c->path)))
 		return;
 	r = entry_open(in->stage, c->path, &staged);
 	found = entry_open(in->top, c->path, &live);
 	if (changes_find(&t->skipped, c->path))
 		transfer_add_large(t, &live);
-	else if (r && t->complete)
-		changes_add(&t->retry, c->kind, c->path);
+	else if ((r && t->complete) || (found == -ENOTDIR && t->order->lane.name))
+		changes_add(t->errors ? &t->blocked : &t->retry, c->kind, c->path);
 	else if (r)
 		return;
 	/* its parent is not yet a directory here; it is installed together with that parent */
@@ -400,7 +441,7 @@ static bool transfer_lost_parent(const struct transfer *t, const char *path)
 	const char *slash = strrchr(path, '/');
 	AUTO_FREE char *parent = slash ? strndup(path, (size_t)(slash - path)) : NULL;
 
-	return parent && changes_find(&t->wanted, parent) && !changes_find(&t->listed, parent);
+	return parent && changes_find(&t->wanted, parent) && transfer_is_missing(t, parent);
 }
 
 bool transfer_confirm_step(struct transfer *t)
@@ -410,7 +451,7 @@ bool transfer_confirm_step(struct transfer *t)
 	if (t->confirmed >= t->wanted.count)
 		return false;
 	c = &t->wanted.items[t->confirmed++];
-	if (changes_find(&t->listed, c->path))
+	if (!transfer_is_missing(t, c->path))
 		return true;
 	/*
 	 * An unannounced deletion shows that the source has changes that it has not announced yet.

@@ -5,7 +5,7 @@
  * changes of type and deletions, which the pass applies afterwards.
  *
  * Paths that were announced as deleted are requested like all others. rsync lists every path that
- * exists, so a deletion is confirmed by a successful run that does not list the path.
+ * exists, so a deletion is confirmed by a pull that neither lists the path nor reports it as failed.
  *
  * Paths are transferred in portions, which bounds both the extra disk space and the work that is
  * lost when a pass is interrupted. The functions named *_step() handle one entry per call and
@@ -23,10 +23,12 @@
 
 struct install;
 struct pass_order;
+struct pull_item;
 struct setting;
 
 struct transfer_item {
 	struct stage_seed seed;
+	bool sent; /* rsync has started to transfer its content */
 	/* the renamed file used as the seed; NULL if the seed has the same path */
 	const struct rename_origin *origin;
 };
@@ -45,13 +47,15 @@ struct transfer {
 	struct changes suspects;     /* files that differ from the source only in checksum */
 	bool hard_links;	     /* the comparison has found names that must share an inode */
 	bool top_listed;
-	bool complete; /* the last pull succeeded */
+	bool complete; /* the last pull has handled every path that is not in `blocked` */
+	bool errors;   /* the last pull has reported errors */
 
 	/* Results. */
 	struct changes switches; /* staged symbolic links and changes of type */
 	struct changes gone;	 /* confirmed deletions, and directories that a file replaces */
 	struct changes moved;	 /* local files that also exist under a new name now */
 	struct changes retry;	 /* paths to request again */
+	struct changes blocked;	 /* paths that have failed */
 	size_t brought;
 	/*
 	 * the part of `brought` that replaced existing entries which had not changed recently on
@@ -84,7 +88,11 @@ uint64_t transfer_limit(const struct transfer *transfer);
 bool transfer_select_step(struct transfer *transfer); /* fills `wanted` */
 bool transfer_seed_step(struct transfer *transfer);   /* fills `portion`, which the caller clears */
 bool transfer_install_step(struct transfer *transfer); /* after each pull */
-bool transfer_confirm_step(struct transfer *transfer); /* after the last pull, if all succeeded */
+bool transfer_confirm_step(struct transfer *transfer); /* after the last pull */
+
+/* Record what the pull of a portion reports; see struct pull_ops. */
+void transfer_listed(struct transfer *transfer, const struct pull_item *item);
+void transfer_failed(struct transfer *transfer, const struct change *change);
 
 /* Returns the deleted local file that a skipped path was probably renamed from, or NULL. */
 const char *transfer_origin(const struct transfer *transfer, const char *path);
