@@ -15,14 +15,16 @@ int report_init(struct report *report, const struct move *move, bool json)
 	if (!json)
 		return 0;
 	report->skipped = json_array();
+	report->warnings = json_array();
 	report->plan = json_array();
 	report->steps = json_array();
-	return report->skipped && report->plan && report->steps ? 0 : -ENOMEM;
+	return report->skipped && report->warnings && report->plan && report->steps ? 0 : -ENOMEM;
 }
 
 void report_release(struct report *report)
 {
 	json_release(&report->skipped);
+	json_release(&report->warnings);
 	json_release(&report->plan);
 	json_release(&report->steps);
 }
@@ -73,6 +75,17 @@ void report_plan(struct report *report, const struct cluster_state *predicted)
 	(void)fflush(stdout);
 }
 
+void report_long_write(struct report *report, const char *id, const char *node, double seconds)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	buf_addf(
+		&text,
+		"a write to %s has been running on %s for %.0f s; the switchover rolls it back, which can take as long",
+		id, node, seconds);
+	report_add(report->warnings, json_line(text.data), "Warning: %s\n", text.data);
+}
+
 void report_step(struct report *report, long long elapsed, const char *id, const char *node,
 		 const char *role)
 {
@@ -91,12 +104,13 @@ static json_t *report_json(const struct report *report, const char *error)
 	};
 	const struct move *move = report->move;
 
-	return json_pack("{s:s, s:o?, s:o?, s:o?, s:o?, s:o?, s:O, s:O, s:O}", "result",
+	return json_pack("{s:s, s:o?, s:o?, s:o?, s:o?, s:o?, s:O, s:O, s:O, s:O}", "result",
 			 results[report->result], "error", json_line(error), "resource",
 			 json_line(move->resource), "from", json_line(move->from), "to",
 			 json_line(move->to), "duration_ms",
 			 report->result == REPORT_MOVED ? json_integer(report->duration) : NULL,
-			 "skipped", report->skipped, "plan", report->plan, "steps", report->steps);
+			 "skipped", report->skipped, "warnings", report->warnings, "plan",
+			 report->plan, "steps", report->steps);
 }
 
 void report_finish(const struct report *report, const char *error, struct buf *text)

@@ -18,7 +18,7 @@ enum report_result {
 
 struct report {
 	const struct move *move;
-	json_t *skipped, *plan, *steps; /* owned; NULL for text */
+	json_t *skipped, *warnings, *plan, *steps; /* owned; NULL for text */
 	enum report_result result;
 	long long duration; /* milliseconds until the resource served on the destination */
 };
@@ -34,6 +34,9 @@ void report_skipped(struct report *report, const char *node, const char *reason)
 
 /* Reports the resources that serve on another node in the predicted state. */
 void report_plan(struct report *report, const struct cluster_state *predicted);
+
+/* Warns that the demotion of a database on the node will roll back a write of this age. */
+void report_long_write(struct report *report, const char *id, const char *node, double seconds);
 
 /* Reports a role change, elapsed milliseconds after the start of the move. */
 void report_step(struct report *report, long long elapsed, const char *id, const char *node,

@@ -8,9 +8,11 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "cli/completion.h"
+#include "cli/daemon/daemon_status.h"
 #include "cli/outcome.h"
 #include "cli/switchover/candidate.h"
 #include "cli/switchover/progress.h"
+#include "text/json.h"
 
 #define SWITCHOVER_TIMEOUT_MS 300000
 #define SWITCHOVER_MAX_LAG_MS 10000
@@ -52,6 +54,26 @@ static int switchover_choose(struct move *move, struct constraint *constraint,
 	return fault_set(fault, FAULT_GENERIC, -EPERM, "no other node is suitable");
 }
 
+/* Warns about long writes on every database whose primary moves, also through a colocation. */
+static void switchover_warn(struct report *report, const struct cluster_state *predicted)
+{
+	const struct cluster_state *start = &report->move->start->state;
+
+	for (size_t i = 0; i < start->count; i++) {
+		const char *id = start->resources[i].id, *from = placement_node(start, id);
+		AUTO_JSON json_t *status = NULL;
+		double seconds;
+
+		if (!start->resources[i].promotable || !from ||
+		    placement_is_on(predicted, id, from) ||
+		    daemon_status_read(DAEMON_MYSQL, id, NULL, &status))
+			continue;
+		seconds = daemon_status_number(daemon_status_node(status, from), "longest_write");
+		if (seconds > 0)
+			report_long_write(report, id, from, seconds);
+	}
+}
+
 static int switchover_perform(const struct command_line *line, struct move *move,
 			      struct report *report, struct fault *fault)
 {
@@ -77,6 +99,7 @@ static int switchover_perform(const struct command_line *line, struct move *move
 	if (r)
 		return r;
 	report_plan(report, &predicted.state);
+	switchover_warn(report, &predicted.state);
 	if (command_flag(line, "dry-run")) {
 		report->result = REPORT_DRY_RUN;
 		return 0;

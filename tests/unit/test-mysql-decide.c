@@ -37,7 +37,7 @@ struct row {
 	enum role_state state;
 	enum decide_action actions[5];
 	enum observe_follow follow; /* the result of ACTION_FOLLOW */
-	const char *flag;	    /* set in the run record */
+	const char *flag;	    /* set in the run record, to the current epoch or position */
 };
 
 static void describe_server(struct view *v, unsigned facts)
@@ -71,7 +71,9 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 	*call = (struct call){.action = "monitor", .promotable = true};
 	assert_int_equal(record_set(&call->record, "role", was_primary ? "active" : "standby"), 0);
 	if (row->flag)
-		assert_int_equal(record_set(&call->record, row->flag, "yes"), 0);
+		assert_int_equal(record_set(&call->record, row->flag,
+					    strcmp(row->flag, RECORD_CATCH_UP) ? "3" : "0-2-10"),
+				 0);
 	*o = (struct observation){.ctx = {.config = config,
 					  .call = call,
 					  .self = "n1",
@@ -203,6 +205,28 @@ static const struct row notifications[] = {
 	{"promoted", TRIGGER_POST_PROMOTE, PRIMARY, ROLE_ACTIVE,
 	 .actions = {ACTION_UPDATE_SYNC_SET}},
 };
+
+static const struct row catch_ups[] = {
+	{"applier working", TRIGGER_REFRESH, DISCONNECTED | BACKLOG, ROLE_LAGGING,
+	 {ACTION_READ_STATE}, .flag = RECORD_CATCH_UP},
+	{"applier working", TRIGGER_MONITOR, DISCONNECTED | BACKLOG, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_CHECK_CANDIDACY}, FOLLOW_NOT_READY,
+	 RECORD_CATCH_UP},
+	{"applier finished", TRIGGER_REFRESH, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_CANDIDACY},
+	 .flag = RECORD_CATCH_UP},
+	{"pending promotion", TRIGGER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
+	 {ACTION_READ_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PROMOTING},
+	{"pending promotion", TRIGGER_REFRESH, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
+	 {ACTION_READ_STATE}, .flag = RECORD_PROMOTING},
+	{"pending promotion", TRIGGER_POST_PROMOTE, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
+	 {ACTION_NONE}, .flag = RECORD_PROMOTING},
+	{"pending promotion", TRIGGER_PROBE, PROMOTED | DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PROMOTING},
+	{"recovery finished", TRIGGER_MONITOR, RESTARTED, ROLE_LAGGING,
+	 {ACTION_FINISH_START, ACTION_READ_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, FOLLOW_OK,
+	 RECORD_STARTING},
+};
 /* clang-format on */
 
 static void test_monitor_repairs(void **state)
@@ -225,6 +249,11 @@ static void test_notifications(void **state)
 	CHECK_ROWS(notifications);
 }
 
+static void test_long_work_is_left_running(void **state)
+{
+	CHECK_ROWS(catch_ups);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -232,6 +261,7 @@ int main(void)
 		cmocka_unit_test(test_probe_and_refresh_leave_replication_alone),
 		cmocka_unit_test(test_start_follows_or_prepares_an_election),
 		cmocka_unit_test(test_notifications),
+		cmocka_unit_test(test_long_work_is_left_running),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -44,6 +44,19 @@ static void test_report(void **state)
 	assert_string_equal(text.data, REPORT);
 }
 
+static void test_backlog_and_long_write(void **state)
+{
+	static const char line[] = REPORT " errant=0 copying=0 backlog=12 longest_write=340";
+	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	assert_int_equal(peer_report_parse(&report, line, strlen(line)), 0);
+	assert_int_equal(report.backlog, 12);
+	assert_int_equal(report.longest_write, 340);
+	peer_report_print(&report, &text);
+	assert_string_equal(text.data, line);
+}
+
 /* Copies the report, with one word replaced. */
 static void replaced(char text[600], const char *word, const char *by)
 {
@@ -191,6 +204,7 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_report),
+		cmocka_unit_test(test_backlog_and_long_write),
 		cmocka_unit_test(test_product_by_position),
 		cmocka_unit_test(test_no_report),
 		cmocka_unit_test(test_unsettled_has_no_vote),

@@ -38,8 +38,11 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	buf_addf(text, " office=%s received=", *report->promotion ? report->promotion : "-");
 	gtid_print(&v->received, text);
 	/* Omitted in normal operation, because the first release rejects additional fields. */
-	if (report->errant || report->copying)
+	if (report->errant || report->copying || report->backlog || report->longest_write)
 		buf_addf(text, " errant=%lld copying=%d", report->errant, report->copying);
+	if (report->backlog || report->longest_write)
+		buf_addf(text, " backlog=%lld longest_write=%lld", report->backlog,
+			 report->longest_write);
 }
 
 static int peer_report_parse_node(struct peer_report *report, const char *node)
@@ -141,6 +144,9 @@ static int peer_report_parse_words(struct peer_report *report, char *text)
 	if (!fields_take_number(&text, "errant=", 0, LLONG_MAX, &report->errant) &&
 	    !fields_take_number(&text, "copying=", 0, 1, &copying))
 		report->copying = copying;
+	if (!fields_take_number(&text, "backlog=", 0, LLONG_MAX, &report->backlog))
+		(void)fields_take_number(&text, "longest_write=", 0, LLONG_MAX,
+					 &report->longest_write);
 	report->vote.received.flavour = gtid_flavour_of(word, report->vote.received.flavour);
 	return gtid_parse(&report->vote.received, word);
 }

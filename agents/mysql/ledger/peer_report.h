@@ -45,6 +45,9 @@ struct peer_report {
 	long long lag;	  /* seconds, or PEER_REPORT_LAG_UNKNOWN */
 	long long errant; /* number of transactions that were written on this replica */
 	bool copying; /* waits for a full copy, and acknowledges nothing before its next start */
+	long long
+		backlog; /* transactions left to apply, if the receiver is stopped or the applier is slow */
+	long long longest_write; /* the primary's sessions_longest_write() */
 	enum semisync_role semi;
 	long long waiting; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */

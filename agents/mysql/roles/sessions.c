@@ -3,6 +3,7 @@
 #include "mysql/roles/sessions.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "base/fault.h"
 #include "mysql/context.h"
@@ -10,6 +11,7 @@
 #include "ocf/call.h"
 
 #define SESSIONS_UNKNOWN_THREAD 1094
+#define SESSIONS_LONG_WRITE_S 5
 
 /* Uses one KILL per session, because KILL USER waits for each session to end. */
 int sessions_kill(struct context *ctx)
@@ -55,4 +57,36 @@ int sessions_unblock_applier(struct context *ctx)
 		&ctx->call->log, LOG_WARNING,
 		"disconnecting clients: their locks block transactions that the new primary needs");
 	return sessions_kill(ctx);
+}
+
+/* These statements write without an InnoDB transaction that counts changed rows. */
+static bool sessions_is_rebuild(const char *statement)
+{
+	static const char *const verbs[] = {"ALTER", "CREATE", "DROP", "OPTIMIZE", "REPAIR"};
+
+	while (statement && !strncmp(statement += strspn(statement, " \t\r\n"), "/*", 2))
+		statement = strstr(statement, "*/") ? strstr(statement, "*/") + 2 : NULL;
+	for (size_t i = 0; statement && i < ARRAY_SIZE(verbs); i++)
+		if (!strncasecmp(statement, verbs[i], strlen(verbs[i])))
+			return true;
+	return false;
+}
+
+/* Unlike information_schema.processlist, SHOW PROCESSLIST needs no temporary table on disk. */
+long long sessions_longest_write(struct context *ctx)
+{
+	AUTO_ROWS struct rows writes = ROWS_INIT, sessions = ROWS_INIT;
+	long long longest;
+
+	if (!sql_ask(ctx->sql, &ctx->deadline, NULL, &writes,
+		     "SELECT MAX(TIMESTAMPDIFF(SECOND, trx_started, "
+		     "CONVERT_TZ(NOW(), @@time_zone, 'SYSTEM'))) AS age "
+		     "FROM information_schema.innodb_trx WHERE trx_rows_modified > 0"))
+		(void)sql_ask(ctx->sql, &ctx->deadline, NULL, &sessions, "SHOW PROCESSLIST");
+	longest = rows_number(&writes, 0, "age", 0);
+	for (size_t i = 0; i < rows_count(&sessions); i++)
+		if (rows_number(&sessions, i, "Time", 0) > longest &&
+		    sessions_is_rebuild(rows_get(&sessions, i, "Info")))
+			longest = rows_number(&sessions, i, "Time", 0);
+	return longest >= SESSIONS_LONG_WRITE_S ? longest : 0;
 }

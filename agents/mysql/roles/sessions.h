@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Disconnects clients of the local server. The functions return 0, or -errno with the fault set. */
+/* Inspects and disconnects the clients of the local server. Errors are -errno, with the fault set. */
 #pragma once
 
 struct context;
@@ -12,3 +12,9 @@ int sessions_block_applier(struct context *ctx);
 
 /* Kills the clients if they block the applier. The server cannot tell which one holds the lock. */
 int sessions_unblock_applier(struct context *ctx);
+
+/*
+ * Returns the age in seconds of the oldest uncommitted write or schema change, which a demotion
+ * would roll back; 0 if it is only a few seconds old or the query fails.
+ */
+long long sessions_longest_write(struct context *ctx);

@@ -72,6 +72,8 @@ int cluster_link_report(struct watcher *w, struct peer_report *report)
 	report->semi = v->semi_writer  ? SEMISYNC_WRITER :
 		       v->semi_replica ? SEMISYNC_REPLICA :
 					 SEMISYNC_OFF;
+	report->backlog = v->blocked || !v->receiving ? s->found.backlog : 0;
+	report->longest_write = s->found.longest_write;
 	report->waiting = v->semi_waiting;
 	return gtid_unite(&report->vote.received, &v->received);
 }

@@ -3,16 +3,19 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 
+#include "base/file.h"
 #include "daemon/blocking_job.h"
 #include "daemon/ready.h"
 #include "daemon/server.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/semisync.h"
+#include "mysql/roles/sessions.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
 #include "mysql/server/view_text.h"
@@ -21,6 +24,7 @@
 
 #define POLL_STALLED_MS 500
 #define POLL_BLOCKED_MS 1500
+#define POLL_IO_MAX 1024
 
 /* In the job's thread -------------------------------------------------------------------------- */
 
@@ -37,6 +41,8 @@ static int poll_inspect(struct server_job *job)
 	found->errant = proof_errant(ctx);
 	found->backlog = replica_backlog(ctx);
 	found->caught_up = !found->backlog && replica_is_catching_up(ctx);
+	found->longest_write =
+		job->order.question_count && !ctx->view.read_only ? sessions_longest_write(ctx) : 0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
 	if (!job->order.question_count)
 		proof_advance(ctx);
@@ -53,6 +59,19 @@ static int poll_inspect(struct server_job *job)
 	return 0;
 }
 
+/* Neither product reports its recovery over SQL, but the amount that it has read shows progress. */
+static void poll_explain_startup(struct context *ctx, pid_t server)
+{
+	AUTO_BUF struct buf io = BUF_INIT;
+	char path[32];
+
+	(void)snprintf(path, sizeof(path), "/proc/%d/io", (int)server);
+	if (!file_read(path, POLL_IO_MAX, &io) && !strncmp(io.data, "rchar:", 6))
+		fault_prefix(ctx->fault,
+			     "the server is starting or in crash recovery, and has read %lld MB: ",
+			     strtoll(io.data + 6, NULL, 10) / 1000000);
+}
+
 /*
  * The stored replication state is reloaded after the query, so that it is at least as new as the
  * status of the server.
@@ -63,6 +82,9 @@ static int poll_query(struct server_job *job)
 	const pid_t known = job->server;
 	int r = server_job_connect(job);
 
+	if (r && job->server && context_has_role(ctx, "standby") &&
+	    (r == -ECONNREFUSED || record_get(&job->call.record, RECORD_STARTING)))
+		poll_explain_startup(ctx, job->server);
 	if (job->server && job->server != known)
 		job->pidfd = process_open(ctx->config);
 	if (!r)

@@ -41,8 +41,9 @@ struct poll_findings {
 	enum data_verdict verdict; /* like the next two, from roles/proof.h */
 	bool may_vote;
 	long long errant;
-	long long backlog; /* replica_backlog() */
-	bool caught_up;	   /* the applier has finished the work that an action left to it */
+	long long backlog;	 /* replica_backlog() */
+	long long longest_write; /* only queried to answer a question */
+	bool caught_up;		 /* the applier has finished the work that an action left to it */
 };
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */

@@ -142,6 +142,10 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		buf_adds(text, ", replication is interrupted");
 	if (r->waiting)
 		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting);
+	if (r->backlog)
+		buf_addf(text, ", %lld transaction(s) left to apply", r->backlog);
+	if (r->longest_write)
+		buf_addf(text, ", a write has been running for %lld s", r->longest_write);
 	if (r->vote.partial)
 		buf_adds(text, ", crash recovery may have discarded commits");
 	if (r->copying)
@@ -210,7 +214,7 @@ static json_t *status_json_node(const struct status *s, const struct peer_entry 
 
 	gtid_print(&r->vote.received, &position);
 	return json_pack(
-		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b}",
+		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b, s:I, s:I}",
 		"node", json_line(r->vote.node), "role", state_traits(r->state)->name, "position",
 		position.data, "errant_position", errant.data, "semi_sync", semis[r->semi], "lag",
 		status_lag(s, entry) == PEER_REPORT_LAG_UNKNOWN ? json_null() :
@@ -219,7 +223,8 @@ static json_t *status_json_node(const struct status *s, const struct peer_entry 
 		sync && node_names_has(sync, r->vote.node), "waiting", (json_int_t)r->waiting,
 		"errant", (json_int_t)count, "partial", r->vote.partial, "settled", r->settled,
 		"copying", r->copying, "transactions", (json_int_t)gtid_size(&r->vote.received),
-		"stale", status_is_stale(s, entry));
+		"stale", status_is_stale(s, entry), "backlog", (json_int_t)r->backlog,
+		"longest_write", (json_int_t)r->longest_write);
 }
 
 static json_t *status_json_copy(const struct copy_status *copy)
