@@ -235,6 +235,28 @@ static int act_check_candidacy(struct context *ctx)
 	return 0;
 }
 
+/* After a refusal, the fault still says why the replica needs a repair. */
+static int act_repair(struct context *ctx, const char *reason)
+{
+	const struct fault cause = *ctx->fault;
+	int r = call_keep(ctx->call, RECORD_REPAIR, "yes");
+
+	if (!r)
+		r = watcher_client_ensure(ctx->call);
+	if (!r)
+		r = watcher_client_repair(ctx->call);
+	*ctx->fault = cause;
+	if (r && r != -ETIMEDOUT) { /* without an answer, the next monitor asks again */
+		call_keep(ctx->call, RECORD_REPAIR, "failed");
+		return 0;
+	}
+	log_line(&ctx->call->log, LOG_WARNING, "repairing this replica: %s",
+		 cause.kind ? cause.reason : reason);
+	*ctx->fault = FAULT_INIT;
+	context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	return 0;
+}
+
 static int act(struct observation *o, const struct decision *decision)
 {
 	struct context *ctx = &o->ctx;
@@ -259,8 +281,12 @@ static int act(struct observation *o, const struct decision *decision)
 		break;
 	case ACTION_APPLY_RELAY_LOG:
 		return act_apply_relay_log(ctx);
+	case ACTION_REPAIR:
+		return act_repair(ctx, decision->reason);
 	case ACTION_FAIL:
-		return -EIO; /* the previous action has set the fault */
+		return ctx->fault->kind ?
+			       -EIO :
+			       fault_set(ctx->fault, FAULT_GENERIC, -EIO, "%s", decision->reason);
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx,
 					 o->trigger != TRIGGER_MONITOR ||
@@ -287,6 +313,8 @@ static int act(struct observation *o, const struct decision *decision)
 	case ACTION_DENY_CANDIDACY:
 		context_set_flag(ctx, RECORD_UNELECTABLE,
 				 decision->action == ACTION_DENY_CANDIDACY);
+		if (o->trigger != TRIGGER_START)
+			context_set_flag(ctx, RECORD_REPAIR, false);
 		break;
 	}
 	return 0;

@@ -76,6 +76,13 @@ bool context_has_role(const struct context *ctx, const char *role)
 	return recorded && !strcmp(recorded, role);
 }
 
+bool context_is_repairing(const struct call *call)
+{
+	const char *repair = record_get(&call->record, RECORD_REPAIR);
+
+	return repair && !strcmp(repair, "yes") && record_get(&call->record, "role");
+}
+
 void context_set_flag(struct context *ctx, const char *key, bool set)
 {
 	if (set != !!record_get(&ctx->call->record, key))

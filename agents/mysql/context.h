@@ -51,10 +51,13 @@ struct context {
 #define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
 #define RECORD_RESYNC "resync"		 /* the node waits for a full copy */
 #define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
-#define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
-#define RECORD_PROBLEM "problem"	 /* why the last repair failed */
-#define RECORD_SILENT "silent_since"	 /* since when the replica has not answered (timer.h) */
-#define RECORD_STARTING "starting"	 /* a start has left the server in crash recovery */
+#define RECORD_REPAIR                                                                              \
+	"repair" /* "yes" during a repair (see repair_run()); "failed" after one has failed */
+#define RECORD_FAIL_COUNT "fail_count" /* its value before the watcher reported a failure */
+#define RECORD_FENCED "fenced"	       /* the write fence has made the primary read-only */
+#define RECORD_PROBLEM "problem"       /* why the last repair failed */
+#define RECORD_SILENT "silent_since"   /* since when the replica has not answered (timer.h) */
+#define RECORD_STARTING "starting"     /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP "catch_up" /* the position that the applier must reach before a promotion */
 #define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
 
@@ -77,6 +80,9 @@ void context_load_state(struct context *ctx);
 /* Return whether the current action is `action`, and whether the run record's role is `role`. */
 bool context_is_action(const struct context *ctx, const char *action);
 bool context_has_role(const struct context *ctx, const char *role);
+
+/* Returns whether the server belongs to a repair (see repair_run()), which every action except stop respects. */
+bool context_is_repairing(const struct call *call);
 
 /* Sets or clears a flag in the resource's run record. */
 void context_set_flag(struct context *ctx, const char *key, bool set);

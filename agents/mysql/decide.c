@@ -418,7 +418,15 @@ static struct decision decide_candidacy(const struct observation *o)
 	return DO(CHECK_CANDIDACY, "a promotion may not be possible");
 }
 
-/* A failed monitor leads to a restart, which repairs the replica or says what to do. */
+/* If a repair is impossible, the monitor fails, and the start that follows says what to do. */
+static struct decision decide_repair(const struct observation *o, const char *reason)
+{
+	if (decide_recorded(o, RECORD_REPAIR) || decide_has_done(o, ACTION_REPAIR) ||
+	    o->ctx.config->rejoin == REJOIN_MANUAL)
+		return DO(FAIL, reason);
+	return DO(REPAIR, reason);
+}
+
 static struct decision decide_after_follow(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
@@ -427,9 +435,10 @@ static struct decision decide_after_follow(const struct observation *o)
 	if (o->follow == FOLLOW_FOREIGN)
 		return DO(FAIL, "the server holds databases that the primary lacks");
 	if (o->follow == FOLLOW_DIVERGED && !replica_has_data_error(v, o->verdict)) {
-		if (v->io_error != VIEW_SOURCE_FATAL || v->errant ||
-		    ctx->config->resync == RESYNC_NONE)
-			return DO(FAIL, "only a restart can repair the replica");
+		if (v->io_error != VIEW_SOURCE_FATAL || v->errant)
+			return decide_repair(o, "the replica has diverged from the primary");
+		if (ctx->config->resync == RESYNC_NONE)
+			return DO(FAIL, "the replica needs a full copy");
 		if (decide_may_discard_data(o))
 			return DO(REQUEST_COPY, "the primary cannot send the missing transactions");
 	}
@@ -471,6 +480,9 @@ static struct decision decide_for_replica(const struct observation *o)
 		return DO(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
 	if (decide_recorded(o, RECORD_REINIT))
 		return DO(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
+	if (o->copy_complete && o->trigger == TRIGGER_MONITOR && !o->no_primary &&
+	    !ctx->ledger.forced)
+		return decide_repair(o, "a full copy is ready to be installed");
 	if (standby_waits_for_copy(ctx))
 		return DO(AWAIT_COPY, "a full copy was requested");
 	/*
@@ -512,7 +524,12 @@ struct decision decide(const struct observation *o, struct fault *problem)
 	struct role_decision health = {.state = ROLE_BROKEN};
 	struct decision decision = NOTHING;
 
-	if (!o->server || o->error) {
+	if (context_is_repairing(o->ctx.call) && o->trigger != TRIGGER_START) {
+		(void)REPORT(problem, "the replica is being repaired; see the log of this node");
+		health = (struct role_decision){.state = ROLE_LAGGING, .warning_only = true};
+		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->done)
+			decision = DO(REPAIR, "the repair was interrupted");
+	} else if (!o->server || o->error) {
 		health.state = decide_without_answer(o, problem);
 		health.warning_only = true;
 	} else if (!decide_instance_failed(o, problem)) {

@@ -43,6 +43,7 @@ enum decide_action {
 	ACTION_RECORD_DEMOTION,
 	ACTION_FOLLOW,
 	ACTION_APPLY_RELAY_LOG,
+	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_run() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
 	ACTION_MAINTAIN_PRIMARY,

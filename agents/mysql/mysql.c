@@ -68,6 +68,8 @@ static int mysql_stand_by(struct call *call, const void *config)
 	const bool demote = context_is_action(ctx, "demote");
 	const bool start = context_is_action(ctx, "start");
 
+	if (!start && context_is_repairing(call))
+		return 0;
 	context_set_flag(ctx, RECORD_FENCED, false);
 	context_set_flag(ctx, RECORD_PROMOTING, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
@@ -104,6 +106,9 @@ static int mysql_activate(struct call *call, const void *config)
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	int r = mysql_begin(&ctx, call, config, deadline_left(&call->deadline));
 
+	if (context_is_repairing(call))
+		return fault_set(&call->fault, FAULT_GENERIC, -EBUSY,
+				 "cannot promote: the replica is being repaired");
 	if (!r && !ctx.sql && !call->promotable)
 		r = standby_start(&ctx);
 	if (!r && !ctx.sql)
@@ -152,6 +157,7 @@ static int mysql_halt(struct call *call, const void *config)
 	int r;
 
 	publish_unreadable(call, config);
+	watcher_client_correct_fail_count(call);
 	if (call->promotable) {
 		r = mysql_begin(&ctx, call, config, mysql_stop_step(call));
 		/* A hung server ignores SIGTERM, and the whole cluster would wait for the timeout. */

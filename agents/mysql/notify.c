@@ -141,6 +141,8 @@ int notify_run(struct call *call)
 
 	if (!call->config)
 		return -EINVAL;
+	if (context_is_repairing(call))
+		return 0;
 	/*
 	 * Skip notifications that do not concern the role in the run record, without querying the
 	 * server, which may hang. If no role is recorded, both are possible.

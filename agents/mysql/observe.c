@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "mysql/copy/staging.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
@@ -99,6 +100,11 @@ int observe_instance(struct call *call, const void *config, void *observation)
 				  .trigger = observe_trigger(call),
 				  .server = process_find(config),
 				  .watcher_fault = o->watcher_fault};
+	if (context_is_repairing(call)) {
+		o->server = 0;
+		o->recovering = watcher_client_is_recovering(call);
+		return context_open(ctx, call, config);
+	}
 	if (o->server) {
 		(void)signal(SIGPIPE, SIG_IGN);
 		o->error = context_open(ctx, call, config);
@@ -119,6 +125,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	}
 	o->reload = o->watched && call->config && ctx->view.peers_hash != config_peers_hash(config);
 	o->no_primary = ctx->view.no_primary;
+	o->copy_complete = record_get(&call->record, RECORD_RESYNC) && staging_is_complete(config);
 	o->ours = process_is_ours(o->server);
 	o->disk_full = directories_disk_is_full(config);
 	o->stalled = primary_stalled_for(ctx) >= OBSERVE_STALLED_MS;

@@ -55,8 +55,9 @@ struct observation {
 	 */
 	bool reload;
 	bool disk_full;
-	bool table_failed; /* test_table cannot be read; the fault is set */
-	bool stalled;	   /* commits have been waiting for a replica since an earlier monitor */
+	bool copy_complete; /* the requested full copy can be installed */
+	bool table_failed;  /* test_table cannot be read; the fault is set */
+	bool stalled;	    /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict verdict;
 	bool may_vote;
 	bool no_primary; /* according to the watchers, the recorded primary accepts no writes */

@@ -42,7 +42,12 @@ static int run_joiner(const struct command_line *line)
 	return joiner_run(false);
 }
 
-static int run_check(const struct command_line *line)
+static int run_repair(const struct command_line *line)
+{
+	return repair_run();
+}
+
+static int run_request(const struct command_line *line)
 {
 	return joiner_run(true);
 }
@@ -67,7 +72,8 @@ static const struct command reinit_command = {
 	.operands = "[RESOURCE]",
 	.max = 1,
 	.summary = "replace the data of this replica with a copy of another node",
-	.details = "The previous data is kept in DATADIR.before-TIME.",
+	.details =
+		"The previous data is kept in DATADIR.before-TIME, or below DATADIR/.quorate if that is a mount point.",
 	.complete = lookup_complete,
 	.run = run_reinit,
 };
@@ -92,7 +98,8 @@ static const struct command *const commands[] = {
 		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = run_watcher},
 	&(const struct command){.name = "donate", .run = run_donor},
 	&(const struct command){.name = "receive", .run = run_joiner},
-	&(const struct command){.name = "check", .run = run_check},
+	&(const struct command){.name = "request", .run = run_request},
+	&(const struct command){.name = "repair", .run = run_repair},
 	&(const struct command){.name = "refresh", .run = run_refresh},
 	NULL,
 };

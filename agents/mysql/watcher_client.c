@@ -3,6 +3,7 @@
 #include "mysql/watcher_client.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,13 +13,15 @@
 #include "daemon/control.h"
 #include "daemon/keeper.h"
 #include "daemon/ready.h"
-#include "mysql/config.h"
+#include "host/spawn.h"
+#include "mysql/context.h"
 #include "mysql/ledger/peer_report.h"
 #include "mysql/server/view_text.h"
 #include "ocf/call.h"
 
 #define WATCHER_CLIENT_PROGRAM "quorate-mysql"
 #define WATCHER_CLIENT_PING_MS 1000
+#define WATCHER_CLIENT_COUNT_MS 3000
 #define WATCHER_CLIENT_VOTES_MS 2000
 #define WATCHER_CLIENT_MARGIN_MS 20 /* reserved for the reply to arrive */
 
@@ -133,6 +136,54 @@ int watcher_client_recover(struct call *call, const struct deadline *deadline)
 	return watcher_client_find(call, deadline, &keeper) ?
 		       -ESRCH :
 		       control_ask(keeper.socket, "recover", &wait, &answer, &call->fault);
+}
+
+int watcher_client_repair(const struct call *call)
+{
+	const struct deadline wait = deadline_within(&call->deadline, WATCHER_CLIENT_VOTES_MS);
+	AUTO_BUF struct buf answer = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+	struct keeper keeper;
+
+	if (watcher_client_find(call, &wait, &keeper))
+		return -ESRCH;
+	return control_ask(keeper.socket, "repair", &wait, &answer, &fault);
+}
+
+long long watcher_client_parse_fail_count(const char *output)
+{
+	const char *value = strstr(output, " value=\"");
+	char number[16] = "0";
+	long long count;
+
+	if (value)
+		(void)sscanf(value, " value=\"%15[^\"]", number);
+	return num_parse(number, 0, UINT16_MAX, &count) ? -1 : count;
+}
+
+void watcher_client_correct_fail_count(struct call *call)
+{
+	const struct deadline wait = deadline_within(&call->deadline, WATCHER_CLIENT_COUNT_MS);
+	const char *kept = record_get(&call->record, RECORD_FAIL_COUNT);
+	char name[300], node[NODE_NAME_MAX], text[24];
+	const char *argv[] = {WATCHER_CLIENT_ATTRD, "-n", name, "-Q", "-N", node, NULL, NULL};
+	AUTO_BUF struct buf output = BUF_INIT;
+	long long before;
+	int status = 0;
+
+	if (!kept || num_parse(kept, 0, UINT16_MAX, &before))
+		return;
+	config_own_name(node);
+	(void)snprintf(name, sizeof(name), WATCHER_CLIENT_FAIL_COUNT,
+		       (int)strcspn(call->instance, ":"), call->instance);
+	if (spawn_run(argv, &wait, &output, &status) || status || !output.length ||
+	    watcher_client_parse_fail_count(output.data) != before + 2)
+		return;
+	argv[3] = "-U";
+	argv[4] = num_text((unsigned long long)before + 1, text);
+	argv[5] = "-N";
+	argv[6] = node;
+	(void)spawn_run(argv, &wait, NULL, &status);
 }
 
 int watcher_client_release(struct call *call, const struct deadline *deadline)

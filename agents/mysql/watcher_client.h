@@ -50,7 +50,22 @@ int watcher_client_release(struct call *call, const struct deadline *deadline);
 /* Requests a restart of the local server (roles/recovery.h). Returns 0 or -errno. */
 int watcher_client_recover(struct call *call, const struct deadline *deadline);
 
-/* Returns whether the watcher is restarting the server, or is stopping its writes. */
+/* Requests a repair of the replica (see repair_run()); idempotent. Returns 0 or -errno, without a fault. */
+int watcher_client_repair(const struct call *call);
+
+/*
+ * Pacemaker counts a failure that the watcher reports twice, once for each of the two history entries
+ * that it creates. After such a report, this sets the fail count to one more than it was before.
+ */
+void watcher_client_correct_fail_count(struct call *call);
+
+#define WATCHER_CLIENT_ATTRD "/usr/sbin/attrd_updater"
+#define WATCHER_CLIENT_FAIL_COUNT "fail-count-%.*s#asyncmon_0"
+
+/* Returns the number in the output of "attrd_updater -Q", 0 if it is unset, or -1 for INFINITY. */
+long long watcher_client_parse_fail_count(const char *output);
+
+/* Returns whether the watcher is restarting or repairing the server, or is stopping its writes. */
 bool watcher_client_is_recovering(const struct call *call);
 
 /* Returns whether this partition is known to have quorum. */

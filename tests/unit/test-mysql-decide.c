@@ -67,6 +67,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 	struct context *ctx = &o->ctx;
 
 	*config = (struct mysql_config){.max_slave_lag = 3600,
+					.rejoin = REJOIN_AUTO,
 					.resync = facts & NO_RESYNC ? RESYNC_NONE : RESYNC_BACKUP};
 	*call = (struct call){.action = "monitor", .promotable = true};
 	assert_int_equal(record_set(&call->record, "role", was_primary ? "active" : "standby"), 0);
@@ -145,6 +146,9 @@ static const struct row monitors[] = {
 	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"purged logs, but in sync", TRIGGER_MONITOR, PURGED, ROLE_LAGGING,
 	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_DIVERGED},
+	{"diverged, and the watcher does not take over", TRIGGER_MONITOR, DISCONNECTED, ROLE_LAGGING,
+	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_REPAIR, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
+	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_LAGGING, {ACTION_REPAIR}, .flag = RECORD_REPAIR},
 	{"purged logs, resync=none", TRIGGER_MONITOR, PURGED | NO_RESYNC, ROLE_LAGGING,
 	 {ACTION_READ_STATE, ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
 	{"data error in sync", TRIGGER_MONITOR, DATA_ERROR, ROLE_LAGGING,

@@ -6,7 +6,8 @@
  *	quorate-mysql donate    listens on resync_port and sends the local data to nodes
  *	                        that know the replication password, one at a time
  *	quorate-mysql receive   fetches another node's data into the staging directory
- *	quorate-mysql check     checks what it can of that while this node still replicates
+ *	quorate-mysql request   checks that this is possible, and only then asks the agent for it
+ *	quorate-mysql repair    installs the copy, or rolls back errant transactions
  *
  * They inherit the watcher's environment and read the replication password from stdin. They report
  * on stdout: "at PEER PHASE DONE TOTAL" (bytes), "idle", and on error "failed MESSAGE".
@@ -55,6 +56,13 @@ int copy_process_end(struct copy_process *process, int r);
 
 int donor_run(void);
 int joiner_run(bool check);
+
+/*
+ * Does what a restart of the resource would, without a failure that Pacemaker would count, and without
+ * its timeouts. RECORD_REPAIR keeps the agent's actions away instead of the instance lock, so that
+ * none of them has to wait.
+ */
+int repair_run(void);
 
 /* A progress line. Its parser returns 0, or -EINVAL for any other line. */
 struct copy_status {

@@ -26,9 +26,11 @@
 #include "mysql/server/process.h"
 #include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
+#include "ocf/role.h"
 
 #define JOINER_CONNECT_MS 5000
 #define JOINER_DONOR_MS 60000 /* time for a donor to catch up with the primary */
+#define JOINER_LOCK_MS 60000
 #define JOINER_INFO_LIMIT 65536
 #define CLONE_MOST_MS (7LL * 24 * 3600 * 1000)
 #define CLONE_ASK_MS 5000
@@ -490,7 +492,20 @@ static int joiner_clone(struct joiner *c)
 	return r;
 }
 
-/* With `check`, changes nothing, and assumes that the copy is as large as the local data. */
+/* Asks the agent for a copy, if there is room for one that is as large as the local data. */
+static int joiner_request(struct joiner *c)
+{
+	struct call *call = &c->process.call;
+	int r = donor_estimate(c->process.config, &call->fault, &c->counts[1]);
+
+	call->deadline = deadline_in(JOINER_LOCK_MS);
+	if (!r)
+		r = staging_check_room(&c->staging, c->counts[1]);
+	if (!r)
+		r = role_lock(call);
+	return r ? r : call_keep(call, RECORD_REINIT, "yes");
+}
+
 static int joiner_copy(struct joiner *c, bool check)
 {
 	const struct mysql_config *config = c->process.config;
@@ -498,16 +513,14 @@ static int joiner_copy(struct joiner *c, bool check)
 	AUTO_CLOSE int fd = -1;
 	int r = joiner_prepare(c, check), found;
 
-	if (r || staging_is_complete(config))
+	if (r || (!check && staging_is_complete(config)))
 		return r;
 	found = joiner_find_donor(c);
 	if (found < 0)
 		return found;
 	fd = backup ? found : -1;
-	if (check) {
-		r = donor_estimate(config, c->process.ctx.fault, &c->counts[1]);
-		return r ? r : staging_check_room(&c->staging, c->counts[1]);
-	}
+	if (check)
+		return joiner_request(c);
 	r = staging_begin(&c->staging);
 	if (!r)
 		r = backup ? joiner_backup(c, fd) : joiner_clone(c);

@@ -436,13 +436,6 @@ static int staging_read_layout(struct staging_layout *l, const struct staging *s
 	return r ? staging_failed(s, s->datadir, r) : 0;
 }
 
-int staging_check(const struct staging *s)
-{
-	AUTO_STAGING_LAYOUT struct staging_layout l = {.s = NULL};
-
-	return staging_read_layout(&l, s);
-}
-
 /* The installation ------------------------------------------------------------------------------ */
 
 /* Copies a regular file to another file system, where it appears only when it is complete. */
@@ -564,6 +557,35 @@ static int staging_destination(const struct staging_layout *l, const char *name)
 		if (staging_is_placed(l, i, name))
 			return l->places[i].dir;
 	return l->s->home;
+}
+
+/* Checks that a file of the copy fits into its place, which may be on another file system. */
+static int staging_check_file(int dir, const char *name, void *data)
+{
+	const struct staging_layout *l = data;
+	const int to = staging_destination(l, name);
+	struct stat file, place;
+	struct statvfs disk;
+
+	if (fstatat(dir, name, &file, AT_SYMLINK_NOFOLLOW) < 0 || fstat(to, &place) < 0 ||
+	    file.st_dev == place.st_dev || fstatvfs(to, &disk) < 0 ||
+	    file.st_size <= (off_t)(disk.f_bavail * disk.f_frsize))
+		return 0;
+	return fault_set(
+		&l->s->call->fault, FAULT_GENERIC, -ENOSPC,
+		"a full copy cannot be installed: no space for %s (%lld MB) in its directory", name,
+		(long long)file.st_size >> 20);
+}
+
+int staging_check(const struct staging *s)
+{
+	AUTO_STAGING_LAYOUT struct staging_layout l = {.s = NULL};
+	AUTO_CLOSE int root = -1, data = -1;
+	const int r = staging_read_layout(&l, s);
+
+	if (r || staging_enter(s, &root, &data) || !staging_has(data, STAGING_COPIED))
+		return r;
+	return staging_each(data, staging_check_file, &l);
 }
 
 static int staging_install_entry(int dir, const char *name, void *data)

@@ -3,6 +3,7 @@
 #include "mysql/watcher/copy_jobs.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,18 +12,27 @@
 #include "base/fault.h"
 #include "base/hash.h"
 #include "daemon/child.h"
+#include "daemon/control.h"
 #include "daemon/ready.h"
 #include "daemon/retry.h"
+#include "daemon/server.h"
 #include "host/privileges.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/progress.h"
 #include "mysql/watcher/private.h"
+#include "mysql/watcher/watcher.h"
 
 #define COPY_JOBS_PROGRAM "quorate-mysql"
 #define COPY_JOBS_RETRY_MS 10000 /* initial retry delay */
 #define COPY_JOBS_RETRY_MAX_MS 640000
 #define COPY_JOBS_LINE_MAX 512
 #define COPY_JOBS_PREPARE "prepare" /* a phase without progress counters */
+#define REINIT_POLL_MS 500
+#define REINIT_ANSWER_MS 10000
+/* How long to wait for a watcher that is being restarted. */
+#define REINIT_RESTART_MS 600000
+#define REINIT_CATCHING_UP "catching up with the primary"
+#define REINIT_IN_SYNC "in sync"
 
 /*
  * The capabilities that a copy process needs to read all of the server's files and switch to its
@@ -52,10 +62,9 @@ struct copy_job {
 
 struct copy_jobs {
 	struct watcher *watcher;
-	struct copy_job donor, joiner;
-	bool wanted; /* a full copy has been requested */
-	/* The copy has been received, and waits for Pacemaker to restart the instance. */
-	bool complete;
+	struct copy_job donor, joiner, reinit, repair;
+	bool wanted;   /* a full copy has been requested */
+	bool complete; /* it has been received, and is not installed yet */
 };
 
 static void copy_job_print(const struct copy_job *job, struct buf *text)
@@ -119,11 +128,13 @@ static void copy_job_output(bool errors, const char *bytes, size_t length, void 
 	}
 }
 
-void copy_jobs_request_restart(const struct copy_jobs *jobs)
+/* A request and a repair are not retried: the administrator or a monitor repeats them. */
+static void copy_job_failed(struct copy_job *job, const char *error)
 {
-	if (jobs && jobs->complete && !jobs->watcher->failure.delivered)
-		failure_report_send(jobs->watcher,
-				    "a full copy is complete; restarting to install it");
+	log_line(&job->jobs->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->name,
+		 job == &job->jobs->repair ? "this replica" : "a full copy", error);
+	if (job == &job->jobs->donor || job == &job->jobs->joiner)
+		retry_later(&job->retry);
 }
 
 static void copy_job_ended(int status, bool late, void *data)
@@ -138,18 +149,23 @@ static void copy_job_ended(int status, bool late, void *data)
 		(void)loop_timer_set(&job->retry.timer, 0);
 		return;
 	}
-	if (!status && job == &jobs->joiner) {
+	if (job == &jobs->repair) {
+		jobs->complete = false;
+		jobs->watcher->refresh.handled = 0;
+	} else if (!status && job == &jobs->reinit) {
+		*jobs->joiner.error = '\0';
+		retry_worked(&jobs->joiner.retry);
+		(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
+		jobs->watcher->refresh.handled = 0;
+	} else if (!status && job == &jobs->joiner) {
 		jobs->wanted = false;
 		jobs->complete = true;
-		jobs->watcher->failure.delivered = false;
-		copy_jobs_request_restart(jobs);
-		return;
 	}
+	if (!status)
+		return;
 	if (!*job->error)
 		(void)snprintf(job->error, sizeof(job->error), "the process was terminated");
-	log_line(&jobs->watcher->log, LOG_WARNING, "cannot %s a full copy: %s", job->name,
-		 job->error);
-	retry_later(&job->retry);
+	copy_job_failed(job, job->error);
 }
 
 /* The password goes over a pipe, since the watcher has removed it from its environment. */
@@ -159,8 +175,11 @@ static int copy_job_launch(struct copy_job *job, struct call *call)
 	struct watcher *w = job->jobs->watcher;
 	char program[READY_PATH_MAX];
 	const char *const argv[] = {program, job->name, NULL};
-	struct child_plan plan = {
-		.argv = argv, .most = &copy_job_privileges, .ops = &ops, .data = job};
+	/* A repair starts the server, which needs the watcher's privileges. */
+	struct child_plan plan = {.argv = argv,
+				  .most = job == &job->jobs->repair ? NULL : &copy_job_privileges,
+				  .ops = &ops,
+				  .data = job};
 	struct context ctx = {.config = w->config, .fault = &call->fault};
 	int r = ready_find(COPY_JOBS_PROGRAM, program, &call->fault);
 
@@ -179,23 +198,22 @@ static int copy_job_launch(struct copy_job *job, struct call *call)
 	return r;
 }
 
-static void copy_job_start(struct copy_job *job)
+static int copy_job_start(struct copy_job *job)
 {
-	struct watcher *w = job->jobs->watcher;
-	struct call call = w->call;
+	struct call call = job->jobs->watcher->call;
+	const int r = job->child ? 0 : copy_job_launch(job, &call);
 
-	if (!copy_job_launch(job, &call))
-		return;
-	log_line(&w->log, LOG_WARNING, "cannot %s a full copy: %s", job->name, call.fault.reason);
-	retry_later(&job->retry);
+	if (r)
+		copy_job_failed(job, call.fault.reason);
+	return r;
 }
 
 static void copy_job_due(void *data)
 {
 	struct copy_job *job = data;
 
-	if (!job->child && (job == &job->jobs->donor || job->jobs->wanted))
-		copy_job_start(job);
+	if (job == &job->jobs->donor || job->jobs->wanted)
+		(void)copy_job_start(job);
 }
 
 static void copy_job_init(struct copy_job *job, struct copy_jobs *jobs, const char *name)
@@ -211,7 +229,7 @@ int copy_jobs_open(struct watcher *w)
 {
 	struct copy_jobs *jobs;
 
-	if (!w->clustered || w->config->resync == RESYNC_NONE)
+	if (!w->clustered)
 		return 0;
 	jobs = calloc(1, sizeof(*jobs));
 	if (!jobs)
@@ -219,6 +237,8 @@ int copy_jobs_open(struct watcher *w)
 	jobs->watcher = w;
 	copy_job_init(&jobs->donor, jobs, "donate");
 	copy_job_init(&jobs->joiner, jobs, "receive");
+	copy_job_init(&jobs->reinit, jobs, "request");
+	copy_job_init(&jobs->repair, jobs, "repair");
 	if (w->config->resync == RESYNC_BACKUP)
 		(void)loop_timer_set(&jobs->donor.retry.timer, 0);
 	w->copies = jobs;
@@ -235,16 +255,33 @@ static void copy_job_cancel(struct copy_job *job)
 
 int copy_jobs_want(struct copy_jobs *jobs, bool wanted)
 {
-	if (!jobs)
+	if (!jobs || jobs->watcher->config->resync == RESYNC_NONE)
 		return -ENOENT;
-	if (jobs->complete)
+	if (wanted && jobs->complete && !jobs->repair.child)
 		return 0;
 	jobs->wanted = wanted;
+	jobs->complete = false;
 	if (!wanted && jobs->joiner.child)
 		copy_job_cancel(&jobs->joiner);
 	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.set)
 		(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
 	return 0;
+}
+
+int copy_jobs_repair(struct copy_jobs *jobs)
+{
+	const bool copied = copy_jobs_is_wanted(jobs);
+
+	if (!jobs || jobs->repair.child)
+		return jobs ? 0 : -ENOENT;
+	(void)copy_jobs_want(jobs, false);
+	jobs->complete = copied;
+	return copy_job_start(&jobs->repair);
+}
+
+bool copy_jobs_is_repairing(const struct copy_jobs *jobs)
+{
+	return jobs && jobs->repair.child;
 }
 
 void copy_jobs_check_password(struct copy_jobs *jobs, const char *password)
@@ -263,13 +300,6 @@ bool copy_jobs_is_wanted(const struct copy_jobs *jobs)
 const char *copy_jobs_error(const struct copy_jobs *jobs)
 {
 	return jobs && jobs->wanted ? jobs->joiner.error : "";
-}
-
-void copy_jobs_retry(struct copy_jobs *jobs)
-{
-	*jobs->joiner.error = '\0';
-	retry_worked(&jobs->joiner.retry);
-	(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
 }
 
 const struct copy_status *copy_jobs_receiving(const struct copy_jobs *jobs)
@@ -301,6 +331,137 @@ void copy_jobs_close(struct copy_jobs **jobs)
 		return;
 	copy_job_close(&(*jobs)->donor);
 	copy_job_close(&(*jobs)->joiner);
+	copy_job_close(&(*jobs)->reinit);
+	copy_job_close(&(*jobs)->repair);
 	free(*jobs);
 	*jobs = NULL;
+}
+
+/* quorate-mysql reinit -------------------------------------------------------------------------- */
+
+static int reinit_start(struct watcher *w, struct fault *fault)
+{
+	const struct local_server *m = &w->server;
+	const char *obstacle = NULL;
+
+	if (!w->copies || w->config->resync == RESYNC_NONE)
+		obstacle = "set resync=backup (MariaDB) or resync=clone (MySQL) first";
+	else if (!m->seen || m->result)
+		obstacle = "the local server does not answer";
+	else if (poll_is_writable(w))
+		obstacle = "this node is the primary";
+	else if (!m->ledger.epoch || m->view.no_primary)
+		obstacle = "there is no primary to copy from";
+	else if (w->copies->repair.child)
+		obstacle = "the replica is being repaired";
+	else if (copy_job_start(&w->copies->reinit))
+		obstacle = "the watcher cannot start a process; see its log";
+	return obstacle ? fault_set(fault, FAULT_GENERIC, -ENOTSUP, "%s", obstacle) : 0;
+}
+
+static const char *reinit_stage(struct watcher *w, const struct buf *copy)
+{
+	const struct local_server *m = &w->server;
+
+	call_load_record(&w->call);
+	if (w->copies && w->copies->reinit.child)
+		return "checking that a copy is possible";
+	if (copy->length && copy_jobs_is_wanted(w->copies))
+		return copy->data;
+	if (copy_jobs_is_wanted(w->copies) || context_is_repairing(&w->call))
+		return "installing the copy";
+	if (record_get(&w->call.record, RECORD_REINIT) ||
+	    record_get(&w->call.record, RECORD_RESYNC))
+		return "stopping replication";
+	if (m->seen && m->found.verdict == DATA_VERIFIED &&
+	    node_names_has(&m->ledger.sync, w->self))
+		return REINIT_IN_SYNC;
+	return REINIT_CATCHING_UP;
+}
+
+/*
+ * The answer is "FILES STAGE", where FILES identifies the data files (ledger/watermark.h) and so shows
+ * when the copy is installed.
+ */
+void reinit_answer(struct watcher *w, struct server_request *request, bool start)
+{
+	AUTO_BUF struct buf text = BUF_INIT, copy = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+	char files[WATERMARK_FILES_MAX];
+	int r = start ? reinit_start(w, &fault) : 0;
+
+	if (!r && w->copies && *w->copies->reinit.error)
+		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
+			      w->copies->reinit.error);
+	if (!r && *copy_jobs_error(w->copies) && !w->copies->reinit.child)
+		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
+			      "the full copy failed and will be retried: %s",
+			      copy_jobs_error(w->copies));
+	if (r) {
+		server_answer_fault(request, r, &fault);
+		return;
+	}
+	copy_jobs_print(w->copies, &copy);
+	watermark_identify(w->config->datadir, files);
+	buf_addf(&text, "%s %s", files, reinit_stage(w, &copy));
+	server_answer(request, buf_error(&text), text.data);
+}
+
+/*
+ * Sends a request to the watcher. It is retried while the watcher is restarting or, in an earlier
+ * release, finds the instance lock busy.
+ */
+static int reinit_ask(const char *socket, bool start, struct buf *answer, struct fault *fault)
+{
+	const struct deadline timeout = deadline_in(REINIT_RESTART_MS);
+
+	for (;;) {
+		const struct deadline deadline = deadline_in(REINIT_ANSWER_MS);
+		int r;
+
+		buf_clear(answer);
+		r = control_ask(socket, start ? "reinit" : "reinit progress", &deadline, answer,
+				fault);
+		if (!r || r == -EREMOTEIO || (start && r != -EBUSY) || deadline_passed(&timeout))
+			return r;
+		(void)poll(NULL, 0, REINIT_POLL_MS);
+	}
+}
+
+static int reinit_follow(const char *socket, struct fault *fault)
+{
+	AUTO_BUF struct buf first = BUF_INIT, answer = BUF_INIT, shown = BUF_INIT;
+	int r = reinit_ask(socket, true, &first, fault);
+
+	while (!r && !(r = reinit_ask(socket, false, &answer, fault))) {
+		const size_t length = strcspn(answer.data, " ");
+		const char *stage = answer.data + length + (answer.data[length] == ' ');
+		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
+
+		if (!strncmp(first.data, answer.data, length) &&
+		    (in_sync || !strcmp(stage, REINIT_CATCHING_UP)))
+			return fault_set(
+				fault, FAULT_GENERIC, -ECANCELED,
+				"a failover or a restart cancelled the copy; the data are unchanged");
+		if (strcmp(stage, shown.data) != 0) {
+			(void)puts(stage);
+			(void)fflush(stdout);
+			buf_clear(&shown);
+			buf_adds(&shown, stage);
+		}
+		if (in_sync)
+			return 0;
+		(void)poll(NULL, 0, REINIT_POLL_MS);
+	}
+	return r;
+}
+
+int reinit_run(const char *socket)
+{
+	struct fault fault = FAULT_INIT;
+
+	if (!reinit_follow(socket, &fault))
+		return 0;
+	(void)fprintf(stderr, "quorate-mysql: cannot reinitialize the replica: %s\n", fault.reason);
+	return 1;
 }

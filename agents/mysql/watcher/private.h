@@ -157,9 +157,10 @@ struct watcher {
 	struct {
 		struct child *child;
 		const char *pending; /* the reason of a report that waits for a refresh to end */
-		bool delivered;	     /* Pacemaker has accepted the last report */
+		struct child *query; /* reads the fail count from before the report */
+		long long count;
 	} failure;
-	struct copy_jobs *copies; /* NULL with resync=none */
+	struct copy_jobs *copies; /* NULL unless `clustered` */
 };
 
 /* watcher.c ------------------------------------------------------------------------------------ */
@@ -260,7 +261,7 @@ void requests_close(struct watcher *w);
  */
 void failure_report_send(struct watcher *w, const char *why);
 
-/* reinit.c ------------------------------------------------------------------------------------- */
+/* copy_jobs.c ---------------------------------------------------------------------------------- */
 
 /* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
 void reinit_answer(struct watcher *w, struct server_request *request, bool start);

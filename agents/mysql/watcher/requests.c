@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Handles the requests on the watcher's control socket, from the agent ("look MS", "quorum",
- * "votes", "copy yes", "copy no", "release", "recover", "recovering") and from the administrator
+ * "votes", "copy yes", "copy no", "release", "repair", "recover", "recovering") and from the administrator
  * ("status", "status --json", "reinit", "reinit progress").
  *
  * "votes" and "status" ask the watchers of all nodes for new reports first.
@@ -234,10 +234,13 @@ static void requests_handle(struct server_request *request, const char *line, vo
 		reinit_answer(w, request, !strcmp(line, "reinit"));
 	else if (!strcmp(line, "quorum"))
 		server_answer(request, requests_is_quorate(w) ? 0 : -EPERM, "");
+	else if (!strcmp(line, "repair"))
+		server_answer(request, copy_jobs_repair(w->copies), "");
 	else if (!strcmp(line, "recover"))
 		server_answer(request, server_job_recover(w, false), "");
 	else if (!strcmp(line, "recovering"))
-		server_answer(request, w->change ? 0 : -ENOENT, "");
+		server_answer(request, w->change || copy_jobs_is_repairing(w->copies) ? 0 : -ENOENT,
+			      "");
 	else if (!strcmp(line, "votes"))
 		requests_wait(w, (struct round_request){request, .answer = ANSWER_VOTES});
 	else if (!strcmp(line, "status"))

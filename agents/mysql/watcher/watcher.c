@@ -35,7 +35,6 @@ static void watcher_ticked(void *data)
 
 	(void)loop_timer_set(&w->tick, WATCHER_TICK_MS);
 	w->polls.ticked = true;
-	copy_jobs_request_restart(w->copies);
 	write_fence_step(w);
 	if (!w->polls.job)
 		poll_start(w, POLL_MS);
@@ -114,6 +113,8 @@ static void watcher_close(struct watcher *w)
 		loop_timer_clear(&w->fence.timer);
 		attribute_release(&w->fence.score);
 		child_kill(&w->failure.child);
+		if (w->failure.query)
+			child_kill(&w->failure.query);
 		poll_close(w);
 		loop_timer_clear(&w->tick);
 	}
