@@ -25,6 +25,17 @@ def wait_until_clear(problem: Callable[[], str], seconds: float = 60) -> None:
         time.sleep(0.1)
 
 
+def ask(path: str, request: str) -> tuple[int, str]:
+    """Sends a request to a daemon's control socket, and returns the result and the text of its response."""
+    with socket.socket(socket.AF_UNIX) as control:
+        control.settimeout(120)
+        control.connect(path)
+        control.sendall(f'{request}\n'.encode())
+        with control.makefile('rb') as answer:
+            code, length = answer.readline().split()
+            return int(code), answer.read(int(length)).decode()
+
+
 class Node:
     def __init__(self, name: str, resource: str, build: Path, parameters: dict[str, str]) -> None:
         self.name = name
@@ -85,13 +96,7 @@ class Node:
                  f'{self.build}/agents/rsync', action)
 
     def ask(self, request: str) -> tuple[int, str]:
-        with socket.socket(socket.AF_UNIX) as control:
-            control.settimeout(120)
-            control.connect(f'{self.root}/run/quorate/rsync-{self.resource}.state.sock')
-            control.sendall(f'{request}\n'.encode())
-            with control.makefile('rb') as answer:
-                code, length = answer.readline().split()
-                return int(code), answer.read(int(length)).decode()
+        return ask(f'{self.root}/run/quorate/rsync-{self.resource}.state.sock', request)
 
     def sync(self) -> None:
         def problem() -> str:
