@@ -40,7 +40,8 @@ class Contents:
     def write(self, path: Path, size: int) -> None:
         """Half of the files get a fixed time, as from an archive or a reproducible build."""
         self.serial += 1
-        content = f'<{self.serial:09}>'.encode() * (size // 11)
+        # rsync sets the size of a file that ends in zeros, like a gzip archive, before its data is on disk.
+        content = f'<{self.serial:09}>'.encode().ljust(size - 1, b'.') + b'\0'
         self.forget(self.found_in([str(path)]))
         path.parent.mkdir(exist_ok=True)
         path.write_bytes(content)
