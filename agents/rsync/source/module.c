@@ -5,7 +5,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <netinet/in.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,11 +54,10 @@ struct module {
 	bool copied;   /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct report report;
-	struct loop_timer timer; /* the next test connection, or the next start of the server */
+	struct loop_timer timer; /* the next readiness check, or the next start of the server */
 	struct loop_timer look;	 /* the next check for abandoned connections */
 	struct connections connections;
 	const char *record; /* path of the instance's run record */
-	int probe;	    /* socket of a pending test connection, or -1 */
 	unsigned failures;
 	long long started; /* when the server was started, from deadline_now() */
 };
@@ -127,9 +125,9 @@ static int module_tls_conf(const struct module *m, struct buf *text)
 	return buf_error(text);
 }
 
-static int module_write(const char *path, const struct buf *text, struct fault *fault)
+static int module_write(const char *path, const char *text, struct fault *fault)
 {
-	int r = file_replace(path, text->data, text->length);
+	const int r = file_replace(path, text, strlen(text));
 
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot write %s: %s", path, strerror(-r)) :
 		   0;
@@ -156,12 +154,7 @@ static int module_write_secrets(struct module *m, struct fault *fault)
 	r = file_read(path, SECRET_MAX, &raw);
 	m->copied = r || strcmp(raw.data, secrets.text) != 0 || !module_can_hold(path);
 	explicit_bzero(raw.data, raw.length);
-	if (!m->copied)
-		return 0;
-	r = file_replace(m->secrets.data, secrets.text, strlen(secrets.text));
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot write %s: %s", m->secrets.data,
-			     strerror(-r)) :
-		   0;
+	return m->copied ? module_write(m->secrets.data, secrets.text, fault) : 0;
 }
 
 static int module_write_confs(struct module *m, struct fault *fault)
@@ -181,48 +174,11 @@ static int module_write_confs(struct module *m, struct fault *fault)
 	if (!r)
 		r = module_conf(m, *m->root ? m->root : path, &text);
 	if (!r)
-		r = module_write(m->conf.data, &text, fault);
+		r = module_write(m->conf.data, text.data, fault);
 	if (r || m->config->transport != CONFIG_TLS)
 		return r;
 	r = module_tls_conf(m, &tls);
-	return r ? r : module_write(m->tls_conf.data, &tls, fault);
-}
-
-static void module_stop_probe(struct module *m)
-{
-	if (m->probe < 0)
-		return;
-	loop_unwatch(m->loop, m->probe);
-	(void)close(TAKE_FD(m->probe));
-}
-
-static void module_probe_again(struct module *m)
-{
-	module_stop_probe(m);
-	(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
-}
-
-static void module_probe_answered(int fd, short events, void *data)
-{
-	struct module *m = data;
-	socklen_t length = sizeof(int);
-	int error = 0;
-
-	if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &length) < 0 || error) {
-		module_probe_again(m);
-		return;
-	}
-	module_stop_probe(m);
-	/*
-	 * Another program may have taken the port and accepted the test connection. Our server then
-	 * fails to bind and exits.
-	 */
-	if (!connections_listens(child_pid(m->child))) {
-		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
-		return;
-	}
-	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
-	m->ops->ready(m->data);
+	return r ? r : module_write(m->tls_conf.data, tls.data, fault);
 }
 
 /*
@@ -271,38 +227,27 @@ static socklen_t module_address(const struct module *m, struct sockaddr_storage 
 	return six ? sizeof(v6) : sizeof(v4);
 }
 
-/* Only a test connection shows whether the server is ready. */
-static void module_probe(struct module *m)
-{
-	struct sockaddr_storage to;
-	const socklen_t length = module_address(m, &to);
-
-	m->probe = socket(m->address.family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (m->probe < 0 ||
-	    (connect(m->probe, (const struct sockaddr *)&to, length) < 0 && errno != EINPROGRESS)) {
-		if (m->probe >= 0)
-			(void)close(TAKE_FD(m->probe));
-		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
-		return;
-	}
-	if (loop_watch(m->loop, m->probe, POLLOUT, module_probe_answered, m)) {
-		(void)close(TAKE_FD(m->probe));
-		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
-	}
-}
-
-/* rsync's own error for a port in use names neither the port nor the other program. */
-static int module_check_port(const struct module *m, struct fault *fault)
+/* Returns whether a socket listens on the server's address. Like the server, it sets SO_REUSEADDR. */
+static bool module_port_is_used(const struct module *m)
 {
 	struct sockaddr_storage at;
 	const socklen_t length = module_address(m, &at);
 	AUTO_CLOSE int fd = socket(m->address.family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	const int on = 1;
 
-	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) < 0 ||
-	    !bind(fd, (const struct sockaddr *)&at, length) || errno != EADDRINUSE)
-		return 0;
-	return other_resource_blame_port(m->record, m->config, fault);
+	return fd >= 0 && !setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) &&
+	       bind(fd, (const struct sockaddr *)&at, length) < 0 && errno == EADDRINUSE;
+}
+
+/* If another program has taken the port, the server fails to bind and exits. */
+static void module_probe(struct module *m)
+{
+	if (!module_port_is_used(m) || !connections_listens(child_pid(m->child))) {
+		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
+		return;
+	}
+	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
+	m->ops->ready(m->data);
 }
 
 /*
@@ -366,7 +311,6 @@ static void module_done(int status, bool late, void *data)
 	struct fault fault = FAULT_INIT;
 
 	m->child = NULL;
-	module_stop_probe(m);
 	report_end(&m->report);
 	if (deadline_now() - m->started > MODULE_STEADY_MS * 1000000LL)
 		m->failures = 0;
@@ -388,15 +332,17 @@ static int module_run(struct module *m, struct fault *fault)
 					.most = privileges_of_module(m->config),
 					.ops = &ops,
 					.data = m};
-	int r;
+	int r = 0;
 
 	report_release(&m->report);
 	report_init(&m->report, NULL, NULL);
 	m->started = deadline_now();
-	r = child_adopt(m->loop, &ops, m, &m->child) ? module_check_port(m, fault) : 0;
-	if (m->child)
+	if (!child_adopt(m->loop, &ops, m, &m->child))
 		module_resume(m);
-	else if (!r)
+	else if (module_port_is_used(
+			 m)) /* rsync's own error names neither the port nor the other program */
+		r = other_resource_blame_port(m->record, m->config, fault);
+	else
 		r = module_enter(m, fault);
 	if (!r)
 		r = module_write_confs(m, fault);
@@ -433,8 +379,7 @@ int module_start(const struct setting *setting, const struct inet *address,
 			     .record = setting->base,
 			     .conf = BUF_INIT,
 			     .tls_conf = BUF_INIT,
-			     .secrets = BUF_INIT,
-			     .probe = -1};
+			     .secrets = BUF_INIT};
 	report_init(&m->report, NULL, NULL);
 	loop_timer_init(&m->timer, setting->loop, ssh ? module_ready_at_once : module_fire, m);
 	loop_timer_init(&m->look, setting->loop, module_poll, m);
@@ -472,7 +417,6 @@ static void module_free(struct module **module)
 
 	loop_timer_clear(&m->timer);
 	loop_timer_clear(&m->look);
-	module_stop_probe(m);
 	buf_release(&m->conf);
 	buf_release(&m->tls_conf);
 	buf_release(&m->secrets);

@@ -2,9 +2,7 @@
 
 #include "rsync/source/tree.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,9 +11,8 @@
 #include "base/fault.h"
 #include "base/owned_dir.h"
 #include "rsync/source/tree_ops.h"
-#include "rsync/state/entry.h"
-#include "rsync/state/filter.h"
 #include "rsync/state/trusted_path.h"
+#include "rsync/state/walk.h"
 
 static void tree_leave(struct tree *tree)
 {
@@ -47,7 +44,6 @@ int tree_open(const char *directory, const struct filter *filter, bool fanotify,
 			      .filter = filter,
 			      .directory = BUF_INIT,
 			      .top_entries = TOP_ENTRIES_INIT,
-			      .path = BUF_INIT,
 			      .top = -1,
 			      .fd = -1};
 	r = trusted_path_open(directory, &tree->top, fault);
@@ -78,7 +74,6 @@ void tree_close(struct tree **tree)
 		(void)close(t->fd);
 	top_entries_release(&t->top_entries);
 	buf_release(&t->directory);
-	buf_release(&t->path);
 	free(t);
 	*tree = NULL;
 }
@@ -110,22 +105,6 @@ void tree_rest(struct tree *tree)
 	top_entries_rest(&tree->top_entries);
 }
 
-static void tree_close_directory(DIR **directory)
-{
-	if (*directory)
-		(void)closedir(*directory);
-}
-
-static bool tree_is_directory(DIR *directory, const struct dirent *entry)
-{
-	struct stat st;
-
-	if (entry->d_type != DT_UNKNOWN)
-		return entry->d_type == DT_DIR;
-	return !fstatat(dirfd(directory), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) &&
-	       S_ISDIR(st.st_mode);
-}
-
 int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
@@ -135,47 +114,47 @@ int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st)
 	return e.st.stx_mode ? 0 : r;
 }
 
-static int tree_open_directory(struct tree *tree, const char *path, DIR **ret_directory)
+bool tree_awaits_close(const struct tree *tree, const char *path)
 {
-	AUTO_CLOSE int fd = -1;
-	const int r = tree_enter(tree) ? owned_dir_enter(tree->top, *path ? path : ".", &fd) :
-					 -ENOENT;
+	struct statx st;
 
-	if (r)
-		return r;
-	*ret_directory = fdopendir(fd);
-	if (!*ret_directory)
-		return -ENOMEM;
-	(void)TAKE_FD(fd);
-	return 0;
+	return !tree_stat(tree, path, &st) && S_ISREG(st.stx_mode) && st.stx_nlink == 1;
+}
+
+void tree_note_present(struct tree *tree, const char *path)
+{
+	if (!strchr(path, '/'))
+		top_entries_add(&tree->top_entries, path);
+}
+
+void tree_note_gone(struct tree *tree, const char *path, bool directory)
+{
+	if (!strchr(path, '/'))
+		top_entries_remove(&tree->top_entries, path, directory);
 }
 
 int tree_list(struct tree *tree, const char *path,
 	      void (*found)(struct tree *tree, const char *path, bool directory, void *data),
 	      void *data)
 {
-	CLEANUP(tree_close_directory) DIR *directory = NULL;
-	AUTO_BUF struct buf entry_path = BUF_INIT;
+	AUTO_WALK struct walk walk = WALK_INIT;
+	AUTO_CLOSE int directory = -1;
+	const int r = tree_enter(tree) ?
+			      owned_dir_enter(tree->top, *path ? path : ".", &directory) :
+			      -ENOENT;
 	struct stat st;
-	int r = tree_open_directory(tree, path, &directory);
 
 	if (r)
 		return r;
-	/* Another filesystem may have been mounted there, and is not replicated. */
-	if (fstat(dirfd(directory), &st) < 0 || st.st_dev != tree->identity.st_dev)
+	/* Another filesystem is not replicated, but a bind mount of the same one is. */
+	if (fstat(directory, &st) < 0 || st.st_dev != tree->identity.st_dev)
 		return -EXDEV;
-	for (const struct dirent *e; (e = readdir(directory));) {
-		bool is_directory;
-
-		if (!strcmp(e->d_name, ".") || !strcmp(e->d_name, ".."))
-			continue;
-		buf_clear(&entry_path);
-		buf_addf(&entry_path, "%s%s%s", path, *path ? "/" : "", e->d_name);
-		if (buf_error(&entry_path))
-			return -ENOMEM;
-		is_directory = tree_is_directory(directory, e);
-		if (!filter_excludes(tree->filter, entry_path.data, is_directory))
-			found(tree, entry_path.data, is_directory, data);
-	}
-	return 0;
+	for (walk_list(&walk, TAKE_FD(directory), path, tree->filter); walk_next(&walk);
+	     walk.descend = false)
+		if (!walk.excluded) {
+			tree_note_present(tree, walk.entry.path);
+			if (found)
+				found(tree, walk.entry.path, entry_is_directory(&walk.entry), data);
+		}
+	return walk.error;
 }

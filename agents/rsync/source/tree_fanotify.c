@@ -25,8 +25,9 @@
 #define FANOTIFY_WORK 256 /* directories listed per tree_step() */
 
 struct fanotify {
-	char **waiting; /* owned: directories that were moved in and must be listed */
-	size_t count, room;
+	struct buf
+		waiting; /* directories that were moved in and must be listed, each after a NUL */
+	struct buf path; /* of the current event */
 };
 
 static struct fanotify *fanotify_of(const struct tree *tree)
@@ -36,11 +37,12 @@ static struct fanotify *fanotify_of(const struct tree *tree)
 
 static int fanotify_open(struct tree *tree, struct fault *fault)
 {
+	struct fanotify *f = tree->kind = malloc(sizeof(*f));
 	int r = 0;
 
-	tree->kind = calloc(1, sizeof(struct fanotify));
-	if (!tree->kind)
+	if (!f)
 		return -ENOMEM;
+	*f = (struct fanotify){.waiting = BUF_INIT, .path = BUF_INIT};
 	tree->fd = fanotify_init(FAN_CLASS_NOTIF | FAN_REPORT_DFID_NAME | FAN_NONBLOCK |
 					 FAN_CLOEXEC | FAN_UNLIMITED_QUEUE,
 				 O_RDONLY | O_CLOEXEC);
@@ -61,36 +63,25 @@ static void fanotify_close(struct tree *tree)
 {
 	struct fanotify *f = fanotify_of(tree);
 
-	for (size_t i = 0; f && i < f->count; i++)
-		free(f->waiting[i]);
-	if (f)
-		free(f->waiting);
+	if (!f)
+		return;
+	buf_release(&f->waiting);
+	buf_release(&f->path);
 	free(f);
 }
 
-static int fanotify_wait(struct fanotify *f, const char *path)
+static void fanotify_wait(struct fanotify *f, const char *path, struct changes *changes)
 {
-	char *copy = strdup(path);
-
-	if (copy && f->count == f->room) {
-		size_t room = f->room ? f->room * 2 : 16;
-		char **waiting = reallocarray(f->waiting, room, sizeof(*waiting));
-
-		if (waiting) {
-			f->waiting = waiting;
-			f->room = room;
-		}
-	}
-	if (!copy || f->count == f->room) {
-		free(copy);
-		return -ENOMEM;
-	}
-	f->waiting[f->count++] = copy;
-	return 0;
+	buf_add(&f->waiting, "", 1);
+	buf_adds(&f->waiting, path);
+	if (!buf_error(&f->waiting))
+		return;
+	buf_release(&f->waiting);
+	changes_fill(changes);
 }
 
 /*
- * Stores the event's relative path in tree->path. Returns false if it is outside the watched
+ * Stores the event's relative path in fanotify.path. Returns false if it is outside the watched
  * directory, or if its parent directory was deleted (that deletion has its own event).
  */
 static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fid *info)
@@ -99,6 +90,7 @@ static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fi
 	const char *name = (const char *)handle->f_handle + handle->handle_bytes;
 	AUTO_CLOSE int fd = open_by_handle_at(tree->top, (struct file_handle *)(uintptr_t)handle,
 					      O_PATH | O_CLOEXEC);
+	struct buf *relative = &fanotify_of(tree)->path;
 	char link[64], path[PATH_MAX];
 	const size_t length = tree->directory.length;
 	ssize_t n;
@@ -112,40 +104,38 @@ static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fi
 	path[n] = '\0';
 	if (strncmp(path, tree->directory.data, length) || (path[length] && path[length] != '/'))
 		return false;
-	buf_clear(&tree->path);
-	buf_adds(&tree->path, path[length] ? path + length + 1 : "");
+	buf_clear(relative);
+	buf_adds(relative, path[length] ? path + length + 1 : "");
 	/* An event on a directory itself, such as a mode change, has the name ".". */
 	if (strcmp(name, ".") != 0)
-		buf_addf(&tree->path, "%s%s", tree->path.length ? "/" : "", name);
-	return tree->path.length && !buf_error(&tree->path);
+		buf_addf(relative, "%s%s", relative->length ? "/" : "", name);
+	return relative->length && !buf_error(relative);
 }
 
 static void fanotify_report(struct tree *tree, const struct fanotify_event_metadata *event,
 			    struct changes *changes)
 {
 	const bool directory = event->mask & FAN_ONDIR;
-	const char *path = tree->path.data;
+	const char *path = fanotify_of(tree)->path.data;
 	struct statx st;
 
 	if (filter_hides(tree->filter, path, directory))
 		return;
-	if (event->mask & (FAN_DELETE | FAN_MOVED_FROM) && !strchr(path, '/'))
-		top_entries_remove(&tree->top_entries, path, directory);
+	if (event->mask & (FAN_DELETE | FAN_MOVED_FROM))
+		tree_note_gone(tree, path, directory);
 	/* The kernel merges the events of one name, so only the current state counts. */
 	if (tree_stat(tree, path, &st)) {
 		changes_add(changes, CHANGE_GONE, path);
 		return;
 	}
-	if (!strchr(path, '/'))
-		top_entries_add(&tree->top_entries, path);
+	tree_note_present(tree, path);
 	/* A new file is reported when it is closed. */
 	if (!(event->mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
-	    S_ISREG(st.stx_mode) && st.stx_nlink == 1)
+	    tree_awaits_close(tree, path))
 		return;
 	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (S_ISDIR(st.stx_mode) && event->mask & FAN_MOVED_TO &&
-	    fanotify_wait(fanotify_of(tree), path))
-		changes_fill(changes);
+	if (S_ISDIR(st.stx_mode) && event->mask & FAN_MOVED_TO)
+		fanotify_wait(fanotify_of(tree), path, changes);
 }
 
 static void fanotify_event(struct tree *tree, const struct fanotify_event_metadata *event,
@@ -192,13 +182,8 @@ static void fanotify_found(struct tree *tree, const char *path, bool directory, 
 	struct changes *changes = data;
 
 	changes_add(changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (directory && fanotify_wait(fanotify_of(tree), path))
-		changes_fill(changes);
-}
-
-static void fanotify_found_top(struct tree *tree, const char *path, bool directory, void *data)
-{
-	top_entries_add(&tree->top_entries, path);
+	if (directory)
+		fanotify_wait(fanotify_of(tree), path, changes);
 }
 
 static int fanotify_work(struct tree *tree, struct changes *changes)
@@ -207,17 +192,19 @@ static int fanotify_work(struct tree *tree, struct changes *changes)
 
 	if (tree->facts.scanning) { /* changes made before fanotify_mark() caused no event */
 		changes_fill(changes);
-		(void)tree_list(tree, "", fanotify_found_top, NULL);
+		(void)tree_list(tree, "", NULL, NULL);
 		tree_rest(tree);
 	}
 	tree->facts.scanning = false;
-	for (size_t i = 0; i < FANOTIFY_WORK && f->count; i++) {
-		AUTO_FREE char *path = f->waiting[--f->count];
+	for (size_t i = 0; i < FANOTIFY_WORK && f->waiting.length; i++) {
+		char *last = memrchr(f->waiting.data, '\0', f->waiting.length);
+		AUTO_FREE char *path = strdup(last + 1);
 
-		if (tree_list(tree, path, fanotify_found, changes) == -ENOMEM)
+		f->waiting.length = (size_t)(last - f->waiting.data);
+		if (!path || tree_list(tree, path, fanotify_found, changes) == -ENOMEM)
 			changes_fill(changes);
 	}
-	return f->count ? TREE_MORE : 0;
+	return f->waiting.length ? TREE_MORE : 0;
 }
 
 const struct tree_ops tree_fanotify = {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include <errno.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,28 +20,19 @@
 #define INOTIFY_MASK_ROOT (IN_DELETE_SELF | IN_MOVE_SELF)
 #define INOTIFY_READ 16384 /* bytes read per step: at least 50 events */
 #define INOTIFY_WORK 256   /* directories listed per tree_step() */
-#define INOTIFY_DEPTH 2048 /* maximum depth that fits into PATH_MAX */
-#define NONE UINT32_MAX	   /* as an index: no entry */
 
-/* A watched directory. Its path is built from its parents' names; index 0 is the top directory. */
+/* A watched directory. It refers to others by their watch descriptors; 0 means none. */
 struct watched {
-	char *name; /* owned; NULL in a free slot */
-	int wd;
-	/* indices into inotify.dirs; `next` also links the free slots */
-	uint32_t parent, child, next, previous;
-	bool queued; /* waiting to be listed */
-	/* when it is listed, its entries are reported as changes */
-	bool reported;
+	char *name; /* owned; NULL after it was dropped */
+	int wd, parent, child, next, previous;
+	bool queued;   /* waiting to be listed */
+	bool reported; /* when it is listed, its entries are reported as changes */
 };
 
 struct inotify {
-	struct watched *dirs;
-	size_t count, room;
-	uint32_t unused; /* the first free slot */
-	uint32_t *by_wd; /* hash table of indices, NONE in free slots */
-	size_t slots, live;
-	uint32_t *queue; /* ring buffer of directories waiting to be listed */
-	size_t queue_first, queue_count, queue_room;
+	struct watched *dirs; /* sorted by wd; the kernel assigns them in increasing order */
+	size_t count, room, live;
+	size_t listed; /* no directory before this index is queued */
 	size_t name_bytes;
 };
 
@@ -51,61 +41,28 @@ static struct inotify *inotify_of(const struct tree *tree)
 	return tree->kind;
 }
 
-/* Returns the watch's slot in the hash table, or the free slot where it would go. */
-static size_t inotify_slot(const struct inotify *n, int wd)
+/* Returns the index that the watch has, or would have. */
+static size_t inotify_index(const struct inotify *n, int wd)
 {
-	size_t at = ((uint32_t)wd * 2654435761U) & (n->slots - 1);
+	size_t low = 0, high = n->count;
 
-	while (n->by_wd[at] != NONE && n->dirs[n->by_wd[at]].wd != wd)
-		at = (at + 1) & (n->slots - 1);
-	return at;
-}
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
 
-static uint32_t inotify_find(const struct inotify *n, int wd)
-{
-	return n->slots ? n->by_wd[inotify_slot(n, wd)] : NONE;
-}
-
-static int inotify_rehash(struct inotify *n)
-{
-	size_t slots = n->slots ? n->slots * 2 : 256;
-	uint32_t *table = reallocarray(NULL, slots, sizeof(*table));
-	uint32_t *old = n->by_wd;
-	size_t old_slots = n->slots;
-
-	if (!table)
-		return -ENOMEM;
-	memset(table, 0xff, slots * sizeof(*table));
-	n->by_wd = table;
-	n->slots = slots;
-	for (size_t i = 0; i < old_slots; i++)
-		if (old[i] != NONE)
-			table[inotify_slot(n, n->dirs[old[i]].wd)] = old[i];
-	free(old);
-	return 0;
-}
-
-/* Removes a watch from the hash table, and shifts back later entries that had collided with it. */
-static void inotify_unhash(struct inotify *n, int wd)
-{
-	size_t hole = inotify_slot(n, wd);
-
-	if (n->by_wd[hole] == NONE)
-		return;
-	n->live--;
-	for (size_t at = hole;;) {
-		size_t home;
-
-		n->by_wd[hole] = NONE;
-		do {
-			at = (at + 1) & (n->slots - 1);
-			if (n->by_wd[at] == NONE)
-				return;
-			home = ((uint32_t)n->dirs[n->by_wd[at]].wd * 2654435761U) & (n->slots - 1);
-		} while (((at - home) & (n->slots - 1)) < ((at - hole) & (n->slots - 1)));
-		n->by_wd[hole] = n->by_wd[at];
-		hole = at;
+		if (n->dirs[middle].wd < wd)
+			low = middle + 1;
+		else
+			high = middle;
 	}
+	return low;
+}
+
+/* Returns the directory or NULL. The pointer is valid until the next inotify_insert(). */
+static struct watched *inotify_find(const struct inotify *n, int wd)
+{
+	const size_t at = inotify_index(n, wd);
+
+	return at < n->count && n->dirs[at].wd == wd && n->dirs[at].name ? &n->dirs[at] : NULL;
 }
 
 static void inotify_count(struct tree *tree)
@@ -113,154 +70,96 @@ static void inotify_count(struct tree *tree)
 	const struct inotify *n = inotify_of(tree);
 
 	tree->facts.watches = n->live;
-	tree->facts.memory = n->room * sizeof(*n->dirs) + n->slots * sizeof(*n->by_wd) +
-			     n->queue_room * sizeof(*n->queue) + n->name_bytes;
+	tree->facts.memory = n->room * sizeof(*n->dirs) + n->name_bytes;
 }
 
-static int inotify_place(struct inotify *n, uint32_t *ret_index)
+/* Appends the directory's relative path and a slash; nothing for the top directory. */
+static void inotify_path(const struct inotify *n, const struct watched *w, struct buf *path)
 {
-	if (n->unused != NONE) {
-		*ret_index = n->unused;
-		n->unused = n->dirs[n->unused].next;
-		return 0;
-	}
-	if (n->count == n->room) {
-		size_t room = n->room ? n->room + n->room / 2 : 64;
-		struct watched *dirs = reallocarray(n->dirs, room, sizeof(*dirs));
-
-		if (!dirs)
-			return -ENOMEM;
-		n->dirs = dirs;
-		n->room = room;
-	}
-	*ret_index = (uint32_t)n->count++;
-	return 0;
+	if (!w || !w->parent)
+		return;
+	inotify_path(n, inotify_find(n, w->parent), path);
+	buf_adds(path, w->name);
+	buf_adds(path, "/");
 }
 
-/* Stores a directory's path in tree->path; "" for the top directory. */
-static const char *inotify_path(struct tree *tree, uint32_t index)
-{
-	const struct inotify *n = inotify_of(tree);
-	const char *names[INOTIFY_DEPTH];
-	size_t depth = 0;
-
-	buf_clear(&tree->path);
-	for (; index && depth < INOTIFY_DEPTH; index = n->dirs[index].parent)
-		names[depth++] = n->dirs[index].name;
-	while (depth--) {
-		buf_adds(&tree->path, names[depth]);
-		if (depth)
-			buf_adds(&tree->path, "/");
-	}
-	return tree->path.data;
-}
-
-static int inotify_enqueue(struct inotify *n, uint32_t index, bool reported)
-{
-	struct watched *w = &n->dirs[index];
-
-	w->reported = reported || (w->queued && w->reported);
-	if (w->queued)
-		return 0;
-	if (n->queue_count == n->queue_room) {
-		size_t room = n->queue_room ? n->queue_room * 2 : 64;
-		uint32_t *queue = reallocarray(NULL, room, sizeof(*queue));
-
-		if (!queue)
-			return -ENOMEM;
-		for (size_t i = 0; i < n->queue_count; i++)
-			queue[i] = n->queue[(n->queue_first + i) % n->queue_room];
-		free(n->queue);
-		n->queue = queue;
-		n->queue_room = room;
-		n->queue_first = 0;
-	}
-	n->queue[(n->queue_first + n->queue_count++) % n->queue_room] = index;
-	w->queued = true;
-	return 0;
-}
-
-static void inotify_unlink(struct inotify *n, uint32_t index)
-{
-	struct watched *w = &n->dirs[index];
-
-	if (w->previous != NONE)
-		n->dirs[w->previous].next = w->next;
-	else if (index)
-		n->dirs[w->parent].child = w->next;
-	if (w->next != NONE)
-		n->dirs[w->next].previous = w->previous;
-}
-
-/* Forgets a directory and everything below it. A queued slot is freed when it is dequeued. */
-static void inotify_drop(struct tree *tree, uint32_t index, bool watched)
+/* Forgets a directory and everything below it, and removes their watches if `watched` is set. */
+static void inotify_drop(struct tree *tree, struct watched *w, bool watched)
 {
 	struct inotify *n = inotify_of(tree);
-	struct watched *w = &n->dirs[index];
+	struct watched *other;
 
-	while (w->child != NONE)
-		inotify_drop(tree, w->child, watched);
-	inotify_unlink(n, index);
-	inotify_unhash(n, w->wd);
+	while ((other = inotify_find(n, w->child)))
+		inotify_drop(tree, other, watched);
+	if ((other = inotify_find(n, w->previous)))
+		other->next = w->next;
+	else if ((other = inotify_find(n, w->parent)))
+		other->child = w->next;
+	if ((other = inotify_find(n, w->next)))
+		other->previous = w->previous;
 	if (watched)
 		(void)inotify_rm_watch(tree->fd, w->wd);
+	n->live--;
 	n->name_bytes -= strlen(w->name) + 1;
 	free(w->name);
-	w->name = NULL;
-	if (!w->queued) {
-		w->next = n->unused;
-		n->unused = index;
-	}
+	*w = (struct watched){.wd = w->wd};
 }
 
-static int inotify_insert(struct inotify *n, uint32_t parent, const char *name, int wd,
-			  uint32_t *ret_index)
+/* Removes the dropped directories from the array, and resizes it to hold half as many again. */
+static int inotify_resize(struct inotify *n)
 {
-	AUTO_FREE char *copy = strdup(name);
-	uint32_t index;
+	const size_t room = n->live + n->live / 2 + 64, count = n->count;
+	struct watched *dirs;
 
-	if (!copy || (n->live * 2 >= n->slots && inotify_rehash(n)) || inotify_place(n, &index))
+	n->count = n->listed = 0;
+	for (size_t i = 0; i < count; i++)
+		if (n->dirs[i].name)
+			n->dirs[n->count++] = n->dirs[i];
+	dirs = reallocarray(n->dirs, room, sizeof(*dirs));
+	if (!dirs)
 		return -ENOMEM;
-	n->dirs[index] = (struct watched){.name = TAKE(copy),
-					  .wd = wd,
-					  .parent = parent,
-					  .child = NONE,
-					  .next = NONE,
-					  .previous = NONE};
-	if (index) {
-		struct watched *p = &n->dirs[parent];
-
-		n->dirs[index].next = p->child;
-		if (p->child != NONE)
-			n->dirs[p->child].previous = index;
-		p->child = index;
-	}
-	n->by_wd[inotify_slot(n, wd)] = index;
-	n->live++;
-	n->name_bytes += strlen(name) + 1;
-	*ret_index = index;
+	n->dirs = dirs;
+	n->room = room;
 	return 0;
 }
 
-static bool inotify_is_same(const struct inotify *n, uint32_t index, uint32_t parent,
-			    const char *name)
+static struct watched *inotify_insert(struct inotify *n, int parent, const char *name, int wd)
 {
-	return n->dirs[index].parent == parent && !strcmp(n->dirs[index].name, name);
+	AUTO_FREE char *copy = strdup(name);
+	struct watched *w, *above, *next;
+	size_t at;
+
+	if (!copy || (n->count == n->room && inotify_resize(n)))
+		return NULL;
+	at = inotify_index(n, wd);
+	w = &n->dirs[at];
+	if (at == n->count || w->wd != wd)
+		memmove(w + 1, w, (n->count++ - at) * sizeof(*w));
+	*w = (struct watched){.name = TAKE(copy), .wd = wd, .parent = parent};
+	if ((above = inotify_find(n, parent))) {
+		w->next = above->child;
+		above->child = wd;
+	}
+	if ((next = inotify_find(n, w->next)))
+		next->previous = wd;
+	n->live++;
+	n->name_bytes += strlen(name) + 1;
+	return w;
 }
 
 /*
  * Watches a directory and queues it for listing. If it has already vanished, an event follows. Any other
  * failure leaves it unwatched and sets facts.blind.
  */
-static void inotify_watch(struct tree *tree, uint32_t parent, const char *path, bool reported)
+static void inotify_watch(struct tree *tree, int parent, const char *path, bool reported)
 {
 	struct inotify *n = inotify_of(tree);
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
 	AUTO_CLOSE int directory = -1;
 	int r = owned_dir_enter(tree->top, *path ? path : ".", &directory), wd = -1;
+	struct watched *w;
 	char link[32];
-	uint32_t index;
 
 	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", directory);
 	if (!r)
@@ -272,25 +171,25 @@ static void inotify_watch(struct tree *tree, uint32_t parent, const char *path, 
 			tree->facts.blind = -r;
 		return;
 	}
-	index = inotify_find(n, wd);
-	/*
-	 * The directory is already watched under another name: it was moved, and that event is still to
-	 * come.
-	 */
-	if (index != NONE && index && !inotify_is_same(n, index, parent, name)) {
-		/*
-		 * The directory's new parent is still recorded as its descendant. The pending move
-		 * event lists both again, so nothing is done here.
-		 */
-		for (uint32_t above = parent; above; above = n->dirs[above].parent)
-			if (above == index)
+	w = inotify_find(n, wd);
+	/* It is already watched under another name: it was moved, and that event is still to come. */
+	if (w && w->parent && (w->parent != parent || strcmp(w->name, name) != 0)) {
+		/* If its new parent is still recorded below it, that event lists both again. */
+		for (const struct watched *above = inotify_find(n, parent); above;
+		     above = inotify_find(n, above->parent))
+			if (above == w)
 				return;
-		inotify_drop(tree, index, false);
-		index = NONE;
+		inotify_drop(tree, w, false);
+		w = NULL;
 	}
-	if ((index == NONE && inotify_insert(n, parent, name, wd, &index)) ||
-	    inotify_enqueue(n, index, reported))
+	if (!w && !(w = inotify_insert(n, parent, name, wd))) {
 		tree->facts.blind = ENOMEM;
+		return;
+	}
+	w->reported = reported || (w->queued && w->reported);
+	w->queued = true;
+	if (w < n->dirs + n->listed)
+		n->listed = (size_t)(w - n->dirs);
 }
 
 static void inotify_free(struct tree *tree)
@@ -300,9 +199,7 @@ static void inotify_free(struct tree *tree)
 	for (size_t i = 0; i < n->count; i++)
 		free(n->dirs[i].name);
 	free(n->dirs);
-	free(n->by_wd);
-	free(n->queue);
-	*n = (struct inotify){.unused = NONE};
+	*n = (struct inotify){.dirs = NULL};
 }
 
 /* Starts the scan by watching the top directory. Subdirectories follow step by step. */
@@ -321,7 +218,6 @@ static int inotify_open(struct tree *tree, struct fault *fault)
 	tree->kind = calloc(1, sizeof(struct inotify));
 	if (!tree->kind)
 		return -ENOMEM;
-	inotify_of(tree)->unused = NONE;
 	tree->fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	r = tree->fd < 0 ? -errno : inotify_begin(tree);
 	if (r)
@@ -360,7 +256,7 @@ static void inotify_restart(struct tree *tree, struct changes *changes)
  * Checks whether a name that was moved away exists again. After RENAME_EXCHANGE, inotify reports
  * one of the two names as moved away although the other file has already taken it.
  */
-static void inotify_check_vacated(struct tree *tree, uint32_t parent, const char *path,
+static void inotify_check_vacated(struct tree *tree, int parent, const char *path,
 				  struct changes *changes)
 {
 	struct statx st;
@@ -368,80 +264,60 @@ static void inotify_check_vacated(struct tree *tree, uint32_t parent, const char
 	if (tree_stat(tree, path, &st) || filter_excludes(tree->filter, path, S_ISDIR(st.stx_mode)))
 		return;
 	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (!parent)
-		top_entries_add(&tree->top_entries, path);
+	tree_note_present(tree, path);
 	if (S_ISDIR(st.stx_mode))
 		inotify_watch(tree, parent, path, true);
 }
 
 static void inotify_entry_event(struct tree *tree, const struct inotify_event *event,
-				uint32_t parent, struct changes *changes)
+				const struct watched *parent, struct changes *changes)
 {
 	const bool directory = event->mask & IN_ISDIR;
 	const bool gone = event->mask & (IN_DELETE | IN_MOVED_FROM);
-	AUTO_BUF struct buf path = BUF_INIT;
 	const struct inotify *n = inotify_of(tree);
+	AUTO_BUF struct buf path = BUF_INIT;
 
-	buf_adds(&path, inotify_path(tree, parent));
-	if (path.length)
-		buf_adds(&path, "/");
+	inotify_path(n, parent, &path);
 	buf_adds(&path, event->name);
-	if (filter_excludes(tree->filter, path.data, directory))
+	if (filter_excludes(tree->filter, path.data, directory) ||
+	    (event->mask & IN_CREATE && tree_awaits_close(tree, path.data)))
 		return;
-	if (!parent && gone)
-		top_entries_remove(&tree->top_entries, event->name, directory);
-	else if (!parent)
-		top_entries_add(&tree->top_entries, event->name);
+	if (gone)
+		tree_note_gone(tree, path.data, directory);
+	else
+		tree_note_present(tree, path.data);
 	changes_add(changes,
 		    gone      ? CHANGE_GONE :
 		    directory ? CHANGE_DIRECTORY :
 				CHANGE_FILE,
 		    path.data);
 	if (directory && event->mask & (IN_CREATE | IN_MOVED_TO))
-		inotify_watch(tree, parent, path.data, true);
+		inotify_watch(tree, event->wd, path.data, true);
+	if (!(event->mask & IN_MOVED_FROM))
+		return;
 	/* A directory that was moved away would keep its watch under the old name. */
-	if (directory && event->mask & IN_MOVED_FROM)
-		for (uint32_t c = n->dirs[parent].child; c != NONE; c = n->dirs[c].next)
-			if (!strcmp(n->dirs[c].name, event->name)) {
-				inotify_drop(tree, c, true);
-				break;
-			}
-	if (event->mask & IN_MOVED_FROM)
-		inotify_check_vacated(tree, parent, path.data, changes);
-}
-
-/* Returns whether a close event will follow, as it does for a new file but not for a link or a device. */
-static bool inotify_waits_for_close(struct tree *tree, uint32_t parent,
-				    const struct inotify_event *event)
-{
-	AUTO_BUF struct buf path = BUF_INIT;
-	struct statx st;
-
-	if (!(event->mask & IN_CREATE) || event->mask & IN_ISDIR)
-		return false;
-	buf_addf(&path, "./%s/%s", inotify_path(tree, parent), event->name);
-	return !tree_stat(tree, path.data, &st) && S_ISREG(st.stx_mode) && st.stx_nlink == 1;
+	for (struct watched *w = inotify_find(n, parent->child); directory && w;
+	     w = inotify_find(n, w->next))
+		if (!strcmp(w->name, event->name)) {
+			inotify_drop(tree, w, true);
+			break;
+		}
+	inotify_check_vacated(tree, event->wd, path.data, changes);
 }
 
 static int inotify_event(struct tree *tree, const struct inotify_event *event,
 			 struct changes *changes)
 {
-	struct inotify *n = inotify_of(tree);
-	uint32_t index;
+	struct watched *w = inotify_find(inotify_of(tree), event->wd);
 
-	if (event->mask & IN_Q_OVERFLOW) {
+	if (event->mask & IN_Q_OVERFLOW)
 		inotify_restart(tree, changes);
-		return 0;
-	}
-	index = inotify_find(n, event->wd);
-	if (index == NONE)
-		return 0;
-	if (!index && event->mask & (IN_UNMOUNT | IN_DELETE_SELF | IN_MOVE_SELF | IN_IGNORED))
+	else if (w && !w->parent && event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
 		return TREE_LOST;
-	if (event->mask & IN_IGNORED)
-		inotify_drop(tree, index, false);
-	else if (event->len && !inotify_waits_for_close(tree, index, event))
-		inotify_entry_event(tree, event, index, changes);
+	else if (w && event->mask & IN_IGNORED)
+		inotify_drop(tree, w, false);
+	else if (w && event->len)
+		inotify_entry_event(tree, event, w, changes);
 	return 0;
 }
 
@@ -468,7 +344,7 @@ static int inotify_events(struct tree *tree, struct changes *changes)
 }
 
 struct inotify_listing {
-	uint32_t parent;
+	int parent;
 	bool reported;
 	struct changes *changes;
 };
@@ -477,8 +353,6 @@ static void inotify_found(struct tree *tree, const char *path, bool directory, v
 {
 	const struct inotify_listing *listing = data;
 
-	if (!listing->parent)
-		top_entries_add(&tree->top_entries, path);
 	if (listing->reported)
 		changes_add(listing->changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	if (directory)
@@ -489,30 +363,27 @@ static int inotify_work(struct tree *tree, struct changes *changes)
 {
 	struct inotify *n = inotify_of(tree);
 
-	for (size_t i = 0; i < INOTIFY_WORK && n->queue_count; i++) {
-		const uint32_t index = n->queue[n->queue_first];
-		struct inotify_listing listing = {.parent = index, .changes = changes};
-		AUTO_FREE char *path = NULL;
+	for (size_t done = 0; done < INOTIFY_WORK && n->listed < n->count;) {
+		struct watched *w = &n->dirs[n->listed++];
+		struct inotify_listing listing = {w->wd, w->reported, changes};
+		AUTO_BUF struct buf path = BUF_INIT;
 		int r;
 
-		n->queue_first = (n->queue_first + 1) % n->queue_room;
-		n->queue_count--;
-		n->dirs[index].queued = false;
-		if (!n->dirs[index].name) { /* the directory was dropped while it was queued */
-			n->dirs[index].next = n->unused;
-			n->unused = index;
+		if (!w->queued)
 			continue;
-		}
-		listing.reported = n->dirs[index].reported;
-		path = strdup(inotify_path(tree, index));
-		r = path ? tree_list(tree, path, inotify_found, &listing) : -ENOMEM;
+		w->queued = false;
+		done++;
+		inotify_path(n, inotify_find(n, w->parent), &path);
+		buf_adds(&path, w->name);
+		r = buf_error(&path) ? -ENOMEM :
+				       tree_list(tree, path.data, inotify_found, &listing);
 		if (r == -ENOMEM)
 			tree->facts.blind = ENOMEM;
-		if (r == -EXDEV && index) /* another filesystem, which is not replicated */
-			inotify_drop(tree, index, true);
+		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
+			inotify_drop(tree, w, true);
 	}
 	inotify_count(tree);
-	if (n->queue_count)
+	if (n->listed < n->count)
 		return TREE_MORE;
 	/* Changes made before a directory was watched caused no event. */
 	if (tree->facts.scanning) {

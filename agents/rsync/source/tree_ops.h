@@ -23,8 +23,7 @@ struct tree {
 	int fd;
 	struct tree_facts facts;
 	struct top_entries top_entries;
-	struct buf path; /* scratch buffer for building a path */
-	void *kind;	 /* the backend's data */
+	void *kind; /* the backend's data */
 };
 
 struct tree_ops {
@@ -43,9 +42,16 @@ extern const struct tree_ops tree_inotify, tree_fanotify;
 /* Like lstat(2) for a relative path, but follows no symbolic link at all. Returns 0 or -errno. */
 int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st);
 
+/* Returns whether a close event will follow the creation, as for a file but not for a link or a device. */
+bool tree_awaits_close(const struct tree *tree, const char *path);
+
+/* These keep top_entries up to date. They ignore paths below the top directory. */
+void tree_note_present(struct tree *tree, const char *path);
+void tree_note_gone(struct tree *tree, const char *path, bool directory);
+
 /*
- * Calls found() for each entry of a directory that is not excluded. The path is relative, "" for the top,
- * and may point into tree->path. Returns 0 or -errno.
+ * Calls found(), unless it is NULL, for each entry of a directory that is not excluded. The path is relative, "" for the top.
+ * Returns 0 or -errno.
  */
 int tree_list(struct tree *tree, const char *path,
 	      void (*found)(struct tree *tree, const char *path, bool directory, void *data),

@@ -21,23 +21,29 @@ static void walk_push(struct walk *w, const char *path)
 	walk_fail(w, buf_error(&w->waiting));
 }
 
-static void walk_pop(struct walk *w)
+/* Takes ownership of the descriptor, which may be -1. */
+static void walk_enter(struct walk *w, int directory, const char *path)
 {
-	char *last = memrchr(w->waiting.data, '\0', w->waiting.length);
-	AUTO_CLOSE int fd = -1;
+	AUTO_CLOSE int fd = directory;
 
 	buf_clear(&w->parent);
-	buf_addf(&w->parent, "%s%s", last + 1, last[1] ? "/" : "");
+	buf_addf(&w->parent, "%s%s", path, *path ? "/" : "");
 	walk_fail(w, buf_error(&w->parent));
-	walk_fail(w, entry_open_directory(w->top, last + 1, &fd));
-	w->waiting.length = (size_t)(last - w->waiting.data);
-	if (fd < 0)
-		return;
-	w->directory = fdopendir(fd);
+	w->directory = fd < 0 ? NULL : fdopendir(fd);
 	if (w->directory)
 		w->entry.parent = TAKE_FD(fd);
-	else
+	else if (fd >= 0)
 		walk_fail(w, -ENOMEM);
+}
+
+static void walk_pop(struct walk *w)
+{
+	const char *last = memrchr(w->waiting.data, '\0', w->waiting.length);
+	int fd;
+
+	walk_fail(w, entry_open_directory(w->top, last + 1, &fd));
+	walk_enter(w, fd, last + 1);
+	w->waiting.length = (size_t)(last - w->waiting.data);
 }
 
 static bool walk_read(struct walk *w)
@@ -81,6 +87,15 @@ void walk_start(struct walk *w, int top, const char *path, const struct filter *
 	w->top = top;
 	w->filter = filter;
 	walk_push(w, path);
+}
+
+void walk_list(struct walk *w, int directory, const char *path, const struct filter *filter)
+{
+	walk_release(w);
+	w->top = -1;
+	w->filter = filter;
+	w->types_only = true;
+	walk_enter(w, directory, path);
 }
 
 bool walk_next(struct walk *w)

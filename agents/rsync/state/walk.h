@@ -34,6 +34,8 @@ struct walk {
 
 /* Starts below the path, "" for the top. Borrows the descriptor and the filter, which may be NULL. */
 void walk_start(struct walk *walk, int top, const char *path, const struct filter *filter);
+/* Lists the types in one directory, whose descriptor it takes. The caller must clear `descend`. */
+void walk_list(struct walk *walk, int directory, const char *path, const struct filter *filter);
 bool walk_next(struct walk *walk);	      /* false at the end */
 bool walk_next_replicated(struct walk *walk); /* skips mounts and excluded paths */
 void walk_release(struct walk *walk);
