@@ -31,6 +31,7 @@
 #include "rsync/target/transport.h"
 
 #define PULL_RSYNC "/usr/bin/rsync"
+#define PULL_LIST_BLOCK 2048	    /* rsync reads its list in blocks of this size */
 #define PULL_SLOWEST (2ULL << 20)   /* lowest assumed disk speed, in bytes per second */
 #define PULL_ANY_SIZE (1ULL << 30)  /* assumed size, in bytes, if the real one is unknown */
 #define PULL_PORTION (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
@@ -283,9 +284,15 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	return child_start(pull->setting->loop, &plan, &pull->child, fault);
 }
 
-/* Paths get the prefix "./", since rsync treats a leading '#' or ';' as a comment. */
 static void pull_request(struct pull *pull, const char *path)
 {
+	static const char padding[PULL_LIST_BLOCK];
+	const size_t offset = pull->input.length % PULL_LIST_BLOCK;
+
+	/* rsync aborts with "rejecting unrequested file-list name" if a path spans three blocks. */
+	if (offset && offset + strlen(path) + 3 > (size_t)2 * PULL_LIST_BLOCK)
+		buf_add(&pull->input, padding, PULL_LIST_BLOCK - offset);
+	/* Without the prefix, a leading '#' or ';' would start a comment. */
 	buf_add(&pull->input, "./", 2);
 	buf_add(&pull->input, path, strlen(path) + 1);
 }
