@@ -397,6 +397,7 @@ test_libs = $(foreach r,$(ALL_ROOMS),$(if $(call includes,$r,$1),$(call archives
 	$(if $(call includes,ocf-metadata,$1),$(B)/ocf-metadata.a) $(LIBCOMMON) $(VERSION_O) $(call libs,$(TEST_PKGS))
 own_headers = $(shell sed -n 's/^#include "\([^/"]*\)\.h"$$/\1/p' $1)
 support = $(patsubst %.c,$(O)/%.o,$(wildcard $(patsubst %,tests/unit/%.c,$(call own_headers,$1))))
+$(B)/tests/cluster/rsync-wrong-history: private ALL_LDFLAGS += -Wl,--wrap=lineage_contains,--wrap=lineage_compare
 $(O)/cli/%.o $(O)/tests/%.o: private ALL_CFLAGS += -I.
 
 $(call programs,unit host conformance cluster kernel lab bench): $(B)/%: $(O)/%.o \

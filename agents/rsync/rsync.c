@@ -15,10 +15,12 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/secret.h"
+#include "cluster/node_attribute.h"
 #include "daemon/control.h"
 #include "daemon/keeper.h"
 #include "daemon/pause.h"
 #include "host/lockfile.h"
+#include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
 #include "ocf/role.h"
@@ -29,10 +31,13 @@
 #include "rsync/process/protocol.h"
 #include "rsync/source/module.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/ledger.h"
 #include "rsync/state/other_resource.h"
+#include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 
 #define RSYNC_DAEMON "quorate-rsync"
+#define RSYNC_ATTRIBUTE_MS 5000
 
 /* The daemon's lock and socket are named after the instance's run record. */
 static int rsync_keeper(struct call *call, struct keeper *ret_keeper)
@@ -195,10 +200,66 @@ static void rsync_sweep(const struct call *call, const char *suffix)
 	file_remove(path);
 }
 
+/*
+ * The daemon of a source was killed, but the machine has kept running, so the directory has all of its
+ * changes. Records that, counting those that were not announced yet as one more message.
+ */
+static void rsync_recover_position(const char *directory, const char *path, struct ledger *ledger)
+{
+	AUTO_CLOSE int top = -1, receipts = receipts_open_existing(directory);
+	struct position last = receipts_position(receipts);
+
+	if (!position_same_generation(&last, &ledger->lineage.at) ||
+	    trusted_path_open(directory, &top, NULL))
+		return;
+	last.sequence++;
+	receipts_set_position(receipts, &last);
+	if (syncfs(top) < 0)
+		return;
+	ledger->lineage.at = ledger->lineage.changed = last;
+	(void)ledger_save(path, ledger);
+}
+
+/*
+ * Tells the other nodes the last change in this stopped instance's copy (rsync/daemon/newer_copy.h).
+ * The attribute is private, so it neither enters the CIB nor aborts a transition.
+ */
+static void rsync_publish_copy(const struct call *call, const struct rsync_config *config,
+			       bool same_boot)
+{
+	const struct deadline deadline = deadline_within(&call->deadline, RSYNC_ATTRIBUTE_MS);
+	AUTO_BUF struct buf value = BUF_INIT;
+	char path[LEDGER_PATH_MAX];
+	struct ledger ledger;
+	int status;
+
+	if (ledger_path(strrchr(call->record_path, '/') + 1, config->directory, path) ||
+	    ledger_load(path, &ledger, NULL) || !ledger.highest)
+		return;
+	if (same_boot && ledger.source && ledger.unclean)
+		rsync_recover_position(config->directory, path, &ledger);
+	if (!node_attribute_server())
+		return;
+	position_print(&ledger.lineage.changed, &value);
+	(void)spawn_run((const char *const[]){NODE_ATTRIBUTE_PROGRAM, "-p", "-n",
+					      ledger_attribute(path), "-U", value.data, NULL},
+			&deadline, NULL, &status);
+}
+
+static int rsync_publish(struct call *call, const void *config, const void *observation,
+			 enum role_state state)
+{
+	if (call->probe && state == ROLE_ABSENT)
+		rsync_publish_copy(call, config, false);
+	return 0;
+}
+
 static int rsync_halt(struct call *call, const void *config)
 {
 	struct keeper keeper;
 	int r = rsync_keeper(call, &keeper);
+	/* The lock file of a daemon does not survive a reboot. */
+	const bool same_boot = !r && !access(keeper.lock, F_OK);
 
 	if (!r)
 		r = keeper_end(&keeper, &call->deadline, &call->fault);
@@ -207,6 +268,7 @@ static int rsync_halt(struct call *call, const void *config)
 		rsync_sweep(call, MODULE_TLS_CONF);
 		rsync_sweep(call, MODULE_SECRETS);
 		rsync_sweep(call, ".rules"); /* written by earlier releases */
+		rsync_publish_copy(call, config, same_boot);
 	}
 	return r;
 }
@@ -301,6 +363,7 @@ static const struct role_ops rsync_role = {
 	.observation_size = sizeof(enum role_state),
 	.observe = rsync_observe,
 	.decide = rsync_decide,
+	.publish = rsync_publish,
 	.activate = rsync_activate,
 	.stand_by = rsync_stand_by,
 	.halt = rsync_halt,

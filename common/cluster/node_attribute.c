@@ -14,7 +14,6 @@
 #include "base/line.h"
 #include "host/spawn.h"
 
-#define NODE_ATTRIBUTE_PROGRAM "/usr/sbin/attrd_updater"
 #define NODE_ATTRIBUTE_UNKNOWN 105 /* CRM_EX_NOSUCH */
 
 bool node_attribute_is_reserved(const char *name)
@@ -108,6 +107,30 @@ int node_attribute_get(const char *name, const struct deadline *deadline, struct
 		buf_add(value, start, (size_t)((strrchr(start, '"') ?: start) - start));
 	}
 	return r;
+}
+
+/* Cuts the next quoted value out of the line. Returns NULL if the key is missing. */
+static char *node_attribute_take(char **line, const char *key)
+{
+	char *found = *line ? strstr(*line, key) : NULL;
+
+	if (!found)
+		return NULL;
+	*line = found + strlen(key);
+	return strsep(line, "\"");
+}
+
+bool node_attribute_next(char **output, const char **ret_node, const char **ret_value)
+{
+	while (*output && **output) {
+		char *line = strsep(output, "\n");
+
+		*ret_node = node_attribute_take(&line, " host=\"");
+		*ret_value = node_attribute_take(&line, " value=\"");
+		if (*ret_node && *ret_value && line)
+			return true;
+	}
+	return false;
 }
 
 /* The kernel reports who listens on the socket, so Pacemaker's private protocol is not needed. */

@@ -23,6 +23,20 @@ void node_attribute_command(const char *name, const char *value,
 			    const char *argv[NODE_ATTRIBUTE_ARGV]);
 
 /*
+ * The command line that queries an attribute on all nodes. It unsets OCF_RESKEY_CRM_meta_on_node, with
+ * which attrd_updater of Pacemaker 2.1.5 ignores -A.
+ */
+#define NODE_ATTRIBUTE_PROGRAM "/usr/sbin/attrd_updater"
+#define NODE_ATTRIBUTE_QUERY_ALL(name)                                                             \
+	{                                                                                          \
+		"/usr/bin/env", "-u", "OCF_RESKEY_CRM_meta_on_node", NODE_ATTRIBUTE_PROGRAM, "-n", \
+			(name), "-Q", "-A", NULL                                                   \
+	}
+
+/* Cuts the next node and its value out of that command's output. Returns false at the end. */
+bool node_attribute_next(char **output, const char **ret_node, const char **ret_value);
+
+/*
  * Runs attrd_updater. Returns 0, or -errno with the fault set. Callers should treat a failure as a
  * warning, not fail the action.
  */

@@ -31,6 +31,7 @@
 /* Every message starts with a header that identifies the protocol version and the message type. */
 #define PEERS_HEAD 4
 static const char peers_data[PEERS_HEAD] = {'Q', '1', 'd', 0};
+static const char peers_extension[PEERS_HEAD] = {'Q', '1', 'x', 0};
 static const char peers_ping[PEERS_HEAD] = {'Q', '1', 'p', 0};
 
 struct peers_queued {
@@ -235,7 +236,8 @@ static void peers_deliver(cpg_handle_t handle, const struct cpg_name *group, uin
 		return;
 	if (!memcmp(bytes, peers_ping, PEERS_HEAD))
 		peers_take_ping(peers, from, bytes + PEERS_HEAD, length - PEERS_HEAD);
-	else if (!memcmp(bytes, peers_data, PEERS_HEAD))
+	else if (!memcmp(bytes, peers_data, PEERS_HEAD) ||
+		 !memcmp(bytes, peers_extension, PEERS_HEAD))
 		peers->ops->message(from, bytes + PEERS_HEAD, length - PEERS_HEAD, peers->data);
 }
 
@@ -407,7 +409,7 @@ void peers_close(struct peers **peers)
 	free(given);
 }
 
-int peers_send(struct peers *peers, const void *bytes, size_t length)
+static int peers_submit(struct peers *peers, const char *head, const void *bytes, size_t length)
 {
 	if (length > PEERS_MESSAGE_MAX)
 		return -EMSGSIZE;
@@ -415,7 +417,17 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 		return -ENOTCONN;
 	if (peers->queued + length > PEERS_QUEUE_MAX)
 		return -ENOBUFS;
-	return peers_enqueue(peers, peers_data, bytes, length);
+	return peers_enqueue(peers, head, bytes, length);
+}
+
+int peers_send(struct peers *peers, const void *bytes, size_t length)
+{
+	return peers_submit(peers, peers_data, bytes, length);
+}
+
+int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
+{
+	return peers_submit(peers, peers_extension, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)

@@ -28,10 +28,10 @@ static void fuzz_ledger(const char *text, size_t size)
 
 	if (ledger_parse(text, size, &ledger))
 		return;
-	demand(ledger.generation <= ledger.highest);
+	demand(ledger.lineage.at.generation <= ledger.highest);
 	demand(!ledger_print(&ledger, &first));
 	demand(!ledger_parse(first.data, first.length, &again));
-	demand(!ledger_compare(&ledger, &again));
+	demand(lineage_compare(&ledger.lineage, &again.lineage) == LINEAGE_EQUAL);
 	demand(!ledger_print(&again, &second));
 	demand(!strcmp(first.data, second.data));
 }

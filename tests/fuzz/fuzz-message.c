@@ -52,13 +52,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (message_read(data, size, &received))
 		return 0;
-	if (received.kind == MESSAGE_STATE) {
+	if (received.kind != MESSAGE_CHANGES) {
+		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_HISTORY);
+		demand(received.lineage.count <= LINEAGE_PARENTS);
 		demand(strlen(received.state.error) < sizeof(received.state.error));
 		demand(received.state.role == MESSAGE_TARGET ||
 		       received.state.role == MESSAGE_SOURCE);
 		return 0;
 	}
-	demand(received.kind == MESSAGE_CHANGES);
 	message_take_changes(&received, &changes);
 	for (size_t i = 0; i < changes.count; i++)
 		demand(changes_accepts(changes.items[i].path));

@@ -19,10 +19,10 @@
 #include "rsync/state/entry.h"
 #include "rsync/state/receipts.h"
 
-#define FILES 1024 /* enough for the table to grow several times */
-#define RUN 16	   /* files that one byte of the input affects */
-#define OPERATIONS 256
-#define IDENTITY 16 /* bytes: the magic number and the inode */
+#define FILES 1024     /* enough for the table to grow several times */
+#define RUN 16	       /* files that one byte of the input affects */
+#define OPERATIONS 250 /* fewer than the rounds that a receipt can tell apart */
+#define IDENTITY 16    /* bytes: the magic number and the inode */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -56,10 +56,11 @@ static void operate(int fd, uint8_t byte, enum receipt model[FILES])
 	char path[32];
 
 	if (byte == UINT8_MAX) {
-		receipts_clear(fd);
-		demand(!receipts_generation(fd));
+		receipts_begin_round(fd);
+		receipts_end_round(fd);
 		for (size_t i = 0; i < FILES; i++)
-			model[i] = RECEIPT_ABSENT;
+			if (model[i] == RECEIPT_ISSUED)
+				model[i] = RECEIPT_ABSENT;
 		return;
 	}
 	for (size_t i = byte % (FILES / RUN); i < FILES; i += FILES / RUN) {

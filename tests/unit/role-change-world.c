@@ -17,6 +17,7 @@
 #include "daemon/server.h"
 #include "rsync/daemon/clock.h"
 #include "rsync/source/module.h"
+#include "rsync/target/snapshot.h"
 
 #define WORLD_NOW "QUORATE_TEST_NOW"
 
@@ -63,6 +64,16 @@ void source_leave(struct source **source, struct handover *handover)
 
 void module_end_left(struct loop *loop)
 {
+}
+
+int snapshot_prepare(const char *directory, struct fault *fault)
+{
+	return -ENOTSUP;
+}
+
+int snapshot_roll_back(const char *directory, struct fault *fault)
+{
+	return -ENOTSUP;
 }
 
 void source_flush(struct source *source)
@@ -127,8 +138,23 @@ void local_copy_save(struct local_copy *copy)
 	(void)ledger_save(copy->ledger_path, &copy->ledger);
 }
 
-void local_copy_save_soon(struct local_copy *copy)
+int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 {
+	const int r = ledger_save(copy->ledger_path, &copy->ledger);
+
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot write %s", copy->ledger_path) : 0;
+}
+
+void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
+{
+	if (urgent)
+		local_copy_save(copy);
+}
+
+void local_copy_complete(struct local_copy *copy, const struct lineage *lineage)
+{
+	copy->ledger = (struct ledger){
+		.lineage = *lineage, .highest = lineage->at.generation, .whole = true};
 }
 
 bool local_copy_check(struct local_copy *copy)
@@ -183,6 +209,7 @@ int world_setup(void **state)
 					 .cluster = &w->cluster,
 					 .follower = &w->follower,
 					 .publish = &w->publish};
+	role_change_open(&w->change);
 	world_at(1000);
 	*state = the_world = w;
 	return 0;
@@ -193,6 +220,7 @@ int world_teardown(void **state)
 	struct world *w = *state;
 	void *scratch = w->scratch;
 
+	role_change_close(&w->change);
 	free(w);
 	return scratch_teardown(&scratch);
 }
@@ -214,8 +242,7 @@ void world_own(struct world *w, uint64_t generation, uint64_t sequence)
 				     .sequence = sequence,
 				     .state = {.flags = MESSAGE_WHOLE}};
 
-	w->copy.ledger = (struct ledger){.generation = generation,
-					 .sequence = sequence,
+	w->copy.ledger = (struct ledger){.lineage = lineage_assume(generation, sequence),
 					 .highest = generation,
 					 .whole = true};
 	roster_update(&w->cluster.roster, WORLD_OWN, 6, &said);

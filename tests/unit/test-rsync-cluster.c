@@ -49,6 +49,11 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return 0;
 }
 
+int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
+{
+	return 0;
+}
+
 enum peers_state peers_state(const struct peers *peers)
 {
 	return the_world->connection;
@@ -95,11 +100,11 @@ const char *setup_node_name(const struct instance *instance, uint32_t node)
 	return "node";
 }
 
-static void on_state(const struct roster_entry *before, const struct message *now, void *data)
+static void on_state(const struct message *now, void *data)
 {
 }
 
-static void on_members(bool source_left, uint64_t generation, void *data)
+static void on_members(bool source_left, void *data)
 {
 }
 
@@ -154,7 +159,7 @@ static void sends_state(struct world *w, uint32_t node, uint32_t pid)
 	assert_int_equal(message_print_state(0, 0, &state, &bytes), 0);
 	assert_int_equal(message_read(bytes.data, bytes.length, &message), 0);
 	if (node == OWN)
-		cluster_note_own(&w->cluster, &message);
+		assert_int_equal(cluster_send_state(&w->cluster, &message.lineage, &state), 0);
 	w->ops->message((struct peer){node, pid}, bytes.data, bytes.length, &w->cluster);
 }
 

@@ -231,34 +231,45 @@ static void test_weigh(void **state)
 static void test_ledger(void **state)
 {
 	struct scratch *scratch = *state;
-	const struct ledger told = {.generation = 7,
-				    .sequence = 8,
+	const struct ledger told = {.lineage = {.at = {7, 77, 8},
+						.changed = {6, 66, 3},
+						.parents = {{6, 66, 4}},
+						.count = 1},
+				    .doubt = {7, 77, 5},
+				    .unclean = true,
+				    .missed = {9, 99, 1},
+				    .missed_node = 3,
 				    .highest = 9,
 				    .source = true,
 				    .whole = true,
 				    .conflicts = true,
 				    .in_step = 1700000000,
 				    .source_until = 1700000001};
-	struct ledger read = {.generation = 1};
+	struct ledger read = {.lineage.at.generation = 1};
 	struct fault fault = FAULT_INIT;
 	const char *path = scratch_path(scratch, "ledger");
 
 	assert_int_equal(ledger_load(path, &read, &fault), 0);
-	assert_int_equal(read.generation, 0);
+	assert_int_equal(read.lineage.at.generation, 0);
 	assert_int_equal(ledger_save(path, &told), 0);
 	assert_int_equal(ledger_load(path, &read, &fault), 0);
-	assert_int_equal(read.generation, 7);
-	assert_int_equal(read.sequence, 8);
+	assert_int_equal(read.lineage.at.generation, 7);
+	assert_int_equal(read.lineage.at.sequence, 8);
 	assert_int_equal(read.highest, 9);
 	assert_true(read.source && read.whole && read.conflicts);
 	assert_int_equal(read.in_step, 1700000000);
 	assert_int_equal(read.source_until, 1700000001);
+	assert_true(read.lineage.at.id == 77 && read.lineage.count == 1 && !read.lineage.assumed);
+	assert_true(read.lineage.changed.sequence == 3 && read.lineage.parents[0].sequence == 4);
+	assert_true(read.doubt.sequence == 5 && read.unclean);
+	assert_true(read.missed.id == 99 && read.missed_node == 3);
 	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nend=1\n");
 	assert_int_equal(ledger_load(scratch_path(scratch, "ledger"), &read, &fault), 0);
-	assert_true(read.generation == 7 && read.whole && !read.source_until);
+	assert_true(read.lineage.at.generation == 7 && read.whole && !read.source_until);
+	assert_true(read.lineage.at.sequence == 8 && read.lineage.assumed && !read.unclean);
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nlater=a release's\nend=1\n");
@@ -269,19 +280,6 @@ static void test_ledger(void **state)
 	scratch_write(scratch, "ledger", "");
 	assert_int_equal(ledger_load(scratch_path(scratch, "ledger"), &read, &fault), -EBADMSG);
 	assert_non_null(strstr(fault.reason, "is damaged"));
-}
-
-static void test_order(void **state)
-{
-	const struct ledger a = {.generation = 7, .sequence = 8, .whole = true};
-	const struct ledger newer = {.generation = 8, .sequence = 1, .whole = true};
-	const struct ledger torn = {.generation = 7, .sequence = 9};
-	const struct ledger ahead = {.generation = 7, .sequence = 9, .whole = true};
-
-	assert_int_equal(ledger_compare(&a, &a), 0);
-	assert_true(ledger_compare(&newer, &a) > 0);
-	assert_true(ledger_compare(&torn, &a) < 0);
-	assert_true(ledger_compare(&ahead, &a) > 0);
 }
 
 int main(void)
@@ -295,7 +293,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_link, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_weigh, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_ledger, scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_order, scratch_setup, scratch_teardown),
 	};
 
 	return cmocka_run_group_tests_name("rsync-guard", tests, NULL, NULL);

@@ -104,6 +104,26 @@ static void test_state(void **state)
 	assert_string_equal(d.state.error, "no   way");
 }
 
+static void test_history(void **state)
+{
+	const struct message_state sent = {.role = MESSAGE_SOURCE, .error = "text"};
+	struct lineage lineage = {.count = 0};
+	AUTO_BUF struct buf bytes = BUF_INIT;
+	struct message d;
+
+	for (uint64_t generation = 1; generation < 100; generation++) {
+		lineage_extend(&lineage, generation, UINT32_MAX);
+		lineage_move(&lineage, INT64_MAX);
+	}
+	assert_int_equal(message_print_history(&lineage, &sent, &bytes), 0);
+	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
+	assert_int_equal(d.kind, MESSAGE_HISTORY);
+	assert_int_equal(d.state.role, MESSAGE_SOURCE);
+	assert_string_equal(d.state.error, "text");
+	assert_int_equal(d.lineage.count, LINEAGE_PARENTS);
+	assert_int_equal(lineage_compare(&d.lineage, &lineage), LINEAGE_EQUAL);
+}
+
 /* A truncated or modified message is rejected, unless its paths are still valid. */
 static void test_foreign(void **state)
 {
@@ -130,7 +150,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_changes), cmocka_unit_test(test_full),
 		cmocka_unit_test(test_pieces),	cmocka_unit_test(test_state),
-		cmocka_unit_test(test_foreign),
+		cmocka_unit_test(test_foreign), cmocka_unit_test(test_history),
 	};
 
 	return cmocka_run_group_tests_name("rsync-message", tests, NULL, NULL);

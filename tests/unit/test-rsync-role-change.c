@@ -85,9 +85,9 @@ static void test_promoted(void **state)
 	w->copy.ledger.highest = 8;
 	promote(w);
 	assert_int_equal(w->change.role, ROLE_SOURCE);
-	assert_int_equal(w->copy.ledger.generation, 9);
+	assert_int_equal(w->copy.ledger.lineage.at.generation, 9);
 	assert_int_equal(token(w), 9);
-	assert_true(kept(w).source && kept(w).generation == 9 && kept(w).whole);
+	assert_true(kept(w).source && kept(w).lineage.at.generation == 9 && kept(w).whole);
 	assert_null(w->follower.target);
 	assert_false(w->promote.answered);
 	w->source.facts.serving = true;
@@ -95,7 +95,7 @@ static void test_promoted(void **state)
 	assert_true(w->promote.answered && !w->promote.result);
 	promote(w);
 	assert_true(w->promote.answered && !w->promote.result);
-	assert_int_equal(w->copy.ledger.generation, 9);
+	assert_int_equal(w->copy.ledger.lineage.at.generation, 9);
 }
 
 /*
@@ -185,6 +185,69 @@ static void test_refused(void **state)
 	assert_int_equal(w->change.role, ROLE_SOURCE);
 }
 
+static void test_records_parent(void **state)
+{
+	struct world *w = *state;
+	struct lineage lineage;
+
+	world_own(w, 5, 40);
+	be_source(w);
+	lineage = kept(w).lineage;
+	assert_true(lineage.at.id && lineage.count == 1);
+	assert_true(lineage.parents[0].generation == 5 && lineage.parents[0].sequence == 40);
+}
+
+static void test_covered_copy_has_no_parent(void **state)
+{
+	struct world *w = *state;
+
+	world_own(w, 5, 40);
+	w->copy.history.hidden = 1;
+	be_source(w);
+	assert_false(lineage_contains(&w->copy.ledger.lineage, &(struct position){5, 0, 1}));
+}
+
+static void test_outdated_copy_is_refused(void **state)
+{
+	struct world *w = *state;
+
+	world_own(w, 5, 40);
+	w->copy.ledger.missed = (struct position){5, 0, 41};
+	w->copy.ledger.missed_node = WORLD_OTHER;
+	promote(w);
+	assert_refused(w, -ESTALE, "waiting for other");
+	assert_int_equal(token(w), 0);
+}
+
+static void test_server_fails_at_startup(void **state)
+{
+	struct world *w = *state;
+	struct fault fault = FAULT_INIT;
+
+	world_own(w, 5, 40);
+	promote(w);
+	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "stunnel rejects the key");
+	w->source.ops->failing(&fault, w->source.data);
+	role_change_step(&w->change);
+	assert_true(w->change.step.set && !w->promote.answered);
+	world_at(1010);
+	role_change_step(&w->change);
+	assert_refused(w, -EIO, "stunnel rejects the key");
+	be_source(w);
+}
+
+static void test_demoted_before_serving(void **state)
+{
+	struct world *w = *state;
+
+	world_own(w, 5, 40);
+	promote(w);
+	demote(w);
+	assert_refused(w, -ECANCELED, "demotion");
+	assert_true(w->demote.answered && !w->demote.result);
+	be_source(w);
+}
+
 static void test_announces(void **state)
 {
 	struct world *w = *state;
@@ -195,7 +258,7 @@ static void test_announces(void **state)
 	be_source(w);
 	changes_add(&changes, CHANGE_FILE, "file");
 	assert_true(w->source.ops->announce(&changes, w->source.data));
-	assert_int_equal(w->copy.ledger.sequence, 1);
+	assert_int_equal(w->copy.ledger.lineage.at.sequence, 1);
 	for (int i = 0; i < 2000; i++) {
 		(void)snprintf(path, sizeof(path), "a-directory-with-a-long-name/file-%d", i);
 		changes_add(&changes, CHANGE_FILE, path);
@@ -203,10 +266,10 @@ static void test_announces(void **state)
 	w->sent = 0;
 	assert_true(w->source.ops->announce(&changes, w->source.data));
 	assert_true(w->sent > 1);
-	assert_int_equal(w->copy.ledger.sequence, 1 + w->sent);
+	assert_int_equal(w->copy.ledger.lineage.at.sequence, 1 + w->sent);
 	w->queue_full = true;
 	assert_false(w->source.ops->announce(&changes, w->source.data));
-	assert_int_equal(w->copy.ledger.sequence, 1 + w->sent);
+	assert_int_equal(w->copy.ledger.lineage.at.sequence, 1 + w->sent);
 	w->queue_full = false;
 	w->quorate = false;
 	assert_false(w->source.ops->announce(&changes, w->source.data));
@@ -219,7 +282,7 @@ static void test_demoted(void **state)
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->copy.ledger.sequence = 12;
+	w->copy.ledger.lineage.at.sequence = 12;
 	world_other(w, MESSAGE_TARGET, 6, 11);
 	w->source.facts.pending = 1;
 	demote(w);
@@ -232,7 +295,7 @@ static void test_demoted(void **state)
 	role_change_step(&w->change);
 	assert_false(w->demote.answered); /* open files have not been announced yet */
 	w->source.facts.flushed = true;
-	w->copy.ledger.sequence = 13;
+	w->copy.ledger.lineage.at.sequence = 13;
 	role_change_step(&w->change);
 	assert_false(w->demote.answered);
 	world_other(w, MESSAGE_TARGET, 6, 13);
@@ -251,7 +314,7 @@ static void test_demoted_late(void **state)
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->copy.ledger.sequence = 12;
+	w->copy.ledger.lineage.at.sequence = 12;
 	world_other(w, MESSAGE_TARGET, 6, 11);
 	demote(w);
 	promote(w);
@@ -272,7 +335,7 @@ static void test_demoted_without_quorum(void **state)
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->copy.ledger.sequence = 1;
+	w->copy.ledger.lineage.at.sequence = 1;
 	w->quorate = false;
 	world_other(w, MESSAGE_TARGET, 6, 0);
 	demote(w);
@@ -336,7 +399,7 @@ static void test_suspended(void **state)
 	w->quorate = true;
 	role_change_resume(&w->change);
 	assert_non_null(w->change.source);
-	assert_int_equal(w->copy.ledger.generation, 6);
+	assert_int_equal(w->copy.ledger.lineage.at.generation, 6);
 	/* Meanwhile another node has become the source. */
 	role_change_suspend(&w->change);
 	world_other(w, MESSAGE_SOURCE, 7, 0);
@@ -387,6 +450,11 @@ int main(void)
 		WITH_WORLD(test_waits),
 		WITH_WORLD(test_waits_in_vain),
 		WITH_WORLD(test_refused),
+		WITH_WORLD(test_records_parent),
+		WITH_WORLD(test_covered_copy_has_no_parent),
+		WITH_WORLD(test_outdated_copy_is_refused),
+		WITH_WORLD(test_server_fails_at_startup),
+		WITH_WORLD(test_demoted_before_serving),
 		WITH_WORLD(test_announces),
 		WITH_WORLD(test_demoted),
 		WITH_WORLD(test_demoted_late),

@@ -128,6 +128,20 @@ static void test_accepted(void **state)
 	assert_true(roster_score(&roster, 1) > roster_score(&roster, 3));
 }
 
+/* An earlier release sends no history, but the position at which it was promoted is known. */
+static void test_parent_of_earlier_release(void **state)
+{
+	struct roster roster = {.count = 0};
+
+	send_state(&roster, 1, MESSAGE_TARGET, 4, 70, MESSAGE_WHOLE);
+	send_state(&roster, 1, MESSAGE_SOURCE, 5, 0, MESSAGE_WHOLE);
+	send_state(&roster, 1, MESSAGE_SOURCE, 5, 9, MESSAGE_WHOLE);
+	assert_true(
+		lineage_contains(&roster_find(&roster, 1)->lineage, &(struct position){4, 0, 70}));
+	assert_false(
+		lineage_contains(&roster_find(&roster, 1)->lineage, &(struct position){4, 0, 71}));
+}
+
 static void test_bounded(void **state)
 {
 	struct roster roster = {.count = 0};
@@ -161,7 +175,7 @@ int main(void)
 		cmocka_unit_test(test_source),	cmocka_unit_test(test_score),
 		cmocka_unit_test(test_first),	cmocka_unit_test(test_accepted),
 		cmocka_unit_test(test_bounded), cmocka_unit_test(test_score_under_load),
-		cmocka_unit_test(test_stale),
+		cmocka_unit_test(test_stale),	cmocka_unit_test(test_parent_of_earlier_release),
 	};
 
 	return cmocka_run_group_tests_name("rsync-roster", tests, NULL, NULL);

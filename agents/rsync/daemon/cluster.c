@@ -2,6 +2,7 @@
 
 #include "rsync/daemon/cluster.h"
 
+#include "base/buf.h"
 #include "base/fault.h"
 #include "cluster/group_name.h"
 #include "cluster/quorum.h"
@@ -38,13 +39,10 @@ void cluster_introduce(struct cluster *c)
 
 static void cluster_state(struct cluster *c, struct peer from, const struct message *message)
 {
-	const struct roster_entry *entry = roster_find(&c->roster, from.node);
-	const struct roster_entry before = entry ? *entry : (struct roster_entry){.node = 0};
-
-	if (from.node !=
-	    c->instance->nodes.own) { /* this node's state was recorded when it was sent */
+	/* This node's state was recorded when it was sent. */
+	if (from.node != c->instance->nodes.own && !(message->state.flags & MESSAGE_REPEATED)) {
 		roster_update(&c->roster, from.node, from.pid, message);
-		c->ops->state(entry ? &before : NULL, message, c->data);
+		c->ops->state(message, c->data);
 	}
 	cluster_introduce(c);
 }
@@ -61,7 +59,7 @@ static void cluster_message(struct peer from, const void *bytes, size_t length, 
 			 setup_node_name(c->instance, from.node));
 		return;
 	}
-	if (message.kind == MESSAGE_STATE) {
+	if (message.kind != MESSAGE_CHANGES) {
 		cluster_state(c, from, &message);
 		return;
 	}
@@ -75,7 +73,6 @@ static void cluster_changed(const struct peers_change *changes, size_t count, vo
 	struct cluster *c = data;
 	const struct roster_entry *source = roster_source(&c->roster);
 	const uint32_t leader = source ? source->node : 0;
-	const uint64_t generation = source ? source->generation : 0;
 	bool source_left = false;
 
 	c->changed = clock_seconds();
@@ -86,7 +83,7 @@ static void cluster_changed(const struct peers_change *changes, size_t count, vo
 		source_left |= changes[i].peer.node == leader;
 		roster_remove(&c->roster, changes[i].peer.node, changes[i].peer.pid);
 	}
-	c->ops->members(source_left, generation, c->data);
+	c->ops->members(source_left, c->data);
 }
 
 static void cluster_connection(enum peers_state state, void *data)
@@ -141,7 +138,20 @@ int cluster_send(struct cluster *c, const void *bytes, size_t length)
 	return peers_send(c->peers, bytes, length);
 }
 
-void cluster_note_own(struct cluster *c, const struct message *state)
+int cluster_send_state(struct cluster *c, const struct lineage *lineage,
+		       const struct message_state *state)
 {
-	roster_update(&c->roster, c->instance->nodes.own, peers_self(c->peers).pid, state);
+	const struct message own = {.kind = MESSAGE_HISTORY, .state = *state, .lineage = *lineage};
+	AUTO_BUF struct buf history = BUF_INIT, plain = BUF_INIT;
+	struct message_state repeated = *state;
+	int r = message_print_history(lineage, state, &history);
+
+	roster_update(&c->roster, c->instance->nodes.own, peers_self(c->peers).pid, &own);
+	repeated.flags |= MESSAGE_REPEATED;
+	if (!r)
+		r = message_print_state(lineage->at.generation, lineage->at.sequence, &repeated,
+					&plain);
+	if (!r)
+		r = peers_send_extension(c->peers, history.data, history.length);
+	return r ? r : cluster_send(c, plain.data, plain.length);
 }

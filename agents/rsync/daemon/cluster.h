@@ -17,20 +17,14 @@ struct instance;
 struct quorum;
 
 struct cluster_ops {
-	/*
-	 * Called when another node's state has arrived and is in the roster. `before` is that
-	 * node's previous state, or NULL.
-	 */
-	void (*state)(const struct roster_entry *before, const struct message *now, void *data);
+	/* Called when another node's state has arrived and is in the roster. */
+	void (*state)(const struct message *state, void *data);
 
 	/* Called for each change message from the source. */
 	void (*changes)(const struct message *changes, void *data);
 
-	/*
-	 * Called when daemons have joined or left. `source_left` is set if the source was among
-	 * those that left; `generation` is that source's generation.
-	 */
-	void (*members)(bool source_left, uint64_t generation, void *data);
+	/* Called when daemons have joined or left; `source_left` if the source was among them. */
+	void (*members)(bool source_left, void *data);
 
 	void (*connection)(enum peers_state state,
 			   void *data);		    /* the connection to Corosync has changed */
@@ -64,8 +58,9 @@ bool cluster_is_quorate(const struct cluster *cluster);
 /* Sends a message to all nodes, including this one. Returns like peers_send(). */
 int cluster_send(struct cluster *cluster, const void *bytes, size_t length);
 
-/* Puts this node's own state into the roster. */
-void cluster_note_own(struct cluster *cluster, const struct message *state);
+/* Puts this node's state into the roster, and sends it. Returns like peers_send(). */
+int cluster_send_state(struct cluster *cluster, const struct lineage *lineage,
+		       const struct message_state *state);
 
 /*
  * Sets `introduced` once every member has sent its state, or after a timeout. Call it periodically.

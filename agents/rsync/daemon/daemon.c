@@ -17,6 +17,7 @@
 #include "rsync/daemon/first_election.h"
 #include "rsync/daemon/follower.h"
 #include "rsync/daemon/local_copy.h"
+#include "rsync/daemon/newer_copy.h"
 #include "rsync/daemon/publish.h"
 #include "rsync/daemon/requests.h"
 #include "rsync/daemon/role_change.h"
@@ -26,6 +27,7 @@
 #include "rsync/target/target.h"
 #include "rsync/config.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/trash.h"
 
 #define DAEMON_READY_MS 5000 /* without a cluster, the daemon reports ready after this time */
 #define DAEMON_RESUME_MS 100 /* wait for the other nodes' states after quorum returns */
@@ -41,6 +43,7 @@ struct daemon {
 	struct local_copy copy;
 	struct cluster cluster;
 	struct first_election election;
+	struct newer_copy newer;
 	struct publish publish;
 	struct follower follower;
 	struct role_change role_change;
@@ -65,7 +68,9 @@ static int daemon_score(const struct daemon *d)
 	const struct local_copy *copy = &d->copy;
 
 	/* If this node were promoted with an incomplete copy, the others would delete the missing files. */
-	if (copy->unfit || copy->empty || (copy->ledger.highest && !copy->ledger.generation) ||
+	if (copy->unfit || copy->empty ||
+	    (copy->ledger.highest && !copy->ledger.lineage.at.generation) ||
+	    copy->ledger.missed.generation || newer_copy_is_pending(&d->newer) ||
 	    first_election_waits(&d->election))
 		return DAEMON_SCORE_NEVER;
 	if (!d->cluster.introduced && d->role_change.role != ROLE_SOURCE)
@@ -94,13 +99,23 @@ static void daemon_name_source(const struct daemon *d, const char *error, char t
 		(void)snprintf(text, 160, "%.150s", error);
 }
 
+/* While there is a source, an outdated node simply catches up. */
+static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
+{
+	return !d->copy.unfit && !roster_source(&d->cluster.roster) &&
+	       role_change_is_outdated(&d->role_change, fault);
+}
+
 /* Selects the most urgent message for a status. */
 static void daemon_explain(const struct daemon *d, bool serves, const char *error, const char *hook,
 			   char text[160])
 {
 	const struct local_copy *copy = &d->copy;
+	struct fault fault = FAULT_INIT;
 
-	if (!serves && *error)
+	if (daemon_waits_for_node(d, &fault))
+		(void)snprintf(text, 160, "%.150s", fault.reason);
+	else if (!serves && *error)
 		daemon_name_source(d, error, text);
 	else if (!serves && *hook && !copy->unfit)
 		(void)snprintf(text, 160, "%.150s", hook);
@@ -136,12 +151,12 @@ static void daemon_describe_status(struct status *ret_status, void *data)
 		.serving = source.serving,
 		.sick = target.sick || copy->unfit,
 		.held = target.held && !refilling,
-		.failing = serves ?
-				   d->role_change.failing :
-				   (target.failing && !refilling) || *hook || *copy->history.copies,
+		.failing = serves ? d->role_change.failing :
+				    (target.failing && !refilling) || *hook ||
+					    *copy->history.copies || daemon_waits_for_node(d, NULL),
 		.conflicts = *copy->history.copies,
-		.generation = copy->ledger.generation,
-		.sequence = copy->ledger.sequence,
+		.generation = copy->ledger.lineage.at.generation,
+		.sequence = copy->ledger.lineage.at.sequence,
 		.lag = d->follower.following ? target.lag : 0,
 		.pending = serves ? source.pending : target.pending,
 		.score = daemon_score(d),
@@ -167,7 +182,9 @@ static void daemon_describe(struct publish_view *ret_view, void *data)
 			  (source.refilling ? MESSAGE_REFILLING : 0) |
 			  (source.refilled ? MESSAGE_REFILLED : 0) |
 			  (ret_view->status.source ? d->role_change.certified : 0);
-	ret_view->weight = first_election_weight(&d->election);
+	ret_view->lineage = d->copy.ledger.lineage;
+	if (!ret_view->lineage.at.generation)
+		ret_view->lineage.at.sequence = first_election_weight(&d->election);
 }
 
 /* Callbacks ------------------------------------------------------------------------------------ */
@@ -188,7 +205,10 @@ static void daemon_tick(void *data)
 		daemon_check_copy(d);
 	cluster_introduce(&d->cluster);
 	first_election_read(&d->election);
+	newer_copy_check(&d->newer, d->cluster.introduced);
+	role_change_follow(&d->role_change);
 	own_directory_protect(d->instance.config->directory);
+	trash_maintain(&d->instance.setting);
 	history_find_conflicts(&d->copy.history, d->instance.config);
 }
 
@@ -207,35 +227,12 @@ static void daemon_passed(void *data)
 		role_change_step_soon(&d->role_change);
 }
 
-/*
- * If another node became the source with an older or incomplete copy, arranges for the differing
- * local files to be saved as conflicts.
- */
-static void daemon_keep_newer(struct daemon *d, const struct roster_entry *before,
-			      const struct message *now)
-{
-	const struct ledger base = {.generation = before->generation,
-				    .sequence = before->sequence,
-				    .whole = before->state.flags & MESSAGE_WHOLE};
-
-	if (before->state.role == MESSAGE_SOURCE || now->state.role != MESSAGE_SOURCE ||
-	    (ledger_compare(&d->copy.ledger, &base) <= 0 &&
-	     !(before->state.flags & MESSAGE_COVERED)))
-		return;
-	log_line(
-		&d->instance.log, LOG_WARNING,
-		"the new source has an older or incomplete copy; differing files will be saved as conflicts");
-	d->copy.ledger.conflicts = true;
-	local_copy_save(&d->copy);
-}
-
-static void daemon_state(const struct roster_entry *before, const struct message *now, void *data)
+static void daemon_state(const struct message *now, void *data)
 {
 	struct daemon *d = data;
 	const struct roster_entry *source = roster_source(&d->cluster.roster);
 
-	if (before)
-		daemon_keep_newer(d, before, now);
+	newer_copy_check(&d->newer, false);
 	d->copy.history.source_refilled = source && source->state.flags & MESSAGE_REFILLED;
 	publish_score_soon(&d->publish);
 	role_change_step(&d->role_change);
@@ -252,15 +249,13 @@ static void daemon_changes(const struct message *changes, void *data)
 	follower_notify(&d->follower, changes);
 }
 
-static void daemon_members(bool source_left, uint64_t generation, void *data)
+static void daemon_members(bool source_left, void *data)
 {
 	struct daemon *d = data;
 
-	/* The next source may lack the latest changes, so they must be saved as conflicts. */
-	if (source_left && d->follower.target && d->follower.generation == generation) {
-		d->copy.ledger.conflicts = true;
-		local_copy_save(&d->copy);
-	}
+	if (source_left)
+		follower_lose_source(&d->follower);
+	newer_copy_check(&d->newer, d->cluster.introduced);
 	publish_state(&d->publish);
 	/* Pacemaker is about to choose a new source, and needs the latest score. */
 	if (source_left || !roster_source(&d->cluster.roster))
@@ -296,16 +291,26 @@ static void daemon_ready(void *data)
 /* Reports readiness once the promotion score is known, since the agent's start queries it next. */
 static void daemon_check_ready(struct daemon *d)
 {
-	if (cluster_is_quorate(&d->cluster) && d->cluster.introduced)
+	if (cluster_is_quorate(&d->cluster) && d->cluster.introduced && !d->newer.query)
 		daemon_ready(d);
+}
+
+static void daemon_queried(void *data)
+{
+	struct daemon *d = data;
+
+	publish_state_soon(&d->publish);
+	publish_score(&d->publish);
+	if (d->unready.set)
+		daemon_check_ready(d);
 }
 
 static void daemon_introduced(void *data)
 {
 	struct daemon *d = data;
 
-	publish_score(&d->publish);
-	daemon_check_ready(d);
+	newer_copy_check(&d->newer, true);
+	daemon_queried(d);
 }
 
 /*
@@ -414,6 +419,11 @@ static void daemon_connect_parts(struct daemon *d)
 
 	d->election = (struct first_election){
 		.copy = &d->copy, .cluster = &d->cluster, .weighed = daemon_weighed, .data = d};
+	d->newer = (struct newer_copy){.copy = &d->copy,
+				       .cluster = &d->cluster,
+				       .answered = daemon_queried,
+				       .data = d,
+				       .output = BUF_INIT};
 	d->follower = (struct follower){.instance = instance,
 					.copy = &d->copy,
 					.cluster = &d->cluster,
@@ -492,6 +502,7 @@ static void daemon_end(struct daemon *d)
 {
 	role_change_close(&d->role_change);
 	follower_close(&d->follower);
+	newer_copy_close(&d->newer);
 	cluster_close(&d->cluster);
 	local_copy_end(&d->copy);
 	first_election_close(&d->election);
@@ -511,7 +522,6 @@ static void daemon_leave(struct daemon *d)
 	const char *record = d->instance.record_path;
 	int r;
 
-	local_copy_save(&d->copy);
 	role_change_leave(&d->role_change, &d->handover);
 	handover_add_fd(&d->handover, "lock", d->instance.lock);
 	handover_add(&d->handover, "number", d->number);

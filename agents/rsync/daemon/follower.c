@@ -19,6 +19,9 @@
 
 #define FOLLOWER_HOOKS_MS 500 /* idle time that ends a burst of passes */
 #define FOLLOWER_HOOKS_LATE_S 10
+#define FOLLOWER_SETTLE_S 3 /* a source announces a write within this time after the debounce */
+/* time for Pacemaker to promote a node whose generation is higher than the source's */
+#define FOLLOWER_TAKEOVER_S 30
 
 /* Logs each error once, since the target retries continuously. */
 static void follower_log_trouble(struct follower *f, const struct target_facts *facts)
@@ -37,25 +40,41 @@ static void follower_log_trouble(struct follower *f, const struct target_facts *
  * Records that the directory is a complete copy of the source's generation: first in the generation
  * token, then in the state file.
  */
-static void follower_note_whole(struct follower *f, const struct target_facts *facts)
+static void follower_note_whole(struct follower *f, uint64_t sequence)
 {
-	struct ledger *ledger = &f->copy->ledger;
-	const bool news = ledger->generation != f->generation;
+	struct local_copy *copy = f->copy;
+	struct lineage lineage = copy->basis.source;
+	const bool news = !position_same_generation(&copy->ledger.lineage.at, &lineage.at);
+	const bool urgent = news || copy->ledger.missed.generation;
 	struct fault fault = FAULT_INIT;
 
-	if (guard_write_token(f->instance->config->directory, f->generation, &fault)) {
+	if (guard_write_token(f->instance->config->directory, lineage.at.generation, &fault)) {
 		log_line(&f->instance->log, LOG_ERR, "%s", fault.reason);
 		return;
 	}
-	ledger->generation = f->generation;
-	ledger->whole = true;
-	ledger->source = ledger->conflicts = false;
-	ledger->sequence = facts->sequence;
-	if (!news)
-		return;
-	log_line(&f->instance->log, LOG_INFO, "completed the copy of generation %llu",
-		 (unsigned long long)ledger->generation);
-	local_copy_save(f->copy);
+	lineage_move(&lineage, sequence);
+	local_copy_complete(copy, &lineage);
+	if (urgent)
+		local_copy_checkpoint_soon(copy, true);
+	if (news)
+		log_line(&f->instance->log, LOG_INFO, "completed the copy of generation %llu",
+			 (unsigned long long)lineage.at.generation);
+}
+
+static void follower_advance(struct follower *f, uint64_t sequence)
+{
+	struct lineage *own = &f->copy->ledger.lineage;
+	const long long settle = FOLLOWER_SETTLE_S + f->instance->config->debounce / 1000;
+
+	if (clock_seconds() - f->settling_since >= settle) {
+		f->settled = f->settling;
+		f->settling = own->at.sequence;
+		f->settling_since = clock_seconds();
+	}
+	own->changed = f->copy->basis.source.changed;
+	lineage_move(own, sequence);
+	if (position_is_after(&own->at, &f->copy->flushed.at))
+		local_copy_checkpoint_soon(f->copy, false);
 }
 
 static void follower_passed(const struct target_facts *facts, bool full, void *data)
@@ -64,13 +83,14 @@ static void follower_passed(const struct target_facts *facts, bool full, void *d
 	struct ledger *ledger = &f->copy->ledger;
 
 	follower_log_trouble(f, facts);
-	if (full && facts->whole)
-		follower_note_whole(f, facts);
-	if (ledger->generation == f->generation)
-		ledger->sequence = facts->sequence;
+	/* A pass that was stopped says nothing about the next source. */
+	if (f->following && full && facts->whole)
+		follower_note_whole(f, facts->sequence);
+	if (f->following &&
+	    position_same_generation(&ledger->lineage.at, &f->copy->basis.source.at))
+		follower_advance(f, facts->sequence);
 	if (facts->in_step)
 		ledger->in_step = time(NULL);
-	local_copy_save_soon(f->copy);
 	publish_state_soon(f->publish);
 	f->passed(f->data);
 }
@@ -130,56 +150,111 @@ void follower_stop(struct follower *f)
 
 static void follower_begin(struct follower *f, const struct roster_entry *entry)
 {
+	static const char *const relations[] = {[LINEAGE_EQUAL] = "is equal",
+						[LINEAGE_ANCESTOR] = "is older",
+						[LINEAGE_DESCENDANT] = "is newer",
+						[LINEAGE_DIVERGED] = "has diverged"};
 	const struct ledger *ledger = &f->copy->ledger;
-	const struct target_source source = {.generation = entry->generation,
-					     .sequence = entry->sequence,
+	const struct position *own = &ledger->lineage.at, *at = &entry->lineage.at;
+	const enum lineage_relation relation =
+		lineage_compare(&ledger->lineage, &f->copy->basis.source);
+	const struct target_source source = {.generation = at->generation,
+					     .sequence = at->sequence,
 					     .address = entry->state.address,
 					     .port = entry->state.port};
-	const bool same = ledger->generation == entry->generation;
+	const bool same = position_same_generation(own, at);
 	const struct target_basis basis = {
-		.known = ledger->generation,
-		.sequence = same ? ledger->sequence : 0,
+		.known = own->generation,
+		.sequence = same ? own->sequence : 0,
 		.whole = same && ledger->whole,
 		/* A directory that was never in sync contains local content. */
-		.conflicts = ledger->conflicts || ledger->source || !ledger->generation,
+		.conflicts = ledger->conflicts || ledger->source || !own->generation ||
+			     relation == LINEAGE_DESCENDANT || relation == LINEAGE_DIVERGED,
 		.in_step = ledger->in_step};
 
-	log_line(&f->instance->log, LOG_INFO, "replicating from %s, generation %llu",
-		 setup_node_name(f->instance, entry->node), (unsigned long long)entry->generation);
+	log_line(&f->instance->log, LOG_INFO,
+		 "replicating from %s, generation %llu; the local copy %s",
+		 setup_node_name(f->instance, entry->node), (unsigned long long)at->generation,
+		 relations[relation]);
 	f->following = true;
-	f->generation = entry->generation;
+	f->settling = f->settled = basis.sequence;
+	f->copy->basis.doubt = ledger->doubt;
 	target_follow(f->target, &source, &basis);
+}
+
+static bool follower_accepts(const struct follower *f, const struct roster_entry *source)
+{
+	const struct local_copy *copy = f->copy;
+
+	if (copy->damaged || !cluster_is_quorate(f->cluster) || !source ||
+	    source->node == f->instance->nodes.own || !source->state.address.family)
+		return false;
+	if (source->lineage.at.generation >= copy->ledger.lineage.at.generation)
+		return true;
+	return !copy->accepted &&
+	       (f->following || clock_seconds() - f->cluster->changed >= FOLLOWER_TAKEOVER_S);
 }
 
 void follower_follow(struct follower *f)
 {
 	const struct roster_entry *entry = roster_source(&f->cluster->roster);
+	struct lineage *source = &f->copy->basis.source;
 	struct ledger *ledger = &f->copy->ledger;
+	bool same;
 
 	if (!f->target)
 		return;
-	if (f->copy->damaged || !cluster_is_quorate(f->cluster) || !entry ||
-	    entry->node == f->instance->nodes.own || entry->generation < ledger->highest ||
-	    !entry->state.address.family) {
+	if (!follower_accepts(f, entry)) {
 		if (f->following)
 			target_follow(f->target, NULL, NULL);
 		f->following = false;
 		return;
 	}
-	if (entry->generation > ledger->highest) {
-		ledger->highest = entry->generation;
+	if (entry->lineage.at.generation > ledger->highest) {
+		ledger->highest = entry->lineage.at.generation;
 		local_copy_save(f->copy);
 	}
 	certificate_option(entry->state.flags, setup_node_name(f->instance, entry->node),
 			   &entry->state.address, f->instance->peer);
-	if (f->following && f->generation == entry->generation)
-		target_notify_sequence(f->target, entry->sequence);
+	same = position_same_generation(&source->at, &entry->lineage.at);
+	/* The target tells generations apart by their numbers, so a reused one needs a new target. */
+	if (!same && source->at.generation == entry->lineage.at.generation) {
+		follower_stop(f);
+		if (follower_start(f, NULL))
+			return;
+	}
+	/* Change messages may have overtaken the source's last state. */
+	if (!same || entry->lineage.at.sequence >= source->at.sequence)
+		*source = entry->lineage;
+	source->assumed = source->assumed && !ledger->conflicts && !ledger->source;
+	if (f->following && same)
+		target_notify_sequence(f->target, source->at.sequence);
 	else
 		follower_begin(f, entry);
 }
 
+void follower_lose_source(struct follower *f)
+{
+	struct ledger *ledger = &f->copy->ledger;
+
+	if (!f->target || !f->copy->basis.source.at.generation)
+		return;
+	ledger->conflicts = true;
+	if (!ledger->doubt.generation) {
+		ledger->doubt = f->copy->basis.source.at;
+		ledger->doubt.sequence = f->settled;
+	}
+	local_copy_save(f->copy);
+}
+
 void follower_notify(struct follower *f, const struct message *changes)
 {
-	if (f->target && f->following && changes->generation == f->generation)
-		target_notify(f->target, changes);
+	struct lineage *source = &f->copy->basis.source;
+
+	if (!f->target || !f->following || changes->generation != source->at.generation)
+		return;
+	source->at.sequence = changes->sequence;
+	if (changes->count)
+		source->changed = source->at;
+	target_notify(f->target, changes);
 }

@@ -28,8 +28,10 @@ struct follower {
 
 	struct target *target; /* NULL while the node is the source */
 	bool following;
-	uint64_t generation;	 /* generation of the source that is followed */
-	struct loop_timer hooks; /* runs the hooks when a burst of passes has ended */
+	/* Sequence numbers that this copy had reached at least one and two settling times ago. */
+	uint64_t settling, settled;
+	long long settling_since; /* in clock_seconds() */
+	struct loop_timer hooks;  /* runs the hooks when a burst of passes has ended */
 	/* deadline for running the hooks, in clock_seconds(); 0 if none is due */
 	long long hooks_until;
 	char trouble[256]; /* the last error that was logged, or "" */
@@ -47,6 +49,9 @@ void follower_stop(struct follower *follower);
  * quorum, or if the state file is corrupt.
  */
 void follower_follow(struct follower *follower);
+
+/* Call when the source has left without a demotion, before follower_follow(). */
+void follower_lose_source(struct follower *follower);
 
 /* Passes the changes that the source has announced on to the target. */
 void follower_notify(struct follower *follower, const struct message *changes);

@@ -5,17 +5,27 @@
 #include <errno.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/fault.h"
 #include "base/file.h"
+#include "daemon/blocking_job.h"
 #include "rsync/config.h"
 #include "rsync/daemon/setup.h"
 #include "rsync/state/guard.h"
+#include "rsync/state/trusted_path.h"
 
 #define LOCAL_COPY_PARENT "/var/lib/quorate" /* parent of LEDGER_DIRECTORY */
-#define LOCAL_COPY_SAVE_MS 1000
-#define LOCAL_COPY_SEQUENCE_ALL INT64_MAX
+/* The kernel writes dirty pages back after this time anyway, so a checkpoint adds little I/O. */
+#define LOCAL_COPY_CHECKPOINT_MS 30000
+
+struct local_copy_flush { /* owned by the thread until it is done */
+	struct local_copy *copy;
+	struct lineage lineage;
+	int directory, error;
+};
 
 int local_copy_load(struct local_copy *copy, struct instance *instance, struct fault *fault)
 {
@@ -44,47 +54,206 @@ int local_copy_load(struct local_copy *copy, struct instance *instance, struct f
 		copy->damaged = true;
 		r = 0;
 	}
-	/* The source of a generation has all of its changes, including those after the last save. */
-	if (!r && copy->ledger.source)
-		copy->ledger.sequence = LOCAL_COPY_SEQUENCE_ALL;
+	copy->flushed = copy->ledger.lineage;
+	copy->basis.flushed = copy->flushed.at;
+	copy->basis.unclean = copy->ledger.unclean;
 	return r;
 }
 
-static void local_copy_save_now(void *data)
+static int local_copy_write(const struct local_copy *copy, struct fault *fault)
 {
-	local_copy_save(data);
-}
+	struct ledger stored = copy->ledger;
+	int r;
 
-void local_copy_begin(struct local_copy *copy)
-{
-	loop_timer_init(&copy->save, copy->instance->loop, local_copy_save_now, copy);
-	copy->instance->setting.history = &copy->history;
-	copy->history.source_until = copy->ledger.source_until;
-}
-
-void local_copy_end(struct local_copy *copy)
-{
-	if (copy->save.set)
-		local_copy_save(copy);
-	history_release(&copy->history);
+	/* A corrupt state file is left in place for the administrator to inspect. */
+	if (copy->damaged)
+		return 0;
+	stored.lineage = copy->flushed;
+	r = ledger_save(copy->ledger_path, &stored);
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot write state file %s: %s",
+			     copy->ledger_path, strerror(-r)) :
+		   0;
 }
 
 void local_copy_save(struct local_copy *copy)
 {
-	int r;
+	struct fault fault = FAULT_INIT;
 
-	/* A corrupt state file is left in place for the administrator to inspect. */
-	r = copy->damaged ? 0 : ledger_save(copy->ledger_path, &copy->ledger);
-	loop_timer_clear(&copy->save);
-	if (r)
-		log_line(&copy->instance->log, LOG_ERR, "cannot write state file %s: %s",
-			 copy->ledger_path, strerror(-r));
+	if (local_copy_write(copy, &fault))
+		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
 }
 
-void local_copy_save_soon(struct local_copy *copy)
+static struct local_copy_flush local_copy_flush_open(struct local_copy *copy)
 {
-	if (!copy->save.set)
-		(void)loop_timer_set(&copy->save, LOCAL_COPY_SAVE_MS);
+	struct local_copy_flush flush = {
+		.copy = copy, .lineage = copy->ledger.lineage, .directory = -1};
+
+	flush.error = trusted_path_open(copy->instance->config->directory, &flush.directory, NULL);
+	return flush;
+}
+
+static void local_copy_flush_run(void *data)
+{
+	struct local_copy_flush *flush = data;
+
+	if (!flush->error && syncfs(flush->directory) < 0)
+		flush->error = -errno;
+	attr_close(&flush->directory);
+}
+
+static int local_copy_flush_store(const struct local_copy_flush *flush, struct fault *fault)
+{
+	if (flush->error)
+		return fault_set(fault, FAULT_GENERIC, flush->error, "cannot flush %s to disk: %s",
+				 flush->copy->instance->config->directory, strerror(-flush->error));
+	flush->copy->flushed = flush->lineage;
+	return local_copy_write(flush->copy, fault);
+}
+
+static void local_copy_flush_done(void *data)
+{
+	AUTO_FREE struct local_copy_flush *flush = data;
+	struct fault fault = FAULT_INIT;
+
+	flush->copy->checkpoint = NULL;
+	if (!local_copy_flush_store(flush, &fault))
+		return;
+	log_line(&flush->copy->instance->log, LOG_ERR, "%s", fault.reason);
+	local_copy_checkpoint_soon(flush->copy, false);
+}
+
+static void local_copy_flush_start(void *data)
+{
+	static const struct blocking_job_ops ops = {local_copy_flush_run, local_copy_flush_done,
+						    free};
+	struct local_copy *copy = data;
+	struct local_copy_flush *flush = copy->checkpoint ? NULL : malloc(sizeof(*flush));
+
+	if (flush) {
+		*flush = local_copy_flush_open(copy);
+		if (!blocking_job_start(copy->instance->loop, &ops, flush, &copy->checkpoint, NULL))
+			return;
+		attr_close(&flush->directory);
+		free(flush);
+	}
+	local_copy_checkpoint_soon(copy, false);
+}
+
+int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
+{
+	struct local_copy_flush flush = local_copy_flush_open(copy);
+
+	blocking_job_abandon(&copy->checkpoint);
+	loop_timer_clear(&copy->save);
+	local_copy_flush_run(&flush);
+	return local_copy_flush_store(&flush, fault);
+}
+
+void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
+{
+	if (urgent || !copy->save.set)
+		(void)loop_timer_set(&copy->save, urgent ? 0 : LOCAL_COPY_CHECKPOINT_MS);
+}
+
+void local_copy_begin(struct local_copy *copy)
+{
+	loop_timer_init(&copy->save, copy->instance->loop, local_copy_flush_start, copy);
+	copy->instance->setting.history = &copy->history;
+	copy->instance->setting.basis = &copy->basis;
+	copy->history.source_until = copy->ledger.source_until;
+	copy->ledger.unclean = true;
+	local_copy_save(copy);
+}
+
+void local_copy_end(struct local_copy *copy)
+{
+	struct fault fault = FAULT_INIT;
+
+	history_release(&copy->history);
+	if (!copy->instance || !copy->instance->setting.basis)
+		return;
+	copy->ledger.unclean = copy->basis.unclean;
+	if (local_copy_checkpoint(copy, &fault))
+		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
+}
+
+void local_copy_complete(struct local_copy *copy, const struct lineage *lineage)
+{
+	struct ledger *ledger = &copy->ledger;
+
+	ledger->lineage = *lineage;
+	ledger->doubt = ledger->missed = (struct position){.generation = 0};
+	ledger->source = ledger->conflicts = copy->basis.unclean = copy->accepted = false;
+	ledger->whole = copy->current = true;
+	if (ledger->highest < lineage->at.generation)
+		ledger->highest = lineage->at.generation;
+}
+
+/* Returns the generation in the state file, or in the token if that file is corrupt. */
+static uint64_t local_copy_generation(const struct local_copy *copy)
+{
+	const struct guard_anchor none = {.set = false};
+	const struct ledger *ledger = &copy->ledger;
+	struct guard_view view = {.token = false};
+
+	if (copy->damaged && !guard_inspect(copy->instance->config, &none, &view, NULL))
+		return view.generation;
+	return ledger->lineage.at.generation ? ledger->lineage.at.generation : ledger->highest;
+}
+
+int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
+{
+	const char *directory = copy->instance->config->directory;
+	const uint64_t generation = local_copy_generation(copy) + raise;
+	struct ledger *ledger = &copy->ledger;
+	int r;
+
+	(void)local_copy_check(copy);
+	r = generation ? guard_mark(directory, generation, fault) : guard_prepare(directory, fault);
+	if (r)
+		return r;
+	/*
+	 * Nothing is known about the content of a rejected or new directory, so it starts a history of
+	 * its own. The sequence number only preserves its rank.
+	 */
+	if (generation && (raise || copy->unfit || !ledger->lineage.at.generation)) {
+		const uint64_t sequence = ledger->lineage.at.sequence;
+		AUTO_CLOSE int receipts = receipts_open(directory);
+
+		ledger->lineage = (struct lineage){.count = 0};
+		lineage_branch(&ledger->lineage, generation);
+		lineage_move(&ledger->lineage, sequence);
+		receipts_set_position(receipts, &ledger->lineage.at);
+		ledger->whole = true;
+	}
+	if (ledger->highest < generation)
+		ledger->highest = generation;
+	ledger->missed.generation = 0;
+	copy->damaged = false;
+	copy->accepted = true;
+	return local_copy_checkpoint(copy, fault);
+}
+
+/*
+ * The receipts are stamped inside the directory before a position is reached. If they are behind the
+ * state file, the directory was restored without it, and only the generation in its token is certain.
+ */
+static bool local_copy_rewind(struct local_copy *copy)
+{
+	struct lineage *lineage = &copy->ledger.lineage;
+	const bool stamped = lineage->at.id && lineage->at.sequence;
+	AUTO_CLOSE int receipts = stamped ? receipts_open(copy->instance->config->directory) : -1;
+	const struct position stamp = receipts_position(receipts);
+
+	if (receipts < 0 || !position_is_after(&lineage->at, &stamp))
+		return false;
+	log_line(&copy->instance->log, LOG_WARNING,
+		 "%s is older than its state file; it may have been restored",
+		 copy->instance->config->directory);
+	lineage_move(lineage, position_same_generation(&stamp, &lineage->at) ? stamp.sequence : 0);
+	copy->current = false;
+	local_copy_checkpoint_soon(copy, true);
+	return true;
 }
 
 bool local_copy_check(struct local_copy *copy)
@@ -103,12 +272,13 @@ bool local_copy_check(struct local_copy *copy)
 			"the state file is damaged: if the replicated directory is valid, run quorate-rsync accept (file: %s)",
 			copy->ledger_path);
 	else if (!r && !(config->mode == CONFIG_SNAPSHOT && !view.there))
-		r = guard_check_source(config, &view, copy->ledger.generation, &fault);
+		r = guard_check_source(config, &view, copy->ledger.lineage.at.generation, &fault);
 	copy->unfit = r != 0;
-	copy->empty = !r && !copy->ledger.generation && (!view.there || view.empty);
+	copy->empty = !r && !copy->ledger.lineage.at.generation && (!view.there || view.empty);
 	if (copy->unfit)
 		(void)snprintf(copy->text, sizeof(copy->text), "%.150s", fault.reason);
 	else if (unfit_before)
 		copy->text[0] = '\0';
-	return unfit_before != copy->unfit || empty_before != copy->empty;
+	return (!r && local_copy_rewind(copy)) || unfit_before != copy->unfit ||
+	       empty_before != copy->empty;
 }

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * This node's copy of the directory: its state file, its history, and whether it is fit to be the source.
+ *
+ * The state file never names a position whose files are not on disk. The current position reaches it by a
+ * checkpoint, which first syncs the directory's filesystem.
  */
 #pragma once
 
@@ -9,7 +12,9 @@
 #include "daemon/loop.h"
 #include "rsync/state/history.h"
 #include "rsync/state/ledger.h"
+#include "rsync/state/receipts.h"
 
+struct blocking_job;
 struct fault;
 struct instance;
 
@@ -17,7 +22,13 @@ struct local_copy {
 	struct instance *instance;
 	struct ledger ledger;
 	char ledger_path[LEDGER_PATH_MAX];
+	struct lineage flushed; /* the history as of the last checkpoint */
 	struct loop_timer save;
+	struct blocking_job *checkpoint;
+	struct receipts_basis basis;
+	/* it has been in sync or the source since the daemon started or last lost quorum */
+	bool current;
+	bool accepted;		/* the administrator has declared it valid */
 	struct history history; /* used while this node is a target */
 	bool unfit;		/* the directory cannot be the source */
 	/* the directory has never had content, so this node cannot be the source yet */
@@ -30,12 +41,26 @@ struct local_copy {
 /* Loads the state file. Returns 0, even if it is corrupt, or -errno with the fault set. */
 int local_copy_load(struct local_copy *copy, struct instance *instance, struct fault *fault);
 
-/* Enables deferred saving of the state file, once the event loop exists. */
+/* Call once the event loop exists, and before anything is written to the directory. */
 void local_copy_begin(struct local_copy *copy);
-void local_copy_end(struct local_copy *copy);
+void local_copy_end(struct local_copy *copy); /* makes a last checkpoint */
 
-void local_copy_save(struct local_copy *copy); /* writes the state file now */
-void local_copy_save_soon(struct local_copy *copy);
+void local_copy_save(struct local_copy *copy); /* writes the state file, without a checkpoint */
+
+/* Makes a checkpoint now. Returns 0, or -errno with the fault set. */
+int local_copy_checkpoint(struct local_copy *copy, struct fault *fault);
+
+/* Schedules a checkpoint in the background, either immediately or at the usual interval. */
+void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent);
+
+/* Records that the directory is a complete copy at the end of this history, and has missed nothing. */
+void local_copy_complete(struct local_copy *copy, const struct lineage *lineage);
+
+/*
+ * Handles "accept": the administrator declares the directory valid, whatever other nodes have. With
+ * `raise`, it gets a higher generation than any that is known. Returns 0, or -errno with the fault set.
+ */
+int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault);
 
 /* Checks whether the directory is fit to be the source. Returns whether that has changed. */
 bool local_copy_check(struct local_copy *copy);

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/buf.h"
 #include "rsync/config.h"
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/setup.h"
@@ -112,7 +111,7 @@ void publish_begin(struct publish *p)
 	publish_tick(p);
 }
 
-static void publish_print_state(struct publish *p, struct buf *bytes)
+void publish_state(struct publish *p)
 {
 	struct message_state state = {.role = MESSAGE_TARGET};
 	struct publish_view view;
@@ -130,22 +129,10 @@ static void publish_print_state(struct publish *p, struct buf *bytes)
 	state.flags |= MESSAGE_RESPONDS | (p->querying ? MESSAGE_QUERY : 0);
 	state.pending = (uint32_t)status->pending;
 	state.lag = (uint32_t)status->lag;
-	(void)snprintf(state.error, sizeof(state.error), "%.120s", status->text);
-	(void)message_print_state(status->generation,
-				  status->generation ? status->sequence : view.weight, &state,
-				  bytes);
-}
-
-void publish_state(struct publish *p)
-{
-	AUTO_BUF struct buf bytes = BUF_INIT;
-	struct message message;
-
+	(void)snprintf(state.error, sizeof(state.error), "%.120s",
+		       *status->text ? status->text : survey_note(&p->instance->survey));
 	loop_timer_clear(&p->state_soon);
-	publish_print_state(p, &bytes);
-	if (!message_read(bytes.data, bytes.length, &message))
-		cluster_note_own(p->cluster, &message);
-	if (cluster_send(p->cluster, bytes.data, bytes.length) == -ENOBUFS)
+	if (cluster_send_state(p->cluster, &view.lineage, &state) == -ENOBUFS)
 		(void)loop_timer_set(&p->state_soon, PUBLISH_SCORE_MS);
 	else
 		p->querying = false;

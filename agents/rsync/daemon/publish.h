@@ -10,14 +10,16 @@
 #include "cluster/attribute.h"
 #include "daemon/loop.h"
 #include "rsync/daemon/status.h"
+#include "rsync/state/lineage.h"
 
 struct cluster;
 struct instance;
 
 struct publish_view { /* the node's current state */
 	struct status status;
-	uint32_t flags;	 /* MESSAGE_* flags that cannot be derived from `status` */
-	uint64_t weight; /* result of first_election_weight() */
+	uint32_t flags; /* MESSAGE_* flags that cannot be derived from `status` */
+	/* before the first promotion, its sequence number is first_election_weight() */
+	struct lineage lineage;
 };
 
 struct publish_ops {

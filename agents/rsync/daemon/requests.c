@@ -23,7 +23,6 @@
 #include "rsync/daemon/status.h"
 #include "rsync/source/source.h"
 #include "rsync/state/guard.h"
-#include "rsync/state/receipts.h"
 #include "rsync/target/target.h"
 #include "text/json.h"
 
@@ -79,14 +78,14 @@ static void requests_print_flags(struct buf *text, uint32_t flags)
  */
 static uint64_t requests_sequence(const struct roster_entry *e)
 {
-	return e->generation ? e->sequence : 0;
+	return e->lineage.at.generation ? e->lineage.at.sequence : 0;
 }
 
 static void requests_print_content(struct buf *text, const struct roster_entry *e)
 {
-	if (!e->generation && e->sequence)
+	if (!e->lineage.at.generation && e->lineage.at.sequence)
 		buf_addf(text, ", %llu pre-existing files",
-			 (unsigned long long)GUARD_WEIGHT_FILES(e->sequence));
+			 (unsigned long long)GUARD_WEIGHT_FILES(e->lineage.at.sequence));
 }
 
 static void requests_print_survey(const struct survey *survey, struct buf *text)
@@ -123,7 +122,7 @@ static void requests_status_text(struct requests *q, uint64_t updates, struct bu
 			 e->node == q->instance->nodes.own ? '*' : ' ',
 			 setup_node_name(q->instance, e->node),
 			 stale ? "unknown" : requests_role(e->state.role),
-			 (unsigned long long)e->generation,
+			 (unsigned long long)e->lineage.at.generation,
 			 (unsigned long long)requests_sequence(e), e->state.lag, e->state.pending);
 		if (stale)
 			buf_addf(text, QUERY_STALE "%s)", requests_role(e->state.role));
@@ -139,9 +138,9 @@ static json_t *requests_node_json(const struct requests *q, const struct roster_
 	const uint32_t flags = e->state.flags;
 
 	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b}", "id",
-			 (json_int_t)e->node, "generation", (json_int_t)e->generation, "sequence",
-			 (json_int_t)requests_sequence(e), "lag", (json_int_t)e->state.lag,
-			 "pending", (json_int_t)e->state.pending, "whole",
+			 (json_int_t)e->node, "generation", (json_int_t)e->lineage.at.generation,
+			 "sequence", (json_int_t)requests_sequence(e), "lag",
+			 (json_int_t)e->state.lag, "pending", (json_int_t)e->state.pending, "whole",
 			 !!(flags & MESSAGE_WHOLE), "dirty", !!(flags & MESSAGE_DIRTY), "held",
 			 !!(flags & MESSAGE_HELD), "sick", !!(flags & MESSAGE_SICK), "node",
 			 json_line(setup_node_name(q->instance, e->node)), "role",
@@ -306,21 +305,6 @@ static void requests_reload(struct server_request *request, const char *line, st
 }
 
 /*
- * Returns the directory's generation from the state file, or from the generation token if that file
- * is corrupt.
- */
-static uint64_t requests_generation(const struct requests *q)
-{
-	const struct guard_anchor none = {.set = false};
-	struct guard_view view = {.token = false};
-	struct fault fault = FAULT_INIT;
-
-	if (q->copy->damaged && !guard_inspect(q->instance->config, &none, &view, &fault))
-		return view.generation;
-	return q->copy->ledger.generation ? q->copy->ledger.generation : q->copy->ledger.highest;
-}
-
-/*
  * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
  * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
  */
@@ -328,49 +312,17 @@ static bool requests_takes_over(const struct requests *q)
 {
 	const struct roster_entry *source = roster_source(&q->cluster->roster);
 
-	return !q->copy->damaged && !q->copy->ledger.generation && source &&
+	return !q->copy->damaged && !q->copy->ledger.lineage.at.generation && source &&
 	       source->node != q->instance->nodes.own;
 }
 
-/*
- * Creates the receipts file. Without it, the directory would look like one from a Quorate release
- * without receipts, and its files would be treated as copies that may be overwritten.
- */
-static void requests_start_receipts(const char *directory)
-{
-	AUTO_CLOSE int receipts = receipts_open(directory);
-
-	if (receipts >= 0 && receipts_generation(receipts) == RECEIPTS_UNUSED)
-		receipts_set_generation(receipts, 0);
-}
-
-/*
- * Handles "accept": the administrator declares the local directory a valid copy of the generation
- * that this node knows of.
- */
 static void requests_accept(struct server_request *request, const char *line, struct requests *q)
 {
-	const uint64_t generation = requests_generation(q) + requests_takes_over(q);
+	/* A source that had lost its directory serves other content from now on. */
+	const bool resumes = q->role_change->role == ROLE_SOURCE && q->copy->unfit;
 	struct fault fault = FAULT_INIT;
-	const char *directory = q->instance->config->directory;
-	int r = generation ? guard_mark(directory, generation, &fault) :
-			     guard_prepare(directory, &fault);
+	const int r = local_copy_accept(q->copy, resumes || requests_takes_over(q), &fault);
 
-	if (!r)
-		requests_start_receipts(directory);
-	if (!r && !q->copy->ledger.generation) {
-		q->copy->ledger.generation = generation;
-		q->copy->ledger.whole = generation != 0;
-		/*
-		 * With a corrupt state file newer copies may exist, so files unique to this node are saved
-		 * as conflicts.
-		 */
-		q->copy->ledger.conflicts = q->copy->ledger.conflicts || q->copy->damaged;
-		if (q->copy->ledger.highest < generation)
-			q->copy->ledger.highest = generation;
-		q->copy->damaged = false;
-		local_copy_save(q->copy);
-	}
 	if (local_copy_check(q->copy))
 		publish_state_soon(q->publish);
 	requests_answer(request, r, "done\n", &fault);

@@ -43,6 +43,12 @@ static void role_change_answer(struct server_request **request, int result,
 		server_answer(taken, 0, "done\n");
 }
 
+static void role_change_stop_source(struct role_change *c)
+{
+	inventory_stop(&c->inventory);
+	source_stop(&c->source);
+}
+
 static void role_change_start_target(struct role_change *c)
 {
 	struct fault fault = FAULT_INIT;
@@ -61,6 +67,7 @@ static bool role_change_announce(const struct changes *changes, void *data)
 {
 	struct role_change *c = data;
 	struct ledger *ledger = &c->copy->ledger;
+	struct position *at = &ledger->lineage.at;
 	size_t from = 0;
 
 	if (!cluster_is_quorate(c->cluster))
@@ -68,16 +75,29 @@ static bool role_change_announce(const struct changes *changes, void *data)
 	do {
 		AUTO_BUF struct buf bytes = BUF_INIT;
 
-		if (message_print_changes(ledger->generation, ledger->sequence + 1, changes, &from,
+		if (message_print_changes(at->generation, at->sequence + 1, changes, &from,
 					  &bytes) ||
 		    cluster_send(c->cluster, bytes.data, bytes.length))
 			return false;
-		ledger->sequence++;
+		at->sequence++;
 		ledger->in_step = time(NULL);
 	} while (from < changes->count && !changes->full);
-	local_copy_save_soon(c->copy);
+	if (!changes->full)
+		ledger->lineage.changed = *at;
+	inventory_note(&c->inventory, changes, c->role == ROLE_DEMOTING);
+	local_copy_checkpoint_soon(c->copy, false);
 	publish_state_soon(c->publish);
 	return true;
+}
+
+static void role_change_found_files(void *data)
+{
+	struct role_change *c = data;
+	struct lineage *lineage = &c->copy->ledger.lineage;
+
+	lineage->changed = lineage->at;
+	local_copy_checkpoint_soon(c->copy, true);
+	publish_state_soon(c->publish);
 }
 
 /* Called whenever the rsync server starts, since it rereads the certificate then. */
@@ -106,7 +126,8 @@ static void role_change_serving(void *data)
 	c->failing = false;
 	c->copy->text[0] = '\0';
 	log_line(&c->instance->log, LOG_INFO, "serving %s, generation %llu",
-		 c->instance->config->directory, (unsigned long long)c->copy->ledger.generation);
+		 c->instance->config->directory,
+		 (unsigned long long)c->copy->ledger.lineage.at.generation);
 	publish_state(c->publish);
 	role_change_answer(&c->promote, 0, NULL);
 }
@@ -119,6 +140,8 @@ static void role_change_failing(const struct fault *fault, void *data)
 	(void)snprintf(c->copy->text, sizeof(c->copy->text), "%.150s", fault->reason);
 	log_line(&c->instance->log, LOG_WARNING, "%s", fault->reason);
 	publish_state(c->publish);
+	if (c->promote)
+		role_change_step_soon(c);
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
@@ -189,28 +212,29 @@ static int role_change_mark(struct role_change *c, uint64_t generation, struct f
 static int role_change_become_source(struct role_change *c, struct fault *fault)
 {
 	struct ledger *ledger = &c->copy->ledger;
-	const struct ledger before = *ledger;
+	const struct position before = ledger->lineage.at;
 	const uint64_t known = roster_highest(&c->cluster->roster);
-	const uint64_t generation = (known > before.highest ? known : before.highest) + 1;
+	const uint64_t generation = (known > ledger->highest ? known : ledger->highest) + 1;
+	struct lineage lineage = ledger->lineage;
 	int r = role_change_mark(c, generation, fault);
 
 	if (r)
 		return r;
 	follower_stop(c->follower);
-	*ledger = (struct ledger){.generation = generation,
-				  .highest = generation,
-				  .source = true,
-				  .whole = true,
-				  .in_step = before.in_step};
-	r = ledger_save(c->copy->ledger_path, ledger);
-	if (r)
-		(void)fault_set(fault, FAULT_GENERIC, r, "cannot write state file %s: %s",
-				c->copy->ledger_path, strerror(-r));
-	else
+	/* This copy lacks the paths that a mount covers, so it does not continue the history. */
+	if (c->copy->history.hidden)
+		lineage = (struct lineage){.count = 0};
+	lineage_branch(&lineage, generation);
+	local_copy_complete(c->copy, &lineage);
+	ledger->source = true;
+	ledger->source_until = 0;
+	r = local_copy_checkpoint(c->copy, fault);
+	if (!r)
 		r = role_change_open_source(c, fault);
 	if (r)
 		return r;
 	c->role = ROLE_SOURCE;
+	c->failing = false;
 	log_line(
 		&c->instance->log, LOG_INFO,
 		"promoted to source, generation %llu; the local copy was generation %llu, sequence %llu",
@@ -218,6 +242,17 @@ static int role_change_become_source(struct role_change *c, struct fault *fault)
 		(unsigned long long)before.sequence);
 	publish_state(c->publish);
 	return 0;
+}
+
+bool role_change_is_outdated(const struct role_change *c, struct fault *fault)
+{
+	const struct ledger *ledger = &c->copy->ledger;
+
+	return ledger->missed.generation &&
+	       fault_set(
+		       fault, FAULT_GENERIC, -ESTALE,
+		       "this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
+		       setup_node_name(c->instance, ledger->missed_node));
 }
 
 /* Returns 0; -EAGAIN with the fault set for a temporary obstacle; or another -errno for a permanent one. */
@@ -240,11 +275,13 @@ static int role_change_check(struct role_change *c, struct fault *fault)
 	if (copy->empty)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node", directory);
-	if (copy->ledger.highest && !copy->ledger.generation)
+	if (copy->ledger.highest && !copy->ledger.lineage.at.generation)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
 			directory);
+	if (role_change_is_outdated(c, fault))
+		return -ESTALE;
 	if (roster_better(roster, own) && clock_seconds() - c->cluster->changed < PROMOTE_SETTLED_S)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
@@ -258,8 +295,9 @@ static int role_change_check(struct role_change *c, struct fault *fault)
 
 static void role_change_give_up(struct role_change *c, int result, const struct fault *fault)
 {
-	source_stop(&c->source);
+	role_change_stop_source(c);
 	c->role = ROLE_TARGET;
+	c->failing = false;
 	log_line(&c->instance->log, LOG_ERR, "cannot become the source: %s", fault->reason);
 	role_change_answer(&c->promote, result, fault);
 	role_change_start_target(c);
@@ -285,6 +323,18 @@ static void role_change_try_to_promote(struct role_change *c)
 		role_change_give_up(c, r, &fault);
 }
 
+/* The server is restarted after a failure, but a promotion that waits for it gets its error in the end. */
+static void role_change_await_server(struct role_change *c)
+{
+	struct fault fault = FAULT_INIT;
+
+	if (clock_seconds() < c->step_until && c->source)
+		(void)loop_timer_set(&c->step, STEP_MS);
+	else
+		role_change_give_up(c, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", c->copy->text),
+				    &fault);
+}
+
 void role_change_promote(struct role_change *c, struct server_request *request)
 {
 	if (c->promote || c->demote) {
@@ -292,6 +342,7 @@ void role_change_promote(struct role_change *c, struct server_request *request)
 		return;
 	}
 	c->promote = request;
+	c->step_until = clock_seconds() + PROMOTE_S;
 	if (c->role == ROLE_SOURCE) {
 		struct source_facts facts = {.serving = false};
 
@@ -299,10 +350,11 @@ void role_change_promote(struct role_change *c, struct server_request *request)
 			source_describe(c->source, &facts);
 		if (facts.serving)
 			role_change_answer(&c->promote, 0, NULL);
+		else
+			role_change_step_soon(c);
 		return;
 	}
 	c->role = ROLE_PROMOTING;
-	c->step_until = clock_seconds() + PROMOTE_S;
 	role_change_try_to_promote(c);
 }
 
@@ -316,12 +368,12 @@ void role_change_promote(struct role_change *c, struct server_request *request)
  */
 static void role_change_become_target(struct role_change *c, bool conflicts)
 {
-	source_stop(&c->source);
+	role_change_stop_source(c);
 	module_end_left(c->instance->loop);
 	c->role = ROLE_TARGET;
 	c->copy->ledger.conflicts = conflicts;
 	c->copy->ledger.source = false;
-	local_copy_save(c->copy);
+	local_copy_checkpoint_soon(c->copy, true);
 }
 
 struct role_change_targets {
@@ -338,15 +390,16 @@ static struct role_change_targets role_change_count_targets(const struct role_ch
 
 	for (size_t i = 0; i < roster->count; i++) {
 		const struct roster_entry *entry = &roster->entries[i];
-		const bool current = entry->generation == c->copy->ledger.generation;
-		const bool flushed = current && c->flushed && entry->sequence >= c->flushed;
+		const struct position *at = &entry->lineage.at;
+		const bool flushed = position_same_generation(at, &c->copy->ledger.lineage.at) &&
+				     c->flushed && at->sequence >= c->flushed;
 
 		if (entry->node == c->instance->nodes.own)
 			continue;
 		targets.count++;
 		targets.flushed += flushed;
-		targets.level += flushed && entry->sequence >= c->copy->ledger.sequence;
-		targets.working += entry->generation && !flushed &&
+		targets.level += flushed && at->sequence >= c->copy->ledger.lineage.at.sequence;
+		targets.working += at->generation && !flushed &&
 				   !(entry->state.flags & (MESSAGE_SICK | MESSAGE_STALLED));
 	}
 	return targets;
@@ -361,7 +414,7 @@ static void role_change_try_to_demote(struct role_change *c)
 	if (c->source)
 		source_describe(c->source, &facts);
 	if (facts.flushed && !c->flushed)
-		c->flushed = c->copy->ledger.sequence;
+		c->flushed = c->copy->ledger.lineage.at.sequence;
 	targets = role_change_count_targets(c);
 	if (clock_seconds() < c->step_until)
 		waits = targets.count && (facts.pending || targets.level < targets.count);
@@ -389,7 +442,7 @@ void role_change_demote(struct role_change *c, struct server_request *request, l
 {
 	struct fault fault = FAULT_INIT;
 
-	if (c->role == ROLE_PROMOTING) {
+	if (c->promote) {
 		(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED,
 				"promotion cancelled by a demotion");
 		role_change_give_up(c, -ECANCELED, &fault);
@@ -438,10 +491,12 @@ void role_change_step(struct role_change *c)
 		role_change_try_to_promote(c);
 	} else if (c->role == ROLE_SOURCE || c->role == ROLE_DEMOTING) {
 		if (source && source->node != c->instance->nodes.own &&
-		    source->generation > c->copy->ledger.generation)
+		    source->lineage.at.generation > c->copy->ledger.lineage.at.generation)
 			role_change_step_down(c);
+		else if (c->promote && c->failing)
+			role_change_await_server(c);
 		else if (c->copy->unfit && c->source)
-			source_stop(&c->source);
+			role_change_stop_source(c);
 		else if (c->role == ROLE_DEMOTING)
 			role_change_try_to_demote(c);
 	}
@@ -460,6 +515,11 @@ void role_change_step_soon(struct role_change *c)
 void role_change_open(struct role_change *c)
 {
 	loop_timer_init(&c->step, c->instance->loop, role_change_step_now, c);
+	c->inventory = (struct inventory){.setting = &c->instance->setting,
+					  .lineage = &c->copy->ledger.lineage,
+					  .found = role_change_found_files,
+					  .data = c};
+	inventory_open(&c->inventory);
 }
 
 void role_change_pause(struct role_change *c)
@@ -475,7 +535,8 @@ void role_change_leave(struct role_change *c, struct handover *handover)
 {
 	if (!c->paused)
 		return;
-	handover_add(handover, "sequence", (long long)c->copy->ledger.sequence);
+	handover_add(handover, "sequence", (long long)c->copy->ledger.lineage.at.sequence);
+	inventory_stop(&c->inventory);
 	source_leave(&c->source, handover);
 }
 
@@ -488,11 +549,12 @@ void role_change_continue(struct role_change *c)
 	struct ledger *ledger = &c->copy->ledger;
 	const long long sequence = handover_take("sequence");
 
-	if (sequence < 0 || !ledger->generation)
+	if (sequence < 0 || !ledger->lineage.at.generation)
 		return;
 	if (sequence)
-		ledger->sequence = (uint64_t)sequence;
-	ledger->source = ledger->whole = true;
+		ledger->lineage.at.sequence = (uint64_t)sequence;
+	ledger->source = ledger->whole = c->copy->current = true;
+	(void)role_change_mark(c, ledger->lineage.at.generation, NULL);
 	local_copy_save(c->copy);
 	follower_stop(c->follower);
 	c->role = ROLE_SOURCE;
@@ -501,16 +563,17 @@ void role_change_continue(struct role_change *c)
 void role_change_close(struct role_change *c)
 {
 	loop_timer_clear(&c->step);
-	source_stop(&c->source);
+	role_change_stop_source(c);
 }
 
 void role_change_suspend(struct role_change *c)
 {
 	module_end_left(c->instance->loop);
+	c->copy->current = c->copy->current && c->role != ROLE_TARGET;
 	if (!c->source)
 		return;
 	log_line(&c->instance->log, LOG_WARNING, "no quorum: no longer serving the directory");
-	source_stop(&c->source);
+	role_change_stop_source(c);
 }
 
 void role_change_resume(struct role_change *c)
@@ -543,10 +606,10 @@ void role_change_roll_back(struct role_change *c, struct server_request *request
 				      "rollback requires mode=snapshot");
 		return;
 	}
-	source_stop(&c->source);
+	role_change_stop_source(c);
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
-		r = role_change_mark(c, c->copy->ledger.generation, &fault);
+		r = role_change_mark(c, c->copy->ledger.lineage.at.generation, &fault);
 	if (r)
 		server_answer_fault(request, r, &fault);
 	else

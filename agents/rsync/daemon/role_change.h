@@ -2,7 +2,7 @@
 /*
  * Promotion and demotion: the node becomes the source, or stops being it.
  *
- * A new source takes an unused generation number and writes it to the directory's generation token,
+ * A new source starts a generation (rsync/state/lineage.h) and writes it to the directory's token,
  * then to the state file. It publishes its role only when it watches and serves the directory, so
  * that a node can pull as soon as it gets the message.
  */
@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "daemon/loop.h"
+#include "rsync/source/inventory.h"
 
 struct cluster;
 struct follower;
@@ -38,9 +39,10 @@ struct role_change {
 
 	enum node_role role;
 	struct source *source; /* while the node is the source and there is quorum */
-	uint32_t certified;    /* MESSAGE_NAMED and MESSAGE_ADDRESSED, from the certificate */
-	bool paused;  /* the source announces itself as a target; see role_change_pause() */
-	bool failing; /* the source has a problem, described in local_copy.text */
+	struct inventory inventory;
+	uint32_t certified; /* MESSAGE_NAMED and MESSAGE_ADDRESSED, from the certificate */
+	bool paused;	    /* the source announces itself as a target; see role_change_pause() */
+	bool failing;	    /* the source has a problem, described in local_copy.text */
 	struct loop_timer step;
 	long long step_until; /* timeout of the pending role change, in clock_seconds() */
 	/* extended demotion timeout for targets that are still catching up, in clock_seconds() */
@@ -74,6 +76,12 @@ void role_change_promote(struct role_change *change, struct server_request *requ
  */
 void role_change_demote(struct role_change *change, struct server_request *request,
 			long long seconds);
+
+/*
+ * Returns whether this node has missed changes and must not be promoted; the fault then names the node
+ * to wait for.
+ */
+bool role_change_is_outdated(const struct role_change *change, struct fault *fault);
 
 /* Continues a pending role change after an event. */
 void role_change_step(struct role_change *change);

@@ -8,13 +8,12 @@
 #include "base/deadline.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
-#include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 
 struct flush {
-	int top, receipts;
+	int top;
 	struct walk walk;
 };
 
@@ -27,17 +26,7 @@ int flush_open(const struct setting *setting, struct flush **ret_flush)
 
 	if (!f)
 		return r ? r : -ENOMEM;
-	*f = (struct flush){.top = TAKE_FD(top),
-			    .receipts = receipts_open(config->directory),
-			    .walk = WALK_INIT};
-	/*
-	 * With mode=snapshot, keep the existing receipts: they also cover the files of older
-	 * snapshots.
-	 */
-	if (config->mode == CONFIG_SNAPSHOT)
-		receipts_set_generation(f->receipts, 0);
-	else
-		receipts_clear(f->receipts);
+	*f = (struct flush){.top = TAKE_FD(top), .walk = WALK_INIT};
 	walk_start(&f->walk, f->top, "", setting->filter);
 	*ret_flush = f;
 	return 0;
@@ -51,7 +40,6 @@ void flush_close(struct flush **flush)
 		return;
 	walk_release(&f->walk);
 	attr_close(&f->top);
-	attr_close(&f->receipts);
 	free(f);
 }
 
@@ -63,12 +51,8 @@ int flush_step(struct flush *f, struct changes *changes)
 	while (!deadline_passed(&slice)) {
 		if (!walk_next_replicated(&f->walk))
 			return f->walk.error;
-		if (entry_has_writer(e)) {
-			receipts_remove(f->receipts, e);
+		if (entry_has_writer(e))
 			changes_add(changes, CHANGE_FILE, e->path);
-		} else {
-			receipts_add(f->receipts, e);
-		}
 	}
 	return 1;
 }

@@ -4,8 +4,6 @@
  *
  * Writes to a file that stays open cause no event, and writes through a mapping may not even change
  * its modification time. The scan finds such files, so that the targets compare them by content.
- * All other files get a receipt (rsync/state/receipts.h), which the next pass on this node revokes
- * if the targets did not catch up.
  */
 #pragma once
 

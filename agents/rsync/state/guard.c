@@ -18,6 +18,7 @@
 #include "rsync/config.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 
@@ -296,7 +297,10 @@ int guard_prepare(const char *directory, struct fault *fault)
 
 int guard_mark(const char *directory, uint64_t generation, struct fault *fault)
 {
-	int r = guard_prepare(directory, fault);
+	const int r = guard_prepare(directory, fault);
+	AUTO_CLOSE int receipts = r ? -1 : receipts_open(directory);
 
+	/* With a token but unused receipts, its files would count as copies made by an earlier release. */
+	receipts_set_generation(receipts, 0);
 	return r ? r : guard_write_token(directory, generation, fault);
 }

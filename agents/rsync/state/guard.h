@@ -99,5 +99,5 @@ int guard_prepare(const char *directory, struct fault *fault);
  */
 int guard_write_token(const char *directory, uint64_t generation, struct fault *fault);
 
-/* Calls guard_prepare() and guard_write_token(). */
+/* Calls guard_prepare(), creates the receipts if necessary, and writes the token. */
 int guard_mark(const char *directory, uint64_t generation, struct fault *fault);

@@ -12,6 +12,7 @@
 #include "base/file.h"
 #include "base/hash.h"
 #include "base/num.h"
+#include "base/owned_dir.h"
 #include "ocf/record.h"
 
 #define LEDGER_MAX 4096 /* maximum file size in bytes */
@@ -23,6 +24,29 @@ static int ledger_number(const struct record *record, const char *key, long long
 	return text && !num_parse(text, 0, INT64_MAX, ret_value) ? 0 : -EBADMSG;
 }
 
+static int ledger_position(const struct record *record, const char *key, struct position *ret_value)
+{
+	const char *text = record_get(record, key);
+
+	return text ? position_parse(text, strlen(text), ret_value) : -EBADMSG;
+}
+
+static int ledger_parse_history(const struct record *record, struct ledger *ledger)
+{
+	const char *history = record_get(record, "history");
+	long long unclean, node;
+
+	if (!history || lineage_parse(history, strlen(history), &ledger->lineage) ||
+	    ledger_position(record, "doubt", &ledger->doubt) ||
+	    ledger_position(record, "missed", &ledger->missed) ||
+	    ledger_number(record, "missed_node", &node) ||
+	    ledger_number(record, "unclean", &unclean))
+		return -EBADMSG;
+	ledger->missed_node = (uint32_t)node;
+	ledger->unclean = unclean;
+	return 0;
+}
+
 int ledger_parse(const char *text, size_t length, struct ledger *ret_ledger)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
@@ -30,17 +54,17 @@ int ledger_parse(const char *text, size_t length, struct ledger *ret_ledger)
 					   "whole",	 "conflicts", "in_step"};
 	long long values[ARRAY_SIZE(keys)] = {0}, source_until = 0;
 	int r = record_parse(&record, text, length);
+	struct ledger ledger;
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(keys); i++)
 		r = ledger_number(&record, keys[i], &values[i]);
 	if (!r && record_get(&record, "source_until"))
 		r = ledger_number(&record, "source_until", &source_until);
 	/* A truncated file lacks the last line. */
-	if (r || !record_get(&record, "end") || values[0] > values[2])
+	if (r || !record_get(&record, "end"))
 		return -EBADMSG;
-	*ret_ledger = (struct ledger){
-		.generation = (uint64_t)values[0],
-		.sequence = (uint64_t)values[1],
+	ledger = (struct ledger){
+		.lineage = lineage_assume((uint64_t)values[0], (uint64_t)values[1]),
 		.highest = (uint64_t)values[2],
 		.source = values[3],
 		.whole = values[4],
@@ -48,17 +72,28 @@ int ledger_parse(const char *text, size_t length, struct ledger *ret_ledger)
 		.in_step = values[6],
 		.source_until = source_until,
 	};
+	if ((record_get(&record, "version") && ledger_parse_history(&record, &ledger)) ||
+	    ledger.lineage.at.generation > ledger.highest)
+		return -EBADMSG;
+	*ret_ledger = ledger;
 	return 0;
 }
 
 int ledger_print(const struct ledger *ledger, struct buf *text)
 {
 	buf_addf(text,
-		 "generation=%llu\nsequence=%llu\nhighest=%llu\nsource=%d\nwhole=%d\n"
-		 "conflicts=%d\nin_step=%lld\nsource_until=%lld\nend=1\n",
-		 (unsigned long long)ledger->generation, (unsigned long long)ledger->sequence,
+		 "version=2\ngeneration=%llu\nsequence=%llu\nhighest=%llu\nsource=%d\nwhole=%d\n"
+		 "conflicts=%d\nin_step=%lld\nsource_until=%lld\nunclean=%d\nhistory=",
+		 (unsigned long long)ledger->lineage.at.generation,
+		 (unsigned long long)ledger->lineage.at.sequence,
 		 (unsigned long long)ledger->highest, ledger->source, ledger->whole,
-		 ledger->conflicts, ledger->in_step, ledger->source_until);
+		 ledger->conflicts, ledger->in_step, ledger->source_until, ledger->unclean);
+	lineage_print(&ledger->lineage, text);
+	buf_adds(text, "\ndoubt=");
+	position_print(&ledger->doubt, text);
+	buf_adds(text, "\nmissed=");
+	position_print(&ledger->missed, text);
+	buf_addf(text, "\nmissed_node=%u\nend=1\n", ledger->missed_node);
 	return buf_error(text);
 }
 
@@ -68,7 +103,7 @@ int ledger_load(const char *path, struct ledger *ret_ledger, struct fault *fault
 	int r = file_read(path, LEDGER_MAX, &text);
 
 	if (r == -ENOENT) {
-		*ret_ledger = (struct ledger){.generation = 0};
+		*ret_ledger = (struct ledger){.highest = 0};
 		return 0;
 	}
 	if (!r)
@@ -84,9 +119,14 @@ int ledger_load(const char *path, struct ledger *ret_ledger, struct fault *fault
 int ledger_save(const char *path, const struct ledger *ledger)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = ledger_print(ledger, &text);
+	const char *name = strrchr(path, '/') + 1;
+	AUTO_FREE char *parent = strndup(path, (size_t)(name - path));
+	AUTO_CLOSE int directory = -1;
+	int r = parent ? ledger_print(ledger, &text) : -ENOMEM;
 
-	return r ? r : file_replace(path, text.data, text.length);
+	if (!r)
+		r = owned_dir_open(parent, &directory);
+	return r ? r : owned_dir_replace(directory, name, text.data, text.length);
 }
 
 const char *ledger_directory(void)
@@ -104,16 +144,7 @@ int ledger_path(const char *name, const char *tree, char path[LEDGER_PATH_MAX])
 	return n < LEDGER_PATH_MAX ? 0 : -ENAMETOOLONG;
 }
 
-static int ledger_order(uint64_t a, uint64_t b)
+const char *ledger_attribute(const char *path)
 {
-	return (a > b) - (a < b);
-}
-
-int ledger_compare(const struct ledger *a, const struct ledger *b)
-{
-	int order = ledger_order(a->generation, b->generation);
-
-	if (!order)
-		order = a->whole - b->whole;
-	return order ? order : ledger_order(a->sequence, b->sequence);
+	return strrchr(path, '/') + 1;
 }

@@ -3,6 +3,8 @@
  * The state file: what a node knows about its copy of the directory. It survives reboots as `key=value`
  * lines (ocf/record.h) outside the directory. A corrupt file is an error. Treating it as empty would let a
  * wiped directory pass for a new one.
+ *
+ * Version 2 adds keys to those of earlier releases, which can still read it.
  */
 #pragma once
 
@@ -11,6 +13,7 @@
 #include <stdint.h>
 
 #include "base/buf.h"
+#include "rsync/state/lineage.h"
 
 struct fault;
 
@@ -18,19 +21,19 @@ struct fault;
 #define LEDGER_PATH_MAX 512
 
 struct ledger {
-	/* the generation of which the directory is, or last was, a copy; 0 if none yet */
-	uint64_t generation;
-	/* sequence number of the last fully applied change message of `generation` */
-	uint64_t sequence;
+	struct lineage
+		lineage;  /* its generation is 0 until the directory has been a complete copy */
 	uint64_t highest; /* the highest generation that any node has had */
-	bool source;	  /* this node was the source of `generation` */
+	bool source;	  /* this node was the source of its current generation */
 	/* the copy is complete: a full pass has ended, or this node was the source */
 	bool whole;
-	/*
-	 * the directory may contain files that no other node has; the next full pass saves them as
-	 * conflicts
-	 */
+	/* the directory may contain files that no other node has, whatever the history says */
 	bool conflicts;
+	struct position doubt; /* see struct receipts_basis */
+	bool unclean;	       /* files may have been written that are not on disk */
+	/* a change that this copy has missed, and the node that has it (rsync/daemon/newer_copy.h) */
+	struct position missed;
+	uint32_t missed_node;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
 	long long in_step;
 	/*
@@ -46,7 +49,7 @@ int ledger_print(const struct ledger *ledger, struct buf *text);
 
 /* Returns 0, with an empty state if the file is missing, or -errno with the fault set. */
 int ledger_load(const char *path, struct ledger *ret_ledger, struct fault *fault);
-int ledger_save(const char *path, const struct ledger *ledger);
+int ledger_save(const char *path, const struct ledger *ledger); /* syncs the file */
 
 /* Returns LEDGER_DIRECTORY, or QUORATE_STATEDIR from the environment (for tests). */
 const char *ledger_directory(void);
@@ -58,8 +61,5 @@ const char *ledger_directory(void);
  */
 int ledger_path(const char *name, const char *tree, char path[LEDGER_PATH_MAX]);
 
-/*
- * Compares two copies by generation, then completeness, then sequence number. Returns more than 0
- * if `a` is the better one to promote.
- */
-int ledger_compare(const struct ledger *a, const struct ledger *b);
+/* Returns the name of the node attribute with the last change of a stopped node's copy. */
+const char *ledger_attribute(const char *path);

@@ -62,10 +62,9 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 	return buf_error(bytes);
 }
 
-int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
-			struct buf *bytes)
+static int message_print_body(struct message_head head, const struct message_state *state,
+			      struct buf *bytes)
 {
-	const struct message_head head = message_head(MESSAGE_STATE, generation, sequence);
 	struct message_body body = {
 		.role = (uint8_t)state->role,
 		.family = state->address.family == AF_INET6 ? 6 :
@@ -81,6 +80,23 @@ int message_print_state(uint64_t generation, uint64_t sequence, const struct mes
 	buf_add(bytes, &head, sizeof(head));
 	buf_add(bytes, &body, sizeof(body));
 	buf_adds(bytes, state->error);
+	return buf_error(bytes);
+}
+
+int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
+			struct buf *bytes)
+{
+	return message_print_body(message_head(MESSAGE_STATE, generation, sequence), state, bytes);
+}
+
+int message_print_history(const struct lineage *lineage, const struct message_state *state,
+			  struct buf *bytes)
+{
+	(void)message_print_body(message_head(MESSAGE_HISTORY, lineage->at.generation,
+					      lineage->at.sequence),
+				 state, bytes);
+	buf_add(bytes, "", 1);
+	lineage_print(lineage, bytes);
 	return buf_error(bytes);
 }
 
@@ -107,6 +123,17 @@ static int message_read_state(const char *bytes, size_t length, struct message_s
 	return 0;
 }
 
+static int message_read_history(const char *bytes, size_t length, struct message *m)
+{
+	const size_t body = sizeof(struct message_body);
+	const char *end = length > body ? memchr(bytes + body, '\0', length - body) : NULL;
+	const size_t size = end ? (size_t)(end - bytes) : 0;
+
+	if (!end || lineage_parse(end + 1, length - size - 1, &m->lineage))
+		return -EBADMSG;
+	return message_read_state(bytes, size, &m->state);
+}
+
 static bool message_mark(char mark)
 {
 	return mark == CHANGE_GONE || mark == CHANGE_FILE || mark == CHANGE_DIRECTORY;
@@ -127,7 +154,7 @@ static int message_check_paths(const char *paths, size_t length, size_t count)
 	return seen == count ? 0 : -EBADMSG;
 }
 
-int message_read(const void *bytes, size_t length, struct message *ret_doorbell)
+int message_read(const void *bytes, size_t length, struct message *ret_message)
 {
 	struct message d = {.kind = 0};
 	struct message_head head;
@@ -150,8 +177,10 @@ int message_read(const void *bytes, size_t length, struct message *ret_doorbell)
 		r = d.full && d.count ? -EBADMSG : message_check_paths(d.paths, d.length, d.count);
 	else if (d.kind == MESSAGE_STATE && !d.count && !d.full)
 		r = message_read_state(d.paths, d.length, &d.state);
+	else if (d.kind == MESSAGE_HISTORY && !d.count && !d.full)
+		r = message_read_history(d.paths, d.length, &d);
 	if (!r)
-		*ret_doorbell = d;
+		*ret_message = d;
 	return r;
 }
 

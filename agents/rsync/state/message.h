@@ -7,6 +7,8 @@
  *		number, so that a receiver detects a gap. A full one has no paths: anything may have
  *		changed.
  *	state	a node's state, sent when it changes and in response to MESSAGE_QUERY.
+ *	history	a state, a NUL, and the text of the node's history (rsync/state/lineage.h). It is sent
+ *		with peers_send_extension(), and followed by a state for earlier releases.
  */
 #pragma once
 
@@ -15,6 +17,7 @@
 #include <stdint.h>
 
 #include "base/inet.h"
+#include "rsync/state/lineage.h"
 
 struct buf;
 struct changes;
@@ -23,7 +26,8 @@ struct changes;
 
 enum message_kind {
 	MESSAGE_CHANGES = 1,
-	MESSAGE_STATE = 2
+	MESSAGE_STATE = 2,
+	MESSAGE_HISTORY = 3
 };
 enum message_role {
 	MESSAGE_TARGET,
@@ -44,6 +48,7 @@ enum message_role {
 #define MESSAGE_COVERED 512U   /* a mount on this target covers paths of the source */
 #define MESSAGE_QUERY 1024U    /* requests a state message from every other node */
 #define MESSAGE_RESPONDS 2048U /* the sender responds to MESSAGE_QUERY; earlier releases do not */
+#define MESSAGE_REPEATED 4096U /* the state repeats a history message */
 
 struct message_state {
 	enum message_role role;
@@ -64,7 +69,8 @@ struct message {
 	/* in a changes message: borrowed from the input; see message_take_changes() */
 	const char *paths;
 	size_t length, count;	    /* size of `paths` in bytes, and their number */
-	struct message_state state; /* for a state message */
+	struct message_state state; /* in a state or history message */
+	struct lineage lineage;	    /* in a history message */
 };
 
 /*
@@ -75,9 +81,11 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 			  size_t *from, struct buf *bytes);
 int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
 			struct buf *bytes);
+int message_print_history(const struct lineage *lineage, const struct message_state *state,
+			  struct buf *bytes);
 
 /* Parses a message, which borrows from the bytes. Returns 0 or -EBADMSG. */
-int message_read(const void *bytes, size_t length, struct message *ret_doorbell);
+int message_read(const void *bytes, size_t length, struct message *ret_message);
 
 /* Adds the paths of a message to the changes. */
 void message_take_changes(const struct message *message, struct changes *changes);

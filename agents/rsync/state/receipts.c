@@ -12,71 +12,60 @@
 #include "rsync/state/entry.h"
 #include "rsync/state/own_directory.h"
 
-#define RECEIPTS_MAGIC 0x3174706365527251ULL /* "QrRecpt1" on a little-endian host */
+#define RECEIPTS_MAGIC 0x3274706365527251ULL   /* "QrRecpt2" on a little-endian host */
+#define RECEIPTS_MAGIC_1 0x3174706365527251ULL /* its slots are bare 64-bit hashes */
 #define RECEIPTS_SLOTS 64
-#define RECEIPTS_BLOCK ((off_t)(RECEIPTS_SLOTS * sizeof(uint64_t)))
-#define RECEIPTS_BUCKETS_MAX (1ULL << 21) /* 1 GiB, for about 60 million files */
+#define RECEIPTS_BLOCK ((off_t)(RECEIPTS_SLOTS * sizeof(struct receipts_slot)))
+#define RECEIPTS_BUCKETS_MAX (1ULL << 21) /* 3 GiB, for about 60 million files */
+#define RECEIPTS_KEY_MASK (UINT64_MAX >> 8)
+
+struct receipts_slot {
+	uint64_t key : 56;
+	uint64_t round : 8;
+	uint32_t generation, id;
+	uint64_t sequence;
+};
 
 struct receipts_header {
 	uint64_t magic;
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
 	uint64_t inode;
 	uint64_t generation;
+	struct receipts_slot next; /* the stamp and round of new receipts */
+	uint64_t oldest;	   /* equals next.round, except during a round */
 };
 
 struct receipts_bucket {
-	uint64_t slots[RECEIPTS_SLOTS];
+	struct receipts_header header;
+	struct receipts_slot slots[RECEIPTS_SLOTS];
 	uint64_t count; /* number of buckets in the file */
 	off_t offset;
 };
 
-static bool receipts_write(int fd, uint64_t value, off_t offset)
-{
-	return pwrite(fd, &value, sizeof(value), offset) == sizeof(value);
-}
-
-int receipts_open(const char *directory)
-{
-	struct receipts_header header = {.magic = 0};
-	AUTO_CLOSE int own = -1, fd = -1, created = -1;
-	struct stat st;
-	uint64_t generation;
-
-	if (own_directory_open(directory, "", &own, NULL))
-		return -1;
-	fd = openat(own, RECEIPTS_FILE, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-	if (fd >= 0 && !fstat(fd, &st) && st.st_size >= 2 * RECEIPTS_BLOCK &&
-	    st.st_size <= (off_t)(RECEIPTS_BUCKETS_MAX + 1) * RECEIPTS_BLOCK &&
-	    pread(fd, &header, sizeof(header), 0) == sizeof(header) &&
-	    header.magic == RECEIPTS_MAGIC && header.inode == st.st_ino)
-		return TAKE_FD(fd);
-	generation = unlinkat(own, RECEIPTS_FILE, 0) < 0 ? RECEIPTS_UNUSED : 0;
-	if (owned_dir_create(own, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
-		return -1;
-	header = (struct receipts_header){RECEIPTS_MAGIC, st.st_ino, generation};
-	if (pwrite(created, &header, sizeof(header), 0) != sizeof(header) ||
-	    ftruncate(created, 2 * RECEIPTS_BLOCK) < 0)
-		return -1;
-	return TAKE_FD(created);
-}
-
-void receipts_clear(int fd)
-{
-	receipts_set_generation(fd, 0);
-	if (ftruncate(fd, RECEIPTS_BLOCK) < 0 || ftruncate(fd, 2 * RECEIPTS_BLOCK) < 0)
-		(void)receipts_write(fd, 0, offsetof(struct receipts_header, magic));
-}
-
-uint64_t receipts_generation(int fd)
+static struct receipts_header receipts_header(int fd)
 {
 	struct receipts_header header;
 
-	return pread(fd, &header, sizeof(header), 0) == sizeof(header) ? header.generation : 0;
+	if (pread(fd, &header, sizeof(header), 0) != sizeof(header))
+		return (struct receipts_header){.magic = 0};
+	return header;
 }
 
-void receipts_set_generation(int fd, uint64_t generation)
+static bool receipts_set_header(int fd, const struct receipts_header *header)
 {
-	(void)receipts_write(fd, generation, offsetof(struct receipts_header, generation));
+	return pwrite(fd, header, sizeof(*header), 0) == sizeof(*header);
+}
+
+static struct position receipts_stamp(const struct receipts_slot *slot)
+{
+	return (struct position){slot->generation, slot->id, slot->sequence};
+}
+
+static void receipts_set_stamp(struct receipts_slot *slot, const struct position *stamp)
+{
+	slot->generation = (uint32_t)stamp->generation;
+	slot->id = stamp->id;
+	slot->sequence = stamp->sequence;
 }
 
 static uint64_t receipts_index(uint64_t key, uint64_t count)
@@ -84,18 +73,37 @@ static uint64_t receipts_index(uint64_t key, uint64_t count)
 	return (key ^ key >> 32) & (count - 1);
 }
 
-/*
- * Reads the key's bucket. The number of buckets is rounded down to a power of two, which ignores
- * the remains of an interrupted receipts_grow().
- */
+/* Rounds down to a power of two, which ignores the remains of an interrupted receipts_grow(). */
+static uint64_t receipts_count_buckets(int fd, off_t block)
+{
+	const off_t blocks = lseek(fd, 0, SEEK_END) / block;
+	uint64_t count = 1;
+
+	while ((off_t)(2 * count + 1) <= blocks)
+		count *= 2;
+	return count;
+}
+
 static bool receipts_read(int fd, uint64_t key, struct receipts_bucket *b)
 {
-	const off_t size = lseek(fd, 0, SEEK_END);
-
-	for (b->count = 1; (off_t)(2 * b->count + 1) <= size / RECEIPTS_BLOCK;)
-		b->count *= 2;
+	b->header = receipts_header(fd);
+	b->count = receipts_count_buckets(fd, RECEIPTS_BLOCK);
 	b->offset = (off_t)(receipts_index(key, b->count) + 1) * RECEIPTS_BLOCK;
 	return pread(fd, b->slots, sizeof(b->slots), b->offset) == RECEIPTS_BLOCK;
+}
+
+static bool receipts_write(int fd, const struct receipts_bucket *b, size_t i)
+{
+	const size_t size = sizeof(*b->slots);
+
+	return pwrite(fd, &b->slots[i], size, b->offset + (off_t)(i * size)) == (ssize_t)size;
+}
+
+static bool receipts_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
+{
+	return slot->key &&
+	       (off_t)(receipts_index(slot->key, b->count) + 1) * RECEIPTS_BLOCK == b->offset &&
+	       (slot->round == b->header.next.round || slot->round == b->header.oldest);
 }
 
 /*
@@ -105,7 +113,7 @@ static bool receipts_read(int fd, uint64_t key, struct receipts_bucket *b)
 static bool receipts_grow(int fd, uint64_t count)
 {
 	const off_t size = (off_t)count * RECEIPTS_BLOCK;
-	char bytes[32768];
+	char bytes[32 * RECEIPTS_BLOCK];
 	const ssize_t piece = size < (off_t)sizeof(bytes) ? (ssize_t)size : (ssize_t)sizeof(bytes);
 
 	if (count >= RECEIPTS_BUCKETS_MAX)
@@ -117,47 +125,160 @@ static bool receipts_grow(int fd, uint64_t count)
 	return true;
 }
 
-/* Returns the offset of the key in the file, or 0. */
-static off_t receipts_find(int fd, uint64_t key)
+static bool receipts_lookup(int fd, uint64_t key, struct position *ret_stamp)
 {
 	struct receipts_bucket b;
 
-	if (!key || !receipts_read(fd, key, &b))
-		return 0;
+	key &= RECEIPTS_KEY_MASK;
+	if (!receipts_read(fd, key, &b))
+		return false;
 	for (size_t i = 0; i < RECEIPTS_SLOTS; i++)
-		if (b.slots[i] == key)
-			return b.offset + (off_t)(i * sizeof(key));
-	return 0;
+		if (b.slots[i].key == key && receipts_is_live(&b, &b.slots[i])) {
+			*ret_stamp = receipts_stamp(&b.slots[i]);
+			return true;
+		}
+	return false;
 }
 
-static void receipts_insert(int fd, uint64_t key)
+/* Without a stamp, the receipt gets the file's current one. */
+static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
 {
 	struct receipts_bucket b;
 
+	key &= RECEIPTS_KEY_MASK;
 	while (receipts_read(fd, key, &b)) {
-		off_t vacant = 0;
+		size_t i = 0;
 
-		for (size_t i = 0; i < RECEIPTS_SLOTS; i++) {
-			if (b.slots[i] == key)
-				return;
-			if (!b.slots[i] ||
-			    receipts_index(b.slots[i], b.count) != receipts_index(key, b.count))
-				vacant = b.offset + (off_t)(i * sizeof(key));
+		while (i < RECEIPTS_SLOTS && b.slots[i].key != key)
+			i++;
+		if (i == RECEIPTS_SLOTS)
+			for (i = 0; i < RECEIPTS_SLOTS && receipts_is_live(&b, &b.slots[i]);)
+				i++;
+		if (i < RECEIPTS_SLOTS) {
+			b.slots[i] = b.header.next;
+			b.slots[i].key = key & RECEIPTS_KEY_MASK;
+			if (stamp)
+				receipts_set_stamp(&b.slots[i], stamp);
+			(void)receipts_write(fd, &b, i);
+			return;
 		}
-		if (vacant)
-			(void)receipts_write(fd, key, vacant);
-		if (vacant || !receipts_grow(fd, b.count))
+		if (!receipts_grow(fd, b.count))
 			return;
 	}
 }
 
 static void receipts_erase(int fd, uint64_t key)
 {
-	off_t offset;
+	struct receipts_bucket b;
 
+	key &= RECEIPTS_KEY_MASK;
+	if (!receipts_read(fd, key, &b))
+		return;
 	/* A damaged file may contain the key more than once. */
-	while ((offset = receipts_find(fd, key)) && receipts_write(fd, 0, offset))
-		continue;
+	for (size_t i = 0; i < RECEIPTS_SLOTS; i++)
+		if (b.slots[i].key == key) {
+			b.slots[i].key = 0;
+			(void)receipts_write(fd, &b, i);
+		}
+}
+
+static void receipts_convert(int from, int to)
+{
+	uint64_t keys[RECEIPTS_SLOTS];
+	const uint64_t count = receipts_count_buckets(from, sizeof(keys));
+
+	for (uint64_t n = 0; n < count; n++) {
+		if (pread(from, keys, sizeof(keys), (off_t)((n + 1) * sizeof(keys))) !=
+		    sizeof(keys))
+			return;
+		for (size_t i = 0; i < RECEIPTS_SLOTS; i++)
+			if (keys[i] && receipts_index(keys[i], count) == n)
+				receipts_insert(to, keys[i], NULL);
+	}
+}
+
+static int receipts_open_file(const char *directory, bool create)
+{
+	AUTO_CLOSE int own = -1, fd = -1, created = -1;
+	struct receipts_header old, header = {.magic = RECEIPTS_MAGIC};
+	struct stat st;
+
+	if (own_directory_open(directory, "", &own, NULL))
+		return -1;
+	fd = openat(own, RECEIPTS_FILE, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	if (fd < 0 && !create)
+		return -1;
+	old = receipts_header(fd);
+	if (fd < 0 || fstat(fd, &st) < 0 || old.inode != st.st_ino ||
+	    st.st_size > (off_t)(RECEIPTS_BUCKETS_MAX + 1) * RECEIPTS_BLOCK)
+		old.magic = 0;
+	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BLOCK)
+		return TAKE_FD(fd);
+	if (unlinkat(own, RECEIPTS_FILE, 0) < 0 ||
+	    (old.magic == RECEIPTS_MAGIC_1 && old.generation == RECEIPTS_UNUSED))
+		header.generation = RECEIPTS_UNUSED;
+	if (owned_dir_create(own, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
+		return -1;
+	header.inode = st.st_ino;
+	if (!receipts_set_header(created, &header) || ftruncate(created, 2 * RECEIPTS_BLOCK) < 0)
+		return -1;
+	if (old.magic == RECEIPTS_MAGIC_1)
+		receipts_convert(fd, created);
+	return TAKE_FD(created);
+}
+
+int receipts_open(const char *directory)
+{
+	return receipts_open_file(directory, true);
+}
+
+int receipts_open_existing(const char *directory)
+{
+	return receipts_open_file(directory, false);
+}
+
+uint64_t receipts_generation(int fd)
+{
+	return receipts_header(fd).generation;
+}
+
+void receipts_set_generation(int fd, uint64_t generation)
+{
+	struct receipts_header header = receipts_header(fd);
+
+	header.generation = generation;
+	(void)receipts_set_header(fd, &header);
+}
+
+struct position receipts_position(int fd)
+{
+	const struct receipts_header header = receipts_header(fd);
+
+	return receipts_stamp(&header.next);
+}
+
+void receipts_set_position(int fd, const struct position *position)
+{
+	struct receipts_header header = receipts_header(fd);
+
+	receipts_set_stamp(&header.next, position);
+	(void)receipts_set_header(fd, &header);
+}
+
+void receipts_begin_round(int fd)
+{
+	struct receipts_header header = receipts_header(fd);
+
+	header.next.round = (uint8_t)(header.oldest + 1);
+	(void)receipts_set_header(fd, &header);
+}
+
+void receipts_end_round(int fd)
+{
+	struct receipts_header header = receipts_header(fd);
+
+	header.oldest = header.next.round;
+	(void)receipts_set_header(fd, &header);
 }
 
 /*
@@ -173,14 +294,31 @@ static uint64_t receipts_key(const struct entry *e)
 			 entry_is_directory(e) ? sizeof(facts[0]) : sizeof(facts));
 }
 
+bool receipts_find(int fd, const struct entry *e, struct position *ret_stamp)
+{
+	return receipts_lookup(fd, receipts_key(e), ret_stamp);
+}
+
 bool receipts_has(int fd, const struct entry *e)
 {
-	return receipts_find(fd, receipts_key(e)) != 0;
+	struct position stamp;
+
+	return receipts_find(fd, e, &stamp);
 }
 
 void receipts_add(int fd, const struct entry *e)
 {
-	receipts_insert(fd, receipts_key(e));
+	receipts_insert(fd, receipts_key(e), NULL);
+}
+
+void receipts_keep(int fd, const struct entry *e, const struct position *stamp,
+		   const struct lineage *lineage)
+{
+	const size_t middle = LINEAGE_PARENTS / 2;
+	const bool old = lineage->count > middle &&
+			 !position_is_after(stamp, &lineage->parents[middle]);
+
+	receipts_insert(fd, receipts_key(e), old ? &lineage->parents[0] : stamp);
 }
 
 void receipts_remove(int fd, const struct entry *e)
@@ -192,10 +330,12 @@ void receipts_remove(int fd, const struct entry *e)
 
 void receipts_mark_added(int fd, const char *path)
 {
-	receipts_insert(fd, hash_text(path));
+	receipts_insert(fd, hash_text(path), NULL);
 }
 
 bool receipts_was_added(int fd, const char *path)
 {
-	return receipts_find(fd, hash_text(path)) != 0;
+	struct position stamp;
+
+	return receipts_lookup(fd, hash_text(path), &stamp);
 }

@@ -1,33 +1,64 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Receipts: the record of which files on this node are unmodified copies from a source, and may
- * therefore be overwritten or deleted.
+ * Receipts: the record of which files on this node are replicated versions, and since when.
  *
- * A receipt is a 64-bit hash of an entry's path, type, inode, size and modification time, so a
- * local write invalidates it. Only an entry with a receipt may be destroyed. Losing a receipt (a
- * crash, a full disk, a damaged file) can cause a needless conflict but no data loss; therefore
- * nothing is synced and write errors are not reported. All functions accept -1 for the descriptor.
+ * A receipt is a hash of an entry's path, type, inode, size and modification time, so a local write
+ * invalidates it. It is stamped with the position (rsync/state/lineage.h) at which this node received
+ * or announced that version. An entry without a receipt is a conflict when it is displaced. Losing a
+ * receipt can cause only a needless conflict, so write errors are not reported. All functions accept
+ * -1 for the descriptor.
  *
- * .quorate/receipts is a hash set that is used in place, in the byte order of the host: a 512-byte
- * header (magic number with version, the file's own inode, a generation), then 2^n buckets of 64
- * hashes.
+ * .quorate/receipts is a hash table that is used in place, in the byte order of the host: a header
+ * (magic number with version, the file's own inode), then 2^n buckets of 64 receipts. Version 1 had no
+ * stamps; it is converted when it is opened.
  */
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "rsync/state/lineage.h"
+
 #define RECEIPTS_FILE "receipts"
 
 struct entry;
 
+/* What the daemon knows about the receipts of a target (rsync/target/adoption.h). */
+struct receipts_basis {
+	struct lineage source; /* `at` is its latest announcement, and stamps new receipts */
+	/* later versions may have been pulled before their source, now lost, could announce them */
+	struct position doubt;
+	bool unclean; /* files from this position on may have been lost from the page cache */
+	struct position flushed;
+};
+
 /* Opens the receipts of a directory, replacing a missing or invalid file. Returns -1 on failure. */
 int receipts_open(const char *directory);
-void receipts_clear(int receipts); /* also sets the generation to 0 */
+
+/* Like receipts_open(), but creates no missing file, which would make a running `rm -r` fail. */
+int receipts_open_existing(const char *directory);
+
+/* The stamp of receipts that are added from now on. It is kept in the file, and is zero in a new one. */
+struct position receipts_position(int receipts);
+void receipts_set_position(int receipts, const struct position *position);
 
 bool receipts_has(int receipts, const struct entry *entry);
-void receipts_add(int receipts, const struct entry *entry);
+void receipts_add(int receipts, const struct entry *entry); /* also renews the stamp */
 void receipts_remove(int receipts, const struct entry *entry);
+
+/* Like receipts_has(). The stamp is zero for a receipt of version 1. */
+bool receipts_find(int receipts, const struct entry *entry, struct position *ret_stamp);
+
+/*
+ * Keeps a receipt whose stamp is part of the history. A stamp that the history will soon forget is
+ * moved up to its newest parent.
+ */
+void receipts_keep(int receipts, const struct entry *entry, const struct position *stamp,
+		   const struct lineage *lineage);
+
+/* Between these two calls, all receipts that are neither added nor kept expire. */
+void receipts_begin_round(int receipts);
+void receipts_end_round(int receipts);
 
 /*
  * Marks a directory that was created after the initial synchronization. It may be a new release of

@@ -2,8 +2,6 @@
 
 #include "rsync/state/roster.h"
 
-#include "rsync/state/ledger.h"
-
 #define ROSTER_SCORE_ACCEPTED 2000
 #define ROSTER_SCORE_SOURCE 1000
 #define ROSTER_SCORE_BASE 10
@@ -18,16 +16,33 @@ static struct roster_entry *roster_place(struct roster *roster, uint32_t node)
 	return roster->count < ROSTER_MAX ? &roster->entries[roster->count++] : NULL;
 }
 
+/* An earlier release reports no history. A promotion that was seen here still gets its parent. */
+static struct lineage roster_lineage(const struct roster_entry *before, const struct message *now)
+{
+	struct lineage lineage;
+
+	if (now->kind == MESSAGE_HISTORY)
+		return now->lineage;
+	if (!before ||
+	    (before->lineage.at.generation != now->generation && now->state.role != MESSAGE_SOURCE))
+		return lineage_assume(now->generation, now->sequence);
+	lineage = before->lineage;
+	if (lineage.at.generation != now->generation)
+		lineage_extend(&lineage, now->generation, 0);
+	lineage_move(&lineage, now->sequence);
+	return lineage;
+}
+
 void roster_update(struct roster *roster, uint32_t node, uint32_t pid,
 		   const struct message *message)
 {
+	const struct lineage lineage = roster_lineage(roster_find(roster, node), message);
 	struct roster_entry *entry = roster_place(roster, node);
 
 	if (entry)
 		*entry = (struct roster_entry){.node = node,
 					       .pid = pid,
-					       .generation = message->generation,
-					       .sequence = message->sequence,
+					       .lineage = lineage,
 					       .state = message->state,
 					       .update = ++roster->updates};
 }
@@ -62,9 +77,9 @@ const struct roster_entry *roster_source(const struct roster *roster)
 
 		if (e->state.role != MESSAGE_SOURCE)
 			continue;
-		if (source && e->generation == source->generation)
+		if (source && e->lineage.at.generation == source->lineage.at.generation)
 			twice = true;
-		if (source && e->generation <= source->generation)
+		if (source && e->lineage.at.generation <= source->lineage.at.generation)
 			continue;
 		source = e;
 		twice = false;
@@ -77,32 +92,34 @@ uint64_t roster_highest(const struct roster *roster)
 	uint64_t highest = 0;
 
 	for (size_t i = 0; i < roster->count; i++)
-		if (roster->entries[i].generation > highest)
-			highest = roster->entries[i].generation;
+		if (roster->entries[i].lineage.at.generation > highest)
+			highest = roster->entries[i].lineage.at.generation;
 	return highest;
 }
 
 /*
- * Builds a node's rank for ledger_compare(). With `by_pace`, the sequence number is replaced by
- * whether the node keeps up with the source.
+ * Returns more than 0 if `a` is the better copy to promote. A directory that the guard has rejected
+ * ranks last, whatever its history. With `by_pace`, the sequence number is replaced by whether the
+ * node keeps up with the source.
  */
-static struct ledger roster_copy(const struct roster_entry *entry, bool by_pace)
-{
-	const bool keeps_up = entry->state.lag < ROSTER_LAG_S &&
-			      !(entry->state.flags & MESSAGE_STALLED);
-
-	return (struct ledger){.generation = entry->generation,
-			       .sequence = by_pace ? keeps_up : entry->sequence,
-			       .whole = entry->state.flags & MESSAGE_WHOLE};
-}
-
-/* A directory that the guard has rejected ranks last, whatever its state file says. */
 static int roster_compare(const struct roster_entry *a, const struct roster_entry *b, bool by_pace)
 {
-	const bool a_sick = a->state.flags & MESSAGE_SICK, b_sick = b->state.flags & MESSAGE_SICK;
-	const struct ledger one = roster_copy(a, by_pace), other = roster_copy(b, by_pace);
+	uint64_t ranks[2][4];
 
-	return a_sick != b_sick ? b_sick - a_sick : ledger_compare(&one, &other);
+	for (size_t i = 0; i < 2; i++) {
+		const struct roster_entry *e = i ? b : a;
+		const bool keeps_up = e->state.lag < ROSTER_LAG_S &&
+				      !(e->state.flags & MESSAGE_STALLED);
+
+		ranks[i][0] = !(e->state.flags & MESSAGE_SICK);
+		ranks[i][1] = e->lineage.at.generation;
+		ranks[i][2] = e->state.flags & MESSAGE_WHOLE;
+		ranks[i][3] = by_pace ? keeps_up : e->lineage.at.sequence;
+	}
+	for (size_t i = 0; i < 4; i++)
+		if (ranks[0][i] != ranks[1][i])
+			return ranks[0][i] > ranks[1][i] ? 1 : -1;
+	return 0;
 }
 
 /*
@@ -131,7 +148,8 @@ bool roster_has_weights(const struct roster *roster, size_t nodes)
 	size_t known = 0;
 
 	for (size_t i = 0; i < roster->count; i++)
-		known += roster->entries[i].generation || roster->entries[i].sequence;
+		known += roster->entries[i].lineage.at.generation ||
+			 roster->entries[i].lineage.at.sequence;
 	return known >= nodes;
 }
 
@@ -160,7 +178,7 @@ int roster_score(const struct roster *roster, uint32_t node)
 		return ROSTER_SCORE_SICK;
 	if (own->state.role == MESSAGE_SOURCE)
 		return ROSTER_SCORE_SOURCE;
-	if (source && own->generation > source->generation)
+	if (source && own->lineage.at.generation > source->lineage.at.generation)
 		return ROSTER_SCORE_ACCEPTED;
 	/*
 	 * While a source is being written to, its targets overtake each other all the time. Each new score would

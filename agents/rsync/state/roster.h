@@ -16,7 +16,7 @@
 
 struct roster_entry {
 	uint32_t node, pid; /* identify the daemon */
-	uint64_t generation, sequence;
+	struct lineage lineage;
 	struct message_state state;
 	uint64_t update; /* the value of roster.updates when this state was stored */
 };

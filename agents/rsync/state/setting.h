@@ -7,6 +7,7 @@ struct history;
 struct hooks;
 struct log;
 struct loop;
+struct receipts_basis;
 struct rsync_config;
 struct survey;
 
@@ -14,10 +15,11 @@ struct setting {
 	struct loop *loop;
 	const struct rsync_config *config;
 	const struct filter *filter;
-	struct hooks *hooks;	 /* may be NULL */
-	struct history *history; /* what earlier passes did; may be NULL */
-	struct survey *survey;	 /* may be NULL */
-	const struct log *log;	 /* used to log saved conflicts; may be NULL */
+	struct hooks *hooks;		    /* may be NULL */
+	struct history *history;	    /* what earlier passes did; may be NULL */
+	const struct receipts_basis *basis; /* may be NULL */
+	struct survey *survey;		    /* may be NULL */
+	const struct log *log;		    /* used to log saved conflicts; may be NULL */
 	/*
 	 * The openssl option that verifies the source's certificate, or NULL
 	 * (rsync/daemon/certificate.h).

@@ -30,21 +30,19 @@ static int64_t adoption_verified(const struct setting *setting, const struct ent
 }
 
 bool adoption_start(struct adoption *a, const struct install *in, const struct pass_order *order,
-		    const struct changes *differences, int64_t compared)
+		    struct changes *differences, int64_t compared)
 {
 	AUTO_ENTRY struct entry token = ENTRY_INIT;
 	const bool marked = !entry_open(in->top, CONFIG_OWN_DIRECTORY "/" GUARD_TOKEN, &token);
 	const uint64_t generation = receipts_generation(in->receipts);
-	/*
-	 * A generation token without a state file comes from another cluster, whose generation
-	 * numbers mean nothing here.
-	 */
-	const bool foreign = marked && order->conflicts && !order->known;
+	static const struct receipts_basis none;
+	const struct receipts_basis *basis = in->setting->basis ? in->setting->basis : &none;
 
-	if (generation == order->generation && !foreign)
+	if (generation == order->generation && !order->conflicts && !basis->unclean)
 		return false;
 	*a = (struct adoption){.install = in,
 			       .order = order,
+			       .basis = basis,
 			       .differences = differences,
 			       .compared = compared,
 			       .walk = WALK_INIT};
@@ -70,11 +68,41 @@ static bool adoption_was_verified(const struct adoption *a, const struct entry *
 			     entry_time(root.st.stx_ctime) <= a->verified);
 }
 
+/* Returns whether the source's history includes the version that a receipt was issued for. */
+static bool adoption_is_covered(const struct adoption *a, const struct position *stamp)
+{
+	const struct receipts_basis *basis = a->basis;
+
+	if (!stamp->generation) /* it stands for the position of the whole copy */
+		return !a->order->conflicts;
+	if (stamp->generation != basis->source.at.generation && basis->doubt.generation &&
+	    position_is_after(stamp, &basis->doubt))
+		return false;
+	return lineage_contains(&basis->source, stamp);
+}
+
+static void adoption_keep(struct adoption *a, const struct position *stamp, bool equal)
+{
+	const struct entry *e = &a->walk.entry;
+
+	if (stamp->generation)
+		receipts_keep(a->install->receipts, e, stamp, &a->basis->source);
+	else if (equal)
+		receipts_add(a->install->receipts, e);
+	if (equal && entry_is_file(e) && a->basis->unclean &&
+	    !position_is_after(&a->basis->flushed, stamp)) {
+		history_note_unverified(a->install->setting->history, e->path);
+		changes_add(a->differences, CHANGE_FILE, e->path);
+	}
+}
+
 bool adoption_step(struct adoption *a)
 {
 	const struct entry *e = &a->walk.entry;
 	const int receipts = a->install->receipts;
-	bool equal, adopted = false;
+	const bool suspect = a->order->known && (a->order->conflicts || a->basis->unclean);
+	struct position stamp;
+	bool equal, proven;
 
 	if (!walk_next_replicated(&a->walk)) {
 		if (a->compared && !a->walk.error)
@@ -83,14 +111,16 @@ bool adoption_step(struct adoption *a)
 	}
 	equal = a->compared && !changes_find(a->differences, e->path) &&
 		!changes_obsoletes(a->differences, e->path);
-	if (!equal && a->order->conflicts)
+	if (receipts_find(receipts, e, &stamp)) {
+		if (adoption_is_covered(a, &stamp)) {
+			adoption_keep(a, &stamp, equal);
+			return true;
+		}
 		receipts_remove(receipts, e);
-	else if (receipts_has(receipts, e))
-		return true;
-	else if ((equal && entry_time(e->st.stx_ctime) < a->compared) ||
-		 adoption_was_verified(a, e))
-		adopted = !entry_has_writer(e);
-	if (adopted)
+	}
+	proven = equal && entry_time(e->st.stx_ctime) < a->compared &&
+		 !(suspect && entry_is_file(e));
+	if ((proven || adoption_was_verified(a, e)) && !entry_has_writer(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		history_note_unverified(a->install->setting->history, e->path);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Adoption marks existing files as copies of the source's, by issuing receipts
- * (rsync/state/receipts.h) for files that no pass has delivered: those of a pre-seeded directory, a
- * former source or an earlier Quorate release. It runs once per source generation, after a full
- * comparison, and adopts every file that the comparison found equal.
+ * Adoption checks the receipts (rsync/state/receipts.h) against the history of a new source, after the
+ * first full comparison with it and before anything is changed:
  *
- * After a failover (pass_order.conflicts) it also revokes the receipts of files that differ: their
- * source is gone, so this node may have the only copy.
+ *  - A receipt from beyond that history is revoked, since this node may have the only copy.
+ *  - A file without a receipt gets one if it equals the source's. Size and time prove that only for a
+ *    pre-seeded directory or an ancestor of the source's; otherwise it is compared by checksum.
+ *  - After an unclean shutdown, so is every file that may not have reached the disk.
  *
  * A file that is open for writing is not adopted, because a write through a memory mapping need not
  * change its time. Any file that was not adopted is compared by checksum in the first full pass that
@@ -22,11 +22,13 @@
 struct changes;
 struct install;
 struct pass_order;
+struct receipts_basis;
 
 struct adoption {
 	const struct install *install;
 	const struct pass_order *order;
-	const struct changes *differences;
+	const struct receipts_basis *basis;
+	struct changes *differences;
 	/* entry_now() before the comparison; 0 if the comparison was incomplete */
 	int64_t compared;
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
@@ -36,8 +38,7 @@ struct adoption {
 
 /* Returns false if there is nothing to do. The arguments are borrowed; release `walk` at the end. */
 bool adoption_start(struct adoption *adoption, const struct install *install,
-		    const struct pass_order *order, const struct changes *differences,
-		    int64_t compared);
+		    const struct pass_order *order, struct changes *differences, int64_t compared);
 bool adoption_step(struct adoption *adoption); /* handles one entry; false when finished */
 
 /*

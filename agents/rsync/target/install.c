@@ -80,6 +80,8 @@ int install_open(struct install *in, const struct setting *setting, const char *
 	if (r)
 		return r;
 	trash_make_room(setting, 0);
+	if (setting->basis)
+		receipts_set_position(in->receipts, &setting->basis->source.at);
 	return stage_open(directory, lane, &in->stage, fault);
 }
 
@@ -487,7 +489,8 @@ void install_keep_seed(struct install *in, const struct stage_seed *seed,
 	const bool retimed = updated && seed->size == staged->st.stx_size &&
 			     entry_time(staged->st.stx_mtime) != entry_time(staged->st.stx_ctime);
 
-	if (seed->received ? retimed : stage_is_intact(seed, staged) && !entry_has_writer(staged))
+	if (seed->received ? retimed || receipts_has(in->receipts, staged) :
+			     stage_is_intact(seed, staged) && !entry_has_writer(staged))
 		receipts_add(in->receipts, staged);
 	if (updated)
 		(void)install_changed(in, staged->path);

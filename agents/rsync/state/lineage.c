@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "rsync/state/lineage.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/random.h>
+
+#include "base/buf.h"
+#include "base/deadline.h"
+#include "base/num.h"
+
+bool position_same_generation(const struct position *a, const struct position *b)
+{
+	return a->generation == b->generation && (a->id == b->id || !a->id || !b->id);
+}
+
+bool position_is_after(const struct position *a, const struct position *b)
+{
+	return position_same_generation(a, b) ? a->sequence > b->sequence :
+						a->generation > b->generation;
+}
+
+bool lineage_contains(const struct lineage *l, const struct position *position)
+{
+	const struct position *step = &l->at;
+
+	if (!position->generation)
+		return true;
+	for (size_t i = 0; !position_same_generation(step, position); step = &l->parents[i++])
+		if (i == l->count)
+			return l->assumed && position->generation < step->generation;
+	return position->sequence <= step->sequence;
+}
+
+enum lineage_relation lineage_compare(const struct lineage *a, const struct lineage *b)
+{
+	if (lineage_contains(a, &b->at))
+		return lineage_contains(b, &a->at) ? LINEAGE_EQUAL : LINEAGE_DESCENDANT;
+	return lineage_contains(b, &a->at) ? LINEAGE_ANCESTOR : LINEAGE_DIVERGED;
+}
+
+struct lineage lineage_assume(uint64_t generation, uint64_t sequence)
+{
+	return (struct lineage){.at = {.generation = generation, .sequence = sequence},
+				.assumed = true};
+}
+
+static bool lineage_is_assumed(const struct lineage *l)
+{
+	return !(l->count ? l->parents[l->count - 1].id : l->at.id);
+}
+
+void lineage_extend(struct lineage *l, uint64_t generation, uint32_t id)
+{
+	if (l->at.generation) {
+		l->count += l->count < LINEAGE_PARENTS;
+		memmove(l->parents + 1, l->parents, (l->count - 1) * sizeof(*l->parents));
+		l->parents[0] = l->at;
+	}
+	l->at = (struct position){.generation = generation, .id = id};
+	l->assumed = lineage_is_assumed(l);
+}
+
+void lineage_branch(struct lineage *l, uint64_t generation)
+{
+	uint32_t id = (uint32_t)deadline_now(); /* if the kernel has no entropy yet */
+
+	(void)!getrandom(&id, sizeof(id), GRND_NONBLOCK);
+	lineage_extend(l, generation, id ? id : 1);
+}
+
+void lineage_move(struct lineage *l, uint64_t sequence)
+{
+	l->at.sequence = sequence;
+	if (position_is_after(&l->changed, &l->at))
+		l->changed = l->at;
+}
+
+void position_print(const struct position *p, struct buf *text)
+{
+	buf_addf(text, "%" PRIu64 ":%" PRIu32 ":%" PRIu64, p->generation, p->id, p->sequence);
+}
+
+int position_parse(const char *text, size_t length, struct position *ret_position)
+{
+	long long values[3];
+	char copy[64], *rest = copy;
+
+	if (length >= sizeof(copy) || memchr(text, '\0', length))
+		return -EBADMSG;
+	memcpy(copy, text, length);
+	copy[length] = '\0';
+	for (size_t i = 0; i < 3; i++)
+		if (!rest ||
+		    num_parse(strsep(&rest, ":"), 0, i == 1 ? UINT32_MAX : INT64_MAX, &values[i]))
+			return -EBADMSG;
+	if (rest)
+		return -EBADMSG;
+	*ret_position =
+		(struct position){(uint64_t)values[0], (uint32_t)values[1], (uint64_t)values[2]};
+	return 0;
+}
+
+void lineage_print(const struct lineage *l, struct buf *text)
+{
+	position_print(&l->changed, text);
+	for (size_t i = 0; i <= l->count; i++) {
+		buf_adds(text, " ");
+		position_print(i ? &l->parents[i - 1] : &l->at, text);
+	}
+}
+
+int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage)
+{
+	struct position words[LINEAGE_PARENTS + 2];
+	size_t count = 0;
+
+	/* A later release may keep more generations. */
+	for (size_t at = 0; at <= length && count < ARRAY_SIZE(words); count++) {
+		const char *blank = memchr(text + at, ' ', length - at);
+		const size_t size = blank ? (size_t)(blank - text) - at : length - at;
+
+		if (position_parse(text + at, size, &words[count]))
+			return -EBADMSG;
+		at += size + 1;
+	}
+	if (count < 2)
+		return -EBADMSG;
+	*ret_lineage = (struct lineage){.changed = words[0], .at = words[1], .count = count - 2};
+	memcpy(ret_lineage->parents, words + 2, (count - 2) * sizeof(*words));
+	ret_lineage->assumed = lineage_is_assumed(ret_lineage);
+	return 0;
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The history of a copy of the directory. Every promotion starts a generation with a random ID, and
+ * records the position of the copy that was promoted. Only lineage_branch() does I/O.
+ *
+ * A copy at a position has every version of a file that the source had announced by then, or has
+ * replaced it on a user's instruction.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define LINEAGE_PARENTS 31 /* older generations are forgotten */
+
+struct buf;
+
+struct position {
+	uint64_t generation; /* 0: no position */
+	/* 0 if an earlier Quorate release has reported the generation; its number then identifies it */
+	uint32_t id;
+	uint64_t sequence; /* the last change message of the generation that was fully applied */
+};
+
+struct lineage {
+	struct position at;
+	/* the last announcement that changed a file; later ones only requested comparisons */
+	struct position changed;
+	struct position
+		parents[LINEAGE_PARENTS]; /* where earlier generations ended, newest first */
+	size_t count;
+	/* the oldest generation has no ID, and is assumed to descend from all lower numbers */
+	bool assumed;
+};
+
+enum lineage_relation {
+	LINEAGE_EQUAL,
+	LINEAGE_ANCESTOR,
+	LINEAGE_DESCENDANT,
+	LINEAGE_DIVERGED, /* also if the common ancestor is forgotten */
+};
+
+bool position_same_generation(const struct position *a, const struct position *b);
+
+/* Returns whether `a` is later in the same generation, or in one with a higher number. */
+bool position_is_after(const struct position *a, const struct position *b);
+
+/* Returns whether a copy with this history has passed through the position. */
+bool lineage_contains(const struct lineage *lineage, const struct position *position);
+
+/* Returns what `a` is to `b`. */
+enum lineage_relation lineage_compare(const struct lineage *a, const struct lineage *b);
+
+/* Returns the history of a copy for which an earlier Quorate release has reported this position. */
+struct lineage lineage_assume(uint64_t generation, uint64_t sequence);
+
+/* Makes the current position the parent of a new generation, with this ID or with a random one. */
+void lineage_extend(struct lineage *lineage, uint64_t generation, uint32_t id);
+void lineage_branch(struct lineage *lineage, uint64_t generation);
+
+/* Moves to another position of the current generation. */
+void lineage_move(struct lineage *lineage, uint64_t sequence);
+
+/*
+ * A position is written as GENERATION:ID:SEQUENCE. A history is a list of positions, separated by
+ * spaces: `changed`, `at`, and the parents. The parsers return 0 or -EBADMSG.
+ */
+void position_print(const struct position *position, struct buf *text);
+int position_parse(const char *text, size_t length, struct position *ret_position);
+void lineage_print(const struct lineage *lineage, struct buf *text);
+int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage);

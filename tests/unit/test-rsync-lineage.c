@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Histories of copies, and the receipts that are stamped with their positions.
+ */
+
+#include <errno.h>
+#include <fcntl.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "base/buf.h"
+#include "base/hash.h"
+#include "rsync/state/entry.h"
+#include "rsync/state/lineage.h"
+#include "rsync/state/receipts.h"
+#include "scratch.h"
+
+static struct lineage parse(const char *text)
+{
+	struct lineage lineage;
+
+	assert_int_equal(lineage_parse(text, strlen(text), &lineage), 0);
+	return lineage;
+}
+
+static void test_relations(void **state)
+{
+	static const struct {
+		const char *a, *b;
+		enum lineage_relation relation;
+	} rows[] = {
+		{"0:0:0 1:11:5", "0:0:0 1:11:5", LINEAGE_EQUAL},
+		{"0:0:0 1:11:4", "0:0:0 1:11:5", LINEAGE_ANCESTOR},
+		{"0:0:0 0:0:0", "0:0:0 1:11:5", LINEAGE_ANCESTOR},
+		{"0:0:0 2:22:0 1:11:5", "0:0:0 1:11:5", LINEAGE_DESCENDANT},
+		/* a stale copy was promoted */
+		{"0:0:0 1:11:150", "0:0:0 2:22:900 1:11:5", LINEAGE_DIVERGED},
+		/* a number was used twice */
+		{"0:0:0 2:22:1 1:11:5", "0:0:0 2:23:7 1:11:5", LINEAGE_DIVERGED},
+		/* an earlier release reports no ID and no parent */
+		{"0:0:0 2:0:3", "0:0:0 2:22:7 1:11:5", LINEAGE_ANCESTOR},
+		{"0:0:0 1:0:3", "0:0:0 3:33:7 2:0:5", LINEAGE_ANCESTOR},
+		{"0:0:0 2:0:6", "0:0:0 3:33:7 2:0:5", LINEAGE_DIVERGED},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const struct lineage a = parse(rows[i].a), b = parse(rows[i].b);
+
+		if (lineage_compare(&a, &b) != rows[i].relation)
+			fail_msg("%s and %s", rows[i].a, rows[i].b);
+	}
+}
+
+static void test_malformed(void **state)
+{
+	static const char *const texts[] = {"",
+					    "1:1:1",
+					    "1:1:1 ",
+					    "1:1:1 1:1",
+					    "1:1:1 1:1:1:1",
+					    "1:1:1 1:4294967296:1",
+					    "1:1:1 -1:1:1"};
+	struct lineage lineage;
+
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+		assert_int_equal(lineage_parse(texts[i], strlen(texts[i]), &lineage), -EBADMSG);
+}
+
+static void test_forgotten_ancestor_is_diverged(void **state)
+{
+	const struct lineage first = parse("0:0:0 1:11:5");
+	struct lineage later = first;
+
+	for (uint64_t i = 0; i < LINEAGE_PARENTS; i++)
+		lineage_branch(&later, i + 2);
+	assert_int_equal(lineage_compare(&first, &later), LINEAGE_ANCESTOR);
+	lineage_branch(&later, LINEAGE_PARENTS + 2);
+	assert_int_equal(lineage_compare(&first, &later), LINEAGE_DIVERGED);
+}
+
+struct model_copy {
+	struct lineage lineage;
+	uint64_t events; /* one bit for each promotion and write that the copy has seen */
+	bool source;
+};
+
+/* Nodes are promoted, written to and copied at random. A history must order them as their events do. */
+static void test_random_histories(void **state)
+{
+	for (unsigned seed = 1; seed <= 300; seed++) {
+		struct model_copy copies[4] = {{.events = 0}};
+		unsigned random = seed, next = 0;
+
+		while (next < LINEAGE_PARENTS) {
+			struct model_copy *a = &copies[rand_r(&random) % 4];
+			const struct model_copy *b = &copies[rand_r(&random) % 4];
+			const int action = rand_r(&random) % 3;
+
+			if (!action) {
+				*a = (struct model_copy){b->lineage, b->events, false};
+				continue;
+			}
+			if (action == 1 && a->source)
+				lineage_move(&a->lineage, a->lineage.at.sequence + 1);
+			else
+				lineage_extend(&a->lineage, a->lineage.at.generation + 1, next + 1);
+			a->source = true;
+			a->events |= 1ULL << next++;
+			assert_int_equal(lineage_contains(&a->lineage, &b->lineage.at),
+					 !(b->events & ~a->events));
+			assert_int_equal(lineage_contains(&b->lineage, &a->lineage.at),
+					 !(a->events & ~b->events));
+		}
+	}
+}
+
+static int open_receipts(struct scratch *scratch)
+{
+	(void)mkdir(scratch_path(scratch, ".quorate"), 0700);
+	return receipts_open(scratch->directory);
+}
+
+static void test_stamps(void **state)
+{
+	const struct entry kept = {.path = "kept"}, dropped = {.path = "dropped"};
+	AUTO_CLOSE int receipts = open_receipts(*state);
+	struct lineage lineage = parse("0:0:0 1:11:5");
+	struct position stamp;
+
+	receipts_set_position(receipts, &lineage.at);
+	receipts_add(receipts, &kept);
+	receipts_add(receipts, &dropped);
+	receipts_begin_round(receipts);
+	assert_true(receipts_has(receipts, &dropped));
+	/* A receipt outlives any number of promotions. */
+	for (uint64_t generation = 2; generation < 100; generation++) {
+		lineage_branch(&lineage, generation);
+		assert_true(receipts_find(receipts, &kept, &stamp));
+		assert_true(lineage_contains(&lineage, &stamp));
+		assert_true(generation > 10 || (stamp.id == 11 && stamp.sequence == 5));
+		receipts_keep(receipts, &kept, &stamp, &lineage);
+	}
+	receipts_end_round(receipts);
+	assert_true(receipts_has(receipts, &kept));
+	assert_false(receipts_has(receipts, &dropped));
+}
+
+/* Version 1 has a header and buckets of 512 bytes. A hash in the wrong bucket is not a receipt. */
+static void test_receipts_of_version_1(void **state)
+{
+	struct scratch *scratch = *state;
+	const uint64_t valid = hash_text("valid"), stale = hash_text("stale");
+	uint64_t blocks[3][64] = {{0x3174706365527251ULL, 0, 7}};
+	AUTO_CLOSE int old = -1, receipts = -1;
+	struct stat st;
+
+	assert_int_equal(mkdir(scratch_path(scratch, ".quorate"), 0700), 0);
+	old = open(scratch_path(scratch, ".quorate/receipts"), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	assert_int_equal(fstat(old, &st), 0);
+	blocks[0][1] = st.st_ino;
+	blocks[1 + ((valid ^ valid >> 32) & 1)][3] = valid;
+	blocks[2 - ((stale ^ stale >> 32) & 1)][4] = stale;
+	assert_int_equal(write(old, blocks, sizeof(blocks)), sizeof(blocks));
+	receipts = open_receipts(scratch);
+	assert_true(receipts_was_added(receipts, "valid"));
+	assert_false(receipts_was_added(receipts, "stale"));
+	assert_int_equal(receipts_generation(receipts), 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_relations),
+		cmocka_unit_test(test_malformed),
+		cmocka_unit_test(test_forgotten_ancestor_is_diverged),
+		cmocka_unit_test(test_random_histories),
+		cmocka_unit_test_setup_teardown(test_stamps, scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_receipts_of_version_1, scratch_setup,
+						scratch_teardown),
+	};
+
+	return cmocka_run_group_tests_name("rsync-lineage", tests, NULL, NULL);
+}
