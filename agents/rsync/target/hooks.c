@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "daemon/child.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/hook_list.h"
 
 #define HOOK_OUTPUT_MAX 4096 /* bytes kept from the end of a command's output */
@@ -181,14 +182,19 @@ static int hooks_start(struct hooks *hooks)
 {
 	static const struct child_ops ops = {.output = hooks_output, .done = hooks_done};
 	const char *const argv[] = {"/bin/sh", "-c", hooks->list.items[hooks->at].command, NULL};
+	char directory[32];
 	const struct child_plan plan = {.argv = argv,
-					.directory = hooks->directory,
+					.directory = directory,
 					.milliseconds = hooks->milliseconds,
 					.ops = &ops,
 					.data = hooks};
 	struct fault fault = FAULT_INIT;
-	int r = child_start(hooks->loop, &plan, &hooks->child, &fault);
+	AUTO_CLOSE int top = -1;
+	int r = trusted_path_open(hooks->directory, &top, &fault);
 
+	(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d", top);
+	if (!r)
+		r = child_start(hooks->loop, &plan, &hooks->child, &fault);
 	if (r) {
 		hooks->failures++;
 		(void)snprintf(hooks->error, sizeof(hooks->error), "hook: %s", fault.reason);

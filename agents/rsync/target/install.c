@@ -364,6 +364,9 @@ int install_entry(struct install *in, const char *path)
 
 	if (r)
 		return install_fail(in, "install", path, r);
+	/* Nothing would listen on a copy of a socket, and it could never be removed again. */
+	if (S_ISSOCK(staged.st.stx_mode))
+		return install_remove(in, path, false);
 	r = install_lookup(in, path, &live);
 	if (r == -EXDEV && live.parent < 0)
 		return 0;
