@@ -132,6 +132,7 @@ static void report_named(struct report *report, char *line)
 
 	if (length > LIST_COLUMN && !strncmp(line, "*missing ", 9) &&
 	    strspn(line + 8, " ") >= LIST_COLUMN - 8) {
+		report->deleted++;
 		report_unescape(line);
 		if (report->seen && changes_accepts(line + LIST_COLUMN))
 			report->seen(CHANGE_GONE, line + LIST_COLUMN, report->data);
