@@ -96,8 +96,9 @@ void pull_kill(struct pull **pull)
 	*pull = NULL;
 }
 
-void trash_make_room(const struct setting *setting, uint64_t bytes)
+bool trash_make_room(const struct setting *setting, uint64_t bytes)
 {
+	return false;
 }
 
 void disk_drop_parts(const char *tree, const char *name)

@@ -343,34 +343,37 @@ void trash_close(struct trash *trash)
 	blocking_job_abandon(&trash->job);
 }
 
-void trash_make_room(const struct setting *setting, uint64_t bytes)
+bool trash_make_room(const struct setting *setting, uint64_t bytes)
 {
 	const struct deadline deadline = deadline_in(TRASH_WAIT_MS);
 	struct trash *t = trash_of(setting);
 	AUTO_CLOSE int store = -1;
 	struct trash_disk disk;
+	uint64_t yielded;
 
 	if (trash_open(setting->config, false, &store, NULL))
-		return;
+		return false;
 	disk = trash_measure_disk(store, 0);
 	if ((disk.spare >= (int64_t)bytes && disk.spare_inodes >= 0) ||
 	    (t && bytes > disk.free + t->usage.bytes))
-		return;
-	trash_log_yielded(setting, trash_discard_oldest(store, 0, bytes, &deadline));
+		return false;
+	yielded = trash_discard_oldest(store, 0, bytes, &deadline);
+	trash_log_yielded(setting, yielded);
 	if (t && deadline_passed(&deadline))
 		t->wanted = bytes;
 	if (t)
 		t->measured = 0;
 	trash_maintain(setting);
+	return yielded;
 }
 
-void trash_give_way(const struct setting *setting)
+bool trash_give_way(const struct setting *setting)
 {
 	const struct trash *t = trash_of(setting);
 	AUTO_CLOSE int store = -1;
 
-	if (t && !trash_open(setting->config, false, &store, NULL))
-		trash_make_room(setting, trash_measure_disk(store, 0).free + t->usage.bytes / 4);
+	return t && !trash_open(setting->config, false, &store, NULL) &&
+	       trash_make_room(setting, trash_measure_disk(store, 0).free + t->usage.bytes / 4);
 }
 
 int trash_put(const struct setting *setting, int *store, const struct conflicts_set *set, int top,
@@ -388,7 +391,7 @@ int trash_put(const struct setting *setting, int *store, const struct conflicts_
 	/* A second attempt may find room, or the parents that a sweep has just removed. */
 	for (int attempt = 0; attempt < 2 && r < 0; attempt++) {
 		if (attempt)
-			trash_make_room(setting, 0);
+			(void)trash_make_room(setting, 0);
 		r = *store < 0 ? trash_open(config, true, store, NULL) : 0;
 		if (!r)
 			r = conflicts_save(*store, set, top, e, copy && !attempt);

@@ -54,12 +54,13 @@ int trash_put(const struct setting *setting, int *store, const struct conflicts_
 
 /*
  * Discards the oldest files until `bytes` more fit on the disk, unless even an empty trash would not
- * be enough. What takes longer than a moment continues in the background.
+ * be enough. What takes longer than a moment continues in the background. Returns whether it
+ * discarded any.
  */
-void trash_make_room(const struct setting *setting, uint64_t bytes);
+bool trash_make_room(const struct setting *setting, uint64_t bytes);
 
-/* Discards the oldest quarter, after a transfer of unknown size has filled the disk. */
-void trash_give_way(const struct setting *setting);
+/* The same for the oldest quarter, after a transfer of unknown size has filled the disk. */
+bool trash_give_way(const struct setting *setting);
 
 /* Enforces the limits, in a thread. Call it every few seconds in any role; it is usually free. */
 void trash_maintain(const struct setting *setting);

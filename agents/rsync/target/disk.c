@@ -13,6 +13,8 @@
 #include "base/owned_dir.h"
 #include "rsync/state/own_directory.h"
 
+#define DISK_FEW 64 /* filesystems refuse to allocate their last few blocks */
+
 int disk_prepare(const char *tree, const char *name, struct fault *fault)
 {
 	AUTO_CLOSE int own = -1;
@@ -67,6 +69,14 @@ uint64_t disk_free(const char *tree)
 	if (statvfs(tree, &fs) < 0 || !fs.f_blocks)
 		return UINT64_MAX;
 	return (uint64_t)fs.f_bfree * fs.f_frsize;
+}
+
+bool disk_is_full(const char *tree)
+{
+	struct statvfs fs;
+
+	return !statvfs(tree, &fs) &&
+	       ((fs.f_blocks && fs.f_bavail < DISK_FEW) || (fs.f_files && !fs.f_ffree));
 }
 
 const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_MAX])

@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct fault;
@@ -23,6 +24,8 @@ uint64_t disk_arrived(const char *tree, const char *name);
 
 /* Returns the bytes available to root on the directory's filesystem, or UINT64_MAX if unknown. */
 uint64_t disk_free(const char *tree);
+
+bool disk_is_full(const char *tree); /* out of blocks or inodes */
 
 /* Formats a size for a message, such as "12.3 GB". */
 #define DISK_SIZE_MAX 16

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -410,7 +409,11 @@ static void pass_child_done(int status, bool late, void *data)
 	struct pass *p = data;
 
 	p->child = NULL;
-	if (!p->ending && (!WIFEXITED(status) || WEXITSTATUS(status)))
+	if (status && p->step == PASS_ENTER && disk_is_full(p->setting->config->directory)) {
+		pass_note(p, OUTCOME_SPACE, "cannot create a snapshot: the disk is full");
+		p->copied = true;
+		p->step = PASS_CLEAR;
+	} else if (!p->ending && status)
 		pass_note(
 			p, OUTCOME_BROKEN,
 			p->step == PASS_ENTER ?
@@ -481,24 +484,41 @@ static enum pass_step pass_enter(struct pass *p)
 	return PASS_SEED;
 }
 
+/*
+ * Returns whether the new snapshot may become the current one. If the disk stays full, it does so
+ * incomplete, because only that frees the space of the deleted files.
+ */
+static bool pass_may_flip(const struct pass *p)
+{
+	return p->result.outcome == OUTCOME_DONE ||
+	       (p->result.outcome == OUTCOME_SPACE && p->order.low_space);
+}
+
+static enum pass_step pass_list_old(struct pass *p, long keep)
+{
+	argv_release(&p->prune);
+	p->rescued = SNAPSHOT_PRUNE_FIRST;
+	if (snapshot_prune_argv(p->setting->config->directory, keep, &p->prune))
+		pass_note(p, OUTCOME_BROKEN, "cannot list the old snapshots");
+	return PASS_RESCUE;
+}
+
 static enum pass_step pass_flip(struct pass *p)
 {
 	const struct rsync_config *config = p->setting->config;
 	AUTO_FREE char *previous = p->copied ? trusted_path_resolve(config->directory) : NULL;
 	struct fault fault = FAULT_INIT;
 
-	if (!p->copied || p->install.error || p->result.outcome != OUTCOME_DONE)
+	if (!p->copied || p->install.error || !pass_may_flip(p))
 		return PASS_END;
-	if (!p->result.brought && !p->transfer.brought && !p->install.deleted)
+	if (!p->install.deleted &&
+	    (p->result.outcome != OUTCOME_DONE || (!p->result.brought && !p->transfer.brought)))
 		return PASS_CLEAR;
 	if (snapshot_flip(config->directory, p->order.generation, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
-	else if (!previous || snapshot_prune_argv(config->directory, config->keep, &p->prune))
-		pass_note(p, OUTCOME_BROKEN, "cannot list the old snapshots");
-	else
+	else if (previous)
 		snapshot_rescue_start(&p->rescue, &p->install, previous, false);
-	p->rescued = SNAPSHOT_PRUNE_FIRST;
-	return PASS_RESCUE;
+	return pass_list_old(p, p->result.outcome == OUTCOME_DONE ? config->keep : 0);
 }
 
 static enum pass_step pass_rescue(struct pass *p)
@@ -519,7 +539,7 @@ static enum pass_step pass_prune(struct pass *p)
 {
 	if (!p->install.error)
 		pass_child(p, &p->prune, false);
-	return PASS_END;
+	return p->copied ? PASS_END : PASS_CLEAR;
 }
 
 /* Changes -------------------------------------------------------------------------------------- */
@@ -530,7 +550,9 @@ static enum pass_step pass_select(struct pass *p)
 		return PASS_SELECT;
 	if (!p->transfer.wanted.count)
 		return PASS_CONFIRM;
-	return p->setting->config->mode == CONFIG_SNAPSHOT && !p->copied ? PASS_CLEAR : PASS_SEED;
+	if (p->setting->config->mode != CONFIG_SNAPSHOT || p->copied)
+		return PASS_SEED;
+	return p->order.low_space ? pass_list_old(p, 0) : PASS_CLEAR;
 }
 
 static enum pass_step pass_seed(struct pass *p)
@@ -593,7 +615,7 @@ static enum pass_step pass_confirm(struct pass *p)
 		pass_note(p, OUTCOME_BROKEN, "out of memory");
 	if (p->order.lane.name && (p->transfer.retry.count || p->transfer.switches.count))
 		(void)install_fail(&p->install, "install", p->order.paths->items[0].path, -EAGAIN);
-	if (p->order.lane.name || (p->copied && p->result.outcome != OUTCOME_DONE))
+	if (p->order.lane.name || (p->copied && !pass_may_flip(p)))
 		return PASS_END;
 	p->deletions.count_local = p->adopts && !p->order.conflicts;
 	return transfer_confirm_step(&p->transfer) ? PASS_CONFIRM : PASS_GUARD;
@@ -781,8 +803,7 @@ static void pass_finish(void *data)
 	if (result->outcome == OUTCOME_SPACE || result->outcome == OUTCOME_PARTIAL ||
 	    (p->order.full && !result->differed && result->outcome == OUTCOME_DONE))
 		disk_drop_parts(p->into.data, p->order.lane.name ? p->order.lane.name : ".");
-	if (result->outcome == OUTCOME_SPACE)
-		trash_give_way(p->setting);
+	result->made_room = result->outcome == OUTCOME_SPACE && trash_give_way(p->setting);
 	pass_queue_large_files(p);
 	pass_report_held(p);
 	pass_report_blocked(p);

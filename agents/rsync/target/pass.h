@@ -24,6 +24,7 @@ struct pass_result {
 	enum outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
 	bool held;	      /* deletions over the limit wait for the administrator */
 	bool compared;	      /* it was a full pass, or became one */
+	bool made_room;	      /* the disk was full, and the trash has given way */
 	size_t brought, deleted;
 	size_t losses, pruned; /* deletions that count against the limits */
 	/*

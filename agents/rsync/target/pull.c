@@ -361,7 +361,7 @@ static int pull_prepare_next(struct pull *pull)
 		pull_begin_report(pull);
 		pull_request_unlisted(pull);
 		if (!pull_fits(pull))
-			return 0;
+			pull->run = PULL_PROBE;
 	} else if ((bytes = pull_request_portion(pull))) {
 		pull->run = PULL_BY_CONTENT;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->failed) {

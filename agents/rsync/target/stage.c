@@ -3,11 +3,15 @@
 #include "rsync/target/stage.h"
 
 #include <errno.h>
+#include <fcntl.h>
 
 #include "base/owned_dir.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/walk.h"
+
+/* An empty directory that holds the space for STAGE_TEMPORARY, so that a full disk can be cleaned. */
+#define STAGE_SPARE "../spare"
 
 int stage_clear(int stage)
 {
@@ -16,6 +20,7 @@ int stage_clear(int stage)
 
 	for (walk_start(&walk, stage, "", NULL); !r && walk_next(&walk); walk.descend = false)
 		r = owned_dir_remove(stage, walk.entry.name);
+	(void)mkdirat(stage, STAGE_SPARE, 0700);
 	return r ? r : walk.error;
 }
 
@@ -35,8 +40,10 @@ int stage_open(const char *directory, const char *lane, int *ret_stage, struct f
 		r = owned_dir_remove(parent, name);
 	if (!r)
 		r = owned_dir_make(parent, name, ret_stage);
-	if (!r && mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0)
-		r = -errno;
+	if (!r && mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0) {
+		(void)unlinkat(*ret_stage, STAGE_SPARE, AT_REMOVEDIR);
+		r = mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0 ? -errno : 0;
+	}
 	return r ? own_directory_blame(directory, lane ? lane : STAGE_OF_PASS, r, fault) : 0;
 }
 

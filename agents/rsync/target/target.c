@@ -294,8 +294,8 @@ static void target_block(struct target *t, const struct pass_result *result)
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
 	if (t->attempts && !t->retry.set && (t->blocked.count || t->attempts <= TARGET_FAILURES))
 		(void)loop_timer_set(&t->retry, outcome_delay(t->attempts));
-	/* The deletions may have made room. */
-	if (t->attempts && result->deleted && t->low_space)
+	/* The deletions or the trash may have made room. */
+	if (t->attempts && (result->deleted || result->made_room) && t->low_space)
 		t->due |= TARGET_DUE_BLOCKED;
 }
 
