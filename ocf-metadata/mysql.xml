@@ -254,6 +254,22 @@ is stopped. Units: ms, s (the default), min, h. Range: 0 to 1h.</longdesc>
       <shortdesc lang="en">longest wait for a replica</shortdesc>
       <content type="string" default="10s"/>
     </parameter>
+    <parameter name="health_timeout" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">If the primary cannot commit because its storage hangs, fails or is full, or
+if no other node can connect to it, it is demoted after this time, provided
+that a healthy in-sync replica can take over. Locks and overload never cause a
+failover. With 0, the problem is only reported. Units: ms, s (the default),
+min, h. Range: 0 to 1h.</longdesc>
+      <shortdesc lang="en">time until an unhealthy primary is replaced</shortdesc>
+      <content type="string" default="20s"/>
+    </parameter>
+    <parameter name="commit_probe" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">While clients commit nothing, the watcher updates one row of the replicated
+table mysql.quorate_heartbeat every few seconds. Without the probe, a primary
+that cannot commit appears to be idle.</longdesc>
+      <shortdesc lang="en">test commits on an idle primary</shortdesc>
+      <content type="boolean" default="true"/>
+    </parameter>
     <parameter name="write_fence" unique="0" required="0" reloadable="1">
       <longdesc lang="en">The watcher makes the primary read-only within retire_timeout, even if
 Pacemaker hangs, when Corosync loses quorum, exits, or fails to confirm quorum

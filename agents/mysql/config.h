@@ -46,6 +46,8 @@ struct mysql_config {
 	int resync_port;
 	long long retire_timeout; /* milliseconds */
 	long long ack_timeout;	  /* milliseconds; 0: no limit */
+	long long health_timeout; /* milliseconds; 0: only report */
+	bool commit_probe;
 	bool write_fence;
 };
 

@@ -443,6 +443,7 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 	const struct sql_target target = {
 		.host = node->address,
 		.port = node->port,
+		.connect_ms = ctx->connect_ms,
 		.user = ctx->config->replication_user,
 		.password = ctx->password,
 		.logins = ctx->dialect ? ctx->dialect->logins : dialect_mysql.logins,

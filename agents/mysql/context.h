@@ -31,8 +31,9 @@ struct context {
 	bool promoting; /* clients that block the applier may be disconnected */
 	char self[NODE_NAME_MAX];
 	struct config_nodes nodes;
-	char password[256]; /* of the replication user */
-	struct sql *sql;    /* local connection; NULL before context_connect() */
+	char password[256];   /* of the replication user */
+	long long connect_ms; /* for other nodes; see struct sql_target */
+	struct sql *sql;      /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
 	struct view view;	 /* snapshot of the local server, from context_observe() */
 	struct node_state state; /* read from the state file */

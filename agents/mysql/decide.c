@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "mysql/ledger/peer_report.h"
 #include "mysql/observe.h"
 #include "mysql/roles/follow.h"
 #include "mysql/roles/primary.h"
@@ -177,6 +178,12 @@ static struct role_decision decide_primary_state(const struct observation *o, st
 						 o->verdict != DATA_VERIFIED ||
 						 decide_recorded(o, RECORD_PROBLEM)};
 
+	/* Exit code 191 would stay in the status after the problem has ended. */
+	if (*primary_problem_text(o->ctx.view.problem)) {
+		health.warning_only =
+			REPORT(fault, "%s", primary_problem_text(o->ctx.view.problem));
+		return health;
+	}
 	if (decide_primary_degraded(o, fault))
 		return health;
 	health.warning_only = true;
@@ -544,11 +551,15 @@ struct decision decide(const struct observation *o, struct fault *problem)
 
 /* The score and the readers -------------------------------------------------------------------- */
 
-enum decide_score decide_replica_score(const struct observation *o)
+enum decide_score decide_score(const struct observation *o, enum role_state state)
 {
 	const struct context *ctx = &o->ctx;
 	const struct view *v = &ctx->view;
 
+	if (v->step_down)
+		return SCORE_UNELECTABLE;
+	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+		return SCORE_PRIMARY;
 	if (!o->server || o->error)
 		return SCORE_LAST_RESORT;
 	if (o->verdict != DATA_VERIFIED || (ctx->ledger.epoch && !decide_is_in_sync(ctx)) ||

@@ -78,8 +78,8 @@ struct decision decide(const struct observation *observation, struct fault *prob
 /* Returns whether the action was executed in this run. */
 bool decide_has_done(const struct observation *observation, enum decide_action action);
 
-/* Returns the promotion score of an unpromoted instance. */
-enum decide_score decide_replica_score(const struct observation *observation);
+/* Returns the promotion score. Pacemaker demotes a primary with SCORE_UNELECTABLE. */
+enum decide_score decide_score(const struct observation *observation, enum role_state state);
 
 enum decide_readers decide_readers(const struct observation *observation, enum role_state state);
 

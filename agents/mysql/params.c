@@ -303,6 +303,28 @@ const struct param mysql_params[] = {
 			"little effect. With 0, commits wait until the replica recovers or is stopped.",
 	},
 	{
+		.name = "health_timeout",
+		IN(PARAM_DURATION, health_timeout),
+		.fallback = "20s",
+		.max = ONE_HOUR_MS,
+		.reloadable = true,
+		.brief = "time until an unhealthy primary is replaced",
+		.text = "If the primary cannot commit because its storage hangs, fails or is full, or if no "
+			"other node can connect to it, it is demoted after this time, provided that a "
+			"healthy in-sync replica can take over. Locks and overload never cause a failover. "
+			"With 0, the problem is only reported.",
+	},
+	{
+		.name = "commit_probe",
+		IN(PARAM_BOOLEAN, commit_probe),
+		.fallback = "true",
+		.reloadable = true,
+		.brief = "test commits on an idle primary",
+		.text = "While clients commit nothing, the watcher updates one row of the replicated table "
+			"mysql.quorate_heartbeat every few seconds. Without the probe, a primary that "
+			"cannot commit appears to be idle.",
+	},
+	{
 		.name = "write_fence",
 		IN(PARAM_BOOLEAN, write_fence),
 		.fallback = "true",

@@ -122,7 +122,7 @@ int publish_result(struct call *call, const void *config, const void *observatio
 	publish_reader(call, config, publish_is_readable(call, decide_readers(o, state)));
 	if (o->ctx.ledger.epoch)
 		publish_steady_reason(call);
-	(void)snprintf(score, sizeof(score), "%d", decide_replica_score(o));
+	(void)snprintf(score, sizeof(score), "%d", decide_score(o, state));
 	(void)record_set(&call->record, PUBLISH_SCORE, score);
 	return 0;
 }
@@ -130,13 +130,14 @@ int publish_result(struct call *call, const void *config, const void *observatio
 int publish_score(struct call *call, const void *config, enum role_state state)
 {
 	const char *observed = record_get(&call->record, PUBLISH_SCORE);
-	long long score = SCORE_REPLICA;
+	const bool primary = state == ROLE_ACTIVE || state == ROLE_DEGRADED;
+	long long score = primary ? SCORE_PRIMARY : SCORE_REPLICA;
 
 	if (observed)
 		(void)num_parse(observed, INT_MIN, INT_MAX, &score);
 	(void)record_set(&call->record, PUBLISH_SCORE, NULL);
-	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
-		return SCORE_PRIMARY;
+	if (primary)
+		return (int)score;
 	if (record_get(&call->record, RECORD_UNELECTABLE) ||
 	    record_get(&call->record, RECORD_CATCH_UP))
 		return SCORE_UNELECTABLE;

@@ -52,6 +52,11 @@ static int run_request(const struct command_line *line)
 	return joiner_run(true);
 }
 
+static int run_storage_test(const struct command_line *line)
+{
+	return health_test_storage(line->operands[0], line->operands[1], line->operands[2]);
+}
+
 static int run_refresh(const struct command_line *line)
 {
 	return refresh_run();
@@ -100,6 +105,11 @@ static const struct command *const commands[] = {
 	&(const struct command){.name = "receive", .run = run_joiner},
 	&(const struct command){.name = "request", .run = run_request},
 	&(const struct command){.name = "repair", .run = run_repair},
+	&(const struct command){.name = "test-storage",
+				.operands = "USER DATADIR PREFIXES",
+				.min = 3,
+				.max = 3,
+				.run = run_storage_test},
 	&(const struct command){.name = "refresh", .run = run_refresh},
 	NULL,
 };

@@ -198,7 +198,7 @@ int watcher_client_release(struct call *call, const struct deadline *deadline)
 	return control_ask(keeper.socket, "release", deadline, &answer, &call->fault);
 }
 
-bool watcher_client_is_recovering(const struct call *call)
+static bool watcher_client_confirms(const struct call *call, const char *request)
 {
 	const struct deadline wait = deadline_within(&call->deadline, WATCHER_CLIENT_PING_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -206,7 +206,17 @@ bool watcher_client_is_recovering(const struct call *call)
 	struct keeper keeper;
 
 	return !keeper_init(&keeper, call->record_path) &&
-	       !control_ask(keeper.socket, "recovering", &wait, &answer, &fault);
+	       !control_ask(keeper.socket, request, &wait, &answer, &fault);
+}
+
+bool watcher_client_is_recovering(const struct call *call)
+{
+	return watcher_client_confirms(call, "recovering");
+}
+
+bool watcher_client_is_unhealthy(const struct call *call)
+{
+	return watcher_client_confirms(call, "unhealthy");
 }
 
 bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline)

@@ -68,6 +68,9 @@ long long watcher_client_parse_fail_count(const char *output);
 /* Returns whether the watcher is restarting or repairing the server, or is stopping its writes. */
 bool watcher_client_is_recovering(const struct call *call);
 
+/* Returns whether this node is a failing primary that has a successor, or was one recently. */
+bool watcher_client_is_unhealthy(const struct call *call);
+
 /* Returns whether this partition is known to have quorum. */
 bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline);
 

@@ -113,6 +113,9 @@ static void health_of_nodes(const struct state_resource *resource, const char *i
 
 		if (daemon_status_number(report, "errant") > 0)
 			health_add(problems, json_sprintf("errant transactions on %s", node));
+		if (*daemon_status_text(report, "problem"))
+			health_add(problems, json_sprintf("%s: %s", node,
+							  daemon_status_text(report, "problem")));
 		if (daemon_status_flag(report, "stale"))
 			health_add(problems, json_sprintf("not responding on %s", node));
 		else if (primary && report != primary && !daemon_status_flag(primary, "stale") &&

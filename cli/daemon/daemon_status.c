@@ -130,7 +130,9 @@ static const char *daemon_status_mysql_problem(const json_t *status, const json_
 		return "it is waiting for a full copy";
 	if (daemon_status_number(node, "errant") > 0)
 		return "it has errant transactions";
-	if (!daemon_status_is_replicating(DAEMON_MYSQL, status, node))
+	/* A switchover is the way to leave a primary that its replicas cannot reach. */
+	if (!daemon_status_is_replicating(DAEMON_MYSQL, status, node) &&
+	    !*daemon_status_text(daemon_status_primary(DAEMON_MYSQL, status), "problem"))
 		return "it is not replicating from the primary";
 	return daemon_status_flag(node, "in_sync") ? NULL : "it is not in the in-sync set";
 }

@@ -23,6 +23,39 @@ void peer_report_release(struct peer_report *report)
 /* Indexed by enum semisync_role. */
 static const char *const semisync_role_names[] = {"off", "writer", "replica"};
 
+static const struct {
+	const char *name, *text;
+} primary_problems[PROBLEM_COUNT] = {
+	[PROBLEM_NONE] = {"none", ""},
+	[PROBLEM_SLOW] =
+		{"slow",
+		 "no commit completes: the server is overloaded or writes a large transaction"},
+	[PROBLEM_LOCKED] = {"locked",
+			    "commits are blocked by a lock, such as a backup's read lock"},
+	[PROBLEM_PROBE] = {"probe",
+			   "the commit probe cannot write to mysql.quorate_heartbeat; see the log"},
+	[PROBLEM_STORAGE] = {"storage", "cannot commit: the storage hangs, fails or is full"},
+	[PROBLEM_UNREACHABLE] = {"unreachable", "no other node can connect to the primary's port"},
+};
+
+const char *primary_problem_text(long long problem)
+{
+	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].text : "";
+}
+
+static bool peer_report_has_health(const struct peer_health *health)
+{
+	return health->problem || health->ready || health->reached.count || health->unreached.count;
+}
+
+static void peer_report_print_health(const struct peer_health *health, struct buf *text)
+{
+	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name, health->ready);
+	node_names_print(&health->reached, text);
+	buf_adds(text, ":");
+	node_names_print(&health->unreached, text);
+}
+
 void peer_report_print(const struct peer_report *report, struct buf *text)
 {
 	const struct election_vote *v = &report->vote;
@@ -43,6 +76,8 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	if (report->backlog || report->longest_write)
 		buf_addf(text, " backlog=%lld longest_write=%lld", report->backlog,
 			 report->longest_write);
+	if (peer_report_has_health(&report->health))
+		peer_report_print_health(&report->health, text);
 }
 
 static int peer_report_parse_node(struct peer_report *report, const char *node)
@@ -124,6 +159,25 @@ static int peer_report_parse_vote(struct peer_report *report, char **text)
 	return 0;
 }
 
+/* Ignores the field if it has another version or is invalid: it then supports no failover. */
+static void peer_report_parse_health(struct peer_report *report, char *text)
+{
+	struct peer_health health = {.problem = PROBLEM_NONE};
+	const char *parts[5];
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
+		if (!(parts[i] = strsep(&text, ":")))
+			return;
+	for (int i = 0; i < PROBLEM_COUNT; i++)
+		if (!strcmp(parts[1], primary_problems[i].name))
+			health.problem = (enum primary_problem)i;
+	health.ready = !strcmp(parts[2], "1");
+	if (!strcmp(parts[0], "1") &&
+	    !node_names_parse(&health.reached, parts[3], strlen(parts[3])) &&
+	    !node_names_parse(&health.unreached, parts[4], strlen(parts[4])))
+		report->health = health;
+}
+
 static int peer_report_parse_words(struct peer_report *report, char *text)
 {
 	long long copying = 0;
@@ -147,6 +201,7 @@ static int peer_report_parse_words(struct peer_report *report, char *text)
 	if (!fields_take_number(&text, "backlog=", 0, LLONG_MAX, &report->backlog))
 		(void)fields_take_number(&text, "longest_write=", 0, LLONG_MAX,
 					 &report->longest_write);
+	peer_report_parse_health(report, fields_take(&text, "health="));
 	report->vote.received.flavour = gtid_flavour_of(word, report->vote.received.flavour);
 	return gtid_parse(&report->vote.received, word);
 }

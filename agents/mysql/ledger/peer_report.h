@@ -28,6 +28,27 @@ enum semisync_role {
 	SEMISYNC_REPLICA, /* it acknowledges the commits of its source */
 };
 
+/* Why a primary is unhealthy (watcher/rules.h). The numbers are sent to the agent. */
+enum primary_problem {
+	PROBLEM_NONE,
+	PROBLEM_SLOW,
+	PROBLEM_LOCKED,
+	PROBLEM_PROBE,
+	PROBLEM_STORAGE,
+	PROBLEM_UNREACHABLE,
+	PROBLEM_COUNT,
+};
+
+/* Returns the message for a problem; "" for none or an unknown one. */
+const char *primary_problem_text(long long problem);
+
+/* Sent as "health=1:PROBLEM:READY:REACHED:UNREACHED", and only while something is wrong. */
+struct peer_health {
+	enum primary_problem problem;
+	bool ready;			      /* its storage and its applier work */
+	struct node_names reached, unreached; /* by a new connection from this node */
+};
+
 struct peer_question {
 	uint32_t node; /* Corosync ID of the node that asks; 0: no question */
 	long long number;
@@ -48,6 +69,7 @@ struct peer_report {
 	long long
 		backlog; /* transactions left to apply, if the receiver is stopped or the applier is slow */
 	long long longest_write; /* the primary's sessions_longest_write() */
+	struct peer_health health;
 	enum semisync_role semi;
 	long long waiting; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */

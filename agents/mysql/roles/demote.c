@@ -17,6 +17,7 @@
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
+#include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
 #define DEMOTE_GRACE_MS 1000 /* time for running writes to finish */
@@ -175,6 +176,8 @@ int demote_server(struct context *ctx)
 	const pid_t server = process_find(ctx->config);
 	int r;
 
+	if (watcher_client_is_unhealthy(ctx->call))
+		context_set_flag(ctx, RECORD_UNELECTABLE, true);
 	ctx->deadline = deadline_within(&whole, ctx->config->retire_timeout);
 	r = ctx->sql ? demote_in_order(ctx, server) : -ENOTCONN;
 	ctx->deadline = whole;

@@ -235,9 +235,9 @@ int primary_reconcile(struct context *ctx, bool thorough)
 
 	/*
 	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
-	 * delay their release.
+	 * delay their release. If this node is at fault, the replicas stay in sync to take over.
 	 */
-	if (primary_track(ctx, &facts) && !reset)
+	if ((primary_track(ctx, &facts) || ctx->view.hold) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.stalled && primary_is_complete(ctx))
 		return 0;

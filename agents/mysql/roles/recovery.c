@@ -260,14 +260,16 @@ static bool recovery_awaits_election(struct context *ctx)
 
 bool recovery_defer(struct context *ctx, bool starts)
 {
+	/* A start on failed storage would fail, and ban the node until a cleanup. */
+	const bool unfit = process_is_stuck(ctx->config) || watcher_client_is_unhealthy(ctx->call);
 	bool deferred;
 
-	if (!recovery_was_writer(ctx) || recovery_is_replaced(ctx) ||
-	    recovery_choose_dialect(ctx)) {
+	if (!unfit && (!recovery_was_writer(ctx) || recovery_is_replaced(ctx) ||
+		       recovery_choose_dialect(ctx))) {
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
-	deferred = (recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
+	deferred = (unfit || recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
 		   (!starts || !watcher_client_ensure(ctx->call)) &&
 		   !watcher_client_recover(ctx->call, &ctx->deadline);
 	*ctx->fault = FAULT_INIT;

@@ -45,6 +45,7 @@
 /* The server may not vote yet; see `settled` in server/view.h. */
 #define PROCESS_UNSETTLED "--relay-log-purge=0"
 #define PROCESS_HOLD_EVENTS "--loose-event-scheduler=OFF"
+#define PROCESS_STUCK_MS 2000 /* time for a killed server to finish its I/O */
 #define PROCESS_POLL_MS 500
 #define PROCESS_GREETING_MS 100
 #define PROCESS_ADDRESS_MAX 112
@@ -180,12 +181,50 @@ static pid_t process_find_any(const struct mysql_config *config)
 	return pid ? pid : process_find_starting(config);
 }
 
+/* Returns the text after `label` in a status file of proc(5), or "". */
+static const char *process_status(const char *path, const char *label, struct buf *text)
+{
+	const char *found = file_read(path, PROCESS_LINE_LIMIT, text) ? NULL :
+									strstr(text->data, label);
+
+	return found ? found + strlen(label) : "";
+}
+
+static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	bool blocked = false;
+	char path[320];
+	DIR *threads;
+
+	(void)snprintf(path, sizeof(path), "/proc/%d/status", pid);
+	if (!pid || !config->node_list ||
+	    !(strtoull(process_status(path, "\nShdPnd:\t", &text), NULL, 16) & 1U << (SIGKILL - 1)))
+		return false;
+	(void)snprintf(path, sizeof(path), "/proc/%d/task", pid);
+	threads = opendir(path);
+	for (struct dirent *entry; threads && !blocked && (entry = readdir(threads));) {
+		(void)snprintf(path, sizeof(path), "/proc/%d/task/%s/status", pid, entry->d_name);
+		buf_clear(&text);
+		blocked = *process_status(path, "\nState:\t", &text) == 'D';
+	}
+	if (threads)
+		(void)closedir(threads);
+	return blocked;
+}
+
+bool process_is_stuck(const struct mysql_config *config)
+{
+	return process_cannot_exit(config, process_find_locked(config));
+}
+
 pid_t process_find(const struct mysql_config *config)
 {
 	const pid_t pid = process_find_any(config);
 	char theirs[PROCESS_RESOURCE_MAX];
 
-	return pid && process_is_foreign(pid, theirs) ? 0 : pid;
+	return pid && (process_cannot_exit(config, pid) || process_is_foreign(pid, theirs)) ? 0 :
+											      pid;
 }
 
 pid_t process_find_foreign(const struct mysql_config *config, char resource[PROCESS_RESOURCE_MAX])
@@ -643,8 +682,14 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 			return process_remove_files(config);
 	}
 	(void)syscall(SYS_pidfd_send_signal, fd, SIGKILL, NULL, 0);
-	if (process_wait(fd, deadline_left(deadline)))
-		return process_remove_files(config);
+	do {
+		const struct deadline turn = deadline_within(deadline, PROCESS_STUCK_MS);
+
+		if (process_wait(fd, deadline_left(&turn)))
+			return process_remove_files(config);
+		if (process_is_stuck(config))
+			return 0;
+	} while (!deadline_passed(deadline));
 	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 			 "the server did not exit after SIGKILL; it may be blocked on I/O");
 }

@@ -22,6 +22,13 @@ struct mysql_config;
  */
 pid_t process_find(const struct mysql_config *config);
 
+/*
+ * Returns whether a killed server cannot exit, because a thread is blocked on I/O. It executes no further
+ * instruction, but holds its files and ports. Servers that replicate share no storage, so with a
+ * node_list, process_find() and process_stop() treat it as stopped.
+ */
+bool process_is_stuck(const struct mysql_config *config);
+
 #define PROCESS_RESOURCE_MAX 256 /* bytes of a resource's name with its NUL */
 
 /* Returns the PID and resource name of another resource's server on the data directory, or 0. */

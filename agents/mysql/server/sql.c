@@ -192,6 +192,7 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 {
 	AUTO_SQL struct sql *sql = calloc(1, sizeof(*sql));
 	MYSQL *connected = NULL;
+	bool unreachable = false;
 	int status, r;
 
 	if (!sql)
@@ -207,7 +208,15 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 					target->socket ? NULL : target->host, target->user,
 					target->password, NULL, (unsigned)target->port,
 					target->socket, 0);
+	if (target->connect_ms && status & MYSQL_WAIT_WRITE) {
+		const struct deadline handshake = deadline_within(deadline, target->connect_ms);
+
+		(void)sql_wait(sql, status, &handshake);
+		unreachable = sql->over;
+	}
 	SQL_FINISH(sql, deadline, status, connect_cont, &connected);
+	if (unreachable)
+		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "the connection timed out");
 	if (!connected)
 		return sql_failed(sql, fault);
 	if (target->tls && target->ca && !sql->lib.cipher(sql->mysql))

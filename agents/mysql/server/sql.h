@@ -24,6 +24,7 @@ struct sql_target {
 	const char *socket; /* path of a UNIX socket; if NULL, `host` and `port` are used */
 	const char *host;   /* an address or a name */
 	int port;
+	long long connect_ms; /* limit for the TCP handshake, if below the deadline; 0: none */
 	/* If NULL, taken from the option file; `user` defaults to the process's user name. */
 	const char *user, *password;
 	const char *option_file; /* file whose [client] section is read; NULL: none */
@@ -43,7 +44,8 @@ struct sql_target {
  * Connects and logs in. Returns 0 with *ret_sql owned by the caller, or one of the following
  * errors.
  *
- * -ETIMEDOUT: the server did not answer by the deadline. -ECONNREFUSED: no server listens. -EUSERS:
+ * -ETIMEDOUT: the server did not answer by the deadline. -ECONNREFUSED: no server listens, or
+ * connect_ms has passed. -EUSERS:
  * all connections are in use, including the one reserved for administrators. -EACCES: wrong user or
  * password. -EPERM: the password could be exposed, because the server requests it in clear text or
  * offers no TLS. -ENOENT: libmariadb is missing. -EREMOTEIO: any other error.

@@ -64,7 +64,11 @@ struct view {
 	bool outdated;	      /* another node reports a different replication state */
 	bool no_primary;      /* the primary in the replication state accepts no writes */
 	bool blocked;	      /* the applier has a backlog and makes no progress */
-	char copy[256];	      /* why the last attempt at a full copy failed */
+	long long
+		problem; /* an enum primary_problem; this and the next two are from health_decide() */
+	bool hold;	 /* leave the in-sync set and waiting commits as they are */
+	bool step_down; /* this node must not be the primary */
+	char copy[256]; /* why the last attempt at a full copy failed */
 };
 
 /*

@@ -12,6 +12,8 @@
 #include "mysql/server/sql.h"
 #include "ocf/record.h"
 
+#define VIEW_REQUIRED_FIELDS 33 /* a watcher of the previous release omits the later ones */
+
 enum view_kind {
 	VIEW_BOOL,
 	VIEW_NUMBER,
@@ -47,7 +49,8 @@ static const struct {
 	VIEW_FIELD(VIEW_NUMBER, semi_acked),   VIEW_FIELD(VIEW_NUMBER, own),
 	VIEW_FIELD(VIEW_NUMBER, errant),       VIEW_FIELD(VIEW_TEXT, copy),
 	VIEW_FIELD(VIEW_NUMBER, peers_hash),   VIEW_FIELD(VIEW_BOOL, filtered),
-	VIEW_FIELD(VIEW_BOOL, delayed),
+	VIEW_FIELD(VIEW_BOOL, delayed),	       VIEW_FIELD(VIEW_NUMBER, problem),
+	VIEW_FIELD(VIEW_BOOL, hold),	       VIEW_FIELD(VIEW_BOOL, step_down),
 };
 
 static int view_set(struct record *record, const char *name, long long number)
@@ -168,8 +171,10 @@ int view_parse(struct view *view, const char *text, pid_t *ret_server)
 	for (size_t i = 0; !r && i < ARRAY_SIZE(view_fields); i++) {
 		const char *value = record_get(&record, view_fields[i].name);
 
-		r = value ? view_take_field(i, (char *)view + view_fields[i].offset, value) :
-			    -EINVAL;
+		if (value)
+			r = view_take_field(i, (char *)view + view_fields[i].offset, value);
+		else if (i < VIEW_REQUIRED_FIELDS)
+			r = -EINVAL;
 	}
 	*ret_server = (pid_t)server;
 	return r == -ENOMEM ? r : r ? -EINVAL : 0;

@@ -62,6 +62,7 @@ int cluster_link_report(struct watcher *w, struct peer_report *report)
 		       cluster_link_promotion(w));
 	if (w->peers)
 		peers_ring(w->peers, &report->ring_node, &report->ring_seq);
+	health_describe(w, &report->health);
 	if (!s->seen)
 		return 0;
 	/* A server that no longer answers must not vote with its last known position. */
@@ -121,6 +122,8 @@ static void cluster_link_message(struct peer from, const void *bytes, size_t len
 	if (poll_is_writable(w) && !w->polls.job &&
 	    peer_reports_epoch(&w->reports) > w->server.state.ledger.epoch)
 		poll_start(w, POLL_MS);
+	health_probe(w);
+	health_investigate(w);
 	requests_check(w);
 }
 

@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/deadline.h"
+
 static size_t peer_reports_index(const struct peer_reports *reports, uint32_t node)
 {
 	size_t i = 0;
@@ -32,7 +34,8 @@ int peer_reports_take(struct peer_reports *reports, uint32_t node, uint32_t pid,
 			report->asked = reports->entries[i].report.asked;
 		peer_report_release(&reports->entries[i].report);
 	}
-	reports->entries[i] = (struct peer_entry){node, pid, *report, answered};
+	reports->entries[i] =
+		(struct peer_entry){node, pid, *report, answered, deadline_now() / 1000000};
 	*report = (struct peer_report){.lag = PEER_REPORT_LAG_UNKNOWN};
 	return 0;
 }

@@ -11,6 +11,7 @@ struct peer_entry {
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
 	long long answered;
+	long long time; /* when the report arrived, as watcher_now() */
 };
 
 struct peer_reports {

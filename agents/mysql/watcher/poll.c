@@ -28,6 +28,35 @@
 
 /* In the job's thread -------------------------------------------------------------------------- */
 
+/* Reads what watcher/health.c needs to know beyond the server's status. */
+static int poll_query_for_health(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+	struct poll_findings *found = &job->found;
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r = 0;
+
+	if (job->order.last_client)
+		r = sql_ask(
+			ctx->sql, &ctx->deadline, ctx->fault, &rows,
+			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
+			"WHERE host LIKE '%%:%%' AND host NOT RLIKE '^(127[.]|::1:|localhost:)'");
+	found->last_client = rows_number(&rows, 0, "id", -1);
+	if (r || found->prefixes_of == job->server)
+		return r;
+	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+		    "SELECT CONCAT_WS('\\n', @@log_bin_basename, @@relay_log_basename, "
+		    "CONCAT(NULLIF(@@innodb_log_group_home_dir, ''), '/'), "
+		    "CONCAT(NULLIF(@@innodb_undo_directory, ''), '/'), "
+		    "CONCAT(NULLIF(@@innodb_data_home_dir, ''), '/')) AS paths");
+	if (r || !rows_get(&rows, 0, "paths"))
+		return r;
+	(void)snprintf(found->log_prefixes, sizeof(found->log_prefixes), "%s",
+		       rows_get(&rows, 0, "paths"));
+	found->prefixes_of = job->server;
+	return 0;
+}
+
 static int poll_inspect(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
@@ -91,6 +120,8 @@ static int poll_query(struct server_job *job)
 		r = view_take_counters(&ctx->view, ctx->sql, &ctx->deadline, ctx->fault);
 	if (!r)
 		r = poll_inspect(job);
+	if (!r)
+		r = poll_query_for_health(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
@@ -131,7 +162,7 @@ static void poll_server_died(int fd, short events, void *data)
 	cluster_link_send(w, NULL);
 	if (w->fence.killed)
 		write_fence_restart(w);
-	else
+	else if (!w->health.restart_wanted)
 		failure_report_send(w, "the server has died");
 	poll_start(w, POLL_MS);
 }
@@ -165,8 +196,18 @@ static void poll_track_progress(struct local_server *s, struct view *next)
 	next->blocked = now - s->applied_at >= POLL_BLOCKED_MS;
 }
 
-static void poll_take_results(struct local_server *s, struct server_job *job)
+/* A commit that waits for its acknowledgement is already part of the position. */
+static bool poll_shows_commit(const struct view *last, const struct view *next)
 {
+	if (last->read_only || next->read_only)
+		return false;
+	return next->semi_writer ? next->semi_acked != last->semi_acked :
+				   gtid_compare(&next->executed, &last->executed) != GTID_EQUAL;
+}
+
+static void poll_take_results(struct watcher *w, struct server_job *job)
+{
+	struct local_server *s = &w->server;
 	struct context *ctx = &job->ctx;
 
 	s->result = job->result;
@@ -179,8 +220,14 @@ static void poll_take_results(struct local_server *s, struct server_job *job)
 		sql_close(&s->sql);
 		s->sql = TAKE(ctx->sql);
 	}
+	if (job->result == -ESRCH) /* it may be killed, but unable to exit */
+		s->seen = false;
 	if (job->result || s->pid != job->server)
 		return;
+	if (!s->seen)
+		w->health.committed_at = watcher_now();
+	else if (poll_shows_commit(&s->view, &ctx->view))
+		health_note_commit(w);
 	poll_track_progress(s, &ctx->view);
 	s->found = job->found;
 	view_release(&s->view);
@@ -210,6 +257,7 @@ static void poll_annotate(struct watcher *w)
 	s->view.no_primary = named && !state_traits(named->report.state)->writes;
 	s->view.outdated = peer_reports_epoch(&w->reports) > s->state.ledger.epoch ||
 			   (named && !node_names_equal(&named->report.sync, &s->ledger.sync));
+	health_annotate(w, &s->view);
 	s->view.peers_hash = config_peers_hash(w->config);
 	s->found.headroom.wanted = poll_expects_connections(w);
 	(void)snprintf(s->view.copy, sizeof(s->view.copy), "%s", copy_jobs_error(w->copies));
@@ -253,7 +301,7 @@ static void poll_done(struct watcher *w, struct server_job *job)
 	q->job = NULL;
 	if (job->pidfd >= 0)
 		poll_watch_server(w, job);
-	poll_take_results(&w->server, job);
+	poll_take_results(w, job);
 	poll_annotate(w);
 	(void)ready_say(NULL); /* a server exit is detected from now on */
 	poll_reply_all(w);
@@ -282,6 +330,7 @@ void poll_start(struct watcher *w, long long milliseconds)
 	q->again = q->job != NULL;
 	if (q->job)
 		return;
+	plan.order.last_client = w->health.decision.problem == PROBLEM_UNREACHABLE;
 	plan.ctx.sql = TAKE(w->server.sql);
 	q->next = (struct poll_order){.question_count = 0};
 	q->served = q->request_count;

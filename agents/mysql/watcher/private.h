@@ -29,6 +29,7 @@ struct watcher;
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_order {
 	bool release;	  /* turn semi-synchronous replication off, to release stalled commits */
+	bool last_client; /* fill in that finding */
 	bool with_ledger; /* read the cluster's replication state */
 	struct peer_question questions[WATCHER_QUEUE_MAX]; /* answer these with a report */
 	size_t question_count;
@@ -41,6 +42,9 @@ struct poll_findings {
 	enum data_verdict verdict; /* like the next two, from roles/proof.h */
 	bool may_vote;
 	long long errant;
+	long long last_client; /* highest ID of a remote session; -1 unless the order asks for it */
+	pid_t prefixes_of;     /* the server that `log_prefixes` describes */
+	char log_prefixes[2048]; /* one path per line, of files that a commit may write */
 	long long backlog;	 /* replica_backlog() */
 	long long longest_write; /* only queried to answer a question */
 	bool caught_up;		 /* the applier has finished the work that an action left to it */
@@ -52,6 +56,7 @@ struct server_job {
 	struct call call;   /* shares only `config` with the watcher's call */
 	pid_t server;	    /* updated by server_job_connect(); 0: none */
 	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
+	size_t node;	    /* index in node_list, for a job about another node */
 	struct poll_order order;
 	struct poll_findings found;
 	int result;			    /* return value of act() */
@@ -104,6 +109,29 @@ struct write_fence {
 	struct loop_timer timer;  /* schedules the next write_fence_step() */
 };
 
+struct health_check {
+	struct blocking_job *job;
+	bool running;
+	long long started, ended;
+	int result;
+};
+
+struct health {
+	struct config_nodes nodes;
+	struct health_check probe;		    /* result: an enum probe_outcome */
+	struct health_check storage;		    /* result: whether it failed */
+	struct health_check logins[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
+	bool has_table;				    /* of the probe */
+	bool in_doubt;				    /* a primary may have to be replaced */
+	bool untried;				    /* no commit was seen since the promotion */
+	long long committed_at;
+	long long first_client; /* poll_findings.last_client when this node became unreachable */
+	struct health_decision decision;
+	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
+	long long failed_at, epoch;
+	bool restart_wanted; /* start the server after a successor's election, if the storage works */
+};
+
 /* Requests that wait for new reports from all nodes. */
 struct report_round {
 	struct round_request {
@@ -136,12 +164,13 @@ struct watcher {
 	struct server *control;
 	struct loop_timer tick;
 
-	atomic_int jobs; /* server jobs that exist, including abandoned ones */
+	atomic_int jobs; /* server jobs and storage tests that exist, including abandoned ones */
 	struct local_server server;
 	struct poll_queue polls;
 	/* The job that stops writes or starts the server. Only one at a time may change it. */
 	struct blocking_job *change;
 	struct write_fence fence;
+	struct health health;
 
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
@@ -231,6 +260,32 @@ void write_fence_end(struct watcher *w);
 
 /* Restarts the server after the fence has killed it. */
 void write_fence_restart(struct watcher *w);
+
+/* health.c: whether the primary commits and can be reached ------------------------------------- */
+
+/* Returns 0, or -errno with the fault set. */
+int health_open(struct watcher *w, struct fault *fault);
+
+/* Called every second. Starts the checks that are due, and updates w->health.decision. */
+void health_tick(struct watcher *w);
+
+/*
+ * Starts the commit probe if it is due. Call it only when Corosync has just delivered a message: on an
+ * isolated primary the commit would stall, and the write fence would have to kill the server.
+ */
+void health_probe(struct watcher *w);
+
+/* Starts the additional checks if a report casts doubt on a primary. */
+void health_investigate(struct watcher *w);
+void health_note_commit(struct watcher *w);
+
+/* Returns whether this node is a failing primary that has a successor, or was one recently. */
+bool health_has_failed(const struct watcher *w);
+
+/* Add the results to this node's report, and to the status for the agent. */
+void health_describe(const struct watcher *w, struct peer_health *report);
+void health_annotate(struct watcher *w, struct view *view);
+void health_close(struct watcher *w);
 
 /* refresh.c ------------------------------------------------------------------------------------ */
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Handles the requests on the watcher's control socket, from the agent ("look MS", "quorum",
- * "votes", "copy yes", "copy no", "release", "repair", "recover", "recovering") and from the administrator
- * ("status", "status --json", "reinit", "reinit progress").
+ * "votes", "copy yes", "copy no", "release", "repair", "recover", "recovering", "unhealthy") and from
+ * the administrator ("status", "status --json", "reinit", "reinit progress").
  *
  * "votes" and "status" ask the watchers of all nodes for new reports first.
  */
@@ -220,6 +220,17 @@ static void requests_release(struct watcher *w, struct server_request *request)
 	poll_request(w, request, POLL_MS);
 }
 
+static bool requests_is_recovering(const struct watcher *w)
+{
+	return w->change || w->health.restart_wanted || copy_jobs_is_repairing(w->copies);
+}
+
+static int requests_recover(struct watcher *w)
+{
+	w->health.restart_wanted |= health_has_failed(w);
+	return w->health.restart_wanted ? 0 : server_job_recover(w, false);
+}
+
 static void requests_handle(struct server_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
@@ -237,10 +248,11 @@ static void requests_handle(struct server_request *request, const char *line, vo
 	else if (!strcmp(line, "repair"))
 		server_answer(request, copy_jobs_repair(w->copies), "");
 	else if (!strcmp(line, "recover"))
-		server_answer(request, server_job_recover(w, false), "");
+		server_answer(request, requests_recover(w), "");
 	else if (!strcmp(line, "recovering"))
-		server_answer(request, w->change || copy_jobs_is_repairing(w->copies) ? 0 : -ENOENT,
-			      "");
+		server_answer(request, requests_is_recovering(w) ? 0 : -ENOENT, "");
+	else if (!strcmp(line, "unhealthy"))
+		server_answer(request, health_has_failed(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "votes"))
 		requests_wait(w, (struct round_request){request, .answer = ANSWER_VOTES});
 	else if (!strcmp(line, "status"))

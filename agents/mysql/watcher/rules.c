@@ -2,7 +2,16 @@
 
 #include "mysql/watcher/rules.h"
 
+#include <string.h>
+
 #include "mysql/server/view.h"
+#include "mysql/watcher/peer_reports.h"
+
+#define HEALTH_FRESH_MS 5000 /* an older report proves nothing */
+/* Time for the other nodes to find out whether a stall is due to the primary. */
+#define HEALTH_DIAGNOSIS_MS 4000
+/* Time for Pacemaker to demote the primary. It does not in maintenance mode. */
+#define HEALTH_DEMOTION_MS 30000
 
 /* Clients compete for the new connections, so the limit rises in steps. */
 #define HEADROOM_STEP 16
@@ -20,6 +29,103 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *f, 
 	return f->writes && f->enabled && (f->lost || f->expired || f->replaced) ?
 		       WRITE_FENCE_STOP_WRITES :
 		       WRITE_FENCE_IDLE;
+}
+
+/* Returns another node's report if it is recent, otherwise NULL. */
+static const struct peer_report *health_report(const struct health_facts *f, const char *node)
+{
+	const struct peer_entry *entry = peer_reports_find(f->reports, node);
+
+	return entry && f->now - entry->time < HEALTH_FRESH_MS ? &entry->report : NULL;
+}
+
+/* Returns whether other nodes report, and all of them have failed to connect to this one. */
+static bool health_is_cut_off(const struct health_facts *f)
+{
+	bool failed = false;
+
+	for (size_t i = 0; i < f->reports->count; i++) {
+		const char *node = f->reports->entries[i].report.vote.node;
+		const struct peer_report *report = health_report(f, node);
+
+		if (!report || !strcmp(node, f->self))
+			continue;
+		if (!node_names_has(&report->health.unreached, f->self))
+			return false;
+		failed = true;
+	}
+	return failed;
+}
+
+/*
+ * Returns whether a node would win an election without the primary's vote, and then serve. It needs
+ * the votes of all other nodes that may have acknowledged a commit, and they must be able to connect
+ * to it. If there are none, the primary must.
+ */
+static bool health_may_succeed(const struct health_facts *f, const char *node)
+{
+	const struct peer_report *candidate = health_report(f, node);
+	const struct node_names *acks = &f->ledger->acks;
+
+	if (!strcmp(node, f->self) || !candidate || !candidate->health.ready || !candidate->settled)
+		return false;
+	for (size_t i = 0; i < acks->count; i++) {
+		const char *name = acks->names[i];
+		const struct peer_report *voter = health_report(f, name);
+
+		if (!strcmp(name, node) || (!strcmp(name, f->self) && acks->count > 2))
+			continue;
+		if (!voter || !node_names_has(&voter->health.reached, node) ||
+		    (!voter->settled && strcmp(name, f->self) != 0))
+			return false;
+	}
+	return true;
+}
+
+/*
+ * A missing commit is a problem, but overload, a large transaction or a lock causes that too. Only
+ * evidence against this node's storage or network tells that another node would do better.
+ */
+static enum primary_problem health_problem(const struct health_facts *f)
+{
+	const bool overdue = f->idle >= HEALTH_IDLE_MS;
+
+	/* A snapshot backup freezes the filesystem while it holds a read lock. */
+	if (overdue && f->probe != PROBE_LOCKED && (f->storage_failed || f->probe == PROBE_STORAGE))
+		return PROBLEM_STORAGE;
+	if (health_is_cut_off(f))
+		return PROBLEM_UNREACHABLE;
+	if (!overdue || f->stalled || f->probe == PROBE_NONE) /* ack_timeout covers a stall */
+		return PROBLEM_NONE;
+	return f->probe == PROBE_LOCKED ? PROBLEM_LOCKED :
+	       f->probe == PROBE_FAILED ? PROBLEM_PROBE :
+					  PROBLEM_SLOW;
+}
+
+struct health_decision health_decide(const struct health_facts *f, long long since)
+{
+	struct health_decision d = {.problem = health_problem(f),
+				    .hold = f->stalled && f->stalled < HEALTH_DIAGNOSIS_MS};
+	bool overdue, stays;
+
+	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
+		return d;
+	d.since = since ? since : f->now;
+	for (size_t i = 0; i < f->ledger->sync.count; i++)
+		d.successor |= health_may_succeed(f, f->ledger->sync.names[i]);
+	/*
+	 * An unreachable primary that clients do reach stays if it still commits. It also stays if there
+	 * is only one other node, which may be the one at fault.
+	 */
+	stays = d.problem == PROBLEM_UNREACHABLE && f->has_clients &&
+		(f->idle < HEALTH_IDLE_MS || f->nodes == 2 || !f->timeout);
+	/* If the previous failover has not helped, neither would the next. */
+	stays |= !d.successor || !f->has_committed;
+	overdue = f->timeout && f->now - d.since >= f->timeout + HEALTH_DEMOTION_MS;
+	d.step_down = !stays && f->timeout && f->now - d.since >= f->timeout;
+	/* A change of the in-sync set would block on the failed storage, with the instance lock. */
+	d.hold |= d.problem == PROBLEM_STORAGE || (!stays && !overdue);
+	return d;
 }
 
 long long headroom_plan(struct headroom *h, const struct view *view)

@@ -4,6 +4,9 @@
 
 #include <stdbool.h>
 
+#include "mysql/ledger/peer_report.h"
+
+struct peer_reports;
 struct view;
 
 struct write_fence_facts {
@@ -28,6 +31,45 @@ enum write_fence_decision {
  */
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *facts,
 					     long long *ret_wait);
+
+/* The last word of the commit probe since a commit was seen. */
+enum probe_outcome {
+	PROBE_NONE,    /* not tried, or there was no free connection */
+	PROBE_PENDING, /* the server has not answered */
+	PROBE_LOCKED,  /* a lock wait timed out */
+	PROBE_STORAGE, /* the server reported a write error */
+	PROBE_FAILED,  /* any other error */
+};
+
+/* The inputs of health_decide(), on a primary. Times are in milliseconds. */
+struct health_facts {
+	const char *self;
+	const struct ledger *ledger;
+	const struct peer_reports *reports;
+	size_t nodes;	   /* in node_list */
+	long long now;	   /* comparable with the times of the reports */
+	long long timeout; /* health_timeout; 0: only report */
+	long long idle;	   /* since the last commit */
+	long long
+		stalled; /* for how long commits have waited for an acknowledgement; 0: they do not */
+	enum probe_outcome probe;
+	bool storage_failed; /* a test write fails or hangs */
+	bool has_committed;  /* since its promotion */
+	bool has_clients;    /* a remote client has connected while no node could */
+};
+
+struct health_decision {
+	enum primary_problem problem;
+	long long since; /* when a problem that a failover would fix started; 0: there is none */
+	bool successor;	 /* another node can take over without loss, and is free of the problem */
+	bool hold; /* the in-sync set must not change, and stalled commits must keep waiting */
+	bool step_down;
+};
+
+#define HEALTH_IDLE_MS 5500 /* without a commit for this long, there is a problem */
+
+/* Decides whether the primary is healthy and keeps its role. `since` is from the last decision. */
+struct health_decision health_decide(const struct health_facts *facts, long long since);
 
 struct headroom {
 	bool wanted;	      /* a replica or an agent may need a new connection */

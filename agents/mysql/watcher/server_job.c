@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include "mysql/server/sql.h"
 #include "mysql/watcher/private.h"
 
+#define SERVER_JOB_STUCK_MS 500	       /* between checks for the exit of a killed server */
 #define SERVER_JOB_RESTART_MS 120000   /* time for a server that the fence killed to restart */
 #define SERVER_JOB_RECOVERY_MS 3600000 /* time limit of a crash recovery */
 
@@ -108,6 +110,8 @@ static int server_job_start_server(struct server_job *job)
 			ctx->fault, FAULT_GENERIC, r,
 			"cannot start recovery: another operation holds the resource lock");
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
+	while (process_is_stuck(ctx->config) && !deadline_passed(&ctx->deadline))
+		(void)poll(NULL, 0, SERVER_JOB_STUCK_MS);
 	return process_find(ctx->config) ? 0 : recovery_run(ctx);
 }
 

@@ -140,6 +140,8 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		buf_addf(text, QUERY_STALE "%s)", state_traits(r->state)->name);
 	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
+	if (r->health.problem)
+		buf_addf(text, ", %s", primary_problem_text(r->health.problem));
 	if (r->waiting)
 		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting);
 	if (r->backlog)
@@ -214,7 +216,7 @@ static json_t *status_json_node(const struct status *s, const struct peer_entry 
 
 	gtid_print(&r->vote.received, &position);
 	return json_pack(
-		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b, s:I, s:I}",
+		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b, s:I, s:I, s:s}",
 		"node", json_line(r->vote.node), "role", state_traits(r->state)->name, "position",
 		position.data, "errant_position", errant.data, "semi_sync", semis[r->semi], "lag",
 		status_lag(s, entry) == PEER_REPORT_LAG_UNKNOWN ? json_null() :
@@ -224,7 +226,8 @@ static json_t *status_json_node(const struct status *s, const struct peer_entry 
 		"errant", (json_int_t)count, "partial", r->vote.partial, "settled", r->settled,
 		"copying", r->copying, "transactions", (json_int_t)gtid_size(&r->vote.received),
 		"stale", status_is_stale(s, entry), "backlog", (json_int_t)r->backlog,
-		"longest_write", (json_int_t)r->longest_write);
+		"longest_write", (json_int_t)r->longest_write, "problem",
+		primary_problem_text(r->health.problem));
 }
 
 static json_t *status_json_copy(const struct copy_status *copy)

@@ -36,6 +36,7 @@ static void watcher_ticked(void *data)
 	(void)loop_timer_set(&w->tick, WATCHER_TICK_MS);
 	w->polls.ticked = true;
 	write_fence_step(w);
+	health_tick(w);
 	if (!w->polls.job)
 		poll_start(w, POLL_MS);
 }
@@ -90,7 +91,9 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	write_fence_init(w);
 	w->refresh.started = watcher_now();
 	loop_timer_init(&w->tick, w->loop, watcher_ticked, w);
-	r = cluster_link_open(w, fault);
+	r = health_open(w, fault);
+	if (!r)
+		r = cluster_link_open(w, fault);
 	if (!r)
 		r = requests_open(w, fault);
 	if (!r)
@@ -115,6 +118,7 @@ static void watcher_close(struct watcher *w)
 		child_kill(&w->failure.child);
 		if (w->failure.query)
 			child_kill(&w->failure.query);
+		health_close(w);
 		poll_close(w);
 		loop_timer_clear(&w->tick);
 	}

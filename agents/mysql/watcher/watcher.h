@@ -11,6 +11,12 @@
 /* Runs until SIGTERM. `base` is the path prefix of its files (daemon/keeper.h). */
 int watcher_run(const char *base);
 
+/*
+ * "quorate-mysql test-storage": writes a file in the data directory, and in the directory part of each
+ * line of `prefixes`.
+ */
+int health_test_storage(const char *user, const char *datadir, const char *prefixes);
+
 /* "quorate-mysql refresh": the monitor that the watcher runs between Pacemaker's. */
 int refresh_run(void);
 

@@ -1,0 +1,475 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Measures what a client of the primary would see, for health_decide() (watcher/rules.h).
+ *
+ * Routinely, the primary commits a heartbeat if no client commits, and the other nodes log in to it.
+ * When either fails, every node also tests its storage and logs in to all others, which shows whether
+ * a failover would help. No check is abandoned or repeated while it waits for a slow server or disk.
+ */
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/owned_dir.h"
+#include "daemon/blocking_job.h"
+#include "daemon/child.h"
+#include "daemon/ready.h"
+#include "host/privileges.h"
+#include "mysql/server/sql.h"
+#include "mysql/watcher/private.h"
+#include "mysql/watcher/watcher.h"
+
+#define HEALTH_PROBE_IDLE_MS 2500   /* without a commit for this long, the probe makes one */
+#define HEALTH_STORAGE_IDLE_MS 4500 /* and for this long, the storage is tested */
+#define HEALTH_REPEAT_MS 1500	    /* between the starts of two checks of one kind */
+#define HEALTH_CONNECT_MS 1500	    /* for a TCP handshake, with one retransmission */
+#define HEALTH_PENDING_MS 2500	    /* a check that takes longer supersedes the previous result */
+#define HEALTH_RESULT_MS 5000	    /* how long a result is valid */
+#define HEALTH_JOB_MS 3600000
+/* How long a primary that has stepped down waits for its successor. */
+#define HEALTH_SUCCESSION_MS 60000
+
+#define HEALTH_FILE "quorate.write-test"
+#define HEALTH_FILE_BYTES 65536
+#define HEALTH_TABLE "quorate_heartbeat"
+#define HEALTH_NO_TABLE 1146 /* ER_NO_SUCH_TABLE */
+
+#define CHECK_UNKNOWN (-1)
+#define CHECK_PENDING (-2)
+
+static bool health_check_is_due(const struct health_check *check)
+{
+	return !check->running && watcher_now() - check->started >= HEALTH_REPEAT_MS;
+}
+
+static void health_check_begin(struct health_check *check, int error)
+{
+	check->running = !error;
+	check->started = watcher_now();
+}
+
+static void health_check_end(struct health_check *check, int result)
+{
+	*check = (struct health_check){
+		.started = check->started, .ended = watcher_now(), .result = result};
+}
+
+/* Returns the last result, CHECK_PENDING or CHECK_UNKNOWN. */
+static int health_check_result(const struct health_check *check)
+{
+	const long long now = watcher_now();
+
+	if (check->running && now - check->started >= HEALTH_PENDING_MS)
+		return CHECK_PENDING;
+	return check->ended && now - check->ended < HEALTH_RESULT_MS ? check->result :
+								       CHECK_UNKNOWN;
+}
+
+/* The commit probe ----------------------------------------------------------------------------- */
+
+/*
+ * Connects and makes sure that the table exists. Replication filters treat the statement and the rows
+ * alike only if the table is in the default database.
+ */
+static int health_prepare_probe(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+	int r = server_job_connect(job);
+
+	if (r || ctx->view.read_only)
+		return r ? r : -EROFS;
+	r = context_execute(
+		ctx, "SET SESSION autocommit=1, lock_wait_timeout=1, innodb_lock_wait_timeout=1");
+	if (!r)
+		r = context_execute(ctx, "USE mysql");
+	if (!r)
+		r = context_execute(ctx, "SELECT 1 FROM " HEALTH_TABLE " LIMIT 0");
+	if (r != -EREMOTEIO || sql_error(ctx->sql) != HEALTH_NO_TABLE)
+		return r;
+	return context_execute(ctx,
+			       "CREATE TABLE IF NOT EXISTS " HEALTH_TABLE
+			       " (server_id INT UNSIGNED PRIMARY KEY, committed DATETIME NOT NULL)"
+			       " ENGINE=InnoDB COMMENT='Commit probe of ocf:quorate:mysql'");
+}
+
+/*
+ * MariaDB lets root write despite read_only, so the statement tests that itself: a demotion waits for
+ * a running statement. The second condition is for replicas, if the statement is logged as such.
+ */
+static int health_commit(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	int r = health_prepare_probe(job);
+	long long id;
+
+	if (!r)
+		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+			    "SELECT @@global.server_id AS id");
+	if (r)
+		return r;
+	id = rows_number(&rows, 0, "id", 0);
+	return context_execute(ctx,
+			       "REPLACE INTO " HEALTH_TABLE
+			       " SELECT %lld, UTC_TIMESTAMP() FROM DUAL "
+			       "WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
+			       id, id);
+}
+
+static enum probe_outcome health_probe_outcome(const struct server_job *job)
+{
+	if (!job->result || job->result == -EUSERS || job->result == -EROFS)
+		return PROBE_NONE;
+	switch (job->ctx.sql ? sql_error(job->ctx.sql) : 0) {
+	case SQL_LOCK_TIMEOUT:
+	case 1213: /* ER_LOCK_DEADLOCK */
+		return PROBE_LOCKED;
+	case 3:	   /* EE_WRITE */
+	case 1021: /* ER_DISK_FULL */
+	case 1026: /* ER_ERROR_ON_WRITE */
+	case 1030: /* ER_GET_ERRNO */
+	case 1114: /* ER_RECORD_FILE_FULL */
+	case 1180: /* ER_ERROR_DURING_COMMIT */
+	case 1598: /* ER_BINLOG_LOGGING_IMPOSSIBLE */
+		return PROBE_STORAGE;
+	default:
+		return PROBE_FAILED;
+	}
+}
+
+static void health_probed(struct watcher *w, struct server_job *job)
+{
+	struct health *h = &w->health;
+	const enum probe_outcome outcome = health_probe_outcome(job);
+
+	if (outcome >= PROBE_STORAGE && (int)outcome != h->probe.result)
+		log_line(&w->log, LOG_WARNING, "cannot write to mysql." HEALTH_TABLE ": %s",
+			 job->call.fault.reason);
+	health_check_end(&h->probe, (int)outcome);
+	h->has_table |= !job->result;
+	if (!job->result && job->act == health_commit)
+		health_note_commit(w);
+}
+
+void health_note_commit(struct watcher *w)
+{
+	w->health.committed_at = watcher_now();
+	w->health.untried = false;
+}
+
+static bool health_is_primary(const struct watcher *w)
+{
+	return w->peers && w->health.nodes.count > 1 && poll_is_writable(w) &&
+	       w->server.state.state == STATE_WRITER && w->fence.retiring_since < 0;
+}
+
+/*
+ * The table is created while the primary is healthy, even if it is busy: crash recovery can discard
+ * an unacknowledged row, but not a CREATE TABLE.
+ */
+void health_probe(struct watcher *w)
+{
+	struct health *h = &w->health;
+	const bool idle = watcher_now() - h->committed_at >= HEALTH_PROBE_IDLE_MS;
+	const struct server_job plan = {.act = idle ? health_commit : health_prepare_probe,
+					.done = health_probed};
+
+	if (w->config->commit_probe && (idle || !h->has_table) && health_is_primary(w) &&
+	    !w->server.result && w->server.found.verdict == DATA_VERIFIED && !w->server.stalled &&
+	    health_check_is_due(&h->probe))
+		health_check_begin(&h->probe,
+				   server_job_start(w, &plan, HEALTH_JOB_MS, &h->probe.job));
+}
+
+/* Logins to other nodes ------------------------------------------------------------------------ */
+
+/*
+ * A complete login, because a server blocks a host after too many interrupted handshakes. Only the
+ * TCP connection is evaluated: a slow or refused login is no network fault.
+ */
+static int health_log_in(struct server_job *job)
+{
+	struct context *ctx = &job->ctx;
+
+	ctx->connect_ms = HEALTH_CONNECT_MS;
+	return context_ask_peer(ctx, &ctx->nodes.nodes[job->node], &ctx->deadline, "DO 0", NULL);
+}
+
+static void health_logged_in(struct watcher *w, struct server_job *job)
+{
+	struct health_check *check = &w->health.logins[job->node];
+	const bool failed = job->result == -ECONNREFUSED;
+	const bool known = health_check_result(check) == failed;
+
+	health_check_end(check, failed);
+	if (!known)
+		cluster_link_send(w, NULL);
+}
+
+static void health_start_logins(struct watcher *w, bool all)
+{
+	for (size_t i = 0; i < w->health.nodes.count; i++) {
+		const char *node = w->health.nodes.nodes[i].name;
+		const struct peer_entry *peer = peer_reports_find(&w->reports, node);
+		struct health_check *check = &w->health.logins[i];
+		const struct server_job plan = {
+			.act = health_log_in, .done = health_logged_in, .node = i};
+
+		if (peer && strcmp(node, w->self) != 0 && health_check_is_due(check) &&
+		    (all || state_traits(peer->report.state)->writes))
+			health_check_begin(check,
+					   server_job_start(w, &plan, HEALTH_JOB_MS, &check->job));
+	}
+}
+
+/* The storage test ----------------------------------------------------------------------------- */
+
+static int health_write_file(const char *directory)
+{
+	static const char block[HEALTH_FILE_BYTES];
+	AUTO_CLOSE int dir = -1, file = -1;
+	int r = owned_dir_open(directory, &dir);
+
+	if (r)
+		return r;
+	(void)unlinkat(dir, HEALTH_FILE, 0);
+	r = owned_dir_create(dir, HEALTH_FILE, &file);
+	if (r)
+		return r;
+	(void)unlinkat(dir, HEALTH_FILE, 0);
+	errno = ENOSPC; /* the cause of a short write */
+	return write(file, block, sizeof(block)) != sizeof(block) || fsync(file) < 0 ? -errno : 0;
+}
+
+/* Runs as the server's user, who has no access to reserved blocks and may have a quota. */
+int health_test_storage(const char *user, const char *datadir, const char *prefixes)
+{
+	AUTO_FREE char *copy = strdup(prefixes);
+	char *rest = copy, *directory;
+	struct fault fault = FAULT_INIT;
+	int r;
+
+	if (privileges_become(user, user, &(struct privileges){.sealed = true}, &fault))
+		return EXIT_FAILURE;
+	r = chdir(datadir) < 0 ? -errno : health_write_file(".");
+	while ((!r || r == -EACCES || r == -ENOENT) && (directory = strsep(&rest, "\n"))) {
+		char *name = strrchr(directory, '/');
+
+		if (name) {
+			name[1] = '\0';
+			r = health_write_file(directory);
+		}
+	}
+	return !r || r == -EACCES || r == -ENOENT ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+static void health_storage_tested(int status, bool timed_out, void *data)
+{
+	struct watcher *w = data;
+
+	w->jobs--;
+	health_check_end(&w->health.storage, status != 0);
+}
+
+/*
+ * A process makes the test, because a thread that is blocked on the disk would keep the watcher from
+ * exiting. Without the watcher's environment, a stop does not wait for it either.
+ */
+static void health_start_storage_test(struct watcher *w)
+{
+	static const struct child_ops ops = {.done = health_storage_tested};
+	char program[READY_PATH_MAX];
+	const char *const argv[] = {program,
+				    "test-storage",
+				    w->config->user,
+				    w->config->datadir,
+				    w->server.found.log_prefixes,
+				    NULL};
+	const struct child_plan plan = {
+		.argv = argv, .environment = (const char *const[]){NULL}, .ops = &ops, .data = w};
+	struct fault fault = FAULT_INIT;
+	struct child *child;
+	int r;
+
+	if (!health_check_is_due(&w->health.storage))
+		return;
+	r = ready_find("quorate-mysql", program, &fault);
+	if (!r)
+		r = child_start(w->loop, &plan, &child, &fault);
+	health_check_begin(&w->health.storage, r);
+	w->jobs += !r;
+}
+
+/* The decision --------------------------------------------------------------------------------- */
+
+/* Returns whether any node doubts a primary in a way that may lead to a failover. */
+static bool health_is_in_doubt(const struct watcher *w)
+{
+	for (size_t i = 0; i < w->reports.count; i++) {
+		const struct peer_report *report = &w->reports.entries[i].report;
+
+		if (!state_traits(report->state)->writes)
+			continue;
+		if (report->health.problem == PROBLEM_STORAGE)
+			return true;
+		for (size_t k = 0; k < w->reports.count; k++)
+			if (node_names_has(&w->reports.entries[k].report.health.unreached,
+					   report->vote.node))
+				return true;
+	}
+	return false;
+}
+
+void health_investigate(struct watcher *w)
+{
+	w->health.in_doubt = health_is_in_doubt(w);
+	if (!w->health.in_doubt)
+		return;
+	health_start_logins(w, true);
+	health_start_storage_test(w);
+}
+
+void health_describe(const struct watcher *w, struct peer_health *report)
+{
+	const struct health *h = &w->health;
+	const struct local_server *s = &w->server;
+	const int storage = health_check_result(&h->storage);
+
+	if (health_is_primary(w))
+		report->problem = h->decision.problem;
+	else if (h->restart_wanted && (storage == CHECK_PENDING || storage == true))
+		report->problem = PROBLEM_STORAGE;
+	for (size_t i = 0; i < h->nodes.count; i++) {
+		const char *node = h->nodes.nodes[i].name;
+		const int result = health_check_result(&h->logins[i]);
+
+		if (result == true)
+			(void)node_names_add(&report->unreached, node);
+		else if (result != CHECK_UNKNOWN && h->in_doubt)
+			(void)node_names_add(&report->reached, node);
+	}
+	report->ready = h->in_doubt && !storage && !report->problem && s->seen &&
+			s->found.verdict == DATA_VERIFIED && s->view.applying;
+}
+
+static struct health_facts health_facts(const struct watcher *w)
+{
+	const struct health *h = &w->health;
+	const int probe = health_check_result(&h->probe),
+		  storage = health_check_result(&h->storage);
+	const long long now = watcher_now();
+
+	return (struct health_facts){
+		.self = w->self,
+		.ledger = &w->server.ledger,
+		.reports = &w->reports,
+		.nodes = h->nodes.count,
+		.now = now,
+		.timeout = w->config->health_timeout,
+		.idle = now - h->committed_at,
+		.stalled = w->server.stalled ? now - w->server.acked_at : 0,
+		.probe = probe == CHECK_PENDING ? PROBE_PENDING :
+			 probe == CHECK_UNKNOWN ? PROBE_NONE :
+						  (enum probe_outcome)probe,
+		.storage_failed = storage == CHECK_PENDING || storage == true,
+		.has_committed = !h->untried,
+		.has_clients = h->first_client >= 0 &&
+			       w->server.found.last_client > h->first_client,
+	};
+}
+
+static void health_log(struct watcher *w, const struct health_decision *next)
+{
+	const struct health_decision *last = &w->health.decision;
+
+	if (next->problem != last->problem)
+		log_line(&w->log, next->problem ? LOG_WARNING : LOG_NOTICE, "%s",
+			 next->problem ? primary_problem_text(next->problem) :
+					 "the primary is healthy again");
+	if (next->step_down && !last->step_down)
+		log_line(
+			&w->log, LOG_WARNING,
+			"giving up the primary role after health_timeout: an in-sync replica is healthy");
+}
+
+static void health_evaluate(struct watcher *w)
+{
+	struct health *h = &w->health;
+	const struct health_facts facts = health_facts(w);
+	const struct health_decision next = health_decide(&facts, h->decision.since);
+
+	health_log(w, &next);
+	h->decision = next;
+	if (next.problem != PROBLEM_UNREACHABLE)
+		h->first_client = -1;
+	else if (h->first_client < 0)
+		h->first_client = w->server.found.last_client;
+	if (!next.since || next.successor || h->failed_at)
+		h->failed_at = next.since ? facts.now : 0;
+	if (facts.idle >= HEALTH_STORAGE_IDLE_MS && facts.probe != PROBE_LOCKED &&
+	    (h->probe.running || facts.probe || facts.stalled))
+		health_start_storage_test(w);
+}
+
+bool health_has_failed(const struct watcher *w)
+{
+	return w->health.failed_at && watcher_now() - w->health.failed_at < HEALTH_SUCCESSION_MS;
+}
+
+static bool health_gives_way(const struct watcher *w)
+{
+	return health_has_failed(w) && peer_reports_epoch(&w->reports) <= w->health.epoch;
+}
+
+/* A server that starts before the election could win it, or vote with commits that nobody can fetch. */
+static void health_restart_server(struct watcher *w)
+{
+	health_start_storage_test(w);
+	if (!w->server.pid && !health_gives_way(w) && !health_check_result(&w->health.storage))
+		w->health.restart_wanted = server_job_recover(w, false) != 0;
+}
+
+void health_tick(struct watcher *w)
+{
+	struct health *h = &w->health;
+
+	health_start_logins(w, false);
+	health_investigate(w);
+	if (health_is_primary(w)) {
+		h->epoch = w->server.state.ledger.epoch;
+		health_evaluate(w);
+	} else {
+		h->decision = (struct health_decision){.problem = PROBLEM_NONE};
+		h->committed_at = watcher_now();
+		h->untried |= w->server.seen;
+	}
+	if (h->restart_wanted)
+		health_restart_server(w);
+}
+
+void health_annotate(struct watcher *w, struct view *view)
+{
+	const struct health_decision *d = &w->health.decision;
+	const bool primary = health_is_primary(w);
+
+	view->problem = primary ? d->problem : PROBLEM_NONE;
+	view->hold = primary && d->hold;
+	view->step_down = primary ? d->step_down : health_gives_way(w);
+}
+
+int health_open(struct watcher *w, struct fault *fault)
+{
+	w->health.first_client = -1;
+	return w->clustered ? config_read_nodes(w->config, &w->health.nodes, fault) : 0;
+}
+
+void health_close(struct watcher *w)
+{
+	blocking_job_abandon(&w->health.probe.job);
+	for (size_t i = 0; i < w->health.nodes.count; i++)
+		blocking_job_abandon(&w->health.logins[i].job);
+}

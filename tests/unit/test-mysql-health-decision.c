@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* When a primary is reported as unhealthy, keeps its in-sync set, and gives up its role. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "mysql/watcher/peer_reports.h"
+#include "mysql/watcher/rules.h"
+
+#define NOW 1000000
+#define TIMEOUT 20000
+
+/* The primary is "a". Its replicas are in sync and healthy, and all nodes reach each other. */
+struct scene {
+	struct ledger ledger;
+	struct peer_reports reports;
+	struct health_facts facts;
+};
+
+static struct node_names names(const char *text)
+{
+	struct node_names list = {.count = 0};
+
+	assert_int_equal(node_names_parse(&list, text, strlen(text)), 0);
+	return list;
+}
+
+static void set_up(struct scene *s, const char *nodes)
+{
+	*s = (struct scene){.ledger = {.sync = names(nodes), .acks = names(nodes)}};
+	s->reports.count = s->ledger.sync.count;
+	for (size_t i = 0; i < s->reports.count; i++) {
+		struct peer_entry *entry = &s->reports.entries[i];
+
+		entry->time = NOW - 500;
+		entry->report.settled = true;
+		entry->report.health = (struct peer_health){.ready = i, .reached = names(nodes)};
+		(void)snprintf(entry->report.vote.node, NODE_NAME_MAX, "%c", (int)('a' + i));
+	}
+	s->facts = (struct health_facts){.self = "a",
+					 .ledger = &s->ledger,
+					 .reports = &s->reports,
+					 .nodes = s->reports.count,
+					 .now = NOW,
+					 .timeout = TIMEOUT,
+					 .has_committed = true};
+}
+
+static struct peer_report *report(struct scene *s, char node)
+{
+	return &s->reports.entries[node - 'a'].report;
+}
+
+static void block(struct scene *s, char from, const char *to)
+{
+	node_names_remove(&report(s, from)->health.reached, to);
+	assert_int_equal(node_names_add(&report(s, from)->health.unreached, to), 0);
+}
+
+static void hang_storage(struct scene *s, const char *nodes)
+{
+	set_up(s, nodes);
+	s->facts.idle = 30000;
+	s->facts.probe = PROBE_PENDING;
+	s->facts.storage_failed = true;
+}
+
+static void close_port(struct scene *s, const char *nodes)
+{
+	set_up(s, nodes);
+	s->facts.idle = s->facts.stalled = 30000;
+	for (size_t i = 1; i < s->reports.count; i++)
+		block(s, (char)('a' + i), "a");
+}
+
+/* Decides when the problem has lasted for that long. */
+#define expect(s, age, wanted_problem, wanted_hold, wanted_step_down)                              \
+	do {                                                                                       \
+		const struct health_decision d = health_decide(&(s)->facts, NOW - (age));          \
+                                                                                                   \
+		assert_int_equal(d.problem, wanted_problem);                                       \
+		assert_int_equal(d.hold, wanted_hold);                                             \
+		assert_int_equal(d.step_down, wanted_step_down);                                   \
+	} while (0)
+
+static void test_commits_outweigh_a_failed_storage_test(void **state)
+{
+	struct scene s;
+
+	hang_storage(&s, "a,b,c");
+	s.facts.idle = HEALTH_IDLE_MS - 1;
+	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
+	assert_int_equal(health_decide(&s.facts, NOW - TIMEOUT).since, 0);
+}
+
+static void test_failed_storage_is_left_after_the_timeout(void **state)
+{
+	struct scene s;
+
+	hang_storage(&s, "a,b,c");
+	assert_int_equal(health_decide(&s.facts, 0).since, NOW);
+	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
+	s.facts.storage_failed = false;
+	s.facts.probe = PROBE_STORAGE;
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
+	s.facts.timeout = 0;
+	expect(&s, 10 * TIMEOUT, PROBLEM_STORAGE, true, false);
+}
+
+static void test_locks_and_overload_are_only_reported(void **state)
+{
+	struct scene s;
+
+	hang_storage(&s, "a,b,c");
+	s.facts.probe = PROBE_LOCKED;
+	expect(&s, 10 * TIMEOUT, PROBLEM_LOCKED, false, false);
+	s.facts.storage_failed = false;
+	s.facts.probe = PROBE_PENDING;
+	expect(&s, 10 * TIMEOUT, PROBLEM_SLOW, false, false);
+	s.facts.probe = PROBE_FAILED;
+	expect(&s, 10 * TIMEOUT, PROBLEM_PROBE, false, false);
+	s.facts.probe = PROBE_NONE;
+	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
+}
+
+static void test_a_stall_is_released_if_any_node_reaches_the_primary(void **state)
+{
+	struct scene s;
+
+	set_up(&s, "a,b,c");
+	block(&s, 'b', "a");
+	s.facts.probe = PROBE_PENDING;
+	s.facts.idle = s.facts.stalled = 1000;
+	expect(&s, 0, PROBLEM_NONE, true, false);
+	s.facts.idle = s.facts.stalled = 6000;
+	expect(&s, 0, PROBLEM_NONE, false, false);
+}
+
+static void test_a_cut_off_primary_keeps_its_replicas_in_sync(void **state)
+{
+	struct scene s;
+
+	close_port(&s, "a,b,c");
+	expect(&s, 0, PROBLEM_UNREACHABLE, true, false);
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
+	block(&s, 'a', "b");
+	block(&s, 'a', "c");
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
+	/* Pacemaker does not demote it. */
+	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, false, true);
+	/* The administrator can still switch over. */
+	s.facts.timeout = 0;
+	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, true, false);
+}
+
+static void test_clients_keep_an_unreachable_primary(void **state)
+{
+	struct scene s;
+
+	close_port(&s, "a,b,c");
+	s.facts.has_clients = true;
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
+	s.facts.timeout = 0;
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+	s.facts.timeout = TIMEOUT;
+	s.facts.idle = s.facts.stalled = 0;
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+
+	close_port(&s, "a,b");
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
+	s.facts.has_clients = true;
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+}
+
+static void test_a_shared_fault_causes_no_failover(void **state)
+{
+	struct scene s;
+
+	hang_storage(&s, "a,b,c");
+	report(&s, 'b')->health.ready = false;
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
+	report(&s, 'c')->health.ready = false;
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
+
+	close_port(&s, "a,b,c");
+	block(&s, 'b', "c");
+	block(&s, 'c', "b");
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+
+	close_port(&s, "a,b");
+	block(&s, 'a', "b");
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+
+	hang_storage(&s, "a,b,c");
+	s.facts.has_committed = false;
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
+}
+
+static void test_a_failover_needs_a_complete_election(void **state)
+{
+	struct scene s;
+
+	close_port(&s, "a,b,c");
+	s.ledger.sync = names("a");
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+
+	close_port(&s, "a,b,c");
+	report(&s, 'c')->settled = false;
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+
+	close_port(&s, "a,b,c");
+	s.reports.entries[2].time = NOW - 10000;
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
+	s.ledger.sync = s.ledger.acks = names("a,b");
+	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
+}
+
+static void test_an_earlier_release_causes_no_failover(void **state)
+{
+	struct scene s;
+
+	close_port(&s, "a,b,c");
+	report(&s, 'c')->health = (struct peer_health){.ready = false};
+	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
+}
+
+static void test_reports_carry_health_only_when_needed(void **state)
+{
+	struct peer_report sent = {.vote.node = "b"};
+	AUTO_PEER_REPORT struct peer_report read = {.lag = 0};
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	peer_report_print(&sent, &text);
+	assert_null(strstr(text.data, "health="));
+	sent.health = (struct peer_health){PROBLEM_LOCKED, true, names("c"), names("a,d")};
+	buf_clear(&text);
+	peer_report_print(&sent, &text);
+	assert_non_null(strstr(text.data, " health=1:locked:1:c:a,d"));
+	assert_int_equal(peer_report_parse(&read, text.data, text.length), 0);
+	assert_int_equal(read.health.problem, PROBLEM_LOCKED);
+	assert_true(read.health.ready);
+	assert_true(node_names_equal(&read.health.reached, &sent.health.reached));
+	assert_true(node_names_equal(&read.health.unreached, &sent.health.unreached));
+}
+
+int main(void)
+{
+	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_commits_outweigh_a_failed_storage_test),
+		cmocka_unit_test(test_failed_storage_is_left_after_the_timeout),
+		cmocka_unit_test(test_locks_and_overload_are_only_reported),
+		cmocka_unit_test(test_a_stall_is_released_if_any_node_reaches_the_primary),
+		cmocka_unit_test(test_a_cut_off_primary_keeps_its_replicas_in_sync),
+		cmocka_unit_test(test_clients_keep_an_unreachable_primary),
+		cmocka_unit_test(test_a_shared_fault_causes_no_failover),
+		cmocka_unit_test(test_a_failover_needs_a_complete_election),
+		cmocka_unit_test(test_an_earlier_release_causes_no_failover),
+		cmocka_unit_test(test_reports_carry_health_only_when_needed),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
