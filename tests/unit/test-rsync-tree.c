@@ -427,20 +427,22 @@ static void test_replaced(void **state)
 /* No replacement is reported for a directory with more top-level names than the table holds. */
 static void test_top_entries_limit(void **state)
 {
-	struct top_entries entries = TOP_ENTRIES_INIT;
+	struct tree tree = {.top = -1};
+	struct tree_facts facts;
 	char name[16];
 
 	for (int i = 0; i < 2 * PATH_TIMES_MAX + 1; i++) {
 		(void)snprintf(name, sizeof(name), "%d", i);
-		top_entries_add(&entries, name);
+		tree_note_present(&tree, name);
 	}
-	top_entries_rest(&entries);
+	tree_rest(&tree);
 	for (int i = 0; i < 2 * PATH_TIMES_MAX + 1; i++) {
 		(void)snprintf(name, sizeof(name), "%d", i);
-		top_entries_remove(&entries, name, false);
-		assert_false(top_entries_replaced(&entries));
+		tree_note_gone(&tree, name, false);
+		tree_describe(&tree, &facts);
+		assert_false(facts.replaced);
 	}
-	top_entries_release(&entries);
+	path_times_release(&tree.top_entries.names);
 }
 
 /* A directory is renamed before its events are read: the changes in it have the new path. */

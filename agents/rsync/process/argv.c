@@ -53,12 +53,6 @@ bool argv_same(const struct argv *a, const struct argv *b)
 	return a->count == b->count;
 }
 
-void argv_move(struct argv *to, struct argv *from)
-{
-	*to = *from;
-	*from = ARGV_INIT;
-}
-
 int argv_error(const struct argv *argv)
 {
 	return argv->error;

@@ -23,9 +23,6 @@ struct argv {
 void argv_add(struct argv *argv, const char *word);
 void argv_addf(struct argv *argv, const char *format, ...) PRINTF_LIKE(2, 3);
 bool argv_same(const struct argv *a, const struct argv *b);
-
-/* Moves the arguments into another, empty command line. */
-void argv_move(struct argv *to, struct argv *from);
 int argv_error(const struct argv *argv); /* returns 0 or -ENOMEM */
 void argv_release(struct argv *argv);
 

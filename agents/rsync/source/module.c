@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <limits.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,13 +42,11 @@
 #define MODULE_STEADY_MS 60000 /* the count of failures is reset if the server has run this long */
 
 struct module {
-	struct loop *loop;
-	const struct log *log;
-	const struct rsync_config *config;
+	const struct setting *setting; /* a reload replaces its `config` */
 	const struct module_ops *ops;
 	void *data;
 	struct inet address;
-	struct buf conf, tls_conf, secrets; /* paths of the generated files */
+	char conf[PATH_MAX], tls_conf[PATH_MAX], secrets[PATH_MAX]; /* the generated files */
 	/* stat(2) result of secrets_file when it was last read */
 	struct stat secrets_seen;
 	char root[32]; /* how rsync reaches the directory; "" if it needs the directory's path */
@@ -57,7 +56,6 @@ struct module {
 	struct loop_timer timer; /* the next readiness check, or the next start of the server */
 	struct loop_timer look;	 /* the next check for abandoned connections */
 	struct connections connections;
-	const char *record; /* path of the instance's run record */
 	unsigned failures;
 	long long started; /* when the server was started, from deadline_now() */
 };
@@ -87,7 +85,7 @@ static bool module_can_hold(const char *path)
 /* Generates rsyncd.conf for serving `path`. */
 static int module_conf(const struct module *m, const char *path, struct buf *text)
 {
-	const struct rsync_config *config = m->config;
+	const struct rsync_config *config = m->setting->config;
 	const bool tls = config->transport == CONFIG_TLS;
 	char host[INET_TEXT_MAX];
 
@@ -104,14 +102,14 @@ static int module_conf(const struct module *m, const char *path, struct buf *tex
 	if (config->secrets_file)
 		buf_addf(text,
 			 "auth users = " PROTOCOL_USER "\nsecrets file = %s\nstrict modes = yes\n",
-			 m->copied ? m->secrets.data : config->secrets_file);
+			 m->copied ? m->secrets : config->secrets_file);
 	return buf_error(text);
 }
 
 /* stunnel accepts the connections and runs an rsync for each, as inetd would. */
 static int module_tls_conf(const struct module *m, struct buf *text)
 {
-	const struct rsync_config *c = m->config;
+	const struct rsync_config *c = m->setting->config;
 	char host[INET_TEXT_MAX];
 
 	buf_addf(text,
@@ -121,7 +119,7 @@ static int module_tls_conf(const struct module *m, struct buf *text)
 		 "sslVersionMin = TLSv1.2\nexec = " MODULE_RSYNC "\n"
 		 "execArgs = rsync --daemon --config=%s\n",
 		 inet_host_text(&m->address, host), c->port, c->tls_certificate_file,
-		 c->tls_key_file, c->tls_ca_file, m->conf.data);
+		 c->tls_key_file, c->tls_ca_file, m->conf);
 	return buf_error(text);
 }
 
@@ -140,7 +138,7 @@ static int module_write(const char *path, const char *text, struct fault *fault)
  */
 static int module_write_secrets(struct module *m, struct fault *fault)
 {
-	const char *path = m->config->secrets_file;
+	const char *path = m->setting->config->secrets_file;
 	AUTO_SECRET struct secret secrets = SECRET_INIT;
 	AUTO_BUF struct buf raw = BUF_INIT;
 	int r;
@@ -154,18 +152,18 @@ static int module_write_secrets(struct module *m, struct fault *fault)
 	r = file_read(path, SECRET_MAX, &raw);
 	m->copied = r || strcmp(raw.data, secrets.text) != 0 || !module_can_hold(path);
 	explicit_bzero(raw.data, raw.length);
-	return m->copied ? module_write(m->secrets.data, secrets.text, fault) : 0;
+	return m->copied ? module_write(m->secrets, secrets.text, fault) : 0;
 }
 
 static int module_write_confs(struct module *m, struct fault *fault)
 {
-	AUTO_FREE char *path = trusted_path_resolve(m->config->directory);
+	AUTO_FREE char *path = trusted_path_resolve(m->setting->config->directory);
 	AUTO_BUF struct buf text = BUF_INIT, tls = BUF_INIT;
 	int r;
 
 	if (!path)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s",
-				 m->config->directory);
+				 m->setting->config->directory);
 	r = module_write_secrets(m, fault);
 	if (!r && !module_can_hold(path))
 		r = fault_set(fault, FAULT_GENERIC, -EINVAL,
@@ -174,11 +172,11 @@ static int module_write_confs(struct module *m, struct fault *fault)
 	if (!r)
 		r = module_conf(m, *m->root ? m->root : path, &text);
 	if (!r)
-		r = module_write(m->conf.data, text.data, fault);
-	if (r || m->config->transport != CONFIG_TLS)
+		r = module_write(m->conf, text.data, fault);
+	if (r || m->setting->config->transport != CONFIG_TLS)
 		return r;
 	r = module_tls_conf(m, &tls);
-	return r ? r : module_write(m->tls_conf.data, tls.data, fault);
+	return r ? r : module_write(m->tls_conf, tls.data, fault);
 }
 
 /*
@@ -191,12 +189,12 @@ static void module_follow_secrets(struct module *m)
 	struct fault fault = FAULT_INIT;
 	struct stat now;
 
-	if (!m->config->secrets_file || stat(m->config->secrets_file, &now) < 0 ||
+	if (!m->setting->config->secrets_file || stat(m->setting->config->secrets_file, &now) < 0 ||
 	    (now.st_ino == seen->st_ino && now.st_ctim.tv_sec == seen->st_ctim.tv_sec &&
 	     now.st_ctim.tv_nsec == seen->st_ctim.tv_nsec))
 		return;
-	if (module_write_confs(m, &fault) && m->log)
-		log_line(m->log, LOG_WARNING, "cannot load the changed secrets_file: %s",
+	if (module_write_confs(m, &fault) && m->setting->log)
+		log_line(m->setting->log, LOG_WARNING, "cannot load the changed secrets_file: %s",
 			 fault.reason);
 }
 
@@ -215,9 +213,9 @@ static void module_poll(void *data)
 static socklen_t module_address(const struct module *m, struct sockaddr_storage *ret_address)
 {
 	struct sockaddr_in6 v6 = {.sin6_family = AF_INET6,
-				  .sin6_port = htons((uint16_t)m->config->port)};
+				  .sin6_port = htons((uint16_t)m->setting->config->port)};
 	struct sockaddr_in v4 = {.sin_family = AF_INET,
-				 .sin_port = htons((uint16_t)m->config->port)};
+				 .sin_port = htons((uint16_t)m->setting->config->port)};
 	const bool six = m->address.family == AF_INET6;
 
 	memcpy(&v6.sin6_addr, m->address.bytes, sizeof(v6.sin6_addr));
@@ -257,14 +255,14 @@ static void module_probe(struct module *m)
 static int module_enter(struct module *m, struct fault *fault)
 {
 	AUTO_CLOSE int top = -1;
-	const int r = trusted_path_open(m->config->directory, &top, fault);
+	const int r = trusted_path_open(m->setting->config->directory, &top, fault);
 
 	if (r)
 		return r;
 	if (fchdir(top) < 0)
 		return fault_set(fault, FAULT_GENERIC, -errno, "cannot enter %s: %s",
-				 m->config->directory, strerror(errno));
-	if (m->config->transport == CONFIG_SSH)
+				 m->setting->config->directory, strerror(errno));
+	if (m->setting->config->transport == CONFIG_SSH)
 		(void)snprintf(m->root, sizeof(m->root), "/proc/%d/cwd", (int)getpid());
 	else
 		(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
@@ -276,7 +274,7 @@ static void module_resume(struct module *m)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!file_read(m->conf.data, MODULE_CONF_MAX, &text) &&
+	if (!file_read(m->conf, MODULE_CONF_MAX, &text) &&
 	    strstr(text.data, "\npath = " MODULE_INHERITED "\n"))
 		(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
 }
@@ -288,11 +286,11 @@ static void module_fire(void *data)
 	struct module *m = data;
 	struct fault fault = FAULT_INIT;
 
-	if (m->child) {
+	if (m->setting->config->transport == CONFIG_SSH) {
+		m->ops->ready(m->data);
+	} else if (m->child) {
 		module_probe(m);
-		return;
-	}
-	if (module_run(m, &fault)) {
+	} else if (module_run(m, &fault)) {
 		m->ops->failed(&fault, m->data);
 		(void)loop_timer_set(&m->timer, outcome_delay(++m->failures));
 	}
@@ -325,74 +323,52 @@ static void module_done(int status, bool late, void *data)
 static int module_run(struct module *m, struct fault *fault)
 {
 	static const struct child_ops ops = {.output = module_output, .done = module_done};
-	const char *const plain[] = {MODULE_RSYNC, "--daemon",	 "--no-detach",
-				     "--config",   m->conf.data, NULL};
-	const char *const tls[] = {MODULE_STUNNEL, m->tls_conf.data, NULL};
-	const struct child_plan plan = {.argv = m->config->transport == CONFIG_TLS ? tls : plain,
-					.most = privileges_of_module(m->config),
+	const char *const plain[] = {MODULE_RSYNC, "--daemon", "--no-detach",
+				     "--config",   m->conf,    NULL};
+	const char *const tls[] = {MODULE_STUNNEL, m->tls_conf, NULL};
+	const struct child_plan plan = {.argv = m->setting->config->transport == CONFIG_TLS ? tls :
+											      plain,
+					.most = privileges_of_module(m->setting->config),
 					.ops = &ops,
 					.data = m};
+	const bool ssh = m->setting->config->transport == CONFIG_SSH;
 	int r = 0;
 
 	report_release(&m->report);
 	report_init(&m->report, NULL, NULL);
 	m->started = deadline_now();
-	if (!child_adopt(m->loop, &ops, m, &m->child))
+	if (!child_adopt(m->setting->loop, &ops, m, &m->child))
 		module_resume(m);
-	else if (module_port_is_used(
-			 m)) /* rsync's own error names neither the port nor the other program */
-		r = other_resource_blame_port(m->record, m->config, fault);
+	else if (!ssh && module_port_is_used(m)) /* rsync would not name the other program */
+		r = other_resource_blame_port(m->setting->base, m->setting->config, fault);
 	else
 		r = module_enter(m, fault);
 	if (!r)
 		r = module_write_confs(m, fault);
-	if (!r && !m->child)
-		r = child_start(m->loop, &plan, &m->child, fault);
+	if (!r && !m->child && !ssh)
+		r = child_start(m->setting->loop, &plan, &m->child, fault);
 	if (!r)
 		r = loop_timer_set(&m->timer, 0);
 	return r;
-}
-
-static void module_ready_at_once(void *data)
-{
-	struct module *m = data;
-
-	m->ops->ready(m->data);
 }
 
 int module_start(const struct setting *setting, const struct inet *address,
 		 const struct module_ops *ops, void *data, struct module **ret_module,
 		 struct fault *fault)
 {
-	CLEANUP(module_stop) struct module *m = calloc(1, sizeof(*m));
-	const bool ssh = setting->config->transport == CONFIG_SSH;
+	CLEANUP(module_stop) struct module *m = malloc(sizeof(*m));
 	int r;
 
 	if (!m)
 		return -ENOMEM;
-	*m = (struct module){.loop = setting->loop,
-			     .log = setting->log,
-			     .config = setting->config,
-			     .ops = ops,
-			     .data = data,
-			     .address = *address,
-			     .record = setting->base,
-			     .conf = BUF_INIT,
-			     .tls_conf = BUF_INIT,
-			     .secrets = BUF_INIT};
+	*m = (struct module){.setting = setting, .ops = ops, .data = data, .address = *address};
 	report_init(&m->report, NULL, NULL);
-	loop_timer_init(&m->timer, setting->loop, ssh ? module_ready_at_once : module_fire, m);
+	loop_timer_init(&m->timer, setting->loop, module_fire, m);
 	loop_timer_init(&m->look, setting->loop, module_poll, m);
-	buf_addf(&m->conf, "%s" PROTOCOL_CONF, setting->base);
-	buf_addf(&m->tls_conf, "%s" MODULE_TLS_CONF, setting->base);
-	buf_addf(&m->secrets, "%s" MODULE_SECRETS, setting->base);
-	r = buf_error(&m->conf) || buf_error(&m->tls_conf) ? -ENOMEM : buf_error(&m->secrets);
-	if (!r && ssh)
-		r = module_enter(m, fault);
-	if (!r && ssh)
-		r = module_write_confs(m, fault);
-	if (!r)
-		r = ssh ? loop_timer_set(&m->timer, 0) : module_run(m, fault);
+	(void)snprintf(m->conf, PATH_MAX, "%s" PROTOCOL_CONF, setting->base);
+	(void)snprintf(m->tls_conf, PATH_MAX, "%s" MODULE_TLS_CONF, setting->base);
+	(void)snprintf(m->secrets, PATH_MAX, "%s" MODULE_SECRETS, setting->base);
+	r = module_run(m, fault);
 	if (!r)
 		*ret_module = TAKE(m);
 	return r;
@@ -417,9 +393,6 @@ static void module_free(struct module **module)
 
 	loop_timer_clear(&m->timer);
 	loop_timer_clear(&m->look);
-	buf_release(&m->conf);
-	buf_release(&m->tls_conf);
-	buf_release(&m->secrets);
 	report_release(&m->report);
 	free(m);
 	*module = NULL;
@@ -431,11 +404,10 @@ void module_stop(struct module **module)
 
 	if (!m)
 		return;
-	if (m->child)
-		child_kill(&m->child);
-	file_remove(m->conf.data);
-	file_remove(m->tls_conf.data);
-	file_remove(m->secrets.data);
+	child_kill(&m->child);
+	file_remove(m->conf);
+	file_remove(m->tls_conf);
+	file_remove(m->secrets);
 	(void)!chdir("/");
 	module_free(module);
 }

@@ -11,6 +11,7 @@
 #include "base/fault.h"
 #include "base/owned_dir.h"
 #include "rsync/source/tree_ops.h"
+#include "rsync/state/changes.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 
@@ -43,7 +44,7 @@ int tree_open(const char *directory, const struct filter *filter, bool fanotify,
 	*tree = (struct tree){.ops = fanotify ? &tree_fanotify : &tree_inotify,
 			      .filter = filter,
 			      .directory = BUF_INIT,
-			      .top_entries = TOP_ENTRIES_INIT,
+			      .facts.scanning = true,
 			      .top = -1,
 			      .fd = -1};
 	r = trusted_path_open(directory, &tree->top, fault);
@@ -67,12 +68,12 @@ void tree_close(struct tree **tree)
 
 	if (!t)
 		return;
-	if (t->ops)
+	if (t->kind)
 		t->ops->close(t);
+	free(t->kind);
 	tree_leave(t);
-	if (t->fd >= 0)
-		(void)close(t->fd);
-	top_entries_release(&t->top_entries);
+	attr_close(&t->fd);
+	path_times_release(&t->top_entries.names);
 	buf_release(&t->directory);
 	free(t);
 	*tree = NULL;
@@ -90,19 +91,38 @@ int tree_step(struct tree *tree, struct changes *changes)
 
 	if (!r)
 		r = tree->ops->work(tree, changes);
+	if (!r && tree->facts.scanning) { /* changes made before the scan caused no event */
+		changes_fill(changes);
+		tree_rest(tree);
+		tree->facts.scanning = false;
+	}
 	tree_leave(tree);
 	return r;
 }
 
 void tree_describe(const struct tree *tree, struct tree_facts *ret_facts)
 {
+	const struct top_entries *e = &tree->top_entries;
+
 	*ret_facts = tree->facts;
-	ret_facts->replaced = top_entries_replaced(&tree->top_entries);
+	/* A single file does not count, because editors replace files that way. */
+	ret_facts->replaced = !e->too_many && !e->old && e->deleted > 1;
 }
 
 void tree_rest(struct tree *tree)
 {
-	top_entries_rest(&tree->top_entries);
+	tree->top_entries.baselines++;
+	tree->top_entries.old = tree->top_entries.count;
+	tree->top_entries.deleted = 0;
+}
+
+void tree_overflow(struct tree *tree, struct changes *changes)
+{
+	tree->facts.overflows++;
+	tree->facts.scanning = true;
+	changes_fill(changes);
+	path_times_release(&tree->top_entries.names);
+	tree->top_entries = (struct top_entries){.count = 0};
 }
 
 int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st)
@@ -123,14 +143,28 @@ bool tree_awaits_close(const struct tree *tree, const char *path)
 
 void tree_note_present(struct tree *tree, const char *path)
 {
-	if (!strchr(path, '/'))
-		top_entries_add(&tree->top_entries, path);
+	struct top_entries *e = &tree->top_entries;
+
+	if (strchr(path, '/') || e->too_many || path_times_get(&e->names, path))
+		return;
+	path_times_set(&e->names, path, e->baselines + 1, 1);
+	e->too_many = !path_times_get(&e->names, path);
+	e->count += !e->too_many;
 }
 
 void tree_note_gone(struct tree *tree, const char *path, bool directory)
 {
-	if (!strchr(path, '/'))
-		top_entries_remove(&tree->top_entries, path, directory);
+	struct top_entries *e = &tree->top_entries;
+	const int64_t appeared = strchr(path, '/') ? 0 : path_times_get(&e->names, path);
+
+	if (!appeared)
+		return;
+	path_times_drop(&e->names, path);
+	e->count--;
+	if (appeared > e->baselines)
+		return;
+	e->old--;
+	e->deleted += directory ? 2 : 1;
 }
 
 int tree_list(struct tree *tree, const char *path,

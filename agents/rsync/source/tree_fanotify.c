@@ -55,19 +55,13 @@ static int fanotify_open(struct tree *tree, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "fanotify: cannot watch the filesystem of %s: %s",
 				 tree->directory.data, strerror(-r));
-	tree->facts.scanning = true;
 	return 0;
 }
 
 static void fanotify_close(struct tree *tree)
 {
-	struct fanotify *f = fanotify_of(tree);
-
-	if (!f)
-		return;
-	buf_release(&f->waiting);
-	buf_release(&f->path);
-	free(f);
+	buf_release(&fanotify_of(tree)->waiting);
+	buf_release(&fanotify_of(tree)->path);
 }
 
 static void fanotify_wait(struct fanotify *f, const char *path, struct changes *changes)
@@ -144,16 +138,11 @@ static void fanotify_event(struct tree *tree, const struct fanotify_event_metada
 	const struct fanotify_event_info_fid *info =
 		(const struct fanotify_event_info_fid *)(event + 1);
 
-	if (event->mask & FAN_Q_OVERFLOW) {
-		tree->facts.overflows++;
-		changes_fill(changes);
-		top_entries_release(&tree->top_entries);
-		tree->facts.scanning = true;
-	} else if (event->event_len > sizeof(*event) &&
-		   info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME &&
-		   fanotify_path(tree, info)) {
+	if (event->mask & FAN_Q_OVERFLOW)
+		tree_overflow(tree, changes);
+	else if (event->event_len > sizeof(*event) &&
+		 info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME && fanotify_path(tree, info))
 		fanotify_report(tree, event, changes);
-	}
 }
 
 static int fanotify_events(struct tree *tree, struct changes *changes)
@@ -190,12 +179,8 @@ static int fanotify_work(struct tree *tree, struct changes *changes)
 {
 	struct fanotify *f = fanotify_of(tree);
 
-	if (tree->facts.scanning) { /* changes made before fanotify_mark() caused no event */
-		changes_fill(changes);
+	if (tree->facts.scanning)
 		(void)tree_list(tree, "", NULL, NULL);
-		tree_rest(tree);
-	}
-	tree->facts.scanning = false;
 	for (size_t i = 0; i < FANOTIFY_WORK && f->waiting.length; i++) {
 		char *last = memrchr(f->waiting.data, '\0', f->waiting.length);
 		AUTO_FREE char *path = strdup(last + 1);

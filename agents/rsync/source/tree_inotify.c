@@ -205,7 +205,6 @@ static void inotify_free(struct tree *tree)
 /* Starts the scan by watching the top directory. Subdirectories follow step by step. */
 static int inotify_begin(struct tree *tree)
 {
-	tree->facts.scanning = true;
 	tree->facts.blind = 0;
 	inotify_watch(tree, 0, "", false);
 	return tree->facts.blind ? -tree->facts.blind : inotify_of(tree)->live ? 0 : -ENOENT;
@@ -227,13 +226,6 @@ static int inotify_open(struct tree *tree, struct fault *fault)
 	return 0;
 }
 
-static void inotify_close(struct tree *tree)
-{
-	if (tree->kind)
-		inotify_free(tree);
-	free(tree->kind);
-}
-
 /*
  * Restarts the scan after a queue overflow, since new directories may lack a watch. The descriptor is kept
  * because the event loop polls it.
@@ -242,13 +234,11 @@ static void inotify_restart(struct tree *tree, struct changes *changes)
 {
 	struct inotify *n = inotify_of(tree);
 
-	tree->facts.overflows++;
-	changes_fill(changes);
+	tree_overflow(tree, changes);
 	for (size_t i = 0; i < n->count; i++)
 		if (n->dirs[i].name)
 			(void)inotify_rm_watch(tree->fd, n->dirs[i].wd);
 	inotify_free(tree);
-	top_entries_release(&tree->top_entries);
 	(void)inotify_begin(tree);
 }
 
@@ -383,20 +373,12 @@ static int inotify_work(struct tree *tree, struct changes *changes)
 			inotify_drop(tree, w, true);
 	}
 	inotify_count(tree);
-	if (n->listed < n->count)
-		return TREE_MORE;
-	/* Changes made before a directory was watched caused no event. */
-	if (tree->facts.scanning) {
-		changes_fill(changes);
-		tree_rest(tree);
-	}
-	tree->facts.scanning = false;
-	return 0;
+	return n->listed < n->count ? TREE_MORE : 0;
 }
 
 const struct tree_ops tree_inotify = {
 	.open = inotify_open,
-	.close = inotify_close,
+	.close = inotify_free,
 	.events = inotify_events,
 	.work = inotify_work,
 };

@@ -9,10 +9,21 @@
 #include <sys/stat.h>
 
 #include "base/buf.h"
-#include "rsync/source/top_entries.h"
 #include "rsync/source/tree.h"
+#include "rsync/state/path_times.h"
 
-struct tree_ops;
+/*
+ * Shows that all entries of the top directory were deleted since the baseline of tree_rest(), as by
+ * a deployment between two checks. The order of events does not matter, since fanotify merges them.
+ */
+struct top_entries {
+	struct path_times
+		names; /* maps each name to 1 + the number of baselines before it appeared */
+	int64_t baselines;
+	size_t count, old; /* all names, and those of the last baseline that still exist */
+	size_t deleted;	   /* names of that baseline that were deleted; a directory counts twice */
+	bool too_many;	   /* `names` has overflowed */
+};
 
 struct tree {
 	const struct tree_ops *ops;
@@ -23,12 +34,12 @@ struct tree {
 	int fd;
 	struct tree_facts facts;
 	struct top_entries top_entries;
-	void *kind; /* the backend's data */
+	void *kind; /* the backend's data; owned */
 };
 
 struct tree_ops {
 	int (*open)(struct tree *tree, struct fault *fault);
-	void (*close)(struct tree *tree);
+	void (*close)(struct tree *tree); /* releases what `kind` refers to */
 
 	/* Reads events. Returns 0, TREE_MORE or TREE_LOST. */
 	int (*events)(struct tree *tree, struct changes *changes);
@@ -44,6 +55,9 @@ int tree_stat(const struct tree *tree, const char *path, struct statx *ret_st);
 
 /* Returns whether a close event will follow the creation, as for a file but not for a link or a device. */
 bool tree_awaits_close(const struct tree *tree, const char *path);
+
+/* Marks the changes as full after a queue overflow, and has the backend scan again. */
+void tree_overflow(struct tree *tree, struct changes *changes);
 
 /* These keep top_entries up to date. They ignore paths below the top directory. */
 void tree_note_present(struct tree *tree, const char *path);
