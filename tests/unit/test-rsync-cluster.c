@@ -100,7 +100,7 @@ const char *setup_node_name(const struct instance *instance, uint32_t node)
 	return "node";
 }
 
-static void on_state(const struct message *now, void *data)
+static void on_state(const struct roster_entry *entry, void *data)
 {
 }
 

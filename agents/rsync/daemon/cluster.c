@@ -42,7 +42,8 @@ static void cluster_state(struct cluster *c, struct peer from, const struct mess
 	/* This node's state was recorded when it was sent. */
 	if (from.node != c->instance->nodes.own && !(message->state.flags & MESSAGE_REPEATED)) {
 		roster_update(&c->roster, from.node, from.pid, message);
-		c->ops->state(message, c->data);
+		if (roster_find(&c->roster, from.node))
+			c->ops->state(roster_find(&c->roster, from.node), c->data);
 	}
 	cluster_introduce(c);
 }

@@ -18,7 +18,7 @@ struct quorum;
 
 struct cluster_ops {
 	/* Called when another node's state has arrived and is in the roster. */
-	void (*state)(const struct message *state, void *data);
+	void (*state)(const struct roster_entry *entry, void *data);
 
 	/* Called for each change message from the source. */
 	void (*changes)(const struct message *changes, void *data);

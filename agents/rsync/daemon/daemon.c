@@ -14,10 +14,9 @@
 #include "daemon/ready.h"
 #include "daemon/server.h"
 #include "rsync/daemon/cluster.h"
-#include "rsync/daemon/first_election.h"
+#include "rsync/daemon/election.h"
 #include "rsync/daemon/follower.h"
 #include "rsync/daemon/local_copy.h"
-#include "rsync/daemon/newer_copy.h"
 #include "rsync/daemon/publish.h"
 #include "rsync/daemon/requests.h"
 #include "rsync/daemon/role_change.h"
@@ -42,8 +41,7 @@ struct daemon {
 	struct instance instance;
 	struct local_copy copy;
 	struct cluster cluster;
-	struct first_election election;
-	struct newer_copy newer;
+	struct election election;
 	struct publish publish;
 	struct follower follower;
 	struct role_change role_change;
@@ -65,13 +63,7 @@ struct daemon {
 
 static int daemon_score(const struct daemon *d)
 {
-	const struct local_copy *copy = &d->copy;
-
-	/* If this node were promoted with an incomplete copy, the others would delete the missing files. */
-	if (copy->unfit || copy->empty ||
-	    (copy->ledger.highest && !copy->ledger.lineage.at.generation) ||
-	    copy->ledger.missed.generation || newer_copy_is_pending(&d->newer) ||
-	    first_election_waits(&d->election))
+	if (role_change_check_copy(&d->role_change, NULL) || election_waits(&d->election))
 		return DAEMON_SCORE_NEVER;
 	if (!d->cluster.introduced && d->role_change.role != ROLE_SOURCE)
 		return DAEMON_SCORE_NEVER;
@@ -102,8 +94,8 @@ static void daemon_name_source(const struct daemon *d, const char *error, char t
 /* While there is a source, an outdated node simply catches up. */
 static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
 {
-	return !d->copy.unfit && !roster_source(&d->cluster.roster) &&
-	       role_change_is_outdated(&d->role_change, fault);
+	return d->copy.ledger.missed.generation && !roster_source(&d->cluster.roster) &&
+	       role_change_check_copy(&d->role_change, fault);
 }
 
 /* Selects the most urgent message for a status. */
@@ -183,8 +175,8 @@ static void daemon_describe(struct publish_view *ret_view, void *data)
 			  (source.refilled ? MESSAGE_REFILLED : 0) |
 			  (ret_view->status.source ? d->role_change.certified : 0);
 	ret_view->lineage = d->copy.ledger.lineage;
-	if (!ret_view->lineage.at.generation)
-		ret_view->lineage.at.sequence = first_election_weight(&d->election);
+	if (!d->copy.ledger.highest && !d->copy.damaged)
+		ret_view->lineage.at.sequence = d->election.weight;
 }
 
 /* Callbacks ------------------------------------------------------------------------------------ */
@@ -204,19 +196,11 @@ static void daemon_tick(void *data)
 	else
 		daemon_check_copy(d);
 	cluster_introduce(&d->cluster);
-	first_election_read(&d->election);
-	newer_copy_check(&d->newer, d->cluster.introduced);
+	election_check(&d->election);
 	role_change_follow(&d->role_change);
 	own_directory_protect(d->instance.config->directory);
 	trash_maintain(&d->instance.setting);
 	history_find_conflicts(&d->copy.history, d->instance.config);
-}
-
-static void daemon_weighed(void *data)
-{
-	struct daemon *d = data;
-
-	publish_state(&d->publish);
 }
 
 static void daemon_passed(void *data)
@@ -227,12 +211,12 @@ static void daemon_passed(void *data)
 		role_change_step_soon(&d->role_change);
 }
 
-static void daemon_state(const struct message *now, void *data)
+static void daemon_state(const struct roster_entry *now, void *data)
 {
 	struct daemon *d = data;
 	const struct roster_entry *source = roster_source(&d->cluster.roster);
 
-	newer_copy_check(&d->newer, false);
+	election_note(&d->election, now);
 	d->copy.history.source_refilled = source && source->state.flags & MESSAGE_REFILLED;
 	publish_score_soon(&d->publish);
 	role_change_step(&d->role_change);
@@ -255,7 +239,7 @@ static void daemon_members(bool source_left, void *data)
 
 	if (source_left)
 		follower_lose_source(&d->follower);
-	newer_copy_check(&d->newer, d->cluster.introduced);
+	election_check(&d->election);
 	publish_state(&d->publish);
 	/* Pacemaker is about to choose a new source, and needs the latest score. */
 	if (source_left || !roster_source(&d->cluster.roster))
@@ -291,15 +275,15 @@ static void daemon_ready(void *data)
 /* Reports readiness once the promotion score is known, since the agent's start queries it next. */
 static void daemon_check_ready(struct daemon *d)
 {
-	if (cluster_is_quorate(&d->cluster) && d->cluster.introduced && !d->newer.query)
+	if (cluster_is_quorate(&d->cluster) && d->cluster.introduced && !d->election.query)
 		daemon_ready(d);
 }
 
-static void daemon_queried(void *data)
+static void daemon_rank(void *data)
 {
 	struct daemon *d = data;
 
-	publish_state_soon(&d->publish);
+	publish_state(&d->publish);
 	publish_score(&d->publish);
 	if (d->unready.set)
 		daemon_check_ready(d);
@@ -309,8 +293,8 @@ static void daemon_introduced(void *data)
 {
 	struct daemon *d = data;
 
-	newer_copy_check(&d->newer, true);
-	daemon_queried(d);
+	election_check(&d->election);
+	daemon_rank(d);
 }
 
 /*
@@ -417,13 +401,11 @@ static void daemon_connect_parts(struct daemon *d)
 						       .tick = daemon_tick};
 	struct instance *instance = &d->instance;
 
-	d->election = (struct first_election){
-		.copy = &d->copy, .cluster = &d->cluster, .weighed = daemon_weighed, .data = d};
-	d->newer = (struct newer_copy){.copy = &d->copy,
-				       .cluster = &d->cluster,
-				       .answered = daemon_queried,
-				       .data = d,
-				       .output = BUF_INIT};
+	d->election = (struct election){.copy = &d->copy,
+					.cluster = &d->cluster,
+					.changed = daemon_rank,
+					.data = d,
+					.output = BUF_INIT};
 	d->follower = (struct follower){.instance = instance,
 					.copy = &d->copy,
 					.cluster = &d->cluster,
@@ -502,10 +484,9 @@ static void daemon_end(struct daemon *d)
 {
 	role_change_close(&d->role_change);
 	follower_close(&d->follower);
-	newer_copy_close(&d->newer);
 	cluster_close(&d->cluster);
 	local_copy_end(&d->copy);
-	first_election_close(&d->election);
+	election_close(&d->election);
 	publish_close(&d->publish);
 	loop_timer_clear(&d->resume);
 	loop_timer_clear(&d->unready);

@@ -18,7 +18,7 @@ struct instance;
 struct publish_view { /* the node's current state */
 	struct status status;
 	uint32_t flags; /* MESSAGE_* flags that cannot be derived from `status` */
-	/* before the first promotion, its sequence number is first_election_weight() */
+	/* before the first promotion, its sequence number is election.weight */
 	struct lineage lineage;
 };
 

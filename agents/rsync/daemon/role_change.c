@@ -244,32 +244,11 @@ static int role_change_become_source(struct role_change *c, struct fault *fault)
 	return 0;
 }
 
-bool role_change_is_outdated(const struct role_change *c, struct fault *fault)
+int role_change_check_copy(const struct role_change *c, struct fault *fault)
 {
-	const struct ledger *ledger = &c->copy->ledger;
-
-	return ledger->missed.generation &&
-	       fault_set(
-		       fault, FAULT_GENERIC, -ESTALE,
-		       "this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-		       setup_node_name(c->instance, ledger->missed_node));
-}
-
-/* Returns 0; -EAGAIN with the fault set for a temporary obstacle; or another -errno for a permanent one. */
-static int role_change_check(struct role_change *c, struct fault *fault)
-{
-	const struct roster *roster = &c->cluster->roster;
-	const struct roster_entry *source = roster_source(roster);
 	const char *directory = c->instance->config->directory;
-	const uint32_t own = c->instance->nodes.own;
 	const struct local_copy *copy = c->copy;
-	struct target_facts facts;
 
-	if (!cluster_is_quorate(c->cluster))
-		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this node has no quorum");
-	if (source && source->node != own)
-		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "%s is still the source",
-				 setup_node_name(c->instance, source->node));
 	if (copy->unfit)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->text);
 	if (copy->empty)
@@ -280,7 +259,28 @@ static int role_change_check(struct role_change *c, struct fault *fault)
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
 			directory);
-	if (role_change_is_outdated(c, fault))
+	if (copy->ledger.missed.generation)
+		return fault_set(
+			fault, FAULT_GENERIC, -ESTALE,
+			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
+			setup_node_name(c->instance, copy->ledger.missed_node));
+	return 0;
+}
+
+/* Returns 0; -EAGAIN with the fault set for a temporary obstacle; or another -errno for a permanent one. */
+static int role_change_check(struct role_change *c, struct fault *fault)
+{
+	const struct roster *roster = &c->cluster->roster;
+	const struct roster_entry *source = roster_source(roster);
+	const uint32_t own = c->instance->nodes.own;
+	struct target_facts facts;
+
+	if (!cluster_is_quorate(c->cluster))
+		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this node has no quorum");
+	if (source && source->node != own)
+		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "%s is still the source",
+				 setup_node_name(c->instance, source->node));
+	if (role_change_check_copy(c, fault))
 		return -ESTALE;
 	if (roster_better(roster, own) && clock_seconds() - c->cluster->changed < PROMOTE_SETTLED_S)
 		return fault_set(

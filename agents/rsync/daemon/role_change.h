@@ -77,11 +77,8 @@ void role_change_promote(struct role_change *change, struct server_request *requ
 void role_change_demote(struct role_change *change, struct server_request *request,
 			long long seconds);
 
-/*
- * Returns whether this node has missed changes and must not be promoted; the fault then names the node
- * to wait for.
- */
-bool role_change_is_outdated(const struct role_change *change, struct fault *fault);
+/* Returns 0 if the local copy may be promoted, or -ESTALE with the fault (may be NULL) set. */
+int role_change_check_copy(const struct role_change *change, struct fault *fault);
 
 /* Continues a pending role change after an event. */
 void role_change_step(struct role_change *change);
