@@ -85,7 +85,7 @@ static void read_as_binary_log(int fd, size_t size)
 
 	(void)binlog_scan(&search, fd);
 	demand(!gtid_parse(&known, "00000000-0000-0000-0000-000000000001:1"));
-	if (!mysql_tail_find(fd, &known, &tail) && tail.count)
+	if (!mysql_tail_find(fd, &known, false, &tail) && tail.count)
 		demand(tail.head >= 4 && tail.head <= tail.begin && tail.begin < size &&
 		       tail.end == size);
 }

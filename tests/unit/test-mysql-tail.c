@@ -51,7 +51,7 @@ static int find(const struct buf *log, const char *known, struct mysql_tail *tai
 	AUTO_CLOSE int fd = binlog_file_open(log);
 
 	assert_int_equal(gtid_parse(&set, known), 0);
-	return mysql_tail_find(fd, &set, tail);
+	return mysql_tail_find(fd, &set, false, tail);
 }
 
 static void the_tail_begins_behind_what_the_other_has(void **state)

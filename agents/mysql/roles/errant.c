@@ -538,8 +538,9 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 		return r;
 	name = e.files.names[e.files.count - 1];
 	r = logfile_open(&e.logs, name, &log);
+	/* The other primary's transactions queue behind an unacknowledged commit, and are sent again. */
 	if (!r)
-		r = mysql_tail_find(log, known, &tail);
+		r = mysql_tail_find(log, known, context_is_dual_primary(ctx), &tail);
 	if (r)
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, r,
@@ -572,7 +573,7 @@ static uint64_t errant_mysql_count(struct errant *e, const struct gtid_set *know
 		AUTO_CLOSE int fd = -1;
 
 		if (logfile_open(&e->logs, e->files.names[e->files.count - i], &fd) ||
-		    mysql_tail_find(fd, known, &tail))
+		    mysql_tail_find(fd, known, false, &tail))
 			break;
 		count += tail.maintenance;
 	}

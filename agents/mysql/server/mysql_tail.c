@@ -65,7 +65,7 @@ static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, 
 	if (!tail->head)
 		tail->head = at;
 	tail_print_uuid(body + 1, source);
-	if (tail_has(known, source, number)) {
+	if (!(tail->mixed && tail->count) && tail_has(known, source, number)) {
 		tail->count = 0;
 		tail->lasting = false;
 		return;
@@ -104,14 +104,14 @@ static int tail_read(struct mysql_tail *tail, struct tail_group *group,
 	}
 }
 
-int mysql_tail_find(int fd, const struct gtid_set *known, struct mysql_tail *ret_tail)
+int mysql_tail_find(int fd, const struct gtid_set *known, bool mixed, struct mysql_tail *ret_tail)
 {
 	struct tail_group group = {.errant = false};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
 	int r;
 
-	*ret_tail = (struct mysql_tail){.count = 0};
+	*ret_tail = (struct mysql_tail){.mixed = mixed};
 	while ((r = binlog_reader_next(&reader, &event)) > 0) {
 		r = tail_read(ret_tail, &group, &event, known);
 		if (r)

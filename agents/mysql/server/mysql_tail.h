@@ -26,13 +26,14 @@ struct mysql_tail {
 	uint64_t end;	      /* size of the file */
 	uint64_t count;	      /* number of transactions in the tail */
 	uint64_t maintenance; /* errant transactions anywhere in the file that change no data */
+	bool mixed;	      /* the tail may include transactions in `known` */
 	bool lasting; /* the tail has changes that crash recovery cannot roll back, such as DDL */
 	char from[MYSQL_TAIL_GTID_MAX], to[MYSQL_TAIL_GTID_MAX];
 };
 
 /*
- * Finds the transactions after the last one that is in `known`. Returns 0, -EINVAL if the file is
- * not a binary log, -EOPNOTSUPP if it is encrypted or contains anonymous or tagged GTIDs, or
- * another -errno.
+ * Finds the transactions after the last one that is in `known`; if `mixed`, those from the first
+ * one that is not. Returns 0, -EINVAL if the file is not a binary log, -EOPNOTSUPP if it is encrypted
+ * or contains anonymous or tagged GTIDs, or another -errno.
  */
-int mysql_tail_find(int fd, const struct gtid_set *known, struct mysql_tail *ret_tail);
+int mysql_tail_find(int fd, const struct gtid_set *known, bool mixed, struct mysql_tail *ret_tail);
