@@ -9,9 +9,7 @@
 #include "mysql/observe.h"
 #include "mysql/publish.h"
 #include "mysql/roles/demote.h"
-#include "mysql/roles/dual_primary.h"
 #include "mysql/roles/follow.h"
-#include "mysql/roles/in_sync.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
@@ -97,18 +95,6 @@ static int act_apply_relay_log(struct context *ctx)
 	if (!replica_drain(ctx) && !proof_publish(ctx))
 		*ctx->fault = replication;
 	return 0;
-}
-
-static int act_update_sync_set(struct observation *o)
-{
-	struct context *ctx = &o->ctx;
-	const struct sync_facts *members = &o->members;
-	const int r = o->trigger == TRIGGER_POST_PROMOTE ? dual_primary_follow(ctx) : 0;
-
-	return r ? r :
-		   in_sync_reconcile(ctx, members,
-				     members->stopped.count ? IN_SYNC_NOTIFY_MS :
-							      IN_SYNC_MONITOR_MS);
 }
 
 /*
@@ -292,7 +278,7 @@ static int act(struct observation *o, const struct decision *decision)
 					 o->trigger != TRIGGER_MONITOR ||
 						 record_get(&ctx->call->record, RECORD_PROBLEM));
 	case ACTION_UPDATE_SYNC_SET:
-		return act_update_sync_set(o);
+		return primary_update_members(ctx, &o->members);
 	case ACTION_FINISH_PROMOTION:
 		return promote_begin(ctx);
 	case ACTION_RESUME_PRIMARY:

@@ -44,7 +44,7 @@ struct context {
 	struct ledger ledger;
 	struct node_names holders; /* nodes whose node attribute holds this version of `ledger` */
 	bool option_stale;	   /* the cluster option in the CIB differs from `ledger` */
-	struct node_names refused; /* replicas that denied the login in in_sync_reconcile() */
+	struct node_names refused; /* replicas that denied the login of the primary */
 	struct node_names members; /* cluster members, from context_require_quorum() */
 };
 

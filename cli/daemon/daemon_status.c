@@ -110,13 +110,14 @@ const json_t *daemon_status_primary(enum daemon_agent agent, const json_t *statu
 	return daemon_status_role(status, agent == DAEMON_MYSQL ? "writer" : "source");
 }
 
-/* A database reports no lag while its applier is stopped. */
+/* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
 bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status, const json_t *node)
 {
 	const char *role = daemon_status_text(node, "role");
 
 	if (agent == DAEMON_MYSQL)
-		return daemon_status_role(status, "writer") && !strcmp(role, "following") &&
+		return daemon_status_role(status, "writer") &&
+		       (!strcmp(role, "following") || !strcmp(role, "writer")) &&
 		       json_is_number(json_object_get(node, "lag"));
 	return daemon_status_role(status, "source") && !strcmp(role, "target") &&
 	       !daemon_status_flag(node, "held") && !daemon_status_flag(node, "sick");

@@ -11,7 +11,6 @@
 #include "mysql/roles/events.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/recovery.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
@@ -167,7 +166,7 @@ static int demote_in_order(struct context *ctx, pid_t server)
 		r = context_observe(ctx);
 	if (!r && ctx->view.semi_waiting)
 		r = -EBUSY;
-	return r ? r : semisync_end_writer(ctx);
+	return r ? r : primary_set_semisync(ctx, false);
 }
 
 int demote_server(struct context *ctx)

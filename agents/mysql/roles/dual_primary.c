@@ -10,9 +10,9 @@
 #include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/roles/errant.h"
+#include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
@@ -72,6 +72,27 @@ int dual_primary_set_numbers(struct context *ctx)
 				   number);
 }
 
+/* Queries the other server. Returns whether it accepts writes; no answer is not an error. */
+static bool dual_primary_query(struct context *ctx, struct view *theirs)
+{
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+	const int r = context_view_peer(ctx, dual_primary_other(ctx), &visit, theirs);
+
+	*ctx->fault = FAULT_INIT;
+	return !r && !theirs->read_only;
+}
+
+bool dual_primary_other_writes(struct context *ctx)
+{
+	AUTO_VIEW struct view theirs = {.lag = 0};
+
+	/* A lost node is not queried, which would delay the takeover. */
+	return context_is_dual_primary(ctx) && ctx->view.receiving &&
+	       !context_require_quorum(ctx) &&
+	       node_names_has(&ctx->members, dual_primary_other(ctx)->name) &&
+	       dual_primary_query(ctx, &theirs);
+}
+
 /* Returns whether Pacemaker promotes the other node in this transition, too. */
 static bool dual_primary_other_starts(const struct context *ctx)
 {
@@ -106,19 +127,17 @@ static int dual_primary_await(struct context *ctx, const struct gtid_set *positi
 
 int dual_primary_join(struct context *ctx)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = context_view_peer(ctx, dual_primary_other(ctx), &visit, &theirs);
+	const bool writes = dual_primary_query(ctx, &theirs);
+	int r;
 
-	if (!r && theirs.read_only && dual_primary_other_starts(ctx))
+	if (theirs.read_only && dual_primary_other_starts(ctx))
 		return fault_set(
 			ctx->fault, FAULT_GENERIC, -EBUSY,
 			"%s is being promoted first; this node can be promoted once it is in sync",
 			dual_primary_other(ctx)->name);
-	if (r || theirs.read_only) {
-		*ctx->fault = FAULT_INIT;
+	if (!writes)
 		return -EAGAIN;
-	}
 	if (!dual_primary_may_join(ctx))
 		return fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
 				 "%s accepts writes, and this node is not in sync with it yet",
@@ -131,7 +150,7 @@ int dual_primary_join(struct context *ctx)
 	if (!r)
 		r = dual_primary_set_numbers(ctx);
 	if (!r)
-		r = semisync_set_writer(ctx, true);
+		r = primary_set_semisync(ctx, true);
 	if (!r)
 		r = context_save_state(ctx, STATE_WRITER);
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->allow);
@@ -140,22 +159,17 @@ int dual_primary_join(struct context *ctx)
 int dual_primary_follow(struct context *ctx)
 {
 	const struct config_node *other = dual_primary_other(ctx);
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r;
 
 	if (!context_is_dual_primary(ctx) || ctx->view.receiving ||
-	    view_is_reconnecting(&ctx->view) || ctx->view.sql_error)
+	    view_is_reconnecting(&ctx->view) || ctx->view.sql_error ||
+	    !dual_primary_query(ctx, &theirs))
 		return 0;
-	r = context_view_peer(ctx, other, &visit, &theirs);
-	if (r || theirs.read_only) {
-		*ctx->fault = FAULT_INIT;
-		return 0;
-	}
 	r = context_read_ledger(ctx);
 	if (r || ctx->ledger.sync.count < 2)
 		return r;
-	r = semisync_set_replica(ctx, true);
+	r = source_acknowledge(ctx, true);
 	if (!r && ctx->view.applying && !ctx->view.io_error) /* this keeps the relay log */
 		return context_execute(ctx, "%s", ctx->dialect->start_io);
 	if (!r && (ctx->view.applying || ctx->view.connecting)) {
@@ -201,7 +215,7 @@ int dual_primary_detach(struct context *ctx)
 	if (!r)
 		r = dual_primary_freeze(ctx);
 	if (!r)
-		r = semisync_set_writer(ctx, false);
+		r = primary_set_semisync(ctx, false);
 	if (!r && ctx->view.sql_error) /* the relay log stays until the conflict is resolved */
 		return dual_primary_close(ctx, false);
 	context_allow_wait(ctx, DUAL_PRIMARY_DRAIN_MS);

@@ -22,6 +22,9 @@ bool dual_primary_is_second(const struct context *ctx);
 /* Returns the other of the two nodes. */
 const struct config_node *dual_primary_other(const struct context *ctx);
 
+/* Returns whether this primary replicates from a cluster member that accepts writes. */
+bool dual_primary_other_writes(struct context *ctx);
+
 /* Sets the GTID domain and auto-increment variables. Call before enabling writes. */
 int dual_primary_set_numbers(struct context *ctx);
 

@@ -12,9 +12,9 @@
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/events.h"
+#include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
@@ -266,7 +266,7 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 		r = follow_verify_history(ctx, &theirs);
 	/* Left enabled, semi-synchronous commits would block the applier. */
 	if (!r)
-		r = semisync_end_writer(ctx);
+		r = primary_set_semisync(ctx, false);
 	if (r)
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
@@ -294,7 +294,7 @@ static int follow_start(struct context *ctx, const char *statement)
 {
 	const struct view *v = &ctx->view;
 	const bool was_refused = v->io_error == VIEW_SOURCE_FATAL;
-	int r = semisync_set_replica(ctx, follow_may_acknowledge(ctx));
+	int r = source_acknowledge(ctx, follow_may_acknowledge(ctx));
 
 	if (!r)
 		r = context_execute(ctx, "%s", statement);

@@ -17,10 +17,10 @@
 #include "mysql/roles/errant.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/origin.h"
+#include "mysql/roles/primary.h"
 #include "mysql/roles/promotion_timing.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/roles/votes.h"
 #include "mysql/server/dialect.h"
 #include "ocf/call.h"
@@ -162,7 +162,7 @@ static int promote_become_writer(struct context *ctx, const struct node_names *v
 	if (!r)
 		r = context_write_ledger(ctx, &next);
 	if (!r)
-		r = semisync_set_writer(ctx, next.acks.count > 1);
+		r = primary_set_semisync(ctx, next.acks.count > 1);
 	promotion_timing_note(timing, PHASE_EPOCH);
 	if (!r && context_is_dual_primary(ctx))
 		r = dual_primary_set_numbers(ctx);

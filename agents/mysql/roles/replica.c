@@ -14,7 +14,6 @@
 #include "mysql/progress.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/proof.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/roles/votes.h"
@@ -537,7 +536,7 @@ int replica_fetch(struct context *ctx, const struct config_node *voter,
 	 * No primary relies on its acknowledgements during an election.
 	 */
 	if (!r)
-		r = semisync_set_replica(ctx, true);
+		r = source_acknowledge(ctx, true);
 	if (!r)
 		r = replica_attach(ctx, voter, pair ? position : NULL);
 	if (!r)

@@ -157,6 +157,12 @@ int source_stop_other_channels(struct context *ctx)
 	return r;
 }
 
+int source_acknowledge(struct context *ctx, bool acknowledges)
+{
+	return context_execute(ctx, "SET GLOBAL %s_enabled=%d", ctx->dialect->semi_slave,
+			       acknowledges);
+}
+
 int source_aim(struct context *ctx, const struct config_node *node, const struct gtid_set *theirs)
 {
 	int r = ctx->view.read_only ? source_stop_other_channels(ctx) : 0;

@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 struct config_node;
 struct context;
 struct gtid_set;
@@ -15,6 +17,9 @@ struct view;
  * replica their transactions would be errant. Returns 0, or -errno with the fault set.
  */
 int source_stop_other_channels(struct context *ctx);
+
+/* Sets whether this replica acknowledges commits, from its next connection. */
+int source_acknowledge(struct context *ctx, bool acknowledges);
 
 /*
  * Makes the node the replication source and purges the relay logs. Replication must be stopped, and

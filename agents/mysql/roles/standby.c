@@ -20,7 +20,7 @@
 #include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/semisync.h"
+#include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/server/rows.h"
@@ -54,7 +54,7 @@ int standby_request_copy(struct context *ctx)
 	 */
 	r = replica_freeze(ctx);
 	if (!r)
-		r = semisync_set_replica(ctx, false);
+		r = source_acknowledge(ctx, false);
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_UNELECTABLE, true);

@@ -12,9 +12,9 @@
 #include "daemon/blocking_job.h"
 #include "daemon/ready.h"
 #include "daemon/server.h"
+#include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/semisync.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
@@ -84,7 +84,7 @@ static int poll_inspect(struct server_job *job)
 			context_log_fault(ctx, LOG_WARNING);
 	}
 	if (job->order.release && ctx->ledger.sync.count == 1)
-		return semisync_set_writer(ctx, false);
+		return primary_set_semisync(ctx, false);
 	return 0;
 }
 

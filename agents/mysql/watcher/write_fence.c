@@ -23,7 +23,7 @@
 #include "cluster/quorum.h"
 #include "daemon/blocking_job.h"
 #include "mysql/roles/demote.h"
-#include "mysql/roles/semisync.h"
+#include "mysql/roles/primary.h"
 #include "mysql/watcher/private.h"
 
 #define WRITE_FENCE_SCORE "5" /* promotion score of a primary that may have been replaced */
@@ -73,7 +73,7 @@ static int write_fence_make_read_only(struct server_job *job)
 	 * No commit is waiting any more. If semi-synchronous commits stayed enabled, they would
 	 * block the applier once this server is a replica.
 	 */
-	return r ? r : semisync_end_writer(&job->ctx);
+	return r ? r : primary_set_semisync(&job->ctx, false);
 }
 
 static void write_fence_stopped(struct watcher *w, struct server_job *job)
