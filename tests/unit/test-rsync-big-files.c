@@ -336,7 +336,9 @@ static void test_too_many(void **state)
 		big_files_add(w->big_files, name, BIG_FILES_DIFFERS, NULL);
 	}
 	assert_int_equal(facts(w).owed, BIG_FILES_MAX + 1);
-	measure(NULL, 0); /* all files are now up to date */
+	measure(NULL, 0);
+	for (int i = 0; i < BIG_FILES_MAX; i++)
+		end(&passes[0], OUTCOME_DONE);
 	assert_int_equal(again, 1);
 	assert_int_equal(facts(w).owed, 0);
 }

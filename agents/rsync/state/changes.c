@@ -91,7 +91,7 @@ void changes_add(struct changes *changes, enum change_kind kind, const char *pat
 		return;
 	}
 	copy = strdup(path);
-	if (!copy || changes->count >= changes->limit) {
+	if (!copy || (changes->limit && changes->count >= changes->limit)) {
 		changes_fill(changes);
 		return;
 	}

@@ -31,7 +31,7 @@ struct changes {
 	size_t count, room;
 	uint32_t *slots; /* hash table of indices + 1 */
 	size_t slot_count;
-	size_t limit; /* maximum number of paths */
+	size_t limit; /* maximum number of paths; 0: none, so a zeroed set is valid */
 	bool full;
 };
 

@@ -7,13 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/attr.h"
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
-#include "rsync/process/outcome.h"
-#include "rsync/state/changes.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trash.h"
@@ -26,35 +23,32 @@
 #define BIG_FILES_TICK_MS 10000
 #define BIG_FILES_LANES 2 /* one for files up to BIG_FILES_HUGE, and one for larger ones */
 
-enum big_file_stage {
-	BIG_FILE_NEW,	   /* its size on the source is not known */
-	BIG_FILE_ASKED,	   /* an rsync dry run is querying its size */
-	BIG_FILE_MEASURED, /* waiting for its turn, or for disk space */
-	BIG_FILE_COMES,
-};
-
 struct big_file {
 	char *path, *origin;
-	enum big_file_stage stage;
-	bool content;	   /* compare by checksum if size and time are equal */
-	bool doubted;	   /* queued only for BIG_FILES_DOUBTED */
-	bool again;	   /* added again since its size was queried */
-	bool named;	   /* added by the running full pass */
-	uint64_t size;	   /* bytes to transfer or compare */
-	bool travels;	   /* its content must be transferred */
-	uint64_t sequence; /* the value of big_files.sequence when the file was first added */
-	uint64_t later;	   /* the value of big_files.sequence when the file was added again */
+	enum big_files_cause cause;
+	/* The size only orders the queue and reserves space; the file's pass decides what to do. */
+	enum {
+		BIG_FILE_NEW,
+		BIG_FILE_QUERIED,
+		BIG_FILE_MEASURED
+	} stage;
+	uint64_t size;
+	bool differs;	   /* in size or time, so that its content must be transferred */
+	bool listed;	   /* added since the latest pass started */
+	uint64_t sequence; /* big_files.sequence when it was first added */
+	uint64_t again;	   /* and when it was added during its transfer; otherwise UINT64_MAX */
 	unsigned failures;
-	long long wait; /* earliest retry, in milliseconds of deadline_now() */
-	char reason[160];
+	bool refused;	/* `error` says why its transfer could not start */
+	long long wait; /* earliest retry, from big_files_now() */
+	char error[160];
 };
 
 struct big_files_lane {
 	struct big_files *files;
-	struct big_file *item; /* the file in transit, or NULL */
-	struct changes paths;  /* the path list for rsync, which contains only that file */
+	const char *name;
+	struct big_file *file; /* in transit, or NULL */
+	struct changes paths;
 	struct pass *pass;
-	char own[8]; /* the lane's directory (rsync/target/disk.h) */
 };
 
 struct big_files {
@@ -63,14 +57,14 @@ struct big_files {
 	void *data;
 	struct pass_order order; /* of the latest pass */
 	uint64_t sequence;	 /* the last fully applied change message when it started */
-	bool paused;
-	bool more; /* the queue has overflowed */
+	bool paused, overflowed;
 	struct big_file *items[BIG_FILES_MAX];
 	size_t count;
 	struct big_files_lane lanes[BIG_FILES_LANES];
-	struct pull *measure; /* queries the sizes of the `asked` files */
-	struct changes asked;
+	struct pull *query; /* for the sizes of the `queried` files */
+	struct changes queried;
 	struct loop_timer timer;
+	long long reported; /* when the progress was last reported */
 };
 
 static long long big_files_now(void)
@@ -78,70 +72,15 @@ static long long big_files_now(void)
 	return deadline_now() / 1000000;
 }
 
-static struct big_file *big_files_find(const struct big_files *b, const char *path)
+/* Returns the index of the path, or `count`. */
+static size_t big_files_find(const struct big_files *b, const char *path)
 {
-	for (size_t i = 0; i < b->count; i++)
-		if (!strcmp(b->items[i]->path, path))
-			return b->items[i];
-	return NULL;
+	size_t i = 0;
+
+	while (i < b->count && strcmp(b->items[i]->path, path) != 0)
+		i++;
+	return i;
 }
-
-static void big_file_free(struct big_file *item)
-{
-	free(item->path);
-	free(item->origin);
-	free(item);
-}
-
-static void big_files_remove(struct big_files *b, struct big_file *item)
-{
-	size_t at = 0;
-
-	while (b->items[at] != item)
-		at++;
-	b->items[at] = b->items[--b->count];
-	big_file_free(item);
-	for (size_t i = 0; !b->count && i < BIG_FILES_LANES; i++)
-		disk_drop_parts(b->setting->config->directory, b->lanes[i].own);
-}
-
-static void big_files_soon(struct big_files *b)
-{
-	(void)loop_timer_set(&b->timer, 0);
-}
-
-/* Removes a finished file from the queue, unless it was added again meanwhile. */
-static void big_files_settle(struct big_files *b, struct big_file *item)
-{
-	if (!item->again) {
-		big_files_remove(b, item);
-		return;
-	}
-	item->again = false;
-	item->failures = 0;
-	item->reason[0] = '\0';
-	item->sequence = item->later;
-	item->stage = BIG_FILE_NEW;
-}
-
-static void big_files_changed(struct big_files *b)
-{
-	const bool again = !b->count && b->more;
-
-	if (again)
-		b->more = false;
-	(void)loop_timer_set(&b->timer, 0);
-	b->changed(again, b->data);
-}
-
-static void big_files_postpone(struct big_file *item, const char *reason)
-{
-	item->stage = BIG_FILE_NEW;
-	item->wait = big_files_now() + outcome_delay(++item->failures);
-	(void)snprintf(item->reason, sizeof(item->reason), "%.150s", reason);
-}
-
-/* Sizes ---------------------------------------------------------------------------------------- */
 
 static uint64_t big_files_size_here(const struct big_files *b, const char *path)
 {
@@ -154,255 +93,236 @@ static uint64_t big_files_size_here(const struct big_files *b, const char *path)
 	return entry_is_file(&e) ? e.st.stx_size : 0;
 }
 
-static void big_files_measured(const struct pull_item *seen, void *data)
+/* Also kills the file's transfer, so that it does not reappear after its deletion. */
+static void big_files_free(struct big_files *b, size_t index)
 {
-	struct big_file *item = big_files_find(data, seen->path);
+	struct big_file *file = b->items[index];
 
-	/* rsync also lists the file's parent directories. */
-	if (!item || item->stage != BIG_FILE_ASKED)
-		return;
-	item->stage = item->again ? BIG_FILE_NEW : BIG_FILE_MEASURED;
-	item->again = false;
-	item->travels = seen->moved && seen->size;
-	item->size = item->travels ? seen->size : big_files_size_here(data, seen->path);
+	for (struct big_files_lane *lane = b->lanes; lane < b->lanes + BIG_FILES_LANES; lane++)
+		if (lane->file == file) {
+			pass_kill(&lane->pass);
+			lane->file = NULL;
+		}
+	b->items[index] = b->items[--b->count];
+	free(file->path);
+	free(file->origin);
+	free(file);
 }
 
-static void big_files_all_measured(const struct pull_result *result, void *data)
+static void big_files_remove(struct big_files *b, size_t index)
+{
+	big_files_free(b, index);
+	for (size_t i = 0; !b->count && i < BIG_FILES_LANES; i++)
+		disk_drop_parts(b->setting->config->directory, b->lanes[i].name);
+	(void)loop_timer_set(&b->timer, 0);
+}
+
+static void big_files_measured(const struct pull_item *item, void *data)
+{
+	const struct big_files *b = data;
+	const size_t i = big_files_find(b, item->path);
+
+	if (i < b->count && item->moved) {
+		b->items[i]->differs = true;
+		b->items[i]->size = item->size;
+	}
+}
+
+/* An error is left to the file's pass, which reports it. */
+static void big_files_queried(const struct pull_result *result, void *data)
 {
 	struct big_files *b = data;
 
-	b->measure = NULL;
-	changes_clear(&b->asked);
-	for (size_t i = b->count; i--;) {
-		struct big_file *item = b->items[i];
-
-		if (item->stage != BIG_FILE_ASKED)
-			continue;
-		if (result->outcome != OUTCOME_DONE) {
-			big_files_postpone(item, result->reason);
-			continue;
-		}
-		/* rsync did not list it: it is equal by size and time, or it has vanished. */
-		item->travels = false;
-		item->size = big_files_size_here(b, item->path);
-		item->stage = BIG_FILE_MEASURED;
-		if (!item->content || !item->size)
-			big_files_settle(b, item);
-	}
-	big_files_changed(b);
+	b->query = NULL;
+	changes_clear(&b->queried);
+	for (size_t i = 0; i < b->count; i++)
+		if (b->items[i]->stage == BIG_FILE_QUERIED)
+			b->items[i]->stage = BIG_FILE_MEASURED;
+	(void)loop_timer_set(&b->timer, 0);
 }
 
-static void big_files_measure(struct big_files *b)
+static void big_files_query(struct big_files *b)
 {
-	static const struct pull_ops ops = {.seen = big_files_measured,
-					    .done = big_files_all_measured};
+	static const struct pull_ops ops = {.seen = big_files_measured, .done = big_files_queried};
 	const struct pull_order order = {.kind = PULL_MEASURE,
 					 .source = b->order.source,
 					 .port = b->order.port,
 					 .into = b->setting->config->directory,
-					 .paths = &b->asked};
+					 .paths = &b->queried};
 	struct fault fault = FAULT_INIT;
 
-	if (b->measure)
+	if (b->query)
 		return;
 	for (size_t i = 0; i < b->count; i++) {
-		struct big_file *item = b->items[i];
+		struct big_file *file = b->items[i];
 
-		if (item->stage != BIG_FILE_NEW || item->wait > big_files_now())
+		if (file->stage != BIG_FILE_NEW || file->wait > big_files_now())
 			continue;
-		item->stage = BIG_FILE_ASKED;
-		item->again = false;
-		changes_add(&b->asked, CHANGE_FILE, item->path);
+		file->stage = BIG_FILE_QUERIED;
+		file->size = big_files_size_here(b, file->path);
+		file->differs = false;
+		changes_add(&b->queried, CHANGE_FILE, file->path);
 	}
-	if (!b->asked.count || !pull_start(b->setting, &order, &ops, b, &b->measure, &fault))
-		return;
-	changes_clear(&b->asked);
-	for (size_t i = 0; i < b->count; i++)
-		if (b->items[i]->stage == BIG_FILE_ASKED)
-			big_files_postpone(b->items[i], fault.reason);
+	if (changes_any(&b->queried) && pull_start(b->setting, &order, &ops, b, &b->query, &fault))
+		big_files_queried(NULL, b);
 }
 
-/* Files ---------------------------------------------------------------------------------------- */
+static void big_files_postpone(struct big_file *file, const char *error, bool report)
+{
+	file->stage = BIG_FILE_NEW;
+	file->wait = big_files_now() + outcome_delay(++file->failures);
+	if (report)
+		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
+}
 
 static void big_files_passed(const struct pass_result *result, void *data)
 {
 	struct big_files_lane *lane = data;
-	struct big_file *item = TAKE(lane->item);
+	struct big_file *file = TAKE(lane->file);
+	struct big_files *b = lane->files;
 
 	lane->pass = NULL;
-	changes_clear(&lane->paths);
 	if (outcome_is_usable(result->outcome))
-		free(TAKE(item->origin));
-	if (result->outcome == OUTCOME_DONE)
-		big_files_settle(lane->files, item);
+		free(TAKE(file->origin));
+	/* The first failure is not reported: a file that changed while it was read arrives next time. */
+	if (result->outcome != OUTCOME_DONE)
+		big_files_postpone(file, result->reason, file->failures);
+	else if (file->again == UINT64_MAX)
+		big_files_remove(b, big_files_find(b, file->path));
 	else
-		big_files_postpone(item, result->reason);
-	big_files_changed(lane->files);
+		*file = (struct big_file){.path = file->path,
+					  .cause = file->cause,
+					  .listed = file->listed,
+					  .sequence = file->again};
+	(void)loop_timer_set(&b->timer, 0);
+	b->changed(false, b->data);
 }
 
-/* Returns the disk space that the files in transit will still need. */
-static uint64_t big_files_promised(const struct big_files *b)
+static uint64_t big_files_arrived(const struct big_files_lane *lane)
 {
-	uint64_t bytes = 0;
+	const uint64_t bytes = disk_arrived(lane->files->setting->config->directory, lane->name);
 
-	for (size_t i = 0; i < BIG_FILES_LANES; i++) {
-		const struct big_files_lane *lane = &b->lanes[i];
-		const uint64_t here =
-			lane->item ? disk_arrived(b->setting->config->directory, lane->own) : 0;
-
-		if (lane->item && lane->item->travels && lane->item->size > here)
-			bytes += lane->item->size - here;
-	}
-	return bytes;
+	return bytes < lane->file->size ? bytes : lane->file->size;
 }
 
-/*
- * Checks for space for the whole file, since the old version stays until the new one is complete. Returns 0,
- * or -ENOSPC with the fault set.
- */
-static int big_files_find_room(const struct big_files *b, const struct big_files_lane *lane,
-			       const struct big_file *item, struct fault *fault)
+/* The old version stays until the new one is complete, so the whole file must fit. */
+static int big_files_find_room(const struct big_files_lane *lane, const struct big_file *file,
+			       struct fault *fault)
 {
-	const char *tree = b->setting->config->directory;
-	const uint64_t promised = big_files_promised(b);
+	const struct big_files *b = lane->files;
+	const struct big_files_lane *other = &b->lanes[lane == b->lanes];
+	const uint64_t reserved = other->file && other->file->differs ?
+					  other->file->size - big_files_arrived(other) :
+					  0;
+	const char *directory = b->setting->config->directory;
 	char needed[DISK_SIZE_MAX], free[DISK_SIZE_MAX];
-	uint64_t room = disk_free(tree);
+	uint64_t room = disk_free(directory);
 
-	if (!item->travels || room == UINT64_MAX || room >= item->size + promised ||
-	    (item->origin && big_files_size_here(b, item->origin) == item->size))
+	if (!file->differs || room >= file->size + reserved ||
+	    (file->origin && big_files_size_here(b, file->origin) == file->size))
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
-	disk_drop_parts(tree, lane->own);
-	trash_make_room(b->setting, item->size + promised);
-	room = disk_free(tree);
-	if (room >= item->size + promised)
+	disk_drop_parts(directory, lane->name);
+	trash_make_room(b->setting, file->size + reserved);
+	room = disk_free(directory);
+	if (room >= file->size + reserved)
 		return 0;
-	room = room > promised ? room - promised : 0;
 	return fault_set(fault, FAULT_GENERIC, -ENOSPC, "no space for %.80s: %s needed, %s free",
-			 item->path, disk_size_text(item->size, needed),
-			 disk_size_text(room, free));
+			 file->path, disk_size_text(file->size, needed),
+			 disk_size_text(room > reserved ? room - reserved : 0, free));
 }
 
-static int big_files_start(struct big_files *b, struct big_files_lane *lane, struct big_file *item,
-			   struct fault *fault)
+static void big_files_start(struct big_files_lane *lane, struct big_file *file)
 {
-	struct pass_order order = b->order;
-	int r = big_files_find_room(b, lane, item, fault);
+	struct pass_order order = lane->files->order;
+	struct fault fault = FAULT_INIT;
 
 	order.full = order.let_through = order.unshare = false;
 	order.idle = NULL;
 	order.big_files = NULL;
 	order.paths = &lane->paths;
-	order.lane = (struct pass_lane){.name = lane->own,
-					.origin = item->origin,
-					.size = item->size,
-					.checksum = item->content,
-					.suspect = item->doubted};
+	order.lane = (struct pass_lane){.name = lane->name,
+					.origin = file->origin,
+					.size = file->size,
+					.checksum = file->cause != BIG_FILES_DIFFERS,
+					.suspect = file->cause == BIG_FILES_DOUBTED};
 	changes_clear(&lane->paths);
-	changes_add(&lane->paths, CHANGE_FILE, item->path);
-	if (!r)
-		r = pass_start(b->setting, &order, big_files_passed, lane, &lane->pass, fault);
-	if (r)
-		return r;
-	lane->item = item;
-	item->stage = BIG_FILE_COMES;
-	item->again = false;
-	return 0;
+	changes_add(&lane->paths, CHANGE_FILE, file->path);
+	file->again = UINT64_MAX;
+	if (big_files_find_room(lane, file, &fault) ||
+	    pass_start(lane->files->setting, &order, big_files_passed, lane, &lane->pass, &fault)) {
+		big_files_postpone(file, fault.reason, true);
+		file->refused = true;
+		return;
+	}
+	if (file->refused)
+		*file->error = '\0';
+	file->refused = false;
+	lane->file = file;
 }
 
-/* Returns the smallest file in this lane's size class that is ready for transfer, or NULL. */
-static struct big_file *big_files_choose(const struct big_files *b,
-					 const struct big_files_lane *lane)
+/* Returns the smallest file of the lane's size class that is ready for its transfer, or NULL. */
+static struct big_file *big_files_choose(const struct big_files *b, bool huge)
 {
-	const bool huge = lane != &b->lanes[0];
 	struct big_file *best = NULL;
 
 	for (size_t i = 0; i < b->count; i++) {
-		struct big_file *item = b->items[i];
+		struct big_file *file = b->items[i];
 
-		if (item->stage == BIG_FILE_MEASURED && (item->size > BIG_FILES_HUGE) == huge &&
-		    item->wait <= big_files_now() && (!best || item->size < best->size))
-			best = item;
+		if (file->stage == BIG_FILE_MEASURED && (file->size > BIG_FILES_HUGE) == huge &&
+		    (!best || file->size < best->size))
+			best = file;
 	}
 	return best;
 }
 
-/*
- * Starts the next file of a lane. Returns whether a file that had no error before has failed to
- * start.
- */
-static bool big_files_bring(struct big_files *b, struct big_files_lane *lane)
-{
-	bool news = false;
-
-	for (struct big_file *item; !lane->item && (item = big_files_choose(b, lane));) {
-		struct fault fault = FAULT_INIT;
-
-		if (!big_files_start(b, lane, item, &fault))
-			return news;
-		news = news || !item->reason[0];
-		/*
-		 * Keep the known size for the retry. If the file changes, big_files_add() has it
-		 * queried again.
-		 */
-		big_files_postpone(item, fault.reason);
-		item->stage = BIG_FILE_MEASURED;
-	}
-	return news;
-}
-
-/* The timer's callback: starts all size queries and transfers that are possible. */
-static void big_files_go(void *data)
+/* Starts all queries and transfers that are possible, and reports the progress. */
+static void big_files_next(void *data)
 {
 	struct big_files *b = data;
-	long long next = big_files_now() + BIG_FILES_TICK_MS;
-	bool news = false, busy = false;
+	long long delay = BIG_FILES_TICK_MS;
 
-	if (b->paused)
-		return;
-	big_files_measure(b);
-	for (size_t i = 0; i < BIG_FILES_LANES; i++) {
-		news = big_files_bring(b, &b->lanes[i]) || news;
-		busy = busy || b->lanes[i].item;
+	if (b->overflowed && !b->count) {
+		b->overflowed = false;
+		b->changed(true, b->data);
 	}
-	for (size_t i = 0; i < b->count; i++)
-		if (b->items[i]->wait > big_files_now() && b->items[i]->wait < next)
-			next = b->items[i]->wait;
-	if (b->count)
-		(void)loop_timer_set(&b->timer,
-				     next > big_files_now() ? next - big_files_now() : 0);
-	/* Also reports progress, which the status shows on all nodes. */
-	if (news || busy)
-		b->changed(false, b->data);
-}
+	if (b->paused || !b->count)
+		return;
+	for (size_t i = 0; i < BIG_FILES_LANES; i++)
+		for (struct big_file *file; !b->lanes[i].file && (file = big_files_choose(b, i));) {
+			big_files_start(&b->lanes[i], file);
+			b->reported = 0;
+		}
+	big_files_query(b);
+	for (size_t i = 0; i < b->count; i++) {
+		const long long wait = b->items[i]->wait - big_files_now();
 
-/* The list ------------------------------------------------------------------------------------- */
+		if (b->items[i]->stage == BIG_FILE_NEW && !b->query && wait < delay)
+			delay = wait > 0 ? wait : 0;
+	}
+	if (!b->timer.set)
+		(void)loop_timer_set(&b->timer, delay);
+	if (b->reported && big_files_now() - b->reported < BIG_FILES_TICK_MS / 2)
+		return;
+	b->reported = big_files_now();
+	b->changed(false, b->data);
+}
 
 int big_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
 		   void *data, struct big_files **ret_files)
 {
-	struct big_files *b = calloc(1, sizeof(*b));
+	struct big_files *b = malloc(sizeof(*b));
 
 	if (!b)
 		return -ENOMEM;
-	b->setting = setting;
-	b->changed = changed;
-	b->data = data;
-	b->asked = CHANGES_INIT(BIG_FILES_MAX);
-	for (size_t i = 0; i < BIG_FILES_LANES; i++) {
-		b->lanes[i] = (struct big_files_lane){.files = b, .paths = CHANGES_INIT(1)};
-		(void)snprintf(b->lanes[i].own, sizeof(b->lanes[i].own), "big%zu", i);
-	}
-	loop_timer_init(&b->timer, setting->loop, big_files_go, b);
+	*b = (struct big_files){.setting = setting,
+				.changed = changed,
+				.data = data,
+				.lanes = {{.files = b, .name = "big0"},
+					  {.files = b, .name = "big1"}}};
+	loop_timer_init(&b->timer, setting->loop, big_files_next, b);
 	*ret_files = b;
 	return 0;
-}
-
-static void big_files_stop_lane(struct big_files_lane *lane)
-{
-	pass_kill(&lane->pass);
-	changes_clear(&lane->paths);
-	lane->item = NULL;
 }
 
 void big_files_clear(struct big_files *b)
@@ -410,13 +330,13 @@ void big_files_clear(struct big_files *b)
 	if (!b)
 		return;
 	loop_timer_clear(&b->timer);
-	pull_kill(&b->measure);
-	changes_clear(&b->asked);
-	for (size_t i = 0; i < BIG_FILES_LANES; i++)
-		big_files_stop_lane(&b->lanes[i]);
+	pull_kill(&b->query);
+	changes_clear(&b->queried);
 	while (b->count)
-		big_file_free(b->items[--b->count]);
-	b->more = false;
+		big_files_free(b, 0);
+	for (size_t i = 0; i < BIG_FILES_LANES; i++)
+		changes_clear(&b->lanes[i].paths);
+	b->overflowed = false;
 }
 
 void big_files_close(struct big_files **files)
@@ -431,75 +351,48 @@ uint64_t big_files_limit(const struct big_files *b)
 	const uint64_t room = b ? disk_free(config->directory) : 0;
 	uint64_t limit = b ? BIG_FILES_FROM : 0;
 
-	/*
-	 * Powers of two keep the limit stable, since it is on the command line of the idle rsync
-	 * (pull_prewarm()).
-	 */
+	/* Powers of two keep the limit stable, since it is on the command line of the idle rsync. */
 	while (limit > BIG_FILES_LEAST &&
 	       (limit > room / 4 || (config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))
 		limit /= 2;
 	return limit;
 }
 
-static void big_files_add_again(struct big_files *b, struct big_file *item,
-				enum big_files_cause cause)
-{
-	item->named = true;
-	item->later = b->sequence;
-	item->content = item->content || cause != BIG_FILES_DIFFERS;
-	item->doubted = item->doubted && cause == BIG_FILES_DOUBTED;
-	item->wait = 0;
-	if (item->stage == BIG_FILE_MEASURED)
-		item->stage = BIG_FILE_NEW;
-	item->again = item->stage != BIG_FILE_NEW;
-	big_files_soon(b);
-}
-
 void big_files_add(struct big_files *b, const char *path, enum big_files_cause cause,
 		   const char *origin)
 {
-	struct big_file *item = big_files_find(b, path);
+	const size_t i = big_files_find(b, path);
+	struct big_file *file = i < b->count ? b->items[i] : NULL;
 
-	if (item) {
-		big_files_add_again(b, item, cause);
-		return;
-	}
-	item = b->count < BIG_FILES_MAX ? calloc(1, sizeof(*item)) : NULL;
-	if (item) {
-		*item = (struct big_file){.path = strdup(path),
-					  .origin = origin ? strdup(origin) : NULL,
-					  .content = cause != BIG_FILES_DIFFERS,
-					  .doubted = cause == BIG_FILES_DOUBTED,
-					  .named = true,
-					  .sequence = b->sequence};
-		if (item->path && (!origin || item->origin)) {
-			b->items[b->count++] = item;
-			big_files_soon(b);
+	if (!file) {
+		AUTO_FREE char *copy = i < BIG_FILES_MAX ? strdup(path) : NULL;
+
+		file = copy ? malloc(sizeof(*file)) : NULL;
+		b->overflowed = b->overflowed || !file;
+		if (!file)
 			return;
-		}
-		big_file_free(item);
+		*file = (struct big_file){.path = TAKE(copy),
+					  .origin = origin ? strdup(origin) : NULL,
+					  .cause = cause,
+					  .sequence = b->sequence};
+		b->items[b->count++] = file;
 	}
-	b->more = true;
-}
-
-/*
- * Removes a file from the queue and kills its rsync, so that the file does not reappear after its
- * deletion.
- */
-static void big_files_drop(struct big_files *b, struct big_file *item)
-{
-	for (size_t i = 0; i < BIG_FILES_LANES; i++)
-		if (b->lanes[i].item == item)
-			big_files_stop_lane(&b->lanes[i]);
-	big_files_remove(b, item);
-	big_files_soon(b);
+	if (file->cause != cause)
+		file->cause = BIG_FILES_CHANGED;
+	if (file->stage == BIG_FILE_MEASURED && file != b->lanes[0].file &&
+	    file != b->lanes[1].file)
+		file->stage = BIG_FILE_NEW;
+	file->again = b->sequence;
+	file->listed = true;
+	file->wait = 0;
+	(void)loop_timer_set(&b->timer, 0);
 }
 
 void big_files_forget(struct big_files *b, const char *path)
 {
 	for (size_t i = b ? b->count : 0; i--;)
 		if (entry_is_within(b->items[i]->path, path))
-			big_files_drop(b, b->items[i]);
+			big_files_remove(b, i);
 }
 
 static void big_files_pause(struct big_files *b, bool pause)
@@ -510,8 +403,7 @@ static void big_files_pause(struct big_files *b, bool pause)
 	for (size_t i = 0; i < BIG_FILES_LANES; i++)
 		if (b->lanes[i].pass)
 			pass_pause(b->lanes[i].pass, pause);
-	if (!pause)
-		big_files_soon(b);
+	(void)loop_timer_set(&b->timer, 0);
 }
 
 void big_files_begin_pass(struct big_files *b, const struct pass_order *order, uint64_t sequence)
@@ -520,14 +412,13 @@ void big_files_begin_pass(struct big_files *b, const struct pass_order *order, u
 		return;
 	b->order = *order;
 	b->sequence = sequence;
-	/* A file that the pass deletes must not arrive afterwards. */
 	for (size_t i = b->count; i--;) {
 		const struct change *own = changes_find(order->paths, b->items[i]->path);
-		const struct change *parent = changes_obsoletes(order->paths, b->items[i]->path);
 
-		b->items[i]->named = false;
-		if (parent || (own && own->kind == CHANGE_GONE))
-			big_files_drop(b, b->items[i]);
+		b->items[i]->listed = false;
+		if ((own && own->kind == CHANGE_GONE) ||
+		    changes_obsoletes(order->paths, b->items[i]->path))
+			big_files_remove(b, i);
 	}
 	big_files_pause(b, b->setting->config->bwlimit != 0);
 }
@@ -537,71 +428,51 @@ void big_files_end_pass(struct big_files *b, bool compared)
 	if (!b)
 		return;
 	for (size_t i = b->count; compared && i--;)
-		if (!b->items[i]->named && b->items[i]->travels)
-			big_files_drop(b, b->items[i]);
+		if (!b->items[i]->listed && b->items[i]->differs)
+			big_files_remove(b, i);
 	big_files_pause(b, false);
 }
 
-static void big_files_tell_progress(const struct big_files *b, const struct big_files_lane *lane,
-				    char *text, size_t size)
+const char *big_files_next_owed(const struct big_files *b, size_t *index)
 {
-	const struct big_file *item = lane->item;
-	char whole[DISK_SIZE_MAX];
-	uint64_t here;
+	while (b && *index < b->count) {
+		const struct big_file *file = b->items[(*index)++];
 
-	if (!item->travels) {
-		(void)snprintf(text, size, "comparing %.100s by checksum (%s)", item->path,
-			       disk_size_text(item->size, whole));
-		return;
+		if (file->differs || file->cause != BIG_FILES_DOUBTED)
+			return file->path;
 	}
-	here = disk_arrived(b->setting->config->directory, lane->own);
-	(void)snprintf(text, size, "transferring %.100s: %d %% of %s", item->path,
-		       (int)(here >= item->size ? 100 : here * 100 / item->size),
-		       disk_size_text(item->size, whole));
-}
-
-static bool big_file_is_owed(const struct big_file *item)
-{
-	return item->travels || !item->doubted;
+	return NULL;
 }
 
 size_t big_files_owed(const struct big_files *b)
 {
-	size_t owed = b && b->more;
+	size_t owed = b && b->overflowed;
 
-	for (size_t i = 0; b && i < b->count; i++)
-		owed += big_file_is_owed(b->items[i]);
+	for (size_t i = 0; big_files_next_owed(b, &i);)
+		owed++;
 	return owed;
-}
-
-void big_files_each_owed(const struct big_files *b, void (*found)(const char *path, void *data),
-			 void *data)
-{
-	for (size_t i = 0; b && i < b->count; i++)
-		if (big_file_is_owed(b->items[i]))
-			found(b->items[i]->path, data);
 }
 
 void big_files_describe(const struct big_files *b, struct big_files_facts *ret_facts)
 {
-	*ret_facts = (struct big_files_facts){.owed = big_files_owed(b), .sequence = UINT64_MAX};
-	for (size_t i = 0; b && i < b->count; i++) {
-		const struct big_file *item = b->items[i];
+	const struct big_files_lane *lane = b ? &b->lanes[b->lanes[1].file != NULL] : NULL;
+	const struct big_file *file = lane ? lane->file : NULL;
+	char *text = ret_facts->text, size[DISK_SIZE_MAX];
 
-		if (big_file_is_owed(item) && item->sequence < ret_facts->sequence)
-			ret_facts->sequence = item->sequence;
-		/*
-		 * The first failure is not reported: a file that changed while it was read arrives with the
-		 * next attempt.
-		 */
-		if (item->reason[0] && (item->failures > 1 || item->stage == BIG_FILE_MEASURED)) {
+	*ret_facts = (struct big_files_facts){.owed = big_files_owed(b), .sequence = UINT64_MAX};
+	for (size_t i = 0; b && big_files_next_owed(b, &i);)
+		if (b->items[i - 1]->sequence < ret_facts->sequence)
+			ret_facts->sequence = b->items[i - 1]->sequence;
+	if (file && file->differs && file->size)
+		(void)snprintf(text, sizeof(ret_facts->text), "transferring %.100s: %d %% of %s",
+			       file->path, (int)(big_files_arrived(lane) * 100 / file->size),
+			       disk_size_text(file->size, size));
+	else if (file)
+		(void)snprintf(text, sizeof(ret_facts->text), "comparing %.100s by checksum (%s)",
+			       file->path, disk_size_text(file->size, size));
+	for (size_t i = 0; b && i < b->count; i++)
+		if (*b->items[i]->error) {
 			ret_facts->failing = true;
-			(void)snprintf(ret_facts->text, sizeof(ret_facts->text), "%s",
-				       item->reason);
+			memcpy(text, b->items[i]->error, sizeof(ret_facts->text));
 		}
-	}
-	for (size_t i = BIG_FILES_LANES; b && !ret_facts->text[0] && i--;)
-		if (b->lanes[i].item)
-			big_files_tell_progress(b, &b->lanes[i], ret_facts->text,
-						sizeof(ret_facts->text));
 }

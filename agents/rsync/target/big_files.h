@@ -79,8 +79,8 @@ void big_files_forget(struct big_files *files, const char *path);
 
 size_t big_files_owed(const struct big_files *files); /* returns the number of outstanding files */
 
-void big_files_each_owed(const struct big_files *files, void (*found)(const char *path, void *data),
-			 void *data);
+/* Iterates over the outstanding files, from *index = 0. Returns NULL at the end. */
+const char *big_files_next_owed(const struct big_files *files, size_t *index);
 
 /* Describes the queue. Progress is measured from the size of the unfinished file on disk. */
 void big_files_describe(const struct big_files *files, struct big_files_facts *ret_facts);

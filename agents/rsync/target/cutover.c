@@ -40,9 +40,8 @@ static void cutover_add_parents(struct changes *set, const char *path)
 }
 
 /* Marks the path and its parents as incomplete, unless some version of it exists here. */
-static void cutover_expect(const char *path, void *data)
+static void cutover_expect(struct cutover *c, const char *path)
 {
-	struct cutover *c = data;
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 
 	if (!entry_open(c->transfer->install->top, path, &live))
@@ -55,7 +54,7 @@ static void cutover_expect_all(struct cutover *c, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		if (changes->items[i].kind != CHANGE_GONE)
-			cutover_expect(changes->items[i].path, c);
+			cutover_expect(c, changes->items[i].path);
 }
 
 /*
@@ -174,20 +173,12 @@ static void cutover_find_unannounced(struct cutover *c)
 void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 		   const struct deletions *deletions, long long started)
 {
-	const struct changes empty = CHANGES_INIT(CHANGES_UNLIMITED);
 	const struct pass_order *order = t->order;
 	struct big_files_facts large;
+	const char *path;
 
-	*c = (struct cutover){.transfer = t,
-			      .deletions = deletions,
-			      .deferred = empty,
-			      .incomplete = empty,
-			      .in_use = empty,
-			      .done = empty,
-			      .unannounced = empty,
-			      .linked = empty,
-			      .links = WALK_INIT,
-			      .started = started};
+	*c = (struct cutover){
+		.transfer = t, .deletions = deletions, .links = WALK_INIT, .started = started};
 	cutover_find_unannounced(c);
 	history_clear_approvals(t->install->setting->history);
 	changes_add_all(&c->deferred, &t->retry);
@@ -206,7 +197,8 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 	cutover_expect_all(c, &t->blocked);
 	if (order->blocked)
 		cutover_expect_all(c, order->blocked);
-	big_files_each_owed(order->big_files, cutover_expect, c);
+	for (size_t i = 0; (path = big_files_next_owed(order->big_files, &i));)
+		cutover_expect(c, path);
 	big_files_describe(order->big_files, &large);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
 	c->large_pending = (large.owed || t->skipped.count) && !large.failing;
@@ -280,7 +272,7 @@ static bool cutover_must_wait(struct cutover *c, const struct entry *staged,
 static void cutover_defer_switch(struct cutover *c, const struct entry *live)
 {
 	changes_add(&c->deferred, CHANGE_FILE, live->path);
-	cutover_expect(live->path, c);
+	cutover_expect(c, live->path);
 	cutover_keep_destination(c, live);
 }
 
@@ -305,7 +297,7 @@ static void cutover_switch(struct cutover *c, const struct change *change, enum 
 		cutover_defer_switch(c, &live);
 	} else if ((r = install_entry(t->install, change->path)) < 0) {
 		changes_add(&t->blocked, change->kind, change->path);
-		cutover_expect(change->path, c);
+		cutover_expect(c, change->path);
 		cutover_keep_destination(c, &live);
 	} else if (r) {
 		t->brought++;

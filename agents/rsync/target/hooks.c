@@ -25,7 +25,6 @@ struct hooks {
 	struct hook_list list;
 	bool *noted; /* per hook: a changed path has matched */
 	long long milliseconds;
-	bool running;
 	size_t at; /* index of the running hook */
 	struct child *child;
 	struct buf output;
@@ -62,8 +61,7 @@ void hooks_free(struct hooks **hooks)
 
 	if (!h)
 		return;
-	if (h->child)
-		child_kill(&h->child);
+	child_kill(&h->child);
 	hook_list_release(&h->list);
 	buf_release(&h->output);
 	free(h->noted);
@@ -83,7 +81,7 @@ bool hooks_due(const struct hooks *hooks)
 	for (size_t i = 0; i < hooks->list.count; i++)
 		if (hooks->noted[i])
 			return true;
-	return hooks->running;
+	return hooks->child != NULL;
 }
 
 static void hooks_output(bool errors, const char *bytes, size_t length, void *data)
@@ -132,53 +130,37 @@ static void hooks_last_line(const struct hooks *hooks, char *line, size_t size)
 	(void)snprintf(line, size, "%.*s", (int)(end - start), text + start);
 }
 
-/* The cause comes first, since Pacemaker truncates long exit reasons. */
-static void hooks_explain(struct hooks *hooks, int status, bool late, const char *cause)
-{
-	const char *command = hooks->list.items[hooks->at].command;
-
-	if (late)
-		(void)snprintf(hooks->error, sizeof(hooks->error),
-			       "a hook took more than %lld ms and was killed: %s",
-			       hooks->milliseconds, command);
-	else
-		(void)snprintf(hooks->error, sizeof(hooks->error),
-			       "%s%sa hook failed with status %d: %s", cause, *cause ? "; " : "",
-			       WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status),
-			       command);
-	line_clean(hooks->error);
-}
-
-static void hooks_judge(struct hooks *hooks, int status, bool late)
-{
-	const bool well = !late && WIFEXITED(status) && !WEXITSTATUS(status);
-	char cause[HOOK_CAUSE_MAX];
-
-	hooks->runs++;
-	hooks_last_line(hooks, cause, sizeof(cause));
-	hooks_log_output(hooks, well ? LOG_INFO : LOG_WARNING);
-	if (well) {
-		*hooks->error = '\0';
-		return;
-	}
-	hooks->failures++;
-	hooks_explain(hooks, status, late, cause);
-	log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
-}
-
 static void hooks_next(struct hooks *hooks);
 
 static void hooks_done(int status, bool late, void *data)
 {
 	struct hooks *hooks = data;
+	const char *command = hooks->list.items[hooks->at++].command;
+	char cause[HOOK_CAUSE_MAX];
 
 	hooks->child = NULL;
-	hooks_judge(hooks, status, late);
-	hooks->at++;
+	hooks->runs++;
+	hooks_last_line(hooks, cause, sizeof(cause));
+	hooks_log_output(hooks, late || status ? LOG_WARNING : LOG_INFO);
+	*hooks->error = '\0';
+	/* The cause comes first, since Pacemaker truncates long exit reasons. */
+	if (late)
+		(void)snprintf(hooks->error, sizeof(hooks->error),
+			       "a hook took more than %lld ms and was killed: %s",
+			       hooks->milliseconds, command);
+	else if (status)
+		(void)snprintf(hooks->error, sizeof(hooks->error),
+			       "%s%sa hook failed with status %d: %s", cause, *cause ? "; " : "",
+			       WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status),
+			       command);
+	line_clean(hooks->error);
+	hooks->failures += late || status;
+	if (late || status)
+		log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
 	hooks_next(hooks);
 }
 
-static int hooks_start(struct hooks *hooks)
+static void hooks_start(struct hooks *hooks)
 {
 	static const struct child_ops ops = {.output = hooks_output, .done = hooks_done};
 	const char *const argv[] = {"/bin/sh", "-c", hooks->list.items[hooks->at].command, NULL};
@@ -200,41 +182,30 @@ static int hooks_start(struct hooks *hooks)
 		(void)snprintf(hooks->error, sizeof(hooks->error), "hook: %s", fault.reason);
 		log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
 	}
-	return r;
 }
 
-static void hooks_begin(struct hooks *hooks)
-{
-	if (!hooks_due(hooks))
-		return;
-	hooks->running = true;
-	hooks->at = 0;
-	hooks_next(hooks);
-}
-
-/* Starts the next hook that is due, or ends the round. */
+/* Starts the next hook that is due. One that became due after its turn runs in another round. */
 static void hooks_next(struct hooks *hooks)
 {
-	for (; hooks->at < hooks->list.count; hooks->at++) {
-		if (!hooks->noted[hooks->at])
-			continue;
-		hooks->noted[hooks->at] = false;
-		if (!hooks_start(hooks))
-			return;
+	for (size_t i = 0; i < hooks->list.count && !hooks->child; i++) {
+		hooks->at %= hooks->list.count;
+		if (hooks->noted[hooks->at]) {
+			hooks->noted[hooks->at] = false;
+			hooks_start(hooks);
+		}
+		hooks->at += !hooks->child;
 	}
-	hooks->running = false;
-	/* Starts another round if a hook became due after its turn in this one. */
-	hooks_begin(hooks);
 }
 
 void hooks_run(struct hooks *hooks, struct loop *loop, const char *directory, const struct log *log)
 {
-	if (hooks->running)
+	if (hooks->child)
 		return;
 	hooks->loop = loop;
 	(void)snprintf(hooks->directory, sizeof(hooks->directory), "%s", directory);
 	hooks->log = log;
-	hooks_begin(hooks);
+	hooks->at = 0;
+	hooks_next(hooks);
 }
 
 void hooks_describe(const struct hooks *hooks, unsigned long *ret_runs, unsigned long *ret_failures,

@@ -16,15 +16,29 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/hash_index.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/walk.h"
-#include "rsync/target/renames.h"
 #include "rsync/target/stage.h"
 
 struct install;
 struct pass_order;
 struct pull_item;
 struct setting;
+
+struct rename_origin {
+	char *path; /* owned */
+	/* borrowed: the deleted file, or the deleted directory that contained it */
+	const char *root;
+	const char *key;
+};
+
+struct renames {
+	struct rename_origin *items;
+	size_t count, room;
+	size_t indexed;
+	struct hash_index lookup;
+};
 
 struct transfer_item {
 	struct stage_seed seed;
