@@ -286,8 +286,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->setting.base = getenv("BASE");
 	here->history = (struct history){.source_refilled = here->refilled};
 	here->setting.log = &here->log;
-	if (here->refilled)
-		here->setting.history = &here->history;
+	here->setting.history = &here->history;
 	loop_timer_init(&here->poll, here->setting.loop, hooks_poll, here);
 	return r;
 }

@@ -46,13 +46,12 @@ static void test_arrivals(void **state)
 {
 	struct history history = {.source_until = 0};
 
-	assert_false(history_is_arrival(NULL, "a"));
 	assert_false(history_is_arrival(&history, "a"));
 	history_note_arrival(&history, "a");
 	history_note_arrival(&history, "b");
 	assert_true(history_is_arrival(&history, "a"));
 	assert_int_equal(history_count_arrivals(&history), 2);
-	history_drop_arrival(&history, "a");
+	path_times_drop(&history.arrivals, "a");
 	assert_false(history_is_arrival(&history, "a"));
 	assert_int_equal(history_count_arrivals(&history), 1);
 	history_release(&history);
@@ -63,14 +62,13 @@ static void test_shrinks(void **state)
 {
 	struct history history = {.source_until = 0};
 
-	assert_int_equal(history_shrinks(NULL, 100, 0), SIZE_MAX);
 	assert_int_equal(history_shrinks(&history, 100, 3), 97);
 	assert_int_equal(history_shrinks(&history, 190, 95), 5);
 	assert_int_equal(history_shrinks(&history, 190, 120), 0);
 	assert_int_equal(history_shrinks(&history, 190, 2000), SIZE_MAX);
 	history.waiting_since -= HISTORY_REPLACED_S + 1;
 	assert_int_equal(history_shrinks(&history, 190, 120), SIZE_MAX);
-	history_end_waiting(&history);
+	history.before_waiting = 0;
 	assert_int_equal(history_shrinks(&history, 190, 120), 70);
 }
 

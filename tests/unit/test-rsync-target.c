@@ -20,12 +20,12 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/target.h"
-#include "scripted-big-files.h"
+#include "scripted-large-files.h"
 
 #define GENERATION 3
 #define INTERVAL 60000
@@ -383,15 +383,15 @@ static void test_refused(void **state)
 	assert_true(facts(w).in_step);
 }
 
-/* With a big file outstanding, the copy is incomplete, but the next passes are batches. */
+/* With a large file outstanding, the copy is incomplete, but the next passes are batches. */
 static void test_owes(void **state)
 {
 	struct world *w = *state;
 
 	announce(w, "image");
 	ends_with(OUTCOME_DONE);
-	scripted_big_files.facts =
-		(struct big_files_facts){.owed = 1, .sequence = 0, .text = "transferring image"};
+	scripted_large_files.facts =
+		(struct large_files_facts){.owed = 1, .sequence = 0, .text = "transferring image"};
 	announce(w, "small");
 	assert_brings("small", NULL);
 	ends_with(OUTCOME_DONE);
@@ -400,30 +400,30 @@ static void test_owes(void **state)
 	assert_int_equal(facts(w).pending, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_GONE, "image");
-	scripted_big_files.facts.owed = 0;
+	scripted_large_files.facts.owed = 0;
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_step && facts(w).whole);
 	assert_int_equal(facts(w).sequence, 3);
 }
 
-/* A copy is reported as complete once, when its last big file has arrived. */
+/* A copy is reported as complete once, when its last large file has arrived. */
 static void test_whole_later(void **state)
 {
 	whole_copies = 0;
 	fire(verify);
-	scripted_big_files.facts.owed = 2;
+	scripted_large_files.facts.owed = 2;
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(whole_copies, 0);
-	scripted_big_files.facts.owed = 1;
-	scripted_big_files.changed(false, scripted_big_files.data);
+	scripted_large_files.facts.owed = 1;
+	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 0);
-	scripted_big_files.facts.owed = 0;
-	scripted_big_files.changed(false, scripted_big_files.data);
+	scripted_large_files.facts.owed = 0;
+	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 1);
-	scripted_big_files.changed(false, scripted_big_files.data);
+	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 1);
 	assert_false(the_pass.runs);
-	scripted_big_files.changed(true, scripted_big_files.data); /* the queue is full */
+	scripted_large_files.changed(true, scripted_large_files.data); /* the queue is full */
 	assert_true(the_pass.runs && the_pass.order.full);
 	ends_with(OUTCOME_DONE);
 }
@@ -433,7 +433,7 @@ static void answered(int result, const struct fault *fault, void *data)
 	*(int *)data = result;
 }
 
-/* "sync" is answered only after the big files have arrived or failed. */
+/* "sync" is answered only after the large files have arrived or failed. */
 static void test_sync(void **state)
 {
 	struct world *w = *state;
@@ -442,21 +442,21 @@ static void test_sync(void **state)
 
 	assert_int_equal(target_sync(w->target, true, answered, &result, &fault), 0);
 	assert_true(the_pass.order.full && the_pass.order.let_through);
-	scripted_big_files.facts.owed = 1;
+	scripted_large_files.facts.owed = 1;
 	ends_with(OUTCOME_DONE);
 	announce(w, "small");
 	assert_false(the_pass.order.full || the_pass.order.let_through);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
-	scripted_big_files.facts.owed = 0;
-	scripted_big_files.changed(false, scripted_big_files.data);
+	scripted_large_files.facts.owed = 0;
+	scripted_large_files.changed(false, scripted_large_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
 	assert_true(the_pass.order.full && !the_pass.order.let_through);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
 	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
-	scripted_big_files.facts =
-		(struct big_files_facts){.owed = 1, .failing = true, .text = "no space"};
+	scripted_large_files.facts =
+		(struct large_files_facts){.owed = 1, .failing = true, .text = "no space"};
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, -EIO);
 }

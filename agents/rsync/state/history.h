@@ -4,8 +4,7 @@
  * really lost, not every deletion, and deferred changes do not wait twice. None of it is needed to
  * protect data, and none of it survives the daemon.
  *
- * The daemon owns it and passes borrow it (rsync/state/setting.h). Except for history_release() and
- * history_find_conflicts(), all functions accept NULL, which remembers nothing.
+ * The daemon owns it and passes borrow it (rsync/state/setting.h).
  */
 #pragma once
 
@@ -44,31 +43,17 @@ void history_release(struct history *history);
 
 /* Deleting a path within a minute of its arrival is not a loss: sessions, locks, temporary files. */
 void history_note_arrival(struct history *history, const char *path);
-void history_drop_arrival(struct history *history, const char *path);
 bool history_is_arrival(const struct history *history, const char *path);
 size_t history_count_arrivals(const struct history *history);
-
-void history_note_unverified(struct history *history, const char *path);
-bool history_is_unverified(const struct history *history, const char *path);
-
-/* The start of a symbolic link's grace period (rsync/target/cutover.h). */
-void history_note_link(struct history *history, const char *path);
-long long history_link_noted(const struct history *history, const char *path); /* 0: none */
-void history_drop_link(struct history *history, const char *path);
-
-void history_approve(struct history *history, const char *path);
-bool history_is_approved(const struct history *history, const char *path);
-void history_clear_approvals(struct history *history);
 
 /*
  * Called when a full pass would exceed the deletion limits. `before` is the number of local paths,
  * excluding those that arrived in the last minute, and `after` the number on the source. The first
- * value of `before` is used until history_end_waiting(). Returns by how many paths the directory
+ * value of `before` is used until `before_waiting` is reset. Returns by how many paths the directory
  * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
  * the source has grown too much.
  */
 size_t history_shrinks(struct history *history, size_t before, size_t after);
-void history_end_waiting(struct history *history);
 
 /* Updates `copies` from the conflict store. */
 void history_find_conflicts(struct history *history, const struct rsync_config *config);

@@ -68,7 +68,6 @@ void replaced_add(struct replaced *r, const char *path, long long time)
 
 	if (r->paths.count == REPLACED_MAX)
 		replaced_shrink(r);
-	r->paths.limit = REPLACED_MAX;
 	changes_add(&r->paths, CHANGE_FILE, path);
 	entry = changes_find(&r->paths, path);
 	if (entry)

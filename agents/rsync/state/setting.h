@@ -16,7 +16,7 @@ struct setting {
 	const struct rsync_config *config;
 	const struct filter *filter;
 	struct hooks *hooks;		    /* may be NULL */
-	struct history *history;	    /* what earlier passes did; may be NULL */
+	struct history *history;	    /* what earlier passes did */
 	const struct receipts_basis *basis; /* may be NULL */
 	struct survey *survey;		    /* may be NULL */
 	const struct log *log;		    /* used to log saved conflicts; may be NULL */

@@ -22,9 +22,8 @@
 static int64_t adoption_verified(const struct setting *setting, const struct entry *token)
 {
 	const int64_t passed = entry_time(token->st.stx_mtime);
-	const int64_t served = setting->history ? setting->history->source_until -
-							  2 * setting->config->interval * 1000000 :
-						  0;
+	const int64_t served =
+		setting->history->source_until - 2 * setting->config->interval * 1000000;
 
 	return served > passed ? served : passed;
 }
@@ -91,7 +90,7 @@ static void adoption_keep(struct adoption *a, const struct position *stamp, bool
 		receipts_add(a->install->receipts, e);
 	if (equal && entry_is_file(e) && a->basis->unclean &&
 	    !position_is_after(&a->basis->flushed, stamp)) {
-		history_note_unverified(a->install->setting->history, e->path);
+		changes_add(&a->install->setting->history->unverified, CHANGE_FILE, e->path);
 		changes_add(a->differences, CHANGE_FILE, e->path);
 	}
 }
@@ -123,7 +122,7 @@ bool adoption_step(struct adoption *a)
 	if ((proven || adoption_was_verified(a, e)) && !entry_has_writer(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
-		history_note_unverified(a->install->setting->history, e->path);
+		changes_add(&a->install->setting->history->unverified, CHANGE_FILE, e->path);
 	return true;
 }
 
@@ -133,8 +132,7 @@ void adoption_request_unverified(const struct install *in, struct changes *diffe
 	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 
-	if (history)
-		changes_move(&files, &history->unverified);
+	changes_move(&files, &history->unverified);
 	for (size_t i = 0; i < files.count; i++) {
 		const char *path = files.items[i].path;
 		const bool equal = !changes_find(differences, path) &&
@@ -143,7 +141,7 @@ void adoption_request_unverified(const struct install *in, struct changes *diffe
 		if (equal && (entry_open(in->top, path, &e) || !entry_is_file(&e) ||
 			      receipts_has(in->receipts, &e)))
 			continue;
-		history_note_unverified(history, path);
+		changes_add(&history->unverified, CHANGE_FILE, path);
 		if (equal && !entry_has_writer(&e))
 			changes_add(differences, CHANGE_FILE, path);
 	}

@@ -7,11 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
 #include "rsync/config.h"
 #include "rsync/state/history.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/deletions.h"
 #include "rsync/target/install.h"
 #include "rsync/target/pass_order.h"
@@ -159,7 +160,7 @@ static void cutover_find_unannounced(struct cutover *c)
 		if (roots->items[i].kind != CHANGE_GONE ||
 		    cutover_lists_deletion(t->order->paths, path) ||
 		    cutover_lists_deletion(t->order->later, path) ||
-		    history_is_approved(t->install->setting->history, path) ||
+		    changes_find(&t->install->setting->history->approved, path) ||
 		    !changes_find(&c->deletions->entries, path))
 			continue;
 		changes_add(&c->unannounced, CHANGE_GONE, path);
@@ -174,13 +175,13 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 		   const struct deletions *deletions, long long started)
 {
 	const struct pass_order *order = t->order;
-	struct big_files_facts large;
+	struct large_files_facts large;
 	const char *path;
 
 	*c = (struct cutover){
 		.transfer = t, .deletions = deletions, .links = WALK_INIT, .started = started};
 	cutover_find_unannounced(c);
-	history_clear_approvals(t->install->setting->history);
+	changes_clear(&t->install->setting->history->approved);
 	changes_add_all(&c->deferred, &t->retry);
 	if (!t->switches.count && !deletions->entries.count)
 		return;
@@ -197,9 +198,9 @@ void cutover_start(struct cutover *c, const char *directory, struct transfer *t,
 	cutover_expect_all(c, &t->blocked);
 	if (order->blocked)
 		cutover_expect_all(c, order->blocked);
-	for (size_t i = 0; (path = big_files_next_owed(order->big_files, &i));)
+	for (size_t i = 0; (path = large_files_next_owed(order->large_files, &i));)
 		cutover_expect(c, path);
-	big_files_describe(order->big_files, &large);
+	large_files_describe(order->large_files, &large);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
 	c->large_pending = (large.owed || t->skipped.count) && !large.failing;
 }
@@ -222,8 +223,9 @@ static void cutover_start_grace(const struct cutover *c, const char *link)
 	const struct changes *paths = c->transfer->order->paths;
 	struct history *history = c->transfer->install->setting->history;
 
-	if (!history_link_noted(history, link) || !(paths->full || changes_find(paths, link)))
-		history_note_link(history, link);
+	if (!path_times_get(&history->links, link) || !(paths->full || changes_find(paths, link)))
+		path_times_set(&history->links, link, deadline_now(),
+			       deadline_now() - HISTORY_REPLACED_S * 1000000000LL);
 }
 
 /*
@@ -242,7 +244,7 @@ static bool cutover_in_grace(const struct cutover *c, const struct entry *live,
 		return false;
 	if (order->full || !order->patient)
 		cutover_start_grace(c, live->path);
-	noted = history_link_noted(c->transfer->install->setting->history, live->path);
+	noted = path_times_get(&c->transfer->install->setting->history->links, live->path);
 	return noted && c->started < noted + CUTOVER_GRACE_MS * 1000000LL;
 }
 
@@ -301,7 +303,7 @@ static void cutover_switch(struct cutover *c, const struct change *change, enum 
 		cutover_keep_destination(c, &live);
 	} else if (r) {
 		t->brought++;
-		history_drop_link(t->install->setting->history, change->path);
+		path_times_drop(&t->install->setting->history->links, change->path);
 		if (!exists && !t->order->full)
 			history_note_arrival(t->install->setting->history, change->path);
 	}
@@ -339,7 +341,7 @@ static bool cutover_is_large(const struct cutover *c, const char *path)
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 
 	return !entry_open(c->transfer->install->top, path, &live) && entry_is_file(&live) &&
-	       live.st.stx_size > big_files_limit(c->transfer->order->big_files);
+	       live.st.stx_size > large_files_limit(c->transfer->order->large_files);
 }
 
 static void cutover_remove(struct cutover *c, const char *path)
@@ -359,12 +361,12 @@ static void cutover_remove(struct cutover *c, const char *path)
 			changes_add(&c->deferred, CHANGE_GONE, root->path);
 		else if ((r = install_remove(in, path, changes_find(&c->transfer->moved, path))) >
 			 0)
-			history_drop_arrival(history, path);
+			path_times_drop(&history->arrivals, path);
 		else if (r)
 			changes_add(&c->transfer->blocked, CHANGE_GONE, root->path);
 	}
 	if (changes_find(&c->deferred, root->path))
-		history_approve(history, path);
+		changes_add(&history->approved, CHANGE_GONE, path);
 }
 
 bool cutover_step(struct cutover *c)

@@ -28,7 +28,6 @@ void deletions_init(struct deletions *d, struct install *install, const struct p
 				.order = order,
 				.roots = roots,
 				.moved = moved,
-				.entries = CHANGES_INIT(CHANGES_UNLIMITED),
 				.classes = BUF_INIT,
 				.walk = WALK_INIT};
 }
@@ -45,9 +44,9 @@ static enum deletion_class deletions_classify(const struct deletions *d, const s
 {
 	const struct history *history = d->install->setting->history;
 
-	if (changes_find(d->moved, e->path) || history_is_approved(history, e->path))
+	if (changes_find(d->moved, e->path) || changes_find(&history->approved, e->path))
 		return DELETION_FREE;
-	if (history && changes_find(&history->held, e->path))
+	if (changes_find(&history->held, e->path))
 		return DELETION_HELD;
 	if (history_is_arrival(history, e->path) ||
 	    (!d->count_local && !receipts_has(d->install->receipts, e)))
@@ -288,17 +287,14 @@ static bool deletions_is_deployment(const struct deletions *d, size_t here, size
 	if (!there || !config->max_delete || !config->max_delete_percent)
 		return false;
 	return (shrinks != SIZE_MAX && !guard_check_deletions(config, shrinks, before, NULL)) ||
-	       (history && history->source_refilled && there >= DELETIONS_RELEASE);
+	       (history->source_refilled && there >= DELETIONS_RELEASE);
 }
 
 static void deletions_remember(const struct deletions *d)
 {
 	struct history *history = d->install->setting->history;
 
-	if (!history)
-		return;
-	changes_release(&history->held);
-	history->held = CHANGES_INIT(CHANGES_UNLIMITED);
+	changes_clear(&history->held);
 	for (size_t i = 0; i < d->entries.count; i++)
 		if (d->classes.data[i] == DELETION_HELD)
 			changes_add(&history->held, CHANGE_GONE, d->entries.items[i].path);
@@ -361,7 +357,7 @@ void deletions_judge_full(struct deletions *d, size_t here, size_t there)
 		d->losses = d->pruned = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_LOSS);
 	deletions_remember(d);
-	history_end_waiting(d->install->setting->history);
+	d->install->setting->history->before_waiting = 0;
 }
 
 bool deletions_holds(const struct deletions *d, const char *path)

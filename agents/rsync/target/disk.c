@@ -10,24 +10,9 @@
 #include <unistd.h>
 
 #include "base/attr.h"
-#include "base/owned_dir.h"
 #include "rsync/state/own_directory.h"
 
 #define DISK_FEW 64 /* filesystems refuse to allocate their last few blocks */
-
-int disk_prepare(const char *tree, const char *name, struct fault *fault)
-{
-	AUTO_CLOSE int own = -1;
-	AUTO_CLOSE int dir = -1;
-	int r = own_directory_open(tree, "", &own, fault);
-
-	if (r)
-		return r;
-	r = owned_dir_make(own, name, &dir);
-	if (!r)
-		r = owned_dir_sweep(dir);
-	return r ? own_directory_blame(tree, name, r, fault) : 0;
-}
 
 void disk_drop_parts(const char *tree, const char *name)
 {

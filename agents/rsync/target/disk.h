@@ -1,20 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A target's free disk space, and its directories for unfinished large files. Each lane of
- * rsync/target/big_files.h has one in .quorate, "big0" or "big1", which passes do not empty.
+ * rsync/target/large_files.h has one in .quorate, "big0" or "big1", which passes do not empty.
  */
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
-
-struct fault;
-
-/*
- * Creates .quorate/NAME, and removes the temporary files of a killed rsync. Returns 0, or -errno
- * with the fault set.
- */
-int disk_prepare(const char *tree, const char *name, struct fault *fault);
 
 /* Removes the partial files that rsync has kept for resuming. */
 void disk_drop_parts(const char *tree, const char *name);

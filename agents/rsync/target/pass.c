@@ -23,7 +23,7 @@
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/adoption.h"
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/cutover.h"
 #include "rsync/target/deletions.h"
 #include "rsync/target/disk.h"
@@ -32,8 +32,9 @@
 #include "rsync/target/snapshot.h"
 #include "rsync/target/transfer.h"
 
-#define PASS_POLL_MS 200 /* while the source scans for replaced files */
-#define PASS_POLLS 300
+/* While the source scans for replaced files, each poll waits this much longer, for about a minute in all. */
+#define PASS_POLL_MS 20
+#define PASS_POLLS 80
 
 /* A full pass starts at PASS_SCAN, and a batch of announced paths at PASS_SELECT. */
 enum pass_step {
@@ -73,7 +74,7 @@ struct pass {
 	struct changes differences; /* found by a comparison */
 	struct changes sample;	    /* files to compare by content */
 	struct walk walk;	    /* finds them */
-	struct replaced *replaced;  /* owned; NULL unless order.since is set */
+	struct replaced replaced;   /* only if order.since is set */
 	unsigned polls;
 	size_t merged;	  /* position in order.paths */
 	size_t here;	  /* number of local paths, according to the comparison */
@@ -117,15 +118,6 @@ static void pass_note(struct pass *p, enum outcome outcome, const char *reason)
 	(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", reason);
 }
 
-static void pass_note_install(struct pass *p)
-{
-	const int error = p->install.error;
-
-	if (error)
-		pass_note(p, error == -ENOSPC || error == -EDQUOT ? OUTCOME_SPACE : OUTCOME_PARTIAL,
-			  p->install.fault.reason);
-}
-
 static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes *paths,
 		      const struct pull_ops *ops)
 {
@@ -144,7 +136,7 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 		.idle = kind == PULL_PATHS && !p->order.full ? p->order.idle : NULL,
 		.limit = p->step == PASS_FETCH ? 0 :
 			 kind == PULL_PATHS    ? transfer_limit(&p->transfer) :
-						 big_files_limit(p->order.big_files),
+						 large_files_limit(p->order.large_files),
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -172,7 +164,7 @@ void pass_prewarm(const struct setting *setting, const struct pass_order *order)
 					.into = setting->config->directory,
 					.checksum = true,
 					.idle = order->idle,
-					.limit = big_files_limit(order->big_files)};
+					.limit = large_files_limit(order->large_files)};
 
 	if (setting->config->mode != CONFIG_SNAPSHOT)
 		pull_prewarm(setting, &pull);
@@ -261,7 +253,7 @@ static bool pass_seems_equal(const struct pass *p, const char *path)
 static void pass_fetched(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
-	struct replaced *replaced = p->replaced;
+	struct replaced *replaced = &p->replaced;
 
 	p->pull = NULL;
 	if (!outcome_is_usable(result->outcome))
@@ -271,9 +263,11 @@ static void pass_fetched(const struct pull_result *result, void *data)
 		replaced->everything = LLONG_MAX;
 		replaced->scanning = false;
 	}
+	(void)unlinkat(p->install.stage, REPLACED_PATH, 0);
 	if (replaced->scanning)
 		p->step = PASS_FETCH;
-	(void)loop_timer_set(&p->timer, replaced->scanning ? PASS_POLL_MS : 0);
+	(void)loop_timer_set(&p->timer,
+			     replaced->scanning ? (long long)p->polls * PASS_POLL_MS : 0);
 }
 
 static enum pass_step pass_fetch(struct pass *p)
@@ -282,16 +276,9 @@ static enum pass_step pass_fetch(struct pass *p)
 
 	if (p->order.since || p->setting->config->checksum_slice)
 		walk_start(&p->walk, p->install.top, "", p->setting->filter);
-	if (!p->order.since)
-		return PASS_SAMPLE;
-	if (!p->replaced)
-		p->replaced = calloc(1, sizeof(*p->replaced));
-	if (p->replaced) {
-		p->replaced->scanning = false;
+	p->replaced.scanning = false;
+	if (p->order.since)
 		pass_pull(p, PULL_PATHS, &p->sample, &ops);
-	} else {
-		pass_note(p, OUTCOME_BROKEN, "out of memory");
-	}
 	return PASS_SAMPLE;
 }
 
@@ -302,7 +289,7 @@ static enum pass_doubt pass_doubt(const struct pass *p, const struct entry *file
 	const long long since = p->order.since;
 
 	/* Pre-existing content never came from the source. */
-	if (since && replaced_when(p->replaced, file->path) >= since)
+	if (since && replaced_when(&p->replaced, file->path) >= since)
 		return p->order.conflicts && !p->order.known ? PASS_SUSPECT : PASS_OUTDATED;
 	/* It may have been written twice within one tick of the kernel's clock, and pulled in between. */
 	if (since && file->st.stx_mtime.tv_sec >= since)
@@ -345,10 +332,10 @@ static void pass_sample_skipped(const char *path, void *data)
 {
 	const struct pass *p = data;
 
-	big_files_add(p->order.big_files, path,
-		      changes_find(&p->transfer.suspects, path) ? BIG_FILES_DOUBTED :
-								  BIG_FILES_CHANGED,
-		      NULL);
+	large_files_add(p->order.large_files, path,
+			changes_find(&p->transfer.suspects, path) ? LARGE_FILES_DOUBTED :
+								    LARGE_FILES_CHANGED,
+			NULL);
 }
 
 static void pass_failed(const struct change *change, void *data)
@@ -722,9 +709,7 @@ static void pass_free(struct pass **pass)
 	changes_release(&p->differences);
 	changes_release(&p->sample);
 	walk_release(&p->walk);
-	if (p->replaced)
-		changes_release(&p->replaced->paths);
-	free(p->replaced);
+	changes_release(&p->replaced.paths);
 	argv_release(&p->prune);
 	buf_release(&p->into);
 	free(p);
@@ -739,10 +724,10 @@ static void pass_queue_large_files(const struct pass *p)
 		const char *path = t->skipped.items[i].path;
 		const char *origin = transfer_origin(t, path);
 		const bool by_content = origin || changes_find(p->order.paths, path) ||
-					history_is_unverified(p->setting->history, path);
+					changes_find(&p->setting->history->unverified, path);
 
-		big_files_add(p->order.big_files, path,
-			      by_content ? BIG_FILES_CHANGED : BIG_FILES_DIFFERS, origin);
+		large_files_add(p->order.large_files, path,
+				by_content ? LARGE_FILES_CHANGED : LARGE_FILES_DIFFERS, origin);
 	}
 }
 
@@ -795,7 +780,12 @@ static void pass_finish(void *data)
 
 	if (p->ending)
 		pass_note(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
-	pass_note_install(p);
+	if (p->install.error)
+		pass_note(p,
+			  p->install.error == -ENOSPC || p->install.error == -EDQUOT ?
+				  OUTCOME_SPACE :
+				  OUTCOME_PARTIAL,
+			  p->install.fault.reason);
 	if (p->order.full && result->outcome == OUTCOME_DONE)
 		transfer_report_hidden(&p->transfer, p->setting);
 	install_close(&p->install); /* done() may start the next pass */
@@ -827,8 +817,6 @@ static int pass_prepare(struct pass *p, struct fault *fault)
 		r = guard_inspect(config, &none, &view, fault);
 	if (!r)
 		r = guard_check_target(config, &view, p->order.known, fault);
-	if (!r && p->order.lane.name)
-		r = disk_prepare(config->directory, p->order.lane.name, fault);
 	buf_adds(&p->into, config->directory);
 	return r ? r : pass_open_install(p, fault);
 }
@@ -848,8 +836,6 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 			   .data = data,
 			   .step = order->full ? PASS_SCAN : PASS_SELECT,
 			   .into = BUF_INIT,
-			   .differences = CHANGES_INIT(CHANGES_UNLIMITED),
-			   .sample = CHANGES_INIT(CHANGES_UNLIMITED),
 			   .rescue = SNAPSHOT_RESCUE_INIT,
 			   .started = deadline_now()};
 	pass_init_changes(p);

@@ -10,7 +10,7 @@
 
 #include "base/inet.h"
 
-struct big_files;
+struct large_files;
 struct changes;
 struct pull;
 
@@ -48,7 +48,7 @@ struct pass_order {
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
 	long long since;
 	struct pass_lane lane;
-	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
-	struct big_files *big_files; /* takes over large files; NULL: the pass transfers them */
-	unsigned sample;	     /* a counter that selects the checksum sample */
+	struct pull **idle;		 /* see pull_prewarm(); may be NULL */
+	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
+	unsigned sample;		 /* a counter that selects the checksum sample */
 };

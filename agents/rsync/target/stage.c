@@ -4,7 +4,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 
+#include "base/num.h"
 #include "base/owned_dir.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/receipts.h"
@@ -12,6 +14,7 @@
 
 /* An empty directory that holds the space for STAGE_TEMPORARY, so that a full disk can be cleaned. */
 #define STAGE_SPARE "../spare"
+#define STAGE_LEFTOVERS "leftovers"
 
 int stage_clear(int stage)
 {
@@ -24,6 +27,22 @@ int stage_clear(int stage)
 	return r ? r : walk.error;
 }
 
+/* Removes a staging directory. What cannot be removed is set aside, and tried again each time. */
+static int stage_remove(int parent, const char *name)
+{
+	AUTO_CLOSE int aside = -1;
+	char number[24];
+	struct stat st;
+	int r;
+
+	(void)owned_dir_remove(parent, STAGE_LEFTOVERS);
+	r = owned_dir_remove(parent, name);
+	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
+	    owned_dir_make(parent, STAGE_LEFTOVERS, &aside))
+		return r;
+	return renameat(parent, name, aside, num_text(st.st_ino, number)) < 0 ? r : 0;
+}
+
 int stage_open(const char *directory, const char *lane, int *ret_stage, struct fault *fault)
 {
 	const char *name = lane ? STAGE_OF_LANE : STAGE_OF_PASS;
@@ -33,11 +52,13 @@ int stage_open(const char *directory, const char *lane, int *ret_stage, struct f
 	if (r)
 		return r;
 	r = own_directory_enter(own, lane ? lane : ".", &parent);
+	if (!r && lane) /* removes the temporary file of a killed rsync */
+		r = owned_dir_sweep(parent);
 	if (!r)
 		r = own_directory_enter(parent, STAGE_PARTIAL, &partial);
 	/* rsync addresses the stage by path. No other user can have a new directory open. */
 	if (!r)
-		r = owned_dir_remove(parent, name);
+		r = stage_remove(parent, name);
 	if (!r)
 		r = owned_dir_make(parent, name, ret_stage);
 	if (!r && mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0) {

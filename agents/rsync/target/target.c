@@ -14,7 +14,7 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
@@ -100,8 +100,8 @@ struct target {
 	unsigned sample;
 	struct recent_deletions gone, pruned;
 
-	struct pull *idle;	     /* an idle rsync for the next batch */
-	struct big_files *big_files; /* NULL with mode=snapshot */
+	struct pull *idle;		 /* an idle rsync for the next batch */
+	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry, verify, defer;
 	long long out_since; /* when it fell out of sync, from target_now(); 0: in sync */
 	long long in_sync;   /* when it was last in sync, in seconds since the epoch */
@@ -123,7 +123,7 @@ static bool target_has_leftovers(const struct target *t)
 static bool target_in_sync(const struct target *t)
 {
 	return t->copy != TARGET_UNCOMPARED && t->done == t->latest && !changes_any(&t->pending) &&
-	       !target_has_leftovers(t) && !big_files_owed(t->big_files) &&
+	       !target_has_leftovers(t) && !large_files_owed(t->large_files) &&
 	       !(t->due & TARGET_DUE_FULL) && !t->repairs && !t->failures && !t->held &&
 	       t->state != TARGET_REJECTED && (!t->pass || t->order.full);
 }
@@ -164,7 +164,7 @@ static void target_answer(struct target *t, int error, const char *reason)
 /* Answers the request when its pass has ended and nothing is outstanding, or at the first error. */
 static void target_update_sync(struct target *t, const struct target_facts *facts)
 {
-	const bool outstanding = target_has_leftovers(t) || big_files_owed(t->big_files);
+	const bool outstanding = target_has_leftovers(t) || large_files_owed(t->large_files);
 
 	if (t->sync.stage != TARGET_SYNC_ENDS)
 		return;
@@ -207,9 +207,9 @@ void target_describe(const struct target *target, struct target_facts *ret_facts
 	/* In a busy directory, paths often fail once because they change during the transfer. */
 	const bool failing = t->failures > (t->last.outcome == OUTCOME_PARTIAL) ||
 			     t->attempts > 1 || (t->attempts && t->low_space);
-	struct big_files_facts large;
+	struct large_files_facts large;
 
-	big_files_describe(t->big_files, &large);
+	large_files_describe(t->large_files, &large);
 	*ret_facts = (struct target_facts){
 		.busy = t->pass != NULL,
 		.whole = !large.owed && (t->copy == TARGET_COMPLETE ||
@@ -359,7 +359,7 @@ static void target_passed(const struct pass_result *result, void *data)
 	t->last = *result;
 	t->low_space = result->outcome == OUTCOME_SPACE || (t->low_space && t->attempts);
 	t->last.deferred = t->last.blocked = NULL;
-	big_files_end_pass(t->big_files, t->order.full && applied);
+	large_files_end_pass(t->large_files, t->order.full && applied);
 	recent_deletions_add(&t->gone, target_now(), result->losses);
 	recent_deletions_add(&t->pruned, target_now(), result->pruned);
 	if (t->order.let_through)
@@ -403,7 +403,7 @@ static void target_order(struct target *t, bool full)
 		.blocked = &t->blocked,
 		.since = full ? t->since : 0,
 		.idle = &t->idle,
-		.big_files = t->big_files,
+		.large_files = t->large_files,
 		.sample = t->sample,
 	};
 }
@@ -432,10 +432,10 @@ static void target_start_pass(struct target *t, bool full)
 	t->aimed = t->latest;
 	t->state = TARGET_RUNNING;
 	loop_timer_clear(&t->defer);
-	big_files_begin_pass(t->big_files, &t->order, t->done);
+	large_files_begin_pass(t->large_files, &t->order, t->done);
 	if (!pass_start(t->setting, &t->order, target_passed, t, &t->pass, &fault))
 		return;
-	big_files_end_pass(t->big_files, false);
+	large_files_end_pass(t->large_files, false);
 	target_requeue(t);
 	t->state = TARGET_REJECTED;
 	t->due |= TARGET_DUE_FULL;
@@ -463,7 +463,7 @@ static void target_next(struct target *t)
 		/* After TARGET_DEFERRALS, paths that wait for a file are retried when that file is. */
 		if (t->deferred.count && !t->defer.set &&
 		    (t->deferrals || t->last.in_grace ||
-		     !(t->blocked.count || big_files_owed(t->big_files))))
+		     !(t->blocked.count || large_files_owed(t->large_files))))
 			(void)loop_timer_set(&t->defer, TARGET_DEFER_MS);
 		target_order(t, false);
 		pass_prewarm(t->setting, &t->order);
@@ -508,7 +508,7 @@ static void target_resume_deferred(void *data)
 	target_next(t);
 }
 
-static void target_big_files_changed(bool overflowed, void *data)
+static void target_large_files_changed(bool overflowed, void *data)
 {
 	struct target *t = data;
 
@@ -530,14 +530,12 @@ int target_start(const struct setting *setting, const struct target_ops *ops, vo
 			     .ops = ops,
 			     .data = data,
 			     .pending = CHANGES_INIT(most),
-			     .running = CHANGES_INIT(most),
-			     .deferred = CHANGES_INIT(CHANGES_UNLIMITED),
-			     .blocked = CHANGES_INIT(CHANGES_UNLIMITED)};
+			     .running = CHANGES_INIT(most)};
 	loop_timer_init(&t->retry, setting->loop, target_retry, t);
 	loop_timer_init(&t->verify, setting->loop, target_verify, t);
 	loop_timer_init(&t->defer, setting->loop, target_resume_deferred, t);
 	if (setting->config->mode != CONFIG_SNAPSHOT &&
-	    big_files_open(setting, target_big_files_changed, t, &t->big_files))
+	    large_files_open(setting, target_large_files_changed, t, &t->large_files))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	*ret_target = TAKE(t);
 	return 0;
@@ -557,7 +555,7 @@ static void target_unfollow(struct target *t)
 	loop_timer_clear(&t->verify);
 	loop_timer_clear(&t->defer);
 	pull_kill(&t->idle);
-	big_files_clear(t->big_files);
+	large_files_clear(t->large_files);
 	if (t->pass)
 		pass_end(t->pass);
 	/* Either directory may change until a source is followed again. */
@@ -574,7 +572,7 @@ void target_stop(struct target **target)
 	pass_kill(&t->pass);
 	target_answer(t, -ECANCELED, "sync cancelled: this node is no longer a target");
 	target_unfollow(t);
-	big_files_close(&t->big_files);
+	large_files_close(&t->large_files);
 	changes_release(&t->pending);
 	changes_release(&t->running);
 	changes_release(&t->deferred);

@@ -12,7 +12,7 @@
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/install.h"
 #include "rsync/target/pass_order.h"
 #include "rsync/target/pull.h"
@@ -49,7 +49,7 @@ void transfer_release(struct transfer *t)
 
 uint64_t transfer_limit(const struct transfer *t)
 {
-	return t->hard_links && !t->order->low_space ? 0 : big_files_limit(t->order->big_files);
+	return t->hard_links && !t->order->low_space ? 0 : large_files_limit(t->order->large_files);
 }
 
 bool transfer_overflowed(const struct transfer *t)
@@ -63,8 +63,6 @@ void transfer_report_hidden(const struct transfer *t, const struct setting *sett
 {
 	struct history *history = setting->history;
 
-	if (!history)
-		return;
 	if (t->hidden && !history->hidden && setting->log)
 		log_line(
 			setting->log, LOG_WARNING,
@@ -298,8 +296,8 @@ bool transfer_seed_step(struct transfer *t)
 		return false;
 	c = &t->wanted.items[t->seeded];
 	if (c->kind == CHANGE_FILE && t->hard_links && !transfer_limit(t))
-		big_files_forget(t->order->big_files,
-				 c->path); /* or it would be transferred twice */
+		large_files_forget(t->order->large_files,
+				   c->path); /* or it would be transferred twice */
 	transfer_seed(t, c, &t->items[t->seeded++]);
 	changes_add(&t->portion, c->kind, c->path);
 	return true;
@@ -448,11 +446,11 @@ static bool transfer_is_unchanged(const struct transfer *t, const struct entry *
 static void transfer_add_file(struct transfer *t, const struct entry *staged,
 			      const struct entry *live)
 {
-	big_files_forget(t->order->big_files, live->path);
+	large_files_forget(t->order->large_files, live->path);
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
 		transfer_add_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
-		history_drop_link(t->install->setting->history, live->path);
+		path_times_drop(&t->install->setting->history->links, live->path);
 	} else if (entry_is_link(staged) || entry_is_directory(live)) {
 		changes_add(&t->switches, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))

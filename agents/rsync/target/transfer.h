@@ -93,7 +93,7 @@ void transfer_init(struct transfer *transfer, struct install *install,
 void transfer_release(struct transfer *transfer);
 
 /*
- * Returns the size above which the pulls skip a file (rsync/target/big_files.h), or 0 for no limit.
+ * Returns the size above which the pulls skip a file (rsync/target/large_files.h), or 0 for no limit.
  * rsync links only the names that one run transfers, so nothing is skipped when hard links differ,
  * unless that has just filled the disk.
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -19,61 +19,61 @@
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 
-#define BIG_FILES_LEAST 65536 /* lower bound of big_files_limit(), in bytes */
-#define BIG_FILES_TICK_MS 10000
-#define BIG_FILES_LANES 2 /* one for files up to BIG_FILES_HUGE, and one for larger ones */
+#define LARGE_FILES_LEAST 65536 /* lower bound of large_files_limit(), in bytes */
+#define LARGE_FILES_TICK_MS 10000
+#define LARGE_FILES_LANES 2 /* one for files up to LARGE_FILES_HUGE, and one for larger ones */
 
-struct big_file {
+struct large_file {
 	char *path, *origin;
-	enum big_files_cause cause;
+	enum large_files_cause cause;
 	/* The size only orders the queue and reserves space; the file's pass decides what to do. */
 	enum {
-		BIG_FILE_NEW,
-		BIG_FILE_QUERIED,
-		BIG_FILE_MEASURED
+		LARGE_FILE_NEW,
+		LARGE_FILE_QUERIED,
+		LARGE_FILE_MEASURED
 	} stage;
 	uint64_t size;
 	bool differs;	   /* in size or time, so that its content must be transferred */
 	bool listed;	   /* added since the latest pass started */
-	uint64_t sequence; /* big_files.sequence when it was first added */
+	uint64_t sequence; /* large_files.sequence when it was first added */
 	uint64_t again;	   /* and when it was added during its transfer; otherwise UINT64_MAX */
 	unsigned failures;
 	bool refused;	/* `error` says why its transfer could not start */
-	long long wait; /* earliest retry, from big_files_now() */
+	long long wait; /* earliest retry, from large_files_now() */
 	char error[160];
 };
 
-struct big_files_lane {
-	struct big_files *files;
+struct large_files_lane {
+	struct large_files *files;
 	const char *name;
-	struct big_file *file; /* in transit, or NULL */
+	struct large_file *file; /* in transit, or NULL */
 	struct changes paths;
 	struct pass *pass;
 };
 
-struct big_files {
+struct large_files {
 	const struct setting *setting;
 	void (*changed)(bool overflowed, void *data);
 	void *data;
 	struct pass_order order; /* of the latest pass */
 	uint64_t sequence;	 /* the last fully applied change message when it started */
 	bool paused, overflowed;
-	struct big_file *items[BIG_FILES_MAX];
+	struct large_file *items[LARGE_FILES_MAX];
 	size_t count;
-	struct big_files_lane lanes[BIG_FILES_LANES];
+	struct large_files_lane lanes[LARGE_FILES_LANES];
 	struct pull *query; /* for the sizes of the `queried` files */
 	struct changes queried;
 	struct loop_timer timer;
 	long long reported; /* when the progress was last reported */
 };
 
-static long long big_files_now(void)
+static long long large_files_now(void)
 {
 	return deadline_now() / 1000000;
 }
 
 /* Returns the index of the path, or `count`. */
-static size_t big_files_find(const struct big_files *b, const char *path)
+static size_t large_files_find(const struct large_files *b, const char *path)
 {
 	size_t i = 0;
 
@@ -82,7 +82,7 @@ static size_t big_files_find(const struct big_files *b, const char *path)
 	return i;
 }
 
-static uint64_t big_files_size_here(const struct big_files *b, const char *path)
+static uint64_t large_files_size_here(const struct large_files *b, const char *path)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 	AUTO_CLOSE int top = -1;
@@ -94,11 +94,11 @@ static uint64_t big_files_size_here(const struct big_files *b, const char *path)
 }
 
 /* Also kills the file's transfer, so that it does not reappear after its deletion. */
-static void big_files_free(struct big_files *b, size_t index)
+static void large_files_free(struct large_files *b, size_t index)
 {
-	struct big_file *file = b->items[index];
+	struct large_file *file = b->items[index];
 
-	for (struct big_files_lane *lane = b->lanes; lane < b->lanes + BIG_FILES_LANES; lane++)
+	for (struct large_files_lane *lane = b->lanes; lane < b->lanes + LARGE_FILES_LANES; lane++)
 		if (lane->file == file) {
 			pass_kill(&lane->pass);
 			lane->file = NULL;
@@ -109,18 +109,18 @@ static void big_files_free(struct big_files *b, size_t index)
 	free(file);
 }
 
-static void big_files_remove(struct big_files *b, size_t index)
+static void large_files_remove(struct large_files *b, size_t index)
 {
-	big_files_free(b, index);
-	for (size_t i = 0; !b->count && i < BIG_FILES_LANES; i++)
+	large_files_free(b, index);
+	for (size_t i = 0; !b->count && i < LARGE_FILES_LANES; i++)
 		disk_drop_parts(b->setting->config->directory, b->lanes[i].name);
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-static void big_files_measured(const struct pull_item *item, void *data)
+static void large_files_measured(const struct pull_item *item, void *data)
 {
-	const struct big_files *b = data;
-	const size_t i = big_files_find(b, item->path);
+	const struct large_files *b = data;
+	const size_t i = large_files_find(b, item->path);
 
 	if (i < b->count && item->moved) {
 		b->items[i]->differs = true;
@@ -129,21 +129,22 @@ static void big_files_measured(const struct pull_item *item, void *data)
 }
 
 /* An error is left to the file's pass, which reports it. */
-static void big_files_queried(const struct pull_result *result, void *data)
+static void large_files_queried(const struct pull_result *result, void *data)
 {
-	struct big_files *b = data;
+	struct large_files *b = data;
 
 	b->query = NULL;
 	changes_clear(&b->queried);
 	for (size_t i = 0; i < b->count; i++)
-		if (b->items[i]->stage == BIG_FILE_QUERIED)
-			b->items[i]->stage = BIG_FILE_MEASURED;
+		if (b->items[i]->stage == LARGE_FILE_QUERIED)
+			b->items[i]->stage = LARGE_FILE_MEASURED;
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-static void big_files_query(struct big_files *b)
+static void large_files_query(struct large_files *b)
 {
-	static const struct pull_ops ops = {.seen = big_files_measured, .done = big_files_queried};
+	static const struct pull_ops ops = {.seen = large_files_measured,
+					    .done = large_files_queried};
 	const struct pull_order order = {.kind = PULL_MEASURE,
 					 .source = b->order.source,
 					 .port = b->order.port,
@@ -154,51 +155,51 @@ static void big_files_query(struct big_files *b)
 	if (b->query)
 		return;
 	for (size_t i = 0; i < b->count; i++) {
-		struct big_file *file = b->items[i];
+		struct large_file *file = b->items[i];
 
-		if (file->stage != BIG_FILE_NEW || file->wait > big_files_now())
+		if (file->stage != LARGE_FILE_NEW || file->wait > large_files_now())
 			continue;
-		file->stage = BIG_FILE_QUERIED;
-		file->size = big_files_size_here(b, file->path);
+		file->stage = LARGE_FILE_QUERIED;
+		file->size = large_files_size_here(b, file->path);
 		file->differs = false;
 		changes_add(&b->queried, CHANGE_FILE, file->path);
 	}
 	if (changes_any(&b->queried) && pull_start(b->setting, &order, &ops, b, &b->query, &fault))
-		big_files_queried(NULL, b);
+		large_files_queried(NULL, b);
 }
 
-static void big_files_postpone(struct big_file *file, const char *error, bool report)
+static void large_files_postpone(struct large_file *file, const char *error, bool report)
 {
-	file->stage = BIG_FILE_NEW;
-	file->wait = big_files_now() + outcome_delay(++file->failures);
+	file->stage = LARGE_FILE_NEW;
+	file->wait = large_files_now() + outcome_delay(++file->failures);
 	if (report)
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
 }
 
-static void big_files_passed(const struct pass_result *result, void *data)
+static void large_files_passed(const struct pass_result *result, void *data)
 {
-	struct big_files_lane *lane = data;
-	struct big_file *file = TAKE(lane->file);
-	struct big_files *b = lane->files;
+	struct large_files_lane *lane = data;
+	struct large_file *file = TAKE(lane->file);
+	struct large_files *b = lane->files;
 
 	lane->pass = NULL;
 	if (outcome_is_usable(result->outcome))
 		free(TAKE(file->origin));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
-		big_files_postpone(file, result->reason, file->failures);
+		large_files_postpone(file, result->reason, file->failures);
 	else if (file->again == UINT64_MAX)
-		big_files_remove(b, big_files_find(b, file->path));
+		large_files_remove(b, large_files_find(b, file->path));
 	else
-		*file = (struct big_file){.path = file->path,
-					  .cause = file->cause,
-					  .listed = file->listed,
-					  .sequence = file->again};
+		*file = (struct large_file){.path = file->path,
+					    .cause = file->cause,
+					    .listed = file->listed,
+					    .sequence = file->again};
 	(void)loop_timer_set(&b->timer, 0);
 	b->changed(false, b->data);
 }
 
-static uint64_t big_files_arrived(const struct big_files_lane *lane)
+static uint64_t large_files_arrived(const struct large_files_lane *lane)
 {
 	const uint64_t bytes = disk_arrived(lane->files->setting->config->directory, lane->name);
 
@@ -206,20 +207,20 @@ static uint64_t big_files_arrived(const struct big_files_lane *lane)
 }
 
 /* The old version stays until the new one is complete, so the whole file must fit. */
-static int big_files_find_room(const struct big_files_lane *lane, const struct big_file *file,
-			       struct fault *fault)
+static int large_files_find_room(const struct large_files_lane *lane, const struct large_file *file,
+				 struct fault *fault)
 {
-	const struct big_files *b = lane->files;
-	const struct big_files_lane *other = &b->lanes[lane == b->lanes];
+	const struct large_files *b = lane->files;
+	const struct large_files_lane *other = &b->lanes[lane == b->lanes];
 	const uint64_t reserved = other->file && other->file->differs ?
-					  other->file->size - big_files_arrived(other) :
+					  other->file->size - large_files_arrived(other) :
 					  0;
 	const char *directory = b->setting->config->directory;
 	char needed[DISK_SIZE_MAX], free[DISK_SIZE_MAX];
 	uint64_t room = disk_free(directory);
 
 	if (!file->differs || room >= file->size + reserved ||
-	    (file->origin && big_files_size_here(b, file->origin) == file->size))
+	    (file->origin && large_files_size_here(b, file->origin) == file->size))
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
 	disk_drop_parts(directory, lane->name);
@@ -232,26 +233,27 @@ static int big_files_find_room(const struct big_files_lane *lane, const struct b
 			 disk_size_text(room > reserved ? room - reserved : 0, free));
 }
 
-static void big_files_start(struct big_files_lane *lane, struct big_file *file)
+static void large_files_start(struct large_files_lane *lane, struct large_file *file)
 {
 	struct pass_order order = lane->files->order;
 	struct fault fault = FAULT_INIT;
 
 	order.full = order.let_through = order.unshare = false;
 	order.idle = NULL;
-	order.big_files = NULL;
+	order.large_files = NULL;
 	order.paths = &lane->paths;
 	order.lane = (struct pass_lane){.name = lane->name,
 					.origin = file->origin,
 					.size = file->size,
-					.checksum = file->cause != BIG_FILES_DIFFERS,
-					.suspect = file->cause == BIG_FILES_DOUBTED};
+					.checksum = file->cause != LARGE_FILES_DIFFERS,
+					.suspect = file->cause == LARGE_FILES_DOUBTED};
 	changes_clear(&lane->paths);
 	changes_add(&lane->paths, CHANGE_FILE, file->path);
 	file->again = UINT64_MAX;
-	if (big_files_find_room(lane, file, &fault) ||
-	    pass_start(lane->files->setting, &order, big_files_passed, lane, &lane->pass, &fault)) {
-		big_files_postpone(file, fault.reason, true);
+	if (large_files_find_room(lane, file, &fault) ||
+	    pass_start(lane->files->setting, &order, large_files_passed, lane, &lane->pass,
+		       &fault)) {
+		large_files_postpone(file, fault.reason, true);
 		file->refused = true;
 		return;
 	}
@@ -262,14 +264,14 @@ static void big_files_start(struct big_files_lane *lane, struct big_file *file)
 }
 
 /* Returns the smallest file of the lane's size class that is ready for its transfer, or NULL. */
-static struct big_file *big_files_choose(const struct big_files *b, bool huge)
+static struct large_file *large_files_choose(const struct large_files *b, bool huge)
 {
-	struct big_file *best = NULL;
+	struct large_file *best = NULL;
 
 	for (size_t i = 0; i < b->count; i++) {
-		struct big_file *file = b->items[i];
+		struct large_file *file = b->items[i];
 
-		if (file->stage == BIG_FILE_MEASURED && (file->size > BIG_FILES_HUGE) == huge &&
+		if (file->stage == LARGE_FILE_MEASURED && (file->size > LARGE_FILES_HUGE) == huge &&
 		    (!best || file->size < best->size))
 			best = file;
 	}
@@ -277,10 +279,10 @@ static struct big_file *big_files_choose(const struct big_files *b, bool huge)
 }
 
 /* Starts all queries and transfers that are possible, and reports the progress. */
-static void big_files_next(void *data)
+static void large_files_next(void *data)
 {
-	struct big_files *b = data;
-	long long delay = BIG_FILES_TICK_MS;
+	struct large_files *b = data;
+	long long delay = LARGE_FILES_TICK_MS;
 
 	if (b->overflowed && !b->count) {
 		b->overflowed = false;
@@ -288,44 +290,45 @@ static void big_files_next(void *data)
 	}
 	if (b->paused || !b->count)
 		return;
-	for (size_t i = 0; i < BIG_FILES_LANES; i++)
-		for (struct big_file *file; !b->lanes[i].file && (file = big_files_choose(b, i));) {
-			big_files_start(&b->lanes[i], file);
+	for (size_t i = 0; i < LARGE_FILES_LANES; i++)
+		for (struct large_file *file;
+		     !b->lanes[i].file && (file = large_files_choose(b, i));) {
+			large_files_start(&b->lanes[i], file);
 			b->reported = 0;
 		}
-	big_files_query(b);
+	large_files_query(b);
 	for (size_t i = 0; i < b->count; i++) {
-		const long long wait = b->items[i]->wait - big_files_now();
+		const long long wait = b->items[i]->wait - large_files_now();
 
-		if (b->items[i]->stage == BIG_FILE_NEW && !b->query && wait < delay)
+		if (b->items[i]->stage == LARGE_FILE_NEW && !b->query && wait < delay)
 			delay = wait > 0 ? wait : 0;
 	}
 	if (!b->timer.set)
 		(void)loop_timer_set(&b->timer, delay);
-	if (b->reported && big_files_now() - b->reported < BIG_FILES_TICK_MS / 2)
+	if (b->reported && large_files_now() - b->reported < LARGE_FILES_TICK_MS / 2)
 		return;
-	b->reported = big_files_now();
+	b->reported = large_files_now();
 	b->changed(false, b->data);
 }
 
-int big_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
-		   void *data, struct big_files **ret_files)
+int large_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
+		     void *data, struct large_files **ret_files)
 {
-	struct big_files *b = malloc(sizeof(*b));
+	struct large_files *b = malloc(sizeof(*b));
 
 	if (!b)
 		return -ENOMEM;
-	*b = (struct big_files){.setting = setting,
-				.changed = changed,
-				.data = data,
-				.lanes = {{.files = b, .name = "big0"},
-					  {.files = b, .name = "big1"}}};
-	loop_timer_init(&b->timer, setting->loop, big_files_next, b);
+	*b = (struct large_files){.setting = setting,
+				  .changed = changed,
+				  .data = data,
+				  .lanes = {{.files = b, .name = "big0"},
+					    {.files = b, .name = "big1"}}};
+	loop_timer_init(&b->timer, setting->loop, large_files_next, b);
 	*ret_files = b;
 	return 0;
 }
 
-void big_files_clear(struct big_files *b)
+void large_files_clear(struct large_files *b)
 {
 	if (!b)
 		return;
@@ -333,80 +336,81 @@ void big_files_clear(struct big_files *b)
 	pull_kill(&b->query);
 	changes_clear(&b->queried);
 	while (b->count)
-		big_files_free(b, 0);
-	for (size_t i = 0; i < BIG_FILES_LANES; i++)
+		large_files_free(b, 0);
+	for (size_t i = 0; i < LARGE_FILES_LANES; i++)
 		changes_clear(&b->lanes[i].paths);
 	b->overflowed = false;
 }
 
-void big_files_close(struct big_files **files)
+void large_files_close(struct large_files **files)
 {
-	big_files_clear(*files);
+	large_files_clear(*files);
 	free(TAKE(*files));
 }
 
-uint64_t big_files_limit(const struct big_files *b)
+uint64_t large_files_limit(const struct large_files *b)
 {
 	const struct rsync_config *config = b ? b->setting->config : NULL;
 	const uint64_t room = b ? disk_free(config->directory) : 0;
-	uint64_t limit = b ? BIG_FILES_FROM : 0;
+	uint64_t limit = b ? LARGE_FILES_FROM : 0;
 
 	/* Powers of two keep the limit stable, since it is on the command line of the idle rsync. */
-	while (limit > BIG_FILES_LEAST &&
+	while (limit > LARGE_FILES_LEAST &&
 	       (limit > room / 4 || (config->bwlimit && limit > (uint64_t)config->bwlimit * 4096)))
 		limit /= 2;
 	return limit;
 }
 
-void big_files_add(struct big_files *b, const char *path, enum big_files_cause cause,
-		   const char *origin)
+void large_files_add(struct large_files *b, const char *path, enum large_files_cause cause,
+		     const char *origin)
 {
-	const size_t i = big_files_find(b, path);
-	struct big_file *file = i < b->count ? b->items[i] : NULL;
+	const size_t i = large_files_find(b, path);
+	struct large_file *file = i < b->count ? b->items[i] : NULL;
 
 	if (!file) {
-		AUTO_FREE char *copy = i < BIG_FILES_MAX ? strdup(path) : NULL;
+		AUTO_FREE char *copy = i < LARGE_FILES_MAX ? strdup(path) : NULL;
 
 		file = copy ? malloc(sizeof(*file)) : NULL;
 		b->overflowed = b->overflowed || !file;
 		if (!file)
 			return;
-		*file = (struct big_file){.path = TAKE(copy),
-					  .origin = origin ? strdup(origin) : NULL,
-					  .cause = cause,
-					  .sequence = b->sequence};
+		*file = (struct large_file){.path = TAKE(copy),
+					    .origin = origin ? strdup(origin) : NULL,
+					    .cause = cause,
+					    .sequence = b->sequence};
 		b->items[b->count++] = file;
 	}
 	if (file->cause != cause)
-		file->cause = BIG_FILES_CHANGED;
-	if (file->stage == BIG_FILE_MEASURED && file != b->lanes[0].file &&
+		file->cause = LARGE_FILES_CHANGED;
+	if (file->stage == LARGE_FILE_MEASURED && file != b->lanes[0].file &&
 	    file != b->lanes[1].file)
-		file->stage = BIG_FILE_NEW;
+		file->stage = LARGE_FILE_NEW;
 	file->again = b->sequence;
 	file->listed = true;
 	file->wait = 0;
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-void big_files_forget(struct big_files *b, const char *path)
+void large_files_forget(struct large_files *b, const char *path)
 {
 	for (size_t i = b ? b->count : 0; i--;)
 		if (entry_is_within(b->items[i]->path, path))
-			big_files_remove(b, i);
+			large_files_remove(b, i);
 }
 
-static void big_files_pause(struct big_files *b, bool pause)
+static void large_files_pause(struct large_files *b, bool pause)
 {
 	if (b->paused == pause)
 		return;
 	b->paused = pause;
-	for (size_t i = 0; i < BIG_FILES_LANES; i++)
+	for (size_t i = 0; i < LARGE_FILES_LANES; i++)
 		if (b->lanes[i].pass)
 			pass_pause(b->lanes[i].pass, pause);
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-void big_files_begin_pass(struct big_files *b, const struct pass_order *order, uint64_t sequence)
+void large_files_begin_pass(struct large_files *b, const struct pass_order *order,
+			    uint64_t sequence)
 {
 	if (!b)
 		return;
@@ -418,54 +422,55 @@ void big_files_begin_pass(struct big_files *b, const struct pass_order *order, u
 		b->items[i]->listed = false;
 		if ((own && own->kind == CHANGE_GONE) ||
 		    changes_obsoletes(order->paths, b->items[i]->path))
-			big_files_remove(b, i);
+			large_files_remove(b, i);
 	}
-	big_files_pause(b, b->setting->config->bwlimit != 0);
+	large_files_pause(b, b->setting->config->bwlimit != 0);
 }
 
-void big_files_end_pass(struct big_files *b, bool compared)
+void large_files_end_pass(struct large_files *b, bool compared)
 {
 	if (!b)
 		return;
 	for (size_t i = b->count; compared && i--;)
 		if (!b->items[i]->listed && b->items[i]->differs)
-			big_files_remove(b, i);
-	big_files_pause(b, false);
+			large_files_remove(b, i);
+	large_files_pause(b, false);
 }
 
-const char *big_files_next_owed(const struct big_files *b, size_t *index)
+const char *large_files_next_owed(const struct large_files *b, size_t *index)
 {
 	while (b && *index < b->count) {
-		const struct big_file *file = b->items[(*index)++];
+		const struct large_file *file = b->items[(*index)++];
 
-		if (file->differs || file->cause != BIG_FILES_DOUBTED)
+		if (file->differs || file->cause != LARGE_FILES_DOUBTED)
 			return file->path;
 	}
 	return NULL;
 }
 
-size_t big_files_owed(const struct big_files *b)
+size_t large_files_owed(const struct large_files *b)
 {
 	size_t owed = b && b->overflowed;
 
-	for (size_t i = 0; big_files_next_owed(b, &i);)
+	for (size_t i = 0; large_files_next_owed(b, &i);)
 		owed++;
 	return owed;
 }
 
-void big_files_describe(const struct big_files *b, struct big_files_facts *ret_facts)
+void large_files_describe(const struct large_files *b, struct large_files_facts *ret_facts)
 {
-	const struct big_files_lane *lane = b ? &b->lanes[b->lanes[1].file != NULL] : NULL;
-	const struct big_file *file = lane ? lane->file : NULL;
+	const struct large_files_lane *lane = b ? &b->lanes[b->lanes[1].file != NULL] : NULL;
+	const struct large_file *file = lane ? lane->file : NULL;
 	char *text = ret_facts->text, size[DISK_SIZE_MAX];
 
-	*ret_facts = (struct big_files_facts){.owed = big_files_owed(b), .sequence = UINT64_MAX};
-	for (size_t i = 0; b && big_files_next_owed(b, &i);)
+	*ret_facts =
+		(struct large_files_facts){.owed = large_files_owed(b), .sequence = UINT64_MAX};
+	for (size_t i = 0; b && large_files_next_owed(b, &i);)
 		if (b->items[i - 1]->sequence < ret_facts->sequence)
 			ret_facts->sequence = b->items[i - 1]->sequence;
 	if (file && file->differs && file->size)
 		(void)snprintf(text, sizeof(ret_facts->text), "transferring %.100s: %d %% of %s",
-			       file->path, (int)(big_files_arrived(lane) * 100 / file->size),
+			       file->path, (int)(large_files_arrived(lane) * 100 / file->size),
 			       disk_size_text(file->size, size));
 	else if (file)
 		(void)snprintf(text, sizeof(ret_facts->text), "comparing %.100s by checksum (%s)",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Tests a target's queue of big files with scripted transfers: which file is next, and which are
+ * Tests a target's queue of large files with scripted transfers: which file is next, and which are
  * outstanding.
  */
 
@@ -20,7 +20,7 @@
 #include "rsync/config.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trash.h"
-#include "rsync/target/big_files.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
@@ -46,7 +46,7 @@ struct pass {
 struct world {
 	struct rsync_config config;
 	struct setting setting;
-	struct big_files *big_files;
+	struct large_files *large_files;
 };
 
 static struct pull query;
@@ -175,8 +175,8 @@ static void begin_pass(const struct world *w, uint64_t sequence, const char *gon
 	AUTO_CHANGES struct changes paths = CHANGES_INIT(1);
 
 	changes_add(&paths, CHANGE_GONE, gone);
-	big_files_begin_pass(w->big_files, &(struct pass_order){.full = true, .paths = &paths},
-			     sequence);
+	large_files_begin_pass(w->large_files, &(struct pass_order){.full = true, .paths = &paths},
+			       sequence);
 }
 
 struct measured {
@@ -199,11 +199,11 @@ static void measure(const struct measured *files, size_t count)
 	go();
 }
 
-static struct big_files_facts facts(const struct world *w)
+static struct large_files_facts facts(const struct world *w)
 {
-	struct big_files_facts facts;
+	struct large_files_facts facts;
 
-	big_files_describe(w->big_files, &facts);
+	large_files_describe(w->large_files, &facts);
 	return facts;
 }
 
@@ -216,7 +216,7 @@ static int world_setup(void **state)
 	w->setting.config = &w->config;
 	room = 100 * GB;
 	again = 0;
-	assert_int_equal(big_files_open(&w->setting, changed, NULL, &w->big_files), 0);
+	assert_int_equal(large_files_open(&w->setting, changed, NULL, &w->large_files), 0);
 	*state = w;
 	return 0;
 }
@@ -225,7 +225,7 @@ static int world_teardown(void **state)
 {
 	struct world *w = *state;
 
-	big_files_close(&w->big_files);
+	large_files_close(&w->large_files);
 	free(w);
 	return 0;
 }
@@ -238,7 +238,7 @@ static void test_order(void **state)
 	struct world *w = *state;
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
-		big_files_add(w->big_files, files[i].path, BIG_FILES_DIFFERS, NULL);
+		large_files_add(w->large_files, files[i].path, LARGE_FILES_DIFFERS, NULL);
 	measure(files, ARRAY_SIZE(files));
 	assert_non_null(running("photo"));
 	assert_non_null(running("image"));
@@ -256,8 +256,8 @@ static void test_room(void **state)
 	struct world *w = *state;
 
 	room = 100 * MB;
-	big_files_add(w->big_files, "film", BIG_FILES_DIFFERS, NULL);
-	big_files_add(w->big_files, "photo", BIG_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "photo", LARGE_FILES_DIFFERS, NULL);
 	measure(files, ARRAY_SIZE(files));
 	assert_non_null(running("photo"));
 	end(running("photo"), OUTCOME_DONE);
@@ -274,8 +274,8 @@ static void test_promised_room(void **state)
 	struct world *w = *state;
 
 	room = 2 * GB + 100 * MB;
-	big_files_add(w->big_files, "film", BIG_FILES_DIFFERS, NULL);
-	big_files_add(w->big_files, "image", BIG_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "image", LARGE_FILES_DIFFERS, NULL);
 	measure(files, ARRAY_SIZE(files));
 	assert_non_null(running("film"));
 	assert_null(running("image"));
@@ -291,10 +291,10 @@ static void test_sequence(void **state)
 	struct world *w = *state;
 
 	begin_pass(w, 5, "");
-	big_files_add(w->big_files, "film", BIG_FILES_CHANGED, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_CHANGED, NULL);
 	measure(&film, 1);
 	begin_pass(w, 9, "");
-	big_files_add(w->big_files, "film", BIG_FILES_CHANGED, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_CHANGED, NULL);
 	assert_int_equal(facts(w).sequence, 5);
 	end(running("film"), OUTCOME_DONE);
 	assert_int_equal(facts(w).owed, 1);
@@ -307,22 +307,22 @@ static void test_gone(void **state)
 	static const struct measured film = {"d/film", 700 * MB};
 	struct world *w = *state;
 
-	big_files_add(w->big_files, "d/film", BIG_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "d/film", LARGE_FILES_DIFFERS, NULL);
 	measure(&film, 1);
 	assert_non_null(running("d/film"));
-	big_files_forget(w->big_files, "d/fil");
+	large_files_forget(w->large_files, "d/fil");
 	assert_non_null(running("d/film"));
 	begin_pass(w, 0, "d");
 	assert_null(running("d/film"));
 	assert_int_equal(facts(w).owed, 0);
-	big_files_add(w->big_files, "d/film", BIG_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "d/film", LARGE_FILES_DIFFERS, NULL);
 	measure(&film, 1);
 	begin_pass(w, 0, "");
-	big_files_add(w->big_files, "d/film", BIG_FILES_DIFFERS, NULL);
-	big_files_end_pass(w->big_files, true);
+	large_files_add(w->large_files, "d/film", LARGE_FILES_DIFFERS, NULL);
+	large_files_end_pass(w->large_files, true);
 	assert_non_null(running("d/film"));
 	begin_pass(w, 0, "");
-	big_files_end_pass(w->big_files, true);
+	large_files_end_pass(w->large_files, true);
 	assert_null(running("d/film"));
 }
 
@@ -331,13 +331,13 @@ static void test_too_many(void **state)
 	struct world *w = *state;
 	char name[16];
 
-	for (int i = 0; i <= BIG_FILES_MAX; i++) {
+	for (int i = 0; i <= LARGE_FILES_MAX; i++) {
 		(void)snprintf(name, sizeof(name), "%d", i);
-		big_files_add(w->big_files, name, BIG_FILES_DIFFERS, NULL);
+		large_files_add(w->large_files, name, LARGE_FILES_DIFFERS, NULL);
 	}
-	assert_int_equal(facts(w).owed, BIG_FILES_MAX + 1);
+	assert_int_equal(facts(w).owed, LARGE_FILES_MAX + 1);
 	measure(NULL, 0);
-	for (int i = 0; i < BIG_FILES_MAX; i++)
+	for (int i = 0; i < LARGE_FILES_MAX; i++)
 		end(&passes[0], OUTCOME_DONE);
 	assert_int_equal(again, 1);
 	assert_int_equal(facts(w).owed, 0);
@@ -347,14 +347,14 @@ static void test_limit(void **state)
 {
 	struct world *w = *state;
 
-	assert_int_equal(big_files_limit(w->big_files), 16 * MB);
+	assert_int_equal(large_files_limit(w->large_files), 16 * MB);
 	room = 20 * MB;
-	assert_int_equal(big_files_limit(w->big_files), 4 * MB);
+	assert_int_equal(large_files_limit(w->large_files), 4 * MB);
 	room = 0;
-	assert_int_equal(big_files_limit(w->big_files), 65536);
+	assert_int_equal(large_files_limit(w->large_files), 65536);
 	room = UINT64_MAX;
 	w->config.bwlimit = 1000;
-	assert_int_equal(big_files_limit(w->big_files), 2 * MB);
+	assert_int_equal(large_files_limit(w->large_files), 2 * MB);
 }
 
 static void test_bandwidth_limit_pauses_transfers(void **state)
@@ -362,14 +362,14 @@ static void test_bandwidth_limit_pauses_transfers(void **state)
 	static const struct measured film = {"film", 700 * MB};
 	struct world *w = *state;
 
-	big_files_add(w->big_files, "film", BIG_FILES_DIFFERS, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_DIFFERS, NULL);
 	measure(&film, 1);
 	begin_pass(w, 0, "");
 	assert_false(running("film")->paused);
 	w->config.bwlimit = 100;
 	begin_pass(w, 0, "");
 	assert_true(running("film")->paused);
-	big_files_end_pass(w->big_files, false);
+	large_files_end_pass(w->large_files, false);
 	assert_false(running("film")->paused);
 }
 
@@ -384,5 +384,5 @@ int main(void)
 		WITH_WORLD(test_limit),		WITH_WORLD(test_bandwidth_limit_pauses_transfers),
 	};
 
-	return cmocka_run_group_tests_name("rsync-big-files", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("rsync-large-files", tests, NULL, NULL);
 }

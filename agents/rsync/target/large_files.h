@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Transfers each large file with a pass of its own, in parallel with the other passes, so that small changes never
+ * wait for it.
+ *
+ * A pass skips files above large_files_limit() and queues them here. Their sizes are queried on the
+ * source, and the smallest goes first. Files above LARGE_FILES_HUGE use a second transfer slot
+ * ("lane"), so that they do not delay the others. A file that does not fit on the disk is reported
+ * before its transfer starts, and retried when there is space. The copy is incomplete while any
+ * file is outstanding ("owed").
+ *
+ * A pass that creates hard links skips nothing (transfer_limit()).
+ * mode=snapshot does not use this, since a snapshot appears only when it is complete. All functions except
+ * large_files_add() accept NULL, which has no files and no limit.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct large_files;
+struct pass_order;
+struct setting;
+
+#define LARGE_FILES_FROM (16ULL << 20) /* largest file, in bytes, that a pass transfers itself */
+#define LARGE_FILES_HUGE (1ULL << 30)
+#define LARGE_FILES_MAX                                                                            \
+	1000 /* maximum queue length; after an overflow, a full pass finds the rest */
+
+struct large_files_facts {
+	size_t owed; /* outstanding files */
+	/*
+	 * If files are outstanding: the sequence number of the last change message that is fully
+	 * applied.
+	 */
+	uint64_t sequence;
+	bool failing;	/* a file cannot be transferred; see `text` */
+	char text[160]; /* the progress or the error, or "" */
+};
+
+/*
+ * Returns 0 or -ENOMEM. changed() is called from the event loop when a file has arrived or failed.
+ * `overflowed` is set if the queue was too long and is now empty, so that a full pass must find the
+ * remaining files.
+ */
+int large_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
+		     void *data, struct large_files **ret_files);
+void large_files_close(struct large_files **files);
+void large_files_clear(
+	struct large_files *files); /* empties the queue and kills running transfers */
+
+/*
+ * Call when a pass starts. Transfers use the source of its order from now on. Files that it adds hold
+ * back the reported sequence number at `sequence` until they have arrived. With bwlimit, transfers
+ * are suspended until it ends.
+ */
+void large_files_begin_pass(struct large_files *files, const struct pass_order *order,
+			    uint64_t sequence);
+
+/* `compared`: it was a full pass, so the source lacks the queued files that it did not add again. */
+void large_files_end_pass(struct large_files *files, bool compared);
+
+/* Returns the largest size that a pass transfers itself. It is lower with bwlimit or a nearly full disk. */
+uint64_t large_files_limit(const struct large_files *files);
+
+/*
+ * Why a file is queued. The `origin` argument of large_files_add() is copied, and is described in
+ * struct pass_lane.
+ */
+enum large_files_cause {
+	LARGE_FILES_DIFFERS, /* it differs from the source in size or time */
+	LARGE_FILES_CHANGED, /* it was announced, and may differ only in content */
+	LARGE_FILES_DOUBTED, /* a routine checksum comparison; the file does not count as outstanding */
+};
+void large_files_add(struct large_files *files, const char *path, enum large_files_cause cause,
+		     const char *origin);
+
+/* Removes a path that no longer is a large file on the source. */
+void large_files_forget(struct large_files *files, const char *path);
+
+size_t large_files_owed(
+	const struct large_files *files); /* returns the number of outstanding files */
+
+/* Iterates over the outstanding files, from *index = 0. Returns NULL at the end. */
+const char *large_files_next_owed(const struct large_files *files, size_t *index);
+
+/* Describes the queue. Progress is measured from the size of the unfinished file on disk. */
+void large_files_describe(const struct large_files *files, struct large_files_facts *ret_facts);

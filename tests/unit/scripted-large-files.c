@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "scripted-large-files.h"
+
+struct scripted_large_files scripted_large_files;
+
+int large_files_open(const struct setting *setting, void (*changed)(bool overflowed, void *data),
+		     void *data, struct large_files **ret_bulk)
+{
+	scripted_large_files = (struct scripted_large_files){.changed = changed, .data = data};
+	*ret_bulk = NULL;
+	return 0;
+}
+
+void large_files_close(struct large_files **large_files)
+{
+}
+
+void large_files_clear(struct large_files *large_files)
+{
+}
+
+void large_files_begin_pass(struct large_files *large_files, const struct pass_order *order,
+			    uint64_t sequence)
+{
+}
+
+void large_files_end_pass(struct large_files *large_files, bool compared)
+{
+}
+
+size_t large_files_owed(const struct large_files *large_files)
+{
+	return scripted_large_files.facts.owed;
+}
+
+void large_files_describe(const struct large_files *large_files,
+			  struct large_files_facts *ret_facts)
+{
+	*ret_facts = scripted_large_files.facts;
+}
