@@ -153,7 +153,7 @@ percentage, but never all paths. Range: 0 to 100.</longdesc>
 neither max_delete nor max_delete_percent, unless the directory itself is
 deleted. Use /.quorate to exempt nothing.</longdesc>
       <shortdesc lang="en">directories whose cleanup is not limited</shortdesc>
-      <content type="string" default=".git node_modules"/>
+      <content type="string" default="*.git node_modules"/>
     </parameter>
     <parameter name="mountpoint" unique="0" required="0" reloadable="0">
       <longdesc lang="en">If yes, the directory is neither served nor written to unless a filesystem is

@@ -186,7 +186,7 @@ const struct param rsync_params[] = {
 	{
 		.name = "max_delete_exempt",
 		IN(PARAM_STRING, max_delete_exempt),
-		.fallback = ".git node_modules",
+		.fallback = "*.git node_modules",
 		.reloadable = true,
 		.brief = "directories whose cleanup is not limited",
 		.text = "Patterns as in exclude. Deletions inside a matching directory count against "

@@ -3,6 +3,7 @@
 #include "rsync/daemon/cli.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -15,6 +16,7 @@
 #include "base/attr.h"
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/line.h"
 #include "command/query.h"
 #include "command/renewal.h"
 #include "daemon/control.h"
@@ -24,11 +26,26 @@
 #include "ocf/record.h"
 #include "rsync/config.h"
 #include "rsync/params.h"
-#include "rsync/daemon/cli_conflicts.h"
+#include "rsync/state/changes.h"
+#include "rsync/state/conflicts.h"
+#include "rsync/state/trash.h"
+#include "rsync/state/trusted_path.h"
+#include "rsync/state/walk.h"
 
 #define CLI_SYNC_MS 86400000LL /* request timeout; the initial synchronization may take hours */
 #define CLI_PROGRESS_MS 200
 #define CLI_BAR 40 /* width of the progress bar in characters */
+
+/* The state of "conflicts" or "restore". */
+struct cli_visit {
+	bool trash;
+	const char *since, *to; /* the options, or NULL */
+	const char *name; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
+	int destination;
+	struct changes seen; /* the original paths that were restored, oldest version first */
+	struct fault *fault;
+	int error;
+};
 
 /*
  * Daemons of the oldest releases cannot re-execute themselves. Such a daemon is demoted, which
@@ -155,6 +172,152 @@ int cli_request(const struct command_line *line)
 	return status ? status : cli_watch(line, &daemon);
 }
 
+/* Conflicts and trash -------------------------------------------------------------------------- */
+
+/* File names come from users and may contain terminal control sequences. */
+static void cli_conflicts_print(FILE *stream, const char *prefix, const char *path)
+{
+	AUTO_FREE char *clean = strdup(path);
+
+	if (!clean)
+		return;
+	line_clean(clean);
+	(void)fprintf(stream, "%s %s\n", prefix, clean);
+}
+
+/* Moves an entry to its original path below the destination. Never overwrites. */
+static int cli_conflicts_move(int store, const struct entry *saved, int destination)
+{
+	const char *path = strchr(saved->path, '/') + 1;
+	AUTO_FREE char *name = strndup(saved->path, (size_t)(path - 1 - saved->path));
+	AUTO_ENTRY struct entry to = ENTRY_INIT;
+	AUTO_BUF struct buf inside = BUF_INIT;
+	AUTO_CLOSE int set = -1;
+	int r = name ? entry_open_directory(store, name, &set) : -ENOMEM;
+	bool moved;
+
+	buf_addf(&inside, "%s%s", path, entry_is_directory(saved) ? "/." : "");
+	if (r || buf_error(&inside))
+		return r ? r : -ENOMEM;
+	r = entry_open_with_parents(destination, inside.data, set, &to);
+	if (!r && entry_is_directory(saved)) {
+		(void)conflicts_remove(store, saved);
+		return 0;
+	}
+	if (r != -ENOENT)
+		return r ? r : -EEXIST;
+	/*
+	 * Unlike a hard link, a rename and a copy both cause an event that the source announces. A
+	 * file with other names is copied, or writes to it would change them too.
+	 */
+	moved = saved->st.stx_nlink == 1 &&
+		!renameat2(saved->parent, saved->name, to.parent, to.name, RENAME_NOREPLACE);
+	r = moved ? 0 : entry_copy(saved, &to, true);
+	if (!r)
+		r = conflicts_remove(store, saved);
+	if (!r)
+		cli_conflicts_print(stdout, "restored", path);
+	return r;
+}
+
+/*
+ * Matches `name` against the real path, and against the sanitized one that cli_conflicts_print()
+ * shows.
+ */
+static bool cli_conflicts_matches(const char *path, const char *name)
+{
+	AUTO_FREE char *listed = strdup(path);
+
+	if (listed)
+		line_clean(listed);
+	return entry_is_within(path, name) || (listed && entry_is_within(listed, name));
+}
+
+/* Detects a write through another name of the file. A time from the source's clock may be ahead. */
+static bool cli_conflicts_was_modified(const struct entry *e)
+{
+	return e->st.stx_mtime.tv_sec > conflicts_set_time(e->path) + 1 &&
+	       entry_time(e->st.stx_mtime) <= entry_time(e->st.stx_ctime);
+}
+
+static void cli_conflicts_visit_entry(struct cli_visit *v, int store, const struct entry *e)
+{
+	const char *path = strchr(e->path, '/') + 1;
+	const bool directory = entry_is_directory(e);
+	char size[32];
+	int r;
+
+	if (v->name && !(v->since && !strcmp(v->name, ".")) &&
+	    !cli_conflicts_matches(v->since ? path : e->path, v->name))
+		return;
+	if ((directory && !(v->trash && v->name)) || changes_find(&v->seen, path))
+		return;
+	if (v->trash && !directory && cli_conflicts_was_modified(e))
+		cli_conflicts_print(
+			stderr,
+			"warning: modified through a hard link while in the trash:", e->path);
+	if (!v->name) {
+		(void)snprintf(size, sizeof(size), "%12llu", (unsigned long long)e->st.stx_size);
+		cli_conflicts_print(stdout, size, e->path);
+		return;
+	}
+	changes_add(&v->seen, CHANGE_FILE, path);
+	r = cli_conflicts_move(store, e, v->destination);
+	if (r && !v->error)
+		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s", e->path,
+				     strerror(-r),
+				     r == -EEXIST ? "; restore it elsewhere with --to" : "");
+}
+
+/* Visits either the CONFLICTS_REPLACED sets or the others, oldest first. */
+static void cli_conflicts_visit(struct cli_visit *v, int store, bool replaced)
+{
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
+	const char *since = v->since;
+	AUTO_WALK struct walk walk = WALK_INIT;
+	int r = sets.count < 0 ? sets.count : 0;
+
+	for (int i = 0; i < sets.count; i++) {
+		const char *set = sets.items[i]->d_name;
+
+		if (conflicts_set_is_replaced(set) != replaced || (since && strcmp(set, since) < 0))
+			continue;
+		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);)
+			cli_conflicts_visit_entry(v, store, &walk.entry);
+		r = r ? r : walk.error;
+	}
+	if (r && !v->error)
+		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot read the %s: %s",
+				     v->trash ? "trash" : "conflict store", strerror(-r));
+}
+
+static int cli_conflicts_run(const struct rsync_config *config, struct cli_visit *v)
+{
+	AUTO_CLOSE int store = -1, trash = -1, top = -1;
+	int r = conflicts_open(config, &store, v->fault);
+
+	if (v->trash)
+		r = trash_open(config, false, &trash, v->fault);
+	if (r && r != -ENOENT)
+		return r;
+	*v->fault = FAULT_INIT;
+	r = v->name ? trusted_path_open(v->to ? v->to : config->directory, &top, v->fault) : 0;
+	if (r)
+		return r;
+	v->destination = top;
+	if (store >= 0)
+		cli_conflicts_visit(v, store, v->trash);
+	if (trash >= 0)
+		cli_conflicts_visit(v, trash, false);
+	if (!v->name || v->seen.count || v->error)
+		return v->error;
+	return fault_set(
+		v->fault, FAULT_GENERIC, -ENOENT,
+		v->trash ? "the trash does not contain %s; see quorate-rsync conflicts --trash" :
+			   "no conflict is named %s; see quorate-rsync conflicts",
+		v->name);
+}
+
 static int cli_require_source(const struct local_daemon *daemon, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(QUERY_ANSWER_MS);
@@ -181,31 +344,35 @@ static bool cli_is_time(const char *text)
 static int cli_conflicts(const struct command_line *line, const char *resource,
 			 const char *conflict)
 {
-	const char *to = command_value(line, "to");
-	struct cli_selection selection = {.trash = command_flag(line, "trash"),
-					  .since = command_value(line, "since"),
-					  .name = conflict};
+	AUTO_FREE char *name = conflict ? strdup(conflict) : NULL;
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	struct fault fault = FAULT_INIT;
+	struct cli_visit v = {.trash = command_flag(line, "trash"),
+			      .since = command_value(line, "since"),
+			      .to = command_value(line, "to"),
+			      .name = name ? name : conflict,
+			      .seen = CHANGES_INIT(CHANGES_UNLIMITED),
+			      .fault = &fault};
 	struct local_daemon daemon;
 	int r;
 
-	if (selection.since && !cli_is_time(selection.since))
+	if (v.since && !cli_is_time(v.since))
 		return command_usage_error(line,
 					   "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]");
+	if (name && *name && name[strlen(name) - 1] == '/')
+		name[strlen(name) - 1] = '\0';
 	r = lookup_one(line, resource, &daemon);
 	if (r)
 		return r;
 	r = record_load(&record, daemon.base);
 	if (!r)
 		r = config_read(&record, &config, &fault);
-	if (!r && conflict && !to)
+	if (!r && conflict && !v.to)
 		r = cli_require_source(&daemon, &fault);
-	if (!r && conflict)
-		selection.destination = to ? to : config->directory;
 	if (!r)
-		r = cli_conflicts_run(config, &selection, &fault);
+		r = cli_conflicts_run(config, &v);
+	changes_release(&v.seen);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;
 }

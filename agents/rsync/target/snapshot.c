@@ -112,6 +112,7 @@ int snapshot_prepare(const char *directory, struct fault *fault)
 {
 	static const char first[] = "000000000.000000000";
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
+	AUTO_CLOSE int own = -1;
 	struct stat st;
 	int r = snapshot_open(directory, &s, fault);
 
@@ -129,6 +130,9 @@ int snapshot_prepare(const char *directory, struct fault *fault)
 		r = -errno;
 	if (!r)
 		r = snapshot_point(&s, first);
+	/* Inside the snapshots, the trash of mode=live would be copied forever. */
+	if (!r && !own_directory_open(directory, "", &own, NULL))
+		(void)renameat(own, "trash", s.store, ".trash");
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot convert %s to a snapshot: %s",
 			     directory, strerror(-r)) :
 		   0;
