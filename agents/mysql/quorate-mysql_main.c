@@ -42,6 +42,11 @@ static int run_joiner(const struct command_line *line)
 	return joiner_run(false);
 }
 
+static int run_layout(const struct command_line *line)
+{
+	return layout_run();
+}
+
 static int run_repair(const struct command_line *line)
 {
 	return repair_run();
@@ -105,6 +110,7 @@ static const struct command *const commands[] = {
 	&(const struct command){.name = "receive", .run = run_joiner},
 	&(const struct command){.name = "request", .run = run_request},
 	&(const struct command){.name = "repair", .run = run_repair},
+	&(const struct command){.name = "layout", .run = run_layout},
 	&(const struct command){.name = "test-storage",
 				.operands = "USER DATADIR PREFIXES",
 				.min = 3,

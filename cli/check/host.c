@@ -78,6 +78,23 @@ static void host_backup_programs(const struct check_input *input, struct finding
 	}
 }
 
+static void host_copy_obstacles(const struct check_input *input, struct findings *findings)
+{
+	for (size_t i = 0; i < input->cib.count; i++) {
+		const char *id = input->cib.resources[i].id;
+		const char *obstacle = host_fact(input, "copy-obstacle.", id);
+
+		if (!obstacle)
+			continue;
+		findings_add(findings, "%s: %s cannot install a full copy: %s", host_name(input),
+			     id, obstacle);
+		findings_add_fix(
+			findings,
+			"crm_resource --resource %s --delete-parameter resync   # or change the layout",
+			id);
+	}
+}
+
 static void host_set(struct findings *findings, const char *name, const char *value)
 {
 	findings_add_fix(findings, "echo %s=%s >>/etc/sysctl.d/90-quorate.conf && sysctl -w %s=%s",
@@ -184,6 +201,7 @@ const struct rule host_rules[] = {
 	{"secret-not-private", host_secrets},
 	{"module-missing", host_module},
 	{"program-missing", host_backup_programs},
+	{"copy-impossible", host_copy_obstacles},
 	{"forwarding-off", host_forward},
 	{"ipv6-off", host_ipv6},
 	{"clock-unsynchronised", host_clock},

@@ -265,6 +265,73 @@ static void parameter_rsync_nested(const struct check_input *input, struct findi
 	}
 }
 
+/* Returns whether two node_list values, which may be NULL, name the same node. */
+static bool parameter_share_node(const char *one, const char *other)
+{
+	static const char spaces[] = " ,\t\n";
+
+	for (const char *a = one; a && *(a += strspn(a, spaces)); a += strcspn(a, spaces))
+		for (const char *b = other; b && *(b += strspn(b, spaces)); b += strcspn(b, spaces))
+			if (strcspn(a, "= ,\t\n") == strcspn(b, "= ,\t\n") &&
+			    !strncmp(a, b, strcspn(a, "= ,\t\n")))
+				return true;
+	return false;
+}
+
+static const char *parameter_or(const struct cib *cib, const struct cib_resource *resource,
+				const char *name, const char *fallback)
+{
+	const char *value = cib_parameter(cib, resource, name);
+
+	return value && *value ? value : fallback;
+}
+
+/* Reports what two databases on one node must not share, apart from the unique parameters. */
+static void parameter_compare_databases(const struct cib *cib, const struct cib_resource *first,
+					const struct cib_resource *second,
+					struct findings *findings)
+{
+	static const struct {
+		const char *name, *fallback, *effect;
+		bool backup; /* only with resync=backup */
+	} own[] = {{"reader_attribute", "readable", "each overwrites the other's value", false},
+		   {"pid", "/run/mysqld/mysqld.pid", "each overwrites the other's file", false},
+		   {"resync_port", "4444", "only one of them can send full copies", true}};
+	const bool backups = !strcasecmp(parameter_or(cib, first, "resync", ""), "backup") &&
+			     !strcasecmp(parameter_or(cib, second, "resync", ""), "backup");
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
+		const char *value = parameter_or(cib, first, own[i].name, own[i].fallback);
+
+		if ((own[i].backup && !backups) ||
+		    strcmp(value, parameter_or(cib, second, own[i].name, own[i].fallback)) != 0)
+			continue;
+		findings_add(findings, "databases %s and %s both use %s=%s: %s", first->id,
+			     second->id, own[i].name, value, own[i].effect);
+		findings_add_fix(
+			findings,
+			"crm_resource --resource %s --set-parameter %s --parameter-value VALUE",
+			second->id, own[i].name);
+	}
+}
+
+static void parameter_databases(const struct check_input *input, struct findings *findings)
+{
+	const struct cib *cib = &input->cib;
+
+	for (size_t i = 0; i < cib->count; i++) {
+		const struct cib_resource *second = &cib->resources[i];
+
+		for (size_t k = 0; k < i && cib_is(second, "ocf:quorate:mysql"); k++)
+			if (cib_is(&cib->resources[k], "ocf:quorate:mysql") &&
+			    parameter_share_node(cib_parameter(cib, &cib->resources[k],
+							       "node_list"),
+						 cib_parameter(cib, second, "node_list")))
+				parameter_compare_databases(cib, &cib->resources[k], second,
+							    findings);
+	}
+}
+
 /*
  * Returns whether Pacemaker 2 and 3 compute different CIB checksums for this value. Pacemaker 2
  * prints a line break as "\n" and computes the checksum over the printed form; Pacemaker 3.0 does
@@ -316,6 +383,7 @@ const struct rule parameter_rules[] = {
 	{"parameter-unknown", parameter_unknown},
 	{"parameter-missing", parameter_missing},
 	{"parameter-not-unique", parameter_twice},
+	{"mysql-setting-shared", parameter_databases},
 	{"rsync-port-twice", parameter_rsync_ports},
 	{"rsync-directory-nested", parameter_rsync_nested},
 	{"value-with-two-checksums", parameter_checksums},

@@ -8,5 +8,5 @@ struct cib;
 struct deadline;
 struct record;
 
-/* Adds the facts data-version.RESOURCE and server-version.RESOURCE. Returns 0 or -ENOMEM. */
+/* Adds the facts data-version, server-version and copy-obstacle of each. Returns 0 or -ENOMEM. */
 int database_read(const struct cib *cib, const struct deadline *deadline, struct record *facts);

@@ -18,6 +18,7 @@
  *	needrestart              the cluster services that needrestart would restart
  *	data-version.RESOURCE    the MariaDB version that created or last upgraded the data directory
  *	server-version.RESOURCE  the installed MariaDB version
+ *	copy-obstacle.RESOURCE   why a full copy of the database could not be installed
  */
 #pragma once
 

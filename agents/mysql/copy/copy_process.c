@@ -115,6 +115,17 @@ int copy_process_end(struct copy_process *process, int r)
 	return r ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
+int layout_run(void)
+{
+	AUTO_STAGING struct staging staging = STAGING_INIT;
+	struct copy_process process;
+	int r = copy_process_open(&process);
+
+	if (!r)
+		r = staging_open(&staging, &process.call, process.config);
+	return copy_process_end(&process, r ? r : staging_check(&staging));
+}
+
 int copy_process_parse_status(const char *line, struct copy_status *ret_status)
 {
 	int end = 0;

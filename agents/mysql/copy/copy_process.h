@@ -7,6 +7,7 @@
  *	                        that know the replication password, one at a time
  *	quorate-mysql receive   fetches another node's data into the staging directory
  *	quorate-mysql request   checks that this is possible, and only then asks the agent for it
+ *	quorate-mysql layout    checks that a copy could be installed, for quorate check
  *	quorate-mysql repair    installs the copy, or rolls back errant transactions
  *
  * They inherit the watcher's environment and read the replication password from stdin. They report
@@ -54,6 +55,7 @@ void copy_process_report(struct copy_process *process, bool now, const char *pee
 /* Reports the failure, if there is one, and returns the exit status. */
 int copy_process_end(struct copy_process *process, int r);
 
+int layout_run(void);
 int donor_run(void);
 int joiner_run(bool check);
 
