@@ -80,7 +80,7 @@ bool context_is_repairing(const struct call *call)
 {
 	const char *repair = record_get(&call->record, RECORD_REPAIR);
 
-	return repair && !strcmp(repair, "yes") && record_get(&call->record, "role");
+	return repair && strcmp(repair, "failed") != 0 && record_get(&call->record, "role");
 }
 
 void context_set_flag(struct context *ctx, const char *key, bool set)

@@ -192,6 +192,21 @@ static struct role_decision decide_primary_state(const struct observation *o, st
 	return health;
 }
 
+/* Returns whether the applier has stopped with an error that starting it again may resolve. */
+static bool decide_applier_failed(const struct observation *o)
+{
+	const struct view *v = &o->ctx.view;
+
+	return v->has_source && !v->applying && v->sql_error && !v->errant &&
+	       !(context_is_clustered(&o->ctx) && replica_has_data_error(v, o->verdict));
+}
+
+static bool decide_may_repair(const struct observation *o)
+{
+	return !decide_recorded(o, RECORD_REPAIR) && !decide_has_done(o, ACTION_REPAIR) &&
+	       o->ctx.config->rejoin != REJOIN_MANUAL;
+}
+
 static bool decide_replica_failed(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
@@ -205,8 +220,7 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 		return false;
 	if (v->conflict)
 		return REPORT(fault, "the GTID positions of the server contradict each other");
-	if (v->has_source && !v->applying && v->sql_error &&
-	    !(context_is_clustered(ctx) && replica_has_data_error(v, o->verdict)))
+	if (decide_applier_failed(o) && !(o->watched && decide_may_repair(o)))
 		return REPORT(fault, "the applier has stopped: %s", v->error);
 	if (decide_lags(ctx) && ctx->config->evict_outdated_slaves)
 		return REPORT(fault, "replication lag is %lld s, more than max_slave_lag", v->lag);
@@ -228,7 +242,7 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 			       REPORT(fault, "the full copy failed and will be retried: %s",
 				      v->copy) :
 			       REPORT(fault, "waiting for a full copy; see quorate-mysql status");
-	if (replica_has_data_error(v, o->verdict))
+	if (replica_has_data_error(v, o->verdict) || decide_applier_failed(o))
 		return REPORT(fault, "the applier has stopped: %s", v->error);
 	if (replica_is_catching_up(ctx) && v->applying)
 		return REPORT(
@@ -428,10 +442,7 @@ static struct decision decide_candidacy(const struct observation *o)
 /* If a repair is impossible, the monitor fails, and the start that follows says what to do. */
 static struct decision decide_repair(const struct observation *o, const char *reason)
 {
-	if (decide_recorded(o, RECORD_REPAIR) || decide_has_done(o, ACTION_REPAIR) ||
-	    o->ctx.config->rejoin == REJOIN_MANUAL)
-		return DO(FAIL, reason);
-	return DO(REPAIR, reason);
+	return decide_may_repair(o) ? DO(REPAIR, reason) : DO(FAIL, reason);
 }
 
 static struct decision decide_after_follow(const struct observation *o)
@@ -487,8 +498,8 @@ static struct decision decide_for_replica(const struct observation *o)
 		return DO(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
 	if (decide_recorded(o, RECORD_REINIT))
 		return DO(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
-	if (o->copy_complete && o->trigger == TRIGGER_MONITOR && !o->no_primary &&
-	    !ctx->ledger.forced)
+	if (o->copy_complete && !*ctx->view.copy && o->trigger == TRIGGER_MONITOR &&
+	    !o->no_primary && !ctx->ledger.forced)
 		return decide_repair(o, "a full copy is ready to be installed");
 	if (standby_waits_for_copy(ctx))
 		return DO(AWAIT_COPY, "a full copy was requested");
@@ -500,6 +511,8 @@ static struct decision decide_for_replica(const struct observation *o)
 		return decide_is_in_sync(ctx) ?
 			       NOTHING :
 			       DO(STOP_RECEIVER, "the applier cannot apply what it receives");
+	if (o->trigger == TRIGGER_MONITOR && decide_applier_failed(o))
+		return decide_repair(o, "the applier has stopped with a temporary error");
 	if (o->trigger == TRIGGER_MONITOR && context_other_primary(ctx) && decide_needs_follow(o))
 		return DO(FOLLOW, "the replica is not in sync with the primary");
 	return decide_candidacy(o);

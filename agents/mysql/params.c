@@ -265,10 +265,9 @@ const struct param mysql_params[] = {
 			"node, preferably a replica, with mariadb-backup, over TLS keyed by the "
 			"replication password. clone (MySQL): it uses the CLONE plugin. none: the "
 			"administrator copies the data. The instance stays unpromoted during the "
-			"copy. The watcher then reports a resource failure, and the resulting "
-			"restart installs the copy. The previous data is kept in "
-			"DATADIR.before-TIME (one generation). DATADIR must contain all of the "
-			"server's files and must not be a mount point.",
+			"copy. The watcher then restarts the server with it, which is not a "
+			"resource failure. The previous data is kept in DATADIR.before-TIME (one "
+			"generation), or below DATADIR/.quorate if DATADIR is a mount point.",
 	},
 	{
 		.name = "resync_port",

@@ -468,39 +468,43 @@ static int clone_into(struct copy_process *process, const struct config_node *do
 	return r;
 }
 
-/*
- * CLONE refuses a path inside the data directory, where a restart would find the tablespaces twice.
- * That does not apply to a hidden directory, so it gets a link to the staging directory.
- */
+/* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
 static int joiner_clone(struct joiner *c)
 {
+	AUTO_STAGING struct staging beside = STAGING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
-	char link[PATH_MAX + 8], path[PATH_MAX + 16];
-	int r = staging_enter(&c->staging, &root, &data);
+	char path[sizeof(c->data)];
+	int r = staging_open_beside(&beside, &c->staging);
 
-	(void)snprintf(link, sizeof(link), "%s.clone", c->process.call.record_path);
-	(void)snprintf(path, sizeof(path), "%s/data", link);
-	(void)unlink(link);
-	if (!r && (unlinkat(root, "data", AT_REMOVEDIR) < 0 || /* CLONE creates it */
-		   (c->staging.inside && symlink(c->staging.root, link) < 0)))
-		r = -errno;
+	if (!r && c->staging.inside)
+		r = staging_begin(&beside);
 	if (r)
-		return fault_set(c->process.ctx.fault, FAULT_GENERIC, r, "%s: %s", c->data,
-				 strerror(-r));
-	r = clone_into(&c->process, c->donor, c->staging.inside ? path : c->data);
-	(void)unlink(link);
+		return r;
+	(void)snprintf(path, sizeof(path), "%s/data", beside.root);
+	if (!staging_enter(&beside, &root, &data))
+		(void)unlinkat(root, "data", AT_REMOVEDIR); /* CLONE creates it */
+	r = clone_into(&c->process, c->donor, path);
+	if (!c->staging.inside)
+		return r;
+	if (!r)
+		r = staging_take(&c->staging, &beside);
+	staging_discard(&beside);
 	return r;
 }
 
 /* Asks the agent for a copy, if there is room for one that is as large as the local data. */
 static int joiner_request(struct joiner *c)
 {
+	AUTO_STAGING struct staging beside = STAGING_INIT;
 	struct call *call = &c->process.call;
 	int r = donor_estimate(c->process.config, &call->fault, &c->counts[1]);
 
 	call->deadline = deadline_in(JOINER_LOCK_MS);
 	if (!r)
 		r = staging_check_room(&c->staging, c->counts[1]);
+	if (!r && c->process.config->resync == RESYNC_CLONE &&
+	    !staging_open_beside(&beside, &c->staging))
+		r = staging_check_room(&beside, c->counts[1]);
 	if (!r)
 		r = role_lock(call);
 	return r ? r : call_keep(call, RECORD_REINIT, "yes");

@@ -16,7 +16,7 @@
 
 /*
  * Returns whether the server must stop, because a copy is complete, or is installed and has not been
- * given its position. Discards a copy that cannot be installed; the next one reports why.
+ * given its position. If the copy cannot be installed, the joiner runs again and reports why.
  */
 static bool repair_needs_restart(struct context *ctx)
 {
@@ -27,7 +27,7 @@ static bool repair_needs_restart(struct context *ctx)
 	if (staging_open(&staging, ctx->call, ctx->config) ||
 	    (staging_is_complete(ctx->config) && staging_check(&staging))) {
 		context_log_fault(ctx, LOG_WARNING);
-		staging_forget(ctx->config);
+		return false;
 	}
 	return staging_is_complete(ctx->config) ||
 	       !faccessat(staging.home, STAGING_COPIED, F_OK, 0);

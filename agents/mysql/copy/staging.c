@@ -31,9 +31,10 @@
 #define STAGING_SPARE(size) ((size) / 20 + (64LL << 20))
 
 /* Entries of the data directory that stay in place, besides those that an option names. */
-static const char *const staging_kept[] = {STAGING_HIDDEN, STAGING_PROGRESS "*", "quorate.errant-*",
-					   "lost+found",   ".snapshot*",	 ".zfs",
-					   "mysqld.my",	   "component_keyring_*"};
+static const char *const staging_kept[] = {STAGING_HIDDEN,     "quorate.installing*",
+					   "quorate.errant-*", "lost+found",
+					   ".snapshot*",       ".zfs",
+					   "mysqld.my",	       "component_keyring_*"};
 
 /* The options that move files out of the data directory, and patterns for those files. */
 static const struct staging_option {
@@ -46,10 +47,11 @@ static const struct staging_option {
 } staging_options[] = {
 	{"log_bin", STAGING_STEM, {".[0-9][0-9][0-9]*", ".index", ".state"}},
 	{"relay_log", STAGING_STEM, {".[0-9][0-9][0-9]*", ".index"}},
-	{"log_bin_index", STAGING_STEM, {".index"}},
-	{"relay_log_index", STAGING_STEM, {".index"}},
+	{"log_bin_index", STAGING_STEM, {".index", ".idx"}},
+	{"relay_log_index", STAGING_STEM, {".index", ".idx"}},
 	{"master_info_file", STAGING_STEM, {".info"}},
 	{"relay_log_info_file", STAGING_STEM, {".info"}},
+	{"innodb_doublewrite_dir", STAGING_DIRECTORY, {"#ib_*"}},
 	{"innodb_data_home_dir", STAGING_DIRECTORY, {"ibdata*", "ib_buffer_pool", "#ib_*"}},
 	{"innodb_log_group_home_dir", STAGING_DIRECTORY, {"ib_logfile*", "#innodb_redo"}},
 	{"innodb_undo_directory", STAGING_DIRECTORY, {"undo[0-9_]*", "*.ibu"}},
@@ -128,7 +130,7 @@ static int staging_make(int dir, const char *name, const struct stat *like, int 
 
 /* The staging directory ------------------------------------------------------------------------- */
 
-static int staging_locate(struct staging *s, const struct mysql_config *config)
+static int staging_locate(struct staging *s, const struct mysql_config *config, bool beside)
 {
 	int r = realpath(config->datadir, s->datadir) ? owned_dir_open(s->datadir, &s->home) :
 							-errno;
@@ -139,7 +141,7 @@ static int staging_locate(struct staging *s, const struct mysql_config *config)
 	s->parent = openat(s->home, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (s->parent < 0)
 		return -errno;
-	s->inside = staging_is_mount(s->parent, basename(s->datadir));
+	s->inside = !beside && staging_is_mount(s->parent, basename(s->datadir));
 	(void)snprintf(s->name, sizeof(s->name), "%s", s->inside ? "data" : basename(s->datadir));
 	(void)snprintf(s->root, sizeof(s->root), "%s%s.copy", s->datadir,
 		       s->inside ? "/" STAGING_HIDDEN "/data" : "");
@@ -152,10 +154,18 @@ static int staging_locate(struct staging *s, const struct mysql_config *config)
 
 int staging_open(struct staging *s, struct call *call, const struct mysql_config *config)
 {
-	const int r = staging_locate(s, config);
+	const int r = staging_locate(s, config, false);
 
 	s->call = call;
 	return r ? staging_failed(s, config->datadir, r) : 0;
+}
+
+int staging_open_beside(struct staging *beside, const struct staging *s)
+{
+	const int r = staging_locate(beside, s->config, true);
+
+	beside->call = s->call;
+	return r ? staging_failed(s, s->datadir, r) : 0;
 }
 
 void staging_close(struct staging *s)
@@ -190,7 +200,7 @@ bool staging_is_complete(const struct mysql_config *config)
 {
 	AUTO_STAGING struct staging s = STAGING_INIT;
 
-	return !staging_locate(&s, config) && staging_is_pending(&s);
+	return !staging_locate(&s, config, false) && staging_is_pending(&s);
 }
 
 void staging_discard(const struct staging *s)
@@ -204,7 +214,7 @@ void staging_forget(const struct mysql_config *config)
 	AUTO_STAGING struct staging s = STAGING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 
-	if (staging_locate(&s, config) || staging_has(s.home, STAGING_PROGRESS))
+	if (staging_locate(&s, config, false) || staging_has(s.home, STAGING_PROGRESS))
 		return;
 	(void)staging_enter(&s, &root, &data);
 	/* Remove "wanted" first: a concurrent staging_finish() renames it to the other file. */
@@ -216,15 +226,16 @@ int staging_check_room(const struct staging *s, long long size)
 {
 	struct statvfs disk;
 	const long long needed = size + STAGING_SPARE(size);
-	const long long room =
-		fstatvfs(s->home, &disk) < 0 ? 0 : (long long)(disk.f_bavail * disk.f_frsize);
+	const long long room = fstatvfs(s->inside ? s->home : s->parent, &disk) < 0 ?
+				       0 :
+				       (long long)(disk.f_bavail * disk.f_frsize);
 
 	if (room >= needed)
 		return 0;
 	return fault_set(
 		&s->call->fault, FAULT_GENERIC, -ENOSPC,
 		"a full copy needs %lld MB on the file system of %s, but only %lld MB are free",
-		needed >> 20, s->datadir, room >> 20);
+		needed >> 20, s->root, room >> 20);
 }
 
 /* The top directory changes its owner last, so that only root can modify it until then. */
@@ -482,6 +493,18 @@ static int staging_move(int from, const char *name, void *data)
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
 
+int staging_take(const struct staging *s, const struct staging *beside)
+{
+	AUTO_CLOSE int root = -1, data = -1, other_root = -1, other_data = -1;
+	int r = staging_enter(s, &root, &data);
+
+	if (!r)
+		r = staging_enter(beside, &other_root, &other_data);
+	if (!r)
+		r = staging_each(other_data, staging_move, &data);
+	return r ? staging_failed(s, s->root, r) : 0;
+}
+
 /* One directory whose previous files are moved aside. */
 struct staging_save {
 	const struct staging_layout *l;
@@ -683,6 +706,11 @@ int staging_install(struct call *call, const struct mysql_config *config)
 		return r;
 	}
 	(void)staging_enter(&s, &root, &data);
+	if (!staging_has(s.home, STAGING_PROGRESS) && staging_check(&s)) {
+		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+		call->fault = FAULT_INIT;
+		return 0;
+	}
 	r = staging_read_layout(&l, &s);
 	if (r)
 		return r;

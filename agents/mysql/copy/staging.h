@@ -51,6 +51,12 @@ struct staging {
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
 void staging_close(struct staging *staging);
 
+/* Opens DATADIR.copy even if the data directory is a mount point, as a temporary place for a copy. */
+int staging_open_beside(struct staging *beside, const struct staging *staging);
+
+/* Moves the copy from such a place into the staging directory. */
+int staging_take(const struct staging *staging, const struct staging *beside);
+
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check(const struct staging *staging);
 
@@ -77,7 +83,8 @@ void staging_forget(const struct mysql_config *config);
 
 /*
  * Installs a complete copy, or resumes that; the server must be stopped. The previous files are moved
- * aside first, and nothing is deleted before the end. Returns 1, 0 if there is no such copy, or -errno
+ * aside first, and nothing is deleted before the end. Returns 1, 0 if there is no copy that passes
+ * staging_check(), or -errno
  * with the fault set.
  */
 int staging_install(struct call *call, const struct mysql_config *config);

@@ -295,7 +295,7 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 					 "cannot accept a connection on resync_port: %s",
 					 strerror(errno));
 	r = tls_psk_begin(client.fd, &listener->plan, fault, &client.tls);
-	if (r) {
+	if (!client.tls) {
 		attr_close(&client.fd);
 		return r;
 	}
