@@ -204,7 +204,8 @@ static bool decide_applier_failed(const struct observation *o)
 static bool decide_may_repair(const struct observation *o)
 {
 	return !decide_recorded(o, RECORD_REPAIR) && !decide_has_done(o, ACTION_REPAIR) &&
-	       o->ctx.config->rejoin != REJOIN_MANUAL;
+	       o->ctx.config->rejoin != REJOIN_MANUAL &&
+	       (o->verdict != DATA_TAINTED || o->ctx.config->resync != RESYNC_NONE);
 }
 
 static bool decide_replica_failed(const struct observation *o, struct fault *fault)
