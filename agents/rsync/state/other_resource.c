@@ -12,11 +12,11 @@
 
 #include "base/attr.h"
 #include "base/fault.h"
+#include "base/num.h"
 #include "daemon/keeper.h"
 #include "ocf/record.h"
 #include "ocf/siblings.h"
 #include "rsync/config.h"
-#include "rsync/params.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/trusted_path.h"
@@ -42,12 +42,19 @@ static int other_resource_each(const char *own_record, const struct rsync_config
 	for (size_t i = 0; !r && i < records.count; i++) {
 		const struct sibling *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;
-		AUTO_CONFIG struct rsync_config *config = NULL;
-		struct fault ignored = FAULT_INIT;
+		struct rsync_config config;
+		long long port = 0;
 
-		if (!record_load(&record, other->path) && other_resource_lives(other->path) &&
-		    !config_read(&record, &config, &ignored))
-			r = check(own, config, other->name, fault);
+		if (record_load(&record, other->path) || !other_resource_lives(other->path))
+			continue;
+		if (record_get(&record, "param.port"))
+			(void)num_parse(record_get(&record, "param.port"), 1, 65535, &port);
+		config = (struct rsync_config){.directory = record_get(&record, "param.directory"),
+					       .exclude = record_get(&record, "param.exclude"),
+					       .filter_file =
+						       record_get(&record, "param.filter_file"),
+					       .port = (int)port};
+		r = config.directory ? check(own, &config, other->name, fault) : 0;
 	}
 	return r;
 }
