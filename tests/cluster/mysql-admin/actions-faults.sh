@@ -87,3 +87,48 @@ do_power_outage()
 	done
 	await_fencing "${!1}" && rest && await 20 writes_or_reports "$(acked)" && power_on "${!1}"
 }
+
+outside_server= # PID
+
+outside_sql()
+{
+	lab client -- timeout 10 mariadb --no-defaults --socket="$work/outside/socket" -BN -e "$1"
+}
+
+# start_outside_server SEMISYNC: a server on the client's machine that receives the primary's log from now on.
+start_outside_server()
+{
+	local home=$work/outside position login
+
+	rm -rf "$home" && cp -a "$work/installed" "$home" && rm -f "$home/auto.cnf" || return
+	settings_of n9 | grep -v ^tmpdir= >"$home/my.cnf"
+	(exec "$lab_lib/lab" client -- env -u TMPDIR "${binary:-mariadbd}" --defaults-file="$home/my.cnf" --user=mysql \
+		--datadir="$home" --tmpdir="$home" --socket="$home/socket" --pid-file="$home/pid" </dev/null &>"$home.log") &
+	outside_server=$!
+	await 60 outside_sql 'DO 0' && position=$(sql "$primary" "SELECT @@$(dialect gtid_binlog_pos gtid_executed)") || return
+	login="MASTER_HOST='192.0.2.${primary#n}', MASTER_USER='repl', MASTER_PASSWORD='$password'"
+	outside_sql "$(dialect "SET GLOBAL gtid_slave_pos='$position'; CHANGE MASTER TO $login, MASTER_USE_GTID=slave_pos" \
+		"SET GLOBAL gtid_purged='$position';
+		CHANGE REPLICATION SOURCE TO ${login//MASTER/SOURCE}, SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1");
+		SET GLOBAL rpl_semi_sync_$(dialect slave replica)_enabled=$1; START REPLICA IO_THREAD"
+}
+
+stop_outside_server()
+{
+	[[ -z $outside_server ]] || { kill -KILL "$outside_server" && wait "$outside_server"; } 2>/dev/null
+	outside_server=
+}
+
+# acknowledging: the outside replica has the only copies of some commits when the primary's server dies.
+action disruptive outside_replica asynchronous acknowledging
+do_outside_replica()
+{
+	if [[ $1 == asynchronous ]]; then
+		start_outside_server 0 && await_commits 100 && await 1 reported_healthy
+	else
+		allow_outage
+		start_outside_server 1 && await 20 reported_degraded "$primary" && block_port 3306 "${replicas[@]}" &&
+			await_commits && kill_server "$primary" && each unblock "${replicas[@]}" && await_commits
+	fi || return
+	stop_outside_server
+}

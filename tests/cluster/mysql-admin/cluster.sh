@@ -7,7 +7,10 @@
 readonly ack_timeout=4 # seconds
 readonly socket=/run/mysqld/mysqld.sock
 readonly hog_limit=40 # max_connections
+readonly primaries=${PRIMARIES:-1}
 clients='1 50'
+updating= # PID of the client that updates a row
+update_addresses=(192.0.2.{1,2,3})
 password=
 replicas=()
 sessions=() # process IDs of background clients
@@ -85,7 +88,7 @@ create_resource()
 
 	[[ $("$AGENTS/agents/mysql" meta-data) != *'name="ack_timeout"'* ]] || parameters+=("ack_timeout=${ack_timeout}s")
 	at crm_attribute --type op_defaults --name timeout --update 90s || return
-	add_resource "<clone id='db-clone'>$(attributes_xml meta db-clone promotable=true notify=true target-role=Stopped)
+	add_resource "<clone id='db-clone'>$(attributes_xml meta db-clone promotable=true "promoted-max=$primaries" notify=true target-role=Stopped)
 		<primitive id='db' class='ocf' provider='quorate' type='mysql'>$(attributes_xml instance db "${parameters[@]}")
 		<operations><op id='db-replica' name='monitor' interval='1s' timeout='30s'/>
 		<op id='db-primary' name='monitor' interval='1100ms' timeout='30s' role='Promoted'/></operations>
@@ -131,9 +134,34 @@ deploy()
 	nodes=("${nodes[@]:0:$1}")
 	install_servers && enable_fencing && create_resource && until_true 120 reported_healthy || return
 	sql "$writer" "CREATE TABLE app.orders (id INT AUTO_INCREMENT PRIMARY KEY, amount INT, note TEXT);
-		INSERT INTO app.orders (amount) VALUES (1), (2), (3)" || return
+		INSERT INTO app.orders (amount) VALUES (1), (2), (3);
+		CREATE TABLE app.counter (id INT PRIMARY KEY, n INT); INSERT INTO app.counter VALUES (1, 0)" || return
 	start_writing
+	: >"$work/increments"
+	update_counter >>"$work/increments" 2>/dev/null &
+	updating=$!
 	until_true 30 acked_more 20 && clear_failures
+}
+
+# Increments one row at whichever address accepts that, and prints a line for each acknowledged increment.
+update_counter()
+{
+	local address
+
+	while sleep 0.2; do
+		for address in "${update_addresses[@]}"; do
+			while [[ ! -e $work/pause-updates ]] && lab client -- timeout 10 mariadb --no-defaults --connect-timeout=1 \
+				-h "$address" -uapp -papp -BN -e 'UPDATE app.counter SET n = n + 1; SELECT 1'; do
+				sleep 0.3
+			done
+		done
+	done
+}
+
+stop_updating()
+{
+	[[ -z $updating ]] || { kill -KILL "$updating" && wait "$updating"; } 2>/dev/null
+	updating=
 }
 
 clear_failures()

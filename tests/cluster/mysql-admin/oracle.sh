@@ -6,7 +6,9 @@
 #
 #	- the cluster reports itself healthy again, without manual intervention
 #	- exactly one server is writable, and it contains every acknowledged row
-#	- all servers have the same tables, accounts and checksums
+#	- no two servers have acknowledged commits during the same period
+#	- all servers have the same tables, accounts and checksums, and a counter that includes every acknowledged update
+#	- Pacemaker has recorded failures only on nodes whose server the step may restart
 #	- writes paused no longer than the step allows, and only servers that the step allows were restarted
 #
 # During each step:
@@ -101,8 +103,7 @@ reported_healthy()
 {
 	local status count=${#nodes[@]}
 
-	status=$(at crm_mon -1 -A) && [[ $status =~ \*\ Promoted:\ \[\ (n[123])\ \] ]] || return
-	writer=${BASH_REMATCH[1]}
+	writer_is && status=$(at crm_mon -1 -A) && [[ $status =~ \*\ Promoted:\ \[(\ n[123]){$primaries}\ \] ]] || return
 	[[ ! $status =~ FAILED|db-degraded[[:blank:]]*:\ [^[:space:]] ]] &&
 		(($(grep -cE 'readable\s*: 1' <<<"$status") == count)) &&
 		(($(tool "$writer" quorate-mysql status --json | grep -o '"in_sync":true' | wc -l) == count))
@@ -116,7 +117,7 @@ same_data()
 	read -r _ _ last _ < <(tail -n 1 "$acks")
 	for node in "${nodes[@]}"; do
 		sql "$node" "SELECT COUNT(*), SUM(CRC32(CONCAT(id, ' ', node))) FROM app.t WHERE id <= $last;
-			CHECKSUM TABLE app.orders; SHOW TABLES FROM app;
+			CHECKSUM TABLE app.orders, app.counter; SHOW TABLES FROM app;
 			SELECT user, host FROM mysql.user ORDER BY 1, 2" >"$work/checksums.$node" || return
 		cmp -s "$work/checksums.n1" "$work/checksums.$node" || return
 	done
@@ -195,29 +196,70 @@ stop_observing()
 	observer=
 }
 
+verify_data()
+{
+	local acknowledged counted
+
+	touch "$work/pause-updates"
+	until_true 30 same_data || violation "the servers' data differ"
+	acknowledged=$(wc -l <"$work/increments") counted=$(sql "$writer" 'SELECT n FROM app.counter')
+	((counted >= acknowledged)) || violation "LOST: the counter is $counted after $acknowledged acknowledged increments"
+	rm "$work/pause-updates"
+}
+
+may_restart()
+{
+	[[ $restartable == *$1* || $(unlogged "$1") -gt ${unlogged_before[$1]:-0} ]]
+}
+
+# A cleanup would hide a failure that the step does not explain, so it is a violation.
+verify_failures()
+{
+	local node operation
+
+	while read -r node operation; do
+		may_restart "$node" || violation "unexplained failure of $operation on $node"
+	done < <(at crm_mon --output-as xml | sed -n 's/.*<failure op_key="\([^"]*\)" node="\([^"]*\)".*/\2 \1/p')
+}
+
+# Prints how often a server acknowledged a commit within a second of its previous one, with another's in between.
+overlaps()
+{
+	by_time "$first_ack" | awk '$2 != node && $2 in last && $4 - last[$2] < 1e6 { n++ } { node = $2; last[$2] = $4 }
+		END { print n + 0 }'
+}
+
 verify_recovery()
 {
 	await_monitor && await 90 reported_healthy && await 1 rest && await 90 reported_healthy || return
-	until_true 30 same_data || violation "the servers' data differ" || return
+	verify_data
 	await 30 one_writer
+	verify_failures
+	[[ ! -s $work/violations ]] || return
 	clear_failures
 	await 30 tool "$writer" quorate status
+}
+
+has_all_rows()
+{
+	(($(missing_at "$1") == 0))
 }
 
 # Sets `pause` to the longest write pause of the step, in milliseconds.
 verify_client_view()
 {
-	local node lost ongoing
+	local node ongoing
 
 	pause=$(silence "$first_ack") ongoing=$(current_pause)
 	((pause >= ongoing)) || pause=$ongoing
 	((pause <= pause_limit * 1000)) || violation "writes paused for $pause ms; the limit is $pause_limit s"
 	for node in "${nodes[@]}"; do
-		[[ $restartable == *$node* || $(server_pid "$node") == "${pids[$node]}" ]] ||
-			[[ $(unlogged "$node") -gt ${unlogged_before[$node]} ]] ||
+		may_restart "$node" || [[ $(server_pid "$node") == "${pids[$node]}" ]] ||
 			violation "the server on $node was restarted or stopped"
 		writable "$node" || continue
-		lost=$(missing_at "$node")
-		((lost == 0)) || violation "LOST: the primary $node lacks $lost of $(acked) acknowledged rows"
+		# With two primaries, the other's latest row may be in transit.
+		until_true $((primaries == 1 ? 0 : 10)) has_all_rows "$node" ||
+			violation "LOST: the primary $node lacks $(wc -l <"$work/missing") of $(acked) acknowledged rows"
 	done
+	((primaries == 2 || $(overlaps) == 0)) || violation "two servers acknowledged commits during the same period"
 }

@@ -30,7 +30,7 @@ deck()
 	local name variant
 
 	for name in "${catalog[@]}"; do
-		[[ ${kinds[$name]} == "$1" ]] || continue
+		[[ ${kinds[$name]:-} == "$1" ]] || continue
 		[[ ${variants[$name]} ]] || echo "$name"
 		for variant in ${variants[$name]}; do
 			echo "$name:$variant"

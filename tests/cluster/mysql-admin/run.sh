@@ -19,6 +19,7 @@
 #
 #	AGENTS     the build directory of the agents under test (default: BUILD)
 #	MYSQL      the prefix of a MySQL installation to use instead of MariaDB; or MYSQL_VERSION, to download one
+#	PRIMARIES  2 for dual-primary mode (dual.sh), which needs two servers
 #	MARGIN     seconds added to the time limits (default: 8)
 #	EVIDENCE   where the logs of failed steps are kept (default: BUILD/log/mysql-admin)
 
@@ -28,6 +29,9 @@ for part in plan cluster oracle actions-{sql,pacemaker,data,faults}; do
 	# shellcheck source=/dev/null
 	. "$TOP/tests/cluster/mysql-admin/$part.sh"
 done
+
+# shellcheck source=/dev/null
+((primaries == 1)) || . "$TOP/tests/cluster/mysql-admin/dual.sh"
 
 AGENTS=$(realpath "${AGENTS:-$BUILD}")
 EVIDENCE=${EVIDENCE:-$BUILD/log/mysql-admin}
@@ -63,13 +67,15 @@ admin_up()
 	fi
 	export LAB_FENCES=$BUILD/fence LAB_FIRMWARE=0 LAB_DISK=3G TOKEN=1000
 	cluster_up "${2:-use_agents}"
-	trap 'stop_observing; stop_writing; cluster_down' EXIT
+	trap 'stop_observing; stop_updating; stop_outside_server; stop_writing; cluster_down' EXIT
 	start_database "$1"
 }
 
 # replace_cluster COUNT
 replace_cluster()
 {
+	stop_updating
+	stop_outside_server
 	stop_writing
 	lab down
 	check "a new cluster starts" lab up 3
@@ -141,7 +147,8 @@ run_step()
 	damaged=yes
 	check_not_ok "$title"
 	sed 's/^/    /' "$work/violations"
-	printf "    started at %(%T)T; replay: NODES=%s ACTIONS='%s'\n" "$started" "$initial_count" "${replay[*]}"
+	printf "    started at %(%T)T; replay: PRIMARIES=%s NODES=%s ACTIONS='%s'\n" "$started" "$primaries" \
+		"$initial_count" "${replay[*]}"
 	save_evidence
 }
 
@@ -161,5 +168,7 @@ run_steps()
 admin_done()
 {
 	echo "# $actions_passed of $actions_run actions passed, in $step_number steps and $SECONDS s"
+	stop_updating
+	stop_outside_server
 	database_done
 }
