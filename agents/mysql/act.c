@@ -70,7 +70,7 @@ static int act_read_state(struct observation *o)
 
 static enum observe_follow act_follow(struct context *ctx)
 {
-	switch (standby_join_writer(ctx, context_other_primary(ctx))) {
+	switch (follow_primary(ctx, context_other_primary(ctx))) {
 	case 0:
 		return FOLLOW_OK;
 	case -EAGAIN:

@@ -4,12 +4,14 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "base/fault.h"
+#include "base/num.h"
 #include "base/owned_dir.h"
 #include "base/secret.h"
 #include "mysql/ledger/store.h"
@@ -535,4 +537,37 @@ int context_await_peer(struct context *ctx, const struct config_node *node,
 int context_await_own(struct context *ctx, const struct gtid_set *position)
 {
 	return context_wait(ctx->sql, ctx->dialect, position, &ctx->deadline, ctx->fault);
+}
+
+/* Timers --------------------------------------------------------------------------------------- */
+
+static long long timer_now(void)
+{
+	return deadline_now() / 1000000;
+}
+
+long long timer_elapsed(const struct call *call, const char *key)
+{
+	const char *text = record_get(&call->record, key);
+	long long since = 0;
+
+	return text && !num_parse(text, 0, LLONG_MAX, &since) ? timer_now() - since : -1;
+}
+
+long long timer_track(struct call *call, const char *key, bool holds)
+{
+	const long long elapsed = timer_elapsed(call, key);
+	char now[24];
+
+	if (holds == (elapsed >= 0))
+		return elapsed;
+	(void)snprintf(now, sizeof(now), "%lld", timer_now());
+	call_keep(call, key, holds ? now : NULL);
+	return holds ? 0 : -1;
+}
+
+void timer_restart(struct call *call, const char *key, bool holds)
+{
+	(void)timer_track(call, key, false);
+	(void)timer_track(call, key, holds);
 }

@@ -57,7 +57,7 @@ struct context {
 #define RECORD_FAIL_COUNT "fail_count" /* its value before the watcher reported a failure */
 #define RECORD_FENCED "fenced"	       /* the write fence has made the primary read-only */
 #define RECORD_PROBLEM "problem"       /* why the last repair failed */
-#define RECORD_SILENT "silent_since"   /* since when the replica has not answered (timer.h) */
+#define RECORD_SILENT "silent_since"   /* since when the replica has not answered (a timer) */
 #define RECORD_STARTING "starting"     /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP "catch_up" /* the position that the applier must reach before a promotion */
 #define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
@@ -179,3 +179,20 @@ bool context_has_source(const struct view *view, const struct config_node *node)
 
 #define CONTEXT_PEER_MS 2000 /* timeout of one query to another node */
 #define AUTO_CONTEXT CLEANUP(context_close)
+
+/*
+ * Measures across actions how long a condition has held. The start time is kept in the resource's
+ * run record, under `key`.
+ */
+
+/* Returns the milliseconds since the timer started, or -1 if it is not running. */
+long long timer_elapsed(const struct call *call, const char *key);
+
+/*
+ * If `holds`, starts the timer unless it is running; otherwise clears it. Returns the same as
+ * timer_elapsed().
+ */
+long long timer_track(struct call *call, const char *key, bool holds);
+
+/* If `holds`, restarts the timer from zero; otherwise clears it. */
+void timer_restart(struct call *call, const char *key, bool holds);

@@ -9,10 +9,10 @@
 
 #include "base/fault.h"
 #include "mysql/act.h"
+#include "mysql/context.h"
 #include "mysql/observe.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/server/process.h"
-#include "mysql/timer.h"
 #include "ocf/call.h"
 #include "ocf/role.h"
 

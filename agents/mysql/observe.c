@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "mysql/context.h"
 #include "mysql/copy/staging.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
@@ -13,7 +14,6 @@
 #include "mysql/server/directories.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
-#include "mysql/timer.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 

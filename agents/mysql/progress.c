@@ -12,11 +12,11 @@
 
 static const char *const progress_sizes[] = {"B", "kB", "MB", "GB", "TB"};
 
-struct progress progress_begin(enum progress_unit unit, long long total)
+struct progress progress_begin(long long total)
 {
 	const long long now = deadline_now();
 
-	return (struct progress){.unit = unit, .begun = now, .total = total, .told = now};
+	return (struct progress){.begun = now, .total = total, .told = now};
 }
 
 /* Returns 0 to 100, or -1 while the total is unknown. */
@@ -37,8 +37,10 @@ static const char *progress_scale(double number, double *ret_one)
 	return progress_sizes[i];
 }
 
-static void progress_print_bytes(const struct progress *p, double rate, struct buf *text)
+void progress_print(const struct progress *p, long long now, struct buf *text)
 {
+	const double seconds = (double)(now - p->begun) / (double)PROGRESS_SECOND;
+	const double rate = (double)p->done / (seconds > 1 ? seconds : 1);
 	const double whole = (double)(p->total > p->done ? p->total : p->done);
 	double one, rate_one;
 	const char *size = progress_scale(whole, &one),
@@ -51,18 +53,6 @@ static void progress_print_bytes(const struct progress *p, double rate, struct b
 	if (p->total > 0)
 		buf_addf(text, " (%d %%)", progress_percent(p));
 	buf_addf(text, ", %.1f %s/s", rate / rate_one, rate_size);
-}
-
-void progress_print(const struct progress *p, long long now, struct buf *text)
-{
-	const double seconds = (double)(now - p->begun) / (double)PROGRESS_SECOND;
-	const double rate = (double)p->done / (seconds > 1 ? seconds : 1);
-
-	if (p->unit == PROGRESS_BYTES)
-		progress_print_bytes(p, rate, text);
-	else
-		buf_addf(text, "%lld of %lld transactions (%d %%), %.0f/s", p->done, p->total,
-			 progress_percent(p), rate);
 }
 
 bool progress_is_due(struct progress *p, long long now)

@@ -1,25 +1,19 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The progress of a long operation as text: "1.2 of 3.4 GB (35 %), 118.0 MB/s". */
+/* The progress of a transfer as text: "1.2 of 3.4 GB (35 %), 118.0 MB/s". */
 #pragma once
 
 #include <stdbool.h>
 
 #include "base/buf.h"
 
-enum progress_unit {
-	PROGRESS_BYTES,
-	PROGRESS_TRANSACTIONS,
-};
-
 struct progress {
-	enum progress_unit unit;
 	long long begun;       /* start time, from deadline_now() */
 	long long done, total; /* total: 0 while it is unknown */
 	long long told;	       /* when progress_is_due() last returned true */
 	int told_percent;
 };
 
-struct progress progress_begin(enum progress_unit unit, long long total);
+struct progress progress_begin(long long total);
 
 /* Appends the progress as text. `now`, from deadline_now(), is used to compute the rate. */
 void progress_print(const struct progress *progress, long long now, struct buf *text);

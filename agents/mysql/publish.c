@@ -9,10 +9,11 @@
 #include <string.h>
 
 #include "base/num.h"
+#include "mysql/context.h"
 #include "mysql/decide.h"
 #include "mysql/observe.h"
 #include "mysql/roles/proof.h"
-#include "mysql/timer.h"
+#include "mysql/server/process.h"
 #include "ocf/call.h"
 #include "ocf/published.h"
 
@@ -130,6 +131,7 @@ int publish_result(struct call *call, const void *config, const void *observatio
 int publish_score(struct call *call, const void *config, enum role_state state)
 {
 	const char *observed = record_get(&call->record, PUBLISH_SCORE);
+	const char *last = record_get(&call->record, "score");
 	const bool primary = state == ROLE_ACTIVE || state == ROLE_DEGRADED;
 	long long score = primary ? SCORE_PRIMARY : SCORE_REPLICA;
 
@@ -141,6 +143,12 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 	if (record_get(&call->record, RECORD_UNELECTABLE) ||
 	    record_get(&call->record, RECORD_CATCH_UP))
 		return SCORE_UNELECTABLE;
+	/*
+	 * A new score would abort a switchover's transition while clients wait. Pacemaker has decided
+	 * on the demotion despite the old score, so the next monitor can lower it.
+	 */
+	if (!strcmp(call->action, "demote") && last && process_find(config))
+		(void)num_parse(last, SCORE_PRIMARY, SCORE_PRIMARY, &score);
 	return (int)score;
 }
 

@@ -13,7 +13,7 @@
 #include "base/fault.h"
 #include "mysql-world.h"
 #include "mysql/ledger/election.h"
-#include "mysql/ledger/resolve.h"
+#include "mysql/ledger/ledger.h"
 #include "mysql/ledger/sync_plan.h"
 
 static bool agent_answers(const struct node *asking, const struct node *n)

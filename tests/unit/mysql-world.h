@@ -14,7 +14,7 @@
 
 #include "mysql/ledger/eligibility.h"
 #include "mysql/ledger/ledger.h"
-#include "mysql/ledger/state_machine.h"
+#include "mysql/ledger/node_state.h"
 #include "mysql/server/view.h"
 
 #define NODES_MAX 4

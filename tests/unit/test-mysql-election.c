@@ -12,7 +12,7 @@
 
 #include "base/fault.h"
 #include "mysql/ledger/election.h"
-#include "mysql/ledger/resolve.h"
+#include "mysql/ledger/ledger.h"
 
 #define VOTES_MAX 4
 

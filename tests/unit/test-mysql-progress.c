@@ -17,12 +17,9 @@ static void test_words(void **state)
 		struct progress progress;
 		const char *words;
 	} rows[] = {
-		{{PROGRESS_BYTES, .done = 1200000000, .total = 3400000000LL},
-		 "1.2 of 3.4 GB (35 %), 600.0 MB/s"},
-		{{PROGRESS_BYTES, .done = 900, .total = 0}, "900.0 B, 450.0 B/s"},
-		{{PROGRESS_BYTES, .done = 5000, .total = 4000}, "5.0 of 4.0 kB (100 %), 2.5 kB/s"},
-		{{PROGRESS_TRANSACTIONS, .done = 4200, .total = 10000},
-		 "4200 of 10000 transactions (42 %), 2100/s"},
+		{{.done = 1200000000, .total = 3400000000LL}, "1.2 of 3.4 GB (35 %), 600.0 MB/s"},
+		{{.done = 900, .total = 0}, "900.0 B, 450.0 B/s"},
+		{{.done = 5000, .total = 4000}, "5.0 of 4.0 kB (100 %), 2.5 kB/s"},
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -35,7 +32,7 @@ static void test_words(void **state)
 
 static void test_due(void **state)
 {
-	struct progress progress = {PROGRESS_BYTES, .total = 100};
+	struct progress progress = {.total = 100};
 
 	assert_false(progress_is_due(&progress, SECOND));
 	progress.done = 10;

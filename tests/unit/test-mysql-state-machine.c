@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "mysql/ledger/state_machine.h"
+#include "mysql/ledger/node_state.h"
 
 static void test_traits(void **state)
 {

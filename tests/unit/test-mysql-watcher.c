@@ -12,7 +12,7 @@
 #include <cmocka.h>
 
 #include "base/deadline.h"
-#include "mysql/roles/promotion_timing.h"
+#include "mysql/roles/promote.h"
 #include "mysql/server/view.h"
 #include "mysql/server/view_text.h"
 #include "mysql/watcher/peer_reports.h"

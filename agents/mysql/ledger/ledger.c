@@ -10,8 +10,28 @@
 
 #include "base/line.h"
 #include "base/num.h"
-#include "mysql/ledger/fields.h"
 #include "mysql/server/gtid.h"
+
+char *fields_take(char **text, const char *key)
+{
+	const size_t length = strlen(key);
+	char *word = *text, *end;
+
+	if (strncmp(word, key, length))
+		return NULL;
+	end = strchrnul(word, ' ');
+	*text = *end ? end + 1 : end;
+	*end = '\0';
+	return word + length;
+}
+
+int fields_take_number(char **text, const char *key, long long min, long long max,
+		       long long *ret_number)
+{
+	const char *word = fields_take(text, key);
+
+	return word ? num_parse(word, min, max, ret_number) : -EINVAL;
+}
 
 /* Reads the value of "KEY=" up to the next space, and advances *text past it. */
 static int ledger_take(const char **text, const char *key, const char **ret_value,
@@ -205,4 +225,82 @@ bool ledger_counts_on(const struct ledger *ledger, const char *node, const struc
 		return false;
 	return own->epoch == ledger->epoch || node_names_has(&ledger->sync, node) ||
 	       (own->epoch + 1 == ledger->epoch && !strcmp(own->writer, ledger->writer));
+}
+
+/* Choosing between copies ---------------------------------------------------------------------- */
+
+void ledger_copies_add_announced(struct ledger_copies *copies, const char *node,
+				 const struct ledger *ledger)
+{
+	if (ledger_is_newer(ledger, &copies->announced)) {
+		copies->announced = *ledger;
+		copies->holders.count = 0;
+	}
+	if (!ledger_is_newer(&copies->announced, ledger))
+		(void)node_names_add(&copies->holders, node);
+}
+
+void ledger_copies_add_stored(struct ledger_copies *copies, const char *node,
+			      const struct ledger *ledger)
+{
+	if (ledger->revision)
+		(void)node_names_add(&copies->storing, node);
+	if (ledger_is_newer(ledger, &copies->stored))
+		copies->stored = *ledger;
+}
+
+/*
+ * The CIB option names a later epoch than `latest`. Returns whether the other evidence shows that
+ * this promotion never happened.
+ */
+static bool resolve_refutes_option(const struct ledger_copies *copies, const struct ledger *latest)
+{
+	const char *claimed = copies->option.writer;
+
+	return node_names_has(&copies->storing, claimed) ||
+	       !node_names_has(&copies->configured, claimed) ||
+	       (copies->primary && !strcmp(copies->primary, latest->writer));
+}
+
+static struct ledger resolve_as(const struct ledger *ledger, enum ledger_trust trust)
+{
+	struct ledger resolved = *ledger;
+
+	resolved.trust = trust;
+	return resolved;
+}
+
+static struct ledger resolve_unversioned(const struct ledger_copies *copies)
+{
+	const struct ledger *known =
+		copies->datadir.epoch > copies->stored.epoch ? &copies->datadir : &copies->stored;
+
+	if (copies->option.epoch < known->epoch)
+		return resolve_as(known, LEDGER_DOUBTFUL);
+	return copies->option.epoch ? resolve_as(&copies->option, LEDGER_CURRENT) :
+				      ledger_first(&copies->configured);
+}
+
+struct ledger ledger_resolve(const struct ledger_copies *copies)
+{
+	const struct ledger *option = &copies->option;
+	const bool announced = copies->announced.epoch &&
+			       !ledger_is_newer(&copies->stored, &copies->announced);
+	const struct ledger *latest = announced ? &copies->announced : &copies->stored;
+
+	if (!latest->revision)
+		return resolve_unversioned(copies);
+	if (option->epoch > latest->epoch) {
+		/* This data directory took part in the option's epoch, so that epoch is genuine. */
+		if (option->epoch == copies->datadir.epoch)
+			return resolve_as(option, LEDGER_CURRENT);
+		if (!resolve_refutes_option(copies, latest))
+			return resolve_as(option, LEDGER_DOUBTFUL);
+	}
+	return resolve_as(latest, announced ? LEDGER_CURRENT : LEDGER_DOUBTFUL);
+}
+
+bool ledger_is_storable(const struct ledger *ledger)
+{
+	return ledger->revision || (ledger->epoch && ledger->trust == LEDGER_CURRENT);
 }

@@ -8,7 +8,7 @@
 #include "base/attr.h"
 #include "base/line.h"
 #include "base/owned_dir.h"
-#include "mysql/ledger/fields.h"
+#include "mysql/ledger/ledger.h"
 
 #define NODE_STATE_LIMIT 65536U
 
@@ -73,4 +73,34 @@ int node_state_save(const struct node_state *state, int dir)
 	node_state_print(state, &text);
 	r = buf_error(&text);
 	return r ? r : owned_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
+}
+
+/* State names ---------------------------------------------------------------------------------- */
+
+static const struct state_traits state_table[STATE_COUNT] = {
+	[STATE_DOWN] = {.name = "down"},
+	[STATE_DETACHED] = {.name = "detached", .votes = true},
+	[STATE_FOLLOWING] = {.name = "following"},
+	[STATE_FROZEN] = {.name = "frozen", .votes = true},
+	[STATE_DRAINED] = {.name = "drained", .votes = true},
+	[STATE_ELECTED] = {.name = "elected"},
+	[STATE_WRITER] = {.name = "writer", .writes = true},
+	[STATE_RETIRING] = {.name = "retiring"},
+	[STATE_DIVERGED] = {.name = "diverged"},
+};
+
+const struct state_traits *state_traits(enum server_state state)
+{
+	return &state_table[state];
+}
+
+int state_parse(const char *name, enum server_state *ret_state)
+{
+	for (int i = 0; i < STATE_COUNT; i++) {
+		if (!strcmp(state_table[i].name, name)) {
+			*ret_state = (enum server_state)i;
+			return 0;
+		}
+	}
+	return -EINVAL;
 }

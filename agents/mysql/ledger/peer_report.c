@@ -11,7 +11,7 @@
 
 #include "base/line.h"
 #include "base/num.h"
-#include "mysql/ledger/fields.h"
+#include "mysql/ledger/ledger.h"
 
 #define PEER_REPORT_HEAD "quorate-mysql 1 "
 

@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #include "mysql/ledger/election.h"
-#include "mysql/ledger/state_machine.h"
+#include "mysql/ledger/node_state.h"
 
 #define PEER_REPORT_LAG_UNKNOWN (-1)
 
@@ -74,7 +74,7 @@ struct peer_report {
 	long long waiting; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */
 	struct node_names sync;
-	/* The timing of this node's promotion (roles/promotion_timing.h), or "-". */
+	/* The timing of this node's promotion (roles/promote.h), or "-". */
 	char promotion[PEER_REPORT_PROMOTION_MAX];
 };
 

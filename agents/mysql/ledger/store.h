@@ -17,7 +17,7 @@
 
 #include <stdbool.h>
 
-#include "mysql/ledger/resolve.h"
+#include "mysql/ledger/ledger.h"
 
 struct deadline;
 struct fault;

@@ -12,12 +12,14 @@
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/events.h"
+#include "mysql/roles/origin.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
+#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 #define FOLLOW_CONNECT_MS 5000
@@ -330,7 +332,7 @@ static bool follow_converges(const struct context *ctx, const struct view *their
 		(verdict == DATA_BEHIND && view_contains_text(theirs, ctx->mark.position)));
 }
 
-int follow_primary(struct context *ctx, const struct config_node *primary)
+static int follow_replicate(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	const struct view *v = &ctx->view;
@@ -350,4 +352,67 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_freeze(ctx);
 	return r ? r : follow_start(ctx, ctx->dialect->start_io);
+}
+
+/* Pre-existing data is never discarded in favour of a primary that lacks it. */
+static int follow_check_origin(struct context *ctx, const struct config_node *primary)
+{
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+	AUTO_VIEW struct view theirs = {.lag = 0};
+	int r = context_view_peer(ctx, primary, &visit, &theirs);
+
+	if (r) {
+		*ctx->fault = FAULT_INIT;
+		return 0; /* follow_replicate() reports it */
+	}
+	return origin_meets(ctx, primary, &theirs);
+}
+
+/* Returns whether this empty server was refused because the primary's data predates its logs. */
+static bool follow_is_refused(const struct context *ctx)
+{
+	const struct view *v = &ctx->view;
+
+	return v->io_error == VIEW_SOURCE_FATAL && !v->executed.count && !v->receiving &&
+	       ctx->state.ledger.epoch == ctx->ledger.epoch;
+}
+
+/*
+ * Waits for the first event from the primary. The server shows a receiver as connected as soon as
+ * it has sent its request, which the primary may still refuse. After the first event it shows the
+ * name of the primary's log.
+ */
+static int follow_await_event(struct context *ctx)
+{
+	const struct deadline patience = deadline_within(&ctx->deadline, FOLLOW_CONNECT_MS);
+	int r = 0;
+
+	while (!r && ctx->view.receiving && !deadline_passed(&patience)) {
+		AUTO_ROWS struct rows rows = ROWS_INIT;
+		const char *log;
+
+		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s",
+			    ctx->dialect->channels);
+		log = rows_get(&rows, 0, "Master_Log_File");
+		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
+		if (r || !log || *log)
+			break;
+		(void)poll(NULL, 0, FOLLOW_POLL_MS);
+		r = context_observe(ctx);
+	}
+	return r;
+}
+
+int follow_primary(struct context *ctx, const struct config_node *primary)
+{
+	int r = ctx->state.ledger.epoch ? 0 : follow_check_origin(ctx, primary);
+
+	if (!r && !follow_is_refused(ctx)) {
+		r = follow_replicate(ctx, primary);
+		if (!r && !ctx->view.executed.count)
+			r = follow_await_event(ctx);
+	}
+	if ((!r || r == -EIO || r == -ESTALE) && follow_is_refused(ctx))
+		r = origin_refuse_empty(ctx, primary->name);
+	return r;
 }

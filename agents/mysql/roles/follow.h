@@ -17,6 +17,7 @@ bool follow_primary_answers(struct context *ctx);
  * Replicates from that node, which must be the primary of ctx->ledger. Returns 0, or with the fault set:
  *	-EAGAIN		the primary or this replica is not ready; try again later
  *	-ESTALE		only a rollback or a full copy can repair this server
+ *	-EEXIST		it holds pre-existing databases that the primary lacks
  * or another -errno.
  */
 int follow_primary(struct context *ctx, const struct config_node *primary);

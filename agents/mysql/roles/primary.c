@@ -21,11 +21,10 @@
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
-#include "mysql/timer.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
-/* Keys of the resource's run record. Those that end in "_since" are timers (timer.h). */
+/* Keys of the resource's run record. Those that end in "_since" are timers (context.h). */
 #define PRIMARY_WAITING "waiting_since"	  /* since when commits wait without progress */
 #define PRIMARY_ACKED "waiting_acked"	  /* epoch and count of acknowledged commits at that time */
 #define PRIMARY_MISSING "missing_since"	  /* since when an in-sync replica is disconnected */

@@ -7,23 +7,53 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
+#include "base/deadline.h"
 #include "base/fault.h"
 #include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
-#include "mysql/ledger/state_machine.h"
+#include "mysql/ledger/node_state.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/origin.h"
 #include "mysql/roles/primary.h"
-#include "mysql/roles/promotion_timing.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/votes.h"
 #include "mysql/server/dialect.h"
 #include "ocf/call.h"
+
+#define PROMOTION_TIMING_MS 1000000
+
+/* In the order of enum promotion_phase. */
+static const char *const promotion_phase_names[] = {"look",  "ledger", "freeze", "votes",
+						    "drain", "epoch",  "open"};
+
+void promotion_timing_begin(struct promotion_timing *timing, long long begun)
+{
+	*timing = (struct promotion_timing){.last = begun};
+}
+
+void promotion_timing_note(struct promotion_timing *timing, enum promotion_phase phase)
+{
+	const long long now = deadline_now();
+
+	timing->milliseconds[phase] +=
+		(now - timing->last + PROMOTION_TIMING_MS / 2) / PROMOTION_TIMING_MS;
+	timing->last = now;
+}
+
+void promotion_timing_print(const struct promotion_timing *timing, long long epoch,
+			    struct buf *text)
+{
+	buf_addf(text, "%lld@%lld:", epoch, (long long)time(NULL));
+	for (int i = 0; i < PHASE_COUNT; i++)
+		buf_addf(text, "%s%s=%lld", i ? "," : "", promotion_phase_names[i],
+			 timing->milliseconds[i]);
+}
 
 #define PROMOTE_POLL_MS 20
 #define PROMOTE_RECHECK_NS 1000000000LL /* after this long, the membership is read again */

@@ -9,7 +9,7 @@
 #include "base/fault.h"
 #include "mysql/check_host.h"
 #include "mysql/context.h"
-#include "mysql/ledger/resolve.h"
+#include "mysql/ledger/ledger.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/follow.h"
 #include "mysql/roles/proof.h"

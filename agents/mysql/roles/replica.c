@@ -11,7 +11,6 @@
 
 #include "base/fault.h"
 #include "base/num.h"
-#include "mysql/progress.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/sessions.h"
@@ -319,30 +318,6 @@ int replica_stop_applier(struct context *ctx)
 }
 
 /*
- * Logs the progress of applying the relay logs, based on ctx->view. Logs nothing if they are
- * applied quickly.
- */
-static void replica_log_progress(struct context *ctx, const struct gtid_set *wanted,
-				 struct progress *progress)
-{
-	AUTO_GTID struct gtid_set rest = GTID_SET_INIT(wanted->flavour);
-	AUTO_BUF struct buf text = BUF_INIT;
-	const long long now = deadline_now();
-	long long left;
-
-	if (gtid_errant(wanted, &ctx->view.executed, &rest))
-		return;
-	left = (long long)gtid_size(&rest);
-	if (left > progress->total)
-		progress->total = left;
-	progress->done = progress->total - left;
-	if (!progress_is_due(progress, now))
-		return;
-	progress_print(progress, now, &text);
-	log_line(&ctx->call->log, LOG_INFO, "applying relay logs: %s", text.data);
-}
-
-/*
  * Refreshes ctx->view. Reconnects if the server stalled (a busy disk) and the timeout closed the
  * connection. Retries until the deadline or until the server exits.
  */
@@ -366,11 +341,8 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 {
 	const struct deadline whole = ctx->deadline, limit = deadline_within(&whole, ctx->apply_ms);
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(wanted->flavour);
-	struct progress progress = progress_begin(PROGRESS_TRANSACTIONS, 0);
 	int r = gtid_errant(wanted, &ctx->view.executed, &position);
 
-	if (!r)
-		replica_log_progress(ctx, &position, &progress);
 	while (!r) {
 		ctx->deadline = deadline_within(&whole, REPLICA_WAIT_MS);
 		r = context_await_own(ctx, &position);
@@ -381,8 +353,6 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 		r = replica_observe_again(ctx);
 		if (!r && ctx->promoting)
 			r = sessions_unblock_applier(ctx);
-		if (!r)
-			replica_log_progress(ctx, &position, &progress);
 		if (!r && !ctx->view.applying)
 			r = fault_set(ctx->fault, FAULT_GENERIC, -EIO,
 				      "the applier has stopped: %s", ctx->view.error);

@@ -3,7 +3,6 @@
 #include "mysql/roles/standby.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -27,9 +26,6 @@
 #include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
-
-#define STANDBY_EVENT_MS 5000
-#define STANDBY_POLL_MS 20
 
 void standby_keep_problem(struct context *ctx)
 {
@@ -60,69 +56,6 @@ int standby_request_copy(struct context *ctx)
 	context_set_flag(ctx, RECORD_UNELECTABLE, true);
 	context_set_flag(ctx, RECORD_RESYNC, true);
 	return 0;
-}
-
-/* Pre-existing data is never discarded in favour of a primary that lacks it. */
-static int standby_check_origin(struct context *ctx, const struct config_node *writer)
-{
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = context_view_peer(ctx, writer, &visit, &theirs);
-
-	if (r) {
-		*ctx->fault = FAULT_INIT;
-		return 0; /* follow_primary() reports it */
-	}
-	return origin_meets(ctx, writer, &theirs);
-}
-
-/* Returns whether this empty server was refused because the primary's data predates its logs. */
-static bool standby_is_refused(const struct context *ctx)
-{
-	const struct view *v = &ctx->view;
-
-	return v->io_error == VIEW_SOURCE_FATAL && !v->executed.count && !v->receiving &&
-	       ctx->state.ledger.epoch == ctx->ledger.epoch;
-}
-
-/*
- * Waits for the first event from the primary. The server shows a receiver as connected as soon as
- * it has sent its request, which the primary may still refuse. After the first event it shows the
- * name of the primary's log.
- */
-static int standby_await_event(struct context *ctx)
-{
-	const struct deadline patience = deadline_within(&ctx->deadline, STANDBY_EVENT_MS);
-	int r = 0;
-
-	while (!r && ctx->view.receiving && !deadline_passed(&patience)) {
-		AUTO_ROWS struct rows rows = ROWS_INIT;
-		const char *log;
-
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s",
-			    ctx->dialect->channels);
-		log = rows_get(&rows, 0, "Master_Log_File");
-		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
-		if (r || !log || *log)
-			break;
-		(void)poll(NULL, 0, STANDBY_POLL_MS);
-		r = context_observe(ctx);
-	}
-	return r;
-}
-
-int standby_join_writer(struct context *ctx, const struct config_node *writer)
-{
-	int r = ctx->state.ledger.epoch ? 0 : standby_check_origin(ctx, writer);
-
-	if (!r && !standby_is_refused(ctx)) {
-		r = follow_primary(ctx, writer);
-		if (!r && !ctx->view.executed.count)
-			r = standby_await_event(ctx);
-	}
-	if ((!r || r == -EIO || r == -ESTALE) && standby_is_refused(ctx))
-		r = origin_refuse_empty(ctx, writer->name);
-	return r;
 }
 
 bool standby_may_be_promoted(struct context *ctx)

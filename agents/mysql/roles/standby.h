@@ -7,7 +7,6 @@
 
 #include <stdbool.h>
 
-struct config_node;
 struct context;
 
 /*
@@ -33,13 +32,6 @@ void standby_keep_problem(struct context *ctx);
  * until the copy is complete. Returns 0, or -errno with the fault set.
  */
 int standby_request_copy(struct context *ctx);
-
-/*
- * Starts replicating from the primary. A node that has never replicated first checks that the
- * primary contains its data. Returns the result of follow_primary(), or -EEXIST for pre-existing
- * databases, which are never replaced.
- */
-int standby_join_writer(struct context *ctx, const struct config_node *writer);
 
 /* Without a primary: applies the relay log, and finds out whether this node can be elected. */
 int standby_prepare_election(struct context *ctx);

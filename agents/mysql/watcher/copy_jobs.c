@@ -102,7 +102,7 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	if (copy_process_parse_status(text, &status))
 		return;
 	if (!job->active || strcmp(status.phase, job->status.phase) != 0) {
-		job->progress = progress_begin(PROGRESS_BYTES, status.total);
+		job->progress = progress_begin(status.total);
 		job->active = true;
 	}
 	job->status = status;
