@@ -73,7 +73,8 @@ static int health_check_result(const struct health_check *check)
 
 /*
  * Connects and makes sure that the table exists. Replication filters treat the statement and the rows
- * alike only if the table is in the default database.
+ * alike only if the table is in the default database. A row lock is not a backup's, but that of an
+ * earlier probe that hangs, so it must not end in a timeout.
  */
 static int health_prepare_probe(struct server_job *job)
 {
@@ -83,7 +84,8 @@ static int health_prepare_probe(struct server_job *job)
 	if (r || ctx->view.read_only)
 		return r ? r : -EROFS;
 	r = context_execute(
-		ctx, "SET SESSION autocommit=1, lock_wait_timeout=1, innodb_lock_wait_timeout=1");
+		ctx,
+		"SET SESSION autocommit=1, lock_wait_timeout=1, innodb_lock_wait_timeout=3600");
 	if (!r)
 		r = context_execute(ctx, "USE mysql");
 	if (!r)
