@@ -12,7 +12,7 @@
 #include "mysql/ledger/eligibility.h"
 #include "mysql/ledger/sync_plan.h"
 
-/* The action name of a monitor that the watcher runs between Pacemaker's (watcher/refresh.h). */
+/* The action name of a monitor that the watcher runs between Pacemaker's (watcher/refresh.c). */
 #define OBSERVE_REFRESH "refresh"
 
 enum observe_trigger {

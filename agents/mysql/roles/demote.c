@@ -19,7 +19,8 @@
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
-#define DEMOTE_GRACE_MS 1000 /* time for running writes to finish */
+#define DEMOTE_GRACE_MS 1000	 /* time for running writes to finish */
+#define DEMOTE_UNHEALTHY_MS 3000 /* commits that wait on a failing primary will not finish */
 #define DEMOTE_POLL_MS 5
 #define DEMOTE_PEER_MS 500
 /* Key in the run record: the primary's position when its demotion completed. */
@@ -175,9 +176,11 @@ int demote_server(struct context *ctx)
 	const pid_t server = process_find(ctx->config);
 	int r;
 
-	if (watcher_client_is_unhealthy(ctx->call))
-		context_set_flag(ctx, RECORD_UNELECTABLE, true);
 	ctx->deadline = deadline_within(&whole, ctx->config->retire_timeout);
+	if (watcher_client_is_unhealthy(ctx->call)) {
+		context_set_flag(ctx, RECORD_UNELECTABLE, true);
+		ctx->deadline = deadline_within(&ctx->deadline, DEMOTE_UNHEALTHY_MS);
+	}
 	r = ctx->sql ? demote_in_order(ctx, server) : -ENOTCONN;
 	ctx->deadline = whole;
 	if (!r)
