@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 from pathlib import Path
-from typing import Callable, Optional
+from typing import Callable
 
 from node import Node, Violation, wait_until_clear
 from operations import LocalWorkload, Workload, is_directory, remove
@@ -74,7 +74,7 @@ class Run:
                 writer.join()
             # A file that arrived without a receipt after the last full pass, and is outdated at the first
             # comparison, cannot be told from a local one.
-            self.check(extra_conflicts='/busy/' if node is self.target else None)
+            self.check(lambda name: node is self.target and name.startswith('busy/'))
             for name in ('recent', 'busy', 'archive/0'):
                 self.work.fill(self.source.tree / name, False)
             self.check()
@@ -90,21 +90,22 @@ class Run:
         for action in actions:
             action()
 
-    def check(self, extra_conflicts: Optional[str] = None) -> None:
-        """Checks invariants 1, 2 and 5. A path that contains extra_conflicts may be saved without a local write."""
+    def check(self, excused: Callable[[str], bool] = lambda _: False) -> None:
+        """Checks invariants 1, 2 and 5. A path that is excused may be saved without a local write."""
         self.target.sync()
         if problem := difference('invariant 5: sync succeeded', picture(self.source.tree), self.target.tree):
             raise Violation(problem)
         if found := excluded_files(self.target.tree):
             raise Violation(f'invariant 2: excluded files were replicated: {found}')
-        self.check_conflicts(self.target, extra_conflicts)
+        self.check_conflicts(self.target, excused)
 
-    def check_conflicts(self, node: Node, extra_conflicts: Optional[str] = None) -> None:
+    def check_conflicts(self, node: Node, excused: Callable[[str], bool] = lambda _: False) -> None:
         saved = local_records(node.conflicts)
         if lost := self.local.journal.difference(*saved.values(), *local_records(node.trash).values()):
             raise Violation(f'invariant 1: local writes were destroyed: {sorted(lost)}')
         copies = [path for path, records in saved.items()
-                  if not records and not (extra_conflicts and extra_conflicts in path)]
+                  if not records and not excused(os.path.relpath(path, node.conflicts).partition('/')[2]) and
+                  os.lstat(path).st_ino not in self.local.renamed]
         if false := [path for path in copies if not self.work.has_twin(path)]:
             raise Violation(f'false conflicts: {[(path, read(path)[-60:]) for path in false[:8]]}')
         self.twins += len(copies)
@@ -131,10 +132,11 @@ class Run:
     def local_operations(self) -> None:
         self.burst(on_target=True)
         self.local.close_files()
-        self.check(extra_conflicts='/random/')  # a copy that was renamed on the target is a local file
+        self.check()
         if self.profile == 'snapshot':  # such files in the previous snapshot are saved when it is pruned
             self.work.apply(self.work.deploy, 0)
-            self.check(extra_conflicts='/random/')
+            self.check()
+        self.local.renamed.clear()
 
     def protected(self) -> None:
         """Puts excluded files and a mount into random directories of the target, and renames one parent for sure."""
@@ -196,8 +198,12 @@ class Run:
         def recover() -> None:
             self.source.crash()
             self.source.agent('promote')
+        before = picture(self.source.tree)
         self.burst(recover, *[self.local.write] * 10)
-        self.check(extra_conflicts='/')  # the target cannot know that the new source has its files
+        after = picture(self.source.tree)
+        # The killed source may have saved a position before the target's, whose outdated files then look newer.
+        # A file in random/ can have been changed and changed back.
+        self.check(lambda name: name not in before or before[name] != after.get(name) or name.startswith('random/'))
 
     def play(self, rounds: list[str], operations: int) -> None:
         visitor = Visitor([self.source.tree, self.target.tree])

@@ -10,9 +10,9 @@ import random
 import shutil
 import stat
 from pathlib import Path
-from typing import Callable, Optional
+from typing import Callable, Iterator, Optional
 
-from oracle import EXCLUDED, RELEASE_FILES
+from oracle import EXCLUDED, RELEASE_FILES, walk
 
 LARGE = 17 << 20  # above the size that travels with a pass
 NAMES = ['a', 'b', 'c', 'd', 'e f', '#*']
@@ -207,6 +207,7 @@ class LocalWorkload:
         self.tree = tree
         self.trash = trash
         self.journal: set[bytes] = set()
+        self.renamed: set[int] = set()  # inodes of copies that got another name here, which makes them local files
         self.descriptors: list[int] = []
         self.count = 0
 
@@ -253,13 +254,25 @@ class LocalWorkload:
         self.trash.mkdir(exist_ok=True)
         path.rename(self.trash / record.decode())
 
-    @staticmethod
-    def rename(path: Path, new: Path, _: bytes) -> None:
-        rename(path, new, RENAME_NOREPLACE)
+    @contextlib.contextmanager
+    def renaming(self, *paths: Path) -> Iterator[None]:
+        """Notes the inodes before and after, because replication may replace them at any time."""
+        def inodes() -> Iterator[int]:
+            for path in paths:
+                for name in [str(path), *(walk(path) if is_directory(path) else [])]:
+                    with contextlib.suppress(OSError):
+                        yield os.lstat(name).st_ino
+        before = set(inodes())
+        yield
+        self.renamed.update(before, inodes())
 
-    @staticmethod
-    def exchange(one: Path, other: Path, _: bytes) -> None:
-        rename(one, other, RENAME_EXCHANGE)
+    def rename(self, path: Path, new: Path, _: bytes) -> None:
+        with self.renaming(path, new):
+            rename(path, new, RENAME_NOREPLACE)
+
+    def exchange(self, one: Path, other: Path, _: bytes) -> None:
+        with self.renaming(one, other):
+            rename(one, other, RENAME_EXCHANGE)
 
     def change_type(self, path: Path, other: Path, record: bytes) -> None:
         create = self.append if is_directory(path) else self.make_directory
@@ -270,9 +283,9 @@ class LocalWorkload:
         path.symlink_to(record.decode())
         self.journal.add(record)
 
-    @staticmethod
-    def hard_link(path: Path, new: Path, _: bytes) -> None:
-        os.link(path, new, follow_symlinks=False)
+    def hard_link(self, path: Path, new: Path, _: bytes) -> None:
+        with self.renaming(path, new):
+            os.link(path, new, follow_symlinks=False)
 
     @staticmethod
     def chmod(path: Path, _: Path, __: bytes) -> None:
