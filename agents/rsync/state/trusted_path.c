@@ -5,10 +5,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/openat2.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -120,9 +122,16 @@ static int trusted_path_walk(struct resolution *at, const char *path)
 
 int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 {
+	static const struct open_how direct = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
+					       .resolve = RESOLVE_NO_SYMLINKS};
 	struct resolution at = {.directory = -1};
-	int r = *path ? trusted_path_walk(&at, path) : -ENOENT;
+	int r;
 
+	/* Most paths contain no link, and each pass resolves its directory several times. */
+	*ret_dir = (int)syscall(SYS_openat2, AT_FDCWD, path, &direct, sizeof(direct));
+	if (*ret_dir >= 0)
+		return 0;
+	r = *path ? trusted_path_walk(&at, path) : -ENOENT;
 	*ret_dir = r ? -1 : openat(at.directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (!r && *ret_dir < 0)
 		r = -errno;
