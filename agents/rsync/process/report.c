@@ -157,6 +157,7 @@ static bool report_is_progress(const char *line)
 static void report_other(struct report *report, bool errors, char *line)
 {
 	static const char files[] = "Number of files: ", created[] = "Number of created files: ";
+	const size_t length = strlen(line);
 
 	if (!strncmp(line, files, sizeof(files) - 1))
 		report->files = report_number(line + sizeof(files) - 1);
@@ -170,7 +171,12 @@ static void report_other(struct report *report, bool errors, char *line)
 		report_named(report, line);
 	if (!errors || !*line || *report->error || report_is_progress(line))
 		return;
-	(void)snprintf(report->error, sizeof(report->error), "%s", line);
+	/* The cause follows the paths, which can be long. */
+	if (length < sizeof(report->error))
+		(void)snprintf(report->error, sizeof(report->error), "%.159s", line);
+	else
+		(void)snprintf(report->error, sizeof(report->error), "%.106s...%.50s", line,
+			       line + length - 50);
 	line_clean(report->error);
 }
 
