@@ -6,16 +6,21 @@
 # 50 000 files in 1000 directories and 50 000 in one. The floor is a manual rsync of one path. lsyncd
 # is tuned: delay=0, TCP_NODELAY at both ends, nanosecond times. The test with one million files needs
 # 10 GB of memory, and is omitted with fewer than five rounds.
+#
+# FILESYSTEM=ext4 puts the directories on loop filesystems in the build directory instead. BRIEF=1 measures
+# only the latency and the full comparison.
 
 rsync_disk=/var/lib/corosync
 rsync_directories=1000
 rsync_flat=50000
 rsync_port=1874
+rsync_mounts=$BUILD/bench.mounts
+rsync_filesystem=${FILESYSTEM:-tmpfs}
 LAB=bench
 export LAB
 
 name_rsync() {
-	echo rsync
+	[[ $rsync_filesystem == tmpfs ]] && echo rsync || echo "rsync, $rsync_filesystem"
 }
 
 floor_rsync() {
@@ -37,6 +42,7 @@ inside_rsync() {
 	measure 'one changed file, default settings' measure_rsync_stock
 	measure 'one changed file' measure_rsync_one
 	measure 'a comparison' measure_rsync_verify
+	[[ ${BRIEF:-} != 1 ]] || return 0
 	measure 'idle daemons' measure_rsync_idle
 	measure 'a burst' measure_rsync_burst
 	measure 'a renamed directory' measure_rsync_rename
@@ -170,13 +176,34 @@ arrives() {
 	[[ $(lag one "$(seen n1 "$1")" "$(seen n2 "$1")" 1 1) ]]
 }
 
+# rsync_format NODE TREE: mounts an empty filesystem, which the node inherits when it starts.
+rsync_format() {
+	local image=$BUILD/bench.$1.$2.img directory=$rsync_mounts/$1/$2 status=0
+	mkdir -p "$directory" || return
+	case $rsync_filesystem in
+	tmpfs) mount -t tmpfs tmpfs "$directory" ;;
+	ext4)
+		truncate -s 4G "$image" && mkfs.ext4 -qF -N 400000 "$image" &&
+			mount -o loop,noinit_itable "$image" "$directory" && rmdir "$directory/lost+found" || status=1
+		rm -f "$image"
+		return $status
+		;;
+	*) die "FILESYSTEM must be tmpfs or ext4" ;;
+	esac
+}
+
 rsync_start() {
-	local node
+	local node tree
+	mount --mkdir -t tmpfs -o mode=755 tmpfs "$rsync_mounts" || return
+	for tree in us peer stock; do
+		{ rsync_format n1 $tree && rsync_format n2 $tree; } 2>>"$WORK/complaints" || return
+	done
 	"$TOP/tests/lab/lab" up 2 >>"$WORK/complaints" 2>&1 || return
 	for node in n1 n2; do
-		on "$node" sh -c "cd $rsync_disk; mkdir us peer stock; umask 077
-			mount -t tmpfs tmpfs us; mount -t tmpfs tmpfs peer; mount -t tmpfs tmpfs stock
-			echo quorate:secret >secret; echo secret >password"
+		for tree in us peer stock; do
+			on "$node" mount --mkdir --bind "$rsync_mounts/$node/$tree" "$rsync_disk/$tree" 2>>"$WORK/complaints" || return
+		done
+		on "$node" sh -c "cd $rsync_disk; umask 077; echo quorate:secret >secret; echo secret >password"
 	done
 	for node in n1 n2; do
 		lag plant "$(seen "$node" us)" $rsync_directories $rsync_flat &&
@@ -193,7 +220,8 @@ rsync_start() {
 	start_lsyncd peer
 	on n1 cibadmin --modify --allow-create --scope configuration --xml-text "$(resource_xml)" || return
 	within 120 "$TOP/tests/lab/lab" wait promoted web n1 0 || return
-	within 120 arrives us && within 120 arrives peer
+	within 120 arrives us && within 120 arrives peer && scale_sync web || return
+	sync -f "$(seen n1 us)" "$(seen n2 us)" "$(seen n1 peer)" "$(seen n2 peer)"
 }
 
 # changes KEY WHO TREE COUNT: records the replication delay of each change, in microseconds.
