@@ -99,7 +99,7 @@ static void large_files_free(struct large_files *b, size_t index)
 	struct large_file *file = b->items[index];
 
 	for (struct large_files_lane *lane = b->lanes; lane < b->lanes + LARGE_FILES_LANES; lane++)
-		if (lane->file == file) {
+		if (lane->file && lane->file == file) {
 			pass_kill(&lane->pass);
 			lane->file = NULL;
 		}
@@ -461,7 +461,7 @@ void large_files_describe(const struct large_files *b, struct large_files_facts 
 {
 	const struct large_files_lane *lane = b ? &b->lanes[b->lanes[1].file != NULL] : NULL;
 	const struct large_file *file = lane ? lane->file : NULL;
-	char *text = ret_facts->text, size[DISK_SIZE_MAX];
+	char size[DISK_SIZE_MAX];
 
 	*ret_facts =
 		(struct large_files_facts){.owed = large_files_owed(b), .sequence = UINT64_MAX};
@@ -469,15 +469,17 @@ void large_files_describe(const struct large_files *b, struct large_files_facts 
 		if (b->items[i - 1]->sequence < ret_facts->sequence)
 			ret_facts->sequence = b->items[i - 1]->sequence;
 	if (file && file->differs && file->size)
-		(void)snprintf(text, sizeof(ret_facts->text), "transferring %.100s: %d %% of %s",
-			       file->path, (int)(large_files_arrived(lane) * 100 / file->size),
+		(void)snprintf(ret_facts->text, sizeof(ret_facts->text),
+			       "transferring %.100s: %d %% of %s", file->path,
+			       (int)(large_files_arrived(lane) * 100 / file->size),
 			       disk_size_text(file->size, size));
 	else if (file)
-		(void)snprintf(text, sizeof(ret_facts->text), "comparing %.100s by checksum (%s)",
-			       file->path, disk_size_text(file->size, size));
+		(void)snprintf(ret_facts->text, sizeof(ret_facts->text),
+			       "comparing %.100s by checksum (%s)", file->path,
+			       disk_size_text(file->size, size));
 	for (size_t i = 0; b && i < b->count; i++)
 		if (*b->items[i]->error) {
 			ret_facts->failing = true;
-			memcpy(text, b->items[i]->error, sizeof(ret_facts->text));
+			memcpy(ret_facts->text, b->items[i]->error, sizeof(ret_facts->text));
 		}
 }
