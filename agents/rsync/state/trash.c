@@ -56,11 +56,6 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	uint64_t ranks[TRASH_RANKS]; /* the cost of the entries of each trash_rank() */
 };
 
-static struct trash *trash_of(const struct setting *setting)
-{
-	return setting->history ? &setting->history->trash : NULL;
-}
-
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault)
 {
 	const bool snapshots = config->mode == CONFIG_SNAPSHOT;
@@ -284,9 +279,9 @@ static void trash_sweep_free(void *data)
 
 static void trash_log_yielded(const struct setting *setting, uint64_t count)
 {
-	struct trash *t = trash_of(setting);
+	struct trash *t = &setting->history->trash;
 
-	if (!count || !t || !setting->log || llabs(time(NULL) - t->warned) < TRASH_WARNING_S)
+	if (!count || !setting->log || llabs(time(NULL) - t->warned) < TRASH_WARNING_S)
 		return;
 	t->warned = time(NULL);
 	log_line(setting->log, LOG_WARNING,
@@ -296,7 +291,7 @@ static void trash_log_yielded(const struct setting *setting, uint64_t count)
 static void trash_sweep_done(void *data)
 {
 	struct trash_sweep *s = data;
-	struct trash *t = trash_of(s->setting);
+	struct trash *t = &s->setting->history->trash;
 
 	t->job = NULL;
 	t->measured = time(NULL);
@@ -313,13 +308,13 @@ void trash_maintain(const struct setting *setting)
 						    trash_sweep_free};
 	const uint64_t limit = (uint64_t)setting->config->trash_limit << 20;
 	const time_t now = time(NULL), age = (time_t)(setting->config->trash_age / 1000);
-	struct trash *t = trash_of(setting);
+	struct trash *t = &setting->history->trash;
 	AUTO_CLOSE int store = -1;
 	struct trash_sweep *s;
 	struct trash_disk disk;
 	bool due;
 
-	if (!t || t->job || trash_open(setting->config, false, &store, NULL))
+	if (t->job || trash_open(setting->config, false, &store, NULL))
 		return;
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured) > age / 50 || disk.spare < (int64_t)t->wanted ||
@@ -346,7 +341,7 @@ void trash_close(struct trash *trash)
 bool trash_make_room(const struct setting *setting, uint64_t bytes)
 {
 	const struct deadline deadline = deadline_in(TRASH_WAIT_MS);
-	struct trash *t = trash_of(setting);
+	struct trash *t = &setting->history->trash;
 	AUTO_CLOSE int store = -1;
 	struct trash_disk disk;
 	uint64_t yielded;
@@ -355,24 +350,23 @@ bool trash_make_room(const struct setting *setting, uint64_t bytes)
 		return false;
 	disk = trash_measure_disk(store, 0);
 	if ((disk.spare >= (int64_t)bytes && disk.spare_inodes >= 0) ||
-	    (t && bytes > disk.free + t->usage.bytes))
+	    bytes > disk.free + t->usage.bytes)
 		return false;
 	yielded = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_log_yielded(setting, yielded);
-	if (t && deadline_passed(&deadline))
+	if (deadline_passed(&deadline))
 		t->wanted = bytes;
-	if (t)
-		t->measured = 0;
+	t->measured = 0;
 	trash_maintain(setting);
 	return yielded;
 }
 
 bool trash_give_way(const struct setting *setting)
 {
-	const struct trash *t = trash_of(setting);
+	const struct trash *t = &setting->history->trash;
 	AUTO_CLOSE int store = -1;
 
-	return t && !trash_open(setting->config, false, &store, NULL) &&
+	return !trash_open(setting->config, false, &store, NULL) &&
 	       trash_make_room(setting, trash_measure_disk(store, 0).free + t->usage.bytes / 4);
 }
 
@@ -383,7 +377,7 @@ int trash_put(const struct setting *setting, int *store, const struct conflicts_
 	/* A link would follow later writes to the file's other names. Snapshots share all files. */
 	const bool copy = config->hard_links && config->mode == CONFIG_LIVE && entry_is_file(e) &&
 			  e->st.stx_nlink > 1 && e->st.stx_size <= TRASH_COPY_MAX;
-	struct trash *t = trash_of(setting);
+	struct trash *t = &setting->history->trash;
 	int r = -ENOSPC;
 
 	if (!config->trash_age)
@@ -396,7 +390,7 @@ int trash_put(const struct setting *setting, int *store, const struct conflicts_
 		if (!r)
 			r = conflicts_save(*store, set, top, e, copy && !attempt);
 	}
-	if (r > 0 && t) {
+	if (r > 0) {
 		const uint64_t least = trash_measure_disk(*store, config->trash_limit != 0).least;
 
 		t->usage.bytes += trash_bytes(e);

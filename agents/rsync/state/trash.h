@@ -12,7 +12,7 @@
  *  - The trash exceeds its size limit. Those with the most newer trash in their own directories go
  *    first, so that sessions and logs displace only each other.
  *
- * Expiry keeps its state in the history (rsync/state/history.h); without one, nothing expires.
+ * Expiry keeps its state in the history (rsync/state/history.h).
  */
 #pragma once
 
