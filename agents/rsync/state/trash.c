@@ -29,12 +29,13 @@
 #define TRASH_COPY_MAX (16U << 20) /* largest file copied; copying blocks the event loop */
 #define TRASH_WAIT_MS 200	   /* how long discarding may block the event loop */
 #define TRASH_WARNING_S 3600
+#define TRASH_RECURRENCE 64
 #define TRASH_COUNTERS 16384
 #define TRASH_RANKS 512
 
 struct trash_disk {
 	int64_t spare, spare_inodes; /* free space beyond the reserve; negative if it is short */
-	uint64_t size, free;	     /* bytes; the size is 0 if unknown */
+	uint64_t size, free;	     /* bytes, as root sees them; the size is 0 if unknown */
 	uint64_t least;		     /* the minimum cost of an entry */
 };
 
@@ -43,6 +44,7 @@ struct trash_counter {
 	uint64_t hash;
 	uint64_t cost, newer; /* `newer` excludes the set with the number `set` */
 	int set;
+	unsigned sets; /* the number of sets in `newer`, up to TRASH_RECURRENCE */
 };
 
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
@@ -91,8 +93,8 @@ static struct trash_disk trash_measure_disk(int store, uint64_t limit)
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
 		return d;
 	d.size = (uint64_t)fs.f_blocks * fs.f_frsize;
-	d.free = (uint64_t)fs.f_bavail * fs.f_frsize;
-	d.spare = (int64_t)(d.free - MIN(d.size / 20, TRASH_RESERVE_BYTES));
+	d.free = (uint64_t)fs.f_bfree * fs.f_frsize;
+	d.spare = (int64_t)(fs.f_bavail * fs.f_frsize - MIN(d.size / 20, TRASH_RESERVE_BYTES));
 	d.spare_inodes = (int64_t)(fs.f_favail - MIN(fs.f_files / 20, TRASH_RESERVE_INODES));
 	/* A tenth of the disk then also means at most a tenth of its inodes. */
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES)
@@ -161,7 +163,8 @@ static uint64_t trash_discard_oldest(int store, time_t expired, uint64_t wanted,
 
 /*
  * Adds a cost to the counters of a path and its parents. Returns the sum of what newer sets have
- * added to them. Paths that share a counter wear each other down, so the costly one keeps it.
+ * added to each, times the number of those sets: churn recurs, and an accident does not. Paths that
+ * share a counter wear each other down, so the costly one keeps it.
  */
 static uint64_t trash_count(struct trash_sweep *s, const char *path, int set, uint64_t cost)
 {
@@ -179,11 +182,13 @@ static uint64_t trash_count(struct trash_sweep *s, const char *path, int set, ui
 		}
 		if (c->hash != hash)
 			*c = (struct trash_counter){.hash = hash, .set = set};
-		if (c->set != set)
+		if (c->set != set && c->newer != c->cost) {
 			c->newer = c->cost;
+			c->sets += c->sets < TRASH_RECURRENCE;
+		}
 		c->set = set;
 		c->cost += cost;
-		newer += c->newer;
+		newer += c->newer * c->sets;
 	}
 	return newer;
 }
@@ -229,7 +234,8 @@ static bool trash_visit(struct trash_sweep *s, const struct conflicts_sets *sets
 				discarded = !conflicts_remove(s->store, e) || discarded;
 				continue;
 			}
-			(void)trash_count(s, path, i, cost);
+			if (!entry_is_directory(e))
+				(void)trash_count(s, path, i, cost);
 			s->usage.bytes += trash_bytes(e);
 			s->usage.cost += cost;
 		}
@@ -367,7 +373,8 @@ bool trash_give_way(const struct setting *setting)
 	AUTO_CLOSE int store = -1;
 
 	return !trash_open(setting->config, false, &store, NULL) &&
-	       trash_make_room(setting, trash_measure_disk(store, 0).free + t->usage.bytes / 4);
+	       trash_make_room(setting, (uint64_t)MAX(trash_measure_disk(store, 0).spare, 0) +
+						t->usage.bytes / 4);
 }
 
 int trash_put(const struct setting *setting, int *store, const struct conflicts_set *set, int top,
