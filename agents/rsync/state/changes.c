@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "rsync/config.h"
 
 #define PATH_LIMIT 4096 /* PATH_MAX, with the NUL */
@@ -32,20 +33,10 @@ bool changes_accepts(const char *path)
 	}
 }
 
-/* FNV-1a. */
-static uint32_t changes_hash(const char *path)
-{
-	uint32_t hash = 2166136261U;
-
-	for (; *path; path++)
-		hash = (hash ^ (unsigned char)*path) * 16777619U;
-	return hash;
-}
-
 /* Returns the path's slot, or the free slot where it would go. At least half of the slots are free. */
 static uint32_t *changes_slot(const struct changes *changes, const char *path)
 {
-	size_t at = changes_hash(path) & (changes->slot_count - 1);
+	size_t at = hash_text(path) & (changes->slot_count - 1);
 
 	while (changes->slots[at] && strcmp(changes->items[changes->slots[at] - 1].path, path))
 		at = (at + 1) & (changes->slot_count - 1);

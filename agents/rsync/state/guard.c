@@ -146,7 +146,7 @@ int guard_set_anchor(const char *directory, struct guard_anchor *ret_anchor)
 	return 0;
 }
 
-static int guard_check(const struct rsync_config *config, const struct guard_view *view,
+int guard_check_target(const struct rsync_config *config, const struct guard_view *view,
 		       uint64_t generation, struct fault *fault)
 {
 	const char *d = config->directory;
@@ -166,16 +166,10 @@ static int guard_check(const struct rsync_config *config, const struct guard_vie
 	return 0;
 }
 
-int guard_check_target(const struct rsync_config *config, const struct guard_view *view,
-		       uint64_t generation, struct fault *fault)
-{
-	return guard_check(config, view, generation, fault);
-}
-
 int guard_check_source(const struct rsync_config *config, const struct guard_view *view,
 		       uint64_t generation, struct fault *fault)
 {
-	int r = guard_check(config, view, generation, fault);
+	int r = guard_check_target(config, view, generation, fault);
 
 	if (r)
 		return r;

@@ -2,15 +2,11 @@
 
 #include "rsync/target/disk.h"
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <unistd.h>
 
-#include "base/attr.h"
 #include "rsync/state/own_directory.h"
+#include "rsync/state/walk.h"
 
 #define DISK_FEW 64 /* filesystems refuse to allocate their last few blocks */
 
@@ -22,28 +18,17 @@ void disk_drop_parts(const char *tree, const char *name)
 	(void)own_directory_sweep(tree, path);
 }
 
-static void disk_close_directory(DIR **directory)
-{
-	if (*directory)
-		(void)closedir(*directory);
-}
-
 uint64_t disk_arrived(const char *tree, const char *name)
 {
-	CLEANUP(disk_close_directory) DIR *directory = NULL;
+	AUTO_WALK struct walk walk = WALK_INIT;
 	AUTO_CLOSE int fd = -1;
 	uint64_t most = 0;
-	struct stat st;
 
 	if (own_directory_open(tree, name, &fd, NULL))
 		return 0;
-	directory = fdopendir(fd);
-	if (directory)
-		(void)TAKE_FD(fd);
-	for (const struct dirent *e; directory && (e = readdir(directory));)
-		if (!fstatat(dirfd(directory), e->d_name, &st, AT_SYMLINK_NOFOLLOW) &&
-		    S_ISREG(st.st_mode) && (uint64_t)st.st_size > most)
-			most = (uint64_t)st.st_size;
+	for (walk_start(&walk, fd, "", NULL); walk_next(&walk); walk.descend = false)
+		if (entry_is_file(&walk.entry) && walk.entry.st.stx_size > most)
+			most = walk.entry.st.stx_size;
 	return most;
 }
 
