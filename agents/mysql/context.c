@@ -352,8 +352,12 @@ int context_read_ledger(struct context *ctx)
 		return 0;
 	if (!ledger_is_storable(&ctx->ledger))
 		return copies.stored.epoch ? ledger_store_offer(&store, &copies.stored) : 0;
-	if (context_store_ledger(ctx) || !ctx->holders.count || ctx->call->probe ||
-	    context_is_action(ctx, "start"))
+	/*
+	 * The offered copy decides only without an announcement, and starts and probes renew it then.
+	 * A notification therefore skips the update: the new primary's commits wait for this replica.
+	 */
+	if ((context_store_ledger(ctx) && !context_is_action(ctx, "notify")) ||
+	    !ctx->holders.count || ctx->call->probe || context_is_action(ctx, "start"))
 		return ledger_store_offer(&store, &ctx->ledger);
 	return 0;
 }

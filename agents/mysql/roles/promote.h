@@ -6,8 +6,9 @@
  */
 #pragma once
 
-#include "base/buf.h"
 #include <stdbool.h>
+
+#include "base/buf.h"
 
 struct context;
 

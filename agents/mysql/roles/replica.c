@@ -31,6 +31,7 @@
  */
 #define REPLICA_RELAX_FROM 500
 #define REPLICA_POLL_MS 20
+#define REPLICA_EXIT_MS 4
 #define REPLICA_WAIT_MS 1000
 #define REPLICA_NO_RELAY_LOG 1872 /* ER_REPLICA_AM_INIT_REPOSITORY */
 
@@ -49,20 +50,25 @@
  */
 static int replica_kill_receiver(struct context *ctx)
 {
+	static const char receivers[] =
+		"SELECT id FROM information_schema.processlist WHERE command = 'Slave_IO'";
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r;
 
 	if (ctx->dialect->gtid != GTID_MARIADB || !ctx->view.semi_replica)
 		return 0;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT id FROM information_schema.processlist WHERE command = 'Slave_IO'");
+	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s", receivers);
 	if (r || rows_count(&rows) != 1) /* other channels are not ours */
 		return r;
 	if (context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
 		/* The thread may have exited; STOP SLAVE reports real errors. */
 		*ctx->fault = FAULT_INIT;
-	(void)poll(NULL, 0, REPLICA_POLL_MS);
-	return 0;
+	/* If its source answers, the thread is gone much sooner. */
+	for (int ms = 0; !r && rows_count(&rows) && ms < REPLICA_POLL_MS; ms += REPLICA_EXIT_MS) {
+		(void)poll(NULL, 0, REPLICA_EXIT_MS);
+		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s", receivers);
+	}
+	return r;
 }
 
 int replica_freeze(struct context *ctx)
