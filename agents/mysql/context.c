@@ -114,9 +114,15 @@ const struct config_node *context_other_primary(const struct context *ctx)
 
 bool context_is_primary(const struct context *ctx)
 {
-	return ctx->state.state == STATE_WRITER && ctx->state.ledger.epoch == ctx->ledger.epoch &&
-	       (context_is_dual_primary(ctx) ? node_names_has(&ctx->ledger.sync, ctx->self) :
-					       !strcmp(ctx->ledger.writer, ctx->self));
+	const long long ahead = ctx->ledger.epoch - ctx->state.ledger.epoch;
+	const bool named = !strcmp(ctx->ledger.writer, ctx->self);
+
+	if (ctx->state.state != STATE_WRITER)
+		return false;
+	if (!context_is_dual_primary(ctx))
+		return named && !ahead;
+	/* A takeover stores its epoch before quorate.state, and a monitor may run in between. */
+	return node_names_has(&ctx->ledger.sync, ctx->self) && (!ahead || (named && ahead == 1));
 }
 
 bool context_has_source(const struct view *view, const struct config_node *node)
