@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 #
-# The write pause that clients see during a switchover, for mysql and ocf:heartbeat:mariadb, and after a crash of mysql's
-# primary. The agents alternate twice; each turn is LAB_ROUNDS switchovers in a new cluster (measure-mysql.sh).
+# The write pause that clients see during a switchover and after a crash of the primary's server, for mysql and
+# ocf:heartbeat:mariadb. The agents alternate twice; each turn is LAB_ROUNDS of both in a new cluster (measure-mysql.sh).
+# The floor is the time that Pacemaker needs for the same role change of an agent that does nothing.
 
 name_mysql-switchover() { name_mysql; }
-floor_mysql-switchover() { :; }
+floor_mysql-switchover() { echo floor; }
 packages_mysql-switchover() { packages_mysql; }
 need_mysql-switchover() { need_mysql; }
 inside_mysql-switchover() { :; }
@@ -19,9 +20,11 @@ outside_mysql-switchover() {
 		agent_is "$who"
 		measure "$title: a primary and two replicas" mysql_begin
 		measure "$title: switchovers" measure_switchovers
-		[[ $who != us ]] || measure "$title: crashes" measure_crashes
+		measure "$title: crashes" measure_crashes
 		mysql_down
 	done
+	measure 'an agent that does nothing' measure_floor
+	mysql_down
 }
 
 commits_reach() {
@@ -64,12 +67,55 @@ measure_switchovers() {
 	on n1 crm_resource --resource db-clone --clear >>"$WORK/complaints"
 }
 
-# The table compares these with the same agent's switchovers.
+# A cluster that does not repair its crashed node is set up again.
 measure_crashes() {
 	local round since
 	for ((round = 0; round < lab_rounds; round++)); do
 		mysql_rest
-		until_true 60 mysql_ready && write_pause kill_server "$writer" || return
-		echo "switchover1 peer $REPLY"
+		until_true 30 mysql_ready || { mysql_end && mysql_begin; } || return
+		write_pause kill_server "$writer" || return
+		sample crash "$REPLY"
+	done
+}
+
+# floor_time ACTION: when a node last ran that action.
+floor_time() {
+	local node
+	for node in n1 n2 n3; do
+		on "$node" cat /var/log/floor.log
+	done | sort -n | awk -v action="$1" '$2 == action { last = $1 } END { print last }'
+}
+
+floor_promoted_since() {
+	REPLY=$(floor_time promote)
+	((${REPLY:-0} > $1))
+}
+
+# A switchover counts from the demotion. A crash counts from its report, so it includes no time for detection.
+measure_floor() {
+	local round node since
+	WORK=$(mktemp -d)
+	install -D "$TOP/tests/bench/floor-agent" "$WORK/agents/floor-agent"
+	export LAB=mb-$((BASHPID % 100000)) LAB_OWNER=$$ LAB_AGENTS=$WORK/agents
+	trap mysql_down EXIT
+	lab up 3 >>"$WORK/complaints" 2>&1 || return
+	for node in n1 n2 n3; do
+		on n1 crm_attribute --node "$node" --lifetime forever --name master-db --update 1 || return
+	done
+	on n1 pcs resource create db ocf:quorate:floor-agent op monitor interval=2s \
+		monitor interval=1s role=Promoted promotable notify=true >>"$WORK/complaints" &&
+		until_true 60 floor_promoted_since 0 || return
+	for ((round = 0; round < 2 * lab_rounds; round++)); do
+		mysql_rest
+		writer=$(on n1 crm_mon -1 | sed -n 's/.*\* Promoted: \[ \(n[123]\) \]$/\1/p')
+		node=n$((${writer#n} % 3 + 1)) since=${EPOCHREALTIME/./}
+		on n1 crm_resource --resource db-clone --move --promoted --node "$node" >>"$WORK/complaints" &&
+			sleep 1 && until_true 60 floor_promoted_since "$since" || return
+		echo "switchover2 floor $((REPLY - $(floor_time demote)))"
+		mysql_rest
+		since=${EPOCHREALTIME/./}
+		on "$node" crm_resource --fail --resource db --node "$node" >>"$WORK/complaints" &&
+			sleep 1 && until_true 60 floor_promoted_since "$since" || return
+		echo "crash2 floor $((REPLY - since))"
 	done
 }

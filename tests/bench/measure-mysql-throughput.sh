@@ -2,7 +2,8 @@
 # shellcheck shell=bash
 #
 # The cost of waiting for a replica at every commit: sysbench against three servers under the agent, and against the same
-# servers replicating asynchronously without an agent. The two alternate LAB_ROUNDS times, each time in a new cluster.
+# servers replicating asynchronously without an agent, or under the agent without its commit probe. They alternate
+# LAB_ROUNDS times, each time in a new cluster.
 
 name_mysql-throughput() { name_mysql; }
 floor_mysql-throughput() { :; }
@@ -16,7 +17,10 @@ outside_mysql-throughput() {
 	agent_is us
 	for ((round = 0; round < lab_rounds; round++)); do
 		mysql_open
-		measure 'sysbench: under the agent' measure_semisync
+		measure 'sysbench: under the agent' measure_semisync 'us probe.us'
+		mysql_down
+		mysql_open
+		mysql_extra=commit_probe=false measure 'sysbench: without the probe' measure_semisync probe.peer
 		mysql_down
 		mysql_open
 		measure 'sysbench: asynchronous replication' measure_async
@@ -34,7 +38,7 @@ both_acknowledge() {
 
 # The server's counters confirm that each side ran in the mode that it is listed under.
 measure_semisync() {
-	mysql_begin && until_true 30 both_acknowledge && run_workloads us &&
+	mysql_begin && until_true 30 both_acknowledge && run_workloads "$1" &&
 		both_acknowledge && [[ $(semisync_status no_tx) == 0 ]]
 }
 
@@ -67,13 +71,15 @@ await_replicas() {
 	done
 }
 
-# run_workloads SIDE: prints one sample for each workload.
+# run_workloads SIDES: prints one sample for each workload and side. A side is [KEY PREFIX.]WHO.
 run_workloads() {
-	local key output
+	local key output side
 	run_sysbench oltp_write_only prepare >/dev/null && await_replicas || return
 	for key in oltp_write_only.{1,16} oltp_read_write.16; do
 		output=$(run_sysbench --threads="${key#*.}" --time=5 "${key%.*}" run) && await_replicas || return
 		[[ $output =~ transactions:\ +[0-9]+\ +\(([0-9]+) ]] || return
-		echo "$key $1 ${BASH_REMATCH[1]}"
+		for side in $1; do
+			echo "${side%"${side##*.}"}$key ${side##*.} ${BASH_REMATCH[1]}"
+		done
 	done
 }

@@ -135,7 +135,7 @@ mysql_parameters() {
 	case $agent in
 	*quorate*)
 		parameters+=("node_list=n1=192.0.2.1 n2=192.0.2.2 n3=192.0.2.3"
-			replication_passwd_file=/var/log/repl.secret)
+			replication_passwd_file=/var/log/repl.secret ${mysql_extra:+"$mysql_extra"})
 		;;
 	*mariadb) parameters+=("replication_passwd=$mysql_password" "node_list=n1 n2 n3" test_user=root) ;;
 	*) parameters+=("replication_passwd=$mysql_password" test_user=root) ;;
