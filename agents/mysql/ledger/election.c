@@ -117,7 +117,7 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 	if (missing && !strcmp(missing, LEDGER_OUTSIDE)) {
 		(void)fault_set(
 			fault, FAULT_GENERIC, -EAGAIN,
-			"cannot elect a primary: a client outside node_list acknowledged commits of %s; start that node, or see quorate-mysql force-election",
+			"cannot elect a primary: a replica outside node_list acknowledged commits; start %s, or see quorate-mysql force-election",
 			ledger->writer);
 		return ELECTION_INCOMPLETE;
 	}

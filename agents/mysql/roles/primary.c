@@ -204,6 +204,7 @@ static int primary_observe_replicas(struct context *ctx, long long patience_ms,
 {
 	int r = context_observe(ctx);
 	const long long clients = ctx->view.semi_clients;
+	bool denied;
 
 	facts->waits = ctx->view.semi_writer;
 	if (!r && gtid_unite(&survey->position, &ctx->view.executed))
@@ -211,12 +212,18 @@ static int primary_observe_replicas(struct context *ctx, long long patience_ms,
 	if (!r && clients)
 		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &survey->replicas, "%s",
 			    ctx->dialect->replicas);
+	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
+	denied = r == -EREMOTEIO;
+	if (denied) {
+		context_log_fault(ctx, LOG_DEBUG);
+		r = 0;
+	}
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
 
 		if (!strcmp(node->name, ctx->self))
 			continue;
-		if (primary_lists(&survey->replicas, "Host", node->name))
+		if (denied || primary_lists(&survey->replicas, "Host", node->name))
 			(void)node_names_add(&survey->clients, node->name);
 		if (!node_names_has(&facts->stopped, node->name) &&
 		    !node_names_has(&facts->starting, node->name) &&
