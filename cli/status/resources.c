@@ -163,6 +163,26 @@ static json_t *entry_copy(const struct entry *entry, const char *node)
 				   json_null());
 }
 
+/* Returns the nodes' reports of paths that are not replicated, or NULL if there are none. */
+static json_t *entry_omissions(const struct entry *entry)
+{
+	static const char start[] = "not replicated: ";
+	const json_t *reports = json_object_get(entry->daemon, "nodes");
+	AUTO_JSON json_t *omissions = json_array();
+
+	for (size_t i = 0; i < json_array_size(reports); i++) {
+		const json_t *report = json_array_get(reports, i);
+		const char *text = daemon_status_text(report, "error");
+
+		if (!strncmp(text, start, strlen(start)))
+			(void)json_array_append_new(omissions,
+						    json_pack("{s:s, s:s}", "node",
+							      daemon_status_text(report, "node"),
+							      "paths", text + strlen(start)));
+	}
+	return json_array_size(omissions) ? TAKE(omissions) : NULL;
+}
+
 static json_t *entry_directory(struct entry *entry)
 {
 	AUTO_JSON json_t *nodes = entry_nodes(entry, "Unpromoted");
@@ -171,9 +191,9 @@ static json_t *entry_directory(struct entry *entry)
 	for (size_t i = 0; i < json_array_size(nodes); i++)
 		(void)json_array_append_new(
 			copies, entry_copy(entry, json_string_value(json_array_get(nodes, i))));
-	return json_pack("{s:s, s:s, s:o, s:o}", "resource", entry->id, "directory",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "resource", entry->id, "directory",
 			 entry_parameter(entry, "directory"), "node", entry_node(entry), "copies",
-			 copies);
+			 copies, "omitted", entry_omissions(entry));
 }
 
 /*

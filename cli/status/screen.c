@@ -166,8 +166,14 @@ static void screen_copies(const json_t *copies, struct buf *text)
 
 static void screen_directory(const json_t *item, struct buf *text)
 {
+	const json_t *omitted = json_object_get(item, "omitted");
+
 	buf_addf(text, "%s %s", screen_node(item), screen_get(item, "directory"));
 	screen_copies(json_object_get(item, "copies"), text);
+	for (size_t i = 0; i < json_array_size(omitted); i++)
+		buf_addf(text, "; not replicated on %s: %s",
+			 screen_get(json_array_get(omitted, i), "node"),
+			 screen_get(json_array_get(omitted, i), "paths"));
 }
 
 static void screen_database(const json_t *item, struct buf *text)

@@ -278,6 +278,7 @@ static void requests_sync(struct server_request *request, const char *line, stru
 		return;
 	}
 	q->sync = request;
+	publish_query(q->publish); /* for the paths that the source omits */
 	r = target_sync(q->follower->target, !strcmp(line, "allow"), requests_synced, q, &fault);
 	if (r)
 		requests_synced(r, &fault, q);
