@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "mysql/act.h"
@@ -123,6 +124,9 @@ static int mysql_activate(struct call *call, const void *config)
 			r = promote_begin(&ctx);
 		if (!r)
 			mysql_start_watcher(&ctx);
+		/* If a notification follows, it does that, and clients need not wait for it. */
+		if (!r && !getenv("OCF_RESKEY_CRM_meta_notify_promote_uname"))
+			publish_promotion(call);
 		return r;
 	}
 	r = context_execute(&ctx, "SET GLOBAL relay_log_purge=1");

@@ -11,6 +11,7 @@
 #include "mysql/act.h"
 #include "mysql/context.h"
 #include "mysql/observe.h"
+#include "mysql/publish.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/server/process.h"
 #include "ocf/call.h"
@@ -161,6 +162,9 @@ int notify_run(struct call *call)
 	if (!r)
 		r = notify_connect(ctx, o.server);
 	notify_observe(&o);
+	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
+	    node_names_has(&o.candidates, ctx->self))
+		publish_promotion(call);
 	if (!r)
 		r = act_run(&o);
 	if (!r && o.follow) {

@@ -152,13 +152,24 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 	return (int)score;
 }
 
-void publish_decline_promotion(struct call *call)
+/* Sets the score outside a monitor. Returns the result of published_set(). */
+static int publish_set_score(struct call *call, int value)
 {
 	char name[sizeof(call->instance) + 8], score[16];
 
 	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
-	(void)snprintf(score, sizeof(score), "%d", SCORE_UNELECTABLE);
+	(void)snprintf(score, sizeof(score), "%d", value);
 	call_keep(call, "score", score);
-	if (published_set(call, name, score) == PUBLISHED_SENT)
+	return published_set(call, name, score);
+}
+
+void publish_decline_promotion(struct call *call)
+{
+	if (publish_set_score(call, SCORE_UNELECTABLE) == PUBLISHED_SENT)
 		(void)poll(NULL, 0, PUBLISH_DELIVERY_MS);
+}
+
+void publish_promotion(struct call *call)
+{
+	(void)publish_set_score(call, SCORE_PRIMARY);
 }

@@ -22,3 +22,9 @@ void publish_unreadable(struct call *call, const struct mysql_config *config);
  * the promote action, unless it arrives too late.
  */
 void publish_decline_promotion(struct call *call);
+
+/*
+ * Gives a promoted node the primary's score before its first monitor. With the score that it had as
+ * a replica, Pacemaker could demote it in favour of a node that has caught up meanwhile.
+ */
+void publish_promotion(struct call *call);
