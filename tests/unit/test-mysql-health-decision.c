@@ -143,6 +143,19 @@ static void test_a_stall_is_released_if_any_node_reaches_the_primary(void **stat
 	expect(&s, 0, PROBLEM_NONE, false, false);
 }
 
+static void test_a_stall_is_not_released_on_doubtful_storage(void **state)
+{
+	struct scene s;
+
+	set_up(&s, "a,b,c");
+	s.facts.idle = s.facts.stalled = HEALTH_IDLE_MS - 1;
+	s.facts.storage_untested = true;
+	expect(&s, 0, PROBLEM_NONE, true, false);
+	s.facts.storage_untested = false;
+	s.facts.storage_failed = true;
+	expect(&s, 0, PROBLEM_NONE, true, false);
+}
+
 static void test_a_cut_off_primary_keeps_its_replicas_in_sync(void **state)
 {
 	struct scene s;
@@ -257,6 +270,7 @@ int main(void)
 		cmocka_unit_test(test_failed_storage_is_left_after_the_timeout),
 		cmocka_unit_test(test_locks_and_overload_are_only_reported),
 		cmocka_unit_test(test_a_stall_is_released_if_any_node_reaches_the_primary),
+		cmocka_unit_test(test_a_stall_is_not_released_on_doubtful_storage),
 		cmocka_unit_test(test_a_cut_off_primary_keeps_its_replicas_in_sync),
 		cmocka_unit_test(test_clients_keep_an_unreachable_primary),
 		cmocka_unit_test(test_a_shared_fault_causes_no_failover),

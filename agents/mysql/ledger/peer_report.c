@@ -35,7 +35,8 @@ static const struct {
 	[PROBLEM_PROBE] = {"probe",
 			   "the commit probe cannot write to mysql.quorate_heartbeat; see the log"},
 	[PROBLEM_STORAGE] = {"storage", "cannot commit: the storage hangs, fails or is full"},
-	[PROBLEM_UNREACHABLE] = {"unreachable", "no other node can connect to the primary's port"},
+	[PROBLEM_UNREACHABLE] = {"unreachable",
+				 "no other node can connect to the port of the primary"},
 };
 
 const char *primary_problem_text(long long problem)

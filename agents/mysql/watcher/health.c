@@ -378,6 +378,7 @@ static struct health_facts health_facts(const struct watcher *w)
 			 probe == CHECK_UNKNOWN ? PROBE_NONE :
 						  (enum probe_outcome)probe,
 		.storage_failed = storage == CHECK_PENDING || storage == true,
+		.storage_untested = storage == CHECK_UNKNOWN && h->storage.running,
 		.has_committed = !h->untried,
 		.has_clients = h->first_client >= 0 &&
 			       w->server.found.last_client > h->first_client,
@@ -412,8 +413,8 @@ static void health_evaluate(struct watcher *w)
 		h->first_client = w->server.found.last_client;
 	if (!next.since || next.successor || h->failed_at)
 		h->failed_at = next.since ? facts.now : 0;
-	if (facts.idle >= HEALTH_STORAGE_IDLE_MS && facts.probe != PROBE_LOCKED &&
-	    (h->probe.running || facts.probe || facts.stalled))
+	if (facts.stalled || (facts.idle >= HEALTH_STORAGE_IDLE_MS && facts.probe != PROBE_LOCKED &&
+			      (h->probe.running || facts.probe)))
 		health_start_storage_test(w);
 }
 

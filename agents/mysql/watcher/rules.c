@@ -104,10 +104,13 @@ static enum primary_problem health_problem(const struct health_facts *f)
 
 struct health_decision health_decide(const struct health_facts *f, long long since)
 {
-	struct health_decision d = {.problem = health_problem(f),
-				    .hold = f->stalled && f->stalled < HEALTH_DIAGNOSIS_MS};
+	struct health_decision d = {.problem = health_problem(f)};
 	bool overdue, stays;
 
+	/* A change of the in-sync set would block on failed storage, with the instance lock. */
+	d.hold = d.problem == PROBLEM_STORAGE ||
+		 (f->stalled &&
+		  (f->stalled < HEALTH_DIAGNOSIS_MS || f->storage_untested || f->storage_failed));
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
 	d.since = since ? since : f->now;
@@ -123,8 +126,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	stays |= !d.successor || !f->has_committed;
 	overdue = f->timeout && f->now - d.since >= f->timeout + HEALTH_DEMOTION_MS;
 	d.step_down = !stays && f->timeout && f->now - d.since >= f->timeout;
-	/* A change of the in-sync set would block on the failed storage, with the instance lock. */
-	d.hold |= d.problem == PROBLEM_STORAGE || (!stays && !overdue);
+	d.hold |= !stays && !overdue;
 	return d;
 }
 

@@ -53,9 +53,10 @@ struct health_facts {
 	long long
 		stalled; /* for how long commits have waited for an acknowledgement; 0: they do not */
 	enum probe_outcome probe;
-	bool storage_failed; /* a test write fails or hangs */
-	bool has_committed;  /* since its promotion */
-	bool has_clients;    /* a remote client has connected while no node could */
+	bool storage_failed;   /* a test write fails or hangs */
+	bool storage_untested; /* the first test write is in progress */
+	bool has_committed;    /* since its promotion */
+	bool has_clients;      /* a remote client has connected while no node could */
 };
 
 struct health_decision {
