@@ -148,6 +148,7 @@ static int act_prepare_vote(struct observation *o)
 	struct context *ctx = &o->ctx;
 	int r = replica_freeze(ctx);
 
+	publish_start_grace(ctx->call);
 	if (!r && ctx->view.applying)
 		r = proof_publish(ctx);
 	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !act_candidate_needs_relay_log(o))

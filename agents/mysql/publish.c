@@ -48,6 +48,11 @@ void publish_unreadable(struct call *call, const struct mysql_config *config)
 		publish_reader(call, config, false);
 }
 
+void publish_start_grace(struct call *call)
+{
+	(void)timer_track(call, PUBLISH_GRACE, true);
+}
+
 static bool publish_is_readable(struct call *call, enum decide_readers readers)
 {
 	const long long grace = timer_track(call, PUBLISH_GRACE, readers == READERS_GRACE);

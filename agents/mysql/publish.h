@@ -28,3 +28,6 @@ void publish_decline_promotion(struct call *call);
  * a replica, Pacemaker could demote it in favour of a node that has caught up meanwhile.
  */
 void publish_promotion(struct call *call);
+
+/* Starts the readers' grace period when a notification stops the receiver; a monitor may come late. */
+void publish_start_grace(struct call *call);
