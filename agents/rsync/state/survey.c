@@ -15,7 +15,6 @@
 #include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
 
-#define SURVEY_PAUSE_MIN_MS 5000
 #define SURVEY_PAUSE_MAX_MS 3600000
 #define SURVEY_NAMED 20			     /* further omitted paths are only counted */
 #define SURVEY_LIVE_NS (7200 * 1000000000LL) /* how long a database stays live after a write */
@@ -108,9 +107,7 @@ static void survey_finish(struct survey *s)
 	if (deadline_now() - s->written > SURVEY_LIVE_NS)
 		buf_clear(&s->database);
 	survey_end(s);
-	(void)loop_timer_set(&s->step,
-			     SURVEY_PAUSE_MIN_MS +
-				     (pause < SURVEY_PAUSE_MAX_MS ? pause : SURVEY_PAUSE_MAX_MS));
+	s->due = deadline_in(pause < SURVEY_PAUSE_MAX_MS ? (int)pause : SURVEY_PAUSE_MAX_MS);
 }
 
 static void survey_step(void *data)
@@ -140,6 +137,12 @@ static void survey_step(void *data)
 		survey_finish(s);
 }
 
+void survey_maintain(struct survey *s)
+{
+	if (s->top < 0 && deadline_passed(&s->due))
+		survey_step(s);
+}
+
 void survey_refresh(struct survey *s)
 {
 	if (s && s->top < 0 && s->cost < WALK_SLICE_MS * 1000000LL)
@@ -158,7 +161,8 @@ void survey_set_role(struct survey *s, bool source)
 	s->source = source;
 	buf_clear(&s->database);
 	survey_end(s);
-	(void)loop_timer_set(&s->step, SURVEY_PAUSE_MIN_MS);
+	loop_timer_clear(&s->step);
+	s->due = deadline_in(0);
 }
 
 void survey_open(struct survey *s, const struct setting *setting)

@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/deadline.h"
 #include "daemon/loop.h"
 #include "rsync/state/walk.h"
 
@@ -26,7 +27,8 @@ struct survey {
 	const struct setting *setting;
 	bool source;
 	struct loop_timer step;
-	int top; /* -1 between two surveys */
+	struct deadline due; /* of the next survey */
+	int top;	     /* -1 between two surveys */
 	struct walk walk;
 	struct buf found;
 	size_t count;
@@ -36,6 +38,9 @@ struct survey {
 
 void survey_open(struct survey *survey, const struct setting *setting);
 void survey_close(struct survey *survey); /* also accepts a zeroed struct */
+
+/* Starts a survey if one is due. Call it every few seconds. */
+void survey_maintain(struct survey *survey);
 
 /* Returns the more important of the two results, or "". */
 const char *survey_note(const struct survey *survey);
