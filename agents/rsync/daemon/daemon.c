@@ -199,6 +199,7 @@ static void daemon_tick(void *data)
 	election_check(&d->election);
 	role_change_follow(&d->role_change);
 	own_directory_protect(d->instance.config->directory);
+	survey_maintain(&d->instance.survey);
 	trash_maintain(&d->instance.setting);
 	history_find_conflicts(&d->copy.history, d->instance.config);
 }
@@ -237,6 +238,7 @@ static void daemon_members(bool source_left, void *data)
 {
 	struct daemon *d = data;
 
+	d->role_change.checkpoint_due = true;
 	if (source_left)
 		follower_lose_source(&d->follower);
 	election_check(&d->election);

@@ -20,6 +20,7 @@
 #define LOCAL_COPY_PARENT "/var/lib/quorate" /* parent of LEDGER_DIRECTORY */
 /* The kernel writes dirty pages back after this time anyway, so a checkpoint adds little I/O. */
 #define LOCAL_COPY_CHECKPOINT_MS 30000
+#define LOCAL_COPY_RETRY_MS 1000
 
 struct local_copy_flush { /* owned by the thread until it is done */
 	struct local_copy *copy;
@@ -136,7 +137,7 @@ static void local_copy_flush_start(void *data)
 		attr_close(&flush->directory);
 		free(flush);
 	}
-	local_copy_checkpoint_soon(copy, false);
+	(void)loop_timer_set(&copy->save, LOCAL_COPY_RETRY_MS);
 }
 
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)

@@ -85,7 +85,9 @@ static bool role_change_announce(const struct changes *changes, void *data)
 	if (!changes->full)
 		ledger->lineage.changed = *at;
 	inventory_note(&c->inventory, changes, c->role == ROLE_DEMOTING);
-	local_copy_checkpoint_soon(c->copy, false);
+	/* After a power failure, the state file must show that a node which had left is outdated. */
+	local_copy_checkpoint_soon(c->copy, c->checkpoint_due);
+	c->checkpoint_due = c->checkpoint_due && changes->full;
 	publish_state_soon(c->publish);
 	return true;
 }

@@ -40,9 +40,10 @@ struct role_change {
 	enum node_role role;
 	struct source *source; /* while the node is the source and there is quorum */
 	struct inventory inventory;
-	uint32_t certified; /* MESSAGE_NAMED and MESSAGE_ADDRESSED, from the certificate */
-	bool paused;	    /* the source announces itself as a target; see role_change_pause() */
-	bool failing;	    /* the source has a problem, described in local_copy.text */
+	uint32_t certified;  /* MESSAGE_NAMED and MESSAGE_ADDRESSED, from the certificate */
+	bool paused;	     /* the source announces itself as a target; see role_change_pause() */
+	bool checkpoint_due; /* at the next change, because the membership has changed */
+	bool failing;	     /* the source has a problem, described in local_copy.text */
 	struct loop_timer step;
 	long long step_until; /* timeout of the pending role change, in clock_seconds() */
 	/* extended demotion timeout for targets that are still catching up, in clock_seconds() */
