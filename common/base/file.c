@@ -158,19 +158,6 @@ int file_directory(const char *path)
 	return 0;
 }
 
-int file_directories(const char *path)
-{
-	AUTO_FREE char *part = strdup(path);
-	int r = part ? 0 : -ENOMEM;
-
-	for (char *at = part ? strchr(part + 1, '/') : NULL; !r && at; at = strchr(at + 1, '/')) {
-		*at = '\0';
-		r = file_directory(part);
-		*at = '/';
-	}
-	return r ? r : file_directory(path);
-}
-
 bool file_is_private(const struct stat *st)
 {
 	return S_ISREG(st->st_mode) && (!st->st_uid || st->st_uid == geteuid()) &&

@@ -61,9 +61,6 @@ int file_poke(const char *path, const char *text);
 /* Creates the directory with mode 0755, unless it exists. */
 int file_directory(const char *path);
 
-/* Like file_directory() for an absolute path, but also creates missing parents. */
-int file_directories(const char *path);
-
 /*
  * Returns whether a file is safe for secrets: regular, owned by root or the current user, and
  * without group or other permissions.

@@ -110,9 +110,6 @@ static void test_directory(void **state)
 	assert_int_equal(file_directory(scratch_path(*state, "no/parent")), -ENOENT);
 	scratch_write(*state, "file", "");
 	assert_int_equal(file_directory(scratch_path(*state, "file/below")), -ENOTDIR);
-	assert_int_equal(file_directories(scratch_path(*state, "new/a/b")), 0);
-	assert_int_equal(file_directories(scratch_path(*state, "new/a/b")), 0);
-	assert_int_equal(file_directories(scratch_path(*state, "file/below/a")), -ENOTDIR);
 }
 
 #define TEST(function) cmocka_unit_test_setup_teardown(function, scratch_setup, scratch_teardown)

@@ -114,8 +114,8 @@ static int tls_psk_prepare(struct tls_psk *t, int fd, const struct tls_psk_plan 
 	return fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
 }
 
-int tls_psk_begin(int fd, const struct tls_psk_plan *plan, struct fault *fault,
-		  struct tls_psk **ret_tls)
+static int tls_psk_begin(int fd, const struct tls_psk_plan *plan, struct fault *fault,
+			 struct tls_psk **ret_tls)
 {
 	AUTO_TLS_PSK struct tls_psk *t = calloc(1, sizeof(*t));
 	int r = t ? openssl_load_tls(fault, &t->lib) : -ENOMEM;
@@ -149,7 +149,8 @@ static int tls_psk_set_timeouts(const struct tls_psk *t)
 	return 0;
 }
 
-int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
+/* Returns 0 once connected, the event (POLLIN or POLLOUT) to wait for before the next call, or -errno. */
+static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 {
 	int r;
 

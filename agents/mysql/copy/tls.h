@@ -48,14 +48,6 @@ struct tls_psk_plan {
  */
 int tls_psk_open(int fd, const struct tls_psk_plan *plan, struct fault *fault,
 		 struct tls_psk **ret_tls);
-
-/*
- * The non-blocking form of tls_psk_open(). tls_psk_handshake() returns 0 once connected, the event
- * (POLLIN or POLLOUT) to wait for before calling it again, or -errno as above.
- */
-int tls_psk_begin(int fd, const struct tls_psk_plan *plan, struct fault *fault,
-		  struct tls_psk **ret_tls);
-int tls_psk_handshake(struct tls_psk *tls, struct fault *fault);
 void tls_psk_close(struct tls_psk **tls);
 
 /* Sends one message. Returns 0, or -errno with the fault set. */

@@ -12,7 +12,7 @@
 
 #define LOGFILE_INDEX_LIMIT (1U << 20)
 
-int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault)
+static int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
 	int r = owned_file_open(set->index, set->user, &fd);

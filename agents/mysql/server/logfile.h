@@ -46,9 +46,6 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name);
 
 #define AUTO_LOGFILE_LIST CLEANUP(logfile_list_release)
 
-/* Appends the contents of the index to text. Returns 0, or -errno with the fault set. */
-int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault);
-
 /*
  * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
  * that the caller frees, or NULL if out of memory.

@@ -38,6 +38,7 @@
 #define HEALTH_TABLE "quorate_heartbeat"
 #define HEALTH_NO_TABLE 1146 /* ER_NO_SUCH_TABLE */
 
+#define CHECK_FAILED 1
 #define CHECK_UNKNOWN (-1)
 #define CHECK_PENDING (-2)
 
@@ -343,13 +344,13 @@ void health_describe(const struct watcher *w, struct peer_health *report)
 
 	if (health_is_primary(w))
 		report->problem = h->decision.problem;
-	else if (h->restart_wanted && (storage == CHECK_PENDING || storage == true))
+	else if (h->restart_wanted && (storage == CHECK_PENDING || storage == CHECK_FAILED))
 		report->problem = PROBLEM_STORAGE;
 	for (size_t i = 0; i < h->nodes.count; i++) {
 		const char *node = h->nodes.nodes[i].name;
 		const int result = health_check_result(&h->logins[i]);
 
-		if (result == true)
+		if (result == CHECK_FAILED)
 			(void)node_names_add(&report->unreached, node);
 		else if (result != CHECK_UNKNOWN && h->in_doubt)
 			(void)node_names_add(&report->reached, node);
@@ -377,7 +378,7 @@ static struct health_facts health_facts(const struct watcher *w)
 		.probe = probe == CHECK_PENDING ? PROBE_PENDING :
 			 probe == CHECK_UNKNOWN ? PROBE_NONE :
 						  (enum probe_outcome)probe,
-		.storage_failed = storage == CHECK_PENDING || storage == true,
+		.storage_failed = storage == CHECK_PENDING || storage == CHECK_FAILED,
 		.storage_untested = storage == CHECK_UNKNOWN && h->storage.running,
 		.has_committed = !h->untried,
 		.has_clients = h->first_client >= 0 &&
