@@ -362,6 +362,8 @@ static int cli_conflicts(const struct command_line *line, const char *resource,
 					   "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]");
 	if (name && *name && name[strlen(name) - 1] == '/')
 		name[strlen(name) - 1] = '\0';
+	if (name && !strncmp(name, "./", 2))
+		v.name += 2;
 	r = lookup_one(line, resource, &daemon);
 	if (r)
 		return r;
