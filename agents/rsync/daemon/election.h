@@ -5,10 +5,11 @@
  * Before the first promotion each node may have different content. The one with the most is preferred,
  * so each announces the "weight" of its directory (guard_weigh()).
  *
- * Afterwards, a node may have missed changes while it was stopped or had no quorum. Running nodes report
- * their last change in their state messages. For a stopped one, the agent leaves it in a private node
- * attribute, which Pacemaker keeps while that node is a cluster member. A missed change is kept in the
- * state file, and bars a promotion until this node has caught up or the administrator runs "accept".
+ * Afterwards, a node may have missed changes while it was stopped, stalled or without quorum. Running
+ * nodes report their last change in their state messages. For a stopped one, the agent leaves it in a
+ * private node attribute, which Pacemaker keeps while that node is a cluster member. A missed change
+ * is kept in the state file, and bars a promotion until this node has caught up or the administrator
+ * runs "accept".
  */
 #pragma once
 

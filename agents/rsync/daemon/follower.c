@@ -64,6 +64,7 @@ static void follower_note_whole(struct follower *f, uint64_t sequence)
 static void follower_advance(struct follower *f, uint64_t sequence)
 {
 	struct lineage *own = &f->copy->ledger.lineage;
+	struct position *missed = &f->copy->ledger.missed;
 	const long long settle = FOLLOWER_SETTLE_S + f->instance->config->debounce / 1000;
 
 	if (clock_seconds() - f->settling_since >= settle) {
@@ -73,6 +74,11 @@ static void follower_advance(struct follower *f, uint64_t sequence)
 	}
 	own->changed = f->copy->basis.source.changed;
 	lineage_move(own, sequence);
+	if (missed->generation && !position_is_after(missed, &own->at)) {
+		missed->generation = 0;
+		f->copy->current = true;
+		local_copy_checkpoint_soon(f->copy, true);
+	}
 	if (position_is_after(&own->at, &f->copy->flushed.at))
 		local_copy_checkpoint_soon(f->copy, false);
 }
@@ -231,6 +237,15 @@ void follower_follow(struct follower *f)
 		target_notify_sequence(f->target, source->at.sequence);
 	else
 		follower_begin(f, entry);
+}
+
+bool follower_is_stalled(const struct follower *f)
+{
+	struct target_facts facts = {.stalled = false};
+
+	if (f->following)
+		target_describe(f->target, &facts);
+	return facts.stalled && facts.lag >= ROSTER_LAG_S;
 }
 
 void follower_lose_source(struct follower *f)

@@ -50,6 +50,9 @@ void follower_stop(struct follower *follower);
  */
 void follower_follow(struct follower *follower);
 
+/* Returns whether replication has stalled for longer than a normal lag. */
+bool follower_is_stalled(const struct follower *follower);
+
 /* Call when the source has left without a demotion, before follower_follow(). */
 void follower_lose_source(struct follower *follower);
 

@@ -26,7 +26,7 @@ struct local_copy {
 	struct loop_timer save;
 	struct blocking_job *checkpoint;
 	struct receipts_basis basis;
-	/* it has been in sync or the source since the daemon started or last lost quorum */
+	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool current;
 	bool accepted;		/* the administrator has declared it valid */
 	struct history history; /* used while this node is a target */

@@ -480,6 +480,7 @@ void large_files_describe(const struct large_files *b, struct large_files_facts 
 	for (size_t i = 0; b && i < b->count; i++)
 		if (*b->items[i]->error) {
 			ret_facts->failing = true;
+			ret_facts->refused = ret_facts->refused || b->items[i]->refused;
 			memcpy(ret_facts->text, b->items[i]->error, sizeof(ret_facts->text));
 		}
 }

@@ -36,6 +36,7 @@ struct large_files_facts {
 	 */
 	uint64_t sequence;
 	bool failing;	/* a file cannot be transferred; see `text` */
+	bool refused;	/* its transfer could not start, typically for lack of space */
 	char text[160]; /* the progress or the error, or "" */
 };
 
