@@ -218,7 +218,7 @@ static void daemon_state(const struct roster_entry *now, void *data)
 	const struct roster_entry *source = roster_source(&d->cluster.roster);
 
 	/* Only a live source counts. After a crash every target stalls, and one must take over. */
-	if (now == source && follower_is_stalled(&d->follower))
+	if (source && source->node == now->node && follower_is_stalled(&d->follower))
 		d->copy.current = false;
 	election_note(&d->election, now);
 	d->copy.history.source_refilled = source && source->state.flags & MESSAGE_REFILLED;
