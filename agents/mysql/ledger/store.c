@@ -8,11 +8,11 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "cluster/node_attribute.h"
 #include "mysql/ledger/node_files.h"
 #include "mysql/ledger/tools.h"
 
 #define STORE_OPTION_TOOL "/usr/sbin/crm_attribute"
-#define STORE_ATTRIBUTE_TOOL "/usr/sbin/attrd_updater"
 #define STORE_SUFFIX "ledger"
 #define STORE_NAME_MAX 300
 #define STORE_POLL_MS 5
@@ -27,42 +27,22 @@ static const char *store_name(const struct ledger_store *store, const char *kind
 	return name;
 }
 
-/*
- * Returns the command that queries an attribute on all nodes. It unsets
- * OCF_RESKEY_CRM_meta_on_node, with which attrd_updater of Pacemaker 2.1.5 ignores -A and queries
- * one node.
- */
 static struct tool store_query(const char *name)
 {
-	return (struct tool){.argv = {"/usr/bin/env", "-u", "OCF_RESKEY_CRM_meta_on_node",
-				      STORE_ATTRIBUTE_TOOL, "-n", name, "-Q", "-A"},
-			     .name = STORE_ATTRIBUTE_TOOL,
+	return (struct tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
+			     .name = NODE_ATTRIBUTE_PROGRAM,
 			     .query = true};
-}
-
-/* Cuts the next quoted value out of the line. Returns NULL if the key is missing. */
-static char *store_take(char **line, const char *key)
-{
-	char *found = *line ? strstr(*line, key) : NULL;
-
-	if (!found)
-		return NULL;
-	*line = found + strlen(key);
-	return strsep(line, "\"");
 }
 
 void ledger_store_parse(char *output, struct ledger_copies *copies,
 			void (*add)(struct ledger_copies *, const char *, const struct ledger *))
 {
-	while (output && *output) {
-		char *line = strsep(&output, "\n");
-		const char *node = store_take(&line, " host=\"");
-		const char *value = store_take(&line, " value=\"");
-		struct ledger ledger;
+	const char *node, *value;
+	struct ledger ledger;
 
-		if (node && value && line && !ledger_parse_full(&ledger, value))
+	while (node_attribute_next(&output, &node, &value))
+		if (!ledger_parse_full(&ledger, value))
 			add(copies, node, &ledger);
-	}
 }
 
 static int store_read_attribute(const struct ledger_store *store, const char *kind,
@@ -157,7 +137,7 @@ int ledger_store_announce(const struct ledger_store *store, const struct node_na
 	(void)store_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
 		tools.list[tools.count] =
-			(struct tool){.argv = {STORE_ATTRIBUTE_TOOL, "-n", name, "-p", "-N",
+			(struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-p", "-N",
 					       members->names[tools.count], "-U", text.data}};
 	r = tools_run(&tools, store->deadline, store->fault);
 	return r ? r : store_await_delivery(store, members, ledger);
@@ -195,7 +175,7 @@ int ledger_store_offer(const struct ledger_store *store, const struct ledger *le
 	if (ledger)
 		ledger_print_full(ledger, &text);
 	return store_write(store,
-			   &(struct tool){.argv = {STORE_ATTRIBUTE_TOOL, "-n",
+			   &(struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n",
 						   store_name(store, "stored", name), "-p",
 						   ledger ? "-U" : "-D",
 						   ledger ? text.data : NULL}},
