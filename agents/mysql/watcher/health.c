@@ -429,7 +429,7 @@ static bool health_gives_way(const struct watcher *w)
 	return health_has_failed(w) && peer_reports_epoch(&w->reports) <= w->health.epoch;
 }
 
-/* A server that starts before the election could win it, or vote with commits that nobody can fetch. */
+/* A server that starts before the election could win it, or vote with commits that no node can fetch. */
 static void health_restart_server(struct watcher *w)
 {
 	health_start_storage_test(w);

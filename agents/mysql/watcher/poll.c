@@ -248,7 +248,7 @@ static bool poll_expects_connections(const struct watcher *w)
 	       (poll_is_writable(w) && s->view.semi_clients + 1 < (long long)w->reports.count);
 }
 
-/* Adds what only the watcher knows to the server's status. */
+/* Adds the watcher's own observations to the server's status. */
 static void poll_annotate(struct watcher *w)
 {
 	struct local_server *s = &w->server;
