@@ -9,7 +9,6 @@
 #include "mysql/observe.h"
 #include "mysql/publish.h"
 #include "mysql/roles/demote.h"
-#include "mysql/roles/follow.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"

@@ -20,7 +20,7 @@
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
 #include "mysql/server/dialect.h"
-#include "mysql/server/directories.h"
+#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "mysql/server/sql.h"

@@ -12,7 +12,7 @@
 #include "mysql/config.h"
 #include "mysql/ledger/node_state.h"
 #include "mysql/ledger/watermark.h"
-#include "mysql/server/logfile.h"
+#include "mysql/server/binlog.h"
 #include "mysql/server/view.h"
 
 struct call;

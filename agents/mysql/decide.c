@@ -7,7 +7,6 @@
 
 #include "mysql/ledger/peer_report.h"
 #include "mysql/observe.h"
-#include "mysql/roles/follow.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/replica.h"

@@ -11,7 +11,7 @@
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
-#include "mysql/server/directories.h"
+#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"

@@ -16,7 +16,7 @@
 #include "host/spawn.h"
 #include "mysql/context.h"
 #include "mysql/ledger/peer_report.h"
-#include "mysql/server/view_text.h"
+#include "mysql/server/view.h"
 #include "ocf/call.h"
 
 #define WATCHER_CLIENT_PROGRAM "quorate-mysql"

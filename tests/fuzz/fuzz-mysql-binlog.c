@@ -9,9 +9,7 @@
 
 #include "base/file.h"
 #include "mysql/server/binlog.h"
-#include "mysql/server/binlog_reader.h"
-#include "mysql/server/mysql_tail.h"
-#include "mysql/server/relay.h"
+#include "mysql/server/log_tail.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "mysql/server/binlog_state.h"
 #include "mysql/server/gtid.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

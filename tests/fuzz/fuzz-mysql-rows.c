@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "mysql/server/dialect.h"
-#include "mysql/server/rows.h"
+#include "mysql/server/sql.h"
 #include "mysql/server/view.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

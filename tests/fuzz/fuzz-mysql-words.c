@@ -13,7 +13,7 @@
 #include "mysql/ledger/node_state.h"
 #include "mysql/ledger/peer_report.h"
 #include "mysql/ledger/store.h"
-#include "mysql/server/view_text.h"
+#include "mysql/server/view.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

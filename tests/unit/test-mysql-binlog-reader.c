@@ -14,7 +14,7 @@
 
 #include "base/buf.h"
 #include "binlog-file.h"
-#include "mysql/server/binlog_reader.h"
+#include "mysql/server/binlog.h"
 
 #define EVENTS 2000
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "mysql/server/binlog_state.h"
+#include "mysql/server/gtid.h"
 
 static void test_texts(void **state)
 {

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "mysql/server/error_log.h"
+#include "mysql/server/files.h"
 
 static void expect(const char *text, const char *wanted)
 {

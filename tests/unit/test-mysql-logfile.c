@@ -15,8 +15,8 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
-#include "mysql/server/logfile.h"
-#include "mysql/server/relay.h"
+#include "mysql/server/binlog.h"
+#include "mysql/server/log_tail.h"
 #include "scratch.h"
 
 #define LOG                                                                                        \

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "binlog-file.h"
-#include "mysql/server/mysql_tail.h"
+#include "mysql/server/log_tail.h"
 
 #define UUID "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 

@@ -14,7 +14,6 @@
 #include "base/deadline.h"
 #include "mysql/roles/promote.h"
 #include "mysql/server/view.h"
-#include "mysql/server/view_text.h"
 #include "mysql/watcher/peer_reports.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"

@@ -24,7 +24,6 @@
 #include "mysql/copy/tls.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 #include "ocf/role.h"
 

@@ -14,7 +14,6 @@
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
-#include "mysql/roles/source.h"
 #include "mysql/server/dialect.h"
 #include "ocf/call.h"
 

@@ -18,10 +18,9 @@
 #include "base/owned_dir.h"
 #include "host/spawn.h"
 #include "mysql/context.h"
+#include "mysql/server/binlog.h"
 #include "mysql/server/dialect.h"
-#include "mysql/server/logfile.h"
-#include "mysql/server/mysql_tail.h"
-#include "mysql/server/relay.h"
+#include "mysql/server/log_tail.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
 

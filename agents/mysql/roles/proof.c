@@ -8,7 +8,7 @@
 #include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/roles/replica.h"
-#include "mysql/server/directories.h"
+#include "mysql/server/files.h"
 #include "ocf/call.h"
 
 long long proof_errant(const struct context *ctx)

@@ -3,16 +3,445 @@
 #include "mysql/server/binlog.h"
 
 #include <ctype.h>
+#include <endian.h>
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/buf.h"
 #include "base/fault.h"
-#include "mysql/server/binlog_reader.h"
+#include "base/file.h"
+#include "base/owned_dir.h"
 #include "mysql/server/gtid.h"
-#include "mysql/server/logfile.h"
+#include "mysql/server/sql.h"
+
+#define LOGFILE_INDEX_LIMIT (1U << 20)
+
+#define BINLOG_MAGIC "\376bin"
+#define BINLOG_MAGIC_ENCRYPTED "\375bin" /* MySQL; MariaDB announces encryption in an event */
+#define BINLOG_MAGIC_LENGTH 4
+#define BINLOG_HEADER 19      /* time (4), type (1), server (4), size (4), end (4), flags (2) */
+#define BINLOG_QUERY_FIXED 13 /* thread (4), duration (4), database (1), error (2), status (2) */
+#define BINLOG_BUFFER (2 * BINLOG_BODY_MAX)
+#define BINLOG_GTID_BODY 13 /* sequence (8), domain (4), flags (1) */
+#define BINLOG_GTID_STANDALONE 1
+#define BINLOG_GTID_TRANSACTIONAL 4
+#define BINLOG_GTID_DDL 32
+#define BINLOG_MAP_HEADER 8 /* table ID and flags */
+/* Limits of one SHOW BINLOG EVENTS, during which the server cannot write to that log. */
+#define BINLOG_PAGE_EVENTS 2000
+#define BINLOG_PAGE_BYTES (1U << 20)
 
 #define BINLOG_COUNT_MASK 0x0fffffffU
+
+/* The index ------------------------------------------------------------------------------------ */
+
+static int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault)
+{
+	AUTO_CLOSE int fd = -1;
+	int r = owned_file_open(set->index, set->user, &fd);
+
+	if (!r)
+		r = file_read_open(fd, LOGFILE_INDEX_LIMIT, text);
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read log index %s: %s", set->index,
+			     strerror(-r)) :
+		   0;
+}
+
+int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
+{
+	int r;
+
+	list->text = BUF_INIT;
+	r = logfile_read_index(set, &list->text, fault);
+	if (r || !list->text.length)
+		return r;
+	list->names = calloc(list->text.length, sizeof(*list->names));
+	if (!list->names)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	for (char *rest = list->text.data, *line; (line = strsep(&rest, "\n"));)
+		if (*line)
+			list->names[list->count++] = line;
+	return 0;
+}
+
+void logfile_list_release(struct logfile_list *list)
+{
+	free(list->names);
+	buf_release(&list->text);
+}
+
+size_t logfile_list_find(const struct logfile_list *list, const char *name)
+{
+	size_t i = 0;
+
+	while (i < list->count && strcmp(basename(list->names[i]), basename(name)) != 0)
+		i++;
+	return i;
+}
+
+char *logfile_path(const struct logfile_set *set, const char *name)
+{
+	const char *slash = strrchr(set->index, '/');
+	char *path = NULL;
+
+	if (asprintf(&path, "%.*s%s", *name == '/' || !slash ? 0 : (int)(slash + 1 - set->index),
+		     set->index, name) < 0)
+		path = NULL;
+	return path;
+}
+
+int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
+{
+	AUTO_FREE char *path = logfile_path(set, name);
+
+	return path ? owned_file_open(path, set->user, ret_fd) : -ENOMEM;
+}
+
+/* Events --------------------------------------------------------------------------------------- */
+
+uint32_t binlog_u32(const uint8_t *bytes)
+{
+	uint32_t number;
+
+	memcpy(&number, bytes, sizeof(number));
+	return le32toh(number);
+}
+
+uint64_t binlog_u64(const uint8_t *bytes)
+{
+	return binlog_u32(bytes) | (uint64_t)binlog_u32(bytes + 4) << 32;
+}
+
+/* Loads `length` bytes at `position` into the buffer. Returns 0 or -errno. */
+static int binlog_reader_peek(struct binlog_reader *reader, uint64_t position, size_t length,
+			      const uint8_t **ret_bytes)
+{
+	const uint64_t end = position + length;
+
+	if (reader->buffer_end < end || position < reader->buffer_start)
+		reader->buffer_start = reader->buffer_end = position;
+	*ret_bytes = reader->buffer + (position - reader->buffer_start);
+	while (reader->buffer_end < end) {
+		const size_t filled = (size_t)(reader->buffer_end - reader->buffer_start);
+		const ssize_t n = pread(reader->fd, reader->buffer + filled, BINLOG_BUFFER - filled,
+					(off_t)reader->buffer_end);
+
+		if (n > 0)
+			reader->buffer_end += (uint64_t)n;
+		else if (!n || errno != EINTR)
+			return n ? -errno : -EIO;
+	}
+	return 0;
+}
+
+static int binlog_reader_start(struct binlog_reader *reader)
+{
+	const uint8_t *magic;
+	struct stat st;
+	int r;
+
+	if (!reader->buffer)
+		reader->buffer = malloc(BINLOG_BUFFER);
+	if (!reader->buffer)
+		return -ENOMEM;
+	if (fstat(reader->fd, &st) < 0)
+		return -errno;
+	reader->size = (uint64_t)st.st_size;
+	if (reader->size < BINLOG_MAGIC_LENGTH)
+		return reader->size ? -EINVAL : 0;
+	r = binlog_reader_peek(reader, 0, BINLOG_MAGIC_LENGTH, &magic);
+	if (r)
+		return r;
+	if (!memcmp(magic, BINLOG_MAGIC_ENCRYPTED, BINLOG_MAGIC_LENGTH))
+		return -EOPNOTSUPP;
+	if (memcmp(magic, BINLOG_MAGIC, BINLOG_MAGIC_LENGTH) != 0)
+		return -EINVAL;
+	reader->position = BINLOG_MAGIC_LENGTH;
+	return 0;
+}
+
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_set *logs,
+		       const char *name)
+{
+	*reader = (struct binlog_reader){.fd = -1, .logs = logs, .name = name};
+	return logfile_open(logs, name, &reader->fd);
+}
+
+int binlog_reader_explain(const struct binlog_reader *reader, int error, struct fault *fault)
+{
+	if (!error)
+		return 0;
+	return fault_set(fault, FAULT_GENERIC, error, "cannot read log %s: %s", reader->name,
+			 reader->fault.kind ? reader->fault.reason : strerror(-error));
+}
+
+/* Returns the size of the event at `position`, 0 if there is no complete one, or -errno. */
+static int64_t binlog_reader_measure(struct binlog_reader *reader, uint64_t position)
+{
+	const uint8_t *header;
+	uint32_t size;
+	int r;
+
+	if (reader->size - position < BINLOG_HEADER)
+		return 0;
+	r = binlog_reader_peek(reader, position, BINLOG_HEADER, &header);
+	if (r)
+		return r;
+	size = binlog_u32(header + 9);
+	return size < BINLOG_HEADER || size > reader->size - position ? 0 : size;
+}
+
+/* Queries the next events. The limit excludes an incomplete one, at which the server would fail. */
+static int binlog_reader_list(struct binlog_reader *reader, int64_t size)
+{
+	const struct logfile_set *logs = reader->logs;
+	AUTO_BUF struct buf name = BUF_INIT;
+	uint64_t bytes = (uint64_t)size;
+	unsigned count = 1;
+
+	while (count < BINLOG_PAGE_EVENTS &&
+	       (size = binlog_reader_measure(reader, reader->position + bytes)) > 0 &&
+	       (bytes += (uint64_t)size) <= BINLOG_PAGE_BYTES)
+		count++;
+	sql_quote(&name, basename(reader->name));
+	rows_release(&reader->listed);
+	reader->row = 0;
+	if (buf_error(&name))
+		return -ENOMEM;
+	return sql_ask(logs->sql, logs->deadline, &reader->fault, &reader->listed,
+		       "SHOW %s EVENTS IN %s FROM %" PRIu64 " LIMIT %u",
+		       logs->kind == LOGFILE_RELAY ? "RELAYLOG" : "BINLOG", name.data,
+		       reader->position, count);
+}
+
+/* Fills in an encrypted event from the server's description. Returns 0 or -errno. */
+static int binlog_reader_describe(struct binlog_reader *reader, int64_t size,
+				  struct binlog_event *event)
+{
+	static const struct {
+		const char *name;
+		enum binlog_event_type type;
+	} types[] = {{"Gtid", BINLOG_MARIADB_GTID},	 {"Query", BINLOG_QUERY},
+		     {"Query_compressed", BINLOG_QUERY}, {"Xid", BINLOG_XID},
+		     {"Table_map", BINLOG_TABLE_MAP},	 {"XA_prepare", BINLOG_XA_PREPARE}};
+	const struct rows *rows = &reader->listed;
+	const int r = reader->row < rows_count(rows) ? 0 : binlog_reader_list(reader, size);
+	const size_t row = reader->row++;
+	const char *type = rows_get(rows, row, "Event_type"), *info = rows_get(rows, row, "Info");
+
+	*event = (struct binlog_event){.position = reader->position, .info = ""};
+	if (r == -E2BIG) { /* only the text of a statement can be that long */
+		rows_release(&reader->listed);
+		event->type = BINLOG_QUERY;
+		return 0;
+	}
+	if (r || !type || rows_number(rows, row, "Pos", -1) != (long long)reader->position)
+		return r ? r : -EPROTO;
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
+		if (!strcmp(type, types[i].name))
+			event->type = types[i].type;
+	event->info = info ? info : "";
+	return 0;
+}
+
+int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
+{
+	int r = reader->position ? 0 : binlog_reader_start(reader);
+	const int64_t size = r ? r : binlog_reader_measure(reader, reader->position);
+	const uint8_t *header = NULL;
+	size_t length;
+
+	if (size <= 0)
+		return (int)size;
+	length = MIN((size_t)size - BINLOG_HEADER, BINLOG_BODY_MAX);
+	r = reader->encrypted ?
+		    binlog_reader_describe(reader, size, ret_event) :
+		    binlog_reader_peek(reader, reader->position, BINLOG_HEADER + length, &header);
+	if (r)
+		return r;
+	if (header)
+		*ret_event = (struct binlog_event){.position = reader->position,
+						   .time = binlog_u32(header),
+						   .type = header[4],
+						   .server = binlog_u32(header + 5),
+						   .body = header + BINLOG_HEADER,
+						   .length = length};
+	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
+	reader->position += (uint64_t)size;
+	return reader->encrypted && !(reader->logs && reader->logs->sql) ? -EOPNOTSUPP : 1;
+}
+
+void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
+{
+	if (offset <= reader->position)
+		return;
+	reader->position = MIN(offset, reader->size);
+	rows_release(&reader->listed);
+}
+
+void binlog_reader_release(struct binlog_reader *reader)
+{
+	if (reader->logs)
+		attr_close(&reader->fd);
+	free(reader->buffer);
+	rows_release(&reader->listed);
+	*reader = BINLOG_READER_INIT(-1);
+}
+
+/* A description is "GTID 0-1-5" if standalone; otherwise BEGIN or XA START precedes that. */
+bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid)
+{
+	const char *text = event->info ? strstr(event->info, "GTID ") : NULL;
+
+	if (event->type != BINLOG_MARIADB_GTID || (!text && event->length < BINLOG_GTID_BODY))
+		return false;
+	if (text) {
+		*ret_gtid = (struct binlog_gtid){.standalone = text == event->info,
+						 .ddl = text == event->info,
+						 .transactional = true};
+		return sscanf(text, "GTID %10" SCNu32 "-%10" SCNu32 "-%20" SCNu64,
+			      &ret_gtid->domain, &ret_gtid->server, &ret_gtid->sequence) == 3;
+	}
+	*ret_gtid =
+		(struct binlog_gtid){.domain = binlog_u32(event->body + 8),
+				     .server = event->server,
+				     .sequence = binlog_u64(event->body),
+				     .standalone = event->body[12] & BINLOG_GTID_STANDALONE,
+				     .ddl = event->body[12] & BINLOG_GTID_DDL,
+				     .transactional = event->body[12] & BINLOG_GTID_TRANSACTIONAL};
+	return true;
+}
+
+/* The database and table names each follow a length byte, and end with a NUL. */
+bool binlog_map_is_unprintable(const struct binlog_event *event)
+{
+	size_t at = BINLOG_MAP_HEADER;
+
+	if (event->type != BINLOG_TABLE_MAP)
+		return false;
+	for (const char *c = event->info; c && *c; c++)
+		if (iscntrl((unsigned char)*c))
+			return true;
+	for (int name = 0; name < 2 && at < event->length; name++, at++)
+		for (const size_t end = at + 1 + event->body[at]; ++at < MIN(end, event->length);)
+			if (iscntrl(event->body[at]))
+				return true;
+	return false;
+}
+
+/* Returns the statement in the description of a query event, which may start with "use `db`; ". */
+static const char *binlog_skip_use(const char *info)
+{
+	bool quoted = false;
+
+	if (strncmp(info, "use ", 4) != 0)
+		return info;
+	for (; *info && (quoted || *info != ';'); info++)
+		quoted ^= *info == '`';
+	return info + strspn(info, "; ");
+}
+
+bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *ret_query)
+{
+	const uint8_t *body = event->body;
+	size_t database, text;
+
+	if (event->type == BINLOG_QUERY && event->info) {
+		*ret_query = (struct binlog_query){.text = binlog_skip_use(event->info)};
+		ret_query->text_length = strlen(ret_query->text);
+		return true;
+	}
+	if (event->type != BINLOG_QUERY || event->length < BINLOG_QUERY_FIXED)
+		return false;
+	database = BINLOG_QUERY_FIXED + (size_t)(body[11] | body[12] << 8);
+	text = database + body[8] + 1;
+	if (text > event->length)
+		return false;
+	*ret_query = (struct binlog_query){.database = (const char *)body + database,
+					   .database_length = body[8],
+					   .text = (const char *)body + text,
+					   .text_length = event->length - text};
+	return true;
+}
+
+bool binlog_query_starts_with(const struct binlog_event *event, const char *prefix)
+{
+	const size_t length = strlen(prefix);
+	struct binlog_query query;
+
+	return binlog_query_parse(event, &query) && query.text_length >= length &&
+	       !memcmp(query.text, prefix, length);
+}
+
+/* Skips white space and plain comments. Comments that the server executes are not skipped. */
+static void binlog_query_skip_space(struct binlog_query *query)
+{
+	while (query->text_length) {
+		const char *text = query->text, *end = NULL;
+		size_t skipped = 1;
+
+		if (query->text_length > 3 && !memcmp(text, "/*", 2) && text[2] != '!' &&
+		    text[3] != '!')
+			end = memmem(text + 2, query->text_length - 2, "*/", 2);
+		if (end)
+			skipped = (size_t)(end + 2 - text);
+		else if (!isspace((unsigned char)*text))
+			return;
+		query->text += skipped;
+		query->text_length -= skipped;
+	}
+}
+
+static bool binlog_query_take(struct binlog_query *query, const char *keyword)
+{
+	const size_t length = strlen(keyword);
+
+	binlog_query_skip_space(query);
+	if (query->text_length < length || strncasecmp(query->text, keyword, length))
+		return false;
+	query->text += length;
+	query->text_length -= length;
+	return true;
+}
+
+/*
+ * Returns whether the server itself generated this TRUNCATE. A restart empties a MEMORY table, and
+ * the server logs that when a client first opens it.
+ */
+static bool binlog_query_is_implicit(const struct binlog_query *query)
+{
+	static const char *const comments[] = {
+		" /* generated by server for memory table after a restart */",
+		" /* generated by server, implicitly emptying in-memory table */"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(comments); i++)
+		if (memmem(query->text, query->text_length, comments[i], strlen(comments[i])))
+			return true;
+	return false;
+}
+
+bool binlog_query_is_maintenance(const struct binlog_event *event)
+{
+	struct binlog_query query;
+
+	if (!binlog_query_parse(event, &query))
+		return false;
+	/* MariaDB's ANALYZE UPDATE and ANALYZE DELETE execute the statement. */
+	if (binlog_query_take(&query, "ANALYZE") || binlog_query_take(&query, "OPTIMIZE"))
+		return binlog_query_take(&query, "TABLE");
+	if (binlog_query_take(&query, "TRUNCATE"))
+		return binlog_query_is_implicit(&query);
+	return binlog_query_take(&query, "FLUSH");
+}
+
+/* Completeness --------------------------------------------------------------------------------- */
 
 bool binlog_has_all(const struct binlog_search *search)
 {

@@ -2,22 +2,194 @@
 /*
  * server/: the database server's process, SQL, settings, logs and positions.
  *
+ * Reads binary and relay logs: their index, their events, and whether they are complete.
+ */
+#pragma once
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "base/buf.h"
+#include "base/fault.h"
+#include "mysql/server/sql.h"
+
+struct deadline;
+struct fault;
+struct gtid_set;
+struct sql;
+
+/*
+ * Locates a server's binary and relay logs through their index. The server's user can replace these
+ * files at any time, so each is opened only once, and only if that user could read it too
+ * (base/owned_dir.h).
+ */
+
+enum logfile_kind {
+	LOGFILE_BINARY,
+	LOGFILE_RELAY,
+};
+
+struct logfile_set {
+	const char *index; /* path of the index, which lists one file per line */
+	uid_t user;	   /* the user that runs the server */
+	enum logfile_kind kind;
+	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
+	const struct deadline *deadline;
+	char path[PATH_MAX]; /* storage for `index` */
+};
+
+/* The entries of an index, oldest first. */
+struct logfile_list {
+	char **names;
+	size_t count;
+	struct buf text;
+};
+
+/* Reads the index into a zeroed list. Returns 0, or -errno with the fault set. */
+int logfile_list_read(struct logfile_list *list, const struct logfile_set *set,
+		      struct fault *fault);
+void logfile_list_release(struct logfile_list *list);
+
+/* Returns the position of the file with that base name, or list->count if it is not listed. */
+size_t logfile_list_find(const struct logfile_list *list, const char *name);
+
+#define AUTO_LOGFILE_LIST CLEANUP(logfile_list_release)
+
+/*
+ * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
+ * that the caller frees, or NULL if out of memory.
+ */
+char *logfile_path(const struct logfile_set *set, const char *name);
+
+/* Opens a file listed in the index for reading; the caller closes it. Returns 0 or -errno. */
+int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd);
+
+/*
+ * Reads the events of one binary or relay log file of MariaDB or MySQL.
+ *
+ * The server's user can modify the file at any time. It is therefore read with pread(2) into a
+ * fixed buffer: truncating a mapped file would kill the agent with SIGBUS. Checksums are not
+ * verified.
+ *
+ * MariaDB encrypts all of an event except its length. The events of such a file are therefore
+ * counted here, and described by the server (SHOW BINLOG EVENTS), which has the keys.
+ *
+ * Sources: mariadb.com/kb/en/replication-protocol; dev.mysql.com/doc/dev/mysql-server, "Binary log
+ * event structure".
+ */
+
+/* Longer bodies are cut off. A query event's statement always starts within the first 65 KiB. */
+#define BINLOG_BODY_MAX ((size_t)128 * 1024)
+
+enum binlog_event_type {
+	BINLOG_QUERY = 2,
+	BINLOG_XID = 16, /* commit in the storage engine */
+	BINLOG_TABLE_MAP = 19,
+	BINLOG_MYSQL_GTID = 33,
+	BINLOG_MYSQL_ANONYMOUS_GTID = 34,
+	BINLOG_XA_PREPARE = 38,
+	BINLOG_MYSQL_PAYLOAD = 40, /* a complete, compressed transaction */
+	BINLOG_MYSQL_TAGGED_GTID = 42,
+	BINLOG_MARIADB_GTID = 162,
+	BINLOG_MARIADB_GTID_LIST = 163,
+	BINLOG_MARIADB_START_ENCRYPTION = 164,
+	BINLOG_MARIADB_QUERY_COMPRESSED = 165,
+};
+
+struct binlog_event {
+	uint64_t position; /* offset of the event's header in the file */
+	uint32_t time;	   /* seconds since 1970 */
+	uint32_t server;   /* server_id of its origin */
+	unsigned type;
+	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
+	size_t length;	     /* length of `body`, at most BINLOG_BODY_MAX */
+	/* The server's description of an encrypted event, which has no body or time; else NULL. */
+	const char *info;
+};
+
+struct binlog_reader {
+	int fd;		   /* borrowed; its file offset is not used */
+	uint64_t size;	   /* file size at the first read; later additions are ignored */
+	uint64_t position; /* offset of the next event; 0 before the first read */
+	uint8_t *buffer;
+	uint64_t buffer_start, buffer_end; /* the range of the file that is in the buffer */
+	const struct logfile_set *logs;	   /* set by binlog_reader_open(), which owns `fd` */
+	const char *name;
+	bool encrypted;
+	struct rows listed; /* the server's descriptions of the next encrypted events */
+	size_t row;
+	struct fault fault; /* the server's error */
+};
+
+#define BINLOG_READER_INIT(file) ((struct binlog_reader){.fd = (file)})
+
+/* Opens an entry of the index; the arguments are borrowed. Returns 0 or -errno. */
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_set *logs,
+		       const char *name);
+
+/* Sets the fault for an error of a reader that binlog_reader_open() was called on. Returns `error`. */
+int binlog_reader_explain(const struct binlog_reader *reader, int error, struct fault *fault);
+
+/*
+ * Reads the next event. Returns 1, or 0 at the end of the file. An incomplete event also ends the
+ * file, because the server is still writing it or crashed while doing so. Returns -EINVAL if a
+ * non-empty file is not a binary log, -EOPNOTSUPP if it is encrypted and no server can
+ * read it, -EIO if it shrank while being read, or another -errno.
+ */
+int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event);
+
+/* Skips forward to the event at `offset`; never moves backward. Call it after the second read, which detects encryption. */
+void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset);
+void binlog_reader_release(struct binlog_reader *reader);
+
+#define AUTO_BINLOG_READER CLEANUP(binlog_reader_release)
+
+struct binlog_gtid {
+	uint32_t domain, server;
+	uint64_t sequence;
+	bool standalone;    /* one event follows, and no commit */
+	bool ddl;	    /* for an encrypted event, known only if it is standalone */
+	bool transactional; /* a rollback undoes all of it; assumed for an encrypted event */
+};
+
+/* Decodes a MariaDB GTID event. Returns false for a malformed one and for any other type. */
+bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid);
+
+/* Returns whether this is a table map with control characters, which mariadb-binlog would not escape. */
+bool binlog_map_is_unprintable(const struct binlog_event *event);
+
+/* Points into an event's body; the strings are not NUL-terminated. */
+struct binlog_query {
+	const char *database, *text; /* text may end in the event's checksum */
+	size_t database_length, text_length;
+};
+
+/* Decodes a query event. Returns false for a malformed one and for any other type. */
+bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *ret_query);
+
+/* Returns whether this is a query event whose statement starts with exactly these bytes. */
+bool binlog_query_starts_with(const struct binlog_event *event, const char *prefix);
+
+/*
+ * Returns whether this statement is logged but changes no data: ANALYZE TABLE, OPTIMIZE TABLE, FLUSH, or
+ * the server's own TRUNCATE of a MEMORY table.
+ */
+bool binlog_query_is_maintenance(const struct binlog_event *event);
+
+/* Decode unaligned little-endian integers. */
+uint32_t binlog_u32(const uint8_t *bytes);
+uint64_t binlog_u64(const uint8_t *bytes);
+
+/*
  * Determines whether a MariaDB binary log is complete: it covers the databases since their creation, and
  * its sequence numbers have no gap.
  *
  * If logging was enabled later, an empty replica silently misses the earlier data until a statement
  * touches a missing table. Source: mariadb.com/kb/en/query_event and gtid_list_event.
  */
-#pragma once
-
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-struct binlog_reader;
-struct fault;
-struct gtid_set;
-struct logfile_set;
 
 #define BINLOG_NAMES_MAX 1024
 

@@ -34,8 +34,7 @@
 #include "host/spawn.h"
 #include "mysql/config.h"
 #include "mysql/server/dialect.h"
-#include "mysql/server/directories.h"
-#include "mysql/server/error_log.h"
+#include "mysql/server/files.h"
 
 #define PROCESS_RESOURCE "QUORATE_RESOURCE="
 #define PROCESS_LINE_LIMIT 65536U

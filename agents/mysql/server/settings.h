@@ -15,7 +15,7 @@
 
 #include "base/buf.h"
 #include "mysql/server/gtid.h"
-#include "mysql/server/rows.h"
+#include "mysql/server/sql.h"
 
 struct deadline;
 struct fault;

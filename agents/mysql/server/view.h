@@ -3,8 +3,9 @@
 #pragma once
 
 #include <stdbool.h>
+#include <sys/types.h>
 
-#include "mysql/server/binlog_state.h"
+#include "base/buf.h"
 #include "mysql/server/gtid.h"
 
 struct deadline;
@@ -136,3 +137,21 @@ bool view_is_reconnecting(const struct view *view);
 bool view_has_unlogged(const struct view *view);
 
 #define AUTO_VIEW CLEANUP(view_release)
+
+/*
+ * Converts a snapshot of the server's status to and from the text that the watcher sends to the
+ * agent. The text consists of key=value lines (ocf/record.h), so an agent of another release
+ * ignores the fields that it does not know.
+ */
+
+/*
+ * Appends the snapshot as text. `server` is the PID of the server it describes. Returns 0 or
+ * -ENOMEM.
+ */
+int view_print(const struct view *view, pid_t server, struct buf *text);
+
+/*
+ * Parses into an empty view, which the caller releases even on failure. Returns 0, -ENOMEM or
+ * -EINVAL.
+ */
+int view_parse(struct view *view, const char *text, pid_t *ret_server);

@@ -18,7 +18,7 @@
 #include "mysql/roles/sessions.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
-#include "mysql/server/view_text.h"
+#include "mysql/server/view.h"
 #include "mysql/watcher/copy_jobs.h"
 #include "mysql/watcher/private.h"
 

@@ -9,8 +9,6 @@
 #include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/server/binlog.h"
-#include "mysql/server/logfile.h"
-#include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
 

@@ -23,32 +23,33 @@ struct view;
  * Adds pre-existing data to the position of the read-only local server at its first start.
  * Refreshes ctx->view. Returns 0, or -errno with the fault set.
  */
-int origin_declare(struct context *ctx);
+int bootstrap_declare(struct context *ctx);
 
-enum origin_rank {
-	ORIGIN_FIRST,	/* no node is known to be ahead */
-	ORIGIN_BEHIND,	/* another node is or may be ahead, and takes precedence */
-	ORIGIN_STRANGE, /* another node has different data; the fault names it and the remedy */
+enum bootstrap_rank {
+	BOOTSTRAP_FIRST,    /* no node is known to be ahead */
+	BOOTSTRAP_BEHIND,   /* another node is or may be ahead, and takes precedence */
+	BOOTSTRAP_DIVERGED, /* another node has different data; the fault names it and the remedy */
 };
 
 /*
- * Decides whether this node may be the first primary. ORIGIN_BEHIND sets the fault if manual
+ * Decides whether this node may be the first primary. BOOTSTRAP_BEHIND sets the fault if manual
  * intervention is required.
  */
-enum origin_rank origin_rank(struct context *ctx);
+enum bootstrap_rank bootstrap_rank(struct context *ctx);
 
 /*
  * Checks whether this node may start replicating for the first time. Returns 0, or with the fault
  * set: -ESTALE for errant transactions, -EEXIST for pre-existing databases, which are never
  * replaced or rolled back.
  */
-int origin_meets(struct context *ctx, const struct config_node *writer, const struct view *theirs);
+int bootstrap_check_replica(struct context *ctx, const struct config_node *writer,
+			    const struct view *theirs);
 
 /* Reports that an empty node cannot be built from the primary's logs. Returns -ESTALE. */
-int origin_refuse_empty(struct context *ctx, const char *writer);
+int bootstrap_refuse_empty(struct context *ctx, const char *writer);
 
 /*
  * Before the first promotion, archives binary logs that do not cover all databases, unless another
  * node needs them. Returns 0, or -errno with the fault set.
  */
-int origin_begin_log(struct context *ctx);
+int bootstrap_archive_logs(struct context *ctx);

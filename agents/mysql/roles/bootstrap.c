@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/roles/origin.h"
+#include "mysql/roles/bootstrap.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,8 +18,6 @@
 #include "mysql/roles/dual_primary.h"
 #include "mysql/server/binlog.h"
 #include "mysql/server/dialect.h"
-#include "mysql/server/logfile.h"
-#include "mysql/server/rows.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
 
@@ -27,26 +25,26 @@
  * A synthetic server_id, above those derived from IPv4 addresses. The low bits hold the
  * fingerprint.
  */
-#define ORIGIN_SERVER 0xf0000000U
-#define ORIGIN_MARK 0x0fffffffU
+#define BOOTSTRAP_SERVER 0xf0000000U
+#define BOOTSTRAP_MARK 0x0fffffffU
 
-#define ORIGIN_KEPT "quorate.before-" /* prefix of an archived binary log */
-#define ORIGIN_INFO_LIMIT 65536U
-#define ORIGIN_PURGE_TRIES 100
-#define ORIGIN_PURGE_POLL_MS 20
+#define BOOTSTRAP_KEPT "quorate.before-" /* prefix of an archived binary log */
+#define BOOTSTRAP_INFO_LIMIT 65536U
+#define BOOTSTRAP_PURGE_TRIES 100
+#define BOOTSTRAP_PURGE_POLL_MS 20
 
-#define ORIGIN_SYSTEM "('mysql', 'sys', 'information_schema', 'performance_schema')"
+#define BOOTSTRAP_SYSTEM "('mysql', 'sys', 'information_schema', 'performance_schema')"
 
 /*
  * Selects user databases: excludes system schemas, the installer's empty database, and directories
  * that are not databases.
  */
-#define ORIGIN_SCHEMATA                                                                                       \
-	"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " ORIGIN_SYSTEM \
-	" AND schema_name NOT LIKE '#mysql50#%%' AND (schema_name <> 'test' OR "                              \
+#define BOOTSTRAP_SCHEMATA                                                                                       \
+	"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " BOOTSTRAP_SYSTEM \
+	" AND schema_name NOT LIKE '#mysql50#%%' AND (schema_name <> 'test' OR "                                 \
 	"EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = 'test'))"
 
-struct origin_data {
+struct bootstrap_data {
 	long long names; /* number of databases and tables */
 	uint32_t mark;	 /* fingerprint of their names and AUTO_INCREMENT counters */
 };
@@ -55,7 +53,7 @@ struct origin_data {
  * Counts and fingerprints the user databases and tables. Binary logging is off meanwhile: the query
  * opens every table, and MariaDB would log the truncation of each MEMORY table.
  */
-static int origin_query(struct context *ctx, struct origin_data *data)
+static int bootstrap_query(struct context *ctx, struct bootstrap_data *data)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_execute(ctx, "SET sql_log_bin=0");
@@ -63,9 +61,9 @@ static int origin_query(struct context *ctx, struct origin_data *data)
 	if (!r)
 		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
 			    "SELECT COUNT(*) AS names, BIT_XOR(CRC32(name)) AS mark FROM "
-			    "(" ORIGIN_SCHEMATA " UNION ALL SELECT CONCAT_WS('.', table_schema, "
+			    "(" BOOTSTRAP_SCHEMATA " UNION ALL SELECT CONCAT_WS('.', table_schema, "
 			    "table_name, auto_increment) FROM information_schema.tables WHERE "
-			    "table_schema NOT IN " ORIGIN_SYSTEM ") AS own");
+			    "table_schema NOT IN " BOOTSTRAP_SYSTEM ") AS own");
 	data->names = rows_number(&rows, 0, "names", 0);
 	data->mark = (uint32_t)rows_number(&rows, 0, "mark", 0);
 	return r ? r : context_execute(ctx, "SET sql_log_bin=1");
@@ -75,10 +73,10 @@ static int origin_query(struct context *ctx, struct origin_data *data)
  * MySQL: represents pre-existing data by a synthetic transaction in gtid_purged, whose UUID is
  * derived from the data's fingerprint.
  */
-static int origin_declare_purged(struct context *ctx)
+static int bootstrap_declare_purged(struct context *ctx)
 {
-	struct origin_data data = {.names = 0};
-	int r = ctx->view.executed.count ? 0 : origin_query(ctx, &data);
+	struct bootstrap_data data = {.names = 0};
+	int r = ctx->view.executed.count ? 0 : bootstrap_query(ctx, &data);
 
 	if (r || !data.names)
 		return r;
@@ -96,7 +94,7 @@ static int origin_declare_purged(struct context *ctx)
  * A restored mariadb-backup has no binary log, and its gtid_slave_pos is out of date if it was taken on
  * a primary. Adds the position from the backup's information file, if there is one.
  */
-static void origin_add_backup_position(const struct context *ctx, struct gtid_set *position)
+static void bootstrap_add_backup_position(const struct context *ctx, struct gtid_set *position)
 {
 	static const char *const names[] = {"mariadb_backup_info", "xtrabackup_info"};
 	static const char label[] = "GTID of the last change '";
@@ -107,7 +105,7 @@ static void origin_add_backup_position(const struct context *ctx, struct gtid_se
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
 		AUTO_BUF struct buf text = BUF_INIT;
-		char *found = owned_dir_read(dir, names[i], ORIGIN_INFO_LIMIT, &text) ?
+		char *found = owned_dir_read(dir, names[i], BOOTSTRAP_INFO_LIMIT, &text) ?
 				      NULL :
 				      strstr(text.data, label);
 
@@ -119,29 +117,30 @@ static void origin_add_backup_position(const struct context *ctx, struct gtid_se
 	}
 }
 
-int origin_declare(struct context *ctx)
+int bootstrap_declare(struct context *ctx)
 {
 	AUTO_BUF struct buf state = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	struct origin_data data;
+	struct bootstrap_data data;
 	const char *now;
 	int r;
 
 	if (ctx->dialect->gtid != GTID_MARIADB)
-		return origin_declare_purged(ctx);
+		return bootstrap_declare_purged(ctx);
 	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
 		    "SELECT @@global.gtid_binlog_state AS state, @@global.log_bin AS log");
 	now = rows_get(&rows, 0, "state");
 	if (r || !now || *now || !rows_true(&rows, 0, "log"))
 		return r;
-	r = origin_query(ctx, &data);
+	r = bootstrap_query(ctx, &data);
 	if (r || !data.names)
 		return r;
 	if (ctx->ledger.epoch)
-		origin_add_backup_position(ctx, &ctx->view.applied);
+		bootstrap_add_backup_position(ctx, &ctx->view.applied);
 	gtid_print(&ctx->view.applied, &state);
 	if (!state.length)
-		buf_addf(&state, "0-%" PRIu32 "-1", ORIGIN_SERVER | (data.mark & ORIGIN_MARK));
+		buf_addf(&state, "0-%" PRIu32 "-1",
+			 BOOTSTRAP_SERVER | (data.mark & BOOTSTRAP_MARK));
 	if (buf_error(&state))
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	log_line(&ctx->call->log, LOG_INFO,
@@ -152,7 +151,8 @@ int origin_declare(struct context *ctx)
 }
 
 /* Returns whether a history contains the last transactions of a position. */
-static bool origin_knows(const struct binlog_state *binlog_state, const struct gtid_set *position)
+static bool bootstrap_contains(const struct binlog_state *binlog_state,
+			       const struct gtid_set *position)
 {
 	for (size_t i = 0; i < position->count; i++) {
 		const struct gtid_range *range = &position->ranges[i];
@@ -167,20 +167,20 @@ static bool origin_knows(const struct binlog_state *binlog_state, const struct g
  * Returns whether the histories have diverged. In dual-primary mode, each node may be ahead in its
  * own domain.
  */
-static bool origin_is_strange(const struct context *ctx, const struct view *theirs)
+static bool bootstrap_has_diverged(const struct context *ctx, const struct view *theirs)
 {
 	if (!ctx->view.executed.count || !theirs->executed.count || context_is_dual_primary(ctx))
 		return false;
 	if (ctx->dialect->gtid != GTID_MARIADB)
 		return gtid_compare(&ctx->view.executed, &theirs->executed) == GTID_DIVERGED;
-	return !origin_knows(&theirs->binlog_state, &ctx->view.executed) &&
-	       !origin_knows(&ctx->view.binlog_state, &theirs->executed);
+	return !bootstrap_contains(&theirs->binlog_state, &ctx->view.executed) &&
+	       !bootstrap_contains(&ctx->view.binlog_state, &theirs->executed);
 }
 
-static int origin_refuse(struct context *ctx, const char *other)
+static int bootstrap_refuse(struct context *ctx, const char *other)
 {
-	struct origin_data data = {.names = 0};
-	int r = origin_query(ctx, &data);
+	struct bootstrap_data data = {.names = 0};
+	int r = bootstrap_query(ctx, &data);
 
 	if (r)
 		return r;
@@ -200,14 +200,14 @@ static int origin_refuse(struct context *ctx, const char *other)
  * last transaction. Otherwise this node, once promoted, would mistake older copies of the same data
  * for unrelated data.
  */
-static int origin_inherit_history(struct context *ctx, const struct binlog_state *primary)
+static int bootstrap_inherit_history(struct context *ctx, const struct binlog_state *primary)
 {
 	AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
 	struct binlog_state *history = &ctx->view.binlog_state;
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = 0;
 
-	origin_add_backup_position(ctx, &backup);
+	bootstrap_add_backup_position(ctx, &backup);
 	/* Anything beyond the backup would be in a binary log that must not be reset. */
 	if (!backup.count || !primary->count ||
 	    gtid_compare(&backup, &ctx->view.executed) != GTID_EQUAL)
@@ -224,18 +224,19 @@ static int origin_inherit_history(struct context *ctx, const struct binlog_state
 	return r ? r : context_execute(ctx, "SET GLOBAL gtid_binlog_state='%s'", text.data);
 }
 
-int origin_meets(struct context *ctx, const struct config_node *writer, const struct view *theirs)
+int bootstrap_check_replica(struct context *ctx, const struct config_node *writer,
+			    const struct view *theirs)
 {
 	const bool known = ctx->dialect->gtid == GTID_MARIADB ?
-				   origin_knows(&theirs->binlog_state, &ctx->view.executed) :
+				   bootstrap_contains(&theirs->binlog_state, &ctx->view.executed) :
 				   !view_has_errant(&ctx->view, theirs);
 
 	if (known)
-		return origin_inherit_history(ctx, &theirs->binlog_state);
-	return context_is_dual_primary(ctx) ? 0 : origin_refuse(ctx, writer->name);
+		return bootstrap_inherit_history(ctx, &theirs->binlog_state);
+	return context_is_dual_primary(ctx) ? 0 : bootstrap_refuse(ctx, writer->name);
 }
 
-int origin_refuse_empty(struct context *ctx, const char *writer)
+int bootstrap_refuse_empty(struct context *ctx, const char *writer)
 {
 	const bool comes = ctx->config->resync != RESYNC_NONE;
 
@@ -245,7 +246,8 @@ int origin_refuse_empty(struct context *ctx, const char *writer)
 			 comes ? "" : ": set resync=backup, or copy the data directory here");
 }
 
-static void origin_explain_wait(struct context *ctx, const struct config_node *node, bool refused)
+static void bootstrap_explain_wait(struct context *ctx, const struct config_node *node,
+				   bool refused)
 {
 	char reason[FAULT_REASON_MAX];
 
@@ -261,7 +263,7 @@ static void origin_explain_wait(struct context *ctx, const struct config_node *n
  * An empty server may be the first primary only when all others have answered that they are empty,
  * too.
  */
-static enum origin_rank origin_compare(struct context *ctx, const struct config_node *node)
+static enum bootstrap_rank bootstrap_compare(struct context *ctx, const struct config_node *node)
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	const bool empty = !ctx->view.executed.count;
@@ -269,16 +271,16 @@ static enum origin_rank origin_compare(struct context *ctx, const struct config_
 	int r = context_view_peer(ctx, node, &visit, &theirs);
 
 	if (r && empty) {
-		origin_explain_wait(ctx, node, r == -EACCES);
-		return ORIGIN_BEHIND;
+		bootstrap_explain_wait(ctx, node, r == -EACCES);
+		return BOOTSTRAP_BEHIND;
 	}
 	if (r) {
 		*ctx->fault = FAULT_INIT;
-		return ORIGIN_FIRST;
+		return BOOTSTRAP_FIRST;
 	}
-	if (origin_is_strange(ctx, &theirs)) {
-		(void)origin_refuse(ctx, node->name);
-		return ORIGIN_STRANGE;
+	if (bootstrap_has_diverged(ctx, &theirs)) {
+		(void)bootstrap_refuse(ctx, node->name);
+		return BOOTSTRAP_DIVERGED;
 	}
 	if (context_is_dual_primary(ctx) && !dual_primary_is_second(ctx) && empty &&
 	    theirs.executed.count) {
@@ -286,25 +288,26 @@ static enum origin_rank origin_compare(struct context *ctx, const struct config_
 			ctx->fault, FAULT_ARGS, -EEXIST,
 			"%s has data and this server is empty; with two primaries, list %s first in node_list",
 			node->name, node->name);
-		return ORIGIN_STRANGE;
+		return BOOTSTRAP_DIVERGED;
 	}
 	if (context_is_dual_primary(ctx) || gtid_covers(&ctx->view.executed, &theirs.executed))
-		return ORIGIN_FIRST;
+		return BOOTSTRAP_FIRST;
 	log_line(&ctx->call->log, LOG_INFO,
 		 "%s is ahead of this server and takes precedence as the first primary",
 		 node->name);
-	return ORIGIN_BEHIND;
+	return BOOTSTRAP_BEHIND;
 }
 
-enum origin_rank origin_rank(struct context *ctx)
+enum bootstrap_rank bootstrap_rank(struct context *ctx)
 {
-	enum origin_rank rank = ORIGIN_FIRST;
+	enum bootstrap_rank rank = BOOTSTRAP_FIRST;
 	struct fault reason = FAULT_INIT;
 
-	for (size_t i = 0; i < ctx->nodes.count && rank != ORIGIN_STRANGE; i++) {
+	for (size_t i = 0; i < ctx->nodes.count && rank != BOOTSTRAP_DIVERGED; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
-		const enum origin_rank one =
-			strcmp(node->name, ctx->self) ? origin_compare(ctx, node) : ORIGIN_FIRST;
+		const enum bootstrap_rank one = strcmp(node->name, ctx->self) ?
+							bootstrap_compare(ctx, node) :
+							BOOTSTRAP_FIRST;
 
 		if (one > rank) {
 			rank = one;
@@ -319,7 +322,7 @@ enum origin_rank origin_rank(struct context *ctx)
 /*
  * Returns whether another node needs this server's binary logs, because it is behind but not empty.
  */
-static bool origin_is_needed(struct context *ctx)
+static bool bootstrap_is_needed(struct context *ctx)
 {
 	bool needed = false;
 
@@ -342,16 +345,17 @@ static bool origin_is_needed(struct context *ctx)
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
  */
-static int origin_is_whole(struct context *ctx, const struct logfile_set *logs)
+static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_set *logs)
 {
 	AUTO_FREE struct binlog_search *search = calloc(1, sizeof(*search));
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, ORIGIN_SCHEMATA);
+	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, BOOTSTRAP_SCHEMATA);
 
 	if (!r)
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &oldest,
-			    "SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
-			    "information_schema.tables WHERE table_schema NOT IN " ORIGIN_SYSTEM);
+		r = sql_ask(
+			ctx->sql, &ctx->deadline, ctx->fault, &oldest,
+			"SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
+			"information_schema.tables WHERE table_schema NOT IN " BOOTSTRAP_SYSTEM);
 	if (r || !search)
 		return r ? r : fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	search->count = rows_count(&rows);
@@ -371,7 +375,7 @@ static int origin_is_whole(struct context *ctx, const struct logfile_set *logs)
  * file is linked by its descriptor, and only if the server's user owns it: that user can replace
  * any name there.
  */
-static int origin_link(const char *path, uid_t user)
+static int bootstrap_link(const char *path, uid_t user)
 {
 	const char *name = strrchr(path, '/') + 1;
 	AUTO_FREE char *above = strndup(path, (size_t)(name - path));
@@ -387,13 +391,13 @@ static int origin_link(const char *path, uid_t user)
 	if (fstat(dir, &st) < 0 || st.st_uid != user)
 		return -EPERM;
 	(void)snprintf(opened, sizeof(opened), "/proc/self/fd/%d", file);
-	(void)snprintf(kept, sizeof(kept), ORIGIN_KEPT "%.200s", name);
+	(void)snprintf(kept, sizeof(kept), BOOTSTRAP_KEPT "%.200s", name);
 	return linkat(AT_FDCWD, opened, dir, kept, AT_SYMLINK_FOLLOW) < 0 && errno != EEXIST ?
 		       -errno :
 		       0;
 }
 
-static int origin_keep(struct context *ctx, const struct logfile_set *logs)
+static int bootstrap_keep(struct context *ctx, const struct logfile_set *logs)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, ctx->fault);
@@ -402,7 +406,7 @@ static int origin_keep(struct context *ctx, const struct logfile_set *logs)
 		AUTO_FREE char *path = logfile_path(logs, files.names[i]);
 
 		if (path && *path == '/')
-			r = origin_link(path, logs->user);
+			r = bootstrap_link(path, logs->user);
 		if (r)
 			(void)fault_set(ctx->fault, FAULT_GENERIC, r,
 					"cannot archive binary log %s: %s", path, strerror(-r));
@@ -414,7 +418,7 @@ static int origin_keep(struct context *ctx, const struct logfile_set *logs)
  * Starts a new binary log and purges all older ones. Retries, because the server briefly refuses to
  * purge logs that crash recovery may still need.
  */
-static int origin_purge(struct context *ctx)
+static int bootstrap_purge(struct context *ctx)
 {
 	AUTO_ROWS struct rows last = ROWS_INIT, logs = ROWS_INIT;
 	AUTO_BUF struct buf quoted = BUF_INIT;
@@ -427,9 +431,9 @@ static int origin_purge(struct context *ctx)
 	sql_quote(&quoted, name ? name : "");
 	if (r || buf_error(&quoted))
 		return r ? r : -ENOMEM;
-	for (int i = 0; !r && i < ORIGIN_PURGE_TRIES && rows_count(&logs) != 1; i++) {
+	for (int i = 0; !r && i < BOOTSTRAP_PURGE_TRIES && rows_count(&logs) != 1; i++) {
 		if (i)
-			(void)poll(NULL, 0, ORIGIN_PURGE_POLL_MS);
+			(void)poll(NULL, 0, BOOTSTRAP_PURGE_POLL_MS);
 		r = context_execute(ctx, "PURGE BINARY LOGS TO %s", quoted.data);
 		if (!r)
 			r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &logs,
@@ -438,7 +442,7 @@ static int origin_purge(struct context *ctx)
 	return r;
 }
 
-int origin_begin_log(struct context *ctx)
+int bootstrap_archive_logs(struct context *ctx)
 {
 	struct logfile_set logs;
 	int r;
@@ -448,22 +452,22 @@ int origin_begin_log(struct context *ctx)
 	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
 	if (r || !logs.index)
 		return r;
-	r = origin_is_whole(ctx, &logs);
+	r = bootstrap_log_is_complete(ctx, &logs);
 	if (r)
 		return r < 0 ? r : 0;
-	if (origin_is_needed(ctx)) {
+	if (bootstrap_is_needed(ctx)) {
 		log_line(
 			&ctx->call->log, LOG_WARNING,
 			"existing databases predate the binary logs: an empty node needs a full copy");
 		return 0;
 	}
-	r = origin_keep(ctx, &logs);
+	r = bootstrap_keep(ctx, &logs);
 	if (!r)
-		r = origin_purge(ctx);
+		r = bootstrap_purge(ctx);
 	if (!r)
 		log_line(
 			&ctx->call->log, LOG_WARNING,
-			"existing databases predate the binary logs; started a new log and kept the previous ones as " ORIGIN_KEPT
+			"existing databases predate the binary logs; started a new log and kept the previous ones as " BOOTSTRAP_KEPT
 			"*");
 	return r;
 }
