@@ -4,6 +4,11 @@
  * ("daemon BASE") and the watcher's child processes.
  */
 
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
 #include "command/dispatch.h"
 #include "command/query.h"
 #include "command/renewal.h"
@@ -11,12 +16,71 @@
 #include "mysql/watcher/force_election.h"
 #include "mysql/watcher/watcher.h"
 
+#define REINIT_POLL_MS 500
+#define REINIT_ANSWER_MS 10000
+/* How long to wait for a watcher that is being restarted. */
+#define REINIT_RESTART_MS 600000
+
+/*
+ * Sends a request to the watcher. It is retried while the watcher is restarting or, in an earlier
+ * release, finds the instance lock busy.
+ */
+static int reinit_ask(const char *socket, bool start, struct buf *answer, struct fault *fault)
+{
+	const struct deadline timeout = deadline_in(REINIT_RESTART_MS);
+
+	for (;;) {
+		const struct deadline deadline = deadline_in(REINIT_ANSWER_MS);
+		int r;
+
+		buf_clear(answer);
+		r = control_ask(socket, start ? "reinit" : "reinit progress", &deadline, answer,
+				fault);
+		if (!r || r == -EREMOTEIO || (start && r != -EBUSY) || deadline_passed(&timeout))
+			return r;
+		(void)poll(NULL, 0, REINIT_POLL_MS);
+	}
+}
+
+static int reinit_follow(const char *socket, struct fault *fault)
+{
+	AUTO_BUF struct buf first = BUF_INIT, answer = BUF_INIT, shown = BUF_INIT;
+	int r = reinit_ask(socket, true, &first, fault);
+
+	while (!r && !(r = reinit_ask(socket, false, &answer, fault))) {
+		const size_t length = strcspn(answer.data, " ");
+		const char *stage = answer.data + length + (answer.data[length] == ' ');
+		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
+
+		if (!strncmp(first.data, answer.data, length) &&
+		    (in_sync || !strcmp(stage, REINIT_CATCHING_UP)))
+			return fault_set(
+				fault, FAULT_GENERIC, -ECANCELED,
+				"a failover or a restart cancelled the copy; the data are unchanged");
+		if (strcmp(stage, shown.data) != 0) {
+			(void)puts(stage);
+			(void)fflush(stdout);
+			buf_clear(&shown);
+			buf_adds(&shown, stage);
+		}
+		if (in_sync)
+			return 0;
+		(void)poll(NULL, 0, REINIT_POLL_MS);
+	}
+	return r;
+}
+
+/* Succeeds when the new data are in sync. */
 static int run_reinit(const struct command_line *line)
 {
+	struct fault fault = FAULT_INIT;
 	struct local_daemon daemon;
 	const int status = lookup_one(line, line->operands[0], &daemon);
 
-	return status ? status : reinit_run(daemon.keeper.socket);
+	if (status || !reinit_follow(daemon.keeper.socket, &fault))
+		return status;
+	(void)fprintf(stderr, "quorate-mysql: cannot reinitialize the replica: %s\n", fault.reason);
+	return EXIT_FAILURE;
 }
 
 static int run_force_election(const struct command_line *line)
@@ -25,11 +89,6 @@ static int run_force_election(const struct command_line *line)
 	const int status = lookup_one(line, line->operands[0], &daemon);
 
 	return status ? status : force_election(daemon.name, daemon.keeper.socket);
-}
-
-static int run_watcher(const struct command_line *line)
-{
-	return watcher_run(line->operands[0]);
 }
 
 static int run_donor(const struct command_line *line)
@@ -55,16 +114,6 @@ static int run_repair(const struct command_line *line)
 static int run_request(const struct command_line *line)
 {
 	return joiner_run(true);
-}
-
-static int run_storage_test(const struct command_line *line)
-{
-	return health_test_storage(line->operands[0], line->operands[1], line->operands[2]);
-}
-
-static int run_refresh(const struct command_line *line)
-{
-	return refresh_run();
 }
 
 static const struct command status_command = {
@@ -105,7 +154,7 @@ static const struct command *const commands[] = {
 	&force_election_command,
 	&renewal_command,
 	&(const struct command){
-		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = run_watcher},
+		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = watcher_run},
 	&(const struct command){.name = "donate", .run = run_donor},
 	&(const struct command){.name = "receive", .run = run_joiner},
 	&(const struct command){.name = "request", .run = run_request},
@@ -115,8 +164,8 @@ static const struct command *const commands[] = {
 				.operands = "USER DATADIR PREFIXES",
 				.min = 3,
 				.max = 3,
-				.run = run_storage_test},
-	&(const struct command){.name = "refresh", .run = run_refresh},
+				.run = health_test_storage},
+	&(const struct command){.name = "refresh", .run = refresh_run},
 	NULL,
 };
 

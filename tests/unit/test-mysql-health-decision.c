@@ -10,7 +10,6 @@
 
 #include <cmocka.h>
 
-#include "mysql/watcher/peer_reports.h"
 #include "mysql/watcher/rules.h"
 
 #define NOW 1000000

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "mysql/progress.h"
+#include "mysql/watcher/progress.h"
 
 #define SECOND 1000000000LL
 

@@ -14,7 +14,6 @@
 #include "base/deadline.h"
 #include "mysql/roles/promote.h"
 #include "mysql/server/view.h"
-#include "mysql/watcher/peer_reports.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
 
@@ -105,7 +104,7 @@ static void test_peer_reports(void **state)
 
 	fill(&reports);
 	assert_int_equal(reports.count, 3);
-	assert_string_equal(peer_reports_writer(&reports)->report.vote.node, "db1");
+	assert_string_equal(peer_reports_primary(&reports)->report.vote.node, "db1");
 	assert_int_equal(peer_reports_epoch(&reports), 7);
 	/*
 	 * A new watcher replaces the previous one of its node, whose departure is reported later.
@@ -115,7 +114,7 @@ static void test_peer_reports(void **state)
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
 	peer_reports_drop(&reports, 1, 11);
 	assert_int_equal(reports.count, 3);
-	assert_null(peer_reports_writer(&reports));
+	assert_null(peer_reports_primary(&reports));
 	assert_int_equal(peer_reports_epoch(&reports), 8);
 	peer_reports_drop(&reports, 1, 12);
 	assert_null(peer_reports_find(&reports, "db1"));

@@ -1,38 +1,24 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "mysql/watcher/copy_jobs.h"
+/*
+ * Supervises the processes that work on a replica's data (copy/copy_process.h): a permanent donor,
+ * which sends full copies to other nodes, a joiner, which runs while this node needs one, the check
+ * before "quorate-mysql reinit", and a repair.
+ */
 
 #include <errno.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "base/hash.h"
-#include "daemon/child.h"
-#include "daemon/control.h"
-#include "daemon/ready.h"
-#include "daemon/retry.h"
-#include "daemon/server.h"
 #include "host/privileges.h"
-#include "mysql/copy/copy_process.h"
-#include "mysql/progress.h"
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
 
-#define COPY_JOBS_PROGRAM "quorate-mysql"
 #define COPY_JOBS_RETRY_MS 10000 /* initial retry delay */
 #define COPY_JOBS_RETRY_MAX_MS 640000
 #define COPY_JOBS_LINE_MAX 512
 #define COPY_JOBS_PREPARE "prepare" /* a phase without progress counters */
-#define REINIT_POLL_MS 500
-#define REINIT_ANSWER_MS 10000
-/* How long to wait for a watcher that is being restarted. */
-#define REINIT_RESTART_MS 600000
-#define REINIT_CATCHING_UP "catching up with the primary"
-#define REINIT_IN_SYNC "in sync"
 
 /*
  * The capabilities that a copy process needs to read all of the server's files and switch to its
@@ -46,53 +32,23 @@ static const struct privileges copy_job_privileges = {
 			PRIVILEGE(CAP_SYS_PTRACE) | PRIVILEGE(CAP_SYS_RESOURCE),
 	.sealed = true};
 
-struct copy_job {
-	struct copy_jobs *jobs;
-	const char *name; /* subcommand */
-	struct child *child;
-	bool cancelled; /* the child was killed */
-	bool active;	/* a transfer is in progress */
-	struct copy_status status;
-	struct progress progress;
-	struct buf line; /* incomplete input line */
-	char error[256];
-	struct retry retry;
-	uint64_t password; /* hash of the password that the child was given */
-};
-
-struct copy_jobs {
-	struct watcher *watcher;
-	struct copy_job donor, joiner, reinit, repair;
-	bool wanted;   /* a full copy has been requested */
-	bool complete; /* it has been received, and is not installed yet */
-};
-
 static void copy_job_print(const struct copy_job *job, struct buf *text)
 {
-	const bool prepares = !strcmp(job->status.phase, COPY_JOBS_PREPARE);
-
 	buf_addf(text, "%sfull copy ", text->length ? "; " : "");
-	if (!job->active)
+	if (!job->active) {
 		buf_addf(text, "is wanted%s%s", *job->error ? ", and failed: " : "", job->error);
-	else if (prepares)
+	} else if (!strcmp(job->status.phase, COPY_JOBS_PREPARE)) {
 		buf_addf(text, "of %s: received, preparing the backup", job->status.peer);
-	else
-		buf_addf(text, "%s %s: ", job == &job->jobs->donor ? "for" : "of",
+	} else {
+		buf_addf(text, "%s %s: ", job == &job->watcher->copies.donor ? "for" : "of",
 			 job->status.peer);
-	if (job->active && !prepares)
 		progress_print(&job->progress, deadline_now(), text);
-}
-
-static void copy_job_log_progress(struct copy_job *job)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	copy_job_print(job, &text);
-	log_line(&job->jobs->watcher->log, LOG_INFO, "%s", text.data);
+	}
 }
 
 static void copy_job_read_line(struct copy_job *job, const char *text)
 {
+	AUTO_BUF struct buf message = BUF_INIT;
 	struct copy_status status;
 
 	if (!strcmp(text, "idle"))
@@ -108,8 +64,10 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	job->status = status;
 	job->progress.done = status.done;
 	job->progress.total = status.total;
-	if (progress_is_due(&job->progress, deadline_now()))
-		copy_job_log_progress(job);
+	if (!progress_is_due(&job->progress, deadline_now()))
+		return;
+	copy_job_print(job, &message);
+	log_line(&job->watcher->log, LOG_INFO, "%s", message.data);
 }
 
 static void copy_job_output(bool errors, const char *bytes, size_t length, void *data)
@@ -131,16 +89,16 @@ static void copy_job_output(bool errors, const char *bytes, size_t length, void 
 /* A request and a repair are not retried: the administrator or a monitor repeats them. */
 static void copy_job_failed(struct copy_job *job, const char *error)
 {
-	log_line(&job->jobs->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->name,
-		 job == &job->jobs->repair ? "this replica" : "a full copy", error);
-	if (job == &job->jobs->donor || job == &job->jobs->joiner)
+	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->name,
+		 job == &job->watcher->copies.repair ? "this replica" : "a full copy", error);
+	if (job == &job->watcher->copies.donor || job == &job->watcher->copies.joiner)
 		retry_later(&job->retry);
 }
 
 static void copy_job_ended(int status, bool late, void *data)
 {
 	struct copy_job *job = data;
-	struct copy_jobs *jobs = job->jobs;
+	struct copy_jobs *jobs = &job->watcher->copies;
 
 	job->child = NULL;
 	job->active = false;
@@ -151,12 +109,12 @@ static void copy_job_ended(int status, bool late, void *data)
 	}
 	if (job == &jobs->repair) {
 		jobs->complete = false;
-		jobs->watcher->refresh.handled = 0;
+		refresh_schedule(job->watcher);
 	} else if (!status && job == &jobs->reinit) {
 		*jobs->joiner.error = '\0';
 		retry_worked(&jobs->joiner.retry);
 		(void)loop_timer_set(&jobs->joiner.retry.timer, 0);
-		jobs->watcher->refresh.handled = 0;
+		refresh_schedule(job->watcher);
 	} else if (!status && job == &jobs->joiner) {
 		jobs->wanted = false;
 		jobs->complete = true;
@@ -169,42 +127,32 @@ static void copy_job_ended(int status, bool late, void *data)
 }
 
 /* The password goes over a pipe, since the watcher has removed it from its environment. */
-static int copy_job_launch(struct copy_job *job, struct call *call)
-{
-	static const struct child_ops ops = {.output = copy_job_output, .done = copy_job_ended};
-	struct watcher *w = job->jobs->watcher;
-	char program[READY_PATH_MAX];
-	const char *const argv[] = {program, job->name, NULL};
-	/* A repair starts the server, which needs the watcher's privileges. */
-	struct child_plan plan = {.argv = argv,
-				  .most = job == &job->jobs->repair ? NULL : &copy_job_privileges,
-				  .ops = &ops,
-				  .data = job};
-	struct context ctx = {.config = w->config, .fault = &call->fault};
-	int r = ready_find(COPY_JOBS_PROGRAM, program, &call->fault);
-
-	if (!r)
-		r = context_read_password(&ctx);
-	if (r)
-		return r;
-	job->password = hash_text(ctx.password);
-	plan.input = ctx.password;
-	plan.input_length = strlen(ctx.password);
-	job->active = false;
-	*job->error = '\0';
-	buf_clear(&job->line);
-	r = child_start(w->loop, &plan, &job->child, &call->fault);
-	context_close(&ctx);
-	return r;
-}
-
 static int copy_job_start(struct copy_job *job)
 {
-	struct call call = job->jobs->watcher->call;
-	const int r = job->child ? 0 : copy_job_launch(job, &call);
+	static const struct child_ops ops = {.output = copy_job_output, .done = copy_job_ended};
+	struct watcher *w = job->watcher;
+	struct fault fault = FAULT_INIT;
+	AUTO_CONTEXT struct context ctx = {.config = w->config, .fault = &fault};
+	/* A repair starts the server, which needs the watcher's privileges. */
+	const struct child_plan plan = {.argv = (const char *const[]){job->name, NULL},
+					.input = ctx.password,
+					.most = job == &w->copies.repair ? NULL :
+									   &copy_job_privileges,
+					.ops = &ops,
+					.data = job};
+	int r;
 
+	if (job->child)
+		return 0;
+	r = context_read_password(&ctx);
+	if (!r) {
+		job->password = hash_text(ctx.password);
+		*job->error = '\0';
+		buf_clear(&job->line);
+		r = watcher_spawn(w, plan, &job->child, &fault);
+	}
 	if (r)
-		copy_job_failed(job, call.fault.reason);
+		copy_job_failed(job, fault.reason);
 	return r;
 }
 
@@ -212,37 +160,25 @@ static void copy_job_due(void *data)
 {
 	struct copy_job *job = data;
 
-	if (job == &job->jobs->donor || job->jobs->wanted)
+	if (job == &job->watcher->copies.donor || job->watcher->copies.wanted)
 		(void)copy_job_start(job);
 }
 
-static void copy_job_init(struct copy_job *job, struct copy_jobs *jobs, const char *name)
+static void copy_job_init(struct copy_job *job, struct watcher *w, const char *name)
 {
-	job->jobs = jobs;
-	job->name = name;
-	job->line = BUF_INIT;
-	retry_init(&job->retry, jobs->watcher->loop, COPY_JOBS_RETRY_MS, COPY_JOBS_RETRY_MAX_MS,
-		   copy_job_due, job);
+	*job = (struct copy_job){.watcher = w, .name = name, .line = BUF_INIT};
+	retry_init(&job->retry, w->loop, COPY_JOBS_RETRY_MS, COPY_JOBS_RETRY_MAX_MS, copy_job_due,
+		   job);
 }
 
-int copy_jobs_open(struct watcher *w)
+void copy_jobs_open(struct watcher *w)
 {
-	struct copy_jobs *jobs;
-
-	if (!w->clustered)
-		return 0;
-	jobs = calloc(1, sizeof(*jobs));
-	if (!jobs)
-		return -ENOMEM;
-	jobs->watcher = w;
-	copy_job_init(&jobs->donor, jobs, "donate");
-	copy_job_init(&jobs->joiner, jobs, "receive");
-	copy_job_init(&jobs->reinit, jobs, "request");
-	copy_job_init(&jobs->repair, jobs, "repair");
-	if (w->config->resync == RESYNC_BACKUP)
-		(void)loop_timer_set(&jobs->donor.retry.timer, 0);
-	w->copies = jobs;
-	return 0;
+	copy_job_init(&w->copies.donor, w, "donate");
+	copy_job_init(&w->copies.joiner, w, "receive");
+	copy_job_init(&w->copies.reinit, w, "request");
+	copy_job_init(&w->copies.repair, w, "repair");
+	if (w->clustered && w->config->resync == RESYNC_BACKUP)
+		(void)loop_timer_set(&w->copies.donor.retry.timer, 0);
 }
 
 /* Does not wait for the process, which may be blocked on the data disk. */
@@ -253,9 +189,11 @@ static void copy_job_cancel(struct copy_job *job)
 	(void)kill(-child_pid(job->child), SIGKILL);
 }
 
-int copy_jobs_want(struct copy_jobs *jobs, bool wanted)
+int copy_jobs_want(struct watcher *w, bool wanted)
 {
-	if (!jobs || jobs->watcher->config->resync == RESYNC_NONE)
+	struct copy_jobs *jobs = &w->copies;
+
+	if (!w->clustered || w->config->resync == RESYNC_NONE)
 		return -ENOENT;
 	if (wanted && jobs->complete && !jobs->repair.child)
 		return 0;
@@ -268,113 +206,91 @@ int copy_jobs_want(struct copy_jobs *jobs, bool wanted)
 	return 0;
 }
 
-int copy_jobs_repair(struct copy_jobs *jobs)
+int copy_jobs_repair(struct watcher *w)
 {
-	const bool copied = copy_jobs_is_wanted(jobs);
+	const bool copied = copy_jobs_is_wanted(&w->copies);
 
-	if (!jobs || jobs->repair.child)
-		return jobs ? 0 : -ENOENT;
-	(void)copy_jobs_want(jobs, false);
-	jobs->complete = copied;
-	return copy_job_start(&jobs->repair);
-}
-
-bool copy_jobs_is_repairing(const struct copy_jobs *jobs)
-{
-	return jobs && jobs->repair.child;
+	if (!w->clustered || w->copies.repair.child)
+		return w->clustered ? 0 : -ENOENT;
+	(void)copy_jobs_want(w, false);
+	w->copies.complete = copied;
+	return copy_job_start(&w->copies.repair);
 }
 
 void copy_jobs_check_password(struct copy_jobs *jobs, const char *password)
 {
-	if (!jobs || !*password || !jobs->donor.child || jobs->donor.active ||
-	    jobs->donor.password == hash_text(password))
-		return;
-	copy_job_cancel(&jobs->donor);
+	if (*password && jobs->donor.child && !jobs->donor.active &&
+	    jobs->donor.password != hash_text(password))
+		copy_job_cancel(&jobs->donor);
 }
 
 bool copy_jobs_is_wanted(const struct copy_jobs *jobs)
 {
-	return jobs && (jobs->wanted || jobs->complete);
+	return jobs->wanted || jobs->complete;
 }
 
 const char *copy_jobs_error(const struct copy_jobs *jobs)
 {
-	return jobs && jobs->wanted ? jobs->joiner.error : "";
-}
-
-const struct copy_status *copy_jobs_receiving(const struct copy_jobs *jobs)
-{
-	return jobs && jobs->joiner.active ? &jobs->joiner.status : NULL;
+	return jobs->wanted ? jobs->joiner.error : "";
 }
 
 void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text)
 {
-	if (!jobs)
-		return;
 	if (jobs->joiner.active || jobs->wanted)
 		copy_job_print(&jobs->joiner, text);
 	if (jobs->donor.active)
 		copy_job_print(&jobs->donor, text);
 }
 
-static void copy_job_close(struct copy_job *job)
+void copy_jobs_close(struct copy_jobs *jobs)
 {
-	loop_timer_clear(&job->retry.timer);
-	if (job->child)
-		child_kill(&job->child);
-	buf_release(&job->line);
-}
+	struct copy_job *const all[] = {&jobs->donor, &jobs->joiner, &jobs->reinit, &jobs->repair};
 
-void copy_jobs_close(struct copy_jobs **jobs)
-{
-	if (!*jobs)
-		return;
-	copy_job_close(&(*jobs)->donor);
-	copy_job_close(&(*jobs)->joiner);
-	copy_job_close(&(*jobs)->reinit);
-	copy_job_close(&(*jobs)->repair);
-	free(*jobs);
-	*jobs = NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+		loop_timer_clear(&all[i]->retry.timer);
+		child_kill(&all[i]->child);
+		buf_release(&all[i]->line);
+	}
 }
 
 /* quorate-mysql reinit -------------------------------------------------------------------------- */
 
 static int reinit_start(struct watcher *w, struct fault *fault)
 {
-	const struct local_server *m = &w->server;
+	const struct local_server *s = &w->server;
 	const char *obstacle = NULL;
 
-	if (!w->copies || w->config->resync == RESYNC_NONE)
+	if (!w->clustered || w->config->resync == RESYNC_NONE)
 		obstacle = "set resync=backup (MariaDB) or resync=clone (MySQL) first";
-	else if (!m->seen || m->result)
+	else if (!s->seen || s->result)
 		obstacle = "the local server does not answer";
-	else if (poll_is_writable(w))
+	else if (watcher_is_writable(w))
 		obstacle = "this node is the primary";
-	else if (!m->ledger.epoch || m->view.no_primary)
+	else if (!s->ledger.epoch || s->view.no_primary)
 		obstacle = "there is no primary to copy from";
-	else if (w->copies->repair.child)
+	else if (w->copies.repair.child)
 		obstacle = "the replica is being repaired";
-	else if (copy_job_start(&w->copies->reinit))
+	else if (copy_job_start(&w->copies.reinit))
 		obstacle = "the watcher cannot start a process; see its log";
 	return obstacle ? fault_set(fault, FAULT_GENERIC, -ENOTSUP, "%s", obstacle) : 0;
 }
 
 static const char *reinit_stage(struct watcher *w, const struct buf *copy)
 {
-	const struct local_server *m = &w->server;
+	const struct local_server *s = &w->server;
 
 	call_load_record(&w->call);
-	if (w->copies && w->copies->reinit.child)
+	if (w->copies.reinit.child)
 		return "checking that a copy is possible";
-	if (copy->length && copy_jobs_is_wanted(w->copies))
+	if (copy->length && copy_jobs_is_wanted(&w->copies))
 		return copy->data;
-	if (copy_jobs_is_wanted(w->copies) || context_is_repairing(&w->call))
+	if (copy_jobs_is_wanted(&w->copies) || context_is_repairing(&w->call))
 		return "installing the copy";
 	if (record_get(&w->call.record, RECORD_REINIT) ||
 	    record_get(&w->call.record, RECORD_RESYNC))
 		return "stopping replication";
-	if (m->seen && m->found.verdict == DATA_VERIFIED &&
-	    node_names_has(&m->ledger.sync, w->self))
+	if (s->seen && s->found.verdict == DATA_VERIFIED &&
+	    node_names_has(&s->ledger.sync, w->self))
 		return REINIT_IN_SYNC;
 	return REINIT_CATCHING_UP;
 }
@@ -390,78 +306,19 @@ void reinit_answer(struct watcher *w, struct server_request *request, bool start
 	char files[WATERMARK_FILES_MAX];
 	int r = start ? reinit_start(w, &fault) : 0;
 
-	if (!r && w->copies && *w->copies->reinit.error)
+	if (!r && *w->copies.reinit.error)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
-			      w->copies->reinit.error);
-	if (!r && *copy_jobs_error(w->copies) && !w->copies->reinit.child)
+			      w->copies.reinit.error);
+	if (!r && *copy_jobs_error(&w->copies) && !w->copies.reinit.child)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
-			      copy_jobs_error(w->copies));
+			      copy_jobs_error(&w->copies));
 	if (r) {
 		server_answer_fault(request, r, &fault);
 		return;
 	}
-	copy_jobs_print(w->copies, &copy);
+	copy_jobs_print(&w->copies, &copy);
 	watermark_identify(w->config->datadir, files);
 	buf_addf(&text, "%s %s", files, reinit_stage(w, &copy));
 	server_answer(request, buf_error(&text), text.data);
-}
-
-/*
- * Sends a request to the watcher. It is retried while the watcher is restarting or, in an earlier
- * release, finds the instance lock busy.
- */
-static int reinit_ask(const char *socket, bool start, struct buf *answer, struct fault *fault)
-{
-	const struct deadline timeout = deadline_in(REINIT_RESTART_MS);
-
-	for (;;) {
-		const struct deadline deadline = deadline_in(REINIT_ANSWER_MS);
-		int r;
-
-		buf_clear(answer);
-		r = control_ask(socket, start ? "reinit" : "reinit progress", &deadline, answer,
-				fault);
-		if (!r || r == -EREMOTEIO || (start && r != -EBUSY) || deadline_passed(&timeout))
-			return r;
-		(void)poll(NULL, 0, REINIT_POLL_MS);
-	}
-}
-
-static int reinit_follow(const char *socket, struct fault *fault)
-{
-	AUTO_BUF struct buf first = BUF_INIT, answer = BUF_INIT, shown = BUF_INIT;
-	int r = reinit_ask(socket, true, &first, fault);
-
-	while (!r && !(r = reinit_ask(socket, false, &answer, fault))) {
-		const size_t length = strcspn(answer.data, " ");
-		const char *stage = answer.data + length + (answer.data[length] == ' ');
-		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
-
-		if (!strncmp(first.data, answer.data, length) &&
-		    (in_sync || !strcmp(stage, REINIT_CATCHING_UP)))
-			return fault_set(
-				fault, FAULT_GENERIC, -ECANCELED,
-				"a failover or a restart cancelled the copy; the data are unchanged");
-		if (strcmp(stage, shown.data) != 0) {
-			(void)puts(stage);
-			(void)fflush(stdout);
-			buf_clear(&shown);
-			buf_adds(&shown, stage);
-		}
-		if (in_sync)
-			return 0;
-		(void)poll(NULL, 0, REINIT_POLL_MS);
-	}
-	return r;
-}
-
-int reinit_run(const char *socket)
-{
-	struct fault fault = FAULT_INIT;
-
-	if (!reinit_follow(socket, &fault))
-		return 0;
-	(void)fprintf(stderr, "quorate-mysql: cannot reinitialize the replica: %s\n", fault.reason);
-	return 1;
 }

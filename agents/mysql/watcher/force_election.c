@@ -41,7 +41,7 @@ static bool force_election_is_needless(const struct ledger *ledger,
 	size_t living = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		if (state_traits(reports[i].state)->writes) {
+		if (reports[i].state == STATE_WRITER) {
 			(void)fault_set(fault, FAULT_GENERIC, -EALREADY,
 					"no election is needed: %s accepts writes",
 					reports[i].vote.node);

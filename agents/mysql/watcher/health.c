@@ -9,15 +9,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/owned_dir.h"
 #include "daemon/blocking_job.h"
-#include "daemon/child.h"
-#include "daemon/ready.h"
 #include "host/privileges.h"
 #include "mysql/server/sql.h"
 #include "mysql/watcher/private.h"
@@ -144,6 +139,29 @@ static enum probe_outcome health_probe_outcome(const struct server_job *job)
 	}
 }
 
+static void health_note_commit(struct watcher *w)
+{
+	w->health.committed_at = watcher_now();
+	w->health.untried = false;
+}
+
+/* A commit that waits for its acknowledgement is already part of the position. */
+static bool health_shows_commit(const struct view *last, const struct view *next)
+{
+	if (last->read_only || next->read_only)
+		return false;
+	return next->semi_writer ? next->semi_acked != last->semi_acked :
+				   gtid_compare(&next->executed, &last->executed) != GTID_EQUAL;
+}
+
+void health_polled(struct watcher *w, const struct view *next)
+{
+	if (!w->server.seen)
+		w->health.committed_at = watcher_now();
+	else if (health_shows_commit(&w->server.view, next))
+		health_note_commit(w);
+}
+
 static void health_probed(struct watcher *w, struct server_job *job)
 {
 	struct health *h = &w->health;
@@ -158,15 +176,9 @@ static void health_probed(struct watcher *w, struct server_job *job)
 		health_note_commit(w);
 }
 
-void health_note_commit(struct watcher *w)
-{
-	w->health.committed_at = watcher_now();
-	w->health.untried = false;
-}
-
 static bool health_is_primary(const struct watcher *w)
 {
-	return w->peers && w->health.nodes.count > 1 && poll_is_writable(w) &&
+	return w->peers && w->health.nodes.count > 1 && watcher_is_writable(w) &&
 	       w->server.state.state == STATE_WRITER && w->fence.retiring_since < 0;
 }
 
@@ -210,7 +222,7 @@ static void health_logged_in(struct watcher *w, struct server_job *job)
 
 	health_check_end(check, failed);
 	if (!known)
-		cluster_link_send(w, NULL);
+		watcher_defer(w, TASK_REPORT);
 }
 
 static void health_start_logins(struct watcher *w, bool all)
@@ -223,7 +235,7 @@ static void health_start_logins(struct watcher *w, bool all)
 			.act = health_log_in, .done = health_logged_in, .node = i};
 
 		if (peer && strcmp(node, w->self) != 0 && health_check_is_due(check) &&
-		    (all || state_traits(peer->report.state)->writes))
+		    (all || peer->report.state == STATE_WRITER))
 			health_check_begin(check,
 					   server_job_start(w, &plan, HEALTH_JOB_MS, &check->job));
 	}
@@ -249,9 +261,10 @@ static int health_write_file(const char *directory)
 }
 
 /* Runs as the server's user, who has no access to reserved blocks and may have a quota. */
-int health_test_storage(const char *user, const char *datadir, const char *prefixes)
+int health_test_storage(const struct command_line *line)
 {
-	AUTO_FREE char *copy = strdup(prefixes);
+	const char *user = line->operands[0], *datadir = line->operands[1];
+	AUTO_FREE char *copy = strdup(line->operands[2]);
 	char *rest = copy, *directory;
 	struct fault fault = FAULT_INIT;
 	int r;
@@ -285,24 +298,16 @@ static void health_storage_tested(int status, bool timed_out, void *data)
 static void health_start_storage_test(struct watcher *w)
 {
 	static const struct child_ops ops = {.done = health_storage_tested};
-	char program[READY_PATH_MAX];
-	const char *const argv[] = {program,
-				    "test-storage",
-				    w->config->user,
-				    w->config->datadir,
-				    w->server.found.log_prefixes,
-				    NULL};
+	const char *const argv[] = {"test-storage", w->config->user, w->config->datadir,
+				    w->server.found.log_prefixes, NULL};
 	const struct child_plan plan = {
 		.argv = argv, .environment = (const char *const[]){NULL}, .ops = &ops, .data = w};
-	struct fault fault = FAULT_INIT;
 	struct child *child;
 	int r;
 
 	if (!health_check_is_due(&w->health.storage))
 		return;
-	r = ready_find("quorate-mysql", program, &fault);
-	if (!r)
-		r = child_start(w->loop, &plan, &child, &fault);
+	r = watcher_spawn(w, plan, &child, NULL);
 	health_check_begin(&w->health.storage, r);
 	w->jobs += !r;
 }
@@ -315,7 +320,7 @@ static bool health_is_in_doubt(const struct watcher *w)
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (!state_traits(report->state)->writes)
+		if (report->state != STATE_WRITER)
 			continue;
 		if (report->health.problem == PROBLEM_STORAGE)
 			return true;
@@ -434,7 +439,16 @@ static void health_restart_server(struct watcher *w)
 {
 	health_start_storage_test(w);
 	if (!w->server.pid && !health_gives_way(w) && !health_check_result(&w->health.storage))
-		w->health.restart_wanted = server_job_recover(w, false) != 0;
+		w->health.restart_wanted =
+			server_job_recover(w, HEALTH_JOB_MS, server_job_recovered) != 0;
+}
+
+int health_recover(struct watcher *w)
+{
+	w->health.restart_wanted |= health_has_failed(w);
+	return w->health.restart_wanted ?
+		       0 :
+		       server_job_recover(w, HEALTH_JOB_MS, server_job_recovered);
 }
 
 void health_tick(struct watcher *w)

@@ -3,30 +3,154 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 
 #include "base/file.h"
+#include "cluster/peers.h"
 #include "daemon/blocking_job.h"
 #include "daemon/ready.h"
-#include "daemon/server.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
+#include "mysql/server/binlog.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
-#include "mysql/server/view.h"
-#include "mysql/watcher/copy_jobs.h"
 #include "mysql/watcher/private.h"
 
 #define POLL_STALLED_MS 500
 #define POLL_BLOCKED_MS 1500
 #define POLL_IO_MAX 1024
 
-/* In the job's thread -------------------------------------------------------------------------- */
+/* Skipped transactions, in the job's thread ---------------------------------------------------- */
+
+/*
+ * Detects transactions that an administrator made a MariaDB replica skip, with sql_slave_skip_counter or
+ * gtid_slave_pos. They leave a gap in the sequence numbers of its binary log.
+ *
+ * Both methods need a START SLAVE, so the binary log is scanned only from such a statement until
+ * the next transaction is logged. That also keeps a gap in the primary's own numbers from tainting
+ * every replica.
+ */
+
+static int skips_count(struct context *ctx, const char *pattern, long long *ret_count)
+{
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	const int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
+			      "SHOW GLOBAL STATUS LIKE '%s'", pattern);
+
+	for (size_t i = 0; i < rows_count(&rows); i++)
+		*ret_count += rows_number(&rows, i, "Value", 0) & UINT32_MAX;
+	return r;
+}
+
+/*
+ * Reads the end of the binary log and the statement counters. The counters are read last, so that
+ * they include every statement that affected the position. Without row format, a replica does not
+ * log a transaction that changes nothing, and gaps are normal.
+ */
+static int skips_read(struct context *ctx, struct skips *now)
+{
+	AUTO_ROWS struct rows log = ROWS_INIT, variables = ROWS_INIT;
+	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &log, "SHOW MASTER STATUS");
+	const char *file = rows_get(&log, 0, "File"), *position;
+
+	if (!r)
+		r = sql_ask(
+			ctx->sql, &ctx->deadline, ctx->fault, &variables,
+			"SELECT @@global.gtid_binlog_pos AS position, @@global.binlog_format = 'ROW' AS row_format");
+	if (!r)
+		r = skips_count(ctx, "Com_start%slave%", &now->starts);
+	if (!r)
+		r = skips_count(ctx, "Com_reset", &now->resets);
+	position = rows_get(&variables, 0, "position");
+	if (r || !file || !position || strlen(position) >= sizeof(now->position) ||
+	    !rows_true(&variables, 0, "row_format"))
+		return r;
+	(void)snprintf(now->file, sizeof(now->file), "%s", file);
+	(void)snprintf(now->position, sizeof(now->position), "%s", position);
+	now->offset = rows_number(&log, 0, "Position", 0);
+	return 0;
+}
+
+/*
+ * Returns whether gtid_slave_pos is ahead of the binary log, which indicates a skip: the applier
+ * logs a transaction before it updates that position.
+ */
+static bool skips_applier_is_ahead(const struct gtid_set *applied, const struct gtid_set *logged)
+{
+	for (size_t i = 0; i < applied->count; i++)
+		for (size_t k = 0; k < logged->count; k++)
+			if (applied->ranges[i].domain == logged->ranges[k].domain &&
+			    applied->ranges[i].to > logged->ranges[k].to)
+				return true;
+	return false;
+}
+
+/* Reads the log from where the previous check ended, and updates now->pending. */
+static int skips_scan(const struct skips *last, struct skips *now, struct context *ctx)
+{
+	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
+	struct binlog_sequence sequence = {.position = &position};
+	struct logfile_set logs;
+	long long resets = 0;
+	int r = gtid_parse(&position, last->position);
+
+	if (r)
+		return fault_set(ctx->fault, FAULT_GENERIC, r,
+				 "cannot check for skipped transactions: %s", strerror(-r));
+	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
+	if (r || !logs.index)
+		return r;
+	r = binlog_follow(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
+	if (r)
+		return r;
+	now->pending = now->starts != last->starts || !sequence.advanced;
+	if (!sequence.gap && !skips_applier_is_ahead(&ctx->view.applied, &position))
+		return 0;
+	r = skips_count(ctx, "Com_reset", &resets);
+	if (r || resets != now->resets) /* the log was replaced while it was read */
+		return r;
+	log_line(&ctx->call->log, LOG_ERR,
+		 "this replica has skipped transactions of the primary after %s", last->position);
+	ctx->view.filtered = true; /* a running monitor may already have checked the taint marker */
+	return context_taint(ctx, true);
+}
+
+/*
+ * Compares the server with the previous check, and taints its data directory if it has skipped a
+ * transaction. Returns 0, or -errno with the fault set.
+ */
+static int skips_check(struct skips *skips, struct context *ctx, pid_t server)
+{
+	const struct skips last = *skips;
+	int r;
+
+	*skips = (struct skips){.server = server};
+	if (ctx->view.executed.flavour != GTID_MARIADB || !ctx->view.read_only || ctx->tainted ||
+	    !ctx->view.has_source || !context_is_clustered(ctx) || context_is_dual_primary(ctx))
+		return 0;
+	r = skips_read(ctx, skips);
+	if (r) {
+		*skips = last;
+		return r;
+	}
+	/*
+	 * Removing errant transactions replaces the log twice under the same name, while
+	 * view.settled is false. An offset and a position from that time may belong to different
+	 * files.
+	 */
+	if (!ctx->view.settled || last.resets != skips->resets)
+		*skips->file = '\0';
+	if (!*last.file || !*skips->file || last.server != server ||
+	    (last.starts == skips->starts && !last.pending))
+		return 0;
+	return skips_scan(&last, skips, ctx);
+}
+
+/* The queries, in the job's thread ------------------------------------------------------------- */
 
 /* Reads what watcher/health.c needs to know beyond the server's status. */
 static int poll_query_for_health(struct server_job *job)
@@ -132,12 +256,90 @@ static int poll_query(struct server_job *job)
 	return r;
 }
 
-/* The server's process ------------------------------------------------------------------------- */
+/* This node's report --------------------------------------------------------------------------- */
 
-bool poll_is_writable(const struct watcher *w)
+static enum server_state poll_server_state(const struct watcher *w)
 {
-	return w->server.pid && w->server.seen && !w->server.view.read_only;
+	const struct view *v = &w->server.view;
+
+	if (!w->server.pid || !w->server.seen)
+		return STATE_DOWN;
+	if (w->fence.retiring_since >= 0)
+		return STATE_RETIRING;
+	if (!v->read_only)
+		return STATE_WRITER;
+	if (v->conflict)
+		return STATE_DIVERGED;
+	if (v->has_source && (v->receiving || v->connecting))
+		return STATE_FOLLOWING;
+	return v->has_source && v->applying ? STATE_FROZEN : STATE_DETACHED;
 }
+
+/* Returns the timing of this node's promotion, which the promote action saves in the run record. */
+static const char *poll_promotion(struct watcher *w)
+{
+	char epoch[32];
+	const char *kept;
+
+	(void)snprintf(epoch, sizeof(epoch), "%lld@", w->server.state.ledger.epoch);
+	if (!watcher_is_writable(w) || !strncmp(w->promotion, epoch, strlen(epoch)))
+		return w->promotion;
+	call_load_record(&w->call);
+	kept = record_get(&w->call.record, "office");
+	(void)snprintf(w->promotion, sizeof(w->promotion), "%s", kept ? kept : "");
+	return w->promotion;
+}
+
+int poll_report(struct watcher *w, struct peer_report *report)
+{
+	const struct local_server *s = &w->server;
+	const struct view *v = &s->view;
+
+	*report = (struct peer_report){
+		.vote = {.epoch = s->state.ledger.epoch,
+			 .partial = s->state.partial,
+			 .received.flavour = v->received.flavour},
+		.state = poll_server_state(w),
+		.lag = PEER_REPORT_LAG_UNKNOWN,
+		.copying = copy_jobs_is_wanted(&w->copies) && !v->semi_replica,
+		.sync = s->ledger.sync,
+	};
+	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
+	(void)snprintf(report->promotion, sizeof(report->promotion), "%s", poll_promotion(w));
+	if (w->peers)
+		peers_ring(w->peers, &report->ring_node, &report->ring_seq);
+	health_describe(w, &report->health);
+	if (!s->seen)
+		return 0;
+	/* A server that no longer answers must not vote with its last known position. */
+	report->settled = !s->result && s->found.may_vote && v->settled;
+	report->errant = s->found.errant;
+	report->vote.frozen = report->settled && state_traits(report->state)->votes;
+	report->lag = !s->result && v->has_source ? v->lag : PEER_REPORT_LAG_UNKNOWN;
+	report->semi = v->semi_writer  ? SEMISYNC_WRITER :
+		       v->semi_replica ? SEMISYNC_REPLICA :
+					 SEMISYNC_OFF;
+	report->backlog = v->blocked || !v->receiving ? s->found.backlog : 0;
+	report->longest_write = s->found.longest_write;
+	report->waiting = v->semi_waiting;
+	return gtid_unite(&report->vote.received, &v->received);
+}
+
+void poll_broadcast(struct watcher *w, const struct peer_question *question)
+{
+	AUTO_PEER_REPORT struct peer_report report = {.lag = PEER_REPORT_LAG_UNKNOWN};
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (!w->peers || poll_report(w, &report))
+		return;
+	if (question)
+		report.asked = *question;
+	peer_report_print(&report, &text);
+	if (!buf_error(&text))
+		(void)peers_send(w->peers, text.data, text.length);
+}
+
+/* The server's process ------------------------------------------------------------------------- */
 
 static void poll_forget_server(struct watcher *w)
 {
@@ -159,11 +361,11 @@ static void poll_server_died(int fd, short events, void *data)
 	log_line(&w->log, LOG_INFO, "server process %d has exited", (int)w->server.pid);
 	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
 	poll_forget_server(w);
-	cluster_link_send(w, NULL);
+	poll_broadcast(w, NULL);
 	if (w->fence.killed)
 		write_fence_restart(w);
 	else if (!w->health.restart_wanted)
-		failure_report_send(w, "the server has died");
+		refresh_report_failure(w, "the server has died");
 	poll_start(w, POLL_MS);
 }
 
@@ -196,15 +398,6 @@ static void poll_track_progress(struct local_server *s, struct view *next)
 	next->blocked = now - s->applied_at >= POLL_BLOCKED_MS;
 }
 
-/* A commit that waits for its acknowledgement is already part of the position. */
-static bool poll_shows_commit(const struct view *last, const struct view *next)
-{
-	if (last->read_only || next->read_only)
-		return false;
-	return next->semi_writer ? next->semi_acked != last->semi_acked :
-				   gtid_compare(&next->executed, &last->executed) != GTID_EQUAL;
-}
-
 static void poll_take_results(struct watcher *w, struct server_job *job)
 {
 	struct local_server *s = &w->server;
@@ -224,10 +417,7 @@ static void poll_take_results(struct watcher *w, struct server_job *job)
 		s->seen = false;
 	if (job->result || s->pid != job->server)
 		return;
-	if (!s->seen)
-		w->health.committed_at = watcher_now();
-	else if (poll_shows_commit(&s->view, &ctx->view))
-		health_note_commit(w);
+	health_polled(w, &ctx->view);
 	poll_track_progress(s, &ctx->view);
 	s->found = job->found;
 	view_release(&s->view);
@@ -239,13 +429,13 @@ static void poll_take_results(struct watcher *w, struct server_job *job)
 /* Returns whether nodes may need new connections: a failover, a start or a repair is in progress. */
 static bool poll_expects_connections(const struct watcher *w)
 {
-	const struct peer_entry *primary = peer_reports_writer(&w->reports);
+	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
 
 	if (!primary || s->stalled || s->ledger.acks.count > s->ledger.sync.count)
 		return true;
 	return primary->report.sync.count != w->reports.count ||
-	       (poll_is_writable(w) && s->view.semi_clients + 1 < (long long)w->reports.count);
+	       (watcher_is_writable(w) && s->view.semi_clients + 1 < (long long)w->reports.count);
 }
 
 /* Adds the watcher's own observations to the server's status. */
@@ -254,13 +444,13 @@ static void poll_annotate(struct watcher *w)
 	struct local_server *s = &w->server;
 	const struct peer_entry *named = peer_reports_find(&w->reports, s->ledger.writer);
 
-	s->view.no_primary = named && !state_traits(named->report.state)->writes;
+	s->view.no_primary = named && named->report.state != STATE_WRITER;
 	s->view.outdated = peer_reports_epoch(&w->reports) > s->state.ledger.epoch ||
 			   (named && !node_names_equal(&named->report.sync, &s->ledger.sync));
 	health_annotate(w, &s->view);
 	s->view.peers_hash = config_peers_hash(w->config);
 	s->found.headroom.wanted = poll_expects_connections(w);
-	(void)snprintf(s->view.copy, sizeof(s->view.copy), "%s", copy_jobs_error(w->copies));
+	(void)snprintf(s->view.copy, sizeof(s->view.copy), "%s", copy_jobs_error(&w->copies));
 }
 
 static void poll_reply(const struct local_server *s, struct server_request *request)
@@ -295,8 +485,6 @@ static void poll_reply_all(struct watcher *w)
 static void poll_done(struct watcher *w, struct server_job *job)
 {
 	struct poll_queue *q = &w->polls;
-	const struct ledger *ledger = &job->ctx.ledger;
-	const long long epoch = job->ctx.state.ledger.epoch;
 
 	q->job = NULL;
 	if (job->pidfd >= 0)
@@ -305,15 +493,12 @@ static void poll_done(struct watcher *w, struct server_job *job)
 	poll_annotate(w);
 	(void)ready_say(NULL); /* a server exit is detected from now on */
 	poll_reply_all(w);
-	w->fence.replaced = poll_is_writable(w) &&
-			    (peer_reports_epoch(&w->reports) > epoch ||
-			     (ledger->epoch > epoch && strcmp(ledger->writer, w->self) != 0));
-	write_fence_step(w);
+	write_fence_polled(w);
 	if (!job->order.question_count)
-		cluster_link_send(w, NULL);
+		poll_broadcast(w, NULL);
 	for (size_t i = 0; i < job->order.question_count; i++)
-		cluster_link_send(w, &job->order.questions[i]);
-	copy_jobs_check_password(w->copies, job->ctx.password);
+		poll_broadcast(w, &job->order.questions[i]);
+	copy_jobs_check_password(&w->copies, job->ctx.password);
 	if (q->ticked && w->server.pid && !w->change)
 		refresh_tick(w);
 	q->ticked = false;

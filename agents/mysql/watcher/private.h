@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The watcher's state, and the functions that its files call in each other. All of it belongs to the
- * event loop's thread. Anything that may block runs as a server_job, which sees only its own data.
+ * The watcher's state, and the interfaces of its parts. A part calls only those that are declared
+ * before it here; watcher.c receives the events and calls them all. Work that belongs to a later part
+ * is requested with watcher_defer().
+ *
+ * All state belongs to the event loop's thread. Anything that may block runs as a child process, or as
+ * a server_job, which sees only its own data.
  */
 #pragma once
 
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <sys/types.h>
 
 #include "cluster/attribute.h"
+#include "daemon/child.h"
 #include "daemon/keeper.h"
-#include "daemon/loop.h"
-#include "mysql/context.h"
+#include "daemon/server.h"
+#include "mysql/copy/copy_process.h"
 #include "mysql/ledger/eligibility.h"
+#include "mysql/watcher/progress.h"
 #include "mysql/watcher/rules.h"
-#include "mysql/watcher/skips.h"
 #include "mysql/watcher/status.h"
-#include "ocf/call.h"
 
-struct blocking_job;
-struct server_request;
 struct watcher;
 
 #define WATCHER_QUEUE_MAX 8 /* pending requests or questions of one kind */
@@ -33,6 +33,16 @@ struct poll_order {
 	bool with_ledger; /* read the cluster's replication state */
 	struct peer_question questions[WATCHER_QUEUE_MAX]; /* answer these with a report */
 	size_t question_count;
+};
+
+/* The end of the binary log at the previous check for skipped transactions. */
+struct skips {
+	pid_t server;
+	char file[NAME_MAX + 1]; /* empty: unknown */
+	long long offset;
+	char position[1024];	  /* gtid_binlog_pos, read after the offset */
+	long long starts, resets; /* START SLAVE and RESET statements so far */
+	bool pending;		  /* no transaction was logged since the last START SLAVE */
 };
 
 /* What a poll derives from the server's status, and passes on to the next poll. */
@@ -132,6 +142,34 @@ struct health {
 	bool restart_wanted; /* start the server after a successor's election, if the storage works */
 };
 
+struct refresh {
+	struct child *child;
+	uint64_t seen, handled; /* the cluster's state at the last tick and the last run */
+	long long started;
+	const char *failure; /* the reason of a failure report that waits for `child` to end */
+	struct child *report;
+	struct child *query; /* reads the fail count from before the report */
+	long long fail_count;
+};
+
+struct copy_jobs {
+	struct copy_job {
+		struct watcher *watcher;
+		const char *name; /* subcommand */
+		struct child *child;
+		bool cancelled; /* the child was killed */
+		bool active;	/* a transfer is in progress */
+		struct copy_status status;
+		struct progress progress;
+		struct buf line; /* incomplete input line */
+		char error[256];
+		struct retry retry;
+		uint64_t password; /* hash of the password that the child was given */
+	} donor, joiner, reinit, repair;
+	bool wanted;   /* a full copy has been requested */
+	bool complete; /* it has been received, and is not installed yet */
+};
+
 /* Requests that wait for new reports from all nodes. */
 struct report_round {
 	struct round_request {
@@ -162,42 +200,49 @@ struct watcher {
 	struct keeper keeper;
 	int lock;
 	struct server *control;
-	struct loop_timer tick;
+	struct loop_timer tick, wake;
+	unsigned deferred; /* the tasks that `wake` runs */
 
 	atomic_int jobs; /* server jobs and storage tests that exist, including abandoned ones */
-	struct local_server server;
-	struct poll_queue polls;
 	/* The job that stops writes or starts the server. Only one at a time may change it. */
 	struct blocking_job *change;
+	struct refresh refresh;
+	struct copy_jobs copies;
 	struct write_fence fence;
 	struct health health;
+	struct local_server server;
+	struct poll_queue polls;
 
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
 	struct peer_reports reports;
 	char promotion[PEER_REPORT_PROMOTION_MAX]; /* the timing of this node's promotion */
 	struct report_round round;
-
-	struct {
-		struct child *child;
-		uint64_t seen, handled; /* the cluster's state at the last tick and the last run */
-		long long started;
-	} refresh;
-	struct {
-		struct child *child;
-		const char *pending; /* the reason of a report that waits for a refresh to end */
-		struct child *query; /* reads the fail count from before the report */
-		long long count;
-	} failure;
-	struct copy_jobs *copies; /* NULL unless `clustered` */
 };
 
-/* watcher.c ------------------------------------------------------------------------------------ */
+/* jobs.c: work outside the event loop ---------------------------------------------------------- */
 
 /* Returns deadline_now() in milliseconds. */
 long long watcher_now(void);
 
-/* server_job.c --------------------------------------------------------------------------------- */
+/* Returns whether the server accepts writes. */
+bool watcher_is_writable(const struct watcher *w);
+
+enum watcher_task {
+	TASK_FENCE = 1,	 /* write_fence_step() */
+	TASK_REPORT = 2, /* poll_broadcast() */
+	TASK_POLL = 4,	 /* poll_start() */
+};
+
+/* Runs a set of tasks in the next iteration of the loop. */
+void watcher_defer(struct watcher *w, unsigned tasks);
+
+/*
+ * Like child_start(), for a subcommand of this program: plan.argv lacks the program's path, and
+ * plan.input is a string.
+ */
+int watcher_spawn(struct watcher *w, struct child_plan plan, struct child **ret_child,
+		  struct fault *fault);
 
 /*
  * Starts a job with a time limit, and stores its handle in *ret_job. The job is a copy of `plan`,
@@ -213,50 +258,76 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 int server_job_connect(struct server_job *job);
 
 /*
- * Starts the stopped server in a job (roles/recovery.h); `fenced` if the write fence killed it.
+ * Starts the stopped server in a job (roles/recovery.h). `done` must call server_job_recovered().
  * Returns 0, also if w->change is already running, or -errno.
  */
-int server_job_recover(struct watcher *w, bool fenced);
+int server_job_recover(struct watcher *w, long long milliseconds,
+		       void (*done)(struct watcher *, struct server_job *));
+void server_job_recovered(struct watcher *w, struct server_job *job);
 
-/* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
+/* refresh.c: monitors and failure reports between Pacemaker's monitors ------------------------- */
 
-/* Starts a poll that carries out w->polls.next, or queues one if a poll is running. */
-void poll_start(struct watcher *w, long long milliseconds);
+/* Called every second. Starts a refresh if one is due. */
+void refresh_tick(struct watcher *w);
 
-/* Answers the agent's monitor with a status of the server that is read after the request. */
-void poll_request(struct watcher *w, struct server_request *request, long long milliseconds);
+/* Makes the next refresh due. */
+void refresh_schedule(struct watcher *w);
 
-/* Returns whether the server accepts writes. */
-bool poll_is_writable(const struct watcher *w);
-void poll_close(struct watcher *w);
+/*
+ * Ends a running refresh, and makes the next one due. Does not wait for the process, which may be
+ * blocked on the data disk; it holds the instance lock until w->refresh.child is NULL.
+ */
+void refresh_cancel(struct watcher *w);
 
-/* cluster_link.c: reports between watchers, and quorum; no-ops without a cluster --------------- */
+/*
+ * Reports a resource failure to Pacemaker without waiting for the next monitor. Does nothing if the
+ * resource is not started on this node, or while an agent action is running: that action either
+ * stopped the server or will detect the failure. `why` must be a string literal.
+ */
+void refresh_report_failure(struct watcher *w, const char *why);
+void refresh_close(struct watcher *w);
 
-/* Returns 0, or -errno with the fault set. */
-int cluster_link_open(struct watcher *w, struct fault *fault);
+/* copy_jobs.c: full copies and repairs --------------------------------------------------------- */
 
-/* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */
-int cluster_link_report(struct watcher *w, struct peer_report *ret_report);
+void copy_jobs_open(struct watcher *w);
 
-/* Broadcasts this node's report, as the answer to `question` unless that is NULL. */
-void cluster_link_send(struct watcher *w, const struct peer_question *question);
-void cluster_link_close(struct watcher *w);
+/* Starts the repair, unless it is running. Returns 0 or -errno. */
+int copy_jobs_repair(struct watcher *w);
 
-/* write_fence.c -------------------------------------------------------------------------------- */
+/* Requests or cancels a full copy. Returns 0, or -ENOENT with resync=none. */
+int copy_jobs_want(struct watcher *w, bool wanted);
 
-void write_fence_init(struct watcher *w);
+/* Restarts an idle donor after a change of the replication password, which is its TLS key. */
+void copy_jobs_check_password(struct copy_jobs *jobs, const char *password);
+
+/* Returns whether this node waits for a copy, or for its installation. */
+bool copy_jobs_is_wanted(const struct copy_jobs *jobs);
+
+/* Returns why the last attempt at a wanted copy failed, or "". */
+const char *copy_jobs_error(const struct copy_jobs *jobs);
+
+/* Appends the progress of the copies that this node is receiving or sending, if any. */
+void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text);
+
+/* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
+void reinit_answer(struct watcher *w, struct server_request *request, bool start);
+void copy_jobs_close(struct copy_jobs *jobs);
+
+/* write_fence.c: stops writes when another node may be promoted -------------------------------- */
+
+void write_fence_open(struct watcher *w);
 
 /*
  * Decides whether writes must stop or the server must be killed, and acts on that. Call it whenever
- * quorum, the epoch or the server's state may have changed.
+ * quorum or the server's state may have changed.
  */
 void write_fence_step(struct watcher *w);
 
+/* Compares the epoch that a poll has just read with the other nodes', and takes a step. */
+void write_fence_polled(struct watcher *w);
+
 /* Handles quorum events (cluster/quorum.h). */
 void write_fence_quorum_changed(struct watcher *w, unsigned events);
-
-/* Records that writes have stopped, and resets the state for the next decision. */
-void write_fence_end(struct watcher *w);
 
 /* Restarts the server after the fence has killed it. */
 void write_fence_restart(struct watcher *w);
@@ -277,7 +348,12 @@ void health_probe(struct watcher *w);
 
 /* Starts the additional checks if a report casts doubt on a primary. */
 void health_investigate(struct watcher *w);
-void health_note_commit(struct watcher *w);
+
+/* Looks for commits between w->server.view and the next status of the same server. */
+void health_polled(struct watcher *w, const struct view *next);
+
+/* Starts the stopped server; after a failure, only when that is safe. Returns 0 or -errno. */
+int health_recover(struct watcher *w);
 
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
 bool health_has_failed(const struct watcher *w);
@@ -287,16 +363,20 @@ void health_describe(const struct watcher *w, struct peer_health *report);
 void health_annotate(struct watcher *w, struct view *view);
 void health_close(struct watcher *w);
 
-/* refresh.c ------------------------------------------------------------------------------------ */
+/* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
-/* Called every second. Starts a refresh if one is due. */
-void refresh_tick(struct watcher *w);
+/* Starts a poll that carries out w->polls.next, or queues one if a poll is running. */
+void poll_start(struct watcher *w, long long milliseconds);
 
-/*
- * Ends a running refresh, and makes the next one due. Does not wait for the process, which may be
- * blocked on the data disk; it holds the instance lock until w->refresh.child is NULL.
- */
-void refresh_cancel(struct watcher *w);
+/* Answers the agent's monitor with a status of the server that is read after the request. */
+void poll_request(struct watcher *w, struct server_request *request, long long milliseconds);
+
+/* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */
+int poll_report(struct watcher *w, struct peer_report *ret_report);
+
+/* Sends this node's report to all watchers, as the answer to `question` unless that is NULL. */
+void poll_broadcast(struct watcher *w, const struct peer_question *question);
+void poll_close(struct watcher *w);
 
 /* requests.c: the control socket --------------------------------------------------------------- */
 
@@ -306,17 +386,3 @@ int requests_open(struct watcher *w, struct fault *fault);
 /* Answers the waiting requests if all nodes have reported. */
 void requests_check(struct watcher *w);
 void requests_close(struct watcher *w);
-
-/* failure_report.c ----------------------------------------------------------------------------- */
-
-/*
- * Reports a resource failure to Pacemaker without waiting for the next monitor. Does nothing if the
- * resource is not started on this node, or while an agent action is running: that action either
- * stopped the server or will detect the failure. `why` must be a string literal.
- */
-void failure_report_send(struct watcher *w, const char *why);
-
-/* copy_jobs.c ---------------------------------------------------------------------------------- */
-
-/* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
-void reinit_answer(struct watcher *w, struct server_request *request, bool start);

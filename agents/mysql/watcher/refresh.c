@@ -5,25 +5,28 @@
  *
  * A refresh is a child process ("quorate-mysql refresh") that takes the instance lock like any monitor.
  * It updates the replication state and the node attributes, and never reports a failure.
+ * The watcher does that itself, with crm_resource.
  */
 
 #include <signal.h>
-#include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/file.h"
 #include "base/hash.h"
-#include "daemon/child.h"
-#include "daemon/ready.h"
+#include "base/num.h"
+#include "host/lockfile.h"
 #include "mysql/observe.h"
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
+#include "mysql/watcher_client.h"
 #include "ocf/agent.h"
 #include "ocf/role.h"
 
 #define REFRESH_MS 15000
 #define REFRESH_PASSWORD_MAX 4096
+#define REFRESH_FAIL_TOOL "/usr/sbin/crm_resource"
+#define REFRESH_FAIL_MS 30000
 
 /* Intervals between refreshes while nothing changes. */
 #define REFRESH_URGENT_MS 1
@@ -60,7 +63,7 @@ static long long refresh_interval(const struct watcher *w)
 	const struct local_server *s = &w->server;
 	const long long replicas = (long long)s->ledger.sync.count - 1;
 
-	if (!poll_is_writable(w))
+	if (!watcher_is_writable(w))
 		return s->view.outdated && s->ledger.epoch == s->state.ledger.epoch ?
 			       REFRESH_JOINING_MS :
 			       REFRESH_REPLICA_MS;
@@ -75,37 +78,23 @@ static void refresh_done(int status, bool timed_out, void *data)
 
 	w->refresh.child = NULL;
 	if (status)
-		w->refresh.handled = 0; /* try again */
-	write_fence_step(w);		/* the instance lock is free */
-	if (w->failure.pending)
-		failure_report_send(w, TAKE(w->failure.pending));
-}
-
-/* replication_passwd is passed through a pipe, which keeps it out of /proc/PID/environ. */
-static void refresh_start(struct watcher *w)
-{
-	static const struct child_ops ops = {.done = refresh_done};
-	const char *password = w->config->replication_passwd;
-	char program[READY_PATH_MAX];
-	const char *const argv[] = {program, OBSERVE_REFRESH, NULL};
-	const struct child_plan plan = {.argv = argv,
-					.input = password,
-					.input_length = password ? strlen(password) : 0,
-					.milliseconds = REFRESH_MS,
-					.ops = &ops,
-					.data = w};
-	struct fault fault = FAULT_INIT;
-
-	if (ready_find("quorate-mysql", program, &fault) ||
-	    child_start(w->loop, &plan, &w->refresh.child, &fault))
-		log_line(&w->log, LOG_WARNING,
-			 "cannot start the background monitor (quorate-mysql refresh): %s",
-			 fault.reason);
+		refresh_schedule(w);
+	watcher_defer(w, TASK_FENCE); /* the instance lock is free */
+	if (w->refresh.failure)
+		refresh_report_failure(w, TAKE(w->refresh.failure));
 }
 
 /* A change counts once it has lasted for one tick, which keeps a refresh out of a failover's way. */
 void refresh_tick(struct watcher *w)
 {
+	static const struct child_ops ops = {.done = refresh_done};
+	/* A pipe keeps the password out of /proc/PID/environ. */
+	const struct child_plan plan = {.argv = (const char *const[]){OBSERVE_REFRESH, NULL},
+					.input = w->config->replication_passwd,
+					.milliseconds = REFRESH_MS,
+					.ops = &ops,
+					.data = w};
+	struct fault fault = FAULT_INIT;
 	const uint64_t hash = refresh_hash(w);
 	const bool changed = hash != w->refresh.handled && hash == w->refresh.seen;
 	const long long now = watcher_now();
@@ -115,17 +104,25 @@ void refresh_tick(struct watcher *w)
 		return;
 	w->refresh.handled = hash;
 	w->refresh.started = now;
-	refresh_start(w);
+	if (watcher_spawn(w, plan, &w->refresh.child, &fault))
+		log_line(&w->log, LOG_WARNING,
+			 "cannot start the background monitor (quorate-mysql refresh): %s",
+			 fault.reason);
+}
+
+void refresh_schedule(struct watcher *w)
+{
+	w->refresh.handled = 0;
 }
 
 void refresh_cancel(struct watcher *w)
 {
 	if (w->refresh.child)
 		(void)kill(-child_pid(w->refresh.child), SIGKILL);
-	w->refresh.handled = 0;
+	refresh_schedule(w);
 }
 
-int refresh_run(void)
+int refresh_run(const struct command_line *line)
 {
 	AUTO_BUF struct buf password = BUF_INIT;
 	struct call call;
@@ -146,4 +143,94 @@ int refresh_run(void)
 		r = role_monitor(&call);
 	call_release(&call);
 	return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+}
+
+/* Failure reports ------------------------------------------------------------------------------ */
+
+static void refresh_failure_reported(int status, bool timed_out, void *data)
+{
+	struct watcher *w = data;
+
+	w->refresh.report = NULL;
+	if (timed_out || status)
+		log_line(
+			&w->log, LOG_WARNING,
+			"cannot report the failure with %s; the next monitor operation will report it",
+			REFRESH_FAIL_TOOL);
+}
+
+static void refresh_read_count(bool errors, const char *bytes, size_t length, void *data)
+{
+	AUTO_FREE char *text = errors ? NULL : strndup(bytes, length);
+
+	if (text)
+		((struct watcher *)data)->refresh.fail_count =
+			watcher_client_parse_fail_count(text);
+}
+
+static void refresh_keep_count(int status, bool timed_out, void *data)
+{
+	struct watcher *w = data;
+	char text[24];
+
+	w->refresh.query = NULL;
+	if (!timed_out && w->refresh.fail_count >= 0)
+		(void)call_keep(&w->call, RECORD_FAIL_COUNT,
+				num_text((unsigned long long)w->refresh.fail_count, text));
+}
+
+/*
+ * Records the fail count for watcher_client_correct_fail_count(). The query runs in parallel with the
+ * report, which must not be delayed. If it loses that race, the count is only corrected less.
+ */
+static void refresh_query_count(struct watcher *w)
+{
+	static const struct child_ops ops = {.output = refresh_read_count,
+					     .done = refresh_keep_count};
+	char name[sizeof(w->resource) + 32];
+	const char *const argv[] = {WATCHER_CLIENT_ATTRD, "-n", name, "-Q", "-N", w->self, NULL};
+	const struct child_plan plan = {
+		.argv = argv, .milliseconds = REFRESH_FAIL_MS, .ops = &ops, .data = w};
+
+	(void)snprintf(name, sizeof(name), WATCHER_CLIENT_FAIL_COUNT, (int)strlen(w->resource),
+		       w->resource);
+	w->refresh.fail_count = 0; /* a missing attribute prints nothing */
+	if (!w->refresh.query)
+		(void)child_start(w->loop, &plan, &w->refresh.query, NULL);
+}
+
+void refresh_report_failure(struct watcher *w, const char *why)
+{
+	static const struct child_ops ops = {.done = refresh_failure_reported};
+	const char *const argv[] = {REFRESH_FAIL_TOOL, "--fail", "--resource", w->resource,
+				    "--node",	       w->self,	 NULL};
+	const struct child_plan plan = {
+		.argv = argv, .milliseconds = REFRESH_FAIL_MS, .ops = &ops, .data = w};
+	const struct deadline now = {.at = 0};
+	AUTO_CLOSE int lock = -1;
+	struct fault fault = FAULT_INIT;
+
+	refresh_cancel(w);
+	if (w->refresh.child) {
+		w->refresh.failure = why;
+		return;
+	}
+	call_load_record(&w->call);
+	if (w->refresh.report || !record_get(&w->call.record, "role") ||
+	    context_is_repairing(&w->call) || lockfile_take(w->call.lock_path, &now, &lock))
+		return;
+	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
+	log_line(&w->log, LOG_WARNING,
+		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
+		 why, w->resource);
+	refresh_query_count(w);
+	if (child_start(w->loop, &plan, &w->refresh.report, &fault))
+		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
+}
+
+void refresh_close(struct watcher *w)
+{
+	child_kill(&w->refresh.child);
+	child_kill(&w->refresh.report);
+	child_kill(&w->refresh.query);
 }

@@ -15,8 +15,6 @@
 #include "base/num.h"
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
-#include "daemon/server.h"
-#include "mysql/watcher/copy_jobs.h"
 #include "mysql/watcher/private.h"
 
 #define REQUESTS_REPORTS_MS 1000 /* timeout for the other nodes' reports */
@@ -71,10 +69,10 @@ static void requests_answer_status(struct watcher *w, const struct round_request
 		.fenced = w->fence.fenced,
 		.died = w->server.died,
 		.error = w->server.result ? w->server.fault.reason : "",
-		.receiving = copy_jobs_receiving(w->copies),
+		.receiving = w->copies.joiner.active ? &w->copies.joiner.status : NULL,
 	};
 
-	copy_jobs_print(w->copies, &copy);
+	copy_jobs_print(&w->copies, &copy);
 	status.copy = copy.data;
 	if (waiting->answer == ANSWER_STATUS)
 		status_print(&status, &text);
@@ -174,7 +172,7 @@ static void requests_answer_locally(struct watcher *w, const struct round_reques
 {
 	AUTO_PEER_REPORT struct peer_report own;
 
-	if (!cluster_link_report(w, &own))
+	if (!poll_report(w, &own))
 		(void)peer_reports_take(&w->reports, 0, 0, &own);
 	requests_answer_status(w, waiting);
 	peer_reports_drop(&w->reports, 0, 0);
@@ -209,7 +207,7 @@ static void requests_poll(struct watcher *w, struct server_request *request, con
 
 static void requests_copy(struct watcher *w, struct server_request *request, bool wanted)
 {
-	const int error = copy_jobs_want(w->copies, wanted);
+	const int error = copy_jobs_want(w, wanted);
 
 	server_answer(request, error, error ? "full copies are disabled (resync=none)" : "");
 }
@@ -220,20 +218,10 @@ static void requests_release(struct watcher *w, struct server_request *request)
 	poll_request(w, request, POLL_MS);
 }
 
-static bool requests_is_recovering(const struct watcher *w)
-{
-	return w->change || w->health.restart_wanted || copy_jobs_is_repairing(w->copies);
-}
-
-static int requests_recover(struct watcher *w)
-{
-	w->health.restart_wanted |= health_has_failed(w);
-	return w->health.restart_wanted ? 0 : server_job_recover(w, false);
-}
-
 static void requests_handle(struct server_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
+	const bool recovering = w->change || w->health.restart_wanted || w->copies.repair.child;
 
 	if (!strncmp(line, "look ", 5))
 		requests_poll(w, request, line + 5);
@@ -246,11 +234,11 @@ static void requests_handle(struct server_request *request, const char *line, vo
 	else if (!strcmp(line, "quorum"))
 		server_answer(request, requests_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
-		server_answer(request, copy_jobs_repair(w->copies), "");
+		server_answer(request, copy_jobs_repair(w), "");
 	else if (!strcmp(line, "recover"))
-		server_answer(request, requests_recover(w), "");
+		server_answer(request, health_recover(w), "");
 	else if (!strcmp(line, "recovering"))
-		server_answer(request, requests_is_recovering(w) ? 0 : -ENOENT, "");
+		server_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "unhealthy"))
 		server_answer(request, health_has_failed(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "votes"))

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "mysql/server/view.h"
-#include "mysql/watcher/peer_reports.h"
 
 #define HEALTH_FRESH_MS 5000 /* an older report proves nothing */
 /* Time for the other nodes to find out whether a stall is due to the primary. */

@@ -2,11 +2,8 @@
 /* The watcher's decisions. No I/O. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/ledger/peer_report.h"
 
-struct peer_reports;
 struct view;
 
 struct write_fence_facts {
@@ -50,8 +47,7 @@ struct health_facts {
 	long long now;	   /* comparable with the times of the reports */
 	long long timeout; /* health_timeout; 0: only report */
 	long long idle;	   /* since the last commit */
-	long long
-		stalled; /* for how long commits have waited for an acknowledgement; 0: they do not */
+	long long stalled; /* how long commits have waited for an acknowledgement, or 0 */
 	enum probe_outcome probe;
 	bool storage_failed;   /* a test write fails or hangs */
 	bool storage_untested; /* the first test write is in progress */

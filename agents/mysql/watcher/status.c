@@ -34,7 +34,7 @@ static long long status_lag(const struct status *s, const struct peer_entry *ent
 static uint64_t status_errant(const struct status *s, const struct peer_entry *entry,
 			      struct buf *text)
 {
-	const struct peer_entry *writer = peer_reports_writer(s->reports);
+	const struct peer_entry *writer = peer_reports_primary(s->reports);
 	const bool comparable = writer && writer != entry && writer->report.settled &&
 				writer->answered >= s->last_question;
 	uint64_t count = 0;
@@ -56,7 +56,7 @@ static uint64_t status_errant(const struct status *s, const struct peer_entry *e
 /* Without a primary, this is the set as the local node has stored it. */
 static const struct node_names *status_sync(const struct status *s)
 {
-	const struct peer_entry *writer = peer_reports_writer(s->reports);
+	const struct peer_entry *writer = peer_reports_primary(s->reports);
 	const struct peer_entry *entry = writer ? writer : peer_reports_find(s->reports, s->self);
 
 	return entry ? &entry->report.sync : NULL;
@@ -83,7 +83,7 @@ struct status_failover {
 static bool status_read_failover(const struct status *s, const char **ret_node,
 				 struct status_failover *failover)
 {
-	const struct peer_entry *writer = peer_reports_writer(s->reports);
+	const struct peer_entry *writer = peer_reports_primary(s->reports);
 	long long when = 0;
 
 	if (!writer || sscanf(writer->report.promotion, "%lld@%lld:%199s", &failover->epoch, &when,
@@ -159,7 +159,7 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 
 void status_print(const struct status *s, struct buf *text)
 {
-	const struct peer_entry *writer = peer_reports_writer(s->reports);
+	const struct peer_entry *writer = peer_reports_primary(s->reports);
 	char when[40];
 
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
@@ -241,7 +241,7 @@ static json_t *status_json_copy(const struct copy_status *copy)
 
 void status_print_json(const struct status *s, struct buf *text)
 {
-	const struct peer_entry *writer = peer_reports_writer(s->reports);
+	const struct peer_entry *writer = peer_reports_primary(s->reports);
 	json_t *nodes = json_array();
 
 	for (size_t i = 0; i < s->reports->count; i++)

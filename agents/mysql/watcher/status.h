@@ -2,10 +2,8 @@
 /* Prints the state of all nodes as a table or as JSON. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/copy/copy_process.h"
-#include "mysql/watcher/peer_reports.h"
+#include "mysql/ledger/peer_report.h"
 
 /* A node's position, sampled before the primary's. */
 struct status_baseline {

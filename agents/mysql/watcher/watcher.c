@@ -1,28 +1,24 @@
 // SPDX-License-Identifier: BSD-3-Clause
+/* The watcher's life cycle, and the events that drive its parts (watcher/private.h). */
 
 #include "mysql/watcher/watcher.h"
 
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
+#include "cluster/group_name.h"
+#include "cluster/peers.h"
+#include "cluster/quorum.h"
 #include "daemon/blocking_job.h"
-#include "daemon/child.h"
 #include "daemon/ready.h"
 #include "host/privileges.h"
-#include "mysql/watcher/copy_jobs.h"
 #include "mysql/watcher/private.h"
 #include "ocf/agent.h"
 
-#define WATCHER_TICK_MS 1000 /* polling interval */
-
-long long watcher_now(void)
-{
-	return deadline_now() / 1000000;
-}
+#define WATCHER_TICK_MS 1000   /* polling interval */
+#define WATCHER_STATE_MS 10000 /* timeout of a poll that reads the replication state */
 
 static void watcher_terminated(int number, void *data)
 {
@@ -39,6 +35,106 @@ static void watcher_ticked(void *data)
 	health_tick(w);
 	if (!w->polls.job)
 		poll_start(w, POLL_MS);
+}
+
+static void watcher_woken(void *data)
+{
+	struct watcher *w = data;
+	const unsigned tasks = w->deferred;
+
+	w->deferred = 0;
+	if (tasks & TASK_FENCE)
+		write_fence_step(w);
+	if (tasks & TASK_REPORT)
+		poll_broadcast(w, NULL);
+	if (tasks & TASK_POLL)
+		poll_start(w, POLL_MS);
+}
+
+static void watcher_received(struct peer from, const void *bytes, size_t length, void *data)
+{
+	struct watcher *w = data;
+	struct poll_order *next = &w->polls.next;
+	struct peer_question question;
+	struct peer_report report = {.lag = 0};
+
+	if (!peer_question_parse(&question, bytes, length)) {
+		if (next->question_count < WATCHER_QUEUE_MAX)
+			next->questions[next->question_count++] = question;
+		poll_start(w, POLL_MS);
+		return;
+	}
+	report.vote.received = GTID_SET_INIT(w->server.view.received.flavour);
+	if (peer_report_parse(&report, bytes, length)) {
+		log_line(&w->log, LOG_WARNING,
+			 "ignoring an unrecognized message from the watcher on Corosync node %u",
+			 from.node);
+		return;
+	}
+	question = report.asked;
+	if (peer_reports_take(&w->reports, from.node, from.pid, &report))
+		return;
+	if (question.node == peers_self(w->peers).node)
+		peer_reports_note_answer(&w->reports, from.node, question.number);
+	/* If another node reports a later epoch, this primary may have been replaced. */
+	if (watcher_is_writable(w) && !w->polls.job &&
+	    peer_reports_epoch(&w->reports) > w->server.state.ledger.epoch)
+		poll_start(w, POLL_MS);
+	health_probe(w);
+	health_investigate(w);
+	requests_check(w);
+}
+
+static void watcher_members_changed(const struct peers_change *changes, size_t count, void *data)
+{
+	struct watcher *w = data;
+
+	for (size_t i = 0; i < count; i++)
+		if (changes[i].reason != PEERS_JOIN)
+			peer_reports_drop(&w->reports, changes[i].peer.node, changes[i].peer.pid);
+	poll_broadcast(w, NULL);
+	requests_check(w);
+}
+
+static void watcher_group_changed(enum peers_state state, void *data)
+{
+	struct watcher *w = data;
+
+	if (state == PEERS_AWAY)
+		peer_reports_release(&w->reports);
+	else
+		poll_broadcast(w, NULL);
+}
+
+/* Rereads the replication state after any event that may have led to another promotion. */
+static void watcher_quorum_changed(unsigned events, const struct quorum_view *view, void *data)
+{
+	struct watcher *w = data;
+	char text[128];
+
+	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_signs_text(events, text));
+	write_fence_quorum_changed(w, events);
+	if (events & (QUORUM_BACK | QUORUM_LEFT) && watcher_is_writable(w)) {
+		w->polls.next.with_ledger = true;
+		poll_start(w, WATCHER_STATE_MS);
+	}
+	write_fence_step(w);
+}
+
+static int watcher_join(struct watcher *w, struct fault *fault)
+{
+	static const struct peers_ops peers_ops = {.message = watcher_received,
+						   .changed = watcher_members_changed,
+						   .state = watcher_group_changed};
+	static const struct quorum_ops quorum_ops = {.changed = watcher_quorum_changed};
+	char group[GROUP_NAME_MAX];
+	int r;
+
+	if (!w->clustered)
+		return 0;
+	group_name("mysql", w->resource, group);
+	r = peers_open(w->loop, group, &peers_ops, w, &w->peers, fault);
+	return r ? r : quorum_open(w->loop, w->peers, &quorum_ops, w, &w->quorum, fault);
 }
 
 /*
@@ -88,18 +184,18 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 		r = loop_new(&w->loop, fault);
 	if (r)
 		return r;
-	write_fence_init(w);
+	write_fence_open(w);
+	copy_jobs_open(w);
 	w->refresh.started = watcher_now();
 	loop_timer_init(&w->tick, w->loop, watcher_ticked, w);
+	loop_timer_init(&w->wake, w->loop, watcher_woken, w);
 	r = health_open(w, fault);
 	if (!r)
-		r = cluster_link_open(w, fault);
+		r = watcher_join(w, fault);
 	if (!r)
 		r = requests_open(w, fault);
 	if (!r)
 		r = keeper_succeed(&w->keeper, &w->lock, fault);
-	if (!r)
-		r = copy_jobs_open(w);
 	if (!r)
 		r = loop_on_signal(w->loop, SIGTERM, watcher_terminated, w);
 	return r ? r : loop_timer_set(&w->tick, 0);
@@ -107,25 +203,23 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 
 static void watcher_close(struct watcher *w)
 {
-	if (w->loop) {
-		requests_close(w);
-		child_kill(&w->refresh.child);
-		copy_jobs_close(&w->copies);
-		cluster_link_close(w);
-		blocking_job_abandon(&w->change);
-		loop_timer_clear(&w->fence.timer);
-		attribute_release(&w->fence.score);
-		child_kill(&w->failure.child);
-		if (w->failure.query)
-			child_kill(&w->failure.query);
-		health_close(w);
-		poll_close(w);
-		loop_timer_clear(&w->tick);
-	}
+	requests_close(w);
+	refresh_close(w);
+	copy_jobs_close(&w->copies);
+	quorum_close(&w->quorum);
+	peers_close(&w->peers);
+	peer_reports_release(&w->reports);
+	blocking_job_abandon(&w->change);
+	loop_timer_clear(&w->fence.timer);
+	attribute_release(&w->fence.score);
+	health_close(w);
+	poll_close(w);
+	loop_timer_clear(&w->tick);
+	loop_timer_clear(&w->wake);
 	loop_free(&w->loop);
 }
 
-int watcher_run(const char *base)
+int watcher_run(const struct command_line *line)
 {
 	struct watcher *w = calloc(1, sizeof(*w));
 	struct fault fault = FAULT_INIT;
@@ -134,7 +228,7 @@ int watcher_run(const char *base)
 	if (!w)
 		return EXIT_FAILURE;
 	w->lock = w->server.pidfd = -1;
-	r = watcher_open(w, base, &fault);
+	r = watcher_open(w, line->operands[0], &fault);
 	if (!r) {
 		loop_run(w->loop);
 	} else {
@@ -143,7 +237,8 @@ int watcher_run(const char *base)
 		if (!ready_say(&fault))
 			(void)fprintf(stderr, "quorate-mysql: %s\n", fault.reason);
 	}
-	watcher_close(w);
+	if (w->loop)
+		watcher_close(w);
 	/* An abandoned job still uses the configuration, and libraries that exit() would clean up. */
 	if (w->jobs)
 		_exit(r ? EXIT_FAILURE : EXIT_SUCCESS);

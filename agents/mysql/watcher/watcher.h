@@ -4,21 +4,24 @@
  * the other watchers, runs the agent's monitor when something has changed (refresh.c) and stops
  * writes when quorum is lost (write_fence.c). It never makes a server writable.
  *
- * These are the main functions of its processes. Each returns an exit status.
+ * These are the subcommands that run its processes. Each returns an exit status.
  */
 #pragma once
 
-/* Runs until SIGTERM. `base` is the path prefix of its files (daemon/keeper.h). */
-int watcher_run(const char *base);
+#include "command/command.h"
+
+/* The last two stages in the answer to "reinit progress". */
+#define REINIT_CATCHING_UP "catching up with the primary"
+#define REINIT_IN_SYNC "in sync"
+
+/* "daemon BASE": runs until SIGTERM. BASE is the path prefix of its files (daemon/keeper.h). */
+int watcher_run(const struct command_line *line);
 
 /*
- * "quorate-mysql test-storage": writes a file in the data directory, and in the directory part of each
- * line of `prefixes`.
+ * "test-storage USER DATADIR PREFIXES": writes a file in the data directory, and in the directory part
+ * of each line of PREFIXES.
  */
-int health_test_storage(const char *user, const char *datadir, const char *prefixes);
+int health_test_storage(const struct command_line *line);
 
-/* "quorate-mysql refresh": the monitor that the watcher runs between Pacemaker's. */
-int refresh_run(void);
-
-/* "quorate-mysql reinit". Succeeds when the new data are in sync. */
-int reinit_run(const char *socket);
+/* "refresh": the monitor that the watcher runs between Pacemaker's. */
+int refresh_run(const struct command_line *line);

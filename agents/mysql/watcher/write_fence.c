@@ -15,10 +15,8 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
-#include <unistd.h>
 
 #include "cluster/quorum.h"
 #include "daemon/blocking_job.h"
@@ -26,7 +24,8 @@
 #include "mysql/roles/primary.h"
 #include "mysql/watcher/private.h"
 
-#define WRITE_FENCE_SCORE "5" /* promotion score of a primary that may have been replaced */
+#define WRITE_FENCE_SCORE "5"	      /* promotion score of a primary that may have been replaced */
+#define WRITE_FENCE_RESTART_MS 120000 /* time for a killed server to restart */
 
 static struct write_fence_facts write_fence_facts(const struct watcher *w)
 {
@@ -34,7 +33,7 @@ static struct write_fence_facts write_fence_facts(const struct watcher *w)
 	const struct write_fence *f = &w->fence;
 
 	return (struct write_fence_facts){
-		.writes = poll_is_writable(w),
+		.writes = watcher_is_writable(w),
 		.enabled = w->clustered && w->config->write_fence && f->armed,
 		.lost = f->gone || (quorum && quorum->connected && !quorum->quorate),
 		.expired = w->quorum && quorum_expired(w->quorum),
@@ -44,7 +43,8 @@ static struct write_fence_facts write_fence_facts(const struct watcher *w)
 	};
 }
 
-void write_fence_end(struct watcher *w)
+/* Records that writes have stopped, and resets the state for the next decision. */
+static void write_fence_end(struct watcher *w)
 {
 	w->fence.retiring_since = -1;
 	w->fence.killed = w->fence.replaced = false;
@@ -94,8 +94,7 @@ static void write_fence_stopped(struct watcher *w, struct server_job *job)
 	if (!w->server.sql)
 		w->server.sql = TAKE(job->ctx.sql);
 	w->server.view.read_only = true;
-	cluster_link_send(w, NULL);
-	poll_start(w, POLL_MS);
+	watcher_defer(w, TASK_REPORT | TASK_POLL);
 }
 
 /*
@@ -143,7 +142,7 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		write_fence_kill(w, "cannot start a thread");
 	refresh_cancel(w);
 	w->fence.unrecorded = true;
-	cluster_link_send(w, NULL);
+	watcher_defer(w, TASK_REPORT);
 }
 
 void write_fence_step(struct watcher *w)
@@ -175,6 +174,17 @@ static void write_fence_due(void *data)
 	write_fence_step(data);
 }
 
+void write_fence_polled(struct watcher *w)
+{
+	const struct ledger *ledger = &w->server.ledger;
+	const long long epoch = w->server.state.ledger.epoch;
+
+	w->fence.replaced = watcher_is_writable(w) &&
+			    (peer_reports_epoch(&w->reports) > epoch ||
+			     (ledger->epoch > epoch && strcmp(ledger->writer, w->self) != 0));
+	write_fence_step(w);
+}
+
 void write_fence_quorum_changed(struct watcher *w, unsigned events)
 {
 	struct write_fence *f = &w->fence;
@@ -184,9 +194,15 @@ void write_fence_quorum_changed(struct watcher *w, unsigned events)
 	if (!(events & QUORUM_BACK))
 		return;
 	if (f->fenced)
-		failure_report_send(w, "this node was the primary when quorum was lost");
+		refresh_report_failure(w, "this node was the primary when quorum was lost");
 	f->armed = true;
 	f->gone = f->fenced = false;
+}
+
+static void write_fence_restarted(struct watcher *w, struct server_job *job)
+{
+	write_fence_end(w);
+	server_job_recovered(w, job);
 }
 
 /* The run record holds a role only while the resource is started on this node. */
@@ -194,11 +210,12 @@ void write_fence_restart(struct watcher *w)
 {
 	call_load_record(&w->call);
 	blocking_job_abandon(&w->change);
-	if (!record_get(&w->call.record, "role") || server_job_recover(w, true))
+	if (!record_get(&w->call.record, "role") ||
+	    server_job_recover(w, WRITE_FENCE_RESTART_MS, write_fence_restarted))
 		write_fence_end(w);
 }
 
-void write_fence_init(struct watcher *w)
+void write_fence_open(struct watcher *w)
 {
 	char name[ATTRIBUTE_NAME_MAX];
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/progress.h"
+#include "mysql/watcher/progress.h"
 
 #include <stdio.h>
 

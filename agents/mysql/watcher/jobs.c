@@ -2,10 +2,10 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <stdlib.h>
-#include <unistd.h>
+#include <string.h>
 
 #include "daemon/blocking_job.h"
+#include "daemon/ready.h"
 #include "host/lockfile.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/server/dialect.h"
@@ -13,9 +13,38 @@
 #include "mysql/server/sql.h"
 #include "mysql/watcher/private.h"
 
-#define SERVER_JOB_STUCK_MS 500	       /* between checks for the exit of a killed server */
-#define SERVER_JOB_RESTART_MS 120000   /* time for a server that the fence killed to restart */
-#define SERVER_JOB_RECOVERY_MS 3600000 /* time limit of a crash recovery */
+#define SERVER_JOB_STUCK_MS 500 /* between checks for the exit of a killed server */
+#define WATCHER_ARGUMENTS 8
+
+long long watcher_now(void)
+{
+	return deadline_now() / 1000000;
+}
+
+bool watcher_is_writable(const struct watcher *w)
+{
+	return w->server.pid && w->server.seen && !w->server.view.read_only;
+}
+
+void watcher_defer(struct watcher *w, unsigned tasks)
+{
+	w->deferred |= tasks;
+	(void)loop_timer_set(&w->wake, 0);
+}
+
+int watcher_spawn(struct watcher *w, struct child_plan plan, struct child **ret_child,
+		  struct fault *fault)
+{
+	char program[READY_PATH_MAX];
+	const char *argv[WATCHER_ARGUMENTS] = {program};
+	const int r = ready_find("quorate-mysql", program, fault);
+
+	for (size_t i = 0; plan.argv[i]; i++)
+		argv[i + 1] = plan.argv[i];
+	plan.argv = argv;
+	plan.input_length = plan.input ? strlen(plan.input) : 0;
+	return r ? r : child_start(w->loop, &plan, ret_child, fault);
+}
 
 static void server_job_free(void *data)
 {
@@ -115,7 +144,7 @@ static int server_job_start_server(struct server_job *job)
 	return process_find(ctx->config) ? 0 : recovery_run(ctx);
 }
 
-static void server_job_recovered(struct watcher *w, struct server_job *job)
+void server_job_recovered(struct watcher *w, struct server_job *job)
 {
 	w->change = NULL;
 	if (job->result)
@@ -123,21 +152,13 @@ static void server_job_recovered(struct watcher *w, struct server_job *job)
 			 job->call.fault.reason);
 	else
 		log_line(&w->log, LOG_INFO, "restarted the database server");
-	poll_start(w, POLL_MS);
+	watcher_defer(w, TASK_POLL);
 }
 
-static void server_job_restarted(struct watcher *w, struct server_job *job)
+int server_job_recover(struct watcher *w, long long milliseconds,
+		       void (*done)(struct watcher *, struct server_job *))
 {
-	write_fence_end(w);
-	server_job_recovered(w, job);
-}
+	const struct server_job plan = {.act = server_job_start_server, .done = done};
 
-int server_job_recover(struct watcher *w, bool fenced)
-{
-	const struct server_job plan = {.act = server_job_start_server,
-					.done = fenced ? server_job_restarted :
-							 server_job_recovered};
-	const long long limit = fenced ? SERVER_JOB_RESTART_MS : SERVER_JOB_RECOVERY_MS;
-
-	return w->change ? 0 : server_job_start(w, &plan, limit, &w->change);
+	return w->change ? 0 : server_job_start(w, &plan, milliseconds, &w->change);
 }
