@@ -79,7 +79,7 @@ cluster_start() {
 	check "the resource is created" on n1 cibadmin --create --scope resources \
 		--xml-text "$(resource "$@")"
 	check "the node with the content is promoted" eventually 120 promoted n1
-	check "the others are in sync" eventually 120 level "${nodes[@]}"
+	check "the others are in sync" eventually 120 confirmed "${nodes[@]}"
 	((check_failed == 0)) || {
 		on n1 crm_mon -1
 		check_done
@@ -119,6 +119,17 @@ level() {
 		[[ $(picture "$node") == "$first" ]] || return
 	done
 	[[ -n $first ]]
+}
+
+# confirmed SOURCE TARGET...: the directories are identical, and the targets have recorded the source's last announcement.
+# Files arrive before that, and a source makes at least one announcement, when it has scanned its directory.
+confirmed() {
+	level "$@" && on "$1" "$command" status --json | python3 -c '
+import json, sys
+nodes = {n["node"]: n for n in json.load(sys.stdin)["nodes"]}
+states = {(nodes[n]["generation"], nodes[n]["sequence"], nodes[n]["pending"]) for n in sys.argv[1:]}
+_, sequence, pending = states.pop()
+sys.exit(bool(states or pending or not sequence))' "$@"
 }
 
 # numbers NODE FILE: writes "fN NUMBER" for each file in the directory, including saved conflicts.
