@@ -61,10 +61,9 @@ static void follower_note_whole(struct follower *f, uint64_t sequence)
 			 (unsigned long long)lineage.at.generation);
 }
 
-static void follower_advance(struct follower *f, uint64_t sequence)
+static void follower_move(struct follower *f, uint64_t sequence)
 {
 	struct lineage *own = &f->copy->ledger.lineage;
-	struct position *missed = &f->copy->ledger.missed;
 	const long long settle = FOLLOWER_SETTLE_S + f->instance->config->debounce / 1000;
 
 	if (clock_seconds() - f->settling_since >= settle) {
@@ -74,13 +73,28 @@ static void follower_advance(struct follower *f, uint64_t sequence)
 	}
 	own->changed = f->copy->basis.source.changed;
 	lineage_move(own, sequence);
-	if (missed->generation && !position_is_after(missed, &own->at)) {
-		missed->generation = 0;
-		f->copy->current = true;
-		local_copy_checkpoint_soon(f->copy, true);
-	}
 	if (position_is_after(&own->at, &f->copy->flushed.at))
 		local_copy_checkpoint_soon(f->copy, false);
+}
+
+/*
+ * Records a pass, and ends the outdated state (rsync/daemon/election.h) once the missed change has arrived. A
+ * blocked path holds the position back indefinitely, but must not prevent a failover.
+ */
+static void follower_advance(struct follower *f, const struct target_facts *facts)
+{
+	struct local_copy *copy = f->copy;
+	struct position *own = &copy->ledger.lineage.at, *missed = &copy->ledger.missed;
+	const bool same = position_same_generation(own, &copy->basis.source.at);
+
+	if (same)
+		follower_move(f, facts->sequence);
+	if (!facts->blocked && !(missed->generation && same && !position_is_after(missed, own)))
+		return;
+	if (missed->generation)
+		local_copy_checkpoint_soon(copy, true);
+	missed->generation = 0;
+	copy->current = true;
 }
 
 static void follower_passed(const struct target_facts *facts, bool full, void *data)
@@ -89,12 +103,11 @@ static void follower_passed(const struct target_facts *facts, bool full, void *d
 	struct ledger *ledger = &f->copy->ledger;
 
 	follower_log_trouble(f, facts);
-	/* A pass that was stopped says nothing about the next source. */
-	if (f->following && full && facts->whole)
-		follower_note_whole(f, facts->sequence);
-	if (f->following &&
-	    position_same_generation(&ledger->lineage.at, &f->copy->basis.source.at))
-		follower_advance(f, facts->sequence);
+	if (f->following) { /* a pass that was stopped says nothing about the next source */
+		if (full && facts->whole)
+			follower_note_whole(f, facts->sequence);
+		follower_advance(f, facts);
+	}
 	if (facts->in_step)
 		ledger->in_step = time(NULL);
 	publish_state_soon(f->publish);
@@ -172,7 +185,7 @@ static void follower_begin(struct follower *f, const struct roster_entry *entry)
 	const struct target_basis basis = {
 		.known = own->generation,
 		.sequence = same ? own->sequence : 0,
-		.whole = same && ledger->whole,
+		.whole = same,
 		/* A directory that was never in sync contains local content. */
 		.conflicts = ledger->conflicts || ledger->source || !own->generation ||
 			     relation == LINEAGE_DESCENDANT || relation == LINEAGE_DIVERGED,

@@ -219,6 +219,7 @@ void target_describe(const struct target *target, struct target_facts *ret_facts
 		.sick = rejected,
 		.failing = failing || large.failing,
 		.stalled = t->failures > 1 || (t->attempts && t->low_space) || large.refused,
+		.blocked = t->attempts > 1 && !t->failures && !t->low_space && !large.owed,
 		.sequence = large.owed && large.sequence < t->done ? large.sequence : t->done,
 		.pending = t->pending.count + (t->pass ? t->running.count : t->deferred.count) +
 			   t->blocked.count + large.owed +

@@ -42,6 +42,7 @@ struct target_facts {
 	bool held, sick;
 	bool failing;	   /* the last pass failed, and not because files had vanished meanwhile */
 	bool stalled;	   /* passes fail as a whole, or the disk is full; not just single paths */
+	bool blocked;	   /* the last pass has applied everything except paths that keep failing */
 	uint64_t sequence; /* sequence number of the last fully applied change message */
 	size_t pending;	   /* pending paths; a full pass that is due counts as one */
 	long long lag;	   /* seconds since it was last in sync; 0: in sync */
