@@ -153,8 +153,7 @@ void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
 
 void local_copy_complete(struct local_copy *copy, const struct lineage *lineage)
 {
-	copy->ledger = (struct ledger){
-		.lineage = *lineage, .highest = lineage->at.generation, .whole = true};
+	copy->ledger = (struct ledger){.lineage = *lineage, .highest = lineage->at.generation};
 }
 
 bool local_copy_check(struct local_copy *copy)
@@ -243,7 +242,6 @@ void world_own(struct world *w, uint64_t generation, uint64_t sequence)
 				     .state = {.flags = MESSAGE_WHOLE}};
 
 	w->copy.ledger = (struct ledger){.lineage = lineage_assume(generation, sequence),
-					 .highest = generation,
-					 .whole = true};
+					 .highest = generation};
 	roster_update(&w->cluster.roster, WORLD_OWN, 6, &said);
 }

@@ -241,7 +241,6 @@ static void test_ledger(void **state)
 				    .missed_node = 3,
 				    .highest = 9,
 				    .source = true,
-				    .whole = true,
 				    .conflicts = true,
 				    .in_step = 1700000000,
 				    .source_until = 1700000001};
@@ -256,7 +255,7 @@ static void test_ledger(void **state)
 	assert_int_equal(read.lineage.at.generation, 7);
 	assert_int_equal(read.lineage.at.sequence, 8);
 	assert_int_equal(read.highest, 9);
-	assert_true(read.source && read.whole && read.conflicts);
+	assert_true(read.source && read.conflicts);
 	assert_int_equal(read.in_step, 1700000000);
 	assert_int_equal(read.source_until, 1700000001);
 	assert_true(read.lineage.at.id == 77 && read.lineage.count == 1 && !read.lineage.assumed);
@@ -268,7 +267,7 @@ static void test_ledger(void **state)
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nend=1\n");
 	assert_int_equal(ledger_load(scratch_path(scratch, "ledger"), &read, &fault), 0);
-	assert_true(read.lineage.at.generation == 7 && read.whole && !read.source_until);
+	assert_true(read.lineage.at.generation == 7 && !read.source_until);
 	assert_true(read.lineage.at.sequence == 8 && read.lineage.assumed && !read.unclean);
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"

@@ -87,7 +87,7 @@ static void test_promoted(void **state)
 	assert_int_equal(w->change.role, ROLE_SOURCE);
 	assert_int_equal(w->copy.ledger.lineage.at.generation, 9);
 	assert_int_equal(token(w), 9);
-	assert_true(kept(w).source && kept(w).lineage.at.generation == 9 && kept(w).whole);
+	assert_true(kept(w).source && kept(w).lineage.at.generation == 9);
 	assert_null(w->follower.target);
 	assert_false(w->promote.answered);
 	w->source.facts.serving = true;

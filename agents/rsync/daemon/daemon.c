@@ -168,7 +168,7 @@ static void daemon_describe(struct publish_view *ret_view, void *data)
 	if (d->role_change.source)
 		source_describe(d->role_change.source, &source);
 	daemon_describe_status(&ret_view->status, data);
-	ret_view->flags = (d->copy.ledger.whole ? MESSAGE_WHOLE : 0) |
+	ret_view->flags = (d->copy.ledger.lineage.at.generation ? MESSAGE_WHOLE : 0) |
 			  (target.failing ? MESSAGE_STALLED : 0) |
 			  (d->copy.history.hidden ? MESSAGE_COVERED : 0) |
 			  (source.refilling ? MESSAGE_REFILLING : 0) |

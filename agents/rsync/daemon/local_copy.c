@@ -185,7 +185,7 @@ void local_copy_complete(struct local_copy *copy, const struct lineage *lineage)
 	ledger->lineage = *lineage;
 	ledger->doubt = ledger->missed = (struct position){.generation = 0};
 	ledger->source = ledger->conflicts = copy->basis.unclean = copy->accepted = false;
-	ledger->whole = copy->current = true;
+	copy->current = true;
 	if (ledger->highest < lineage->at.generation)
 		ledger->highest = lineage->at.generation;
 }
@@ -225,7 +225,6 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 		lineage_branch(&ledger->lineage, generation);
 		lineage_move(&ledger->lineage, sequence);
 		receipts_set_position(receipts, &ledger->lineage.at);
-		ledger->whole = true;
 	}
 	if (ledger->highest < generation)
 		ledger->highest = generation;

@@ -555,7 +555,7 @@ void role_change_continue(struct role_change *c)
 		return;
 	if (sequence)
 		ledger->lineage.at.sequence = (uint64_t)sequence;
-	ledger->source = ledger->whole = c->copy->current = true;
+	ledger->source = c->copy->current = true;
 	(void)role_change_mark(c, ledger->lineage.at.generation, NULL);
 	local_copy_save(c->copy);
 	follower_stop(c->follower);

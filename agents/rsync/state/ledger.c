@@ -67,7 +67,6 @@ int ledger_parse(const char *text, size_t length, struct ledger *ret_ledger)
 		.lineage = lineage_assume((uint64_t)values[0], (uint64_t)values[1]),
 		.highest = (uint64_t)values[2],
 		.source = values[3],
-		.whole = values[4],
 		.conflicts = values[5],
 		.in_step = values[6],
 		.source_until = source_until,
@@ -86,8 +85,9 @@ int ledger_print(const struct ledger *ledger, struct buf *text)
 		 "conflicts=%d\nin_step=%lld\nsource_until=%lld\nunclean=%d\nhistory=",
 		 (unsigned long long)ledger->lineage.at.generation,
 		 (unsigned long long)ledger->lineage.at.sequence,
-		 (unsigned long long)ledger->highest, ledger->source, ledger->whole,
-		 ledger->conflicts, ledger->in_step, ledger->source_until, ledger->unclean);
+		 (unsigned long long)ledger->highest, ledger->source,
+		 ledger->lineage.at.generation != 0, ledger->conflicts, ledger->in_step,
+		 ledger->source_until, ledger->unclean);
 	lineage_print(&ledger->lineage, text);
 	buf_adds(text, "\ndoubt=");
 	position_print(&ledger->doubt, text);

@@ -21,12 +21,10 @@ struct fault;
 #define LEDGER_PATH_MAX 512
 
 struct ledger {
-	struct lineage
-		lineage;  /* its generation is 0 until the directory has been a complete copy */
+	/* its generation is 0 until the directory has been a complete copy */
+	struct lineage lineage;
 	uint64_t highest; /* the highest generation that any node has had */
 	bool source;	  /* this node was the source of its current generation */
-	/* the copy is complete: a full pass has ended, or this node was the source */
-	bool whole;
 	/* the directory may contain files that no other node has, whatever the history says */
 	bool conflicts;
 	struct position doubt; /* see struct receipts_basis */
