@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -292,20 +291,18 @@ int context_observe_within(struct context *ctx, pid_t server, long long ms)
 	return r;
 }
 
-int context_execute(struct context *ctx, const char *format, ...)
+int context_execute_quoted(struct context *ctx, const char *statement, const char *text)
 {
-	AUTO_FREE char *statement = NULL;
-	va_list arguments;
-	int length;
+	AUTO_BUF struct buf quoted = BUF_INIT;
 
-	va_start(arguments, format);
-	length = vasprintf(&statement, format, arguments);
-	va_end(arguments);
-	if (length < 0) {
-		statement = NULL;
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	}
-	return sql_ask(ctx->sql, &ctx->deadline, ctx->fault, NULL, "%s", statement);
+	sql_quote(&quoted, text ? text : "");
+	return !text || buf_error(&quoted) ? context_no_memory(ctx) :
+					     context_execute(ctx, "%s%s", statement, quoted.data);
+}
+
+int context_no_memory(struct context *ctx)
+{
+	return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 }
 
 static struct node_names context_configured_nodes(const struct context *ctx)
@@ -487,6 +484,16 @@ int context_view_peer(struct context *ctx, const struct config_node *node,
 	return r;
 }
 
+bool context_visit(struct context *ctx, const struct config_node *node, struct view *ret_view)
+{
+	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
+	const bool answered = strcmp(node->name, ctx->self) != 0 &&
+			      !context_view_peer(ctx, node, &visit, ret_view);
+
+	*ctx->fault = FAULT_INIT;
+	return answered;
+}
+
 int context_ask_peer(struct context *ctx, const struct config_node *node,
 		     const struct deadline *deadline, const char *statement, struct rows *rows)
 {
@@ -544,9 +551,11 @@ int context_await_peer(struct context *ctx, const struct config_node *node,
 	return r;
 }
 
-int context_await_own(struct context *ctx, const struct gtid_set *position)
+int context_await_own(struct context *ctx, const struct gtid_set *position, long long ms)
 {
-	return context_wait(ctx->sql, ctx->dialect, position, &ctx->deadline, ctx->fault);
+	const struct deadline wait = deadline_within(&ctx->deadline, ms);
+
+	return context_wait(ctx->sql, ctx->dialect, position, &wait, ctx->fault);
 }
 
 /* Timers --------------------------------------------------------------------------------------- */

@@ -9,17 +9,16 @@
 #pragma once
 
 #include "base/deadline.h"
+#include "base/fault.h"
 #include "mysql/config.h"
 #include "mysql/ledger/node_state.h"
 #include "mysql/ledger/watermark.h"
 #include "mysql/server/binlog.h"
+#include "mysql/server/dialect.h"
+#include "mysql/server/sql.h"
 #include "mysql/server/view.h"
 
 struct call;
-struct dialect;
-struct fault;
-struct rows;
-struct sql;
 
 struct context {
 	const struct mysql_config *config;
@@ -129,8 +128,16 @@ int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfil
 /* Connects to the local server and reads its state into ctx->view, within `ms` and the deadline. */
 int context_observe_within(struct context *ctx, pid_t server, long long ms);
 
-/* Executes a statement on the local server and discards the result. */
-int context_execute(struct context *ctx, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Execute a statement on the local server, like sql_ask(). The second discards the result. */
+#define context_query(ctx, rows, ...)                                                              \
+	sql_ask((ctx)->sql, &(ctx)->deadline, (ctx)->fault, rows, __VA_ARGS__)
+#define context_execute(ctx, ...) context_query(ctx, NULL, __VA_ARGS__)
+
+/* Executes `statement` followed by `text` as an SQL string. NULL stands for a failed allocation. */
+int context_execute_quoted(struct context *ctx, const char *statement, const char *text);
+
+/* Sets the fault, and returns -ENOMEM. */
+int context_no_memory(struct context *ctx);
 
 /*
  * Reads all copies of the replication state, and puts the latest into ctx->ledger. Under the
@@ -160,6 +167,12 @@ int context_save_state(struct context *ctx, enum server_state state);
 int context_view_peer(struct context *ctx, const struct config_node *node,
 		      const struct deadline *deadline, struct view *ret_view);
 
+/*
+ * Like context_view_peer() within CONTEXT_PEER_MS, where no answer is not an error. Clears the fault,
+ * and returns whether the node answered; false for this node.
+ */
+bool context_visit(struct context *ctx, const struct config_node *node, struct view *ret_view);
+
 /* Runs a query on another node's server as the replication user. Returns 0 or -errno. */
 int context_ask_peer(struct context *ctx, const struct config_node *node,
 		     const struct deadline *deadline, const char *statement, struct rows *rows);
@@ -171,8 +184,8 @@ int context_ask_peer(struct context *ctx, const struct config_node *node,
 int context_await_peer(struct context *ctx, const struct config_node *node,
 		       const struct gtid_set *position, const struct deadline *deadline);
 
-/* Like context_await_peer(), for the local server. */
-int context_await_own(struct context *ctx, const struct gtid_set *position);
+/* Like context_await_peer(), for the local server and at most `ms`. */
+int context_await_own(struct context *ctx, const struct gtid_set *position, long long ms);
 
 /* Returns whether the server that `view` describes has `node` (may be NULL) as its source. */
 bool context_has_source(const struct view *view, const struct config_node *node);

@@ -87,7 +87,7 @@ static int mysql_stand_by(struct call *call, const void *config)
 	 * one, possibly without discarding the unacknowledged commits.
 	 */
 	if (demote && r == -ECONNREFUSED &&
-	    (record_get(&call->record, RECORD_STARTING) || recovery_waits(call)))
+	    (record_get(&call->record, RECORD_STARTING) || watcher_client_is_recovering(call)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
 		return !r && ctx->view.read_only ? 0 : demote_server(ctx);

@@ -115,7 +115,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		if (o->server && record_get(&call->record, RECORD_STARTING))
 			o->recovering = o->error == -ECONNREFUSED || o->error == -ETIMEDOUT;
 		else if (!o->server || o->error == -ECONNREFUSED)
-			o->recovering = recovery_waits(call);
+			o->recovering = watcher_client_is_recovering(call);
 		o->within_timeout = o->error == -ETIMEDOUT && o->trigger != TRIGGER_ACTION &&
 				    context_has_role(ctx, "standby") &&
 				    !deadline_passed(&ctx->deadline) &&

@@ -12,7 +12,6 @@
 #include <cmocka.h>
 
 #include "base/deadline.h"
-#include "mysql/roles/promote.h"
 #include "mysql/server/view.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
@@ -232,22 +231,6 @@ static void test_stale_reports(void **state)
 	peer_reports_release(&reports);
 }
 
-static void test_promotion_timing(void **state)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-	struct promotion_timing timing;
-
-	promotion_timing_begin(&timing, deadline_now() - 30000000);
-	promotion_timing_note(&timing, PHASE_OBSERVE);
-	promotion_timing_note(&timing, PHASE_LEDGER);
-	assert_in_range(timing.milliseconds[PHASE_OBSERVE], 30, 1000);
-	timing.milliseconds[PHASE_DRAIN] = 77;
-	promotion_timing_print(&timing, 9, &text);
-	assert_true(!strncmp(text.data, "9@", 2));
-	assert_non_null(strstr(text.data, ",drain=77,"));
-	assert_true(text.length < PEER_REPORT_PROMOTION_MAX);
-}
-
 static void test_view(void **state)
 {
 	struct view view = {.read_only = true,
@@ -310,15 +293,10 @@ static void test_headroom(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_headroom),
-		cmocka_unit_test(test_calm),
-		cmocka_unit_test(test_signs),
-		cmocka_unit_test(test_bound),
-		cmocka_unit_test(test_peer_reports),
-		cmocka_unit_test(test_answer_stays),
-		cmocka_unit_test(test_table),
-		cmocka_unit_test(test_stale_reports),
-		cmocka_unit_test(test_promotion_timing),
+		cmocka_unit_test(test_headroom),     cmocka_unit_test(test_calm),
+		cmocka_unit_test(test_signs),	     cmocka_unit_test(test_bound),
+		cmocka_unit_test(test_peer_reports), cmocka_unit_test(test_answer_stays),
+		cmocka_unit_test(test_table),	     cmocka_unit_test(test_stale_reports),
 		cmocka_unit_test(test_view),
 	};
 

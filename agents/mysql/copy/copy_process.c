@@ -15,10 +15,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "host/launch.h"
 #include "mysql/copy/staging.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "ocf/agent.h"
 

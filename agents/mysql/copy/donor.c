@@ -12,10 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/tls.h"
-#include "mysql/server/sql.h"
 
 #define DONOR_QUEUE 64
 

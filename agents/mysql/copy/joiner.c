@@ -16,15 +16,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "base/file.h"
 #include "base/num.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
 #include "mysql/copy/tls.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "ocf/role.h"
 
 #define JOINER_CONNECT_MS 5000

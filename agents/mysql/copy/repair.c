@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "host/lockfile.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"

@@ -9,16 +9,15 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "base/owned_dir.h"
 #include "mysql/context.h"
 #include "mysql/roles/dual_primary.h"
+#include "mysql/roles/replica.h"
 #include "mysql/server/binlog.h"
-#include "mysql/server/dialect.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 /*
@@ -59,11 +58,12 @@ static int bootstrap_query(struct context *ctx, struct bootstrap_data *data)
 	int r = context_execute(ctx, "SET sql_log_bin=0");
 
 	if (!r)
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			    "SELECT COUNT(*) AS names, BIT_XOR(CRC32(name)) AS mark FROM "
-			    "(" BOOTSTRAP_SCHEMATA " UNION ALL SELECT CONCAT_WS('.', table_schema, "
-			    "table_name, auto_increment) FROM information_schema.tables WHERE "
-			    "table_schema NOT IN " BOOTSTRAP_SYSTEM ") AS own");
+		r = context_query(
+			ctx, &rows,
+			"SELECT COUNT(*) AS names, BIT_XOR(CRC32(name)) AS mark FROM "
+			"(" BOOTSTRAP_SCHEMATA " UNION ALL SELECT CONCAT_WS('.', table_schema, "
+			"table_name, auto_increment) FROM information_schema.tables WHERE "
+			"table_schema NOT IN " BOOTSTRAP_SYSTEM ") AS own");
 	data->names = rows_number(&rows, 0, "names", 0);
 	data->mark = (uint32_t)rows_number(&rows, 0, "mark", 0);
 	return r ? r : context_execute(ctx, "SET sql_log_bin=1");
@@ -127,8 +127,8 @@ int bootstrap_declare(struct context *ctx)
 
 	if (ctx->dialect->gtid != GTID_MARIADB)
 		return bootstrap_declare_purged(ctx);
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT @@global.gtid_binlog_state AS state, @@global.log_bin AS log");
+	r = context_query(ctx, &rows,
+			  "SELECT @@global.gtid_binlog_state AS state, @@global.log_bin AS log");
 	now = rows_get(&rows, 0, "state");
 	if (r || !now || *now || !rows_true(&rows, 0, "log"))
 		return r;
@@ -142,11 +142,11 @@ int bootstrap_declare(struct context *ctx)
 		buf_addf(&state, "0-%" PRIu32 "-1",
 			 BOOTSTRAP_SERVER | (data.mark & BOOTSTRAP_MARK));
 	if (buf_error(&state))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+		return context_no_memory(ctx);
 	log_line(&ctx->call->log, LOG_INFO,
 		 "existing databases predate the binary log; setting its initial position to %s",
 		 state.data);
-	r = context_execute(ctx, "SET GLOBAL gtid_binlog_state='%s'", state.data);
+	r = context_execute_quoted(ctx, "SET GLOBAL gtid_binlog_state=", state.data);
 	return r ? r : context_observe(ctx);
 }
 
@@ -218,45 +218,31 @@ static int bootstrap_inherit_history(struct context *ctx, const struct binlog_st
 			    primary->ends[i].sequence < backup.ranges[k].to)
 				r = binlog_state_put(history, &primary->ends[i]);
 	binlog_state_print_common(history, history, &text);
-	if (r || buf_error(&text))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	r = context_execute(ctx, "RESET MASTER");
-	return r ? r : context_execute(ctx, "SET GLOBAL gtid_binlog_state='%s'", text.data);
+	return r || buf_error(&text) ? context_no_memory(ctx) :
+				       replica_set_history(ctx, text.data, NULL);
 }
 
-int bootstrap_check_replica(struct context *ctx, const struct config_node *writer,
-			    const struct view *theirs)
+int bootstrap_check_replica(struct context *ctx, const struct config_node *primary)
 {
-	const bool known = ctx->dialect->gtid == GTID_MARIADB ?
-				   bootstrap_contains(&theirs->binlog_state, &ctx->view.executed) :
-				   !view_has_errant(&ctx->view, theirs);
+	AUTO_VIEW struct view theirs = {.lag = 0};
 
-	if (known)
-		return bootstrap_inherit_history(ctx, &theirs->binlog_state);
-	return context_is_dual_primary(ctx) ? 0 : bootstrap_refuse(ctx, writer->name);
+	if (!context_visit(ctx, primary, &theirs))
+		return 0;
+	if (ctx->dialect->gtid == GTID_MARIADB ?
+		    bootstrap_contains(&theirs.binlog_state, &ctx->view.executed) :
+		    !view_has_errant(&ctx->view, &theirs))
+		return bootstrap_inherit_history(ctx, &theirs.binlog_state);
+	return context_is_dual_primary(ctx) ? 0 : bootstrap_refuse(ctx, primary->name);
 }
 
-int bootstrap_refuse_empty(struct context *ctx, const char *writer)
+int bootstrap_refuse_empty(struct context *ctx, const char *primary)
 {
-	const bool comes = ctx->config->resync != RESYNC_NONE;
-
 	return fault_set(ctx->fault, FAULT_ARGS, -ESTALE,
 			 "this server is empty and the data of %s predates its binary logs%s",
-			 writer,
-			 comes ? "" : ": set resync=backup, or copy the data directory here");
-}
-
-static void bootstrap_explain_wait(struct context *ctx, const struct config_node *node,
-				   bool refused)
-{
-	char reason[FAULT_REASON_MAX];
-
-	(void)snprintf(reason, sizeof(reason), "%s", ctx->fault->reason);
-	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			"this server is empty and %s may have data: %s (%s)", node->name,
-			refused ? "create the replication_user account there" :
-				  "start it or remove it from node_list",
-			reason);
+			 primary,
+			 ctx->config->resync != RESYNC_NONE ?
+				 "" :
+				 ": set resync=backup, or copy the data directory here");
 }
 
 /*
@@ -271,13 +257,17 @@ static enum bootstrap_rank bootstrap_compare(struct context *ctx, const struct c
 	int r = context_view_peer(ctx, node, &visit, &theirs);
 
 	if (r && empty) {
-		bootstrap_explain_wait(ctx, node, r == -EACCES);
+		const struct fault cause = *ctx->fault;
+
+		(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+				"this server is empty and %s may have data: %s (%s)", node->name,
+				r == -EACCES ? "create the replication_user account there" :
+					       "start it or remove it from node_list",
+				cause.reason);
 		return BOOTSTRAP_BEHIND;
 	}
-	if (r) {
-		*ctx->fault = FAULT_INIT;
+	if (r)
 		return BOOTSTRAP_FIRST;
-	}
 	if (bootstrap_has_diverged(ctx, &theirs)) {
 		(void)bootstrap_refuse(ctx, node->name);
 		return BOOTSTRAP_DIVERGED;
@@ -324,21 +314,14 @@ enum bootstrap_rank bootstrap_rank(struct context *ctx)
  */
 static bool bootstrap_is_needed(struct context *ctx)
 {
-	bool needed = false;
-
-	for (size_t i = 0; i < ctx->nodes.count && !needed; i++) {
-		const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-		const struct config_node *node = &ctx->nodes.nodes[i];
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		AUTO_VIEW struct view theirs = {.lag = 0};
 
-		if (!strcmp(node->name, ctx->self))
-			continue;
-		if (!context_view_peer(ctx, node, &visit, &theirs))
-			needed = theirs.executed.count &&
-				 !gtid_covers(&theirs.executed, &ctx->view.executed);
-		*ctx->fault = FAULT_INIT;
+		if (context_visit(ctx, &ctx->nodes.nodes[i], &theirs) && theirs.executed.count &&
+		    !gtid_covers(&theirs.executed, &ctx->view.executed))
+			return true;
 	}
-	return needed;
+	return false;
 }
 
 /*
@@ -349,7 +332,7 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
 {
 	AUTO_FREE struct binlog_search *search = calloc(1, sizeof(*search));
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, BOOTSTRAP_SCHEMATA);
+	int r = context_query(ctx, &rows, BOOTSTRAP_SCHEMATA);
 
 	if (!r)
 		r = sql_ask(
@@ -357,10 +340,8 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
 			"SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
 			"information_schema.tables WHERE table_schema NOT IN " BOOTSTRAP_SYSTEM);
 	if (r || !search)
-		return r ? r : fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	search->count = rows_count(&rows);
-	if (search->count > BINLOG_NAMES_MAX)
-		search->count = BINLOG_NAMES_MAX;
+		return r ? r : context_no_memory(ctx);
+	search->count = MIN(rows_count(&rows), BINLOG_NAMES_MAX);
 	for (size_t i = 0; i < search->count; i++)
 		search->names[i] = rows_get(&rows, i, "name");
 	r = binlog_search(search, logs, ctx->fault);
@@ -421,23 +402,17 @@ static int bootstrap_keep(struct context *ctx, const struct logfile_set *logs)
 static int bootstrap_purge(struct context *ctx)
 {
 	AUTO_ROWS struct rows last = ROWS_INIT, logs = ROWS_INIT;
-	AUTO_BUF struct buf quoted = BUF_INIT;
-	const char *name;
 	int r = context_execute(ctx, "FLUSH LOCAL BINARY LOGS");
 
 	if (!r)
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &last, "SHOW MASTER STATUS");
-	name = rows_get(&last, 0, "File");
-	sql_quote(&quoted, name ? name : "");
-	if (r || buf_error(&quoted))
-		return r ? r : -ENOMEM;
+		r = context_query(ctx, &last, "SHOW MASTER STATUS");
 	for (int i = 0; !r && i < BOOTSTRAP_PURGE_TRIES && rows_count(&logs) != 1; i++) {
 		if (i)
 			(void)poll(NULL, 0, BOOTSTRAP_PURGE_POLL_MS);
-		r = context_execute(ctx, "PURGE BINARY LOGS TO %s", quoted.data);
+		r = context_execute_quoted(ctx, "PURGE BINARY LOGS TO ",
+					   rows_text(&last, 0, "File"));
 		if (!r)
-			r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &logs,
-				    "SHOW BINARY LOGS");
+			r = context_query(ctx, &logs, "SHOW BINARY LOGS");
 	}
 	return r;
 }

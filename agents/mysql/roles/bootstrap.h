@@ -13,11 +13,8 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct config_node;
 struct context;
-struct view;
 
 /*
  * Adds pre-existing data to the position of the read-only local server at its first start.
@@ -38,15 +35,14 @@ enum bootstrap_rank {
 enum bootstrap_rank bootstrap_rank(struct context *ctx);
 
 /*
- * Checks whether this node may start replicating for the first time. Returns 0, or with the fault
- * set: -ESTALE for errant transactions, -EEXIST for pre-existing databases, which are never
- * replaced or rolled back.
+ * Checks whether this node may start replicating for the first time. Returns 0, also if the
+ * primary does not answer, or with the fault set: -ESTALE for errant transactions, -EEXIST for
+ * pre-existing databases, which are never replaced or rolled back.
  */
-int bootstrap_check_replica(struct context *ctx, const struct config_node *writer,
-			    const struct view *theirs);
+int bootstrap_check_replica(struct context *ctx, const struct config_node *primary);
 
 /* Reports that an empty node cannot be built from the primary's logs. Returns -ESTALE. */
-int bootstrap_refuse_empty(struct context *ctx, const char *writer);
+int bootstrap_refuse_empty(struct context *ctx, const char *primary);
 
 /*
  * Before the first promotion, archives binary logs that do not cover all databases, unless another

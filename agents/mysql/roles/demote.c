@@ -6,16 +6,13 @@
 #include <poll.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
@@ -27,10 +24,10 @@
 #define DEMOTE_FINAL "final_position"
 
 /*
- * A commit that waits for its acknowledgement must get it: if its client were killed, the commit
- * would exist on this node only.
+ * Disconnects the clients once no commit waits for its acknowledgement: if its client were killed,
+ * that commit would exist on this node only.
  */
-static int demote_await_acknowledgements(struct context *ctx)
+static int demote_kill_clients(struct context *ctx)
 {
 	long long waiting = 0; /* the deadline may cut the last query short */
 	int r = context_observe(ctx);
@@ -44,13 +41,6 @@ static int demote_await_acknowledgements(struct context *ctx)
 			ctx->fault, FAULT_GENERIC, -EBUSY,
 			"no replica acknowledged %lld waiting commit(s) within retire_timeout",
 			waiting);
-	return r;
-}
-
-static int demote_kill_clients(struct context *ctx)
-{
-	const int r = demote_await_acknowledgements(ctx);
-
 	return r ? r : sessions_kill(ctx);
 }
 
@@ -60,12 +50,9 @@ static int demote_kill_clients(struct context *ctx)
  */
 static int demote_refuse_writes(struct context *ctx, pid_t server)
 {
-	const struct deadline whole = ctx->deadline;
-	int r;
+	const struct deadline grace = deadline_within(&ctx->deadline, DEMOTE_GRACE_MS);
+	int r = sql_ask(ctx->sql, &grace, ctx->fault, NULL, "%s", ctx->dialect->refuse);
 
-	ctx->deadline = deadline_within(&whole, DEMOTE_GRACE_MS);
-	r = context_execute(ctx, "%s", ctx->dialect->refuse);
-	ctx->deadline = whole;
 	if (r != -ETIMEDOUT)
 		return r;
 	r = context_connect(ctx, server);
@@ -93,7 +80,7 @@ static bool demote_is_replicated(struct context *ctx)
 /* Waits until any replica has received every transaction, unless none is in sync. */
 static int demote_await_replica(struct context *ctx)
 {
-	AUTO_BUF struct buf position = BUF_INIT;
+	AUTO_FREE char *position = gtid_text(&ctx->view.executed);
 
 	if (!context_is_primary(ctx))
 		return 0;
@@ -105,9 +92,8 @@ static int demote_await_replica(struct context *ctx)
 		(void)poll(NULL, 0, DEMOTE_POLL_MS);
 	}
 	*ctx->fault = FAULT_INIT;
-	gtid_print(&ctx->view.executed, &position);
-	if (!buf_error(&position) && !context_is_dual_primary(ctx))
-		call_keep(ctx->call, DEMOTE_FINAL, position.data);
+	if (position && !context_is_dual_primary(ctx))
+		call_keep(ctx->call, DEMOTE_FINAL, position);
 	return 0;
 }
 
@@ -193,5 +179,5 @@ int demote_server(struct context *ctx)
 		r = context_read_ledger(ctx);
 	return r || recovery_defer(ctx, false) || recovery_is_for_start(ctx) ?
 		       r :
-		       recovery_restart_writer(ctx);
+		       recovery_restart_primary(ctx);
 }

@@ -7,14 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
-#include "mysql/server/dialect.h"
 #include "ocf/call.h"
 
 #define DUAL_PRIMARY_POLL_MS 20
@@ -74,11 +72,7 @@ int dual_primary_set_numbers(struct context *ctx)
 /* Queries the other server. Returns whether it accepts writes; no answer is not an error. */
 static bool dual_primary_query(struct context *ctx, struct view *theirs)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	const int r = context_view_peer(ctx, dual_primary_other(ctx), &visit, theirs);
-
-	*ctx->fault = FAULT_INIT;
-	return !r && !theirs->read_only;
+	return context_visit(ctx, dual_primary_other(ctx), theirs) && !theirs->read_only;
 }
 
 bool dual_primary_other_writes(struct context *ctx)
@@ -112,16 +106,13 @@ static bool dual_primary_may_join(const struct context *ctx)
 
 static int dual_primary_await(struct context *ctx, const struct gtid_set *position)
 {
-	const struct deadline whole = ctx->deadline;
-	int r;
+	const int r = context_await_own(ctx, position, ctx->apply_ms);
 
-	ctx->deadline = deadline_within(&whole, ctx->apply_ms);
-	r = context_await_own(ctx, position);
-	ctx->deadline = whole;
-	return r != -ETIMEDOUT ? r :
-				 fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
-					   "the transactions of %s are still being applied",
-					   dual_primary_other(ctx)->name);
+	if (r != -ETIMEDOUT)
+		return r;
+	return fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
+			 "the transactions of %s are still being applied",
+			 dual_primary_other(ctx)->name);
 }
 
 int dual_primary_join(struct context *ctx)
@@ -155,6 +146,23 @@ int dual_primary_join(struct context *ctx)
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->allow);
 }
 
+/*
+ * Returns the position at which to resume from the other primary, and modifies *theirs. In this
+ * node's domain, only what the other has committed counts: the rest awaits an acknowledgement, and
+ * must be sent again.
+ */
+static const struct gtid_set *dual_primary_resume_at(const struct context *ctx, struct view *theirs)
+{
+	const uint32_t own = (uint32_t)config_dual_primary_number(ctx->config, ctx->self);
+	const struct gtid_range applied = gtid_last(&theirs->applied, own);
+
+	for (size_t i = 0; applied.to && i < theirs->executed.count; i++)
+		if (theirs->executed.ranges[i].domain == own &&
+		    applied.to < theirs->executed.ranges[i].to)
+			theirs->executed.ranges[i] = applied;
+	return &theirs->executed;
+}
+
 int dual_primary_follow(struct context *ctx)
 {
 	const struct config_node *other = dual_primary_other(ctx);
@@ -176,7 +184,7 @@ int dual_primary_follow(struct context *ctx)
 			return 0;
 		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
 	}
-	return r ? r : replica_attach(ctx, other, source_position_of_writer(ctx, &theirs));
+	return r ? r : replica_attach(ctx, other, dual_primary_resume_at(ctx, &theirs));
 }
 
 bool dual_primary_must_detach(const struct context *ctx)

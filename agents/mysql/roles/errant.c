@@ -14,14 +14,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "base/owned_dir.h"
 #include "host/spawn.h"
 #include "mysql/context.h"
+#include "mysql/roles/replica.h"
 #include "mysql/server/binlog.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/log_tail.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 #define ERRANT_INDEX "quorate.binlog" /* holds the path of the binary log's index */
@@ -45,6 +43,7 @@ struct errant {
 	struct logfile_set logs;
 	struct logfile_list files;
 	struct relay tail; /* MariaDB's errant transactions */
+	char saved[64];	   /* the name from the last errant_create() */
 };
 
 static void errant_close(struct errant *e)
@@ -116,19 +115,7 @@ int errant_prepare(struct context *ctx)
 
 /* Saving ---------------------------------------------------------------------------------------- */
 
-struct errant_file {
-	int fd;
-	char name[64];
-};
-
-static void errant_file_close(struct errant_file *file)
-{
-	attr_close(&file->fd);
-}
-
-#define AUTO_ERRANT_FILE CLEANUP(errant_file_close)
-
-static int errant_create(struct errant *e, const char *suffix, struct errant_file *file)
+static int errant_create(struct errant *e, const char *suffix, int *ret_fd)
 {
 	const time_t now = time(NULL);
 	char moment[32];
@@ -137,32 +124,31 @@ static int errant_create(struct errant *e, const char *suffix, struct errant_fil
 
 	(void)strftime(moment, sizeof(moment), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
 	for (int n = 1; r == -EEXIST && n <= ERRANT_NAMES; n++) {
-		(void)snprintf(file->name, sizeof(file->name), "quorate.errant-%s-%d.%s", moment, n,
+		(void)snprintf(e->saved, sizeof(e->saved), "quorate.errant-%s-%d.%s", moment, n,
 			       suffix);
-		r = owned_dir_create(e->dir, file->name, &file->fd);
+		r = owned_dir_create(e->dir, e->saved, ret_fd);
 	}
-	return r ? errant_failed(e->ctx, file->name, r) : 0;
+	return r ? errant_failed(e->ctx, e->saved, r) : 0;
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
-static int errant_finish(struct errant *e, const struct errant_file *file, int error,
-			 const char *what)
+static int errant_finish(struct errant *e, int file, int error, const char *what)
 {
 	struct context *ctx = e->ctx;
 
-	if (!error && fsync(file->fd) < 0)
+	if (!error && fsync(file) < 0)
 		error = -errno;
 	if (!error) {
 		log_line(&ctx->call->log, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
-			 file->name);
+			 e->saved);
 		return 0;
 	}
-	(void)unlinkat(e->dir, file->name, 0);
-	return ctx->fault->kind ? error : errant_failed(ctx, file->name, error);
+	(void)unlinkat(e->dir, e->saved, 0);
+	return ctx->fault->kind ? error : errant_failed(ctx, e->saved, error);
 }
 
-static int errant_finish_range(struct errant *e, const struct errant_file *file, int error,
-			       uint64_t count, const char *from, const char *to)
+static int errant_finish_range(struct errant *e, int file, int error, uint64_t count,
+			       const char *from, const char *to)
 {
 	char what[200];
 
@@ -191,7 +177,7 @@ static int errant_copy_files(struct errant *e, size_t first, const char *why)
 
 	(void)snprintf(what, sizeof(what), "%s: saved the end of the binary log", why);
 	for (size_t i = first; !r && i < e->files.count; i++) {
-		AUTO_ERRANT_FILE struct errant_file file = {.fd = -1};
+		AUTO_CLOSE int file = -1;
 		AUTO_CLOSE int log = -1;
 		struct stat st;
 
@@ -200,8 +186,8 @@ static int errant_copy_files(struct errant *e, size_t first, const char *why)
 			return errant_failed(e->ctx, e->files.names[i], r ? r : -errno);
 		r = errant_create(e, "binlog", &file);
 		if (!r)
-			r = errant_finish(e, &file,
-					  errant_copy_range(file.fd, log, 0, (uint64_t)st.st_size),
+			r = errant_finish(e, file,
+					  errant_copy_range(file, log, 0, (uint64_t)st.st_size),
 					  what);
 	}
 	return r;
@@ -290,7 +276,7 @@ static int errant_read(struct errant *e, const char *how, int output)
 static int errant_save(struct errant *e)
 {
 	const struct relay *tail = &e->tail;
-	AUTO_ERRANT_FILE struct errant_file file = {.fd = -1};
+	AUTO_CLOSE int file = -1;
 	int r;
 
 	if (tail->unprintable || tail->encrypted)
@@ -299,7 +285,7 @@ static int errant_save(struct errant *e)
 	r = errant_create(e, "sql", &file);
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
-		   errant_finish_range(e, &file, errant_read(e, "--verbose", file.fd), tail->count,
+		   errant_finish_range(e, file, errant_read(e, "--verbose", file), tail->count,
 				       tail->from, tail->to);
 }
 
@@ -370,24 +356,15 @@ static int errant_undo(struct errant *e)
 }
 
 /* Resets the server's GTID history to the last position that it shares with the primary. */
-static int errant_forget(struct context *ctx, const struct view *writer,
+static int errant_forget(struct context *ctx, const struct view *primary,
 			 const struct gtid_set *common)
 {
-	AUTO_BUF struct buf state = BUF_INIT, position = BUF_INIT, a = BUF_INIT, b = BUF_INIT;
-	int r;
+	AUTO_FREE char *position = gtid_text(common);
+	AUTO_BUF struct buf state = BUF_INIT;
 
-	binlog_state_print_common(&ctx->view.binlog_state, &writer->binlog_state, &state);
-	gtid_print(common, &position);
-	sql_quote(&a, state.data);
-	sql_quote(&b, position.data);
-	r = buf_error(&a) || buf_error(&b) ?
-		    fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
-		    0;
-	if (!r)
-		r = context_execute(ctx, "RESET MASTER");
-	if (!r)
-		r = context_execute(ctx, "SET GLOBAL gtid_binlog_state=%s", a.data);
-	return r ? r : context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", b.data);
+	binlog_state_print_common(&ctx->view.binlog_state, &primary->binlog_state, &state);
+	return !position || buf_error(&state) ? context_no_memory(ctx) :
+						replica_set_history(ctx, state.data, position);
 }
 
 /* Finds the last position that this server shares with the primary. */
@@ -397,9 +374,7 @@ static int errant_find_common(struct context *ctx, const struct view *primary,
 	const struct view *v = &ctx->view;
 
 	if (v->errant && view_contains(primary, &v->applied))
-		return gtid_unite(common, &v->applied) ?
-			       fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
-			       0;
+		return gtid_unite(common, &v->applied) ? context_no_memory(ctx) : 0;
 	if (binlog_state_common(&v->binlog_state, &primary->binlog_state, common))
 		return errant_refuse(ctx, "the history of the primary does not go back far enough");
 	return 0;
@@ -414,7 +389,7 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 		return ERRANT_UNPRINTABLE;
 	if (tail->statements)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance < tail->count && (!image || strcasecmp(image, "FULL") != 0))
+	if (tail->maintenance < tail->count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -428,9 +403,8 @@ static int errant_remove(struct errant *e)
 	struct context *ctx = e->ctx;
 	const struct relay *tail = &e->tail;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			"SELECT @@global.binlog_row_image AS image");
-	const char *obstacle = errant_obstacle(tail, rows_get(&rows, 0, "image"));
+	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
+	const char *obstacle = errant_obstacle(tail, rows_text(&rows, 0, "image"));
 
 	if (r || (!obstacle && tail->maintenance == tail->count))
 		return r;
@@ -492,15 +466,15 @@ static int errant_rollback_mariadb(struct errant *e, const struct view *primary)
 /* Saves the file header and the errant transactions as a self-contained binary log. */
 static int errant_cut_keep(struct errant *e, int log, const struct mysql_tail *tail)
 {
-	AUTO_ERRANT_FILE struct errant_file file = {.fd = -1};
+	AUTO_CLOSE int file = -1;
 	int r = errant_create(e, "binlog", &file);
 
 	if (r)
 		return r;
-	r = errant_copy_range(file.fd, log, 0, tail->head);
+	r = errant_copy_range(file, log, 0, tail->head);
 	if (!r)
-		r = errant_copy_range(file.fd, log, tail->begin, tail->end);
-	return errant_finish_range(e, &file, r, tail->count, tail->from, tail->to);
+		r = errant_copy_range(file, log, tail->begin, tail->end);
+	return errant_finish_range(e, file, r, tail->count, tail->from, tail->to);
 }
 
 /*
@@ -581,19 +555,14 @@ static uint64_t errant_mysql_count(struct errant *e, const struct gtid_set *know
 
 static int errant_mysql_reset(struct context *ctx, const struct gtid_set *kept)
 {
-	AUTO_BUF struct buf text = BUF_INIT, quoted = BUF_INIT;
-	int r;
+	AUTO_FREE char *text = gtid_text(kept);
+	int r = text ? context_execute(ctx, "RESET BINARY LOGS AND GTIDS") : context_no_memory(ctx);
 
-	gtid_print(kept, &text);
-	sql_quote(&quoted, text.data);
-	if (buf_error(&text) || buf_error(&quoted))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	r = context_execute(ctx, "RESET BINARY LOGS AND GTIDS");
-	if (r && sql_error(ctx->sql) == ERRANT_MYSQL_SYNTAX_ERROR) { /* before 8.2 */
+	if (r == -EREMOTEIO && sql_error(ctx->sql) == ERRANT_MYSQL_SYNTAX_ERROR) { /* before 8.2 */
 		*ctx->fault = FAULT_INIT;
 		r = context_execute(ctx, "RESET MASTER");
 	}
-	return r ? r : context_execute(ctx, "SET GLOBAL gtid_purged=%s", quoted.data);
+	return r ? r : context_execute_quoted(ctx, "SET GLOBAL gtid_purged=", text);
 }
 
 static int errant_rollback_mysql(struct errant *e, const struct view *primary)
@@ -605,7 +574,7 @@ static int errant_rollback_mysql(struct errant *e, const struct view *primary)
 
 	if (view_find_errant(&ctx->view, primary, &errant) ||
 	    gtid_errant(&ctx->view.executed, &errant, &kept))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+		return context_no_memory(ctx);
 	r = errant_open(e, true);
 	if (!r && errant_mysql_count(e, &kept, gtid_size(&errant)) != gtid_size(&errant))
 		r = errant_refuse(ctx, "MySQL has no flashback");
@@ -621,8 +590,14 @@ static int errant_rollback_mysql(struct errant *e, const struct view *primary)
 int errant_rollback(struct context *ctx, const struct view *primary)
 {
 	AUTO_ERRANT struct errant e = {.ctx = ctx, .dir = -1};
-	const int r = ctx->dialect->gtid == GTID_MYSQL ? errant_rollback_mysql(&e, primary) :
-							 errant_rollback_mariadb(&e, primary);
+	int r;
 
+	if (ctx->config->rejoin == REJOIN_MANUAL)
+		return fault_set(
+			ctx->fault, FAULT_GENERIC, -ESTALE,
+			"cannot replicate from %s: this server has errant transactions, and rejoin=manual",
+			ctx->ledger.writer);
+	r = ctx->dialect->gtid == GTID_MYSQL ? errant_rollback_mysql(&e, primary) :
+					       errant_rollback_mariadb(&e, primary);
 	return r ? r : context_observe(ctx);
 }

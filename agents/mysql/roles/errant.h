@@ -35,6 +35,6 @@ int errant_export(struct context *ctx, const struct view *primary);
 /*
  * Removes the transactions that the primary lacks from the history of the running, read-only server,
  * whose replication is stopped. Maintenance statements are dropped. MariaDB's data changes are saved,
- * and undone with rejoin=auto. -ESTALE means that the server needs a full copy.
+ * and undone with rejoin=auto. -ESTALE means that the server needs a full copy, or rejoin=manual.
  */
 int errant_rollback(struct context *ctx, const struct view *primary);

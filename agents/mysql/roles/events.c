@@ -7,43 +7,26 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "base/hash.h"
 #include "mysql/context.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 #define EVENTS_HASH_MAX 12
 
-static const char *events_get(const struct rows *events, size_t i, const char *column)
-{
-	const char *value = rows_get(events, i, column);
-
-	return value ? value : "";
-}
-
-static void events_add_name(struct buf *text, const struct rows *events, size_t i)
-{
-	sql_quote_identifier(text, events_get(events, i, "db"));
-	buf_adds(text, ".");
-	sql_quote_identifier(text, events_get(events, i, "name"));
-}
-
 static const char *events_hash(const struct rows *events, size_t i, char hash[EVENTS_HASH_MAX])
 {
-	const char *name = events_get(events, i, "name");
+	const char *name = rows_text(events, i, "name");
 
 	(void)snprintf(hash, EVENTS_HASH_MAX, ",%08" PRIx32,
-		       (uint32_t)hash_more(hash_text(events_get(events, i, "db")), name,
+		       (uint32_t)hash_more(hash_text(rows_text(events, i, "db")), name,
 					   strlen(name)));
 	return hash;
 }
 
 static bool events_has_status(const struct rows *events, size_t i, const char *status)
 {
-	return !strcmp(events_get(events, i, "status"), status);
+	return !strcmp(rows_text(events, i, "status"), status);
 }
 
 static int events_read(struct context *ctx, struct rows *events)
@@ -52,7 +35,7 @@ static int events_read(struct context *ctx, struct rows *events)
 
 	if (r || context_is_dual_primary(ctx))
 		return r;
-	return sql_ask(ctx->sql, &ctx->deadline, ctx->fault, events, "%s", ctx->dialect->events);
+	return context_query(ctx, events, "%s", ctx->dialect->events);
 }
 
 int events_list_disabled(struct context *ctx, struct ledger *next)
@@ -100,27 +83,28 @@ static int events_alter(struct context *ctx, const struct rows *events, size_t i
 	int r;
 
 	buf_adds(&alter, "ALTER DEFINER=");
-	events_add_definer(&alter, events_get(events, i, "definer"));
+	events_add_definer(&alter, rows_text(events, i, "definer"));
 	buf_adds(&alter, " EVENT ");
-	events_add_name(&alter, events, i);
+	sql_quote_identifier(&alter, rows_text(events, i, "db"));
+	buf_adds(&alter, ".");
+	sql_quote_identifier(&alter, rows_text(events, i, "name"));
 	buf_addf(&alter, " %s", status);
 	buf_adds(&set, "SET sql_log_bin=0, @statement=");
 	sql_quote(&set, alter.data);
 	buf_adds(&set, ", NAMES ");
-	sql_quote(&set, events_get(events, i, "charset"));
+	sql_quote(&set, rows_text(events, i, "charset"));
 	buf_adds(&set, ", collation_connection=");
-	sql_quote(&set, events_get(events, i, "collation_name"));
+	sql_quote(&set, rows_text(events, i, "collation_name"));
 	if (buf_error(&alter) || buf_error(&set))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+		return context_no_memory(ctx);
 	r = context_execute(ctx, "%s", set.data);
 	if (!r)
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &converted,
-			    "SELECT @statement AS text");
+		r = context_query(ctx, &converted, "SELECT @statement AS text");
 	if (!r)
-		r = context_execute(ctx, "%s", events_get(&converted, 0, "text"));
+		r = context_execute(ctx, "%s", rows_text(&converted, 0, "text"));
 	if (r == -EREMOTEIO) { /* one broken event must not hold back the others */
 		fault_prefix(ctx->fault, "cannot change the status of event %.60s: ",
-			     events_get(events, i, "name"));
+			     rows_text(events, i, "name"));
 		context_log_fault(ctx, LOG_ERR);
 		r = 0;
 	}
@@ -141,7 +125,7 @@ int events_enable(struct context *ctx)
 			log_line(
 				&ctx->call->log, LOG_WARNING,
 				"event %s stays disabled: its status on the previous primary is unknown; use ALTER EVENT to enable it",
-				events_get(&events, i, "name"));
+				rows_text(&events, i, "name"));
 		else if (!strstr(ctx->ledger.events, events_hash(&events, i, hash)))
 			r = events_alter(ctx, &events, i, "ENABLE");
 	}

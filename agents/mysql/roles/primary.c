@@ -10,17 +10,13 @@
 #include <sys/param.h>
 #include <time.h>
 
-#include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/ledger/sync_plan.h"
 #include "mysql/ledger/tools.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/events.h"
-#include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
@@ -109,24 +105,21 @@ static bool primary_is_replicated(const struct context *ctx, const struct view *
 }
 
 /*
- * Polls a connected replica until it holds `position` or `patience_ms` have passed. Returns the
+ * Polls a connected replica until it holds `position` or `timeout_ms` have passed. Returns the
  * result of the first query.
  */
 static int primary_query(struct context *ctx, const struct config_node *node,
-			 const struct gtid_set *position, long long patience_ms,
-			 struct view *theirs)
+			 const struct gtid_set *position, long long timeout_ms, struct view *theirs)
 {
-	const struct deadline patience = deadline_within(&ctx->deadline, patience_ms);
-	const int r = context_view_peer(ctx, node, &patience, theirs);
+	const struct deadline wait = deadline_within(&ctx->deadline, timeout_ms);
+	const int r = context_view_peer(ctx, node, &wait, theirs);
 
 	while (!r &&
 	       (primary_has_client(ctx, theirs) && !primary_is_replicated(ctx, theirs, position))) {
-		struct view later;
+		struct view later = {.lag = 0};
 
 		(void)poll(NULL, 0, PRIMARY_POLL_MS);
-		if (deadline_passed(&patience))
-			break;
-		if (context_view_peer(ctx, node, &patience, &later)) {
+		if (deadline_passed(&wait) || context_view_peer(ctx, node, &wait, &later)) {
 			view_release(&later);
 			break;
 		}
@@ -160,14 +153,14 @@ static void primary_survey_release(struct primary_survey *survey)
 }
 
 static int primary_observe_node(struct context *ctx, const struct config_node *node,
-				struct primary_survey *survey, long long patience_ms,
+				struct primary_survey *survey, long long timeout_ms,
 				struct sync_facts *facts)
 {
 	const char *identity = ctx->dialect->gtid == GTID_MARIADB ? "Server_id" : "Replica_UUID";
 	const struct gtid_set *position = &survey->position;
 	const bool member = node_names_has(&ctx->members, node->name);
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = primary_query(ctx, node, position, patience_ms, &theirs);
+	int r = primary_query(ctx, node, position, timeout_ms, &theirs);
 
 	if (r == -EACCES)
 		(void)node_names_add(&ctx->refused, node->name);
@@ -199,7 +192,7 @@ static int primary_observe_node(struct context *ctx, const struct config_node *n
  * name them, so those that no node accounts for are outside the cluster. A count that changes during
  * the survey may prove nothing.
  */
-static int primary_observe_replicas(struct context *ctx, long long patience_ms,
+static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 				    struct sync_facts *facts, struct primary_survey *survey)
 {
 	int r = context_observe(ctx);
@@ -207,11 +200,10 @@ static int primary_observe_replicas(struct context *ctx, long long patience_ms,
 	bool denied;
 
 	facts->waits = ctx->view.semi_writer;
-	if (!r && gtid_unite(&survey->position, &ctx->view.executed))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	if (!r && gtid_copy(&survey->position, &ctx->view.executed))
+		r = context_no_memory(ctx);
 	if (!r && clients)
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &survey->replicas, "%s",
-			    ctx->dialect->replicas);
+		r = context_query(ctx, &survey->replicas, "%s", ctx->dialect->replicas);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
@@ -229,7 +221,7 @@ static int primary_observe_replicas(struct context *ctx, long long patience_ms,
 		    !node_names_has(&facts->starting, node->name) &&
 		    (node_names_has(&ctx->members, node->name) ||
 		     node_names_has(&ctx->ledger.acks, node->name)))
-			r = primary_observe_node(ctx, node, survey, patience_ms, facts);
+			r = primary_observe_node(ctx, node, survey, timeout_ms, facts);
 	}
 	if (MAX(clients, ctx->view.semi_clients) <= (long long)survey->clients.count) {
 		(void)node_names_add(&facts->stopped, LEDGER_OUTSIDE);
@@ -265,19 +257,21 @@ static int primary_observe_cluster(struct context *ctx, struct sync_facts *facts
  */
 static void primary_observe_watchers(struct context *ctx, struct sync_facts *facts)
 {
-	AUTO_VOTES struct votes votes = {.count = 0};
+	struct peer_report reports[NODE_NAMES_MAX] = {{.copying = false}};
+	const size_t count =
+		watcher_client_votes(ctx->call, &ctx->deadline, ctx->dialect->gtid, reports);
 	struct node_names unlisted = ctx->ledger.acks;
 
 	node_names_remove(&unlisted, LEDGER_OUTSIDE);
 	for (size_t i = 0; i < ctx->nodes.count; i++)
 		node_names_remove(&unlisted, ctx->nodes.nodes[i].name);
-	votes_ask_watchers(ctx, &votes);
-	if (!votes.report_count)
+	if (!count)
 		return; /* the local watcher did not answer, so nothing is known about the others */
-	for (size_t i = 0; i < votes.report_count; i++) {
-		node_names_remove(&unlisted, votes.reports[i].vote.node);
-		if (votes.reports[i].copying)
-			(void)node_names_add(&facts->stopped, votes.reports[i].vote.node);
+	for (size_t i = 0; i < count; i++) {
+		node_names_remove(&unlisted, reports[i].vote.node);
+		if (reports[i].copying)
+			(void)node_names_add(&facts->stopped, reports[i].vote.node);
+		peer_report_release(&reports[i]);
 	}
 	for (size_t i = 0; i < unlisted.count; i++)
 		(void)node_names_add(&facts->stopped, unlisted.names[i]);
@@ -318,17 +312,17 @@ static int primary_commit_alone(struct context *ctx, struct sync_facts *facts)
  * Plans and applies one update of the in-sync set. Returns 1 if commits have just started to wait
  * for acknowledgements, so that another pass can add replicas.
  */
-static int primary_apply_plan(struct context *ctx, struct sync_facts facts, long long patience_ms)
+static int primary_apply_plan(struct context *ctx, struct sync_facts facts, long long timeout_ms)
 {
 	CLEANUP(primary_survey_release)
-	struct primary_survey survey = {.position.flavour = ctx->view.executed.flavour};
+	struct primary_survey survey = {.clients.count = 0};
 	const struct node_names before = ctx->ledger.sync;
 	struct sync_plan plan;
 	int r = 0;
 
 	facts.waits = ctx->view.semi_writer;
 	if (!facts.stalled)
-		r = primary_observe_replicas(ctx, patience_ms, &facts, &survey);
+		r = primary_observe_replicas(ctx, timeout_ms, &facts, &survey);
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->ledger, &facts);
@@ -369,7 +363,7 @@ static int primary_take_over(struct context *ctx, struct sync_facts *facts)
  * released even without ctx->sql, through the watcher.
  */
 static int primary_update_sync_set(struct context *ctx, const struct sync_facts *known,
-				   long long patience_ms)
+				   long long timeout_ms)
 {
 	struct sync_facts facts = *known;
 	int r = context_read_ledger(ctx);
@@ -386,9 +380,9 @@ static int primary_update_sync_set(struct context *ctx, const struct sync_facts 
 		primary_observe_watchers(ctx, &facts);
 	r = primary_observe_cluster(ctx, &facts);
 	if (!r)
-		r = primary_apply_plan(ctx, facts, patience_ms);
+		r = primary_apply_plan(ctx, facts, timeout_ms);
 	if (r > 0)
-		r = primary_apply_plan(ctx, facts, patience_ms);
+		r = primary_apply_plan(ctx, facts, timeout_ms);
 	return r < 0 ? r : 0;
 }
 
@@ -411,18 +405,12 @@ int primary_update_members(struct context *ctx, const struct sync_facts *members
 								 PRIMARY_MONITOR_MS);
 }
 
-static long long primary_patience(const struct context *ctx)
-{
-	const long long limit = ctx->config->ack_timeout;
-	const long long patience =
-		limit - PRIMARY_RESERVE_MS > limit / 4 ? limit - PRIMARY_RESERVE_MS : limit / 4;
-
-	return patience + (context_other_primary(ctx) ? PRIMARY_SECOND_MS : 0);
-}
-
 static bool primary_is_overdue(const struct context *ctx, long long elapsed)
 {
-	return ctx->config->ack_timeout && elapsed >= primary_patience(ctx);
+	const long long limit = ctx->config->ack_timeout;
+	const long long extra = context_other_primary(ctx) ? PRIMARY_SECOND_MS : 0;
+
+	return limit && elapsed >= MAX(limit - PRIMARY_RESERVE_MS, limit / 4) + extra;
 }
 
 static const char *primary_acked(const struct context *ctx, char text[48])
@@ -439,11 +427,6 @@ long long primary_stalled_for(const struct context *ctx)
 	if (ctx->view.semi_waiting <= 0 || !before || strcmp(before, primary_acked(ctx, now)))
 		return -1;
 	return timer_elapsed(ctx->call, PRIMARY_WAITING);
-}
-
-static bool primary_misses_replica(const struct context *ctx)
-{
-	return ctx->view.semi_clients + 1 < (long long)ctx->ledger.sync.count;
 }
 
 static bool primary_is_complete(const struct context *ctx)
@@ -475,6 +458,7 @@ static bool primary_is_recent(const struct context *ctx, const char *timer)
 static bool primary_track(struct context *ctx, struct sync_facts *facts)
 {
 	const long long stalled = primary_stalled_for(ctx);
+	const bool missing = ctx->view.semi_clients + 1 < (long long)ctx->ledger.sync.count;
 	char acked[48];
 
 	if (stalled < 0) {
@@ -482,8 +466,7 @@ static bool primary_track(struct context *ctx, struct sync_facts *facts)
 		timer_restart(ctx->call, PRIMARY_WAITING, ctx->view.semi_waiting > 0);
 	}
 	facts->stalled = primary_is_overdue(ctx, stalled);
-	facts->overdue = primary_is_overdue(ctx, timer_track(ctx->call, PRIMARY_MISSING,
-							     primary_misses_replica(ctx)));
+	facts->overdue = primary_is_overdue(ctx, timer_track(ctx->call, PRIMARY_MISSING, missing));
 	facts->on_hold = primary_is_recent(ctx, PRIMARY_HOLD);
 	return stalled >= 0 && !facts->stalled && ctx->config->ack_timeout;
 }

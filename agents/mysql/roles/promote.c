@@ -11,11 +11,10 @@
 #include <time.h>
 
 #include "base/deadline.h"
-#include "base/fault.h"
 #include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
-#include "mysql/ledger/node_state.h"
+#include "mysql/ledger/peer_report.h"
 #include "mysql/roles/bootstrap.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant.h"
@@ -23,13 +22,26 @@
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
-#include "mysql/server/dialect.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
-#define PROMOTION_TIMING_MS 1000000
+#define PROMOTE_POLL_MS 20
+#define PROMOTE_NS_PER_MS 1000000
+#define PROMOTE_RECHECK_NS 1000000000LL /* after this long, the membership is read again */
 
 /* Votes ---------------------------------------------------------------------------------------- */
+
+struct votes {
+	struct election_vote list[NODE_NAMES_MAX];
+	size_t count;
+	struct node_names quiet;		    /* see votes_is_quiet() */
+	struct peer_report reports[NODE_NAMES_MAX]; /* from the watchers */
+	size_t report_count;
+	struct node_names errant; /* voters that cannot be promoted */
+	bool timed_out;		  /* a live node's server timed out; a retry may get its vote */
+};
+
+#define AUTO_VOTES CLEANUP(votes_release)
 
 /*
  * Returns whether Pacemaker's notification variables list the node as available, so that a node
@@ -43,18 +55,12 @@ static bool votes_is_node_up(const struct context *ctx, const char *node)
 	return !up || !*up || !strcmp(ctx->call->action, "daemon") || config_names(up, node);
 }
 
-void votes_release(struct votes *votes)
+static void votes_release(struct votes *votes)
 {
 	while (votes->report_count)
 		peer_report_release(&votes->reports[--votes->report_count]);
 	while (votes->count)
 		gtid_release(&votes->list[--votes->count].received);
-}
-
-static void votes_add_quiet(struct votes *votes, const struct config_node *node)
-{
-	if (votes->quiet_count < ARRAY_SIZE(votes->quiet))
-		votes->quiet[votes->quiet_count++] = node;
 }
 
 static struct election_vote *votes_find(struct votes *votes, const char *node)
@@ -65,20 +71,19 @@ static struct election_vote *votes_find(struct votes *votes, const char *node)
 	return NULL;
 }
 
-/* Takes view->received as the node's vote, replacing any earlier vote. */
-static struct election_vote *votes_add(struct votes *votes, const char *node, long long epoch,
-				       bool frozen, struct view *view)
+/* Adds or replaces the node's vote. One whose position cannot be stored does not count. */
+static struct election_vote *votes_add(const struct context *ctx, struct votes *votes,
+				       const char *node, bool frozen,
+				       const struct gtid_set *received)
 {
 	struct election_vote *vote = votes_find(votes, node);
 
-	if (vote)
-		gtid_release(&vote->received);
-	else
+	if (!vote)
 		vote = &votes->list[votes->count++];
-	*vote = (struct election_vote){.epoch = epoch, .frozen = frozen};
+	gtid_release(&vote->received);
+	*vote = (struct election_vote){.epoch = ctx->ledger.epoch};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
-	vote->received = view->received;
-	view->received = GTID_SET_INIT(vote->received.flavour);
+	vote->frozen = !gtid_copy(&vote->received, received) && frozen;
 	return vote;
 }
 
@@ -103,23 +108,25 @@ static bool votes_is_quiet(const struct view *view)
  * Returns whether the receiver can get no further acknowledged commits: it is stopped,
  * disconnected, or connected to a read-only server without waiting commits.
  */
-static bool votes_is_frozen(const struct votes *votes, const struct view *view)
+static bool votes_is_frozen(const struct context *ctx, const struct votes *votes,
+			    const struct view *view)
 {
 	if (!view->read_only || !view->settled || view->conflict)
 		return false;
-	for (size_t i = 0; view->receiving && i < votes->quiet_count; i++)
-		if (context_has_source(view, votes->quiet[i]))
+	for (size_t i = 0; view->receiving && i < votes->quiet.count; i++)
+		if (context_has_source(view, config_find_node(&ctx->nodes, votes->quiet.names[i])))
 			return true;
 	return !view->receiving;
 }
 
 /*
- * On MySQL, a voter's own transactions are errant unless it wrote them as an earlier primary. Those
- * are recognized because the replication state's minimum position (`floor`) and this in-sync
- * candidate both contain all transactions of earlier epochs.
+ * Like context_view_peer(), but separates errant transactions on MySQL too. A voter's own
+ * transactions are errant unless it wrote them as an earlier primary. Those are recognized because
+ * the replication state's minimum position (`floor`) and this in-sync candidate both contain all
+ * transactions of earlier epochs.
  */
-int votes_view_voter(struct context *ctx, const struct config_node *node,
-		     const struct deadline *deadline, struct view *ret_view)
+static int votes_view(struct context *ctx, const struct config_node *node,
+		      const struct deadline *deadline, struct view *ret_view)
 {
 	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
 	const int r = context_view_peer(ctx, node, deadline, ret_view);
@@ -130,7 +137,7 @@ int votes_view_voter(struct context *ctx, const struct config_node *node,
 	(void)gtid_parse(&known, ctx->ledger.floor);
 	if ((ctx->view.received.count && gtid_unite(&known, &ctx->view.received)) ||
 	    view_separate_unknown(ret_view, &known))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+		return context_no_memory(ctx);
 	return 0;
 }
 
@@ -143,13 +150,13 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 			     struct votes *votes)
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	CLEANUP(view_release) struct view view = {.lag = 0};
+	AUTO_VIEW struct view view = {.lag = 0};
 	const struct peer_report *report = votes_report(votes, node->name);
-	int r = votes_view_voter(ctx, node, &visit, &view);
+	int r = votes_view(ctx, node, &visit, &view);
 	bool frozen;
 
 	if (r) {
-		votes->late |= r == -ETIMEDOUT && report;
+		votes->timed_out |= r == -ETIMEDOUT && report;
 		log_line(&ctx->call->log, LOG_INFO,
 			 "cannot get the position of a node for the election: %s",
 			 ctx->fault->reason);
@@ -159,16 +166,16 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 	if (view.errant)
 		(void)node_names_add(&votes->errant, node->name);
 	if (votes_is_quiet(&view))
-		votes_add_quiet(votes, node);
+		(void)node_names_add(&votes->quiet, node->name);
 	/*
 	 * The watcher's report is newer than relay_log_purge, which shows the agent's last check of
 	 * the data, so a negative report takes precedence.
 	 */
 	if (report && report->state != STATE_DOWN && view.settled && !report->settled) {
 		view.settled = false;
-		votes->late = true;
+		votes->timed_out = true;
 	}
-	frozen = votes_is_frozen(votes, &view);
+	frozen = votes_is_frozen(ctx, votes, &view);
 	if (!frozen)
 		log_line(&ctx->call->log, LOG_INFO,
 			 "the vote of %s does not count in the election%s%s%s%s%s", node->name,
@@ -177,38 +184,32 @@ static void votes_ask_server(struct context *ctx, const struct config_node *node
 			 view.conflict ? "; its GTID positions contradict each other" : "",
 			 view.receiving ? "; it still replicates from " : "",
 			 view.receiving ? view.source_host : "");
-	(void)votes_add(votes, node->name, ctx->ledger.epoch, frozen, &view);
+	(void)votes_add(ctx, votes, node->name, frozen, &view.received);
 }
 
 /*
- * Takes the node's vote from its watcher daemon's report, if the reported position is frozen and there
- * are no errant transactions. Otherwise the caller queries the node's server.
+ * Takes another node's vote from its watcher's report, if the reported position is frozen and there
+ * are no errant transactions. Otherwise its server is queried.
  */
-static void votes_take_report(struct context *ctx, const struct config_node *node,
-			      struct votes *votes)
+static void votes_take_report(struct context *ctx, const char *node, struct votes *votes)
 {
-	for (size_t i = 0; i < votes->report_count; i++) {
-		const struct election_vote *vote = &votes->reports[i].vote;
-		CLEANUP(view_release)
-		struct view view = {.received = GTID_SET_INIT(ctx->dialect->gtid)};
+	const struct peer_report *report = votes_report(votes, node);
 
-		if (strcmp(vote->node, node->name) || !vote->frozen || votes->reports[i].errant ||
-		    gtid_unite(&view.received, &vote->received))
-			continue;
-		votes_add(votes, node->name, ctx->ledger.epoch, true, &view)->partial =
-			vote->partial && vote->epoch >= ctx->ledger.epoch;
-		if (votes->reports[i].semi != SEMISYNC_WRITER)
-			votes_add_quiet(votes, node);
+	if (!report || !report->vote.frozen || report->errant || !strcmp(node, ctx->self))
 		return;
-	}
+	votes_add(ctx, votes, node, true, &report->vote.received)->partial =
+		report->vote.partial && report->vote.epoch >= ctx->ledger.epoch;
+	if (report->semi != SEMISYNC_WRITER)
+		(void)node_names_add(&votes->quiet, node);
 }
 
-static bool votes_are_complete(const struct context *ctx, const struct votes *votes)
+/* Returns whether the votes elect the node. If not, the fault says why. */
+static bool votes_elect(const struct context *ctx, const struct votes *votes, const char *node,
+			struct fault *fault)
 {
 	const struct election_vote *best = NULL;
-	struct fault fault = FAULT_INIT;
 	const enum election_outcome outcome =
-		election_decide(&ctx->ledger, ctx->self, votes->list, votes->count, &best, &fault);
+		election_decide(&ctx->ledger, node, votes->list, votes->count, &best, fault);
 
 	return outcome == ELECTION_WON || outcome == ELECTION_BEHIND;
 }
@@ -226,7 +227,7 @@ static bool votes_needs(const struct context *ctx, const struct config_node *nod
 	return strcmp(node->name, ctx->self) && votes_is_node_up(ctx, node->name) &&
 	       (!vote || !vote->frozen) &&
 	       (!votes->report_count || votes_report(votes, node->name) ||
-		!votes_are_complete(ctx, votes));
+		!votes_elect(ctx, votes, ctx->self, &FAULT_INIT));
 }
 
 /*
@@ -237,10 +238,9 @@ static bool votes_needs(const struct context *ctx, const struct config_node *nod
 static void votes_ask_servers(struct context *ctx, struct votes *votes)
 {
 	const struct config_node *last = config_find_node(&ctx->nodes, ctx->ledger.writer);
-	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
 
-	if (self && votes_is_quiet(&ctx->view))
-		votes_add_quiet(votes, self);
+	if (votes_is_quiet(&ctx->view))
+		(void)node_names_add(&votes->quiet, ctx->self);
 	if (last && votes_needs(ctx, last, votes))
 		votes_ask_server(ctx, last, votes);
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -257,90 +257,104 @@ static void votes_ask_servers(struct context *ctx, struct votes *votes)
 	}
 }
 
-void votes_ask_watchers(struct context *ctx, struct votes *votes)
+/* Collects all votes, the local one first. A later call renews those that did not count. */
+static void votes_collect(struct context *ctx, struct votes *votes)
 {
 	while (votes->report_count)
 		peer_report_release(&votes->reports[--votes->report_count]);
 	votes->report_count =
 		watcher_client_votes(ctx->call, &ctx->deadline, ctx->dialect->gtid, votes->reports);
-}
-
-/* Takes the votes of all watchers, then queries the servers whose votes are missing. */
-static void votes_ask_others(struct context *ctx, struct votes *votes)
-{
-	votes->late = false;
+	votes->timed_out = false;
+	votes_add(ctx, votes, ctx->self, !ctx->view.conflict, &ctx->view.received)->partial =
+		ctx->state.partial && ctx->state.ledger.epoch >= ctx->ledger.epoch;
 	for (size_t i = 0; i < ctx->nodes.count; i++)
-		if (strcmp(ctx->nodes.nodes[i].name, ctx->self) != 0)
-			votes_take_report(ctx, &ctx->nodes.nodes[i], votes);
+		votes_take_report(ctx, ctx->nodes.nodes[i].name, votes);
 	votes_ask_servers(ctx, votes);
-}
-
-int votes_collect(struct context *ctx, struct votes *votes)
-{
-	AUTO_GTID struct gtid_set own = GTID_SET_INIT(ctx->dialect->gtid);
-	struct election_vote *vote;
-	int r = gtid_unite(&own, &ctx->view.received);
-
-	if (r)
-		return fault_set(ctx->fault, FAULT_GENERIC, r, "%s", strerror(-r));
-	vote = votes_add(votes, ctx->self, ctx->ledger.epoch, !ctx->view.conflict,
-			 &(struct view){.received = own});
-	vote->partial = ctx->state.partial && ctx->state.ledger.epoch >= ctx->ledger.epoch;
-	own = GTID_SET_INIT(ctx->dialect->gtid);
-	votes_ask_others(ctx, votes);
-	return 0;
 }
 
 bool votes_elect_another(struct context *ctx)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
-	const struct election_vote *best = NULL;
 	bool elected = false;
 
-	votes_ask_others(ctx, &votes); /* query the servers directly: this may run in the watcher */
+	votes_ask_servers(ctx, &votes); /* not the watchers: this may run in one */
 	for (size_t i = 0; !elected && i < ctx->ledger.sync.count; i++) {
 		const char *node = ctx->ledger.sync.names[i];
-		const enum election_outcome outcome = election_decide(
-			&ctx->ledger, node, votes.list, votes.count, &best, ctx->fault);
 
 		elected = strcmp(node, ctx->self) != 0 && !node_names_has(&votes.errant, node) &&
-			  (outcome == ELECTION_WON || outcome == ELECTION_BEHIND);
+			  votes_elect(ctx, &votes, node, ctx->fault);
 	}
 	*ctx->fault = FAULT_INIT;
 	return elected;
 }
 
-/* The promotion -------------------------------------------------------------------------------- */
-
-/* In the order of enum promotion_phase. */
-static const char *const promotion_phase_names[] = {"look",  "ledger", "freeze", "votes",
-						    "drain", "epoch",  "open"};
-
-void promotion_timing_begin(struct promotion_timing *timing, long long begun)
+/*
+ * Returns whether this node is the one of two primaries to be promoted first; the other joins it
+ * later. Drops the other node's position from the votes, because the two may differ until then.
+ */
+static bool promote_is_first(struct context *ctx, struct votes *votes)
 {
-	*timing = (struct promotion_timing){.last = begun};
+	if (votes->count < 2)
+		return true;
+	gtid_release(&votes->list[1].received);
+	if (!dual_primary_is_second(ctx) || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
+		return true;
+	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s must be promoted first",
+			votes->list[1].node);
+	return false;
 }
 
-void promotion_timing_note(struct promotion_timing *timing, enum promotion_phase phase)
+bool promote_is_possible(struct context *ctx)
+{
+	AUTO_VOTES struct votes votes = {.count = 0};
+
+	if (proof_require(ctx))
+		return false;
+	votes_collect(ctx, &votes);
+	return (!context_is_dual_primary(ctx) || promote_is_first(ctx, &votes)) &&
+	       votes_elect(ctx, &votes, ctx->self, ctx->fault);
+}
+
+/* The promotion -------------------------------------------------------------------------------- */
+
+/* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
+struct promotion_timing {
+	long long last; /* when the previous phase ended, from deadline_now() */
+	char phases[PEER_REPORT_PROMOTION_MAX];
+};
+
+static void promote_end_phase(struct promotion_timing *timing, const char *name)
 {
 	const long long now = deadline_now();
+	const size_t length = strlen(timing->phases);
 
-	timing->milliseconds[phase] +=
-		(now - timing->last + PROMOTION_TIMING_MS / 2) / PROMOTION_TIMING_MS;
+	(void)snprintf(timing->phases + length, sizeof(timing->phases) - length, ",%s=%lld", name,
+		       (now - timing->last + PROMOTE_NS_PER_MS / 2) / PROMOTE_NS_PER_MS);
 	timing->last = now;
 }
 
-void promotion_timing_print(const struct promotion_timing *timing, long long epoch,
-			    struct buf *text)
+/* Stores "EPOCH@TIME:look=4,..." in the run record; the time is in seconds since 1970. */
+static void promote_keep_timing(struct context *ctx, const struct promotion_timing *timing)
 {
-	buf_addf(text, "%lld@%lld:", epoch, (long long)time(NULL));
-	for (int i = 0; i < PHASE_COUNT; i++)
-		buf_addf(text, "%s%s=%lld", i ? "," : "", promotion_phase_names[i],
-			 timing->milliseconds[i]);
+	char text[sizeof(timing->phases) + 48];
+
+	(void)snprintf(text, sizeof(text), "%lld@%lld:%s", ctx->ledger.epoch, (long long)time(NULL),
+		       timing->phases + 1);
+	call_keep(ctx->call, "office", text);
 }
 
-#define PROMOTE_POLL_MS 20
-#define PROMOTE_RECHECK_NS 1000000000LL /* after this long, the membership is read again */
+/*
+ * Checks that the data is complete. If replication was stopped by hand or a replay is unfinished,
+ * the missing transactions may be in the relay log, so that is applied first.
+ */
+static int promote_verify_data(struct context *ctx)
+{
+	const bool behind = proof_verdict(ctx) == DATA_BEHIND && !ctx->view.applying &&
+			    node_names_has(&ctx->ledger.sync, ctx->self);
+	const int r = behind || replica_is_replaying(ctx) ? replica_drain(ctx) : 0;
+
+	return r ? r : proof_require(ctx);
+}
 
 /*
  * Each of two primaries may lack transactions of the other's domain. They are fetched before the
@@ -366,104 +380,99 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 }
 
 /*
- * Collects the votes and decides the election. Retries until the deadline if a node's watcher
- * responds but its server is slow to vote.
+ * Wins the election; *ret_ahead is the voter that has received more, if any. Retries until the
+ * deadline if a node's watcher responds but its server is slow to vote.
  */
 static int promote_vote(struct context *ctx, struct votes *votes,
-			enum election_outcome *ret_outcome, const struct election_vote **ret_best)
+			const struct election_vote **ret_ahead)
 {
 	for (;;) {
-		int r = votes_collect(ctx, votes);
+		const struct election_vote *best = NULL;
+		enum election_outcome outcome;
+		int r;
 
-		if (!r && context_is_dual_primary(ctx))
-			r = promote_fetch_other_domain(ctx, votes);
+		votes_collect(ctx, votes);
+		r = context_is_dual_primary(ctx) ? promote_fetch_other_domain(ctx, votes) : 0;
 		if (r)
 			return r;
-		*ret_outcome = election_decide(&ctx->ledger, ctx->self, votes->list, votes->count,
-					       ret_best, ctx->fault);
-		if (*ret_outcome != ELECTION_INCOMPLETE || !votes->late ||
-		    deadline_passed(&ctx->deadline))
-			return 0;
+		outcome = election_decide(&ctx->ledger, ctx->self, votes->list, votes->count, &best,
+					  ctx->fault);
+		*ret_ahead = outcome == ELECTION_BEHIND ? best : NULL;
+		if (outcome != ELECTION_INCOMPLETE)
+			return outcome == ELECTION_WON || outcome == ELECTION_BEHIND ? 0 : -EPERM;
+		if (!votes->timed_out || deadline_passed(&ctx->deadline))
+			return -EAGAIN;
 		*ctx->fault = FAULT_INIT;
 		(void)poll(NULL, 0, PROMOTE_POLL_MS);
-		votes_ask_watchers(ctx, votes);
 	}
 }
 
-/* Applies the relay logs and catches up with the most advanced voter. */
-static int promote_catch_up(struct context *ctx, struct votes *votes, struct node_names *voters,
-			    struct promotion_timing *timing)
-{
-	enum election_outcome outcome = ELECTION_INCOMPLETE;
-	const struct election_vote *best = NULL;
-	int r = promote_vote(ctx, votes, &outcome, &best);
-
-	promotion_timing_note(timing, PHASE_VOTES);
-	if (r)
-		return r;
-	if (outcome != ELECTION_WON && outcome != ELECTION_BEHIND)
-		return outcome == ELECTION_INCOMPLETE ? -EAGAIN : -EPERM;
-	for (size_t i = 0; i < votes->count; i++)
-		(void)node_names_add(voters, votes->list[i].node);
-	r = replica_drain(ctx);
-	if (r || outcome == ELECTION_WON)
-		return r;
-	log_line(&ctx->call->log, LOG_INFO,
-		 "fetching missing transactions from %s before promotion", best->node);
-	return replica_fetch(ctx, config_find_node(&ctx->nodes, best->node), &best->received);
-}
-
 /*
- * Returns whether this node is the one of two primaries to be promoted first; the other joins it
- * later. Drops the other node's position from the votes, because the two may differ until then.
+ * Waits until the voter has applied as much as this server. A voter that received more may have
+ * applied less, and refuses to act as a source until its binary log reaches this server's position,
+ * which never happens if its applier has failed.
  */
-static bool promote_is_first(struct context *ctx, struct votes *votes)
+static int promote_await_voter(struct context *ctx, const struct config_node *voter)
 {
-	if (votes->count < 2)
-		return true;
-	gtid_release(&votes->list[1].received);
-	if (!dual_primary_is_second(ctx) || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
-		return true;
-	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s must be promoted first",
-			votes->list[1].node);
-	return false;
+	const struct deadline limit = deadline_within(&ctx->deadline, ctx->apply_ms);
+
+	for (;;) {
+		AUTO_VIEW struct view theirs = {.lag = 0};
+		int r = votes_view(ctx, voter, &ctx->deadline, &theirs);
+
+		if (!r && theirs.errant)
+			return fault_set(
+				ctx->fault, FAULT_GENERIC, -EAGAIN,
+				"cannot fetch the last commits from %s: it has errant transactions",
+				voter->name);
+		if (r || gtid_covers(&theirs.executed, &ctx->view.executed))
+			return r;
+		if (!theirs.applying && (theirs.sql_error || deadline_passed(&limit)))
+			return fault_set(
+				ctx->fault, FAULT_GENERIC, -EAGAIN,
+				"%s has received more transactions but cannot apply them: %s",
+				voter->name, theirs.error);
+		if (deadline_passed(&limit))
+			return fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
+					 "%s is still applying its relay log", voter->name);
+		(void)poll(NULL, 0, PROMOTE_POLL_MS);
+	}
 }
 
-bool promote_is_possible(struct context *ctx)
+/* Applies the relay logs, and then catches up with the voter that is ahead, if any. */
+static int promote_catch_up(struct context *ctx, const struct election_vote *ahead)
 {
-	AUTO_VOTES struct votes votes = {.count = 0};
-	const struct election_vote *best = NULL;
-	enum election_outcome outcome = ELECTION_INCOMPLETE;
+	int r = replica_drain(ctx);
 
-	if (proof_require(ctx))
-		return false;
-	votes_ask_watchers(ctx, &votes);
-	if (!votes_collect(ctx, &votes) &&
-	    (!context_is_dual_primary(ctx) || promote_is_first(ctx, &votes)))
-		outcome = election_decide(&ctx->ledger, ctx->self, votes.list, votes.count, &best,
-					  ctx->fault);
-	return outcome == ELECTION_WON || outcome == ELECTION_BEHIND;
+	if (!r && ahead) {
+		const struct config_node *voter = config_find_node(&ctx->nodes, ahead->node);
+
+		log_line(&ctx->call->log, LOG_INFO,
+			 "fetching missing transactions from %s before promotion", ahead->node);
+		r = context_is_dual_primary(ctx) ? 0 : promote_await_voter(ctx, voter);
+		if (!r)
+			r = replica_fetch(ctx, voter, &ahead->received);
+	}
+	if (!r)
+		r = context_observe(ctx);
+	if (r || (!ctx->view.errant && gtid_covers(&ctx->view.executed, &ctx->view.received)))
+		return r;
+	return fault_set(
+		ctx->fault, FAULT_GENERIC, -EAGAIN,
+		"cannot promote %s: the server has not applied all transactions that it received",
+		ctx->self);
 }
 
-static int promote_forget_source(struct context *ctx)
+/* Stores the next epoch. The server can no longer receive or apply anything, so its position is final. */
+static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 {
-	int r = ctx->view.has_source ? context_execute(ctx, "%s", ctx->dialect->reset) : 0;
-
-	return r ? r :
-		   context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
-				   ctx->dialect->semi_slave);
-}
-
-/*
- * Starts a new epoch and makes the server writable. The server can no longer receive or apply
- * anything, so its position is final.
- */
-static int promote_become_writer(struct context *ctx, const struct node_names *voters,
-				 struct promotion_timing *timing)
-{
-	struct ledger next = ledger_elect(&ctx->ledger, ctx->self, voters);
+	struct node_names voters = {.count = 0};
+	struct ledger next;
 	int r = errant_prepare(ctx);
 
+	for (size_t i = 0; i < votes->count; i++)
+		(void)node_names_add(&voters, votes->list[i].node);
+	next = ledger_elect(&ctx->ledger, ctx->self, &voters);
 	ledger_set_floor(&next, &ctx->view.executed);
 	staging_forget(ctx->config);
 	ctx->state.partial = false;
@@ -471,89 +480,61 @@ static int promote_become_writer(struct context *ctx, const struct node_names *v
 		r = proof_reset(ctx, &ctx->view, &ctx->view);
 	if (!r && ctx->tainted) /* after force-election, this node's data is authoritative */
 		r = context_taint(ctx, false);
+	if (!r && ctx->view.has_source)
+		r = context_execute(ctx, "%s", ctx->dialect->reset);
 	if (!r)
-		r = promote_forget_source(ctx);
+		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
+				    ctx->dialect->semi_slave);
 	if (!r)
 		r = context_write_ledger(ctx, &next);
-	if (!r)
-		r = primary_set_semisync(ctx, next.acks.count > 1);
-	promotion_timing_note(timing, PHASE_EPOCH);
-	if (!r && context_is_dual_primary(ctx))
-		r = dual_primary_set_numbers(ctx);
-	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->allow);
-	promotion_timing_note(timing, PHASE_OPEN);
-	if (!r && events_enable(ctx))
-		context_log_fault(ctx, LOG_ERR);
-	return r;
-}
-
-/* Saves the duration of each promotion phase in the run record, for quorate-mysql status. */
-static void promote_keep_timing(struct context *ctx, const struct promotion_timing *timing)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	promotion_timing_print(timing, ctx->ledger.epoch, &text);
-	if (!buf_error(&text))
-		call_keep(ctx->call, "office", text.data);
-}
-
-/*
- * Checks that the data is complete. If replication was stopped by hand or a replay is unfinished,
- * the missing transactions may be in the relay log, so that is applied first.
- */
-static int promote_verify_data(struct context *ctx)
-{
-	const bool behind = proof_verdict(ctx) == DATA_BEHIND && !ctx->view.applying &&
-			    node_names_has(&ctx->ledger.sync, ctx->self);
-	const int r = behind || replica_is_replaying(ctx) ? replica_drain(ctx) : 0;
-
-	return r ? r : proof_require(ctx);
+	return r ? r : primary_set_semisync(ctx, next.acks.count > 1);
 }
 
 static int promote_elect(struct context *ctx, struct promotion_timing *timing)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
-	struct node_names voters = {.count = 0};
+	const struct election_vote *ahead = NULL;
 	int r = replica_freeze(ctx);
 
 	if (!r)
 		r = promote_verify_data(ctx);
-	promotion_timing_note(timing, PHASE_FREEZE);
-	if (r)
-		return r;
-	votes_ask_watchers(ctx, &votes);
-	r = promote_catch_up(ctx, &votes, &voters, timing);
+	promote_end_phase(timing, "freeze");
 	if (!r)
-		r = context_observe(ctx);
-	promotion_timing_note(timing, PHASE_DRAIN);
-	if (!r && (ctx->view.errant || !gtid_covers(&ctx->view.executed, &ctx->view.received)))
-		r = fault_set(
-			ctx->fault, FAULT_GENERIC, -EAGAIN,
-			"cannot promote %s: the server has not applied all transactions that it received",
-			ctx->self);
+		r = promote_vote(ctx, &votes, &ahead);
+	promote_end_phase(timing, "votes");
+	if (!r)
+		r = promote_catch_up(ctx, ahead);
+	promote_end_phase(timing, "drain");
 	if (!r && deadline_now() - ctx->call->begun > PROMOTE_RECHECK_NS)
 		r = context_require_quorum(ctx);
 	if (!r)
-		r = promote_become_writer(ctx, &voters, timing);
+		r = promote_start_epoch(ctx, &votes);
+	promote_end_phase(timing, "epoch");
+	if (!r && context_is_dual_primary(ctx))
+		r = dual_primary_set_numbers(ctx);
 	if (!r)
-		promote_keep_timing(ctx, timing);
-	return r;
+		r = context_execute(ctx, "%s", ctx->dialect->allow);
+	promote_end_phase(timing, "open");
+	if (r)
+		return r;
+	if (events_enable(ctx))
+		context_log_fault(ctx, LOG_ERR);
+	promote_keep_timing(ctx, timing);
+	return 0;
 }
 
 int promote_server(struct context *ctx)
 {
-	struct promotion_timing timing;
+	struct promotion_timing timing = {.last = ctx->call->begun};
 	int r;
 
-	promotion_timing_begin(&timing, ctx->call->begun);
-	promotion_timing_note(&timing, PHASE_OBSERVE);
+	promote_end_phase(&timing, "look");
 	r = context_require_quorum(ctx);
 	if (!r)
 		r = context_read_ledger(ctx);
 	if (!r && !ctx->ledger.epoch)
 		r = bootstrap_archive_logs(ctx);
-	promotion_timing_note(&timing, PHASE_LEDGER);
+	promote_end_phase(&timing, "ledger");
 	if (r)
 		return r;
 	r = context_is_dual_primary(ctx) ? dual_primary_join(ctx) : -EAGAIN;

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "mysql/context.h"
 #include "mysql/roles/replica.h"
 #include "mysql/server/files.h"
@@ -86,20 +85,17 @@ static int proof_save(const struct context *ctx, struct watermark mark,
 		      const struct gtid_set *position, const struct gtid_set *durable,
 		      const struct watermark *previous)
 {
-	AUTO_BUF struct buf position_text = BUF_INIT, durable_text = BUF_INIT;
+	AUTO_FREE char *position_text = gtid_text(position);
+	AUTO_FREE char *durable_text =
+		durable ? gtid_text(durable) : strdup(ctx->mark.position ? ctx->mark.durable : "");
 	char files[WATERMARK_FILES_MAX];
 
-	gtid_print(position, &position_text);
-	if (durable)
-		gtid_print(durable, &durable_text);
-	else if (ctx->mark.position)
-		buf_adds(&durable_text, ctx->mark.durable);
-	if (buf_error(&position_text) || buf_error(&durable_text))
+	if (!position_text || !durable_text)
 		return -ENOMEM;
 	watermark_identify(ctx->config->datadir, files);
 	mark.files = mark.files ? mark.files : files;
-	mark.position = position_text.data;
-	mark.durable = durable_text.data;
+	mark.position = position_text;
+	mark.durable = durable_text;
 	return watermark_save(&mark, previous, ctx->call->instance, &ctx->deadline);
 }
 

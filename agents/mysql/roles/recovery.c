@@ -6,15 +6,12 @@
 #include <poll.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "mysql/check_host.h"
 #include "mysql/context.h"
-#include "mysql/ledger/ledger.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/standby.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
@@ -30,23 +27,20 @@
 static void recovery_ask_peers(struct context *ctx, struct binlog_state *theirs)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		const struct config_node *node = &ctx->nodes.nodes[i];
-		const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 		AUTO_BUF struct buf received = BUF_INIT;
 		AUTO_VIEW struct view view = {.lag = 0};
 
-		if (!strcmp(node->name, ctx->self) || context_view_peer(ctx, node, &visit, &view))
+		if (!context_visit(ctx, &ctx->nodes.nodes[i], &view))
 			continue;
 		gtid_print(&view.received, &received);
 		(void)binlog_state_add(theirs, received.data);
 		for (size_t k = 0; k < view.binlog_state.count; k++)
 			(void)binlog_state_put(theirs, &view.binlog_state.ends[k]);
 	}
-	*ctx->fault = FAULT_INIT;
 }
 
 /* Returns whether the server was the primary when it last ran. */
-static bool recovery_was_writer(const struct context *ctx)
+static bool recovery_was_primary(const struct context *ctx)
 {
 	if (context_is_dual_primary(ctx) && ctx->state.state == STATE_WRITER)
 		return true;
@@ -78,18 +72,13 @@ static bool recovery_is_replaced(struct context *ctx)
  */
 static bool recovery_sees_primary(struct context *ctx)
 {
-	bool seen = false;
-
-	for (size_t i = 0; !seen && i < ctx->nodes.count; i++) {
-		const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-		const struct config_node *node = &ctx->nodes.nodes[i];
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		AUTO_VIEW struct view theirs = {.lag = 0};
 
-		seen = strcmp(node->name, ctx->self) &&
-		       !context_view_peer(ctx, node, &visit, &theirs) && !theirs.read_only;
+		if (context_visit(ctx, &ctx->nodes.nodes[i], &theirs) && !theirs.read_only)
+			return true;
 	}
-	*ctx->fault = FAULT_INIT;
-	return seen;
+	return false;
 }
 
 /*
@@ -98,7 +87,7 @@ static bool recovery_sees_primary(struct context *ctx)
  */
 static bool recovery_is_followed(struct context *ctx)
 {
-	return context_is_dual_primary(ctx) && recovery_was_writer(ctx) &&
+	return context_is_dual_primary(ctx) && recovery_was_primary(ctx) &&
 	       !recovery_is_replaced(ctx) && recovery_sees_primary(ctx);
 }
 
@@ -129,15 +118,15 @@ static int recovery_choose_dialect(struct context *ctx)
  * Queries the new primary's position, which is needed before crash recovery. The primary may still
  * be busy with its promotion.
  */
-static int recovery_ask_writer(struct context *ctx, struct gtid_set *known)
+static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
 {
 	const struct config_node *writer = config_find_node(&ctx->nodes, ctx->ledger.writer);
-	const struct deadline patience =
+	const struct deadline wait =
 		deadline_within(&ctx->deadline, deadline_left(&ctx->deadline) / 2);
 	int r = writer ? -EAGAIN : -ENOENT;
 
 	while (writer && r) {
-		const struct deadline visit = deadline_within(&patience, CONTEXT_PEER_MS);
+		const struct deadline visit = deadline_within(&wait, CONTEXT_PEER_MS);
 		AUTO_VIEW struct view view = {.lag = 0};
 
 		*ctx->fault = FAULT_INIT;
@@ -146,7 +135,7 @@ static int recovery_ask_writer(struct context *ctx, struct gtid_set *known)
 			return view.received.flavour == known->flavour ?
 				       gtid_unite(known, &view.received) :
 				       -EINVAL;
-		if (deadline_passed(&patience))
+		if (deadline_passed(&wait))
 			break;
 		(void)poll(NULL, 0, RECOVERY_POLL_MS);
 	}
@@ -161,7 +150,7 @@ static int recovery_drop_errant(struct context *ctx)
 	int r = recovery_choose_dialect(ctx);
 
 	if (!r && ctx->dialect->gtid == GTID_MYSQL) {
-		r = recovery_ask_writer(ctx, &known);
+		r = recovery_query_primary(ctx, &known);
 		return r ? r : errant_cut(ctx, &known);
 	}
 	if (!r) {
@@ -178,15 +167,14 @@ static int recovery_drop_errant(struct context *ctx)
  */
 static enum process_role recovery_choose_role(struct context *ctx)
 {
-	if (!recovery_was_writer(ctx) || !recovery_is_replaced(ctx) ||
+	if (!recovery_was_primary(ctx) || !recovery_is_replaced(ctx) ||
 	    ctx->config->rejoin == REJOIN_MANUAL)
-		return PROCESS_AS_WRITER;
+		return PROCESS_AS_PRIMARY;
 	if (!recovery_drop_errant(ctx))
 		return PROCESS_AS_REPLICA;
 	/* Leave the data unchanged for the administrator. */
-	log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
-	*ctx->fault = FAULT_INIT;
-	return PROCESS_AS_WRITER;
+	context_log_fault(ctx, LOG_WARNING);
+	return PROCESS_AS_PRIMARY;
 }
 
 /* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
@@ -212,31 +200,29 @@ static int recovery_spawn(struct context *ctx, struct process_plan *plan)
 
 int recovery_start_server(struct context *ctx)
 {
-	const int followed = recovery_await_detachment(ctx);
-	const enum process_role role = followed ? PROCESS_AS_WRITER : recovery_choose_role(ctx);
-	/* A crashed primary's events are still enabled. */
-	const bool hold_events = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
-				 check_host_runs_events(ctx);
-	struct process_plan plan = {
-		.role = role, .hold_events = hold_events, .replicates = context_replicates(ctx)};
-	int r;
+	struct process_plan plan = {.replicates = context_replicates(ctx)};
+	int r = recovery_await_detachment(ctx);
 
-	if (followed)
-		return followed;
+	if (r)
+		return r;
+	plan.role = recovery_choose_role(ctx);
+	/* A crashed primary's events are still enabled. */
+	plan.hold_events = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
+			   check_host_runs_events(ctx);
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
-		 role == PROCESS_AS_REPLICA ? " as a replica" : "");
+		 plan.role == PROCESS_AS_REPLICA ? " as a replica" : "");
 	r = recovery_spawn(ctx, &plan);
-	if (r != -ECHILD || role != PROCESS_AS_REPLICA)
+	if (r != -ECHILD || plan.role != PROCESS_AS_REPLICA)
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
 	context_log_fault(ctx, LOG_WARNING);
-	plan.role = PROCESS_AS_WRITER;
+	plan.role = PROCESS_AS_PRIMARY;
 	return recovery_spawn(ctx, &plan);
 }
 
 /* A single primary has no relay logs, so its binary log determines its vote. */
-int recovery_restart_writer(struct context *ctx)
+int recovery_restart_primary(struct context *ctx)
 {
 	int r = recovery_start_server(ctx);
 
@@ -246,16 +232,7 @@ int recovery_restart_writer(struct context *ctx)
 		r = context_connect(ctx, process_find(ctx->config));
 	if (!r)
 		r = context_observe(ctx);
-	return r || !recovery_was_writer(ctx) || ctx->view.has_source ? r : proof_publish(ctx);
-}
-
-/*
- * Returns whether the restart should wait for another node to be elected. If not, the server starts
- * before the election and votes in it.
- */
-static bool recovery_awaits_election(struct context *ctx)
-{
-	return ctx->config->rejoin != REJOIN_MANUAL && votes_elect_another(ctx);
+	return r || !recovery_was_primary(ctx) || ctx->view.has_source ? r : proof_publish(ctx);
 }
 
 bool recovery_defer(struct context *ctx, bool starts)
@@ -264,7 +241,7 @@ bool recovery_defer(struct context *ctx, bool starts)
 	const bool unfit = process_is_stuck(ctx->config) || watcher_client_is_unhealthy(ctx->call);
 	bool deferred;
 
-	if (!unfit && (!recovery_was_writer(ctx) || recovery_is_replaced(ctx) ||
+	if (!unfit && (!recovery_was_primary(ctx) || recovery_is_replaced(ctx) ||
 		       recovery_choose_dialect(ctx))) {
 		*ctx->fault = FAULT_INIT;
 		return false;
@@ -283,7 +260,7 @@ bool recovery_defer(struct context *ctx, bool starts)
 
 bool recovery_is_for_start(struct context *ctx)
 {
-	const bool known = recovery_was_writer(ctx) && !recovery_choose_dialect(ctx);
+	const bool known = recovery_was_primary(ctx) && !recovery_choose_dialect(ctx);
 
 	*ctx->fault = FAULT_INIT;
 	return known &&
@@ -291,30 +268,14 @@ bool recovery_is_for_start(struct context *ctx)
 		recovery_is_followed(ctx));
 }
 
-bool recovery_waits(struct call *call)
-{
-	return watcher_client_is_recovering(call);
-}
-
 bool recovery_await(struct call *call, const struct deadline *deadline)
 {
-	while (recovery_waits(call)) {
+	while (watcher_client_is_recovering(call)) {
 		if (deadline_passed(deadline))
 			return false;
 		(void)poll(NULL, 0, RECOVERY_AWAIT_POLL_MS);
 	}
 	return true;
-}
-
-/*
- * Reads the replication state. Returns -EPERM without quorum, because this partition's copy may be
- * out of date.
- */
-static int recovery_consult(struct context *ctx)
-{
-	const int r = context_require_quorum(ctx);
-
-	return r ? r : context_read_ledger(ctx);
 }
 
 /*
@@ -328,15 +289,19 @@ int recovery_run(struct context *ctx)
 	bool alone = false;
 
 	while (!r) {
-		r = recovery_consult(ctx);
+		r = context_require_quorum(ctx); /* otherwise the state may be out of date */
+		if (!r)
+			r = context_read_ledger(ctx);
 		if (!r && (recovery_is_replaced(ctx) || (alone && !recovery_sees_primary(ctx))))
-			return recovery_restart_writer(ctx);
+			return recovery_restart_primary(ctx);
 		if (deadline_passed(&ctx->deadline))
 			return r ? r : -ETIMEDOUT;
 		*ctx->fault = FAULT_INIT;
 		if (!r && !hold.at)
 			hold = deadline_in(RECOVERY_HOLD_MS);
-		alone = !r && (!recovery_awaits_election(ctx) || deadline_passed(&hold));
+		/* If no other node can be elected, the server starts before the election and votes. */
+		alone = !r && (ctx->config->rejoin == REJOIN_MANUAL || !votes_elect_another(ctx) ||
+			       deadline_passed(&hold));
 		(void)poll(NULL, 0, turn);
 		turn = turn * 3 / 2 < RECOVERY_POLL_MAX_MS ? turn * 3 / 2 : RECOVERY_POLL_MAX_MS;
 		r = 0;

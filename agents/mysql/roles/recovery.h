@@ -31,9 +31,6 @@ bool recovery_defer(struct context *ctx, bool starts);
  */
 bool recovery_is_for_start(struct context *ctx);
 
-/* Returns whether the watcher is recovering the server. The instance counts as unpromoted. */
-bool recovery_waits(struct call *call);
-
 /* Waits until the watcher has finished recovering the server. Returns false at the deadline. */
 bool recovery_await(struct call *call, const struct deadline *deadline);
 
@@ -50,4 +47,4 @@ int recovery_run(struct context *ctx);
 int recovery_start_server(struct context *ctx);
 
 /* Starts a former primary so that it can vote, and refreshes ctx->view. */
-int recovery_restart_writer(struct context *ctx);
+int recovery_restart_primary(struct context *ctx);

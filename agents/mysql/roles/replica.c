@@ -9,20 +9,15 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/roles/dual_primary.h"
-#include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/server/binlog.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/log_tail.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
-#include "ocf/record.h"
 
 #define SOURCE_RETRIES "86400" /* MySQL 8.4 gives up after 10 by default */
 
@@ -46,41 +41,19 @@
 
 /* The replication source ----------------------------------------------------------------------- */
 
-const struct gtid_set *source_position_of_writer(const struct context *ctx, struct view *theirs)
+/* Lowers `position` to what `theirs` has too, and drops the domains that it lacks. */
+static void source_limit_position(struct gtid_set *position, const struct gtid_set *theirs)
 {
-	const uint32_t own = (uint32_t)config_dual_primary_number(ctx->config, ctx->self);
+	size_t kept = 0;
 
-	for (size_t i = 0; i < theirs->executed.count; i++) {
-		struct gtid_range *range = &theirs->executed.ranges[i];
+	for (size_t i = 0; i < position->count; i++) {
+		const struct gtid_range own = position->ranges[i],
+					other = gtid_last(theirs, own.domain);
 
-		for (size_t k = 0; range->domain == own && k < theirs->applied.count; k++) {
-			const struct gtid_range *applied = &theirs->applied.ranges[k];
-
-			if (applied->domain == own && applied->to < range->to)
-				*range = *applied;
-		}
+		if (other.to)
+			position->ranges[kept++] = own.to < other.to ? own : other;
 	}
-	return &theirs->executed;
-}
-
-/* Computes the lower of two positions in each GTID domain that both have. Returns 0 or -ENOMEM. */
-static int source_common_position(const struct gtid_set *a, const struct gtid_set *b,
-				  struct gtid_set *ret_shared)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	for (size_t i = 0; i < a->count; i++) {
-		for (size_t k = 0; k < b->count; k++) {
-			const struct gtid_range *one = &a->ranges[i], *other = &b->ranges[k];
-			const struct gtid_range *lower = one->to < other->to ? one : other;
-
-			if (one->domain == other->domain)
-				buf_addf(&text, "%s%" PRIu32 "-%" PRIu32 "-%" PRIu64,
-					 text.length ? "," : "", lower->domain, lower->server,
-					 lower->to);
-		}
-	}
-	return buf_error(&text) ? -ENOMEM : gtid_parse(ret_shared, text.data);
+	position->count = kept;
 }
 
 /*
@@ -89,28 +62,36 @@ static int source_common_position(const struct gtid_set *a, const struct gtid_se
  */
 static int source_set_position(struct context *ctx, const struct gtid_set *theirs)
 {
-	AUTO_GTID struct gtid_set shared = GTID_SET_INIT(ctx->dialect->gtid);
-	AUTO_BUF struct buf text = BUF_INIT, quoted = BUF_INIT;
+	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
+	AUTO_FREE char *text = NULL;
 	int r = 0;
 
 	/* MySQL finds the position itself, but a restored backup names relay logs that it lacks. */
 	if (ctx->dialect->gtid != GTID_MARIADB)
 		return context_execute(ctx, "RESET REPLICA" DIALECT_OWN);
-	if (theirs && source_common_position(&ctx->view.executed, theirs, &shared))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	gtid_print(theirs ? &shared : &ctx->view.executed, &text);
-	sql_quote(&quoted, text.data);
-	/*
-	 * Strict mode would reject a position that is behind this server's binary log in its own
-	 * domain.
-	 */
-	if (theirs)
+	if (gtid_copy(&position, &ctx->view.executed))
+		return context_no_memory(ctx);
+	if (theirs) {
+		source_limit_position(&position, theirs);
+		/* Strict mode would reject a position that is behind the local binary log. */
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=0");
+	}
+	text = gtid_text(&position);
 	if (!r)
-		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", quoted.data);
+		r = context_execute_quoted(ctx, "SET GLOBAL gtid_slave_pos=", text);
 	if (!r) /* enable strict mode even if the agent did not start the server */
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 	return r;
+}
+
+int replica_set_history(struct context *ctx, const char *binlog_state, const char *position)
+{
+	int r = context_execute(ctx, "RESET MASTER");
+
+	if (!r)
+		r = context_execute_quoted(ctx, "SET GLOBAL gtid_binlog_state=", binlog_state);
+	return r || !position ? r :
+				context_execute_quoted(ctx, "SET GLOBAL gtid_slave_pos=", position);
 }
 
 static void source_ssl(const struct mysql_config *c, const char *word, struct buf *text)
@@ -165,26 +146,20 @@ int source_stop_other_channels(struct context *ctx)
 {
 	const bool maria = ctx->dialect->gtid == GTID_MARIADB;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s",
-			ctx->dialect->all_channels);
+	int r = context_query(ctx, &rows, "%s", ctx->dialect->all_channels);
 
 	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
-		const char *name = rows_get(&rows, i, maria ? "Connection_name" : "Channel_Name");
-		const char *io = rows_get(&rows, i, ctx->dialect->io_running);
-		AUTO_BUF struct buf quoted = BUF_INIT;
+		const char *name = rows_text(&rows, i, maria ? "Connection_name" : "Channel_Name");
 
-		if (!name || !*name ||
-		    (io && !strcmp(io, "No") && !rows_true(&rows, i, ctx->dialect->sql_running)))
+		if (!*name || (!strcmp(rows_text(&rows, i, ctx->dialect->io_running), "No") &&
+			       !rows_true(&rows, i, ctx->dialect->sql_running)))
 			continue;
-		sql_quote(&quoted, name);
 		log_line(
 			&ctx->call->log, LOG_WARNING,
-			"stopping replication channel %s, which would write to a replica; set it up on the primary",
-			quoted.data);
-		r = buf_error(&quoted);
-		if (!r)
-			r = context_execute(ctx, "STOP %s %s",
-					    maria ? "SLAVE" : "REPLICA FOR CHANNEL", quoted.data);
+			"stopping replication channel '%s', which would write to a replica; set it up on the primary",
+			name);
+		r = context_execute_quoted(ctx, maria ? "STOP SLAVE " : "STOP REPLICA FOR CHANNEL ",
+					   name);
 	}
 	return r;
 }
@@ -195,7 +170,8 @@ int source_acknowledge(struct context *ctx, bool acknowledges)
 			       acknowledges);
 }
 
-int source_aim(struct context *ctx, const struct config_node *node, const struct gtid_set *theirs)
+int source_change(struct context *ctx, const struct config_node *node,
+		  const struct gtid_set *theirs)
 {
 	int r = ctx->view.read_only ? source_stop_other_channels(ctx) : 0;
 
@@ -220,7 +196,7 @@ static int replica_kill_receiver(struct context *ctx)
 
 	if (ctx->dialect->gtid != GTID_MARIADB || !ctx->view.semi_replica)
 		return 0;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s", receivers);
+	r = context_query(ctx, &rows, "%s", receivers);
 	if (r || rows_count(&rows) != 1) /* other channels are not ours */
 		return r;
 	if (context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
@@ -229,7 +205,7 @@ static int replica_kill_receiver(struct context *ctx)
 	/* If its source answers, the thread is gone much sooner. */
 	for (int ms = 0; !r && rows_count(&rows) && ms < REPLICA_POLL_MS; ms += REPLICA_EXIT_MS) {
 		(void)poll(NULL, 0, REPLICA_EXIT_MS);
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s", receivers);
+		r = context_query(ctx, &rows, "%s", receivers);
 	}
 	return r;
 }
@@ -254,18 +230,16 @@ static void replica_keep_setting(struct context *ctx, const char *key, long long
 {
 	char text[24];
 
-	(void)snprintf(text, sizeof(text), "%lld", value);
-	call_keep(ctx->call, key, text);
+	call_keep(ctx->call, key, num_text((uint64_t)value, text));
 }
 
 /* Records the position that the applier is working toward, so that later actions can resume waiting. */
 static void replica_keep_target(struct context *ctx, const struct gtid_set *position)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_FREE char *text = gtid_text(position);
 
-	gtid_print(position, &text);
-	if (!buf_error(&text))
-		call_keep(ctx->call, RECORD_CATCH_UP, text.data);
+	if (text)
+		call_keep(ctx->call, RECORD_CATCH_UP, text);
 }
 
 /* Returns the original value of a server setting from the run record, or -1 if none is saved. */
@@ -283,8 +257,8 @@ static int replica_find_logs(struct context *ctx, struct rows *settings, struct 
 	const int r = context_find_logs(ctx, LOGFILE_RELAY, logs);
 
 	return r ? r :
-		   sql_ask(ctx->sql, &ctx->deadline, ctx->fault, settings,
-			   "SELECT @@global.slave_parallel_threads AS appliers");
+		   context_query(ctx, settings,
+				 "SELECT @@global.slave_parallel_threads AS appliers");
 }
 
 /*
@@ -301,15 +275,14 @@ static int replica_may_have_restarted(struct context *ctx)
 
 	if (!gtid_covers(&ctx->view.applied, &ctx->view.relayed))
 		return 0;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &log, "SHOW MASTER STATUS");
+	r = context_query(ctx, &log, "SHOW MASTER STATUS");
 	text = rows_get(&log, 0, "File");
 	if (r || !text)
 		return r ? r : 1;
 	sql_quote(&file, text);
 	if (buf_error(&file))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT BINLOG_GTID_POS(%s, 4) AS start", file.data);
+		return context_no_memory(ctx);
+	r = context_query(ctx, &rows, "SELECT BINLOG_GTID_POS(%s, 4) AS start", file.data);
 	text = rows_get(&rows, 0, "start");
 	return r ? r :
 		   !text || gtid_parse(&start, text) || !gtid_covers(&ctx->view.applied, &start);
@@ -360,7 +333,7 @@ static int replica_replay(struct context *ctx)
 	r = relay_read(&relay, &logs, &ctx->view.executed, &ctx->view.binlog_state, ctx->fault);
 	if (r || !relay.undrained)
 		return r;
-	sql_quote(&file, strrchr(relay.file, '/') ? strrchr(relay.file, '/') + 1 : relay.file);
+	sql_quote(&file, basename(relay.file));
 	log_line(&ctx->call->log, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.file,
 		 relay.position);
 	if (replica_kept_setting(ctx, REPLICA_APPLIERS) < 0)
@@ -376,11 +349,8 @@ static int replica_replay(struct context *ctx)
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
 	if (r)
 		return r;
-	gtid_release(&ctx->view.received);
 	ctx->view.applying = true;
-	ctx->view.received = relay.received;
-	relay.received = GTID_SET_INIT(GTID_MARIADB);
-	return 0;
+	return gtid_copy(&ctx->view.received, &relay.received) ? context_no_memory(ctx) : 0;
 }
 
 static int replica_relax(struct context *ctx)
@@ -392,9 +362,9 @@ static int replica_relax(struct context *ctx)
 	if (r || gtid_size(&backlog) < REPLICA_RELAX_FROM ||
 	    replica_kept_setting(ctx, REPLICA_FLUSH_LOG) >= 0)
 		return r;
-	r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		    "SELECT @@global.sync_binlog AS sync_binlog, "
-		    "@@global.innodb_flush_log_at_trx_commit AS flush_log");
+	r = context_query(ctx, &rows,
+			  "SELECT @@global.sync_binlog AS sync_binlog, "
+			  "@@global.innodb_flush_log_at_trx_commit AS flush_log");
 	if (r)
 		return r;
 	replica_keep_setting(ctx, REPLICA_SYNC_BINLOG, rows_number(&rows, 0, "sync_binlog", 1));
@@ -508,15 +478,13 @@ static int replica_observe_again(struct context *ctx)
  */
 static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool receives)
 {
-	const struct deadline whole = ctx->deadline, limit = deadline_within(&whole, ctx->apply_ms);
+	const struct deadline limit = deadline_within(&ctx->deadline, ctx->apply_ms);
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(wanted->flavour);
 	int r = gtid_errant(wanted, &ctx->view.executed, &position);
 
 	while (!r) {
-		ctx->deadline = deadline_within(&whole, REPLICA_WAIT_MS);
-		r = context_await_own(ctx, &position);
-		ctx->deadline = whole;
-		if (r != -ETIMEDOUT || deadline_passed(&whole))
+		r = context_await_own(ctx, &position, REPLICA_WAIT_MS);
+		if (r != -ETIMEDOUT || deadline_passed(&ctx->deadline))
 			break;
 		*ctx->fault = FAULT_INIT;
 		r = replica_observe_again(ctx);
@@ -627,57 +595,22 @@ int replica_drain(struct context *ctx)
 int replica_attach(struct context *ctx, const struct config_node *node,
 		   const struct gtid_set *theirs)
 {
-	int r = source_aim(ctx, node, theirs);
+	int r = source_change(ctx, node, theirs);
 
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->start);
-}
-
-/*
- * Waits until the voter has applied as much as this server. A voter that received more may have
- * applied less, and refuses to act as a source until its binary log reaches this server's position,
- * which never happens if its applier has failed.
- */
-static int replica_await_voter(struct context *ctx, const struct config_node *voter)
-{
-	const struct deadline limit = deadline_within(&ctx->deadline, ctx->apply_ms);
-
-	for (;;) {
-		AUTO_VIEW struct view theirs = {.lag = 0};
-		int r = votes_view_voter(ctx, voter, &ctx->deadline, &theirs);
-
-		if (!r && theirs.errant)
-			return fault_set(
-				ctx->fault, FAULT_GENERIC, -EAGAIN,
-				"cannot fetch the last commits from %s: it has errant transactions",
-				voter->name);
-		if (r || gtid_covers(&theirs.executed, &ctx->view.executed))
-			return r;
-		if (!theirs.applying && (theirs.sql_error || deadline_passed(&limit)))
-			return fault_set(
-				ctx->fault, FAULT_GENERIC, -EAGAIN,
-				"%s has received more transactions but cannot apply them: %s",
-				voter->name, theirs.error);
-		if (deadline_passed(&limit))
-			return fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
-					 "%s is still applying its relay log", voter->name);
-		(void)poll(NULL, 0, REPLICA_POLL_MS);
-	}
 }
 
 int replica_fetch(struct context *ctx, const struct config_node *voter,
 		  const struct gtid_set *position)
 {
-	const bool pair = context_is_dual_primary(ctx);
-	int r = pair ? 0 : replica_await_voter(ctx, voter);
-
 	/*
 	 * A server accepts transactions with its own server_id only as a semi-synchronous replica.
 	 * No primary relies on its acknowledgements during an election.
 	 */
+	int r = source_acknowledge(ctx, true);
+
 	if (!r)
-		r = source_acknowledge(ctx, true);
-	if (!r)
-		r = replica_attach(ctx, voter, pair ? position : NULL);
+		r = replica_attach(ctx, voter, context_is_dual_primary(ctx) ? position : NULL);
 	if (!r)
 		r = replica_wait(ctx, position, true);
 	if (!r)

@@ -10,21 +10,20 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/context.h"
 #include "mysql/ledger/eligibility.h"
-
-struct config_node;
-struct context;
-struct gtid_set;
-struct view;
 
 /*
  * Stops the named channels, and keeps their settings and positions. They ignore read_only, so on a
  * replica their transactions would be errant. Returns 0, or -errno with the fault set.
  */
 int source_stop_other_channels(struct context *ctx);
+
+/*
+ * Deletes MariaDB's binary logs, and continues them from `binlog_state`. Replication resumes at
+ * `position`, unless that is NULL.
+ */
+int replica_set_history(struct context *ctx, const char *binlog_state, const char *position);
 
 /* Sets whether this replica acknowledges commits, from its next connection. */
 int source_acknowledge(struct context *ctx, bool acknowledges);
@@ -34,14 +33,8 @@ int source_acknowledge(struct context *ctx, bool acknowledges);
  * stays stopped. In dual-primary mode, `theirs` is that node's position if it differs from the
  * local one; otherwise it is NULL. Returns 0, or -errno with the fault set.
  */
-int source_aim(struct context *ctx, const struct config_node *node, const struct gtid_set *theirs);
-
-/*
- * Returns the position at which to resume from the other primary, and modifies *theirs. In that
- * primary's domain, only committed transactions count: later ones await this node's acknowledgement
- * and must be sent again.
- */
-const struct gtid_set *source_position_of_writer(const struct context *ctx, struct view *theirs);
+int source_change(struct context *ctx, const struct config_node *node,
+		  const struct gtid_set *theirs);
 
 /*
  * Stops the receiver, so that the old primary gets no more acknowledgements. The applier keeps

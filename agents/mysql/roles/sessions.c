@@ -5,9 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "base/fault.h"
 #include "mysql/context.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 #define SESSIONS_UNKNOWN_THREAD 1094
@@ -17,11 +15,12 @@
 int sessions_kill(struct context *ctx)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			"SELECT id FROM information_schema.processlist "
-			"WHERE id <> CONNECTION_ID() AND command NOT LIKE 'Binlog Dump%%' "
-			"AND command NOT IN ('Daemon', 'Slave_IO', 'Slave_SQL', 'Slave_worker') "
-			"AND user NOT IN ('system user', 'event_scheduler')");
+	int r = context_query(
+		ctx, &rows,
+		"SELECT id FROM information_schema.processlist "
+		"WHERE id <> CONNECTION_ID() AND command NOT LIKE 'Binlog Dump%%' "
+		"AND command NOT IN ('Daemon', 'Slave_IO', 'Slave_SQL', 'Slave_worker') "
+		"AND user NOT IN ('system user', 'event_scheduler')");
 
 	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
 		const long long id = rows_number(&rows, i, "id", -1);
@@ -37,12 +36,12 @@ int sessions_kill(struct context *ctx)
 int sessions_block_applier(struct context *ctx)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r =
-		sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			"SELECT id FROM information_schema.processlist WHERE user = 'system user' "
-			"AND (state LIKE 'Waiting%% lock' OR state LIKE 'Waiting%% flush' OR id IN "
-			"(SELECT trx_mysql_thread_id FROM information_schema.innodb_trx "
-			"WHERE trx_state = 'LOCK WAIT'))");
+	const int r = context_query(
+		ctx, &rows,
+		"SELECT id FROM information_schema.processlist WHERE user = 'system user' "
+		"AND (state LIKE 'Waiting%% lock' OR state LIKE 'Waiting%% flush' OR id IN "
+		"(SELECT trx_mysql_thread_id FROM information_schema.innodb_trx "
+		"WHERE trx_state = 'LOCK WAIT'))");
 
 	return r ? r : rows_count(&rows) > 0;
 }

@@ -8,7 +8,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "base/num.h"
 #include "base/owned_dir.h"
 #include "mysql/check_host.h"
@@ -24,9 +23,7 @@
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
@@ -138,27 +135,15 @@ static int standby_join_cluster(struct context *ctx)
 }
 
 /*
- * Installs a completed full copy, if there is one, and reloads the quorate.state that came with it.
- */
-static int standby_install_copy(struct context *ctx)
-{
-	const int r = staging_install(ctx->call, ctx->config);
-
-	if (r > 0)
-		context_load_state(ctx);
-	return r < 0 ? r : 0;
-}
-
-/*
  * A newly installed full copy has no binary log, so the server gets its position and binlog state
  * before it follows a primary.
  */
 static int standby_load_copied_position(struct context *ctx)
 {
 	AUTO_RECORD struct record copied = RECORD_INIT;
-	AUTO_BUF struct buf binlog_state = BUF_INIT, position = BUF_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int home = -1;
+	const char *history, *position;
 	int r = owned_dir_open(ctx->config->datadir, &home);
 
 	if (!r)
@@ -170,24 +155,12 @@ static int standby_load_copied_position(struct context *ctx)
 			       0 :
 			       fault_set(ctx->fault, FAULT_GENERIC, r, "%s/" STAGING_COPIED ": %s",
 					 ctx->config->datadir, strerror(-r));
-	if (ctx->dialect->gtid == GTID_MYSQL) {
-		/* The copy includes the donor's replication settings. */
+	history = record_get(&copied, "lineage");
+	position = record_get(&copied, "position");
+	if (ctx->dialect->gtid == GTID_MYSQL) /* drop the donor's replication settings */
 		r = context_execute(ctx, "%s", ctx->dialect->reset);
-	} else {
-		const char *words = record_get(&copied, "lineage");
-		const char *place = record_get(&copied, "position");
-
-		sql_quote(&binlog_state, words ? words : "");
-		sql_quote(&position, place ? place : "");
-		r = buf_error(&binlog_state) || buf_error(&position) ? -ENOMEM : 0;
-		if (!r)
-			r = context_execute(ctx, "RESET MASTER");
-		if (!r)
-			r = context_execute(ctx, "SET GLOBAL gtid_binlog_state=%s",
-					    binlog_state.data);
-		if (!r)
-			r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=%s", position.data);
-	}
+	else
+		r = replica_set_history(ctx, history ? history : "", position ? position : "");
 	return r || !unlinkat(home, STAGING_COPIED, 0) ? r : -errno;
 }
 
@@ -201,9 +174,11 @@ int standby_adopt_running(struct context *ctx)
 int standby_start(struct context *ctx)
 {
 	const bool clustered = context_is_clustered(ctx);
-	int r = clustered ? standby_install_copy(ctx) : 0;
+	int r = clustered ? staging_install(ctx->call, ctx->config) : 0;
 
-	if (!r && clustered)
+	if (r > 0) /* a full copy comes with its own quorate.state */
+		context_load_state(ctx);
+	if (r >= 0 && clustered)
 		r = standby_read_ledger(ctx);
 	if (!r && clustered && recovery_defer(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
@@ -299,10 +274,10 @@ bool follow_primary_answers(struct context *ctx)
 /* Refreshes ctx->view until the condition holds or the time is up. */
 static int follow_await(struct context *ctx, bool (*holds)(const struct context *), long long ms)
 {
-	const struct deadline patience = deadline_within(&ctx->deadline, ms);
+	const struct deadline wait = deadline_within(&ctx->deadline, ms);
 	int r = context_observe(ctx);
 
-	while (!r && !holds(ctx) && !deadline_passed(&patience)) {
+	while (!r && !holds(ctx) && !deadline_passed(&wait)) {
 		(void)poll(NULL, 0, FOLLOW_POLL_MS);
 		r = context_observe(ctx);
 	}
@@ -377,16 +352,6 @@ static int follow_stop_replication(struct context *ctx)
 	return -EAGAIN;
 }
 
-static int follow_remove_errant(struct context *ctx, const struct view *theirs)
-{
-	if (ctx->config->rejoin == REJOIN_MANUAL)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -ESTALE,
-			"cannot replicate from %s: this server has errant transactions, and rejoin=manual",
-			ctx->ledger.writer);
-	return errant_rollback(ctx, theirs);
-}
-
 /* Returns -ESTALE for tainted data. A start first saves the errant transactions, which a full copy discards. */
 static int follow_refuse_tainted(struct context *ctx, const struct view *theirs)
 {
@@ -421,11 +386,10 @@ static int follow_verify_history(struct context *ctx, const struct view *theirs)
 			ctx->fault, FAULT_GENERIC, -EAGAIN,
 			"waiting for primary %s to apply the last transactions of this node",
 			ctx->ledger.writer);
-	if (errant) {
+	if (errant)
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=0");
-		if (!r)
-			r = follow_remove_errant(ctx, theirs);
-	}
+	if (errant && !r)
+		r = errant_rollback(ctx, theirs);
 	return r ? r : proof_reset(ctx, catches_up ? theirs : &ctx->view, theirs);
 }
 
@@ -437,7 +401,7 @@ static int follow_verify_history(struct context *ctx, const struct view *theirs)
  */
 static int follow_await_admission(struct context *ctx, const struct view *theirs)
 {
-	const struct deadline patience = deadline_within(
+	const struct deadline wait = deadline_within(
 		&ctx->deadline, context_is_action(ctx, "notify") ? 0 : FOLLOW_ADMIT_MS);
 	const long long epoch = ctx->ledger.epoch;
 	long long self = 0;
@@ -447,7 +411,7 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 	    !binlog_state_is_behind(&ctx->view.binlog_state, &theirs->binlog_state, (uint32_t)self))
 		return 0;
 	while (!r && !follow_may_acknowledge(ctx)) {
-		if (deadline_passed(&patience))
+		if (deadline_passed(&wait))
 			return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
 					 "waiting for primary %s to admit this node as a replica",
 					 ctx->ledger.writer);
@@ -491,16 +455,16 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
 	staging_forget(ctx->config);
 	ctx->state.partial = false;
-	r = source_aim(ctx, primary, NULL);
+	r = source_change(ctx, primary, NULL);
 	/*
 	 * Save the new epoch before the receiver starts, so that after a crash the relay log is
 	 * known to belong to it.
 	 */
 	if (!r)
 		r = context_save_state(ctx, STATE_FOLLOWING);
-	gtid_release(&ctx->view.received); /* the relay log is purged */
-	if (!r && gtid_unite(&ctx->view.received, &ctx->view.executed))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	/* The relay log is purged. */
+	if (gtid_copy(&ctx->view.received, &ctx->view.executed) && !r)
+		r = context_no_memory(ctx);
 	ctx->view.errant = 0;
 	return r ? r : proof_publish(ctx);
 }
@@ -571,20 +535,6 @@ static int follow_replicate(struct context *ctx, const struct config_node *prima
 	return r ? r : follow_start(ctx, ctx->dialect->start_io);
 }
 
-/* Pre-existing data is never discarded in favour of a primary that lacks it. */
-static int follow_check_first(struct context *ctx, const struct config_node *primary)
-{
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = context_view_peer(ctx, primary, &visit, &theirs);
-
-	if (r) {
-		*ctx->fault = FAULT_INIT;
-		return 0; /* follow_replicate() reports it */
-	}
-	return bootstrap_check_replica(ctx, primary, &theirs);
-}
-
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
 static bool follow_is_refused(const struct context *ctx)
 {
@@ -601,15 +551,14 @@ static bool follow_is_refused(const struct context *ctx)
  */
 static int follow_await_event(struct context *ctx)
 {
-	const struct deadline patience = deadline_within(&ctx->deadline, FOLLOW_CONNECT_MS);
+	const struct deadline wait = deadline_within(&ctx->deadline, FOLLOW_CONNECT_MS);
 	int r = 0;
 
-	while (!r && ctx->view.receiving && !deadline_passed(&patience)) {
+	while (!r && ctx->view.receiving && !deadline_passed(&wait)) {
 		AUTO_ROWS struct rows rows = ROWS_INIT;
 		const char *log;
 
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows, "%s",
-			    ctx->dialect->channels);
+		r = context_query(ctx, &rows, "%s", ctx->dialect->channels);
 		log = rows_get(&rows, 0, "Master_Log_File");
 		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
 		if (r || !log || *log)
@@ -622,7 +571,7 @@ static int follow_await_event(struct context *ctx)
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->state.ledger.epoch ? 0 : follow_check_first(ctx, primary);
+	int r = ctx->state.ledger.epoch ? 0 : bootstrap_check_replica(ctx, primary);
 
 	if (!r && !follow_is_refused(ctx)) {
 		r = follow_replicate(ctx, primary);

@@ -254,6 +254,14 @@ void gtid_print(const struct gtid_set *set, struct buf *text)
 	}
 }
 
+char *gtid_text(const struct gtid_set *set)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	gtid_print(set, &text);
+	return buf_error(&text) ? NULL : strdup(text.data);
+}
+
 /*
  * Returns the range of the set that has the same source as `like` and contains `number`, or NULL.
  */
@@ -331,6 +339,13 @@ int gtid_unite(struct gtid_set *set, const struct gtid_set *other)
 	return 0;
 }
 
+int gtid_copy(struct gtid_set *set, const struct gtid_set *other)
+{
+	gtid_release(set);
+	set->flavour = other->flavour;
+	return gtid_unite(set, other);
+}
+
 /* Appends to `left` the parts of `range` that `theirs` lacks. */
 static int gtid_subtract(const struct gtid_range *range, const struct gtid_set *theirs,
 			 struct gtid_set *left)
@@ -373,6 +388,14 @@ int gtid_errant(const struct gtid_set *mine, const struct gtid_set *theirs,
 	*ret_errant = left;
 	left = GTID_SET_INIT(mine->flavour);
 	return 0;
+}
+
+struct gtid_range gtid_last(const struct gtid_set *set, uint32_t domain)
+{
+	for (size_t i = 0; i < set->count; i++)
+		if (set->ranges[i].domain == domain)
+			return set->ranges[i];
+	return (struct gtid_range){.domain = domain};
 }
 
 uint64_t gtid_size(const struct gtid_set *set)

@@ -60,6 +60,9 @@ enum gtid_flavour gtid_flavour_of(const char *text, enum gtid_flavour other);
 
 /* Appends the text in the server's own format. */
 void gtid_print(const struct gtid_set *set, struct buf *text);
+
+/* Returns that text, which the caller frees, or NULL if out of memory. */
+char *gtid_text(const struct gtid_set *set);
 void gtid_release(struct gtid_set *set);
 
 enum gtid_order gtid_compare(const struct gtid_set *a, const struct gtid_set *b);
@@ -73,12 +76,18 @@ bool gtid_covers(const struct gtid_set *a, const struct gtid_set *b);
  */
 int gtid_unite(struct gtid_set *set, const struct gtid_set *other);
 
+/* Replaces the set with a copy of `other`. Returns 0, or -ENOMEM leaving it empty. */
+int gtid_copy(struct gtid_set *set, const struct gtid_set *other);
+
 /*
  * Computes the transactions in `mine` that `theirs` lacks. In a MariaDB domain, a last transaction
  * from a different server counts as missing. Returns 0 or -ENOMEM.
  */
 int gtid_errant(const struct gtid_set *mine, const struct gtid_set *theirs,
 		struct gtid_set *ret_errant);
+
+/* Returns the last transaction of a MariaDB domain; its number is 0 if the set has none. */
+struct gtid_range gtid_last(const struct gtid_set *set, uint32_t domain);
 
 /* Returns the number of transactions, at most GTID_NUMBER_MAX. */
 uint64_t gtid_size(const struct gtid_set *set);

@@ -58,7 +58,7 @@ int process_ask_version(const struct mysql_config *config, const struct deadline
  * --init-rpl-role).
  */
 enum process_role {
-	PROCESS_AS_WRITER,  /* keeps them */
+	PROCESS_AS_PRIMARY, /* keeps them */
 	PROCESS_AS_REPLICA, /* discards them */
 };
 

@@ -79,6 +79,13 @@ const char *rows_get(const struct rows *rows, size_t row, const char *column)
 	return NULL;
 }
 
+const char *rows_text(const struct rows *rows, size_t row, const char *column)
+{
+	const char *text = rows_get(rows, row, column);
+
+	return text ? text : "";
+}
+
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback)
 {
 	const char *text = rows_get(rows, row, column);

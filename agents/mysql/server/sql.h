@@ -42,6 +42,9 @@ size_t rows_count(const struct rows *rows); /* excluding the column names */
 /* Returns a cell, or NULL if it is SQL NULL or missing. Column names are case-insensitive. */
 const char *rows_get(const struct rows *rows, size_t row, const char *column);
 
+/* Like rows_get(), but returns "" instead of NULL. */
+const char *rows_text(const struct rows *rows, size_t row, const char *column);
+
 /* Returns a cell as an integer, or `fallback` if it is missing or not an integer. */
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback);
 

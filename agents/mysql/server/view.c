@@ -232,15 +232,6 @@ int view_take_counters(struct view *view, struct sql *sql, const struct deadline
 	return r;
 }
 
-/* Returns the last transaction of a MariaDB domain; its number is 0 if the set has none. */
-static struct gtid_range view_head(const struct gtid_set *set, uint32_t domain)
-{
-	for (size_t i = 0; i < set->count; i++)
-		if (set->ranges[i].domain == domain)
-			return set->ranges[i];
-	return (struct gtid_range){.domain = domain};
-}
-
 int view_separate_errant(struct view *view)
 {
 	long long self = 0;
@@ -249,7 +240,7 @@ int view_separate_errant(struct view *view)
 		return 0;
 	for (size_t i = 0; i < view->executed.count; i++) {
 		const struct gtid_range *last = &view->executed.ranges[i];
-		const uint64_t applied = view_head(&view->applied, last->domain).to;
+		const uint64_t applied = gtid_last(&view->applied, last->domain).to;
 
 		if (last->server == self && last->to > applied)
 			view->errant += (long long)((last->to - applied) & UINT32_MAX);
@@ -298,7 +289,7 @@ bool view_contains(const struct view *view, const struct gtid_set *position)
 	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->count; i++) {
 		const struct gtid_range *last = &position->ranges[i];
 
-		if (view_head(&view->received, last->domain).server != last->server &&
+		if (gtid_last(&view->received, last->domain).server != last->server &&
 		    binlog_state_sequence(&view->binlog_state, last->domain, last->server) <
 			    last->to)
 			return false;
