@@ -474,6 +474,9 @@ void health_annotate(struct watcher *w, struct view *view)
 	const struct health_decision *d = &w->health.decision;
 	const bool primary = health_is_primary(w);
 
+	/* A monitor would release a stall that this status shows, but the last tick did not see. */
+	if (primary)
+		health_evaluate(w);
 	view->problem = primary ? d->problem : PROBLEM_NONE;
 	view->hold = primary && d->hold;
 	view->step_down = primary ? d->step_down : health_gives_way(w);
