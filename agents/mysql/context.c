@@ -14,7 +14,6 @@
 #include "base/owned_dir.h"
 #include "base/secret.h"
 #include "mysql/ledger/store.h"
-#include "mysql/ledger/tools.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"
 #include "ocf/call.h"
@@ -60,7 +59,7 @@ void context_load_state(struct context *ctx)
 		return;
 	ctx->tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
 	watermark_load(&ctx->mark, ctx->call->instance);
-	if (ledger_store_load(ctx->call->instance, &ctx->ledger) ||
+	if (ledger_file_load(ctx->call->instance, &ctx->ledger) ||
 	    ctx->ledger.epoch < ctx->state.ledger.epoch)
 		ctx->ledger = ctx->state.ledger;
 }
@@ -326,7 +325,7 @@ static struct ledger_store context_store(struct context *ctx)
  */
 static bool context_store_ledger(struct context *ctx)
 {
-	const int r = ledger_store_save(ctx->call->instance, &ctx->ledger);
+	const int r = ledger_file_save(ctx->call->instance, &ctx->ledger);
 
 	if (r < 0)
 		log_line(&ctx->call->log, LOG_ERR,
@@ -369,7 +368,7 @@ int context_require_quorum(struct context *ctx)
 {
 	const struct node_names configured = context_configured_nodes(ctx);
 
-	return tools_read_members(&configured, &ctx->deadline, ctx->fault, &ctx->members);
+	return store_read_members(&configured, &ctx->deadline, ctx->fault, &ctx->members);
 }
 
 void context_withdraw_ledger(struct context *ctx)

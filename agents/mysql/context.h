@@ -12,7 +12,6 @@
 #include "base/fault.h"
 #include "mysql/config.h"
 #include "mysql/ledger/node_state.h"
-#include "mysql/ledger/watermark.h"
 #include "mysql/server/binlog.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/sql.h"

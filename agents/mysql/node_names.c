@@ -6,14 +6,12 @@
 #include <errno.h>
 #include <string.h>
 
-bool node_name_is_valid(const char *name, size_t length)
+bool node_name_is_valid(const char *name)
 {
-	if (!length || length >= NODE_NAME_MAX)
-		return false;
-	for (size_t i = 0; i < length; i++)
-		if (!isalnum((unsigned char)name[i]) && !strchr("._-", name[i]))
+	for (const char *c = name; *c; c++)
+		if (!isalnum((unsigned char)*c) && !strchr("._-", *c))
 			return false;
-	return true;
+	return *name && strlen(name) < NODE_NAME_MAX;
 }
 
 static size_t node_names_index(const struct node_names *nodes, const char *name)
@@ -32,15 +30,13 @@ bool node_names_has(const struct node_names *nodes, const char *name)
 
 int node_names_add(struct node_names *nodes, const char *name)
 {
-	const size_t length = strlen(name);
-
-	if (!node_name_is_valid(name, length))
+	if (!node_name_is_valid(name))
 		return -EINVAL;
 	if (node_names_has(nodes, name))
 		return -EEXIST;
 	if (nodes->count == NODE_NAMES_MAX)
 		return -E2BIG;
-	memcpy(nodes->names[nodes->count++], name, length + 1);
+	memcpy(nodes->names[nodes->count++], name, strlen(name) + 1);
 	return 0;
 }
 
@@ -54,24 +50,15 @@ void node_names_remove(struct node_names *nodes, const char *name)
 	memmove(nodes->names[i], nodes->names[i + 1], (nodes->count - i) * sizeof(nodes->names[0]));
 }
 
-int node_names_parse(struct node_names *nodes, const char *text, size_t length)
+int node_names_parse(struct node_names *nodes, const char *text)
 {
-	nodes->count = 0;
-	while (length) {
-		const char *comma = memchr(text, ',', length);
-		const size_t size = comma ? (size_t)(comma - text) : length;
-		char name[NODE_NAME_MAX];
+	AUTO_FREE char *copy = strdup(text);
 
-		if (!node_name_is_valid(text, size) || (comma && size + 1 == length))
+	nodes->count = 0;
+	for (char *rest = *text ? copy : NULL; rest;)
+		if (node_names_add(nodes, strsep(&rest, ",")))
 			return -EINVAL;
-		memcpy(name, text, size);
-		name[size] = '\0';
-		if (node_names_add(nodes, name))
-			return -EINVAL;
-		text += comma ? size + 1 : size;
-		length -= comma ? size + 1 : size;
-	}
-	return 0;
+	return copy ? 0 : -ENOMEM;
 }
 
 void node_names_print(const struct node_names *nodes, struct buf *text)

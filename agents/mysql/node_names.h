@@ -15,8 +15,7 @@ struct node_names {
 	size_t count;
 };
 
-/* Returns whether these bytes can be the name of a node. */
-bool node_name_is_valid(const char *name, size_t length);
+bool node_name_is_valid(const char *name);
 
 /* Returns 0, -EINVAL for an invalid name, -E2BIG or -EEXIST. */
 int node_names_add(struct node_names *nodes, const char *name);
@@ -26,11 +25,9 @@ void node_names_remove(struct node_names *nodes, const char *name);
 /* Appends the names, separated by commas. */
 void node_names_print(const struct node_names *nodes, struct buf *text);
 
-/* Parses comma-separated names, replacing the list. Returns 0 or -EINVAL. */
-int node_names_parse(struct node_names *nodes, const char *text, size_t length);
+/* Parses comma-separated names, replacing the list. Returns 0, -EINVAL or -ENOMEM. */
+int node_names_parse(struct node_names *nodes, const char *text);
 
-/*
- * Return whether `nodes` contains every name in `part`, and whether `a` and `b` are equal as sets.
- */
+/* Return whether `nodes` contains every name in `part`, and whether `a` and `b` are equal as sets. */
 bool node_names_include(const struct node_names *nodes, const struct node_names *part);
 bool node_names_equal(const struct node_names *a, const struct node_names *b);

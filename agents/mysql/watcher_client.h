@@ -5,14 +5,11 @@
  */
 #pragma once
 
-#include <stdbool.h>
-#include <stddef.h>
 #include <sys/types.h>
 
 #include "mysql/ledger/peer_report.h"
 
 struct call;
-struct deadline;
 struct view;
 
 /*
@@ -48,7 +45,7 @@ int watcher_client_copy(const struct call *call, const struct deadline *deadline
 int watcher_client_release(struct call *call, const struct deadline *deadline);
 
 /* Requests a restart of the local server (roles/recovery.h). Returns 0 or -errno. */
-int watcher_client_recover(struct call *call, const struct deadline *deadline);
+int watcher_client_recover(const struct call *call, const struct deadline *deadline);
 
 /* Requests a repair of the replica (see repair_run()); idempotent. Returns 0 or -errno, without a fault. */
 int watcher_client_repair(const struct call *call);
@@ -59,11 +56,7 @@ int watcher_client_repair(const struct call *call);
  */
 void watcher_client_correct_fail_count(struct call *call);
 
-#define WATCHER_CLIENT_ATTRD "/usr/sbin/attrd_updater"
 #define WATCHER_CLIENT_FAIL_COUNT "fail-count-%.*s#asyncmon_0"
-
-/* Returns the number in the output of "attrd_updater -Q", 0 if it is unset, or -1 for INFINITY. */
-long long watcher_client_parse_fail_count(const char *output);
 
 /* Returns whether the watcher is restarting or repairing the server, or is stopping its writes. */
 bool watcher_client_is_recovering(const struct call *call);

@@ -291,7 +291,7 @@ void event_promote(struct world *w, struct node *n)
 		node_view(w, o, &view);
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = ledger.epoch;
-		vote->frozen = o == n || (o->settled && state_traits(o->state)->votes);
+		vote->frozen = o == n || (o->settled && state_may_vote(o->state));
 		assert_int_equal(gtid_unite(&vote->received, &view.received), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);

@@ -112,7 +112,7 @@ static void test_the_first(void **state)
 	struct fault fault = FAULT_INIT;
 	struct ledger ledger;
 
-	assert_int_equal(node_names_parse(&nodes, "a,b,c", 5), 0);
+	assert_int_equal(node_names_parse(&nodes, "a,b,c"), 0);
 	ledger = ledger_first(&nodes);
 	vote(&votes[0], "a -");
 	vote(&votes[1], "b 0-1-1");
@@ -138,7 +138,7 @@ static void test_ledger_decisions(void **state)
 	struct ledger l;
 
 	assert_int_equal(ledger_parse(&l, "epoch=7 writer=a sync=a,b,c acks=a,b,c"), 0);
-	assert_int_equal(node_names_parse(&voters, "b,c", 3), 0);
+	assert_int_equal(node_names_parse(&voters, "b,c"), 0);
 	l = ledger_elect(&l, "b", &voters);
 	assert_ledger(&l, "epoch=8 writer=b sync=b acks=b,c");
 	assert_int_equal(ledger_join(&l, "b", "a"), -EPERM);

@@ -19,11 +19,13 @@
 static void report(struct peer_report *report, const char *text)
 {
 	char node[16] = "", position[64] = "", state[16] = "frozen";
+	struct fields f = {.rest = state};
 
 	assert_true(sscanf(text, "%15s %63s %15s", node, position, state) >= 2);
 	*report = (struct peer_report){.settled = true, .errant = strchr(text, '!') != NULL};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", node);
-	assert_int_equal(state_parse(state, &report->state), 0);
+	report->state = fields_choice(&f, "", state_names);
+	assert_false(f.invalid);
 	assert_int_equal(gtid_parse(&report->vote.received, position), 0);
 }
 

@@ -65,6 +65,20 @@ static void test_state_file(void **state)
 	}
 }
 
+/* The released versions define "drained" and "elected" too, but never store or send them. */
+static void test_state_names(void **state)
+{
+	static const char *const names[] = {"down",   "detached", "following", "frozen",
+					    "writer", "retiring", "diverged"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		assert_string_equal(state_names[i], names[i]);
+		assert_int_equal(state_may_vote(i),
+				 !strcmp(names[i], "detached") || !strcmp(names[i], "frozen"));
+	}
+	assert_null(state_names[ARRAY_SIZE(names)]);
+}
+
 static void test_report(void **state)
 {
 	static const char *const texts[] = {REPORT, REPORT " version=2 uuid=3f-1"};
@@ -84,6 +98,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_ledger),
 		cmocka_unit_test(test_state_file),
+		cmocka_unit_test(test_state_names),
 		cmocka_unit_test(test_report),
 	};
 

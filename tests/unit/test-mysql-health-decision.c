@@ -26,7 +26,7 @@ static struct node_names names(const char *text)
 {
 	struct node_names list = {.count = 0};
 
-	assert_int_equal(node_names_parse(&list, text, strlen(text)), 0);
+	assert_int_equal(node_names_parse(&list, text), 0);
 	return list;
 }
 

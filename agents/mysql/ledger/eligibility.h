@@ -4,7 +4,7 @@
  *
  * The replication state names nodes, but commits are in data directories, which administrators
  * replace, restore and write to. The evidence is the node's watermark, the position that its data
- * is known to have reached (ledger/watermark.h).
+ * is known to have reached (ledger/node_state.h).
  */
 #pragma once
 

@@ -2,7 +2,6 @@
 
 #include "mysql/ledger/ledger.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -12,71 +11,64 @@
 #include "base/num.h"
 #include "mysql/server/gtid.h"
 
-char *fields_take(char **text, const char *key)
+char *fields_text(struct fields *f, const char *key)
 {
-	const size_t length = strlen(key);
-	char *word = *text, *end;
+	char *value = f->rest, *end;
 
-	if (strncmp(word, key, length))
-		return NULL;
-	end = strchrnul(word, ' ');
-	*text = *end ? end + 1 : end;
+	if (strncmp(value, key, strlen(key))) {
+		f->invalid = true;
+		return strchr(value, '\0');
+	}
+	value += strlen(key);
+	end = strchrnul(value, ' ');
+	f->rest = *end ? end + 1 : end;
 	*end = '\0';
-	return word + length;
+	return value;
 }
 
-int fields_take_number(char **text, const char *key, long long min, long long max,
-		       long long *ret_number)
+void fields_copy(struct fields *f, const char *key, char *to, size_t size)
 {
-	const char *word = fields_take(text, key);
-
-	return word ? num_parse(word, min, max, ret_number) : -EINVAL;
+	f->invalid |= (size_t)snprintf(to, size, "%s", fields_text(f, key)) >= size;
 }
 
-/* Reads the value of "KEY=" up to the next space, and advances *text past it. */
-static int ledger_take(const char **text, const char *key, const char **ret_value,
-		       size_t *ret_length)
+long long fields_number(struct fields *f, const char *key, long long min, long long max)
 {
-	const size_t length = strlen(key);
+	long long number = 0;
 
-	if (strncmp(*text, key, length))
-		return -EINVAL;
-	*ret_value = *text + length;
-	*ret_length = strcspn(*ret_value, " ");
-	*text = *ret_value + *ret_length;
-	if (**text == ' ')
-		(*text)++;
+	f->invalid |= num_parse(fields_text(f, key), min, max, &number) != 0;
+	return number;
+}
+
+int fields_choice(struct fields *f, const char *key, const char *const names[])
+{
+	const char *value = fields_text(f, key);
+
+	for (int i = 0; names[i]; i++)
+		if (!strcmp(names[i], value))
+			return i;
+	f->invalid = true;
 	return 0;
 }
 
 static bool ledger_is_sound(const struct ledger *ledger)
 {
-	return (!ledger->epoch || node_names_has(&ledger->sync, ledger->writer)) &&
+	return (ledger->epoch ? node_names_has(&ledger->sync, ledger->writer) : !*ledger->writer) &&
 	       node_names_include(&ledger->acks, &ledger->sync);
 }
 
 int ledger_parse(struct ledger *ledger, const char *text)
 {
+	AUTO_FREE char *copy = strdup(text);
+	struct fields f = {.rest = copy};
 	struct ledger read = {.epoch = 0};
-	char number[24];
-	const char *value;
-	size_t length;
 
-	if (ledger_take(&text, "epoch=", &value, &length) || length >= sizeof(number))
-		return -EINVAL;
-	memcpy(number, value, length);
-	number[length] = '\0';
-	if (num_parse(number, 0, LLONG_MAX - 1, &read.epoch))
-		return -EINVAL;
-	if (ledger_take(&text, "writer=", &value, &length) ||
-	    (length && !node_name_is_valid(value, length)) || !length != !read.epoch)
-		return -EINVAL;
-	memcpy(read.writer, value, length);
-	if (ledger_take(&text, "sync=", &value, &length) ||
-	    node_names_parse(&read.sync, value, length))
-		return -EINVAL;
-	if (ledger_take(&text, "acks=", &value, &length) || !line_is_fields(text) ||
-	    node_names_parse(&read.acks, value, length) || !ledger_is_sound(&read))
+	if (!copy)
+		return -ENOMEM;
+	read.epoch = fields_number(&f, "epoch=", 0, LLONG_MAX - 1);
+	fields_copy(&f, "writer=", read.writer, sizeof(read.writer));
+	if (node_names_parse(&read.sync, fields_text(&f, "sync=")) ||
+	    node_names_parse(&read.acks, fields_text(&f, "acks=")) || f.invalid ||
+	    !line_is_fields(f.rest) || !ledger_is_sound(&read))
 		return -EINVAL;
 	*ledger = read;
 	return 0;
@@ -90,38 +82,25 @@ void ledger_print(const struct ledger *ledger, struct buf *text)
 	node_names_print(&ledger->acks, text);
 }
 
-/*
- * Copies the next field's value. Double quotes are rejected, because the value is passed to
- * Pacemaker's tools and read back from their quoted output.
- */
-static int ledger_take_field(char **text, const char *key, char field[LEDGER_FIELD_MAX])
-{
-	const char *value = fields_take(text, key);
-
-	if (!value || strlen(value) >= LEDGER_FIELD_MAX || strchr(value, '"'))
-		return -EINVAL;
-	memcpy(field, value, strlen(value) + 1);
-	return 0;
-}
-
 int ledger_parse_full(struct ledger *ledger, const char *text)
 {
 	const char *version = strstr(text, " revision=");
 	AUTO_FREE char *copy = version ? strdup(version + 1) : NULL;
-	long long forced = 0;
+	struct fields f = {.rest = copy};
 	struct ledger read;
-	char *rest = copy;
 
-	if (!copy || ledger_parse(&read, text) ||
-	    fields_take_number(&rest, "revision=", 0, LLONG_MAX - 1, &read.revision) ||
-	    fields_take_number(&rest, "forced=", 0, 1, &forced))
+	if (!copy || ledger_parse(&read, text))
 		return -EINVAL;
-	(void)fields_take(&rest, "superseded="); /* obsolete, but stored files may contain it */
-	if (ledger_take_field(&rest, "floor=", read.floor) ||
-	    ledger_take_field(&rest, "events=", read.events))
+	read.revision = fields_number(&f, "revision=", 0, LLONG_MAX - 1);
+	read.forced = fields_number(&f, "forced=", 0, 1);
+	if (!strncmp(f.rest, "superseded=", 11)) /* obsolete, but stored files may contain it */
+		(void)fields_text(&f, "superseded=");
+	fields_copy(&f, "floor=", read.floor, sizeof(read.floor));
+	fields_copy(&f, "events=", read.events, sizeof(read.events));
+	/* The values are passed to Pacemaker's tools, and read back from their quoted output. */
+	if (f.invalid || strchr(read.floor, '"') || strchr(read.events, '"'))
 		return -EINVAL;
-	(void)fields_take_number(&rest, "floor_size=", 0, LLONG_MAX, &read.floor_size);
-	read.forced = forced;
+	read.floor_size = fields_number(&f, "floor_size=", 0, LLONG_MAX);
 	*ledger = read;
 	return 0;
 }

@@ -14,12 +14,25 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
-#include "base/buf.h"
 #include "mysql/node_names.h"
 
 struct gtid_set;
+
+/*
+ * Reads a line of space-separated KEY=VALUE fields in a fixed order, and modifies it. Each function
+ * consumes the next field if it starts with `key`. After a missing field or an invalid value, it sets
+ * `invalid` and returns "" or 0, so a parser checks once, before its optional fields.
+ */
+struct fields {
+	char *rest;
+	bool invalid;
+};
+
+char *fields_text(struct fields *f, const char *key);
+void fields_copy(struct fields *f, const char *key, char *to, size_t size);
+long long fields_number(struct fields *f, const char *key, long long min, long long max);
+int fields_choice(struct fields *f, const char *key,
+		  const char *const names[]); /* ends with NULL */
 
 #define LEDGER_FIELD_MAX 2048
 
@@ -57,7 +70,7 @@ struct ledger {
 /*
  * Parse and print the short form, "epoch=7 writer=db1 sync=db1,db2 acks=db1,db2", which every
  * release reads from the CIB option and from quorate.state. The parser skips further fields. It
- * returns 0, or -EINVAL and leaves *ledger unchanged.
+ * returns 0, or -errno and leaves *ledger unchanged.
  */
 int ledger_parse(struct ledger *ledger, const char *text);
 void ledger_print(const struct ledger *ledger, struct buf *text);
@@ -112,28 +125,7 @@ int ledger_leave(struct ledger *ledger, const char *writer, const char *node);
  */
 bool ledger_counts_on(const struct ledger *ledger, const char *node, const struct ledger *own);
 
-/*
- * Consumes the next of several space-separated KEY=VALUE fields, and returns its value. Returns NULL if it does not start with
- * `key`.
- */
-char *fields_take(char **text, const char *key);
-
-/* Consumes a numeric field. Returns -EINVAL for a different key or an invalid number. */
-int fields_take_number(char **text, const char *key, long long min, long long max,
-		       long long *ret_number);
-
-/*
- * Decides which copy of the replication state is the latest, and how certain that is. No I/O.
- *
- * Administrators and their tools can restore, edit or delete the CIB option, so it never overrides
- * a versioned copy of its epoch. The option is authoritative only if the primary runs an earlier
- * release, which writes no other copy.
- */
-
-/*
- * All known copies of the replication state. Epoch 0 stands for a copy that is missing or
- * unreadable.
- */
+/* All known copies of the replication state. Epoch 0 stands for a missing or unreadable one. */
 struct ledger_copies {
 	struct ledger announced; /* the latest copy in pacemaker-attrd's memory */
 	struct ledger stored;	 /* the latest copy on the disk of a node that runs the resource */
@@ -151,7 +143,13 @@ void ledger_copies_add_announced(struct ledger_copies *copies, const char *node,
 void ledger_copies_add_stored(struct ledger_copies *copies, const char *node,
 			      const struct ledger *ledger);
 
-/* Returns the latest replication state. Its `trust` field says whether a later one may exist. */
+/*
+ * Returns the latest replication state. Its `trust` field says whether a later one may exist.
+ *
+ * Administrators and their tools can restore, edit or delete the CIB option, so it never overrides
+ * a versioned copy of its epoch. The option is authoritative only if the primary runs an earlier
+ * release, which writes no other copy.
+ */
 struct ledger ledger_resolve(const struct ledger_copies *copies);
 
 /*

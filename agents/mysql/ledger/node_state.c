@@ -3,52 +3,56 @@
 #include "mysql/ledger/node_state.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
-#include "base/attr.h"
+#include "base/file.h"
 #include "base/line.h"
+#include "base/num.h"
 #include "base/owned_dir.h"
-#include "mysql/ledger/ledger.h"
+#include "host/lockfile.h"
 
 #define NODE_STATE_LIMIT 65536U
+#define NODE_FILES_DIRECTORY "/var/lib/quorate"
+#define NODE_FILES_LIMIT (1U << 20)
+#define WATERMARK_BOOT_MAX 64
+
+const char *const state_names[] = {
+	[STATE_DOWN] = "down",		 [STATE_DETACHED] = "detached",
+	[STATE_FOLLOWING] = "following", [STATE_FROZEN] = "frozen",
+	[STATE_WRITER] = "writer",	 [STATE_RETIRING] = "retiring",
+	[STATE_DIVERGED] = "diverged",	 NULL,
+};
+
+bool state_may_vote(enum server_state state)
+{
+	return state == STATE_DETACHED || state == STATE_FROZEN;
+}
 
 void node_state_print(const struct node_state *state, struct buf *text)
 {
 	ledger_print(&state->ledger, text);
-	buf_addf(text, "\nstate=%s partial=%d\n", state_traits(state->state)->name, state->partial);
+	buf_addf(text, "\nstate=%s partial=%d\n", state_names[state->state], state->partial);
 }
 
-/*
- * Returns whether the text ends with a line feed. Later releases may append further complete lines.
- */
-static bool text_ends_a_line(const char *text)
-{
-	return text[strlen(text) - 1] == '\n';
-}
-
+/* Later releases may append further complete lines. */
 int node_state_parse(struct node_state *state, const char *text)
 {
-	struct node_state read = {.partial = false};
 	AUTO_FREE char *copy = strdup(text);
-	char *line, *rest;
-	const char *word;
-	long long partial = 0;
+	char *rest = copy;
+	const char *first = strsep(&rest, "\n");
+	struct fields f = {.rest = strsep(&rest, "\n")};
+	struct node_state read;
 
-	if (!copy)
-		return -ENOMEM;
-	line = strchr(copy, '\n');
-	if (!line)
+	if (!rest || text[strlen(text) - 1] != '\n' || ledger_parse(&read.ledger, first))
+		return copy ? -EINVAL : -ENOMEM;
+	read.state = fields_choice(&f, "state=", state_names);
+	read.partial = fields_number(&f, "partial=", 0, 1);
+	if (f.invalid || !line_is_fields(f.rest))
 		return -EINVAL;
-	*line++ = '\0';
-	rest = strchr(line, '\n');
-	if (!rest || !text_ends_a_line(rest) || ledger_parse(&read.ledger, copy))
-		return -EINVAL;
-	*rest = '\0';
-	word = fields_take(&line, "state=");
-	if (!word || state_parse(word, &read.state) ||
-	    fields_take_number(&line, "partial=", 0, 1, &partial) || !line_is_fields(line))
-		return -EINVAL;
-	read.partial = partial;
 	*state = read;
 	return 0;
 }
@@ -75,32 +79,169 @@ int node_state_save(const struct node_state *state, int dir)
 	return r ? r : owned_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
 }
 
-/* State names ---------------------------------------------------------------------------------- */
+/* The files in /var/lib/quorate ---------------------------------------------------------------- */
 
-static const struct state_traits state_table[STATE_COUNT] = {
-	[STATE_DOWN] = {.name = "down"},
-	[STATE_DETACHED] = {.name = "detached", .votes = true},
-	[STATE_FOLLOWING] = {.name = "following"},
-	[STATE_FROZEN] = {.name = "frozen", .votes = true},
-	[STATE_DRAINED] = {.name = "drained", .votes = true},
-	[STATE_ELECTED] = {.name = "elected"},
-	[STATE_WRITER] = {.name = "writer", .writes = true},
-	[STATE_RETIRING] = {.name = "retiring"},
-	[STATE_DIVERGED] = {.name = "diverged"},
-};
-
-const struct state_traits *state_traits(enum server_state state)
+static const char *node_files_directory(void)
 {
-	return &state_table[state];
+	const char *directory = getenv("QUORATE_STATEDIR");
+
+	return directory && *directory ? directory : NODE_FILES_DIRECTORY;
 }
 
-int state_parse(const char *name, enum server_state *ret_state)
+static int node_files_path(const char *instance, const char *suffix, char path[PATH_MAX])
 {
-	for (int i = 0; i < STATE_COUNT; i++) {
-		if (!strcmp(state_table[i].name, name)) {
-			*ret_state = (enum server_state)i;
-			return 0;
-		}
-	}
-	return -EINVAL;
+	const char *directory = node_files_directory();
+
+	if (snprintf(path, PATH_MAX, "%s/mysql-%.*s.%s", directory, (int)strcspn(instance, ":"),
+		     instance, suffix) >= PATH_MAX)
+		return -ENAMETOOLONG;
+	/* An instance that is started by hand is named after its data directory. */
+	for (char *slash = path + strlen(directory) + 1; (slash = strchr(slash, '/'));)
+		*slash = '_';
+	return 0;
+}
+
+static int node_files_prepare(const char *instance, const char *suffix, char path[PATH_MAX])
+{
+	const int r = node_files_path(instance, suffix, path);
+
+	return r ? r : file_directory(node_files_directory());
+}
+
+static int node_files_read(const char *instance, const char *suffix, struct buf *text)
+{
+	char path[PATH_MAX];
+	const int r = node_files_path(instance, suffix, path);
+
+	return r ? r : file_read(path, NODE_FILES_LIMIT, text);
+}
+
+/* Replaces the file atomically. If `durable` is set, the file is on disk when this returns. */
+static int node_files_write(const char *instance, const char *suffix, const struct buf *text,
+			    bool durable)
+{
+	AUTO_CLOSE int dir = -1;
+	char path[PATH_MAX];
+	int r = node_files_prepare(instance, suffix, path);
+
+	if (!r)
+		r = buf_error(text);
+	if (r || !durable)
+		return r ? r : file_replace(path, text->data, text->length);
+	r = owned_dir_open(node_files_directory(), &dir);
+	return r ? r : owned_dir_replace(dir, strrchr(path, '/') + 1, text->data, text->length);
+}
+
+int ledger_file_load(const char *instance, struct ledger *ret_ledger)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	const int r = node_files_read(instance, "ledger", &text);
+	char *end = strchr(text.data, '\n');
+
+	if (r || !end)
+		return r ? r : -EINVAL;
+	*end = '\0';
+	return ledger_parse_full(ret_ledger, text.data);
+}
+
+int ledger_file_save(const char *instance, const struct ledger *ledger)
+{
+	AUTO_BUF struct buf text = BUF_INIT, old = BUF_INIT;
+	int r;
+
+	ledger_print_full(ledger, &text);
+	buf_adds(&text, "\n");
+	if (!node_files_read(instance, "ledger", &old) && !strcmp(old.data, text.data))
+		return 0;
+	r = node_files_write(instance, "ledger", &text, true);
+	return r ? r : 1;
+}
+
+static void watermark_read_boot(struct buf *boot)
+{
+	if (!file_read("/proc/sys/kernel/random/boot_id", WATERMARK_BOOT_MAX, boot) && boot->length)
+		boot->data[--boot->length] = '\0';
+}
+
+static bool watermark_number(const struct record *record, const char *key, long long *ret_number)
+{
+	const char *text = record_get(record, key);
+
+	return text && !num_parse(text, 0, LLONG_MAX, ret_number);
+}
+
+void watermark_release(struct watermark *mark)
+{
+	record_release(&mark->loaded);
+	*mark = (struct watermark){.position = NULL};
+}
+
+void watermark_load(struct watermark *mark, const char *instance)
+{
+	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
+	struct record *record = &mark->loaded;
+	const char *written;
+
+	watermark_release(mark);
+	if (node_files_read(instance, "watermark", &text) ||
+	    record_parse(record, text.data, text.length))
+		return;
+	mark->files = record_get(record, "files");
+	mark->durable = record_get(record, "durable");
+	written = record_get(record, "boot");
+	if (!mark->files || !mark->durable || !written ||
+	    !watermark_number(record, "epoch", &mark->epoch) ||
+	    !watermark_number(record, "own", &mark->own))
+		return;
+	watermark_read_boot(&boot);
+	mark->position = strcmp(written, boot.data) ? mark->durable :
+						      record_get(record, "position");
+}
+
+static bool watermark_same(const struct watermark *a, const struct watermark *b)
+{
+	if (!a->position || !b->position)
+		return !a->position && !b->position;
+	return a->epoch == b->epoch && a->own == b->own && !strcmp(a->files, b->files) &&
+	       !strcmp(a->position, b->position) && !strcmp(a->durable, b->durable);
+}
+
+int watermark_save(const struct watermark *mark, const struct watermark *previous,
+		   const char *instance, const struct deadline *deadline)
+{
+	CLEANUP(watermark_release) struct watermark stored = {.position = NULL};
+	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
+	AUTO_CLOSE int lock = -1;
+	char path[PATH_MAX];
+	int r;
+
+	if (previous && watermark_same(mark, previous))
+		return 0;
+	/* The watcher writes without the instance lock. */
+	r = node_files_prepare(instance, "lock", path);
+	if (!r)
+		r = lockfile_take(path, deadline, &lock);
+	if (r)
+		return r;
+	watermark_load(&stored, instance);
+	if (previous && !watermark_same(&stored, previous))
+		return 0;
+	watermark_read_boot(&boot);
+	buf_addf(&text, "epoch=%lld\nown=%lld\nfiles=%s\nboot=%s\nposition=%s\ndurable=%s\n",
+		 mark->epoch, mark->own, mark->files, boot.data, mark->position, mark->durable);
+	return node_files_write(instance, "watermark", &text, !previous);
+}
+
+void watermark_identify(const char *datadir, char files[WATERMARK_FILES_MAX])
+{
+	const unsigned wanted = STATX_INO | STATX_BTIME;
+	struct statx st = {.stx_ino = 0};
+	AUTO_CLOSE int dir = -1;
+
+	/* innodb_data_home_dir can move the system tablespace; the system schema is always here. */
+	if (!owned_dir_open(datadir, &dir) &&
+	    statx(dir, "ibdata1", AT_SYMLINK_NOFOLLOW, wanted, &st) < 0)
+		(void)statx(dir, "mysql", AT_SYMLINK_NOFOLLOW, wanted, &st);
+	(void)snprintf(files, WATERMARK_FILES_MAX, "%llu:%lld.%u", (unsigned long long)st.stx_ino,
+		       (long long)st.stx_btime.tv_sec, st.stx_btime.tv_nsec);
 }

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state file, quorate.state in the data directory. Its first line is the replication state last
- * known to this node, and its second the node's state at that time: "state=writer partial=0".
- * Restoring a backup therefore restores its epoch.
+ * What a node keeps on its own disks. Functions return 0 or -errno, unless noted otherwise.
+ *
+ * quorate.state is in the data directory, so restoring a backup restores its epoch. Its first line is
+ * the replication state last known to this node, and its second the node's state at that time:
+ * "state=writer partial=0".
+ *
+ * The files /var/lib/quorate/mysql-RESOURCE.* are outside it, so that restoring the data does not
+ * restore them. QUORATE_STATEDIR overrides the place. `instance` is OCF_RESOURCE_INSTANCE.
  */
 #pragma once
 
-#include <stdbool.h>
-
-#include "base/buf.h"
+#include "base/deadline.h"
 #include "mysql/ledger/ledger.h"
+#include "ocf/record.h"
 
 /* The states of an instance, as named in reports, in quorate.state and in quorate-mysql status. */
 enum server_state {
@@ -17,24 +21,15 @@ enum server_state {
 	STATE_DETACHED,	 /* read-only; neither receives nor applies */
 	STATE_FOLLOWING, /* replicates from the primary */
 	STATE_FROZEN,	 /* applies its relay log, but receives and acknowledges nothing */
-	STATE_DRAINED,	 /* like STATE_FROZEN, with the whole relay log applied */
-	STATE_ELECTED,	 /* has written the new epoch, and is still read-only */
 	STATE_WRITER,	 /* the primary */
 	STATE_RETIRING,	 /* a primary that is stopping its writes */
 	STATE_DIVERGED,	 /* the server's GTID positions contradict each other */
-	STATE_COUNT,
 };
 
-struct state_traits {
-	const char *name;
-	bool writes; /* clients may commit */
-	bool votes;  /* the server receives no transactions, so it can vote in an election */
-};
+extern const char *const state_names[]; /* ends with NULL */
 
-const struct state_traits *state_traits(enum server_state state);
-
-/* Finds a state by name. Returns 0 or -EINVAL. */
-int state_parse(const char *name, enum server_state *ret_state);
+/* Returns whether a server in that state receives no transactions, so that it can vote. */
+bool state_may_vote(enum server_state state);
 
 struct node_state {
 	struct ledger ledger; /* the replication state last known to this node */
@@ -58,3 +53,48 @@ int node_state_parse(struct node_state *state, const char *text);
  */
 int node_state_load(struct node_state *state, int dir);
 int node_state_save(const struct node_state *state, int dir);
+
+/* Read and write the stored copy (ledger/store.h). ledger_file_save() returns 1 if it changed. */
+int ledger_file_load(const char *instance, struct ledger *ret_ledger);
+int ledger_file_save(const char *instance, const struct ledger *ledger);
+
+#define WATERMARK_FILES_MAX 64
+
+/*
+ * The watermark is the GTID position that the data directory is known to have reached, by which
+ * restored or replaced data are detected.
+ *
+ * It is exact after a clean stop, and any directory that contains the position is then accepted.
+ * Otherwise it is a lower bound, and the directory must also consist of the same files.
+ *
+ * Its file consists of key=value lines, with these members as keys, and "boot".
+ */
+struct watermark {
+	long long epoch; /* the epoch in which the node last replicated or was the primary */
+	/* MySQL: number of transactions that originated on this server, excluding errant ones. */
+	long long own;
+	const char *files;    /* the result of watermark_identify(), or "" after a clean stop */
+	const char *position; /* NULL if there is no watermark */
+	const char *durable;  /* the part of `position` that survives a power failure */
+	struct record loaded; /* owns the strings of a loaded watermark */
+};
+
+/*
+ * Loads the watermark; after a reboot, `position` is set to `durable`. A damaged file counts as
+ * missing.
+ */
+void watermark_load(struct watermark *mark, const char *instance);
+void watermark_release(struct watermark *mark);
+
+/*
+ * Stores the watermark. If `previous` is not NULL, the file is replaced only if it still contains
+ * `previous`, and is not synced to disk.
+ */
+int watermark_save(const struct watermark *mark, const struct watermark *previous,
+		   const char *instance, const struct deadline *deadline);
+
+/*
+ * Builds an identifier for the data files from an inode number and birth time, which no copy
+ * preserves.
+ */
+void watermark_identify(const char *datadir, char files[WATERMARK_FILES_MAX]);

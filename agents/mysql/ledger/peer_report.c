@@ -6,15 +6,14 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/deadline.h"
 #include "base/line.h"
 #include "base/num.h"
-#include "mysql/ledger/ledger.h"
 
 #define PEER_REPORT_HEAD "quorate-mysql 1 "
+#define PEER_REPORT_ASK "ask "
 
 void peer_report_release(struct peer_report *report)
 {
@@ -22,7 +21,7 @@ void peer_report_release(struct peer_report *report)
 }
 
 /* Indexed by enum semisync_role. */
-static const char *const semisync_role_names[] = {"off", "writer", "replica"};
+static const char *const semisync_role_names[] = {"off", "writer", "replica", NULL};
 
 static const struct {
 	const char *name, *text;
@@ -45,28 +44,16 @@ const char *primary_problem_text(long long problem)
 	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].text : "";
 }
 
-static bool peer_report_has_health(const struct peer_health *health)
-{
-	return health->problem || health->ready || health->reached.count || health->unreached.count;
-}
-
-static void peer_report_print_health(const struct peer_health *health, struct buf *text)
-{
-	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name, health->ready);
-	node_names_print(&health->reached, text);
-	buf_adds(text, ":");
-	node_names_print(&health->unreached, text);
-}
-
 void peer_report_print(const struct peer_report *report, struct buf *text)
 {
 	const struct election_vote *v = &report->vote;
+	const struct peer_health *health = &report->health;
 
 	buf_addf(text,
 		 PEER_REPORT_HEAD "node=%s state=%s epoch=%lld partial=%d settled=%d ring=%" PRIu32
 				  ":%" PRIu64 " asked=%" PRIu32
 				  ":%lld lag=%lld semi=%s waiting=%lld sync=",
-		 v->node, state_traits(report->state)->name, v->epoch, v->partial, report->settled,
+		 v->node, state_names[report->state], v->epoch, v->partial, report->settled,
 		 report->ring_node, report->ring_seq, report->asked.node, report->asked.number,
 		 report->lag, semisync_role_names[report->semi], report->waiting);
 	node_names_print(&report->sync, text);
@@ -78,87 +65,45 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 	if (report->backlog || report->longest_write)
 		buf_addf(text, " backlog=%lld longest_write=%lld", report->backlog,
 			 report->longest_write);
-	if (peer_report_has_health(&report->health))
-		peer_report_print_health(&report->health, text);
+	if (!health->problem && !health->ready && !health->reached.count &&
+	    !health->unreached.count)
+		return;
+	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name, health->ready);
+	node_names_print(&health->reached, text);
+	buf_adds(text, ":");
+	node_names_print(&health->unreached, text);
 }
 
-static int peer_report_parse_node(struct peer_report *report, const char *node)
+/* Returns a copy of a message without its head, or NULL if it is invalid or of another version. */
+static char *peer_message_body(const char *text, size_t length)
 {
-	struct node_names one = {.count = 0};
+	const size_t head = strlen(PEER_REPORT_HEAD);
 
-	if (!node || node_names_add(&one, node))
-		return -EINVAL;
-	memcpy(report->vote.node, one.names[0], sizeof(report->vote.node));
-	return 0;
+	if (length <= head || memcmp(text, PEER_REPORT_HEAD, head) || memchr(text, '\0', length))
+		return NULL;
+	return strndup(text + head, length - head);
 }
 
-/* Parses "NODE:NUMBER", where NODE is a Corosync node ID. */
-static int peer_report_parse_pair(char *pair, uint32_t *ret_node, long long *ret_number)
+/* Reads a field of the form NODE:NUMBER, where NODE is a Corosync node ID. Returns the number. */
+static long long peer_message_pair(struct fields *f, const char *key, uint32_t *ret_node)
 {
-	char *colon = pair ? strchr(pair, ':') : NULL;
+	char *second = fields_text(f, key);
+	const char *first = strsep(&second, ":");
 	long long node = 0, number = 0;
 
-	if (!colon)
-		return -EINVAL;
-	*colon = '\0';
-	if (num_parse(pair, 0, UINT32_MAX, &node) || num_parse(colon + 1, 0, LLONG_MAX, &number))
-		return -EINVAL;
+	f->invalid |= !second || num_parse(first, 0, UINT32_MAX, &node) ||
+		      num_parse(second, 0, LLONG_MAX, &number);
 	*ret_node = (uint32_t)node;
-	*ret_number = number;
-	return 0;
+	return number;
 }
 
-/*
- * Parses the promotion timing, which is only displayed. It is limited to characters that need no
- * quoting.
- */
-static int peer_report_parse_promotion(struct peer_report *report, const char *promotion)
+/* The promotion timing is only displayed, and limited to characters that need no quoting. */
+static bool peer_report_is_timing(const char *text)
 {
-	if (!promotion || !*promotion || strlen(promotion) >= sizeof(report->promotion))
-		return -EINVAL;
-	for (const char *c = promotion; *c; c++)
+	for (const char *c = text; *c; c++)
 		if (!isalnum((unsigned char)*c) && !strchr(":,=@.-", *c))
-			return -EINVAL;
-	(void)snprintf(report->promotion, sizeof(report->promotion), "%s", promotion);
-	return 0;
-}
-
-static int peer_report_parse_semi(struct peer_report *report, const char *semi)
-{
-	for (size_t i = 0; semi && i < ARRAY_SIZE(semisync_role_names); i++) {
-		if (!strcmp(semisync_role_names[i], semi)) {
-			report->semi = (enum semisync_role)i;
-			return 0;
-		}
-	}
-	return -EINVAL;
-}
-
-static int peer_report_parse_sync(struct peer_report *report, const char *sync)
-{
-	return sync ? node_names_parse(&report->sync, sync, strlen(sync)) : -EINVAL;
-}
-
-/* Parses the fields that identify the node and count in an election. */
-static int peer_report_parse_vote(struct peer_report *report, char **text)
-{
-	long long partial = 0, settled = 0, sequence = 0;
-	const char *word;
-
-	if (peer_report_parse_node(report, fields_take(text, "node=")))
-		return -EINVAL;
-	word = fields_take(text, "state=");
-	if (!word || state_parse(word, &report->state) ||
-	    fields_take_number(text, "epoch=", 0, LLONG_MAX, &report->vote.epoch) ||
-	    fields_take_number(text, "partial=", 0, 1, &partial) ||
-	    fields_take_number(text, "settled=", 0, 1, &settled) ||
-	    peer_report_parse_pair(fields_take(text, "ring="), &report->ring_node, &sequence))
-		return -EINVAL;
-	report->ring_seq = (uint64_t)sequence;
-	report->vote.partial = partial;
-	report->settled = settled;
-	report->vote.frozen = settled && state_traits(report->state)->votes;
-	return 0;
+			return false;
+	return *text;
 }
 
 /* Ignores the field if it has another version or is invalid: it then supports no failover. */
@@ -174,58 +119,62 @@ static void peer_report_parse_health(struct peer_report *report, char *text)
 		if (!strcmp(parts[1], primary_problems[i].name))
 			health.problem = (enum primary_problem)i;
 	health.ready = !strcmp(parts[2], "1");
-	if (!strcmp(parts[0], "1") &&
-	    !node_names_parse(&health.reached, parts[3], strlen(parts[3])) &&
-	    !node_names_parse(&health.unreached, parts[4], strlen(parts[4])))
+	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reached, parts[3]) &&
+	    !node_names_parse(&health.unreached, parts[4]))
 		report->health = health;
-}
-
-static int peer_report_parse_words(struct peer_report *report, char *text)
-{
-	long long copying = 0;
-	const char *word;
-
-	if (peer_report_parse_vote(report, &text) ||
-	    peer_report_parse_pair(fields_take(&text, "asked="), &report->asked.node,
-				   &report->asked.number) ||
-	    fields_take_number(&text, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX, &report->lag) ||
-	    peer_report_parse_semi(report, fields_take(&text, "semi=")) ||
-	    fields_take_number(&text, "waiting=", 0, LLONG_MAX, &report->waiting) ||
-	    peer_report_parse_sync(report, fields_take(&text, "sync=")) ||
-	    peer_report_parse_promotion(report, fields_take(&text, "office=")))
-		return -EINVAL;
-	word = fields_take(&text, "received=");
-	if (!word || !line_is_fields(text))
-		return -EINVAL;
-	if (!fields_take_number(&text, "errant=", 0, LLONG_MAX, &report->errant) &&
-	    !fields_take_number(&text, "copying=", 0, 1, &copying))
-		report->copying = copying;
-	if (!fields_take_number(&text, "backlog=", 0, LLONG_MAX, &report->backlog))
-		(void)fields_take_number(&text, "longest_write=", 0, LLONG_MAX,
-					 &report->longest_write);
-	peer_report_parse_health(report, fields_take(&text, "health="));
-	report->vote.received.flavour = gtid_flavour_of(word, report->vote.received.flavour);
-	return gtid_parse(&report->vote.received, word);
 }
 
 int peer_report_parse(struct peer_report *report, const char *text, size_t length)
 {
-	const size_t head = strlen(PEER_REPORT_HEAD);
-	AUTO_FREE char *copy = NULL;
-	int r;
+	AUTO_FREE char *body = peer_message_body(text, length);
+	struct election_vote *v = &report->vote;
+	struct fields f = {.rest = body};
+	const char *position;
 
-	if (length <= head || memcmp(text, PEER_REPORT_HEAD, head) || memchr(text, '\0', length))
+	if (!body)
 		return -EINVAL;
-	copy = strndup(text + head, length - head);
-	if (!copy)
-		return -ENOMEM;
-	r = peer_report_parse_words(report, copy);
-	if (r)
-		peer_report_release(report);
-	return r == -E2BIG ? -EINVAL : r;
+	fields_copy(&f, "node=", v->node, sizeof(v->node));
+	report->state = fields_choice(&f, "state=", state_names);
+	v->epoch = fields_number(&f, "epoch=", 0, LLONG_MAX);
+	v->partial = fields_number(&f, "partial=", 0, 1);
+	report->settled = fields_number(&f, "settled=", 0, 1);
+	v->frozen = report->settled && state_may_vote(report->state);
+	report->ring_seq = (uint64_t)peer_message_pair(&f, "ring=", &report->ring_node);
+	report->asked.number = peer_message_pair(&f, "asked=", &report->asked.node);
+	report->lag = fields_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
+	report->semi = fields_choice(&f, "semi=", semisync_role_names);
+	report->waiting = fields_number(&f, "waiting=", 0, LLONG_MAX);
+	if (node_names_parse(&report->sync, fields_text(&f, "sync=")))
+		return -EINVAL;
+	fields_copy(&f, "office=", report->promotion, sizeof(report->promotion));
+	position = fields_text(&f, "received=");
+	if (f.invalid || !line_is_fields(f.rest) || !node_name_is_valid(v->node) ||
+	    !peer_report_is_timing(report->promotion))
+		return -EINVAL;
+	report->errant = fields_number(&f, "errant=", 0, LLONG_MAX);
+	report->copying = fields_number(&f, "copying=", 0, 1);
+	report->backlog = fields_number(&f, "backlog=", 0, LLONG_MAX);
+	report->longest_write = fields_number(&f, "longest_write=", 0, LLONG_MAX);
+	peer_report_parse_health(report, fields_text(&f, "health="));
+	v->received.flavour = gtid_flavour_of(position, v->received.flavour);
+	if (!gtid_parse(&v->received, position))
+		return 0;
+	peer_report_release(report);
+	return -EINVAL;
 }
 
-#define PEER_REPORT_ASK "ask "
+size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
+			       struct peer_report reports[NODE_NAMES_MAX])
+{
+	size_t count = 0;
+
+	for (const char *line; (line = strsep(&text, "\n")) && count < NODE_NAMES_MAX;) {
+		reports[count] = (struct peer_report){.vote.received = GTID_SET_INIT(flavour)};
+		if (!peer_report_parse(&reports[count], line, strlen(line)))
+			count++;
+	}
+	return count;
+}
 
 void peer_question_print(const struct peer_question *question, struct buf *text)
 {
@@ -235,14 +184,12 @@ void peer_question_print(const struct peer_question *question, struct buf *text)
 
 int peer_question_parse(struct peer_question *question, const char *text, size_t length)
 {
-	const size_t head = strlen(PEER_REPORT_HEAD PEER_REPORT_ASK);
-	AUTO_FREE char *copy = NULL;
+	AUTO_FREE char *body = peer_message_body(text, length);
+	struct fields f = {.rest = body};
 
-	if (length <= head || memcmp(text, PEER_REPORT_HEAD PEER_REPORT_ASK, head) ||
-	    memchr(text, '\0', length))
-		return -EINVAL;
-	copy = strndup(text + head, length - head);
-	return copy ? peer_report_parse_pair(copy, &question->node, &question->number) : -ENOMEM;
+	if (body)
+		question->number = peer_message_pair(&f, PEER_REPORT_ASK, &question->node);
+	return !body || f.invalid || *f.rest ? -EINVAL : 0;
 }
 
 /* The table of reports ------------------------------------------------------------------------- */

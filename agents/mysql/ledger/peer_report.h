@@ -4,8 +4,7 @@
  *
  * A report is one line, sent over corosync's process groups (cpg):
  *	quorate-mysql 1 node=db2 state=frozen epoch=7 partial=0 settled=1 ring=1:1234 asked=1:7
- *	lag=-1
- *	semi=replica waiting=0 sync=db1,db2 office=- received=0-1-100
+ *	lag=-1 semi=replica waiting=0 sync=db1,db2 office=- received=0-1-100
  * A report with another ring is from another membership, and is not a vote. A question, "quorate-mysql
  * 1 ask 1:7", makes every watcher query its server and report. asked names the question that a
  * report answers, as "node id:number", and 0:0 without one.
@@ -67,7 +66,7 @@ struct peer_report {
 	long long errant; /* number of transactions that were written on this replica */
 	bool copying; /* waits for a full copy, and acknowledges nothing before its next start */
 	long long
-		backlog; /* transactions left to apply, if the receiver is stopped or the applier is slow */
+		backlog; /* transactions to apply, if the receiver is stopped or the applier slow */
 	long long longest_write; /* the primary's sessions_longest_write() */
 	struct peer_health health;
 	enum semisync_role semi;
@@ -83,10 +82,14 @@ void peer_report_print(const struct peer_report *report, struct buf *text);
 
 /*
  * Parses a report, which need not be NUL-terminated. vote.received.flavour is the default for an
- * empty position. Returns 0, -ENOMEM, or -EINVAL for invalid text or an unknown version. On
+ * empty position. Returns 0, or -EINVAL for invalid text, an unknown version or lack of memory. On
  * failure, *report owns nothing.
  */
 int peer_report_parse(struct peer_report *report, const char *text, size_t length);
+
+/* Parses one report per line, and skips invalid ones. Modifies the text. Returns their number. */
+size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
+			       struct peer_report reports[NODE_NAMES_MAX]);
 
 void peer_question_print(const struct peer_question *question, struct buf *text);
 int peer_question_parse(struct peer_question *question, const char *text, size_t length);

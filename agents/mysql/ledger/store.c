@@ -6,17 +6,108 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 
-#include "base/fault.h"
 #include "cluster/node_attribute.h"
-#include "mysql/ledger/node_files.h"
-#include "mysql/ledger/tools.h"
+#include "host/spawn.h"
+#include "mysql/config.h"
+#include "mysql/ledger/node_state.h"
 
 #define STORE_OPTION_TOOL "/usr/sbin/crm_attribute"
-#define STORE_SUFFIX "ledger"
+#define STORE_NODE_TOOL "/usr/sbin/crm_node"
+#define STORE_CIB_TOOL "/usr/sbin/cibadmin"
 #define STORE_NAME_MAX 300
 #define STORE_POLL_MS 5
 #define STORE_POLL_MAX_MS 320
+
+/* Running Pacemaker's tools -------------------------------------------------------------------- */
+
+#define TOOLS_ATTEMPT_MS 10000
+
+/* Exit statuses for a missing object. attrd_updater of Pacemaker 2.1.5 uses CRM_EX_CONFIG. */
+#define TOOLS_EX_NOSUCH 105
+#define TOOLS_EX_CONFIG 78
+
+struct tool {
+	const char *argv[10];
+	const char *name; /* for messages; NULL: argv[0] */
+	bool query;	  /* treat "no such object" as success, with empty output */
+	struct buf output;
+	struct spawn spawn;
+	int result;
+};
+
+struct tools {
+	struct tool list[NODE_NAMES_MAX];
+	size_t count;
+};
+
+#define AUTO_TOOLS CLEANUP(tools_release)
+
+static int tool_wait(struct tool *tool, const struct deadline *deadline, int *ret_status)
+{
+	int r = tool->result;
+
+	while (!r) {
+		const struct deadline attempt = deadline_within(deadline, TOOLS_ATTEMPT_MS);
+
+		buf_clear(&tool->output);
+		r = spawn_finish(&tool->spawn, &attempt, &tool->output, ret_status);
+		if (r != -ETIMEDOUT || deadline_passed(deadline))
+			break;
+		r = spawn_begin(tool->argv, &tool->spawn);
+	}
+	return r;
+}
+
+static int tool_finish(struct tool *tool, const struct deadline *deadline, struct fault *fault)
+{
+	const char *name = tool->name ? tool->name : tool->argv[0];
+	int status = 0;
+	const int r = tool_wait(tool, deadline, &status);
+
+	if (r)
+		return fault_set(fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r,
+				 "cannot run %s: %s", name, strerror(-r));
+	status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+	if (tool->query &&
+	    (status == TOOLS_EX_NOSUCH || status == TOOLS_EX_CONFIG || status == ENXIO))
+		buf_clear(&tool->output);
+	else if (status)
+		return fault_set(fault, FAULT_GENERIC, -EIO, "%s exited with status %d: %s", name,
+				 status, tool->output.data);
+	if (tool->output.length && tool->output.data[tool->output.length - 1] == '\n')
+		tool->output.data[--tool->output.length] = '\0';
+	return 0;
+}
+
+/*
+ * Runs the tools concurrently. A tool that does not finish within TOOLS_ATTEMPT_MS is run again until
+ * the deadline, so each must be idempotent.
+ */
+static int tools_run(struct tools *tools, const struct deadline *deadline, struct fault *fault)
+{
+	int first = 0;
+
+	for (struct tool *tool = tools->list; tool < tools->list + tools->count; tool++) {
+		tool->output = BUF_INIT;
+		tool->result = spawn_begin(tool->argv, &tool->spawn);
+	}
+	for (size_t i = 0; i < tools->count; i++) {
+		const int r = tool_finish(&tools->list[i], deadline, first ? NULL : fault);
+
+		first = first ? first : r;
+	}
+	return first;
+}
+
+static void tools_release(struct tools *tools)
+{
+	while (tools->count)
+		buf_release(&tools->list[--tools->count].output);
+}
+
+/* The copies ----------------------------------------------------------------------------------- */
 
 /* Builds the name RESOURCE-quorate-KIND. The instances of a clone ("db:0", "db:1") share it. */
 static const char *store_name(const struct ledger_store *store, const char *kind,
@@ -75,7 +166,7 @@ int ledger_store_read(const struct ledger_store *store, struct ledger_copies *co
 	 * An update sets the node attributes first and the file second. Reading in the opposite
 	 * order keeps the file from appearing newer than the attributes.
 	 */
-	if (!ledger_store_load(store->instance, &own))
+	if (!ledger_file_load(store->instance, &own))
 		ledger_copies_add_stored(copies, store->self, &own);
 	r = tools_run(&tools, store->deadline, store->fault);
 	if (r)
@@ -121,6 +212,14 @@ static int store_await_delivery(const struct ledger_store *store, const struct n
 	}
 }
 
+/* Runs tools that have `text` among their arguments. */
+static int store_write(const struct ledger_store *store, struct tools *tools,
+		       const struct buf *text)
+{
+	return buf_error(text) ? fault_set(store->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
+				 tools_run(tools, store->deadline, store->fault);
+}
+
 int ledger_store_announce(const struct ledger_store *store, const struct node_names *members,
 			  struct ledger *ledger)
 {
@@ -132,77 +231,71 @@ int ledger_store_announce(const struct ledger_store *store, const struct node_na
 	ledger->revision++;
 	ledger->trust = LEDGER_CURRENT;
 	ledger_print_full(ledger, &text);
-	if (buf_error(&text))
-		return fault_set(store->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	(void)store_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
 		tools.list[tools.count] =
 			(struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-p", "-N",
 					       members->names[tools.count], "-U", text.data}};
-	r = tools_run(&tools, store->deadline, store->fault);
+	r = store_write(store, &tools, &text);
 	return r ? r : store_await_delivery(store, members, ledger);
-}
-
-static int store_write(const struct ledger_store *store, const struct tool *tool,
-		       const struct buf *text)
-{
-	AUTO_TOOLS struct tools tools = {.count = 0};
-
-	if (buf_error(text))
-		return fault_set(store->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	tools.list[tools.count++] = *tool;
-	return tools_run(&tools, store->deadline, store->fault);
 }
 
 int ledger_store_write_option(const struct ledger_store *store, const struct ledger *ledger)
 {
+	AUTO_TOOLS struct tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[STORE_NAME_MAX];
 
 	ledger_print(ledger, &text);
-	return store_write(store,
-			   &(struct tool){.argv = {STORE_OPTION_TOOL, "--type", "crm_config",
-						   "--name", store_name(store, "ledger", name),
-						   "-v", text.data}},
-			   &text);
+	tools.list[0] = (struct tool){.argv = {STORE_OPTION_TOOL, "--type", "crm_config", "--name",
+					       store_name(store, "ledger", name), "-v", text.data}};
+	return store_write(store, &tools, &text);
 }
 
 int ledger_store_offer(const struct ledger_store *store, const struct ledger *ledger)
 {
+	AUTO_TOOLS struct tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[STORE_NAME_MAX];
 
 	if (ledger)
 		ledger_print_full(ledger, &text);
-	return store_write(store,
-			   &(struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n",
-						   store_name(store, "stored", name), "-p",
-						   ledger ? "-U" : "-D",
-						   ledger ? text.data : NULL}},
-			   &text);
+	tools.list[0] = (struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n",
+					       store_name(store, "stored", name), "-p",
+					       ledger ? "-U" : "-D", ledger ? text.data : NULL}};
+	return store_write(store, &tools, &text);
 }
 
-int ledger_store_load(const char *instance, struct ledger *ret_ledger)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = node_files_read(instance, STORE_SUFFIX, &text);
-	char *end = strchr(text.data, '\n');
+/* The members ---------------------------------------------------------------------------------- */
 
-	if (r || !end)
-		return r ? r : -EINVAL;
-	*end = '\0';
-	return ledger_parse_full(ret_ledger, text.data);
+int store_read_members(const struct node_names *preferred, const struct deadline *deadline,
+		       struct fault *fault, struct node_names *ret_members)
+{
+	AUTO_TOOLS struct tools tools = {
+		{{.argv = {STORE_NODE_TOOL, "-q"}}, {.argv = {STORE_NODE_TOOL, "-p"}}}, 2};
+	const int r = tools_run(&tools, deadline, fault);
+	char *members = tools.list[1].output.data;
+
+	/* Newer versions of crm_node also report a missing quorum by their exit status. */
+	if (tools.list[0].output.data[0] == '0' || (!r && tools.list[0].output.data[0] != '1'))
+		return fault_set(
+			fault, FAULT_GENERIC, -EPERM,
+			"cannot change the replication state: this partition has no quorum");
+	ret_members->count = 0;
+	for (size_t i = 0; !r && i < preferred->count; i++)
+		if (config_names(members, preferred->names[i]))
+			(void)node_names_add(ret_members, preferred->names[i]);
+	while (!r && members && *members)
+		(void)node_names_add(ret_members, strsep(&members, " "));
+	return r;
 }
 
-int ledger_store_save(const char *instance, const struct ledger *ledger)
+bool store_node_is_down(const char *node, const struct deadline *deadline)
 {
-	AUTO_BUF struct buf text = BUF_INIT, old = BUF_INIT;
-	int r;
+	char path[NODE_NAME_MAX + 64];
+	AUTO_TOOLS struct tools tools = {
+		{{.argv = {STORE_CIB_TOOL, "--query", "--no-children", "--xpath", path}}}, 1};
 
-	ledger_print_full(ledger, &text);
-	buf_adds(&text, "\n");
-	if (!node_files_read(instance, STORE_SUFFIX, &old) && !strcmp(old.data, text.data))
-		return 0;
-	r = node_files_write(instance, STORE_SUFFIX, &text, true);
-	return r ? r : 1;
+	(void)snprintf(path, sizeof(path), "//node_state[@uname='%s'][@expected='down']", node);
+	return !tools_run(&tools, deadline, NULL);
 }

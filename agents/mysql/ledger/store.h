@@ -6,7 +6,7 @@
  *			every cluster member. pacemaker-attrd keeps it in memory, where configuration
  *			changes cannot reach it, and drops it when that node leaves. A value that
  *			exists has therefore missed no update.
- *	stored		a file on each node (ledger/node_files.h), which the node shows to the others
+ *	stored		a file on each node (ledger/node_state.h), which the node shows to the others
  *			in the private attribute RESOURCE-quorate-stored while it runs the resource
  *	option		the cluster option RESOURCE-quorate-ledger, for administrators and for earlier
  *			releases
@@ -15,12 +15,9 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
+#include "base/deadline.h"
+#include "base/fault.h"
 #include "mysql/ledger/ledger.h"
-
-struct deadline;
-struct fault;
 
 struct ledger_store {
 	const char *instance; /* OCF_RESOURCE_INSTANCE */
@@ -48,15 +45,18 @@ int ledger_store_write_option(const struct ledger_store *store, const struct led
 int ledger_store_offer(const struct ledger_store *store, const struct ledger *ledger);
 
 /*
- * Read and write this node's copy in /var/lib/quorate, without running Pacemaker's tools.
- * ledger_store_save() returns 1 if the file changed.
- */
-int ledger_store_load(const char *instance, struct ledger *ret_ledger);
-int ledger_store_save(const char *instance, const struct ledger *ledger);
-
-/*
  * Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it
  * modifies.
  */
 void ledger_store_parse(char *output, struct ledger_copies *copies,
 			void (*add)(struct ledger_copies *, const char *, const struct ledger *));
+
+/*
+ * Lists the members of this node's partition; in a cluster too large for the list, the nodes in
+ * `preferred` come first. Returns 0, -EPERM without quorum, or another -errno, with the fault set.
+ */
+int store_read_members(const struct node_names *preferred, const struct deadline *deadline,
+		       struct fault *fault, struct node_names *ret_members);
+
+/* Returns whether Pacemaker has fenced the node or has seen it shut down. */
+bool store_node_is_down(const char *node, const struct deadline *deadline);

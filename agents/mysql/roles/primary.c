@@ -12,7 +12,7 @@
 
 #include "mysql/context.h"
 #include "mysql/ledger/sync_plan.h"
-#include "mysql/ledger/tools.h"
+#include "mysql/ledger/store.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/events.h"
 #include "mysql/roles/proof.h"
@@ -245,7 +245,7 @@ static int primary_observe_cluster(struct context *ctx, struct sync_facts *facts
 
 		if (!node_names_has(&ctx->members, node) && strcmp(node, LEDGER_OUTSIDE) != 0 &&
 		    !node_names_has(&facts->stopped, node) &&
-		    !tools_node_is_down(node, &ctx->deadline))
+		    !store_node_is_down(node, &ctx->deadline))
 			(void)node_names_add(&facts->unfenced, node);
 	}
 	return r;

@@ -296,7 +296,7 @@ static const char *reinit_stage(struct watcher *w, const struct buf *copy)
 }
 
 /*
- * The answer is "FILES STAGE", where FILES identifies the data files (ledger/watermark.h) and so shows
+ * The answer is "FILES STAGE", where FILES identifies the data files (ledger/node_state.h) and so shows
  * when the copy is installed.
  */
 void reinit_answer(struct watcher *w, struct server_request *request, bool start)

@@ -6,11 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/fault.h"
 #include "daemon/control.h"
 #include "mysql/ledger/store.h"
-#include "mysql/ledger/tools.h"
 
 #define FORCE_ELECTION_WORD "lose-commits"
 #define FORCE_ELECTION_TIME_MS 30000
@@ -112,18 +109,6 @@ int force_election_plan(const struct ledger *ledger, const struct peer_report *r
 	return 0;
 }
 
-static size_t force_election_parse(char *text, struct peer_report *reports)
-{
-	size_t count = 0;
-
-	for (char *line; (line = strsep(&text, "\n")) && count < NODE_NAMES_MAX;) {
-		reports[count] = (struct peer_report){.lag = PEER_REPORT_LAG_UNKNOWN};
-		if (!peer_report_parse(&reports[count], line, strlen(line)))
-			count++;
-	}
-	return count;
-}
-
 static void force_election_explain(const char *instance, const struct ledger *ledger,
 				   const struct ledger *next, const struct peer_report *reports,
 				   size_t count)
@@ -167,7 +152,7 @@ static int force_election_confirm(const char *instance, const struct ledger *led
 				  struct ledger *ret_next, struct fault *fault)
 {
 	struct peer_report reports[NODE_NAMES_MAX];
-	size_t count = force_election_parse(answer, reports);
+	size_t count = peer_report_parse_lines(answer, GTID_MARIADB, reports);
 	int r = force_election_plan(ledger, reports, count, ret_next, fault);
 
 	if (!r) {
@@ -203,7 +188,7 @@ static int force_election_write(const struct ledger_store *store, const struct l
 {
 	struct node_names members;
 	struct ledger now;
-	int r = tools_read_members(&next->acks, store->deadline, store->fault, &members);
+	int r = store_read_members(&next->acks, store->deadline, store->fault, &members);
 
 	if (!r)
 		r = force_election_read(store, &now);

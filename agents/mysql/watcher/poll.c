@@ -314,7 +314,6 @@ int poll_report(struct watcher *w, struct peer_report *report)
 	/* A server that no longer answers must not vote with its last known position. */
 	report->settled = !s->result && s->found.may_vote && v->settled;
 	report->errant = s->found.errant;
-	report->vote.frozen = report->settled && state_traits(report->state)->votes;
 	report->lag = !s->result && v->has_source ? v->lag : PEER_REPORT_LAG_UNKNOWN;
 	report->semi = v->semi_writer  ? SEMISYNC_WRITER :
 		       v->semi_replica ? SEMISYNC_REPLICA :

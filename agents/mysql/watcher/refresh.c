@@ -15,6 +15,7 @@
 #include "base/file.h"
 #include "base/hash.h"
 #include "base/num.h"
+#include "cluster/node_attribute.h"
 #include "host/lockfile.h"
 #include "mysql/observe.h"
 #include "mysql/watcher/private.h"
@@ -162,10 +163,12 @@ static void refresh_failure_reported(int status, bool timed_out, void *data)
 static void refresh_read_count(bool errors, const char *bytes, size_t length, void *data)
 {
 	AUTO_FREE char *text = errors ? NULL : strndup(bytes, length);
+	long long *count = &((struct watcher *)data)->refresh.fail_count;
+	const char *node, *value;
 
-	if (text)
-		((struct watcher *)data)->refresh.fail_count =
-			watcher_client_parse_fail_count(text);
+	if (node_attribute_next(&(char *){text}, &node, &value) && *value &&
+	    num_parse(value, 0, UINT16_MAX, count))
+		*count = -1; /* INFINITY */
 }
 
 static void refresh_keep_count(int status, bool timed_out, void *data)
@@ -188,7 +191,7 @@ static void refresh_query_count(struct watcher *w)
 	static const struct child_ops ops = {.output = refresh_read_count,
 					     .done = refresh_keep_count};
 	char name[sizeof(w->resource) + 32];
-	const char *const argv[] = {WATCHER_CLIENT_ATTRD, "-n", name, "-Q", "-N", w->self, NULL};
+	const char *const argv[] = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-Q", "-N", w->self, NULL};
 	const struct child_plan plan = {
 		.argv = argv, .milliseconds = REFRESH_FAIL_MS, .ops = &ops, .data = w};
 

@@ -132,12 +132,12 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		buf_addf(&lag, "%llds", r->lag);
 	buf_addf(text, "%c %-16s %-10s %5lld %-7s %7s %-12s %6" PRIu64 "  ",
 		 strcmp(r->vote.node, s->self) ? ' ' : '*', r->vote.node,
-		 status_is_stale(s, entry) ? "unknown" : state_traits(r->state)->name,
-		 r->vote.epoch, sync && node_names_has(sync, r->vote.node) ? "yes" : "no", lag.data,
+		 status_is_stale(s, entry) ? "unknown" : state_names[r->state], r->vote.epoch,
+		 sync && node_names_has(sync, r->vote.node) ? "yes" : "no", lag.data,
 		 status_semis[r->semi], count);
 	status_position(r, text);
 	if (status_is_stale(s, entry))
-		buf_addf(text, QUERY_STALE "%s)", state_traits(r->state)->name);
+		buf_addf(text, QUERY_STALE "%s)", state_names[r->state]);
 	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
@@ -217,7 +217,7 @@ static json_t *status_json_node(const struct status *s, const struct peer_entry 
 	gtid_print(&r->vote.received, &position);
 	return json_pack(
 		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b, s:I, s:I, s:s}",
-		"node", json_line(r->vote.node), "role", state_traits(r->state)->name, "position",
+		"node", json_line(r->vote.node), "role", state_names[r->state], "position",
 		position.data, "errant_position", errant.data, "semi_sync", semis[r->semi], "lag",
 		status_lag(s, entry) == PEER_REPORT_LAG_UNKNOWN ? json_null() :
 								  json_integer(r->lag),
