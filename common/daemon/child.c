@@ -168,6 +168,7 @@ static int child_launch(struct child *child, const struct child_plan *plan)
 	launch.argv = plan->argv;
 	launch.environment = plan->environment;
 	launch.directory = plan->directory;
+	launch.nosymfollow = plan->nosymfollow;
 	if (plan->places) {
 		(void)snprintf(first, sizeof(first), "/proc/self/fd/%d", plan->places[0]);
 		(void)snprintf(second, sizeof(second), "/proc/self/fd/%d", plan->places[1]);

@@ -50,6 +50,7 @@ struct child_plan {
 	 * second one at CHILD_PLACE, and cannot write anywhere else (host/landlock.h).
 	 */
 	const int *places;
+	bool nosymfollow;  /* as in struct launch (host/launch.h) */
 	const void *input; /* data for its stdin, copied; NULL: /dev/null */
 	size_t input_length;
 	bool later;		       /* stdin is a pipe that child_give() fills later */

@@ -14,6 +14,7 @@
 
 #include "base/attr.h"
 #include "host/landlock.h"
+#include "host/nosymfollow.h"
 #include "host/privileges.h"
 
 #define LAUNCH_TARGETS 4 /* descriptors 0 to 3 */
@@ -87,6 +88,8 @@ static int launch_become(const struct launch *launch, int rules, pid_t parent)
 	launch_settle_signals();
 	if (launch->directory && chdir(launch->directory) < 0)
 		return -errno;
+	if (launch->nosymfollow)
+		nosymfollow_enter();
 	if (rules >= 0)
 		r = landlock_enter(rules);
 	if (!r)

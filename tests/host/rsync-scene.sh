@@ -16,6 +16,7 @@ PASS=$BUILD/tests/host/rsync-pass
 
 scene_enter() {
 	check_inside "$@"
+	mount --make-rshared / # as under systemd
 	work=$(mktemp -d)
 	trap scene_end EXIT
 	mount -t tmpfs tmpfs "$work"

@@ -23,6 +23,7 @@
 #include "base/secret.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
+#include "host/nosymfollow.h"
 #include "rsync/config.h"
 #include "rsync/process/outcome.h"
 #include "rsync/process/privileges.h"
@@ -35,6 +36,7 @@
 
 #define MODULE_RSYNC "/usr/bin/rsync"
 #define MODULE_STUNNEL "/usr/bin/stunnel"
+#define MODULE_SLEEP "/bin/sleep"
 #define MODULE_INHERITED "/proc/self/cwd"
 #define MODULE_CONF_MAX 65536
 #define MODULE_PROBE_MS 10
@@ -240,10 +242,19 @@ static bool module_port_is_used(const struct module *m)
 /* If another program has taken the port, the server fails to bind and exits. */
 static void module_probe(struct module *m)
 {
-	if (!module_port_is_used(m) || !connections_listens(child_pid(m->child))) {
+	const pid_t server = child_pid(m->child);
+	char directory[32];
+
+	if (m->setting->config->transport != CONFIG_SSH &&
+	    (!module_port_is_used(m) || !connections_listens(server))) {
 		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
 		return;
 	}
+	(void)snprintf(directory, sizeof(directory), "/proc/%d/cwd", (int)server);
+	if (!nosymfollow_holds(directory) && m->setting->log)
+		log_line(
+			m->setting->log, LOG_INFO,
+			"the server can follow symbolic links within the directory; preventing that needs Linux 5.14, CAP_SYS_ADMIN and a shared root mount");
 	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
 	m->ops->ready(m->data);
 }
@@ -262,10 +273,7 @@ static int module_enter(struct module *m, struct fault *fault)
 	if (fchdir(top) < 0)
 		return fault_set(fault, FAULT_GENERIC, -errno, "cannot enter %s: %s",
 				 m->setting->config->directory, strerror(errno));
-	if (m->setting->config->transport == CONFIG_SSH)
-		(void)snprintf(m->root, sizeof(m->root), "/proc/%d/cwd", (int)getpid());
-	else
-		(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
+	(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
 	return 0;
 }
 
@@ -286,9 +294,7 @@ static void module_fire(void *data)
 	struct module *m = data;
 	struct fault fault = FAULT_INIT;
 
-	if (m->setting->config->transport == CONFIG_SSH) {
-		m->ops->ready(m->data);
-	} else if (m->child) {
+	if (m->child) {
 		module_probe(m);
 	} else if (module_run(m, &fault)) {
 		m->ops->failed(&fault, m->data);
@@ -309,6 +315,7 @@ static void module_done(int status, bool late, void *data)
 	struct fault fault = FAULT_INIT;
 
 	m->child = NULL;
+	file_remove(m->conf); /* it may name the process, whose ID can now be reused */
 	report_end(&m->report);
 	if (deadline_now() - m->started > MODULE_STEADY_MS * 1000000LL)
 		m->failures = 0;
@@ -320,18 +327,21 @@ static void module_done(int status, bool late, void *data)
 	m->ops->failed(&fault, m->data);
 }
 
+/* With transport=ssh, a process only holds the directory, and sshd's rsync enters it through /proc. */
 static int module_run(struct module *m, struct fault *fault)
 {
 	static const struct child_ops ops = {.output = module_output, .done = module_done};
-	const char *const plain[] = {MODULE_RSYNC, "--daemon", "--no-detach",
-				     "--config",   m->conf,    NULL};
-	const char *const tls[] = {MODULE_STUNNEL, m->tls_conf, NULL};
-	const struct child_plan plan = {.argv = m->setting->config->transport == CONFIG_TLS ? tls :
-											      plain,
-					.most = privileges_of_module(m->setting->config),
+	const struct rsync_config *config = m->setting->config;
+	const char *const commands[][6] = {[CONFIG_RSYNC] = {MODULE_RSYNC, "--daemon",
+							     "--no-detach", "--config", m->conf},
+					   [CONFIG_SSH] = {MODULE_SLEEP, "infinity"},
+					   [CONFIG_TLS] = {MODULE_STUNNEL, m->tls_conf}};
+	const struct child_plan plan = {.argv = commands[config->transport],
+					.nosymfollow = nosymfollow_is_possible(),
+					.most = privileges_of_module(config),
 					.ops = &ops,
 					.data = m};
-	const bool ssh = m->setting->config->transport == CONFIG_SSH;
+	const bool ssh = config->transport == CONFIG_SSH;
 	int r = 0;
 
 	report_release(&m->report);
@@ -340,16 +350,20 @@ static int module_run(struct module *m, struct fault *fault)
 	if (!child_adopt(m->setting->loop, &ops, m, &m->child))
 		module_resume(m);
 	else if (!ssh && module_port_is_used(m)) /* rsync would not name the other program */
-		r = other_resource_blame_port(m->setting->base, m->setting->config, fault);
+		r = other_resource_blame_port(m->setting->base, config, fault);
 	else
 		r = module_enter(m, fault);
-	if (!r)
+	if (!r && !ssh)
 		r = module_write_confs(m, fault);
-	if (!r && !m->child && !ssh)
+	if (!r && !m->child)
 		r = child_start(m->setting->loop, &plan, &m->child, fault);
-	if (!r)
-		r = loop_timer_set(&m->timer, 0);
-	return r;
+	if (!r && ssh) {
+		(void)snprintf(m->root, sizeof(m->root), "/proc/%d/cwd", (int)child_pid(m->child));
+		r = module_write_confs(m, fault);
+	}
+	if (r)
+		child_kill(&m->child);
+	return r ? r : loop_timer_set(&m->timer, 0);
 }
 
 int module_start(const struct setting *setting, const struct inet *address,

@@ -4,7 +4,10 @@
  *
  * It listens only on the cluster address, requires the secret, refuses options that no pull needs, and sets
  * TCP_NODELAY. With transport=tls, stunnel listens and runs an rsync for each connection. With transport=ssh
- * nothing is started; the host's sshd runs an rsync with this configuration.
+ * the host's sshd runs an rsync with this configuration.
+ *
+ * rsync follows links in the parents of a requested path, even in its chroot, so the kernel is told to
+ * refuse them (host/nosymfollow.h).
  */
 #pragma once
 

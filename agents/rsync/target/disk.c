@@ -8,8 +8,6 @@
 #include "rsync/state/own_directory.h"
 #include "rsync/state/walk.h"
 
-#define DISK_FEW 64 /* filesystems refuse to allocate their last few blocks */
-
 void disk_drop_parts(const char *tree, const char *name)
 {
 	char path[64];
@@ -39,14 +37,6 @@ uint64_t disk_free(const char *tree)
 	if (statvfs(tree, &fs) < 0 || !fs.f_blocks)
 		return UINT64_MAX;
 	return (uint64_t)fs.f_bfree * fs.f_frsize;
-}
-
-bool disk_is_full(const char *tree)
-{
-	struct statvfs fs;
-
-	return !statvfs(tree, &fs) &&
-	       ((fs.f_blocks && fs.f_bavail < DISK_FEW) || (fs.f_files && !fs.f_ffree));
 }
 
 const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_MAX])

@@ -17,8 +17,6 @@ uint64_t disk_arrived(const char *tree, const char *name);
 /* Returns the bytes available to root on the directory's filesystem, or UINT64_MAX if unknown. */
 uint64_t disk_free(const char *tree);
 
-bool disk_is_full(const char *tree); /* out of blocks or inodes */
-
 /* Formats a size for a message, such as "12.3 GB". */
 #define DISK_SIZE_MAX 16
 const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_MAX]);

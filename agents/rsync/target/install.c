@@ -431,8 +431,7 @@ static int install_copy_xattrs(const struct rsync_config *config, int from, int 
 	return changed;
 }
 
-/* Copies the attributes between two directories. Returns 1 if any differed, 0 if not, or -errno. */
-static int install_copy_attributes(const struct rsync_config *config, int from, int to)
+int install_copy_attributes(const struct rsync_config *config, int from, int to)
 {
 	struct stat wanted, present;
 	bool owner, mode;

@@ -85,5 +85,8 @@ int install_rescue(struct install *install, const struct entry *entry);
 /* Removes a file from the old snapshot `top`; its last name goes to the trash. 0 or -errno. */
 int install_prune(struct install *install, int top, const struct entry *entry);
 
+/* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
+int install_copy_attributes(const struct rsync_config *config, int from, int to);
+
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
 int install_fail(struct install *install, const char *operation, const char *path, int error);

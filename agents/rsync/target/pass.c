@@ -47,8 +47,7 @@ enum pass_step {
 	PASS_SELECT,
 	PASS_CLEAR, /* removes the unfinished snapshot of a killed pass */
 	PASS_COPY,  /* creates the new snapshot */
-	PASS_ENTER,
-	PASS_SEED, /* PASS_SEED, PASS_PULL and PASS_INSTALL repeat for each portion of paths */
+	PASS_SEED,  /* PASS_SEED, PASS_PULL and PASS_INSTALL repeat for each portion of paths */
 	PASS_PULL,
 	PASS_INSTALL,
 	PASS_CONFIRM,
@@ -86,7 +85,7 @@ struct pass {
 	struct transfer transfer;
 	struct deletions deletions;
 	struct cutover cutover;
-	struct snapshot_rescue rescue;
+	struct snapshot_walk snapshot;
 	struct argv prune; /* the command that removes old snapshots */
 	size_t rescued;	   /* index in `prune` of the next old snapshot to search for local files */
 
@@ -391,41 +390,32 @@ static enum pass_step pass_merge(struct pass *p)
 
 /* Snapshots ------------------------------------------------------------------------------------ */
 
-static void pass_child_done(int status, bool late, void *data)
+static void pass_removed(int status, bool late, void *data)
 {
 	struct pass *p = data;
 
 	p->child = NULL;
-	if (status && p->step == PASS_ENTER && disk_is_full(p->setting->config->directory)) {
-		pass_note(p, OUTCOME_SPACE, "cannot create a snapshot: the disk is full");
-		p->copied = true;
-		p->step = PASS_CLEAR;
-	} else if (!p->ending && status)
-		pass_note(
-			p, OUTCOME_BROKEN,
-			p->step == PASS_ENTER ?
-				"cannot create a snapshot: cp failed; check for a full disk or a mount below the directory" :
-				"cannot remove an old snapshot: rm failed");
+	if (status && !p->ending)
+		pass_note(p, OUTCOME_BROKEN, "cannot remove an old snapshot: rm failed");
 	pass_run(p);
 }
 
-/* Runs a command in the directory of the snapshots, or the copy command in the new snapshot. */
-static void pass_child(struct pass *p, const struct argv *argv, bool copies)
+/* Runs the command that removes snapshots, unless it is empty. */
+static void pass_remove(struct pass *p, const struct argv *argv)
 {
-	static const struct child_ops ops = {.done = pass_child_done};
-	int places[2] = {-1, -1};
-	const struct child_plan plan = {
-		.argv = (const char *const *)argv->items, .places = places, .ops = &ops, .data = p};
+	static const struct child_ops ops = {.done = pass_removed};
 	struct fault fault = FAULT_INIT;
+	AUTO_CLOSE int store = -1;
+	const int r = snapshot_open_store(p->setting->config->directory, &store, &fault);
+	const struct child_plan plan = {.argv = (const char *const *)argv->items,
+					.places = (const int[]){store, store},
+					.ops = &ops,
+					.data = p};
 
 	if (argv_error(argv))
 		pass_note(p, OUTCOME_BROKEN, "out of memory");
-	else if (argv->count &&
-		 (snapshot_open_places(p->setting->config->directory, copies, places, &fault) ||
-		  child_start(p->setting->loop, &plan, &p->child, &fault)))
+	else if (r || (argv->count && child_start(p->setting->loop, &plan, &p->child, &fault)))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
-	attr_close(&places[0]);
-	attr_close(&places[1]);
 }
 
 static enum pass_step pass_clear(struct pass *p)
@@ -434,17 +424,8 @@ static enum pass_step pass_clear(struct pass *p)
 
 	install_close(&p->install);
 	snapshot_clear_argv(&argv);
-	pass_child(p, &argv, false);
+	pass_remove(p, &argv);
 	return p->copied ? PASS_END : PASS_COPY;
-}
-
-static enum pass_step pass_copy(struct pass *p)
-{
-	AUTO_ARGV struct argv argv = ARGV_INIT;
-
-	snapshot_copy_argv(&argv);
-	pass_child(p, &argv, true);
-	return PASS_ENTER;
 }
 
 static int pass_open_install(struct pass *p, struct fault *fault)
@@ -459,14 +440,22 @@ static int pass_open_install(struct pass *p, struct fault *fault)
 	return r;
 }
 
-static enum pass_step pass_enter(struct pass *p)
+static enum pass_step pass_copy(struct pass *p)
 {
+	const char *directory = p->setting->config->directory;
 	struct fault fault = FAULT_INIT;
+	const int r = snapshot_copy_step(&p->snapshot, directory, &fault);
 
+	if (r > 0)
+		return PASS_COPY;
 	p->copied = true;
+	if (r == -ENOSPC || r == -EDQUOT) {
+		pass_note(p, OUTCOME_SPACE, "cannot create a snapshot: the disk is full");
+		return PASS_CLEAR;
+	}
 	buf_clear(&p->into);
-	(void)snapshot_path(p->setting->config->directory, SNAPSHOT_NEW, &p->into);
-	if (pass_open_install(p, &fault))
+	(void)snapshot_path(directory, SNAPSHOT_NEW, &p->into);
+	if (r || pass_open_install(p, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
 	return PASS_SEED;
 }
@@ -504,7 +493,7 @@ static enum pass_step pass_flip(struct pass *p)
 	if (snapshot_flip(config->directory, p->order.generation, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
 	else if (previous)
-		snapshot_rescue_start(&p->rescue, &p->install, previous, false);
+		snapshot_rescue_start(&p->snapshot, &p->install, previous, false);
 	return pass_list_old(p, p->result.outcome == OUTCOME_DONE ? config->keep : 0);
 }
 
@@ -512,20 +501,20 @@ static enum pass_step pass_rescue(struct pass *p)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
 
-	if (snapshot_rescue_step(&p->rescue))
+	if (snapshot_rescue_step(&p->snapshot))
 		return PASS_RESCUE;
 	if (p->rescued >= p->prune.count)
 		return PASS_PRUNE;
 	if (snapshot_path(p->setting->config->directory, p->prune.items[p->rescued++], &path))
 		return PASS_END;
-	snapshot_rescue_start(&p->rescue, &p->install, path.data, true);
+	snapshot_rescue_start(&p->snapshot, &p->install, path.data, true);
 	return PASS_RESCUE;
 }
 
 static enum pass_step pass_prune(struct pass *p)
 {
 	if (!p->install.error)
-		pass_child(p, &p->prune, false);
+		pass_remove(p, &p->prune);
 	return p->copied ? PASS_END : PASS_CLEAR;
 }
 
@@ -669,16 +658,15 @@ static bool pass_continues(const struct pass *p)
 static void pass_run(void *data)
 {
 	static enum pass_step (*const steps[PASS_END])(struct pass *) = {
-		[PASS_SCAN] = pass_scan,       [PASS_ADOPT] = pass_adopt,
-		[PASS_FETCH] = pass_fetch,     [PASS_SAMPLE] = pass_sample,
-		[PASS_COMPARE] = pass_compare, [PASS_MERGE] = pass_merge,
-		[PASS_SELECT] = pass_select,   [PASS_CLEAR] = pass_clear,
-		[PASS_COPY] = pass_copy,       [PASS_ENTER] = pass_enter,
-		[PASS_SEED] = pass_seed,       [PASS_PULL] = pass_pull_portion,
-		[PASS_INSTALL] = pass_install, [PASS_CONFIRM] = pass_confirm,
-		[PASS_GUARD] = pass_guard,     [PASS_CUTOVER] = pass_cutover,
-		[PASS_FLIP] = pass_flip,       [PASS_RESCUE] = pass_rescue,
-		[PASS_PRUNE] = pass_prune,
+		[PASS_SCAN] = pass_scan,	 [PASS_ADOPT] = pass_adopt,
+		[PASS_FETCH] = pass_fetch,	 [PASS_SAMPLE] = pass_sample,
+		[PASS_COMPARE] = pass_compare,	 [PASS_MERGE] = pass_merge,
+		[PASS_SELECT] = pass_select,	 [PASS_CLEAR] = pass_clear,
+		[PASS_COPY] = pass_copy,	 [PASS_SEED] = pass_seed,
+		[PASS_PULL] = pass_pull_portion, [PASS_INSTALL] = pass_install,
+		[PASS_CONFIRM] = pass_confirm,	 [PASS_GUARD] = pass_guard,
+		[PASS_CUTOVER] = pass_cutover,	 [PASS_FLIP] = pass_flip,
+		[PASS_RESCUE] = pass_rescue,	 [PASS_PRUNE] = pass_prune,
 	};
 	const struct deadline slice = deadline_in(WALK_SLICE_MS);
 	struct pass *p = data;
@@ -700,7 +688,7 @@ static void pass_free(struct pass **pass)
 		return;
 	loop_timer_clear(&p->timer);
 	loop_timer_clear(&p->finish);
-	snapshot_rescue_release(&p->rescue);
+	snapshot_walk_release(&p->snapshot);
 	cutover_release(&p->cutover);
 	deletions_release(&p->deletions);
 	transfer_release(&p->transfer);
@@ -836,7 +824,7 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 			   .data = data,
 			   .step = order->full ? PASS_SCAN : PASS_SELECT,
 			   .into = BUF_INIT,
-			   .rescue = SNAPSHOT_RESCUE_INIT,
+			   .snapshot = SNAPSHOT_WALK_INIT,
 			   .started = deadline_now()};
 	pass_init_changes(p);
 	loop_timer_init(&p->timer, setting->loop, pass_run, p);

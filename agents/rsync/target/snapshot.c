@@ -16,7 +16,6 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "base/owned_dir.h"
-#include "daemon/child.h"
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
 #include "rsync/state/filter.h"
@@ -63,7 +62,7 @@ static int snapshot_order(const struct dirent **a, const struct dirent **b)
 	return strcmp((*a)->d_name, (*b)->d_name);
 }
 
-static int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault)
+int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
 
@@ -142,33 +141,6 @@ int snapshot_path(const char *directory, const char *name, struct buf *path)
 {
 	buf_addf(path, "%s" TRUSTED_PATH_SNAPSHOTS "/%s", directory, name);
 	return buf_error(path);
-}
-
-int snapshot_open_places(const char *directory, bool copies, int places[2], struct fault *fault)
-{
-	AUTO_CLOSE int store = -1;
-	int r = snapshot_open_store(directory, &store, fault);
-
-	if (r)
-		return r;
-	/* cp applies the current snapshot's owner and mode last, so no other user can enter before. */
-	r = copies ? own_directory_enter(store, SNAPSHOT_NEW, &places[0]) :
-		     owned_dir_enter(store, ".", &places[0]);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot create a snapshot of %s: %s",
-				 directory, strerror(-r));
-	if (copies)
-		return trusted_path_open(directory, &places[1], fault);
-	places[1] = TAKE_FD(store);
-	return 0;
-}
-
-void snapshot_copy_argv(struct argv *argv)
-{
-	argv_add(argv, "/bin/cp");
-	argv_add(argv, "-al");
-	argv_add(argv, CHILD_PLACE "/.");
-	argv_add(argv, ".");
 }
 
 static void snapshot_remove_argv(const char *name, struct argv *argv)
@@ -252,12 +224,88 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 				 fault);
 }
 
-void snapshot_rescue_release(struct snapshot_rescue *s)
+void snapshot_walk_release(struct snapshot_walk *s)
 {
 	walk_release(&s->walk);
 	attr_close(&s->top);
 	attr_close(&s->next);
-	s->top = s->next = -1;
+	*s = SNAPSHOT_WALK_INIT;
+}
+
+static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *path)
+{
+	static const struct rsync_config all = {.owner = true, .acls = true, .xattrs = true};
+	AUTO_CLOSE int from = -1, to = -1;
+	struct stat st;
+	int r = entry_open_directory(s->top, path, &from);
+
+	if (!r)
+		r = entry_open_directory(s->next, path, &to);
+	if (!r)
+		r = install_copy_attributes(&all, from, to);
+	if (r >= 0 && !fstat(from, &st))
+		(void)futimens(to, (const struct timespec[]){st.st_atim, st.st_mtim});
+	return r < 0 ? r : 0;
+}
+
+static int snapshot_copy_entry(const struct snapshot_walk *s, const struct entry *e)
+{
+	AUTO_CLOSE int to = -1;
+	int r;
+
+	if (s->walk.mounted)
+		return -EXDEV;
+	if (s->linked)
+		return entry_is_directory(e) ? snapshot_copy_attributes(s, e->path) : 0;
+	r = entry_open_directory(s->next, s->walk.parent.data, &to);
+	if (!r && (entry_is_directory(e) ? mkdirat(to, e->name, 0700) :
+					   linkat(e->parent, e->name, to, e->name, 0)) < 0)
+		r = -errno;
+	return r;
+}
+
+static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, struct fault *fault)
+{
+	AUTO_CLOSE int store = -1;
+	int r = snapshot_open_store(directory, &store, fault);
+
+	if (!r)
+		r = trusted_path_open(directory, &s->top, fault);
+	if (r)
+		return r;
+	walk_start(&s->walk, s->top, "", NULL);
+	s->walk.types_only = true;
+	r = own_directory_enter(store, SNAPSHOT_NEW, &s->next);
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot create a snapshot of %s: %s",
+			     directory, strerror(-r)) :
+		   1;
+}
+
+int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fault *fault)
+{
+	const char *path = directory;
+	int r = 0;
+
+	if (s->top < 0)
+		return snapshot_copy_open(s, directory, fault);
+	if (walk_next(&s->walk)) {
+		path = s->walk.entry.path;
+		r = snapshot_copy_entry(s, &s->walk.entry);
+	} else if (s->walk.error) {
+		r = s->walk.error;
+	} else if (!s->linked) {
+		s->linked = true;
+		walk_start(&s->walk, s->top, "", NULL);
+		s->walk.types_only = true;
+	} else if (!(r = snapshot_copy_attributes(s, ""))) { /* only now can other users enter */
+		snapshot_walk_release(s);
+		return 0;
+	}
+	/* Programs may remove or replace entries meanwhile; the rescue finds what they have written. */
+	if (!r || (path != directory && (r == -ENOENT || r == -ENOTDIR || r == -EEXIST)))
+		return 1;
+	return fault_set(fault, FAULT_GENERIC, r, "cannot create a snapshot: %.150s: %s", path,
+			 r == -EXDEV ? "mounts are not supported" : strerror(-r));
 }
 
 /*
@@ -266,7 +314,7 @@ void snapshot_rescue_release(struct snapshot_rescue *s)
  * have legitimately written to inodes that the snapshot shares. In that case only files that were
  * created later count as local.
  */
-static int64_t snapshot_rescue_cutoff(const struct snapshot_rescue *s, const char *snapshot)
+static int64_t snapshot_rescue_cutoff(const struct snapshot_walk *s, const char *snapshot)
 {
 	AUTO_ENTRY struct entry own = ENTRY_INIT;
 
@@ -280,7 +328,7 @@ static int64_t snapshot_rescue_cutoff(const struct snapshot_rescue *s, const cha
 	return entry_time(own.st.stx_mtime);
 }
 
-static void snapshot_rescue_open_next(struct snapshot_rescue *s, const char *snapshot)
+static void snapshot_rescue_open_next(struct snapshot_walk *s, const char *snapshot)
 {
 	AUTO_SNAPSHOTS struct snapshots all = SNAPSHOTS_INIT;
 
@@ -291,13 +339,13 @@ static void snapshot_rescue_open_next(struct snapshot_rescue *s, const char *sna
 			(void)owned_dir_enter(all.store, all.entries[i]->d_name, &s->next);
 }
 
-void snapshot_rescue_start(struct snapshot_rescue *s, struct install *in, const char *snapshot,
+void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const char *snapshot,
 			   bool pruning)
 {
 	AUTO_ENTRY struct entry receipts = ENTRY_INIT;
 	int r;
 
-	snapshot_rescue_release(s);
+	snapshot_walk_release(s);
 	s->install = in;
 	s->pruning = pruning;
 	if (pruning)
@@ -318,7 +366,7 @@ void snapshot_rescue_start(struct snapshot_rescue *s, struct install *in, const 
  * An excluded file that was created in the old snapshot after it had been copied is linked into the
  * current snapshot.
  */
-static void snapshot_rescue_excluded(const struct snapshot_rescue *s, const struct entry *old)
+static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct entry *old)
 {
 	AUTO_ENTRY struct entry current = ENTRY_INIT;
 
@@ -337,7 +385,7 @@ static bool snapshot_contains(int top, const struct entry *e)
 	       entry_same_inode(e, &twin);
 }
 
-static void snapshot_rescue_file(const struct snapshot_rescue *s, struct entry *old)
+static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *old)
 {
 	struct install *in = s->install;
 
@@ -358,14 +406,14 @@ static void snapshot_rescue_file(const struct snapshot_rescue *s, struct entry *
 		receipts_remove(in->receipts, old);
 }
 
-bool snapshot_rescue_step(struct snapshot_rescue *s)
+bool snapshot_rescue_step(struct snapshot_walk *s)
 {
 	struct entry *old = &s->walk.entry;
 
 	if (!walk_next(&s->walk)) {
 		if (s->walk.error)
 			(void)install_fail(s->install, "read", "an old snapshot", s->walk.error);
-		snapshot_rescue_release(s);
+		snapshot_walk_release(s);
 		return false;
 	}
 	if (s->walk.mounted)

@@ -30,13 +30,8 @@ int snapshot_prepare(const char *directory, struct fault *fault);
 /* Appends the path DIRECTORY.snapshots/NAME. Returns 0 or -ENOMEM. */
 int snapshot_path(const char *directory, const char *name, struct buf *path);
 
-/*
- * Opens the directories in which the commands of this file run (child_plan.places). For the copy
- * command it creates the new snapshot, so run the clear command first. Returns 0, or -errno with the
- * fault set. The caller closes the descriptors in either case.
- */
-int snapshot_open_places(const char *directory, bool copies, int places[2], struct fault *fault);
-void snapshot_copy_argv(struct argv *argv);  /* cp -al of the current snapshot */
+/* Opens DIRECTORY.snapshots, in which the commands of this file run. Returns like trusted_path_make(). */
+int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault);
 void snapshot_clear_argv(struct argv *argv); /* rm -rf of the new snapshot */
 
 /* Gives the new snapshot its name and switches to it. Returns 0, or -errno with the fault set. */
@@ -52,23 +47,30 @@ int snapshot_prune_argv(const char *directory, long keep, struct argv *argv);
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);
 
+/* A walk through a snapshot, either to copy it or to rescue files from it. */
+struct snapshot_walk {
+	int top, next; /* the snapshot, -1 if no walk is running, and its successor */
+	struct walk walk;
+	bool linked; /* the copy has all entries, and its directories now get their attributes */
+	struct install *install; /* the installer of the current snapshot; receives the errors */
+	bool pruning;
+	int64_t created_since; /* files created before this time (ns) are skipped; 0 skips none */
+};
+
+#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top = -1, .next = -1, .walk = WALK_INIT})
+
+/*
+ * Copies one more entry of the current snapshot to SNAPSHOT_NEW, which must not exist before the first
+ * call. Returns 1, 0 when the copy is complete, or -errno with the fault set.
+ */
+int snapshot_copy_step(struct snapshot_walk *walk, const char *directory, struct fault *fault);
+
 /*
  * Saves the files that exist only in an old snapshot: programs keep writing to the current one while
  * its successor is being prepared, and later through directories that they hold open. Each snapshot
  * is searched when it stops being the current one, and again before it is pruned.
  */
-struct snapshot_rescue {
-	struct install *install; /* the installer of the current snapshot; receives the errors */
-	int top, next; /* the old snapshot, -1 if no search is running, and its successor */
-	bool pruning;
-	int64_t created_since; /* files created before this time (ns) are skipped; 0 skips none */
-	struct walk walk;
-};
-
-#define SNAPSHOT_RESCUE_INIT ((struct snapshot_rescue){.top = -1, .next = -1, .walk = WALK_INIT})
-
-void snapshot_rescue_start(struct snapshot_rescue *rescue, struct install *install,
+void snapshot_rescue_start(struct snapshot_walk *walk, struct install *install,
 			   const char *snapshot, bool pruning);
-bool snapshot_rescue_step(
-	struct snapshot_rescue *rescue); /* handles one entry; false when finished */
-void snapshot_rescue_release(struct snapshot_rescue *rescue);
+bool snapshot_rescue_step(struct snapshot_walk *walk); /* handles one entry; false at the end */
+void snapshot_walk_release(struct snapshot_walk *walk);
