@@ -66,7 +66,8 @@ struct pass {
 	void *data;
 	enum pass_step step;
 	bool ending;
-	bool copied; /* the pass works on a new snapshot */
+	bool copied;	/* the pass works on a new snapshot */
+	bool published; /* some paths have failed, but the current snapshot contains all others */
 	bool adopts;
 	struct buf into; /* path of the directory that it works on */
 
@@ -115,6 +116,15 @@ static void pass_note(struct pass *p, enum outcome outcome, const char *reason)
 		return;
 	p->result.outcome = outcome;
 	(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", reason);
+}
+
+static void pass_note_install(struct pass *p)
+{
+	const int error = p->install.error;
+
+	if (error)
+		pass_note(p, error == -ENOSPC || error == -EDQUOT ? OUTCOME_SPACE : OUTCOME_PARTIAL,
+			  p->install.fault.reason);
 }
 
 static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes *paths,
@@ -461,12 +471,14 @@ static enum pass_step pass_copy(struct pass *p)
 }
 
 /*
- * Returns whether the new snapshot may become the current one. If the disk stays full, it does so
- * incomplete, because only that frees the space of the deleted files.
+ * Returns whether the new snapshot may become the current one. An error holds it back once, since it
+ * is usually transient. After that, a bad path must not stop all others, and on a full disk only the
+ * switch frees the space of the deleted files.
  */
 static bool pass_may_flip(const struct pass *p)
 {
 	return p->result.outcome == OUTCOME_DONE ||
+	       (p->result.outcome == OUTCOME_PARTIAL && p->order.tolerant) ||
 	       (p->result.outcome == OUTCOME_SPACE && p->order.low_space);
 }
 
@@ -485,16 +497,21 @@ static enum pass_step pass_flip(struct pass *p)
 	AUTO_FREE char *previous = p->copied ? trusted_path_resolve(config->directory) : NULL;
 	struct fault fault = FAULT_INIT;
 
-	if (!p->copied || p->install.error || !pass_may_flip(p))
+	pass_note_install(p);
+	if (!pass_may_flip(p) || (p->install.error && p->result.outcome == OUTCOME_SPACE))
 		return PASS_END;
+	p->published = p->result.outcome == OUTCOME_PARTIAL;
+	if (!p->copied)
+		return PASS_END;
+	p->install.error = 0; /* from here on, an error stops the pruning */
 	if (!p->install.deleted &&
-	    (p->result.outcome != OUTCOME_DONE || (!p->result.brought && !p->transfer.brought)))
+	    (p->result.outcome == OUTCOME_SPACE || (!p->result.brought && !p->transfer.brought)))
 		return PASS_CLEAR;
 	if (snapshot_flip(config->directory, p->order.generation, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
 	else if (previous)
 		snapshot_rescue_start(&p->snapshot, &p->install, previous, false);
-	return pass_list_old(p, p->result.outcome == OUTCOME_DONE ? config->keep : 0);
+	return pass_list_old(p, p->result.outcome == OUTCOME_SPACE ? 0 : config->keep);
 }
 
 static enum pass_step pass_rescue(struct pass *p)
@@ -739,14 +756,15 @@ static void pass_report_held(struct pass *p)
 /* Names the first blocked path, which rsync's message may not do. */
 static void pass_report_blocked(struct pass *p)
 {
+	const bool snapshots = p->setting->config->mode == CONFIG_SNAPSHOT;
 	const struct changes *blocked = &p->transfer.blocked;
 	struct pass_result *result = &p->result;
 	const char *cause = strrchr(result->reason, ':');
 	char more[48] = "", reason[sizeof(result->reason)];
 
-	if (!outcome_is_usable(result->outcome) || p->setting->config->mode == CONFIG_SNAPSHOT)
+	if (!outcome_is_usable(result->outcome) || (snapshots && result->outcome == OUTCOME_SPACE))
 		return;
-	result->blocked = blocked;
+	result->blocked = snapshots && !p->published ? NULL : blocked;
 	result->incomplete = result->incomplete ||
 			     (result->outcome != OUTCOME_DONE && !blocked->count);
 	if (!blocked->count || !strcmp(result->reason, p->install.fault.reason))
@@ -768,12 +786,7 @@ static void pass_finish(void *data)
 
 	if (p->ending)
 		pass_note(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
-	if (p->install.error)
-		pass_note(p,
-			  p->install.error == -ENOSPC || p->install.error == -EDQUOT ?
-				  OUTCOME_SPACE :
-				  OUTCOME_PARTIAL,
-			  p->install.fault.reason);
+	pass_note_install(p);
 	if (p->order.full && result->outcome == OUTCOME_DONE)
 		transfer_report_hidden(&p->transfer, p->setting);
 	install_close(&p->install); /* done() may start the next pass */

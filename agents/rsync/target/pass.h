@@ -34,7 +34,7 @@ struct pass_result {
 	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
 	/*
 	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a
-	 * whole, as it does for any error with mode=snapshot.
+	 * whole, or has held back its snapshot.
 	 */
 	const struct changes *blocked;
 	bool incomplete;  /* an error concerns paths that only a full pass can find again */

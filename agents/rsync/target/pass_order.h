@@ -30,6 +30,7 @@ struct pass_order {
 	bool patient;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool unshare;
+	bool tolerant; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool low_space;	     /* the previous pass ran out of disk space */
 	size_t gone, pruned; /* totals of pass_result.losses and .pruned over the last minute */
 	bool conflicts;	     /* this node may have the only copy of files that it once received */

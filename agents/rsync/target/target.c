@@ -390,6 +390,7 @@ static void target_order(struct target *t, bool full)
 		.let_through = t->sync.stage == TARGET_SYNC_WAITS && t->sync.let_through,
 		.patient = t->failures < TARGET_FAILURES && t->deferrals < TARGET_DEFERRALS,
 		.unshare = t->repairs != 0,
+		.tolerant = t->attempts || (t->failures && t->last.outcome == OUTCOME_PARTIAL),
 		.low_space = t->low_space,
 		.gone = recent_deletions_sum(&t->gone, target_now()),
 		.pruned = recent_deletions_sum(&t->pruned, target_now()),
