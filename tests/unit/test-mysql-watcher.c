@@ -23,26 +23,22 @@ static const struct write_fence_facts well = {
 	.timeout = 10000,
 };
 
-static void expect(const struct write_fence_facts *view, enum write_fence_decision verdict,
-		   long long wait)
+static void expect(const struct write_fence_facts *facts, enum write_fence_decision decision)
 {
-	long long got = -2;
-
-	assert_int_equal(write_fence_decide(view, &got), verdict);
-	assert_int_equal(got, wait);
+	assert_int_equal(write_fence_decide(facts), decision);
 }
 
 static void test_calm(void **state)
 {
 	struct write_fence_facts v = well;
 
-	expect(&v, WRITE_FENCE_IDLE, -1);
+	expect(&v, WRITE_FENCE_WAIT);
 	v.lost = v.replaced = v.expired = true;
 	v.writes = false;
-	expect(&v, WRITE_FENCE_IDLE, -1);
+	expect(&v, WRITE_FENCE_WAIT);
 	v.writes = true;
 	v.enabled = false; /* no other node could take its place */
-	expect(&v, WRITE_FENCE_IDLE, -1);
+	expect(&v, WRITE_FENCE_WAIT);
 }
 
 static void test_signs(void **state)
@@ -50,13 +46,13 @@ static void test_signs(void **state)
 	struct write_fence_facts v = well;
 
 	v.lost = true;
-	expect(&v, WRITE_FENCE_STOP_WRITES, -1);
+	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = well;
 	v.replaced = true; /* also with quorum */
-	expect(&v, WRITE_FENCE_STOP_WRITES, -1);
+	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = well;
 	v.expired = true;
-	expect(&v, WRITE_FENCE_STOP_WRITES, -1);
+	expect(&v, WRITE_FENCE_STOP_WRITES);
 }
 
 /* Once the fence has started, it completes even if quorum returns. */
@@ -64,12 +60,14 @@ static void test_bound(void **state)
 {
 	struct write_fence_facts v = well;
 
+	v.lost = true;
 	v.retiring = 0;
-	expect(&v, WRITE_FENCE_STOP_WRITES, 10000);
+	expect(&v, WRITE_FENCE_WAIT);
+	v.lost = false;
 	v.retiring = 9999;
-	expect(&v, WRITE_FENCE_STOP_WRITES, 1);
+	expect(&v, WRITE_FENCE_WAIT);
 	v.retiring = 10000;
-	expect(&v, WRITE_FENCE_KILL, -1);
+	expect(&v, WRITE_FENCE_KILL);
 }
 
 static void take(struct peer_reports *reports, uint32_t node, uint32_t pid, const char *text)

@@ -13,69 +13,54 @@
 #define FORCE_ELECTION_TIME_MS 30000
 #define FORCE_ELECTION_EPOCH_GAP 1000
 
-static bool force_election_has_voted(const struct peer_report *reports, size_t count,
-				     const char *node)
-{
-	for (size_t i = 0; i < count; i++)
-		if (!strcmp(reports[i].vote.node, node) && reports[i].state != STATE_DOWN &&
-		    reports[i].settled)
-			return true;
-	return false;
-}
-
 /*
- * Returns whether a primary exists or a regular election would succeed. Without a primary, no node
- * can receive more commits, so every position counts as final.
+ * Returns -EALREADY if a primary exists or a regular election would succeed. Without a primary, no
+ * node can receive more commits, so every position counts as final.
  */
-static bool force_election_is_needless(const struct ledger *ledger,
-				       const struct peer_report *reports, size_t count,
-				       struct fault *fault)
+static int force_election_check_need(const struct ledger *ledger, const struct peer_report *reports,
+				     size_t count, struct fault *fault)
 {
 	struct election_vote votes[NODE_NAMES_MAX];
 	const struct election_vote *best = NULL;
-	struct fault ignored = FAULT_INIT;
 	struct node_names errant = {.count = 0};
-	size_t living = 0;
+	size_t running = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		if (reports[i].state == STATE_WRITER) {
-			(void)fault_set(fault, FAULT_GENERIC, -EALREADY,
-					"no election is needed: %s accepts writes",
-					reports[i].vote.node);
-			return true;
-		}
+		if (reports[i].state == STATE_WRITER)
+			return fault_set(fault, FAULT_GENERIC, -EALREADY,
+					 "no election is needed: %s accepts writes",
+					 reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			continue;
 		if (reports[i].errant)
 			(void)node_names_add(&errant, reports[i].vote.node);
-		votes[living] = reports[i].vote;
-		votes[living].epoch = ledger->epoch;
-		votes[living++].frozen = reports[i].settled;
+		votes[running] = reports[i].vote;
+		votes[running].epoch = ledger->epoch;
+		votes[running++].frozen = reports[i].settled;
 	}
 	for (size_t i = 0; i < count; i++) {
 		const char *node = reports[i].vote.node;
 		const enum election_outcome outcome =
-			election_decide(ledger, node, votes, living, &best, &ignored);
+			election_decide(ledger, node, votes, running, &best, NULL);
 
 		if ((outcome != ELECTION_WON && outcome != ELECTION_BEHIND) ||
 		    node_names_has(&errant, node) || node_names_has(&errant, best->node))
 			continue;
-		(void)fault_set(
+		return fault_set(
 			fault, FAULT_GENERIC, -EALREADY,
 			"%s can be elected without force; Pacemaker promotes it if constraints and fail counts allow",
 			node);
-		return true;
 	}
-	return false;
+	return 0;
 }
 
 int force_election_plan(const struct ledger *ledger, const struct peer_report *reports,
 			size_t count, struct ledger *ret_next, struct fault *fault)
 {
 	const struct election_vote *best = NULL;
-	struct node_names living = {.count = 0};
+	struct node_names survivors = {.count = 0};
 
-	if (force_election_is_needless(ledger, reports, count, fault))
+	if (force_election_check_need(ledger, reports, count, fault))
 		return -EALREADY;
 	for (size_t i = 0; i < count; i++) {
 		const struct election_vote *vote = &reports[i].vote;
@@ -88,7 +73,7 @@ int force_election_plan(const struct ledger *ledger, const struct peer_report *r
 				fault, FAULT_GENERIC, -ESTALE,
 				"%s has errant transactions: stop its instance to elect another node, or run STOP REPLICA; RESET REPLICA ALL on it to keep them and discard its relay log",
 				vote->node);
-		(void)node_names_add(&living, vote->node);
+		(void)node_names_add(&survivors, vote->node);
 		order = best ? gtid_compare(&vote->received, &best->received) : GTID_MORE;
 		if (order == GTID_DIVERGED)
 			return fault_set(
@@ -100,27 +85,31 @@ int force_election_plan(const struct ledger *ledger, const struct peer_report *r
 	}
 	if (!best)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "no running server can be elected");
-	*ret_next = ledger_elect(ledger, best->node, &living);
+	*ret_next = ledger_elect(ledger, best->node, &survivors);
 	ret_next->forced = true;
 	for (size_t i = 0; i < count; i++)
-		if (node_names_has(&living, reports[i].vote.node) &&
+		if (node_names_has(&survivors, reports[i].vote.node) &&
 		    gtid_covers(&reports[i].vote.received, &best->received))
 			(void)ledger_join(ret_next, best->node, reports[i].vote.node);
 	return 0;
 }
 
-static void force_election_explain(const char *instance, const struct ledger *ledger,
-				   const struct ledger *next, const struct peer_report *reports,
-				   size_t count)
+/* Prints what may be lost, and reads the administrator's answer. */
+static int force_election_confirm(const char *instance, const struct ledger *ledger,
+				  const struct ledger *next, const struct peer_report *reports,
+				  size_t count, struct fault *fault)
 {
+	struct node_names missing = ledger->acks;
+	char answer[64] = "";
+
+	for (size_t i = 0; i < count; i++)
+		if (reports[i].state != STATE_DOWN && reports[i].settled)
+			node_names_remove(&missing, reports[i].vote.node);
 	printf("%s has no primary because these nodes are down or cannot prove their data:",
 	       instance);
-	for (size_t i = 0; i < ledger->acks.count; i++)
-		if (!force_election_has_voted(reports, count, ledger->acks.names[i]))
-			printf(" %s%s", ledger->acks.names[i],
-			       strcmp(ledger->acks.names[i], ledger->writer) ?
-				       "" :
-				       " (the last primary)");
+	for (size_t i = 0; i < missing.count; i++)
+		printf(" %s%s", missing.names[i],
+		       strcmp(missing.names[i], ledger->writer) ? "" : " (the last primary)");
 	printf("\nPositions of the running servers:\n");
 	for (size_t i = 0; i < count; i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
@@ -136,33 +125,11 @@ static void force_election_explain(const char *instance, const struct ledger *le
 	       "Type " FORCE_ELECTION_WORD " to continue: ",
 	       next->writer);
 	(void)fflush(stdout);
-}
-
-static bool force_election_is_confirmed(void)
-{
-	char answer[64] = "";
-
-	if (!fgets(answer, sizeof(answer), stdin))
-		return false;
-	answer[strcspn(answer, "\r\n")] = '\0';
-	return !strcmp(answer, FORCE_ELECTION_WORD);
-}
-
-static int force_election_confirm(const char *instance, const struct ledger *ledger, char *answer,
-				  struct ledger *ret_next, struct fault *fault)
-{
-	struct peer_report reports[NODE_NAMES_MAX];
-	size_t count = peer_report_parse_lines(answer, GTID_MARIADB, reports);
-	int r = force_election_plan(ledger, reports, count, ret_next, fault);
-
-	if (!r) {
-		force_election_explain(instance, ledger, ret_next, reports, count);
-		if (!force_election_is_confirmed())
-			r = fault_set(fault, FAULT_GENERIC, -ECANCELED, "nothing was changed");
-	}
-	while (count)
-		peer_report_release(&reports[--count]);
-	return r;
+	if (fgets(answer, sizeof(answer), stdin))
+		answer[strcspn(answer, "\r\n")] = '\0';
+	return strcmp(answer, FORCE_ELECTION_WORD) ?
+		       fault_set(fault, FAULT_GENERIC, -ECANCELED, "nothing was changed") :
+		       0;
 }
 
 /*
@@ -213,12 +180,20 @@ int force_election(const char *instance, const char *socket)
 	struct fault fault = FAULT_INIT;
 	const struct ledger_store store = {instance, "", &deadline, &fault};
 	struct ledger ledger, next = {.epoch = 0};
+	struct peer_report reports[NODE_NAMES_MAX];
+	size_t count = 0;
 	int r = force_election_read(&store, &ledger);
 
 	if (!r)
 		r = control_ask(socket, "votes", &deadline, &answer, &fault);
+	if (!r) {
+		count = peer_report_parse_lines(answer.data, GTID_MARIADB, reports);
+		r = force_election_plan(&ledger, reports, count, &next, &fault);
+	}
 	if (!r)
-		r = force_election_confirm(instance, &ledger, answer.data, &next, &fault);
+		r = force_election_confirm(instance, &ledger, &next, reports, count, &fault);
+	while (count)
+		peer_report_release(&reports[--count]);
 	deadline = deadline_in(FORCE_ELECTION_TIME_MS);
 	if (!r)
 		r = force_election_write(&store, &ledger, &next);

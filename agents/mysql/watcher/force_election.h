@@ -8,11 +8,7 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/ledger/peer_report.h"
-
-struct fault;
 
 /*
  * Computes a replication state in which the surviving nodes, which `reports` describes, can elect a

@@ -16,18 +16,13 @@
 #define HEADROOM_STEP 16
 #define HEADROOM_MAX 128
 
-enum write_fence_decision write_fence_decide(const struct write_fence_facts *f, long long *ret_wait)
+enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
-	*ret_wait = -1;
-	if (f->retiring >= f->timeout)
-		return WRITE_FENCE_KILL;
-	if (f->retiring >= 0) {
-		*ret_wait = f->timeout - f->retiring;
-		return WRITE_FENCE_STOP_WRITES;
-	}
+	if (f->retiring >= 0)
+		return f->retiring >= f->timeout ? WRITE_FENCE_KILL : WRITE_FENCE_WAIT;
 	return f->writes && f->enabled && (f->lost || f->expired || f->replaced) ?
 		       WRITE_FENCE_STOP_WRITES :
-		       WRITE_FENCE_IDLE;
+		       WRITE_FENCE_WAIT;
 }
 
 /* Returns another node's report if it is recent, otherwise NULL. */

@@ -17,17 +17,12 @@ struct write_fence_facts {
 };
 
 enum write_fence_decision {
-	WRITE_FENCE_IDLE,	 /* nothing to do */
-	WRITE_FENCE_STOP_WRITES, /* start or continue refusing writes and disconnecting clients */
+	WRITE_FENCE_WAIT,	 /* nothing to do */
+	WRITE_FENCE_STOP_WRITES, /* start refusing writes and disconnecting clients */
 	WRITE_FENCE_KILL,	 /* kill the server and restart it as a replica */
 };
 
-/*
- * Decides whether to stop writes or kill the server. *ret_wait is the time in ms after which the
- * decision may change without any new event, or -1 if it cannot.
- */
-enum write_fence_decision write_fence_decide(const struct write_fence_facts *facts,
-					     long long *ret_wait);
+enum write_fence_decision write_fence_decide(const struct write_fence_facts *facts);
 
 /* The last word of the commit probe since a commit was seen. */
 enum probe_outcome {

@@ -136,6 +136,7 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->lost	 ? "quorum is lost" :
 				   "quorum was not confirmed in time");
 	w->fence.retiring_since = watcher_now();
+	(void)loop_timer_set(&w->fence.timer, facts->timeout);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
 	if (server_job_start(w, &plan, facts->timeout, &w->change))
@@ -147,26 +148,20 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 
 void write_fence_step(struct watcher *w)
 {
-	struct write_fence_facts facts = write_fence_facts(w);
-	long long wait = -1;
+	const struct write_fence_facts facts = write_fence_facts(w);
+	const enum write_fence_decision decision = write_fence_decide(&facts);
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writes && facts.retiring < 0) {
 		attribute_release(&w->fence.score);
 		w->fence.unrecorded = false;
 	}
-	if (write_fence_decide(&facts, &wait) == WRITE_FENCE_STOP_WRITES && facts.retiring < 0) {
+	if (decision == WRITE_FENCE_STOP_WRITES)
 		write_fence_stop_writes(w, &facts);
-		facts = write_fence_facts(w);
-	}
-	if (write_fence_decide(&facts, &wait) == WRITE_FENCE_KILL)
+	else if (decision == WRITE_FENCE_KILL)
 		write_fence_kill(w, "writes did not stop within retire_timeout");
 	if (w->fence.unrecorded)
 		write_fence_record(w);
-	if (wait >= 0)
-		(void)loop_timer_set(&w->fence.timer, wait);
-	else
-		loop_timer_clear(&w->fence.timer);
 }
 
 static void write_fence_due(void *data)
