@@ -37,6 +37,7 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
+#include "rsync/state/lineage.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
@@ -102,6 +103,10 @@ static bool tell_ring(const struct changes *changes, void *data)
 	return true;
 }
 
+static void ignore(void *data)
+{
+}
+
 static void tell_refilling(void *data)
 {
 	const struct here *here = data;
@@ -134,13 +139,16 @@ static void look_at_source(void *data)
 static int watch(struct here *here, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = tell_ring,
+					      .found_changes = ignore,
 					      .serving = say_ready,
 					      .failing = say_fault,
 					      .refilling = tell_refilling,
 					      .lost = tell_lost};
+	static const struct lineage lineage = {.at = {.generation = 7, .id = 1}};
 	int r = guard_mark(here->config->directory, 7, fault);
 
 	(void)loop_on_signal(here->setting.loop, SIGTERM, stop, here);
+	here->setting.lineage = &lineage;
 	loop_timer_init(&here->poll, here->setting.loop, look_at_source, here);
 	if (!r)
 		r = source_start(&here->setting, &here->address, &ops, here, &here->source, fault);

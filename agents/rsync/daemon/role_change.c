@@ -43,12 +43,6 @@ static void role_change_answer(struct server_request **request, int result,
 		server_answer(taken, 0, "done\n");
 }
 
-static void role_change_stop_source(struct role_change *c)
-{
-	inventory_stop(&c->inventory);
-	source_stop(&c->source);
-}
-
 static void role_change_start_target(struct role_change *c)
 {
 	struct fault fault = FAULT_INIT;
@@ -84,7 +78,6 @@ static bool role_change_announce(const struct changes *changes, void *data)
 	} while (from < changes->count && !changes->full);
 	if (!changes->full)
 		ledger->lineage.changed = *at;
-	inventory_note(&c->inventory, changes, c->role == ROLE_DEMOTING);
 	/* After a power failure, the state file must show that a node which had left is outdated. */
 	local_copy_checkpoint_soon(c->copy, c->checkpoint_due);
 	c->checkpoint_due = c->checkpoint_due && changes->full;
@@ -188,6 +181,7 @@ static void role_change_lost(const struct fault *fault, void *data)
 static int role_change_open_source(struct role_change *c, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = role_change_announce,
+					      .found_changes = role_change_found_files,
 					      .serving = role_change_serving,
 					      .failing = role_change_failing,
 					      .refilling = role_change_refilling,
@@ -297,7 +291,7 @@ static int role_change_check(struct role_change *c, struct fault *fault)
 
 static void role_change_give_up(struct role_change *c, int result, const struct fault *fault)
 {
-	role_change_stop_source(c);
+	source_stop(&c->source);
 	c->role = ROLE_TARGET;
 	c->failing = false;
 	log_line(&c->instance->log, LOG_ERR, "cannot become the source: %s", fault->reason);
@@ -370,7 +364,7 @@ void role_change_promote(struct role_change *c, struct server_request *request)
  */
 static void role_change_become_target(struct role_change *c, bool conflicts)
 {
-	role_change_stop_source(c);
+	source_stop(&c->source);
 	module_end_left(c->instance->loop);
 	c->role = ROLE_TARGET;
 	c->copy->ledger.conflicts = conflicts;
@@ -498,7 +492,7 @@ void role_change_step(struct role_change *c)
 		else if (c->promote && c->failing)
 			role_change_await_server(c);
 		else if (c->copy->unfit && c->source)
-			role_change_stop_source(c);
+			source_stop(&c->source);
 		else if (c->role == ROLE_DEMOTING)
 			role_change_try_to_demote(c);
 	}
@@ -517,11 +511,7 @@ void role_change_step_soon(struct role_change *c)
 void role_change_open(struct role_change *c)
 {
 	loop_timer_init(&c->step, c->instance->loop, role_change_step_now, c);
-	c->inventory = (struct inventory){.setting = &c->instance->setting,
-					  .lineage = &c->copy->ledger.lineage,
-					  .found = role_change_found_files,
-					  .data = c};
-	inventory_open(&c->inventory);
+	c->instance->setting.lineage = &c->copy->ledger.lineage;
 }
 
 void role_change_pause(struct role_change *c)
@@ -538,7 +528,6 @@ void role_change_leave(struct role_change *c, struct handover *handover)
 	if (!c->paused)
 		return;
 	handover_add(handover, "sequence", (long long)c->copy->ledger.lineage.at.sequence);
-	inventory_stop(&c->inventory);
 	source_leave(&c->source, handover);
 }
 
@@ -565,7 +554,7 @@ void role_change_continue(struct role_change *c)
 void role_change_close(struct role_change *c)
 {
 	loop_timer_clear(&c->step);
-	role_change_stop_source(c);
+	source_stop(&c->source);
 }
 
 void role_change_suspend(struct role_change *c)
@@ -575,7 +564,7 @@ void role_change_suspend(struct role_change *c)
 	if (!c->source)
 		return;
 	log_line(&c->instance->log, LOG_WARNING, "no quorum: no longer serving the directory");
-	role_change_stop_source(c);
+	source_stop(&c->source);
 }
 
 void role_change_resume(struct role_change *c)
@@ -608,7 +597,7 @@ void role_change_roll_back(struct role_change *c, struct server_request *request
 				      "rollback requires mode=snapshot");
 		return;
 	}
-	role_change_stop_source(c);
+	source_stop(&c->source);
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
 		r = role_change_mark(c, c->copy->ledger.lineage.at.generation, &fault);

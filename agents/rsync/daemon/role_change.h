@@ -12,9 +12,9 @@
 #include <stdint.h>
 
 #include "daemon/loop.h"
-#include "rsync/source/inventory.h"
 
 struct cluster;
+struct fault;
 struct follower;
 struct handover;
 struct instance;
@@ -39,8 +39,7 @@ struct role_change {
 
 	enum node_role role;
 	struct source *source; /* while the node is the source and there is quorum */
-	struct inventory inventory;
-	uint32_t certified;  /* MESSAGE_NAMED and MESSAGE_ADDRESSED, from the certificate */
+	uint32_t certified;    /* MESSAGE_NAMED and MESSAGE_ADDRESSED, from the certificate */
 	bool paused;	     /* the source announces itself as a target; see role_change_pause() */
 	bool checkpoint_due; /* at the next change, because the membership has changed */
 	bool failing;	     /* the source has a problem, described in local_copy.text */

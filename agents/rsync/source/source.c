@@ -6,7 +6,6 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/attr.h"
 #include "base/deadline.h"
@@ -14,14 +13,14 @@
 #include "base/inet.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
+#include "rsync/source/flush.h"
+#include "rsync/source/inventory.h"
 #include "rsync/source/module.h"
 #include "rsync/state/changes.h"
-#include "rsync/state/guard.h"
-#include "rsync/state/replaced.h"
-#include "rsync/state/setting.h"
-#include "rsync/source/flush.h"
-#include "rsync/state/own_directory.h"
 #include "rsync/state/entry.h"
+#include "rsync/state/guard.h"
+#include "rsync/state/own_directory.h"
+#include "rsync/state/setting.h"
 #include "rsync/state/survey.h"
 #include "rsync/state/trusted_path.h"
 
@@ -43,9 +42,10 @@ struct source {
 	const struct source_ops *ops;
 	void *data;
 	struct tree *tree; /* NULL: the directory was removed, and may come back */
+	int top;	   /* the watched directory; open while `tree` is */
 	struct module *module;
 	struct changes changes;
-	struct replaced_log replaced;
+	struct inventory inventory;
 	struct guard_anchor anchor;
 	/* the generation in the directory's token when serving started */
 	uint64_t generation;
@@ -91,7 +91,9 @@ static void source_close_tree(struct source *s)
 	if (s->tree)
 		loop_unwatch(s->setting->loop, tree_fd(s->tree));
 	tree_close(&s->tree);
-	replaced_log_pause(&s->replaced);
+	inventory_leave(&s->inventory);
+	attr_close(&s->top);
+	s->top = -1;
 }
 
 static void source_end_flush(struct source *s)
@@ -168,8 +170,8 @@ static void source_mark(void *data)
 	if (source_check_directory(s, &fault) == GUARD_UNMARKED &&
 	    guard_mark(s->setting->config->directory, s->generation, &fault))
 		s->ops->failing(&fault, s->data);
-	s->replaced.unsaved = true;
-	replaced_log_save(&s->replaced);
+	s->inventory.unsaved = true;
+	inventory_save(&s->inventory);
 }
 
 /*
@@ -198,7 +200,7 @@ static bool source_has_tree(struct source *s)
 	if (r != GUARD_SERVED)
 		return false;
 	if (!s->unmarked)
-		replaced_log_save(&s->replaced);
+		inventory_save(&s->inventory);
 	if (s->emptied) {
 		tree_rest(s->tree);
 		s->emptied = 0;
@@ -231,22 +233,25 @@ static bool source_expects_more(struct source *s)
 	return false;
 }
 
-static bool source_send_full(const struct source *s)
+static bool source_send_changes(struct source *s, const struct changes *changes)
 {
-	const struct changes everything = {.full = true};
+	if (!s->ops->announce(changes, s->data))
+		return false;
+	inventory_note_announced(&s->inventory, changes);
+	return true;
+}
 
-	return s->ops->announce(&everything, s->data);
+static bool source_send_full(struct source *s)
+{
+	return source_send_changes(s, &(const struct changes){.full = true});
 }
 
 static bool source_has_hard_link(const struct source *s, const struct changes *changes)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
-	AUTO_CLOSE int top = -1;
 
-	if (trusted_path_open(s->setting->config->directory, &top, NULL))
-		return false;
 	for (size_t i = 0; i < changes->count; i++)
-		if (!entry_open(top, changes->items[i].path, &e) && entry_is_file(&e) &&
+		if (!entry_open(s->top, changes->items[i].path, &e) && entry_is_file(&e) &&
 		    e.st.stx_nlink > 1)
 			return true;
 	return false;
@@ -256,11 +261,11 @@ static bool source_has_hard_link(const struct source *s, const struct changes *c
  * Announces the changes. An event reports only one name of a hard-linked file, so a full comparison
  * is requested to find the others.
  */
-static bool source_send(const struct source *s, const struct changes *changes)
+static bool source_send(struct source *s, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		survey_note_change(s->setting->survey, changes->items[i].path);
-	return s->ops->announce(changes, s->data) &&
+	return source_send_changes(s, changes) &&
 	       (!s->setting->config->hard_links || !source_has_hard_link(s, changes) ||
 		source_send_full(s));
 }
@@ -391,7 +396,7 @@ static void source_step(void *data)
 		(void)source_has_tree(s);
 		return;
 	}
-	replaced_log_note(&s->replaced, &seen);
+	inventory_note_events(&s->inventory, &seen);
 	source_tell_blind(s);
 	source_tell_replaced(s);
 	if (r == TREE_MORE)
@@ -421,7 +426,7 @@ static void source_flush_step(void *data)
 	}
 	if (!s->changes.full)
 		changes_add_all(&s->open_files, &s->changes);
-	if ((s->open_files.count && !s->ops->announce(&s->open_files, s->data)) ||
+	if ((s->open_files.count && !source_send_changes(s, &s->open_files)) ||
 	    !source_send_full(s)) {
 		(void)loop_timer_set(&s->flush_step, SOURCE_AGAIN_MS);
 		return;
@@ -435,6 +440,7 @@ void source_flush(struct source *s)
 {
 	source_end_flush(s);
 	s->flushed = false;
+	s->inventory.final = true;
 	if (s->module && !flush_open(s->setting, &s->flush))
 		(void)loop_timer_set(&s->flush_step, 0);
 }
@@ -475,7 +481,10 @@ static int source_open_tree(struct source *s, struct fault *fault)
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", config->directory,
 				 strerror(-r));
-	replaced_log_save(&s->replaced);
+	r = trusted_path_open(config->directory, &s->top, fault);
+	if (r)
+		return r;
+	inventory_enter(&s->inventory, s->top, !s->refilling);
 	r = tree_open(config->directory, s->setting->filter, config->fanotify, &s->tree, fault);
 	if (!r)
 		r = loop_watch(s->setting->loop, tree_fd(s->tree), POLLIN, source_readable, s);
@@ -520,7 +529,6 @@ static int source_adopt(struct source *s, struct fault *fault)
 		source_begin_refilling(s);
 	module_stop(&s->module);
 	s->serving = false;
-	s->replaced.record.everything = time(NULL);
 	r = guard_mark(s->setting->config->directory, s->generation, fault);
 	if (!r)
 		r = source_open_tree(s, fault);
@@ -540,6 +548,7 @@ int source_start(const struct setting *setting, const struct inet *address,
 			     .address = *address,
 			     .ops = ops,
 			     .data = data,
+			     .top = -1,
 			     .open_files = CHANGES_INIT(CHANGES_UNLIMITED),
 			     .changes = CHANGES_INIT((size_t)setting->config->list_max)};
 	loop_timer_init(&s->step, setting->loop, source_step, s);
@@ -548,7 +557,7 @@ int source_start(const struct setting *setting, const struct inet *address,
 	loop_timer_init(&s->mark, setting->loop, source_mark, s);
 	loop_timer_init(&s->rest, setting->loop, source_rest, s);
 	survey_set_role(setting->survey, true);
-	replaced_log_open(&s->replaced, setting);
+	inventory_open(&s->inventory, setting, ops->found_changes, data);
 	r = source_open(s, fault);
 	if (!r)
 		*ret_source = TAKE(s);
@@ -569,7 +578,7 @@ void source_stop(struct source **source)
 	source_end_flush(s);
 	changes_release(&s->changes);
 	survey_set_role(s->setting->survey, false);
-	replaced_log_close(&s->replaced);
+	inventory_close(&s->inventory);
 	free(s);
 	*source = NULL;
 }

@@ -5,6 +5,7 @@
 struct filter;
 struct history;
 struct hooks;
+struct lineage;
 struct log;
 struct loop;
 struct receipts_basis;
@@ -18,6 +19,7 @@ struct setting {
 	struct hooks *hooks;		    /* may be NULL */
 	struct history *history;	    /* what earlier passes did */
 	const struct receipts_basis *basis; /* may be NULL */
+	const struct lineage *lineage;	    /* the history of the local copy */
 	struct survey *survey;		    /* may be NULL */
 	const struct log *log;		    /* used to log saved conflicts; may be NULL */
 	/*
