@@ -60,7 +60,7 @@ static void read_as_relay_log(int fd)
 		return;
 	(void)relay_scan(&relay, "relay.000002", &second);
 	demand(gtid_size(&relay.received) >= 3);
-	demand(!relay.undrained || (*relay.file && relay.position >= 4));
+	demand(!relay.count || (*relay.file && relay.position >= 4));
 }
 
 static void read_sequence(int fd, size_t offset)

@@ -80,7 +80,7 @@ static void reading_relay_logs_ends(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_RELAY struct relay relay = {.undrained = false};
+	AUTO_RELAY struct relay relay = {.count = 0};
 	struct fault fault = FAULT_INIT;
 	struct logfile_set logs;
 
@@ -94,14 +94,14 @@ static void no_index_is_nothing_received(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_RELAY struct relay relay = {.undrained = true};
+	AUTO_RELAY struct relay relay = {.count = 1};
 	const struct logfile_set logs = {.index = scratch_path(scratch, "relay.index"),
 					 .user = user};
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(relay_read(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
-	assert_false(relay.undrained);
+	assert_false(relay.count);
 }
 
 int main(void)

@@ -302,7 +302,7 @@ int errant_keep(struct context *ctx, const struct binlog_state *theirs)
 			"cannot identify errant transactions without the GTID history of another node");
 	r = relay_read_tail(&e.tail, &e.logs, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.tail.undrained ? r : errant_save(&e);
+		return r || !e.tail.count ? r : errant_save(&e);
 	*ctx->fault = FAULT_INIT;
 	return errant_copy_files(&e, e.files.count - 1, ERRANT_ENCRYPTED);
 }
@@ -446,7 +446,7 @@ static int errant_rollback_mariadb(struct errant *e, const struct view *primary)
 
 	if (!r)
 		r = errant_find(e, primary);
-	if (!r && (!e->tail.undrained || e->tail.count < (uint64_t)ctx->view.errant))
+	if (!r && (!e->tail.count || e->tail.count < (uint64_t)ctx->view.errant))
 		r = errant_refuse(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_remove(e);

@@ -290,7 +290,7 @@ static int replica_may_have_restarted(struct context *ctx)
 
 int replica_record_unlogged(struct context *ctx)
 {
-	AUTO_RELAY struct relay pending = {.undrained = false};
+	AUTO_RELAY struct relay pending = {.count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_set logs;
 	uint64_t appliers;
@@ -322,7 +322,7 @@ int replica_record_unlogged(struct context *ctx)
  */
 static int replica_replay(struct context *ctx)
 {
-	AUTO_RELAY struct relay relay = {.undrained = false};
+	AUTO_RELAY struct relay relay = {.count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_set logs;
@@ -331,7 +331,7 @@ static int replica_replay(struct context *ctx)
 	if (r || !logs.index)
 		return r;
 	r = relay_read(&relay, &logs, &ctx->view.executed, &ctx->view.binlog_state, ctx->fault);
-	if (r || !relay.undrained)
+	if (r || !relay.count)
 		return r;
 	sql_quote(&file, basename(relay.file));
 	log_line(&ctx->call->log, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.file,

@@ -42,27 +42,18 @@
 
 /* The index ------------------------------------------------------------------------------------ */
 
-static int logfile_read_index(const struct logfile_set *set, struct buf *text, struct fault *fault)
+int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
 	int r = owned_file_open(set->index, set->user, &fd);
 
-	if (!r)
-		r = file_read_open(fd, LOGFILE_INDEX_LIMIT, text);
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read log index %s: %s", set->index,
-			     strerror(-r)) :
-		   0;
-}
-
-int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
-{
-	int r;
-
 	list->text = BUF_INIT;
-	r = logfile_read_index(set, &list->text, fault);
-	if (r || !list->text.length)
-		return r;
-	list->names = calloc(list->text.length, sizeof(*list->names));
+	if (!r)
+		r = file_read_open(fd, LOGFILE_INDEX_LIMIT, &list->text);
+	if (r)
+		return fault_set(fault, FAULT_GENERIC, r, "cannot read log index %s: %s",
+				 set->index, strerror(-r));
+	list->names = calloc(list->text.length + 1, sizeof(*list->names));
 	if (!list->names)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	for (char *rest = list->text.data, *line; (line = strsep(&rest, "\n"));)
@@ -106,7 +97,7 @@ int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
 
 /* Events --------------------------------------------------------------------------------------- */
 
-uint32_t binlog_u32(const uint8_t *bytes)
+static uint32_t binlog_u32(const uint8_t *bytes)
 {
 	uint32_t number;
 
@@ -278,7 +269,8 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 	return reader->encrypted && !(reader->logs && reader->logs->sql) ? -EOPNOTSUPP : 1;
 }
 
-void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
+/* Skips forward to the event at `offset`; never moves backward. Call it after the second read, which detects encryption. */
+static void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
 {
 	if (offset <= reader->position)
 		return;
@@ -451,32 +443,18 @@ bool binlog_has_all(const struct binlog_search *search)
 	return true;
 }
 
-/* Skips a keyword (case-insensitive) and trailing white space. Returns whether it matched. */
-static bool binlog_word(const char **text, const char *end, const char *word)
-{
-	const size_t length = strlen(word);
-
-	if ((size_t)(end - *text) < length || strncasecmp(*text, word, length) != 0)
-		return false;
-	*text += length;
-	while (*text < end && isspace((unsigned char)**text))
-		(*text)++;
-	return true;
-}
-
 /*
  * Notes a CREATE DATABASE statement. The server logs it with the new database as the default one.
  */
-static void binlog_take(struct binlog_search *search, const struct binlog_query *query)
+static void binlog_take(struct binlog_search *search, struct binlog_query *query)
 {
-	const char *text = query->text, *end = text + query->text_length;
 	const size_t size = query->database_length;
 
-	if (!size || !binlog_word(&text, end, "CREATE"))
+	if (!size || !binlog_query_take(query, "CREATE"))
 		return;
-	if (binlog_word(&text, end, "OR"))
-		(void)binlog_word(&text, end, "REPLACE");
-	if (!binlog_word(&text, end, "DATABASE") && !binlog_word(&text, end, "SCHEMA"))
+	if (binlog_query_take(query, "OR"))
+		(void)binlog_query_take(query, "REPLACE");
+	if (!binlog_query_take(query, "DATABASE") && !binlog_query_take(query, "SCHEMA"))
 		return;
 	for (size_t i = 0; i < search->count; i++)
 		if (strlen(search->names[i]) == size &&

@@ -8,8 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#include "base/num.h"
+#include <sys/param.h>
 
 #define GTID_UUID_LENGTH 36
 #define GTID_TAG_MAX 32
@@ -105,29 +104,35 @@ static const char *gtid_number(const char *text, uint64_t limit, uint64_t *ret_n
 	return text;
 }
 
-static const char *gtid_parse_mariadb(struct gtid_set *set, const char *text, int *error)
+/* Parses "DOMAIN-SERVER-SEQUENCE". Returns the text after it, or NULL. */
+static const char *gtid_parse_id(const char *text, struct binlog_state_end *ret_id)
 {
-	struct gtid_range range = {.from = 1};
-	uint64_t domain = 0, server = 0;
+	uint64_t domain = 0, server = 0, sequence = 0;
 
 	text = gtid_number(text, UINT32_MAX, &domain);
-	if (text && *text == '-')
-		text = gtid_number(text + 1, UINT32_MAX, &server);
-	else
-		text = NULL;
-	if (text && *text == '-')
-		text = gtid_number(text + 1, GTID_NUMBER_MAX, &range.to);
-	else
-		text = NULL;
-	if (!text)
+	text = text && *text == '-' ? gtid_number(text + 1, UINT32_MAX, &server) : NULL;
+	text = text && *text == '-' ? gtid_number(text + 1, GTID_NUMBER_MAX, &sequence) : NULL;
+	*ret_id = (struct binlog_state_end){(uint32_t)domain, (uint32_t)server, sequence};
+	return text;
+}
+
+static int gtid_append_id(struct gtid_set *set, const struct binlog_state_end *id)
+{
+	return gtid_append(set, &(struct gtid_range){.domain = id->domain,
+						     .server = id->server,
+						     .from = 1,
+						     .to = id->sequence});
+}
+
+static const char *gtid_parse_mariadb(struct gtid_set *set, const char *text, int *error)
+{
+	struct binlog_state_end id;
+
+	text = gtid_parse_id(text, &id);
+	if (!text || gtid_last(set, id.domain).to)
 		return NULL;
-	range.domain = (uint32_t)domain;
-	range.server = (uint32_t)server;
-	for (size_t i = 0; i < set->count; i++)
-		if (set->ranges[i].domain == range.domain)
-			return NULL;
-	if (range.to) /* 0 is the position before the domain's first transaction */
-		*error = gtid_append(set, &range);
+	if (id.sequence) /* 0 is the position before the domain's first transaction */
+		*error = gtid_append_id(set, &id);
 	return text;
 }
 
@@ -434,8 +439,7 @@ int binlog_state_put(struct binlog_state *state, const struct binlog_state_end *
 	struct binlog_state_end *known = binlog_state_find(state, end->domain, end->server), *ends;
 
 	if (known) {
-		if (end->sequence > known->sequence)
-			known->sequence = end->sequence;
+		known->sequence = MAX(known->sequence, end->sequence);
 		return 0;
 	}
 	if (state->count == BINLOG_STATE_MAX)
@@ -448,35 +452,17 @@ int binlog_state_put(struct binlog_state *state, const struct binlog_state_end *
 	return 0;
 }
 
-/* Parses one GTID, "DOMAIN-SERVER-SEQUENCE". */
-static int binlog_state_read(char *text, struct binlog_state_end *end)
-{
-	long long domain, server, sequence;
-	char *rest = text;
-	const char *first = strsep(&rest, "-"), *second = strsep(&rest, "-");
-
-	if (!second || !rest || num_parse(first, 0, UINT32_MAX, &domain) ||
-	    num_parse(second, 0, UINT32_MAX, &server) ||
-	    num_parse(rest, 0, GTID_NUMBER_MAX, &sequence))
-		return -EINVAL;
-	*end = (struct binlog_state_end){(uint32_t)domain, (uint32_t)server, (uint64_t)sequence};
-	return 0;
-}
-
 int binlog_state_add(struct binlog_state *state, const char *text)
 {
 	AUTO_BINLOG_STATE struct binlog_state more = BINLOG_STATE_INIT;
-	AUTO_FREE char *copy = strdup(text);
-	char *rest = copy, *piece;
 	struct binlog_state_end end;
-	int r = copy ? 0 : -ENOMEM;
+	int r = 0;
 
-	if (!r && !*text)
-		return 0;
-	while (!r && (piece = strsep(&rest, ","))) {
-		r = binlog_state_read(piece + strspn(piece, " \n"), &end);
-		if (!r)
-			r = binlog_state_put(&more, &end);
+	for (const char *at = *text ? text : NULL; !r && at; at = *at ? at + 1 : NULL) {
+		at = gtid_parse_id(at + strspn(at, " \n"), &end);
+		if (!at || (*at && *at != ','))
+			return -EINVAL;
+		r = binlog_state_put(&more, &end);
 	}
 	for (size_t i = 0; !r && i < more.count; i++)
 		r = binlog_state_put(state, &more.ends[i]);
@@ -536,30 +522,20 @@ bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog
 int binlog_state_common(const struct binlog_state *mine, const struct binlog_state *theirs,
 			struct gtid_set *ret_common)
 {
-	AUTO_BINLOG_STATE struct binlog_state last = BINLOG_STATE_INIT; /* one entry per domain */
-	AUTO_BUF struct buf text = BUF_INIT;
-
+	gtid_release(ret_common);
 	for (size_t i = 0; i < mine->count; i++) {
-		const struct binlog_state_end *end = &mine->ends[i];
-		const uint64_t known = binlog_state_sequence(theirs, end->domain, end->server);
-		struct binlog_state_end both = {end->domain, end->server,
-						known < end->sequence ? known : end->sequence};
-		struct binlog_state_end *best = NULL;
+		struct binlog_state_end end = mine->ends[i];
+		const uint64_t known = binlog_state_sequence(theirs, end.domain, end.server);
 
+		end.sequence = MIN(end.sequence, known);
 		if (!known)
 			return -ENODATA;
-		for (size_t k = 0; k < last.count; k++)
-			if (last.ends[k].domain == both.domain)
-				best = &last.ends[k];
-		if (best && best->sequence < both.sequence)
-			*best = both;
-		else if (!best && binlog_state_put(&last, &both))
+		if (end.sequence > gtid_last(ret_common, end.domain).to &&
+		    gtid_append_id(ret_common, &end))
 			return -ENOMEM;
+		gtid_settle(ret_common);
 	}
-	for (size_t i = 0; i < last.count; i++)
-		buf_addf(&text, "%s%" PRIu32 "-%" PRIu32 "-%" PRIu64, i ? "," : "",
-			 last.ends[i].domain, last.ends[i].server, last.ends[i].sequence);
-	return buf_error(&text) ? -ENOMEM : gtid_parse(ret_common, text.data);
+	return 0;
 }
 
 static int binlog_state_order(const void *a, const void *b)
@@ -580,8 +556,7 @@ void binlog_state_print_common(const struct binlog_state *mine, const struct bin
 		struct binlog_state_end end = mine->ends[i];
 		const uint64_t known = binlog_state_sequence(theirs, end.domain, end.server);
 
-		if (known < end.sequence)
-			end.sequence = known;
+		end.sequence = MIN(end.sequence, known);
 		if (known && binlog_state_put(&both, &end))
 			text->error = -ENOMEM;
 	}

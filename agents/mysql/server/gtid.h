@@ -81,7 +81,7 @@ int gtid_copy(struct gtid_set *set, const struct gtid_set *other);
 
 /*
  * Computes the transactions in `mine` that `theirs` lacks. In a MariaDB domain, a last transaction
- * from a different server counts as missing. Returns 0 or -ENOMEM.
+ * from a different server counts as missing. `ret_errant` may be `mine`. Returns 0 or -ENOMEM.
  */
 int gtid_errant(const struct gtid_set *mine, const struct gtid_set *theirs,
 		struct gtid_set *ret_errant);

@@ -36,16 +36,9 @@ static bool relay_ends(const struct binlog_event *event)
 
 static bool relay_closes(const struct relay_group *group, const struct binlog_event *event)
 {
-	switch (event->type) {
-	case BINLOG_XID:
-	case BINLOG_XA_PREPARE:
-	case BINLOG_MARIADB_QUERY_COMPRESSED:
-		return event->type != BINLOG_MARIADB_QUERY_COMPRESSED || group->gtid.standalone;
-	case BINLOG_QUERY:
+	if (event->type == BINLOG_QUERY || event->type == BINLOG_MARIADB_QUERY_COMPRESSED)
 		return group->gtid.standalone || relay_ends(event);
-	default:
-		return false;
-	}
+	return event->type == BINLOG_XID || event->type == BINLOG_XA_PREPARE;
 }
 
 static void relay_open_group(struct relay_group *group, const struct binlog_event *event,
@@ -69,9 +62,8 @@ static void relay_mark(struct relay *relay, const char *text)
 	if (group->irreversible && !group->maintenance && !relay->irreversible)
 		relay->irreversible = relay->count;
 	(void)snprintf(relay->to, sizeof(relay->to), "%s", text);
-	if (relay->undrained)
+	if (relay->count > 1)
 		return;
-	relay->undrained = true;
 	(void)snprintf(relay->from, sizeof(relay->from), "%s", text);
 	(void)snprintf(relay->file, sizeof(relay->file), "%s", group->file);
 	relay->position = group->position;
@@ -85,7 +77,7 @@ static void relay_take_tail(struct relay *relay, const char *text)
 	if (binlog_state_sequence(relay->known, group->gtid.domain, group->gtid.server) <
 	    group->gtid.sequence)
 		relay_mark(relay, text);
-	else if (relay->undrained)
+	else if (relay->count)
 		relay->interleaved = true;
 	else
 		relay->before = true;
@@ -99,7 +91,7 @@ static int relay_skip(struct relay *relay, const char *text)
 {
 	const struct relay_group *group = &relay->group;
 
-	if (!relay->executed || relay->undrained ||
+	if (!relay->executed || relay->count ||
 	    binlog_state_sequence(relay->executed, group->gtid.domain, group->gtid.server) >=
 		    group->gtid.sequence)
 		return 0;
@@ -131,7 +123,7 @@ static int relay_take(struct relay *relay)
 }
 
 /* Handles an event after a GTID event, up to the end of the transaction. */
-static int relay_go_on(struct relay *relay, const struct binlog_event *event)
+static int relay_continue(struct relay *relay, const struct binlog_event *event)
 {
 	struct relay_group *group = &relay->group;
 
@@ -158,7 +150,7 @@ int relay_scan(struct relay *relay, const char *name, struct binlog_reader *read
 		if (event.type == BINLOG_MARIADB_GTID)
 			relay_open_group(&relay->group, &event, name);
 		else
-			r = relay_go_on(relay, &event);
+			r = relay_continue(relay, &event);
 		if (r < 0)
 			break;
 	}

@@ -39,7 +39,7 @@ struct relay_group {
 struct relay {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received;
-	bool undrained; /* the files contain unapplied (or errant) transactions */
+	uint64_t count; /* the number of unapplied (or errant) transactions in the files */
 	/* The file that contains the first of them, as named in the index. */
 	char file[RELAY_NAME_MAX];
 	uint64_t position; /* the byte offset of that transaction */
@@ -56,7 +56,6 @@ struct relay {
 	 * `received` stays empty.
 	 */
 	const struct binlog_state *known;
-	uint64_t count;	      /* number of transactions */
 	uint64_t maintenance; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
 	uint64_t irreversible;

@@ -23,33 +23,33 @@ static bool setting_is_off(const char *value)
 	       !strcasecmp(value, "false") || !strcasecmp(value, "no");
 }
 
-static int setting_on(const char *value, const char *wanted)
+static bool setting_on(const char *value, const char *wanted)
 {
 	return value && !setting_is_off(value);
 }
 
-static int setting_off(const char *value, const char *wanted)
+static bool setting_off(const char *value, const char *wanted)
 {
 	return !value || setting_is_off(value);
 }
 
-static int setting_is(const char *value, const char *wanted)
+static bool setting_is(const char *value, const char *wanted)
 {
 	return !value || !strcasecmp(value, wanted);
 }
 
-static int setting_is_not(const char *value, const char *wanted)
+static bool setting_is_not(const char *value, const char *wanted)
 {
 	return !value || strcasecmp(value, wanted) != 0;
 }
 
-static int setting_there(const char *value, const char *wanted)
+static bool setting_exists(const char *value, const char *wanted)
 {
 	return value != NULL;
 }
 
 /* 0 keeps the logs forever. A day of logs lets a node catch up after an overnight outage. */
-static int setting_keeps(const char *value, const char *wanted)
+static bool setting_keeps(const char *value, const char *wanted)
 {
 	long long number = 0;
 
@@ -58,7 +58,7 @@ static int setting_keeps(const char *value, const char *wanted)
 	return !number || number >= SETTING_DAY_S;
 }
 
-static int setting_reachable(const char *value, const char *wanted)
+static bool setting_reachable(const char *value, const char *wanted)
 {
 	return !value || (strncmp(value, "127.", 4) != 0 && strcmp(value, "::1") != 0 &&
 			  strcasecmp(value, "localhost") != 0);
@@ -66,213 +66,83 @@ static int setting_reachable(const char *value, const char *wanted)
 
 #define SETTING_FILTERED                                                                           \
 	"filtered or skipped transactions are lost when a replica is promoted; remove this option"
-#define SETTING_FILTER(name)                                                                       \
-	{                                                                                          \
-		name, NULL, {NULL, NULL}, setting_off, NULL, SETTING_REPLICA, true,                \
-			SETTING_FILTERED                                                           \
-	}
 
 static const struct setting_rule setting_rules[] = {
-	{"log_bin",
-	 NULL,
-	 {"OFF", "ON"},
-	 setting_on,
-	 NULL,
-	 SETTING_REPLICA,
-	 true,
-	 "replication requires the binary log; set log_bin=binlog"},
-	{"log_slave_updates",
-	 "log_replica_updates",
-	 {"OFF", "ON"},
-	 setting_on,
-	 NULL,
-	 SETTING_REPLICA,
-	 true,
-	 "other nodes cannot catch up from a promoted replica; set it to ON"},
-	{"server_id",
-	 NULL,
-	 {"1", "1"},
-	 setting_on,
-	 NULL,
-	 SETTING_REPLICA,
-	 true,
-	 "replication requires a unique, non-zero server_id"},
-	{"skip_networking",
-	 NULL,
-	 {"OFF", "OFF"},
-	 setting_off,
-	 NULL,
-	 SETTING_REPLICA,
-	 true,
-	 "the other nodes cannot connect to this server; remove this option"},
+	{"log_bin", "replication requires the binary log; set log_bin=binlog", .meets = setting_on,
+	 .needed = true, .mariadb = "OFF", .mysql = "ON"},
+	{"log_slave_updates", "other nodes cannot catch up from a promoted replica; set it to ON",
+	 .meets = setting_on, .needed = true, .mariadb = "OFF", .mysql = "ON",
+	 .also = "log_replica_updates"},
+	{"server_id", "replication requires a unique, non-zero server_id", .meets = setting_on,
+	 .needed = true, .mariadb = "1", .mysql = "1"},
+	{"skip_networking", "the other nodes cannot connect to this server; remove this option",
+	 .meets = setting_off, .needed = true, .mariadb = "OFF", .mysql = "OFF"},
 	{"bind_address",
-	 NULL,
-	 {NULL, NULL},
-	 setting_reachable,
-	 NULL,
-	 SETTING_REMOTE,
-	 true,
-	 "the other nodes cannot connect to this server; bind to its address in node_list"},
-	{"gtid_mode",
-	 NULL,
-	 {NULL, "OFF"},
-	 setting_is,
-	 "ON",
-	 SETTING_GTID,
-	 true,
-	 "positions are compared by GTID; set gtid_mode=ON"},
-	{"enforce_gtid_consistency",
-	 NULL,
-	 {NULL, "OFF"},
-	 setting_is,
-	 "ON",
-	 SETTING_GTID,
-	 true,
-	 "gtid_mode=ON requires this option; set it to ON"},
+	 "the other nodes cannot connect to this server; bind to its address in node_list",
+	 .meets = setting_reachable, .needed = true, .of = SETTING_REMOTE},
+	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .meets = setting_is,
+	 .wanted = "ON", .needed = true, .of = SETTING_GTID, .mysql = "OFF"},
+	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
+	 .meets = setting_is, .wanted = "ON", .needed = true, .of = SETTING_GTID, .mysql = "OFF"},
 	{"rpl_semi_sync_source_enabled",
-	 "rpl_semi_sync_master_enabled",
-	 {NULL, NULL},
-	 setting_there,
-	 NULL,
-	 SETTING_MYSQL,
-	 true,
-	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so"},
+	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so",
+	 .meets = setting_exists, .needed = true, .of = SETTING_MYSQL,
+	 .also = "rpl_semi_sync_master_enabled"},
 	{"rpl_semi_sync_replica_enabled",
-	 "rpl_semi_sync_slave_enabled",
-	 {NULL, NULL},
-	 setting_there,
-	 NULL,
-	 SETTING_MYSQL,
-	 true,
-	 "the semi-synchronous replica plugin is required; set plugin_load_add=semisync_replica.so"},
+	 "the semi-synchronous replica plugin is required; set plugin_load_add=semisync_replica.so",
+	 .meets = setting_exists, .needed = true, .of = SETTING_MYSQL,
+	 .also = "rpl_semi_sync_slave_enabled"},
 	{"clone_ddl_timeout",
-	 NULL,
-	 {NULL, NULL},
-	 setting_there,
-	 NULL,
-	 SETTING_CLONE,
-	 false,
-	 "resync=clone requires the clone plugin on every node; set plugin_load_add=mysql_clone.so"},
+	 "resync=clone requires the clone plugin on every node; set plugin_load_add=mysql_clone.so",
+	 .meets = setting_exists, .of = SETTING_CLONE},
 	{"innodb_force_recovery",
-	 NULL,
-	 {"0", "0"},
-	 setting_off,
-	 NULL,
-	 SETTING_SERVER,
-	 true,
-	 "this mode is for data recovery and can block writes; remove this option"},
-	SETTING_FILTER("replicate_do_db"),
-	SETTING_FILTER("replicate_do_table"),
-	SETTING_FILTER("replicate_ignore_db"),
-	SETTING_FILTER("replicate_ignore_table"),
-	SETTING_FILTER("replicate_wild_do_table"),
-	SETTING_FILTER("replicate_wild_ignore_table"),
-	SETTING_FILTER("binlog_do_db"),
-	SETTING_FILTER("binlog_ignore_db"),
-	{"slave_skip_errors",
-	 "replica_skip_errors",
-	 {"OFF", "OFF"},
-	 setting_off,
-	 NULL,
-	 SETTING_REPLICA,
-	 true,
-	 SETTING_FILTERED},
-	{"slave_exec_mode",
-	 "replica_exec_mode",
-	 {"STRICT", "STRICT"},
-	 setting_is_not,
-	 "IDEMPOTENT",
-	 SETTING_REPLICA,
-	 false,
-	 "a replica can diverge without an error; set it to STRICT"},
-	{"sync_binlog",
-	 NULL,
-	 {"0", "1"},
-	 setting_is,
-	 "1",
-	 SETTING_SERVER,
-	 false,
-	 "this server can lose acknowledged commits in a power failure; set it to 1"},
+	 "this mode is for data recovery and can block writes; remove this option",
+	 .meets = setting_off, .needed = true, .of = SETTING_SERVER, .mariadb = "0", .mysql = "0"},
+	{"replicate_do_db", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"replicate_do_table", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"replicate_ignore_db", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"replicate_ignore_table", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"replicate_wild_do_table", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"replicate_wild_ignore_table", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"binlog_do_db", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"binlog_ignore_db", SETTING_FILTERED, .meets = setting_off, .needed = true},
+	{"slave_skip_errors", SETTING_FILTERED, .meets = setting_off, .needed = true,
+	 .mariadb = "OFF", .mysql = "OFF", .also = "replica_skip_errors"},
+	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
+	 .meets = setting_is_not, .wanted = "IDEMPOTENT", .mariadb = "STRICT", .mysql = "STRICT",
+	 .also = "replica_exec_mode"},
+	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
+	 .meets = setting_is, .wanted = "1", .of = SETTING_SERVER, .mariadb = "0", .mysql = "1"},
 	{"innodb_flush_log_at_trx_commit",
-	 NULL,
-	 {"1", "1"},
-	 setting_is,
-	 "1",
-	 SETTING_SERVER,
-	 false,
-	 "this server can lose acknowledged commits in a power failure; set it to 1"},
+	 "this server can lose acknowledged commits in a power failure; set it to 1",
+	 .meets = setting_is, .wanted = "1", .of = SETTING_SERVER, .mariadb = "1", .mysql = "1"},
 	{"innodb_doublewrite",
-	 NULL,
-	 {"ON", "ON"},
-	 setting_on,
-	 NULL,
-	 SETTING_SERVER,
-	 false,
-	 "a power failure can leave torn pages that prevent recovery; set it to ON"},
-	{"binlog_format",
-	 NULL,
-	 {"MIXED", "ROW"},
-	 setting_is,
-	 "ROW",
-	 SETTING_REPLICA,
-	 false,
-	 "statements can produce different results on a replica; set it to ROW"},
-	{"binlog_row_image",
-	 NULL,
-	 {"FULL", "FULL"},
-	 setting_is_not,
-	 "MINIMAL",
-	 SETTING_REPLICA,
-	 false,
-	 "errant transactions cannot be rolled back; set it to FULL"},
+	 "a power failure can leave torn pages that prevent recovery; set it to ON",
+	 .meets = setting_on, .of = SETTING_SERVER, .mariadb = "ON", .mysql = "ON"},
+	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
+	 .meets = setting_is, .wanted = "ROW", .mariadb = "MIXED", .mysql = "ROW"},
+	{"binlog_row_image", "errant transactions cannot be rolled back; set it to FULL",
+	 .meets = setting_is_not, .wanted = "MINIMAL", .mariadb = "FULL", .mysql = "FULL"},
 	{"binlog_expire_logs_seconds",
-	 NULL,
-	 {"0", "2592000"},
-	 setting_keeps,
-	 NULL,
-	 SETTING_REPLICA,
-	 false,
-	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)"},
+	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)",
+	 .meets = setting_keeps, .mariadb = "0", .mysql = "2592000"},
 	{"binlog_encryption",
-	 NULL,
-	 {NULL, "OFF"},
-	 setting_off,
-	 NULL,
-	 SETTING_REPLICA,
-	 false,
-	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone"},
+	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone",
+	 .meets = setting_off, .mysql = "OFF"},
 	{"init_slave",
-	 "init_replica",
-	 {NULL, NULL},
-	 setting_off,
-	 NULL,
-	 SETTING_REPLICA,
-	 false,
-	 "its writes become errant transactions, because this statement runs on replicas; remove this option"},
+	 "its writes become errant transactions, because this statement runs on replicas; remove this option",
+	 .meets = setting_off, .also = "init_replica"},
 	{"init_file",
-	 NULL,
-	 {NULL, NULL},
-	 setting_off,
-	 NULL,
-	 SETTING_REPLICA,
-	 false,
-	 "it runs at every start and bypasses read_only, so its writes become errant transactions"},
+	 "it runs at every start and bypasses read_only, so its writes become errant transactions",
+	 .meets = setting_off},
 	{"default_storage_engine",
-	 NULL,
-	 {"InnoDB", "InnoDB"},
-	 setting_is_not,
-	 "MyISAM",
-	 SETTING_SERVER,
-	 false,
-	 "tables of this engine can lose commits in a crash; set it to InnoDB"},
+	 "tables of this engine can lose commits in a crash; set it to InnoDB",
+	 .meets = setting_is_not, .wanted = "MyISAM", .of = SETTING_SERVER, .mariadb = "InnoDB",
+	 .mysql = "InnoDB"},
 	{"default_storage_engine",
-	 NULL,
-	 {"InnoDB", "InnoDB"},
-	 setting_is_not,
-	 "Aria",
-	 SETTING_SERVER,
-	 false,
-	 "tables of this engine can lose commits in a crash; set it to InnoDB"},
+	 "tables of this engine can lose commits in a crash; set it to InnoDB",
+	 .meets = setting_is_not, .wanted = "Aria", .of = SETTING_SERVER, .mariadb = "InnoDB",
+	 .mysql = "InnoDB"},
 };
 
 int settings_begin(struct rows *settings)
@@ -338,7 +208,7 @@ int settings_read(struct rows *options, const struct mysql_config *config,
 	if (!r)
 		r = settings_begin(options);
 	if (!r)
-		r = settings_add_options(options, output.data ? output.data : "");
+		r = settings_add_options(options, output.data);
 	if (!r && config->additional_parameters)
 		r = settings_add_options(options, config->additional_parameters);
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read the server's settings: %s",
@@ -361,15 +231,14 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 				 const struct settings_scope *scope)
 {
 	for (size_t i = rows_count(settings); i-- > 0;) {
-		const char *name = rows_get(settings, i, "Variable_name");
+		const char *name = rows_text(settings, i, "Variable_name");
 
-		if (name &&
-		    (settings_is_name(name, rule->name) || settings_is_name(name, rule->also)))
+		if (settings_is_name(name, rule->name) || settings_is_name(name, rule->also))
 			return rows_get(settings, i, "Value");
 	}
 	if (scope->running || (rule->of == SETTING_GTID && scope->release >= SETTING_GTID_RELEASE))
 		return NULL;
-	return rule->fallback[scope->flavour];
+	return scope->flavour == GTID_MARIADB ? rule->mariadb : rule->mysql;
 }
 
 static bool settings_applies(const struct setting_rule *rule, const struct settings_scope *scope)

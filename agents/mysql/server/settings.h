@@ -32,21 +32,22 @@ struct settings_scope {
 };
 
 struct setting_rule {
-	const char *name, *also; /* the variable, and its alias or NULL */
-	const char *fallback[2]; /* the defaults of MariaDB and of MySQL; NULL: unknown */
+	const char *name;
+	const char *explanation;     /* follows "NAME is VALUE: " */
+	const char *also;	     /* the variable's alias, or NULL */
+	const char *mariadb, *mysql; /* its defaults; NULL: unknown */
 	/* Returns whether the rule is met; `value` is NULL if the variable does not exist. */
-	int (*meets)(const char *value, const char *wanted);
+	bool (*meets)(const char *value, const char *wanted);
 	const char *wanted;
 	enum {
-		SETTING_SERVER,	 /* all servers */
 		SETTING_REPLICA, /* servers that replicate */
+		SETTING_SERVER,	 /* all servers */
 		SETTING_GTID,	 /* servers that replicate; the default depends on the release */
 		SETTING_MYSQL,	 /* running MySQL servers that replicate */
 		SETTING_CLONE,	 /* running MySQL servers with resync=clone */
 		SETTING_REMOTE,
 	} of;
-	bool needed;		 /* a violation is an error rather than a warning */
-	const char *explanation; /* follows "NAME is VALUE: " */
+	bool needed; /* a violation is an error rather than a warning */
 };
 
 /* Returns the next violated rule after `last` (NULL: from the start), or NULL if there is none. */

@@ -103,27 +103,32 @@ bool rows_true(const struct rows *rows, size_t row, const char *column)
 
 /* Connections ---------------------------------------------------------------------------------- */
 
+#define SQL_FUNCTIONS(FUNCTION)                                                                    \
+	FUNCTION(mysql_init)                                                                       \
+	FUNCTION(mysql_optionsv)                                                                   \
+	FUNCTION(mysql_close)                                                                      \
+	FUNCTION(mysql_errno)                                                                      \
+	FUNCTION(mysql_error)                                                                      \
+	FUNCTION(mysql_get_socket)                                                                 \
+	FUNCTION(mysql_get_server_info)                                                            \
+	FUNCTION(mysql_get_ssl_cipher)                                                             \
+	FUNCTION(mysql_real_connect_start)                                                         \
+	FUNCTION(mysql_real_connect_cont)                                                          \
+	FUNCTION(mysql_real_query_start)                                                           \
+	FUNCTION(mysql_real_query_cont)                                                            \
+	FUNCTION(mysql_store_result_start)                                                         \
+	FUNCTION(mysql_store_result_cont)                                                          \
+	FUNCTION(mysql_free_result)                                                                \
+	FUNCTION(mysql_num_fields)                                                                 \
+	FUNCTION(mysql_fetch_fields)                                                               \
+	FUNCTION(mysql_fetch_row)                                                                  \
+	FUNCTION(mysql_fetch_lengths)
+#define SQL_MEMBER(name) __typeof__(name) *(name);
+#define SQL_SYMBOL(name) {#name, (void **)&sql->lib.name},
+
 struct sql {
 	struct {
-		__typeof__(mysql_init) *init;
-		__typeof__(mysql_optionsv) *option;
-		__typeof__(mysql_close) *close;
-		__typeof__(mysql_errno) *number;
-		__typeof__(mysql_error) *words;
-		__typeof__(mysql_get_socket) *socket;
-		__typeof__(mysql_get_server_info) *version;
-		__typeof__(mysql_get_ssl_cipher) *cipher;
-		__typeof__(mysql_real_connect_start) *connect_start;
-		__typeof__(mysql_real_connect_cont) *connect_cont;
-		__typeof__(mysql_real_query_start) *query_start;
-		__typeof__(mysql_real_query_cont) *query_cont;
-		__typeof__(mysql_store_result_start) *store_start;
-		__typeof__(mysql_store_result_cont) *store_cont;
-		__typeof__(mysql_free_result) *free_result;
-		__typeof__(mysql_num_fields) *columns;
-		__typeof__(mysql_fetch_fields) *fields;
-		__typeof__(mysql_fetch_row) *row;
-		__typeof__(mysql_fetch_lengths) *lengths;
+		SQL_FUNCTIONS(SQL_MEMBER)
 	} lib;
 	MYSQL *mysql;
 	bool over;
@@ -132,27 +137,7 @@ struct sql {
 
 static int sql_load(struct sql *sql, struct fault *fault)
 {
-	const struct library_symbol symbols[] = {
-		{"mysql_init", (void **)&sql->lib.init},
-		{"mysql_optionsv", (void **)&sql->lib.option},
-		{"mysql_close", (void **)&sql->lib.close},
-		{"mysql_errno", (void **)&sql->lib.number},
-		{"mysql_error", (void **)&sql->lib.words},
-		{"mysql_get_socket", (void **)&sql->lib.socket},
-		{"mysql_get_server_info", (void **)&sql->lib.version},
-		{"mysql_get_ssl_cipher", (void **)&sql->lib.cipher},
-		{"mysql_real_connect_start", (void **)&sql->lib.connect_start},
-		{"mysql_real_connect_cont", (void **)&sql->lib.connect_cont},
-		{"mysql_real_query_start", (void **)&sql->lib.query_start},
-		{"mysql_real_query_cont", (void **)&sql->lib.query_cont},
-		{"mysql_store_result_start", (void **)&sql->lib.store_start},
-		{"mysql_store_result_cont", (void **)&sql->lib.store_cont},
-		{"mysql_free_result", (void **)&sql->lib.free_result},
-		{"mysql_num_fields", (void **)&sql->lib.columns},
-		{"mysql_fetch_fields", (void **)&sql->lib.fields},
-		{"mysql_fetch_row", (void **)&sql->lib.row},
-		{"mysql_fetch_lengths", (void **)&sql->lib.lengths},
-	};
+	const struct library_symbol symbols[] = {SQL_FUNCTIONS(SQL_SYMBOL)};
 
 	return library_load(SQL_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 }
@@ -163,7 +148,7 @@ static int sql_load(struct sql *sql, struct fault *fault)
  */
 static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline)
 {
-	struct pollfd polled = {.fd = sql->lib.socket(sql->mysql)};
+	struct pollfd polled = {.fd = sql->lib.mysql_get_socket(sql->mysql)};
 	int came = 0;
 
 	polled.events = (short)((wanted & MYSQL_WAIT_READ ? POLLIN : 0) |
@@ -186,40 +171,40 @@ static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline
 	for (int sql_turns = 0; (status) && sql_turns < SQL_LAST_TURNS; sql_turns += (sql)->over)  \
 	(status) = (sql)->lib.cont((ret_value), (sql)->mysql, sql_wait((sql), (status), (deadline)))
 
-static int sql_late(struct fault *fault)
+static int sql_timed_out(struct fault *fault)
 {
 	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "the server did not answer in time");
 }
 
 static int sql_failed(struct sql *sql, struct fault *fault)
 {
-	const char *words = sql->lib.words(sql->mysql);
+	const char *message = sql->lib.mysql_error(sql->mysql);
 
-	sql->error = sql->lib.number(sql->mysql);
+	sql->error = sql->lib.mysql_errno(sql->mysql);
 	if (sql->over)
-		return sql_late(fault);
+		return sql_timed_out(fault);
 	switch (sql->error) {
 	case 2002: /* CR_CONNECTION_ERROR */
 	case 2003: /* CR_CONN_HOST_ERROR */
-		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "%s", words);
+		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "%s", message);
 	case 2006: /* CR_SERVER_GONE_ERROR */
 	case 2013: /* CR_SERVER_LOST */
 	case 2055: /* CR_SERVER_LOST_EXTENDED */
 		sql->over = true;
-		return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s", words);
+		return fault_set(fault, FAULT_GENERIC, -ECONNRESET, "%s", message);
 	case SQL_TOO_MANY_CONNECTIONS:
-		return fault_set(fault, FAULT_GENERIC, -EUSERS, "%s", words);
+		return fault_set(fault, FAULT_GENERIC, -EUSERS, "%s", message);
 	case 1130: /* ER_HOST_NOT_PRIVILEGED: there is no account for this host */
 	case SQL_ACCESS_DENIED:
 	case 1698: /* ER_ACCESS_DENIED_NO_PASSWORD_ERROR */
 	case 1524: /* ER_PLUGIN_IS_NOT_LOADED: MySQL picks a random plugin for an unknown user */
-		return fault_set(fault, FAULT_ARGS, -EACCES, "%s", words);
+		return fault_set(fault, FAULT_ARGS, -EACCES, "%s", message);
 	case 5010: /* CR_PLUGIN_NOT_ALLOWED */
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,
 			"refusing to send a cleartext password; the account must use mysql_native_password or ed25519 (MySQL: caching_sha2_password)");
 	default:
-		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s (%u)", words, sql->error);
+		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s (%u)", message, sql->error);
 	}
 }
 
@@ -229,8 +214,8 @@ void sql_close(struct sql **sql)
 
 	if (s && s->mysql) {
 		/* Connector/C 3.3 does not free this option when it closes the connection. */
-		(void)s->lib.option(s->mysql, MYSQL_SERVER_PUBLIC_KEY, NULL);
-		s->lib.close(s->mysql);
+		(void)s->lib.mysql_optionsv(s->mysql, MYSQL_SERVER_PUBLIC_KEY, NULL);
+		s->lib.mysql_close(s->mysql);
 	}
 	free(s);
 	*sql = NULL;
@@ -245,11 +230,11 @@ static void sql_insist_on_tls(struct sql *sql, const struct sql_target *target)
 {
 	char yes = 1;
 
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_SSL_ENFORCE, &yes);
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_SSL_CA, target->ca);
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_SSL_CERT, target->certificate);
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_SSL_KEY, target->key);
-	(void)sql->lib.option(sql->mysql, MYSQL_SERVER_PUBLIC_KEY, "/dev/null");
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_SSL_ENFORCE, &yes);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_SSL_CA, target->ca);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_SSL_CERT, target->certificate);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_SSL_KEY, target->key);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_SERVER_PUBLIC_KEY, "/dev/null");
 }
 
 static void sql_set_options(struct sql *sql, const struct sql_target *target)
@@ -257,16 +242,18 @@ static void sql_set_options(struct sql *sql, const struct sql_target *target)
 	char named = target->named;
 	unsigned off = 0;
 
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_NONBLOCK, NULL);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_NONBLOCK, NULL);
 	if (target->option_file) {
-		(void)sql->lib.option(sql->mysql, MYSQL_READ_DEFAULT_FILE, target->option_file);
-		(void)sql->lib.option(sql->mysql, MYSQL_READ_DEFAULT_GROUP, "client");
+		(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_READ_DEFAULT_FILE,
+					      target->option_file);
+		(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_READ_DEFAULT_GROUP, "client");
 	}
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_LOCAL_INFILE, &off);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_LOCAL_INFILE, &off);
 	/* Connector/C 3.4 verifies by default, and then refuses a server without TLS. */
-	(void)sql->lib.option(sql->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &named);
+	(void)sql->lib.mysql_optionsv(sql->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &named);
 	if (target->logins)
-		(void)sql->lib.option(sql->mysql, MARIADB_OPT_RESTRICTED_AUTH, target->logins);
+		(void)sql->lib.mysql_optionsv(sql->mysql, MARIADB_OPT_RESTRICTED_AUTH,
+					      target->logins);
 	if (target->tls)
 		sql_insist_on_tls(sql, target);
 }
@@ -284,26 +271,26 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 	r = sql_load(sql, fault);
 	if (r)
 		return r;
-	sql->mysql = sql->lib.init(NULL);
+	sql->mysql = sql->lib.mysql_init(NULL);
 	if (!sql->mysql)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	sql_set_options(sql, target);
-	status = sql->lib.connect_start(&connected, sql->mysql,
-					target->socket ? NULL : target->host, target->user,
-					target->password, NULL, (unsigned)target->port,
-					target->socket, 0);
+	status = sql->lib.mysql_real_connect_start(&connected, sql->mysql,
+						   target->socket ? NULL : target->host,
+						   target->user, target->password, NULL,
+						   (unsigned)target->port, target->socket, 0);
 	if (target->connect_ms && status & MYSQL_WAIT_WRITE) {
 		const struct deadline handshake = deadline_within(deadline, target->connect_ms);
 
 		(void)sql_wait(sql, status, &handshake);
 		unreachable = sql->over;
 	}
-	SQL_FINISH(sql, deadline, status, connect_cont, &connected);
+	SQL_FINISH(sql, deadline, status, mysql_real_connect_cont, &connected);
 	if (unreachable)
 		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "the connection timed out");
 	if (!connected)
 		return sql_failed(sql, fault);
-	if (target->tls && target->ca && !sql->lib.cipher(sql->mysql))
+	if (target->tls && target->ca && !sql->lib.mysql_get_ssl_cipher(sql->mysql))
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,
 			"the server does not offer TLS, so its certificate cannot be verified");
@@ -315,14 +302,14 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 
 static int sql_copy(struct sql *sql, MYSQL_RES *result, struct rows *rows)
 {
-	const size_t columns = sql->lib.columns(result);
-	const MYSQL_FIELD *fields = sql->lib.fields(result);
+	const size_t columns = sql->lib.mysql_num_fields(result);
+	const MYSQL_FIELD *fields = sql->lib.mysql_fetch_fields(result);
 	int r = rows_begin(rows, columns);
 
 	for (size_t i = 0; !r && i < columns; i++)
 		r = rows_add(rows, fields[i].name, fields[i].name_length);
-	for (MYSQL_ROW row; !r && (row = sql->lib.row(result));) {
-		const unsigned long *lengths = sql->lib.lengths(result);
+	for (MYSQL_ROW row; !r && (row = sql->lib.mysql_fetch_row(result));) {
+		const unsigned long *lengths = sql->lib.mysql_fetch_lengths(result);
 
 		for (size_t i = 0; !r && i < columns; i++)
 			r = rows_add(rows, row[i], lengths[i]);
@@ -334,15 +321,15 @@ static int sql_take_result(struct sql *sql, const struct deadline *deadline, str
 			   struct rows *rows)
 {
 	MYSQL_RES *result = NULL;
-	int status = sql->lib.store_start(&result, sql->mysql);
+	int status = sql->lib.mysql_store_result_start(&result, sql->mysql);
 	int r = 0;
 
-	SQL_FINISH(sql, deadline, status, store_cont, &result);
+	SQL_FINISH(sql, deadline, status, mysql_store_result_cont, &result);
 	if (!result)
-		return sql->lib.number(sql->mysql) || sql->over ? sql_failed(sql, fault) : 0;
+		return sql->lib.mysql_errno(sql->mysql) || sql->over ? sql_failed(sql, fault) : 0;
 	if (rows)
 		r = sql_copy(sql, result, rows);
-	sql->lib.free_result(result);
+	sql->lib.mysql_free_result(result);
 	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot read the query result: %s",
 			     strerror(-r)) :
 		   0;
@@ -358,7 +345,7 @@ int sql_ask(struct sql *sql, const struct deadline *deadline, struct fault *faul
 	if (rows)
 		rows_release(rows);
 	if (sql->over)
-		return sql_late(fault);
+		return sql_timed_out(fault);
 	va_start(arguments, format);
 	length = vasprintf(&statement, format, arguments);
 	va_end(arguments);
@@ -366,8 +353,9 @@ int sql_ask(struct sql *sql, const struct deadline *deadline, struct fault *faul
 		statement = length < 0 ? NULL : statement;
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "an SQL statement is too long");
 	}
-	status = sql->lib.query_start(&failed, sql->mysql, statement, (unsigned long)length);
-	SQL_FINISH(sql, deadline, status, query_cont, &failed);
+	status = sql->lib.mysql_real_query_start(&failed, sql->mysql, statement,
+						 (unsigned long)length);
+	SQL_FINISH(sql, deadline, status, mysql_real_query_cont, &failed);
 	if (failed)
 		return sql_failed(sql, fault);
 	return sql_take_result(sql, deadline, fault, rows);
@@ -383,14 +371,15 @@ pid_t sql_owner(const struct sql *sql)
 	struct ucred owner = {.pid = 0};
 	socklen_t length = sizeof(owner);
 
-	if (getsockopt(sql->lib.socket(sql->mysql), SOL_SOCKET, SO_PEERCRED, &owner, &length) < 0)
+	if (getsockopt(sql->lib.mysql_get_socket(sql->mysql), SOL_SOCKET, SO_PEERCRED, &owner,
+		       &length) < 0)
 		return 0;
 	return owner.pid;
 }
 
 const char *sql_version(const struct sql *sql)
 {
-	const char *version = sql->lib.version(sql->mysql);
+	const char *version = sql->lib.mysql_get_server_info(sql->mysql);
 
 	return version ? version : "";
 }

@@ -3,6 +3,7 @@
 #include "mysql/server/view.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -18,6 +19,9 @@
 #define VIEW_PRIOR_FAILED 1964 /* ER_PRIOR_COMMIT_FAILED, with parallel appliers */
 /* MySQL 8 reports VIEW_SOURCE_FATAL under its own number. */
 #define VIEW_SOURCE_FATAL_MYSQL 13114
+/* The status variables of the current and the old semi-synchronous plugins. */
+#define VIEW_SOURCE "rpl_semi_sync_@(source|master)_"
+#define VIEW_REPLICA "rpl_semi_sync_@(replica|slave)_"
 
 #define VIEW_REQUIRED_FIELDS 33 /* a watcher of the previous release omits the later ones */
 
@@ -50,11 +54,8 @@ static int view_read_binlog_state(struct view *view, const struct rows *position
 	static const char *const columns[] = {"lineage", "executed", "applied"};
 	int r = 0;
 
-	for (size_t i = 0; !r && i < ARRAY_SIZE(columns); i++) {
-		const char *text = rows_get(positions, 0, columns[i]);
-
-		r = binlog_state_add(&view->binlog_state, text ? text : "");
-	}
+	for (size_t i = 0; !r && i < ARRAY_SIZE(columns); i++)
+		r = binlog_state_add(&view->binlog_state, rows_text(positions, 0, columns[i]));
 	return r == -E2BIG ? -EINVAL : r;
 }
 
@@ -70,23 +71,17 @@ static bool view_has_filter(const struct rows *channels)
 					      "Replicate_Do_Domain_Ids",
 					      "Replicate_Ignore_Domain_Ids"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(columns); i++) {
-		const char *filter = rows_get(channels, 0, columns[i]);
-
-		if (filter && *filter)
+	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
+		if (*rows_text(channels, 0, columns[i]))
 			return true;
-	}
 	return rows_number(channels, 0, "Skip_Counter", 0) > 0;
 }
 
 static void view_read_channel(struct view *view, const struct dialect *d, const struct rows *rows)
 {
 	const char *io = rows_get(rows, 0, d->io_running);
-	const char *host = rows_get(rows, 0, d->source_host);
-	const char *error = rows_get(rows, 0, "Last_SQL_Error");
+	const char *error = rows_text(rows, 0, "Last_SQL_Error");
 
-	if (!error || !*error)
-		error = rows_get(rows, 0, "Last_IO_Error");
 	view->has_source = rows_count(rows) > 0;
 	view->receiving = rows_true(rows, 0, d->io_running);
 	view->connecting = io && !view->receiving && strcmp(io, "No") != 0;
@@ -99,63 +94,48 @@ static void view_read_channel(struct view *view, const struct dialect *d, const 
 		view->io_error = VIEW_SOURCE_FATAL;
 	view->sql_error = rows_number(rows, 0, "Last_SQL_Errno", 0);
 	view->source_port = (int)(rows_number(rows, 0, d->source_port, 0) & 0xffff);
-	(void)snprintf(view->source_host, sizeof(view->source_host), "%s", host ? host : "");
-	(void)snprintf(view->error, sizeof(view->error), "%s", error ? error : "");
+	(void)snprintf(view->source_host, sizeof(view->source_host), "%s",
+		       rows_text(rows, 0, d->source_host));
+	(void)snprintf(view->error, sizeof(view->error), "%s",
+		       *error ? error : rows_text(rows, 0, "Last_IO_Error"));
 }
 
-/*
- * Strips the old or current plugin prefix from a status variable. Returns NULL if it has neither.
- */
-static const char *view_semi_status(const char *name, const char *now, const char *old)
+/* Returns the row of a status variable; one after the last if there is none. */
+static size_t view_semi_row(const struct rows *rows, const char *pattern)
 {
-	static const char prefix[] = "rpl_semi_sync_";
-	const size_t length = strlen(prefix);
-	const char *word;
-
-	if (!name || strncasecmp(name, prefix, length) != 0)
-		return NULL;
-	word = name + length;
-	if (!strncasecmp(word, now, strlen(now)))
-		return word + strlen(now);
-	return strncasecmp(word, old, strlen(old)) ? NULL : word + strlen(old);
+	for (size_t i = rows_count(rows); i-- > 0;)
+		if (!fnmatch(pattern, rows_text(rows, i, "Variable_name"),
+			     FNM_EXTMATCH | FNM_CASEFOLD))
+			return i;
+	return rows_count(rows);
 }
 
 static void view_read_semi(struct view *view, const struct rows *rows)
 {
-	for (size_t i = 0; i < rows_count(rows); i++) {
-		const char *name = rows_get(rows, i, "Variable_name");
-		const char *writer = view_semi_status(name, "source_", "master_");
-		const char *replica = view_semi_status(name, "replica_", "slave_");
+	const size_t status = view_semi_row(rows, VIEW_SOURCE "status");
 
-		if (replica && !strcasecmp(replica, "status"))
-			view->semi_replica = rows_true(rows, i, "Value");
-		if (!writer)
-			continue;
-		if (!strcasecmp(writer, "status")) {
-			view->semi_writer = rows_true(rows, i, "Value");
-			view->semi_old = strcasestr(name, "master_") != NULL;
-		} else if (!strcasecmp(writer, "clients")) {
-			view->semi_clients = rows_number(rows, i, "Value", 0);
-		} else if (!strcasecmp(writer, "wait_sessions")) {
-			view->semi_waiting = rows_number(rows, i, "Value", 0);
-		} else if (!strcasecmp(writer, "yes_tx")) {
-			view->semi_acked = rows_number(rows, i, "Value", 0);
-		}
-	}
+	view->semi_writer = rows_true(rows, status, "Value");
+	view->semi_old = strcasestr(rows_text(rows, status, "Variable_name"), "master_") != NULL;
+	view->semi_replica = rows_true(rows, view_semi_row(rows, VIEW_REPLICA "status"), "Value");
+	view->semi_clients =
+		rows_number(rows, view_semi_row(rows, VIEW_SOURCE "clients"), "Value", 0);
+	view->semi_waiting =
+		rows_number(rows, view_semi_row(rows, VIEW_SOURCE "wait_sessions"), "Value", 0);
+	view->semi_acked = rows_number(rows, view_semi_row(rows, VIEW_SOURCE "yes_tx"), "Value", 0);
 }
 
 int view_read(struct view *view, const struct dialect *dialect, const struct rows *positions,
 	      const struct rows *channels, const struct rows *status)
 {
-	const char *identity = rows_get(positions, 0, "identity");
 	int r;
 
 	*view = (struct view){.lag = VIEW_LAG_UNKNOWN};
 	view->executed = view->received = view->applied = view->relayed =
 		GTID_SET_INIT(dialect->gtid);
-	if (!rows_count(positions) || !rows_get(positions, 0, "executed"))
+	if (!rows_get(positions, 0, "executed"))
 		return -EINVAL;
-	(void)snprintf(view->identity, sizeof(view->identity), "%s", identity ? identity : "");
+	(void)snprintf(view->identity, sizeof(view->identity), "%s",
+		       rows_text(positions, 0, "identity"));
 	view->read_only = rows_true(positions, 0, "read_only");
 	view->settled = rows_true(positions, 0, "settled");
 	view->durable = rows_true(positions, 0, "durable");
@@ -248,8 +228,7 @@ int view_separate_errant(struct view *view)
 	if (!view->errant)
 		return 0;
 	view->conflict = false;
-	gtid_release(&view->received);
-	return gtid_unite(&view->received, &view->relayed);
+	return gtid_copy(&view->received, &view->relayed);
 }
 
 /* Keeps only the MySQL transactions that originated on that server, or only the others. */
@@ -265,21 +244,15 @@ static void view_select_origin(struct gtid_set *set, const char *identity, bool 
 
 int view_separate_unknown(struct view *view, const struct gtid_set *known)
 {
-	AUTO_GTID struct gtid_set local = GTID_SET_INIT(GTID_MYSQL),
-				  rest = GTID_SET_INIT(GTID_MYSQL);
+	AUTO_GTID struct gtid_set local = GTID_SET_INIT(GTID_MYSQL);
 	int r;
 
 	if (view->executed.flavour != GTID_MYSQL || !view->has_source)
 		return 0;
 	r = gtid_errant(&view->executed, known, &local);
 	view_select_origin(&local, view->identity, true);
-	if (!r)
-		r = gtid_errant(&view->received, &local, &rest);
-	if (r)
-		return r;
 	view->errant = (long long)gtid_size(&local);
-	gtid_release(&view->received);
-	return gtid_unite(&view->received, &rest);
+	return r ? r : gtid_errant(&view->received, &local, &view->received);
 }
 
 bool view_contains(const struct view *view, const struct gtid_set *position)
@@ -405,62 +378,43 @@ static const struct {
 	VIEW_FIELD(VIEW_BOOL, hold),	       VIEW_FIELD(VIEW_BOOL, step_down),
 };
 
-static int view_set(struct record *record, const char *name, long long number)
+static void view_print_field(enum view_kind kind, const void *at, struct buf *text)
 {
-	char text[24];
-
-	(void)snprintf(text, sizeof(text), "%lld", number);
-	return record_set(record, name, text);
-}
-
-static int view_set_position(struct record *record, const char *name, const struct gtid_set *set)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	gtid_print(set, &text);
-	return buf_error(&text) ? buf_error(&text) : record_set(record, name, text.data);
-}
-
-static int view_set_history(struct record *record, const char *name,
-			    const struct binlog_state *state)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	binlog_state_print_common(state, state, &text);
-	return buf_error(&text) ? buf_error(&text) : record_set(record, name, text.data);
+	switch (kind) {
+	case VIEW_BOOL:
+		buf_addf(text, "%d", *(const bool *)at);
+		break;
+	case VIEW_NUMBER:
+		buf_addf(text, "%lld", *(const long long *)at);
+		break;
+	case VIEW_TEXT:
+		buf_adds(text, at);
+		break;
+	case VIEW_POSITION:
+		gtid_print(at, text);
+		break;
+	case VIEW_HISTORY:
+		binlog_state_print_common(at, at, text);
+		break;
+	case VIEW_INT:
+		buf_addf(text, "%d", *(const int *)at);
+		break;
+	}
 }
 
 int view_print(const struct view *view, pid_t server, struct buf *text)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
-	int r = view_set(&record, "server", server);
+	int r = 0;
 
-	if (!r)
-		r = view_set(&record, "mysql", view->executed.flavour == GTID_MYSQL);
+	buf_addf(text, "server=%d\nmysql=%d\n", server, view->executed.flavour == GTID_MYSQL);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(view_fields); i++) {
-		const char *name = view_fields[i].name;
-		const void *at = (const char *)view + view_fields[i].offset;
+		AUTO_BUF struct buf value = BUF_INIT;
 
-		switch (view_fields[i].kind) {
-		case VIEW_BOOL:
-			r = view_set(&record, name, *(const bool *)at);
-			break;
-		case VIEW_NUMBER:
-			r = view_set(&record, name, *(const long long *)at);
-			break;
-		case VIEW_INT:
-			r = view_set(&record, name, *(const int *)at);
-			break;
-		case VIEW_TEXT:
-			r = record_set(&record, name, at);
-			break;
-		case VIEW_POSITION:
-			r = view_set_position(&record, name, at);
-			break;
-		case VIEW_HISTORY:
-			r = view_set_history(&record, name, at);
-			break;
-		}
+		view_print_field(view_fields[i].kind, (const char *)view + view_fields[i].offset,
+				 &value);
+		r = buf_error(&value) ? -ENOMEM :
+					record_set(&record, view_fields[i].name, value.data);
 	}
 	return r ? r : record_print(&record, text);
 }
