@@ -91,31 +91,6 @@ static int run_force_election(const struct command_line *line)
 	return status ? status : force_election(daemon.name, daemon.keeper.socket);
 }
 
-static int run_donor(const struct command_line *line)
-{
-	return donor_run();
-}
-
-static int run_joiner(const struct command_line *line)
-{
-	return joiner_run(false);
-}
-
-static int run_layout(const struct command_line *line)
-{
-	return layout_run();
-}
-
-static int run_repair(const struct command_line *line)
-{
-	return repair_run();
-}
-
-static int run_request(const struct command_line *line)
-{
-	return joiner_run(true);
-}
-
 static const struct command status_command = {
 	.name = "status",
 	.operands = "[RESOURCE]",
@@ -155,11 +130,11 @@ static const struct command *const commands[] = {
 	&renewal_command,
 	&(const struct command){
 		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = watcher_run},
-	&(const struct command){.name = "donate", .run = run_donor},
-	&(const struct command){.name = "receive", .run = run_joiner},
-	&(const struct command){.name = "request", .run = run_request},
-	&(const struct command){.name = "repair", .run = run_repair},
-	&(const struct command){.name = "layout", .run = run_layout},
+	&(const struct command){.name = "donate", .run = donor_run},
+	&(const struct command){.name = "receive", .run = joiner_run},
+	&(const struct command){.name = "request", .run = request_run},
+	&(const struct command){.name = "repair", .run = repair_run},
+	&(const struct command){.name = "layout", .run = layout_run},
 	&(const struct command){.name = "test-storage",
 				.operands = "USER DATADIR PREFIXES",
 				.min = 3,

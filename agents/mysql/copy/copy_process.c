@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
@@ -11,10 +12,12 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/num.h"
 #include "host/launch.h"
 #include "mysql/copy/staging.h"
 #include "mysql/server/process.h"
@@ -22,6 +25,8 @@
 
 #define COPY_PROCESS_STEP_MS 20000 /* timeout of one exchange with a server */
 #define COPY_PROCESS_REPORT_NS 1000000000LL
+#define COPY_PROCESS_CONNECT_S 5
+#define COPY_PROCESS_QUEUE 64
 
 /* Reads the replication password from the first line of stdin. */
 static int copy_process_read_secret(struct context *ctx)
@@ -37,12 +42,11 @@ static int copy_process_read_secret(struct context *ctx)
 	return n < 0 ? -errno : 0;
 }
 
-int copy_process_open(struct copy_process *process)
+static int copy_process_open(struct copy_process *process)
 {
 	const struct rlimit none = {0, 0};
 	int r;
 
-	*process = (struct copy_process){.reported = 0};
 	(void)setrlimit(RLIMIT_CORE, &none);
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
@@ -57,10 +61,47 @@ int copy_process_open(struct copy_process *process)
 	return r ? r : copy_process_read_secret(&process->ctx);
 }
 
-static void copy_process_close(struct copy_process *process)
+int copy_process_run(int (*work)(struct copy_process *))
 {
-	context_close(&process->ctx);
-	call_release(&process->call);
+	struct copy_process process = {.reported = 0};
+	int r = copy_process_open(&process);
+
+	if (!r)
+		r = work(&process);
+	if (r)
+		(void)printf("failed %s\n",
+			     process.call.fault.kind ? process.call.fault.reason : strerror(-r));
+	context_close(&process.ctx);
+	call_release(&process.call);
+	return r ? EXIT_FAILURE : EXIT_SUCCESS;
+}
+
+int copy_process_socket(const char *host, int port, bool listens)
+{
+	const struct addrinfo wanted = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
+	const struct timeval timeout = {.tv_sec = COPY_PROCESS_CONNECT_S};
+	struct addrinfo *found = NULL;
+	AUTO_CLOSE int fd = -1;
+	char service[24];
+	bool failed;
+	int r;
+
+	if (getaddrinfo(host, num_text((unsigned)port, service), &wanted, &found))
+		return -EHOSTUNREACH;
+	fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | (listens ? SOCK_NONBLOCK : 0),
+		    0);
+	if (listens)
+		failed = fd < 0 ||
+			 setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) ||
+			 bind(fd, found->ai_addr, found->ai_addrlen) ||
+			 listen(fd, COPY_PROCESS_QUEUE);
+	else
+		failed = fd < 0 ||
+			 setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) ||
+			 connect(fd, found->ai_addr, found->ai_addrlen);
+	r = failed ? -errno : TAKE_FD(fd);
+	freeaddrinfo(found);
+	return r == -EINPROGRESS ? -ETIMEDOUT : r;
 }
 
 int copy_process_check(struct context *ctx, const struct dialect *dialect)
@@ -93,35 +134,27 @@ int copy_process_connect(struct copy_process *process)
 	return r ? r : context_observe(ctx);
 }
 
-void copy_process_report(struct copy_process *process, bool now, const char *peer,
-			 const char *phase, const long long counts[2])
+void copy_process_report(struct copy_process *process, bool now, const char *phase)
 {
 	const long long moment = deadline_now();
 
 	if (!now && moment - process->reported < COPY_PROCESS_REPORT_NS)
 		return;
 	process->reported = moment;
-	(void)printf("at %s %s %lld %lld\n", peer, phase, counts[0], counts[1]);
+	(void)printf("at %s %s %lld %lld\n", process->peer, phase, process->done, process->total);
 }
 
-int copy_process_end(struct copy_process *process, int r)
-{
-	if (r)
-		(void)printf("failed %s\n",
-			     process->call.fault.kind ? process->call.fault.reason : strerror(-r));
-	copy_process_close(process);
-	return r ? EXIT_FAILURE : EXIT_SUCCESS;
-}
-
-int layout_run(void)
+static int copy_process_check_layout(struct copy_process *process)
 {
 	AUTO_STAGING struct staging staging = STAGING_INIT;
-	struct copy_process process;
-	int r = copy_process_open(&process);
+	const int r = staging_open(&staging, &process->call, process->config);
 
-	if (!r)
-		r = staging_open(&staging, &process.call, process.config);
-	return copy_process_end(&process, r ? r : staging_check(&staging));
+	return r ? r : staging_check(&staging);
+}
+
+int layout_run(const struct command_line *line)
+{
+	return copy_process_run(copy_process_check_layout);
 }
 
 int copy_process_parse_status(const char *line, struct copy_status *ret_status)
@@ -148,52 +181,29 @@ int copy_process_parse_request(const char *text, struct copy_request *ret_reques
 
 #define WORKER_TAIL 4096 /* bytes at the end of stderr that are searched for an error message */
 
-static void worker_close(int *fd)
-{
-	attr_close(fd);
-	*fd = -1;
-}
-
-/* Makes the pipe: one end for the program, the other for this process. */
-static int worker_pipe(enum worker_stream stream, struct worker *w, struct launch *launch)
-{
-	int ends[2] = {-1, -1};
-
-	if (stream == WORKER_NONE)
-		return 0;
-	if (pipe2(ends, O_CLOEXEC) < 0)
-		return -errno;
-	if (stream == WORKER_READS) {
-		launch->input = ends[0];
-		w->input = ends[1];
-	} else {
-		launch->output = ends[1];
-		w->output = ends[0];
-	}
-	return 0;
-}
-
 int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
 		 const struct passwd *user, struct fault *fault)
 {
 	struct launch launch = LAUNCH_INIT;
-	int r;
+	int ends[2] = {-1, -1}, pidfd = -1, r = 0;
 
-	*worker = WORKER_INIT;
 	worker->name = argv[0];
 	worker->errors = memfd_create("errors", MFD_CLOEXEC);
-	r = worker->errors < 0 ? -errno : worker_pipe(stream, worker, &launch);
+	if (worker->errors < 0 || (stream != WORKER_NONE && pipe2(ends, O_CLOEXEC) < 0))
+		r = -errno;
 	launch.argv = argv;
+	launch.input = stream == WORKER_READS ? ends[0] : -1;
+	launch.output = stream == WORKER_WRITES ? ends[1] : -1;
 	launch.errors = worker->errors;
 	launch.mortal = true;
-	if (user) {
-		launch.user = user->pw_uid;
-		launch.group = user->pw_gid;
-	}
+	launch.user = user ? user->pw_uid : 0;
+	launch.group = user ? user->pw_gid : 0;
+	worker->stream = stream == WORKER_READS ? ends[1] : ends[0];
 	if (!r)
-		r = launch_start(&launch, &worker->pid, &worker->process);
-	worker_close(&launch.input);
-	worker_close(&launch.output);
+		r = launch_start(&launch, &worker->pid, &pidfd);
+	attr_close(&pidfd);
+	attr_close(&launch.input);
+	attr_close(&launch.output);
 	return r ? fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r, "%s: %s",
 			     argv[0], strerror(-r)) :
 		   0;
@@ -226,8 +236,8 @@ int worker_finish(struct worker *worker, struct fault *fault)
 	int status = 0;
 	pid_t ended;
 
-	worker_close(&worker->input);
-	worker_close(&worker->output);
+	attr_close(&worker->stream);
+	worker->stream = -1;
 	do
 		ended = waitpid(worker->pid, &status, 0);
 	while (ended < 0 && errno == EINTR);
@@ -246,10 +256,7 @@ void worker_release(struct worker *worker)
 	if (worker->pid > 0) {
 		(void)kill(-worker->pid, SIGKILL);
 		(void)waitpid(worker->pid, NULL, 0);
-		worker->pid = 0;
 	}
-	worker_close(&worker->process);
-	worker_close(&worker->input);
-	worker_close(&worker->output);
-	worker_close(&worker->errors);
+	attr_close(&worker->stream);
+	attr_close(&worker->errors);
 }

@@ -27,17 +27,28 @@
 #define COPY_PROCESS_SILENCE_MS 30000L	/* timeout of each message from the peer */
 #define COPY_PROCESS_KEEPALIVE_MS 5000	/* keepalive interval while there is no data */
 
+struct command_line;
 struct passwd;
+
+struct copy_status {
+	char peer[NODE_NAME_MAX], phase[32];
+	long long done, total; /* bytes; the total is an estimate */
+};
 
 struct copy_process {
 	struct call call;
 	struct context ctx;
 	const struct mysql_config *config;
+	const char *peer; /* the progress, as in struct copy_status */
+	long long done, total;
 	long long reported; /* time of the last progress line */
 };
 
-/* Loads the parameters and the password. Returns 0, or -errno with the call's fault set. */
-int copy_process_open(struct copy_process *process);
+/* Loads the parameters and the password, calls `work` and reports its failure. Returns the exit status. */
+int copy_process_run(int (*work)(struct copy_process *));
+
+/* Returns a connected or a non-blocking listening TCP socket, or -errno. A NULL host is any address. */
+int copy_process_socket(const char *host, int port, bool listens);
 
 /* Checks that this host can receive and install a copy. Returns 0, or -errno with the fault set. */
 int copy_process_check(struct context *ctx, const struct dialect *dialect);
@@ -49,29 +60,21 @@ int donor_estimate(const struct mysql_config *config, struct fault *fault, long 
 int copy_process_connect(struct copy_process *process);
 
 /* Writes a progress line to stdout: at most one per second, unless `now` is set. */
-void copy_process_report(struct copy_process *process, bool now, const char *peer,
-			 const char *phase, const long long counts[2]);
+void copy_process_report(struct copy_process *process, bool now, const char *phase);
 
-/* Reports the failure, if there is one, and returns the exit status. */
-int copy_process_end(struct copy_process *process, int r);
-
-int layout_run(void);
-int donor_run(void);
-int joiner_run(bool check);
+int donor_run(const struct command_line *line);
+int joiner_run(const struct command_line *line);
+int request_run(const struct command_line *line);
+int layout_run(const struct command_line *line);
 
 /*
  * Does what a restart of the resource would, without a failure that Pacemaker would count, and without
  * its timeouts. RECORD_REPAIR keeps the agent's actions away instead of the instance lock, so that
  * none of them has to wait.
  */
-int repair_run(void);
+int repair_run(const struct command_line *line);
 
-/* A progress line. Its parser returns 0, or -EINVAL for any other line. */
-struct copy_status {
-	char peer[NODE_NAME_MAX], phase[32];
-	long long done, total;
-};
-
+/* Parses a progress line. Returns 0, or -EINVAL for any other line. */
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
 /*
@@ -88,11 +91,11 @@ int copy_process_parse_request(const char *text, struct copy_request *ret_reques
 struct worker {
 	const char *name;
 	pid_t pid;
-	int process, input, output; /* pidfd and the parent's pipe ends; -1 if unused */
-	int errors;		    /* memfd that captures stderr */
+	int stream; /* the parent's end of the pipe; -1 if there is none */
+	int errors; /* memfd that captures stderr */
 };
 
-#define WORKER_INIT ((struct worker){.process = -1, .input = -1, .output = -1, .errors = -1})
+#define WORKER_INIT ((struct worker){.stream = -1, .errors = -1})
 
 enum worker_stream {
 	WORKER_NONE,
@@ -101,8 +104,8 @@ enum worker_stream {
 };
 
 /*
- * Starts the program as `user` (NULL: the current user). argv[0] must be absolute and outlive the
- * worker. Returns 0, or -errno with the fault set.
+ * Starts the program in a WORKER_INIT as `user` (NULL: the current user). argv[0] must be absolute
+ * and outlive the worker. Returns 0, or -errno with the fault set.
  */
 int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
 		 const struct passwd *user, struct fault *fault);

@@ -2,51 +2,20 @@
 
 #include <errno.h>
 #include <fts.h>
-#include <netdb.h>
 #include <poll.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/line.h"
+#include "base/num.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/tls.h"
 
-#define DONOR_QUEUE 64
-
-/*
- * Listens on this node's address in node_list, or on all addresses if it cannot bind to that one.
- * Returns the socket, or -1 with errno set.
- */
-static int donor_bind(const struct config_node *self, int port)
-{
-	const struct addrinfo wanted = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
-	const char *const hosts[] = {self ? self->address : NULL, NULL};
-	char service[16];
-	int fd = -1, yes = 1;
-
-	(void)snprintf(service, sizeof(service), "%d", port);
-	for (size_t i = self ? 0 : 1; fd < 0 && i < ARRAY_SIZE(hosts); i++) {
-		struct addrinfo *found = NULL;
-
-		if (getaddrinfo(hosts[i], service, &wanted, &found))
-			continue;
-		fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-		if (fd >= 0 && (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes)) < 0 ||
-				bind(fd, found->ai_addr, found->ai_addrlen) < 0 ||
-				listen(fd, DONOR_QUEUE) < 0)) {
-			const int error = errno;
-
-			(void)close(TAKE_FD(fd));
-			errno = error;
-		}
-		freeaddrinfo(found);
-	}
-	return fd;
-}
+#define DONOR_OPTION_MAX (PATH_MAX + 20)
 
 /* Returns whether a file counts toward the backup size: databases and tablespaces, but no logs. */
 static bool donor_copies(const FTSENT *entry)
@@ -95,10 +64,9 @@ int donor_estimate(const struct mysql_config *config, struct fault *fault, long 
 }
 
 /* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
-static int donor_send(struct copy_process *p, struct tls_psk *tls, struct worker *backup,
-		      const char *peer, long long counts[2])
+static int donor_send(struct copy_process *p, struct tls_psk *tls, struct worker *backup)
 {
-	struct pollfd polled = {.fd = backup->output, .events = POLLIN};
+	struct pollfd polled = {.fd = backup->stream, .events = POLLIN};
 	struct fault *fault = &p->call.fault;
 	char bytes[TLS_PSK_MESSAGE_MAX];
 	ssize_t n = 1;
@@ -109,73 +77,61 @@ static int donor_send(struct copy_process *p, struct tls_psk *tls, struct worker
 			r = tls_psk_send(tls, TLS_PSK_WAIT, NULL, 0, fault);
 			continue;
 		}
-		n = read(backup->output, bytes, sizeof(bytes));
+		n = read(backup->stream, bytes, sizeof(bytes));
 		if (n > 0)
 			r = tls_psk_send(tls, TLS_PSK_BYTES, bytes, (size_t)n, fault);
-		counts[0] += n > 0 ? n : 0;
-		copy_process_report(p, false, peer, "give", counts);
+		p->done += n > 0 ? n : 0;
+		copy_process_report(p, false, "give");
 	}
 	return r;
 }
 
 /*
- * mariadb-backup needs a target directory even when it writes a stream, and its user must own it.
+ * Creates the target directory, which mariadb-backup needs even when it writes a stream, and which
+ * its user must own. Returns 0, or -errno with the fault set.
  */
-static int donor_prepare(const char *spare, const struct passwd *user, struct buf *target)
+static int donor_make_target(struct copy_process *p, const struct passwd *user, char path[PATH_MAX])
 {
-	buf_adds(target, spare);
-	if (!user)
-		return buf_error(target);
-	buf_addf(target, "/%s", user->pw_name);
-	if (buf_error(target))
-		return buf_error(target);
-	return (mkdir(target->data, 0700) < 0 && errno != EEXIST) ||
-			       lchown(target->data, user->pw_uid, user->pw_gid) < 0 ?
-		       -errno :
-		       0;
+	(void)snprintf(path, PATH_MAX, "%s.donate%s%s", p->call.record_path, user ? "/" : "",
+		       user ? user->pw_name : "");
+	if ((mkdir(path, user ? 0700 : 0711) < 0 && errno != EEXIST) ||
+	    (user && lchown(path, user->pw_uid, user->pw_gid) < 0))
+		return fault_set(&p->call.fault, FAULT_GENERIC, -errno, "%s: %s", path,
+				 strerror(errno));
+	return 0;
 }
 
 /*
  * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
  * the end of the stream.
  */
-static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const char *peer,
-			   const char *spare, const struct passwd *user, long long counts[2])
+static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const struct passwd *user)
 {
 	const struct mysql_config *c = p->config;
+	char target[PATH_MAX], options[DONOR_OPTION_MAX], socket[DONOR_OPTION_MAX];
+	char data[DONOR_OPTION_MAX], directory[DONOR_OPTION_MAX], login[DONOR_OPTION_MAX];
+	const char *const argv[] = {COPY_PROCESS_BACKUP,
+				    options,
+				    "--backup",
+				    "--stream=xbstream",
+				    "--databases-exclude=lost+found", /* only root can read it */
+				    socket,
+				    data,
+				    directory,
+				    c->sql_option_file ? NULL : login,
+				    NULL};
 	AUTO_WORKER struct worker backup = WORKER_INIT;
-	AUTO_BUF struct buf options = BUF_INIT, socket = BUF_INIT, data = BUF_INIT,
-			    directory = BUF_INIT, target = BUF_INIT, login = BUF_INIT;
-	int r = donor_prepare(spare, user, &directory);
+	int r = donor_make_target(p, user, target);
 
-	if (r)
-		return fault_set(&p->call.fault, FAULT_GENERIC, r, "%s: %s", spare, strerror(-r));
-	buf_addf(&options, "--defaults-file=%s",
-		 c->sql_option_file ? c->sql_option_file : c->config);
-	buf_addf(&socket, "--socket=%s", c->socket);
-	buf_addf(&data, "--datadir=%s", c->datadir);
-	buf_addf(&target, "--target-dir=%s", directory.data);
-	buf_addf(&login, "--user=%s", user ? user->pw_name : c->sql_user);
-	if (buf_error(&options) || buf_error(&socket) || buf_error(&data) || buf_error(&target) ||
-	    buf_error(&login))
-		return -ENOMEM;
-	{
-		const char *const argv[] = {
-			COPY_PROCESS_BACKUP,
-			options.data,
-			"--backup",
-			"--stream=xbstream",
-			"--databases-exclude=lost+found", /* only root can read it */
-			socket.data,
-			data.data,
-			target.data,
-			c->sql_option_file ? NULL : login.data,
-			NULL};
-
-		r = worker_start(&backup, argv, WORKER_WRITES, user, &p->call.fault);
-	}
+	LINE_JOIN(options, "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->config);
+	LINE_JOIN(socket, "--socket=", c->socket);
+	LINE_JOIN(data, "--datadir=", c->datadir);
+	LINE_JOIN(directory, "--target-dir=", target);
+	LINE_JOIN(login, "--user=", user ? user->pw_name : c->sql_user);
 	if (!r)
-		r = donor_send(p, tls, &backup, peer, counts);
+		r = worker_start(&backup, argv, WORKER_WRITES, user, &p->call.fault);
+	if (!r)
+		r = donor_send(p, tls, &backup);
 	return r ? r : worker_finish(&backup, &p->call.fault);
 }
 
@@ -184,24 +140,24 @@ static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const ch
  * files that the server cannot read. MariaDB's installation creates a passwordless account for that
  * user. If this fails before any data was sent, the backup is retried as root.
  */
-static int donor_backup(struct copy_process *p, struct tls_psk *tls, const char *peer,
-			const char *spare)
+static int donor_backup(struct copy_process *p, struct tls_psk *tls)
 {
 	const struct mysql_config *c = p->config;
 	const struct passwd *user = c->sql_option_file ? NULL : getpwnam(c->user);
-	long long counts[2] = {0, 0};
 	char size[24];
-	int r = donor_estimate(c, &p->call.fault, &counts[1]);
+	int r;
 
-	(void)snprintf(size, sizeof(size), "%lld", counts[1]);
+	p->done = p->total = 0;
+	r = donor_estimate(c, &p->call.fault, &p->total);
+	(void)num_text((uint64_t)p->total, size);
 	if (!r)
 		r = tls_psk_send(tls, TLS_PSK_SIZE, size, strlen(size), &p->call.fault);
 	if (r)
 		return r;
-	r = user && user->pw_uid ? donor_backup_as(p, tls, peer, spare, user, counts) : -EACCES;
-	if (r && !counts[0]) {
+	r = user && user->pw_uid ? donor_backup_as(p, tls, user) : -EACCES;
+	if (r && !p->done) {
 		p->call.fault = FAULT_INIT;
-		r = donor_backup_as(p, tls, peer, spare, NULL, counts);
+		r = donor_backup_as(p, tls, NULL);
 	}
 	return r ? r : tls_psk_send(tls, TLS_PSK_END, NULL, 0, &p->call.fault);
 }
@@ -230,76 +186,59 @@ static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 	return copy_process_connect(p);
 }
 
-static int donor_serve(struct copy_process *p, struct tls_psk *tls, const char *spare)
+static void donor_serve(struct copy_process *p, struct tls_psk *tls)
 {
 	struct copy_request request = {.node = ""};
+	struct fault *fault = &p->call.fault;
 	int r = donor_read_request(p, tls, &request);
 
+	p->peer = request.node;
 	if (!r)
-		r = donor_backup(p, tls, request.node, spare);
+		r = donor_backup(p, tls);
+	p->peer = NULL;
 	sql_close(&p->ctx.sql);
-	if (r && r != -ECONNRESET) {
-		struct fault ignored = FAULT_INIT;
-
-		(void)tls_psk_send(tls, TLS_PSK_FAILED, p->call.fault.reason,
-				   strlen(p->call.fault.reason), &ignored);
-	}
-	return r;
-}
-
-static void donor_serve_one(struct copy_process *p, struct tls_psk *tls, const char *spare)
-{
-	int r;
-
-	p->call.fault = FAULT_INIT;
-	r = donor_serve(p, tls, spare);
+	if (r && r != -ECONNRESET)
+		(void)tls_psk_send(tls, TLS_PSK_FAILED, fault->reason, strlen(fault->reason), NULL);
 	if (r)
 		log_line(&p->call.log, LOG_WARNING, "sending a full copy failed: %s",
-			 p->call.fault.reason);
+			 fault->reason);
+	*fault = FAULT_INIT;
 	(void)puts("idle");
 }
 
-static int donor_listen(struct copy_process *p, const char *spare)
+/* Listens on this node's address in node_list, or on all addresses if it cannot bind to that one. */
+static int donor_listen(struct copy_process *p)
 {
+	const struct config_node *self = config_find_node(&p->ctx.nodes, p->ctx.self);
+	const int port = p->config->resync_port;
 	AUTO_TLS_LISTENER struct tls_listener listener = {
-		.fd = donor_bind(config_find_node(&p->ctx.nodes, p->ctx.self),
-				 p->config->resync_port),
+		.fd = self ? copy_process_socket(self->address, port, true) : -1,
 		.plan = {.serves = true,
 			 .secret = p->ctx.password,
 			 .timeout = COPY_PROCESS_HANDSHAKE_MS},
 		.log = &p->call.log,
 	};
-	int r = 0;
+	char target[PATH_MAX];
+	int r = donor_make_target(p, NULL, target);
 
 	if (listener.fd < 0)
-		return fault_set(&p->call.fault, FAULT_ARGS, -errno,
-				 "resync_port: cannot listen on port %d: %s",
-				 p->config->resync_port, strerror(errno));
+		listener.fd = copy_process_socket(NULL, port, true);
+	if (!r && listener.fd < 0)
+		r = fault_set(&p->call.fault, FAULT_ARGS, listener.fd,
+			      "resync_port: cannot listen on port %d: %s", port,
+			      strerror(-listener.fd));
 	while (!r) {
 		AUTO_TLS_PSK struct tls_psk *tls = NULL;
 		AUTO_CLOSE int fd = -1;
 
 		r = tls_listener_accept(&listener, &p->call.fault, &fd, &tls);
 		if (!r)
-			donor_serve_one(p, tls, spare);
+			donor_serve(p, tls);
 	}
 	return r;
 }
 
-int donor_run(void)
+int donor_run(const struct command_line *line)
 {
-	AUTO_FREE char *spare = NULL;
-	struct copy_process process;
-	int r = copy_process_open(&process);
-
-	if (!r && asprintf(&spare, "%s.donate", process.call.record_path) < 0) {
-		spare = NULL;
-		r = -ENOMEM;
-	}
-	if (!r && mkdir(spare, 0711) < 0 && errno != EEXIST)
-		r = fault_set(&process.call.fault, FAULT_GENERIC, -errno, "%s: %s", spare,
-			      strerror(errno));
-	if (!r)
-		r = donor_listen(&process, spare);
-	return copy_process_end(&process, r);
+	return copy_process_run(donor_listen);
 }

@@ -3,8 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
-#include <netdb.h>
-#include <poll.h>
 #include <pthread.h>
 #include <pwd.h>
 #include <signal.h>
@@ -12,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -24,122 +21,91 @@
 #include "mysql/server/process.h"
 #include "ocf/role.h"
 
-#define JOINER_CONNECT_MS 5000
 #define JOINER_DONOR_MS 60000 /* time for a donor to catch up with the primary */
 #define JOINER_LOCK_MS 60000
 #define JOINER_INFO_LIMIT 65536
-#define CLONE_MOST_MS (7LL * 24 * 3600 * 1000)
+#define CLONE_MAX_MS (7LL * 24 * 3600 * 1000)
 #define CLONE_ASK_MS 5000
-#define CLONE_UNKNOWN_VARIABLE 1193 /* ER_UNKNOWN_SYSTEM_VARIABLE */
 
 struct joiner {
-	struct copy_process process;
+	struct copy_process *process;
 	struct staging staging;
 	char data[PATH_MAX + 64]; /* the path of the copy */
 	const struct config_node *donor;
-	struct binlog_state binlog_state; /* the donor's binlog state before the copy started */
-	struct gtid_set had;		  /* the donor's position before the copy started */
-	struct gtid_set written; /* the primary's position after local replication stopped */
-	long long counts[2];	 /* bytes received, and the estimated total */
+	struct view source;  /* the donor before the copy started */
+	struct view primary; /* the primary after local replication stopped */
 };
+
+static void joiner_release(struct joiner *c)
+{
+	staging_close(&c->staging);
+	view_release(&c->source);
+	view_release(&c->primary);
+}
+
+#define AUTO_JOINER CLEANUP(joiner_release)
 
 /*
  * Reads the position that the copy must reach. The primary holds every commit acknowledged so far,
  * and this node has stopped acknowledging.
  */
-static int joiner_read_writer(struct joiner *c)
+static int joiner_query_primary(struct joiner *c)
 {
-	struct context *ctx = &c->process.ctx;
-	AUTO_VIEW struct view theirs = {.lag = 0};
-	const struct config_node *writer;
+	struct context *ctx = &c->process->ctx;
 	int r = context_read_ledger(ctx);
+	const struct config_node *primary = context_other_primary(ctx);
 
-	writer = config_find_node(&ctx->nodes, ctx->ledger.writer);
-	if (!r && (!writer || !strcmp(writer->name, ctx->self)))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -ENOENT,
-			      "cannot make a full copy: no other node is the primary");
-	if (!r)
-		r = context_view_peer(ctx, writer, &ctx->deadline, &theirs);
-	if (!r && theirs.read_only)
-		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			      "cannot make a full copy: primary %s is read-only", writer->name);
-	return r ? r : gtid_unite(&c->written, &theirs.executed);
+	if (r)
+		return r;
+	if (!primary)
+		return fault_set(ctx->fault, FAULT_GENERIC, -ENOENT,
+				 "cannot make a full copy: no other node is the primary");
+	r = context_view_peer(ctx, primary, &ctx->deadline, &c->primary);
+	if (r || !c->primary.read_only)
+		return r;
+	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
+			 "cannot make a full copy: primary %s is read-only", primary->name);
 }
 
 static int joiner_prepare(struct joiner *c, bool check)
 {
-	struct context *ctx = &c->process.ctx;
+	struct context *ctx = &c->process->ctx;
 	int r = staging_open(&c->staging, ctx->call, ctx->config);
 
 	(void)snprintf(c->data, sizeof(c->data), "%s/data", c->staging.root);
 	if (!r)
-		r = copy_process_connect(&c->process);
+		r = copy_process_connect(c->process);
 	if (!r && !check && (!ctx->view.read_only || ctx->view.receiving || ctx->view.connecting))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -ECANCELED,
 			      "full copy canceled: the local server is replicating or writable");
 	if (!r)
 		r = copy_process_check(ctx, ctx->dialect);
-	c->written = GTID_SET_INIT(ctx->dialect ? ctx->dialect->gtid : GTID_MARIADB);
-	return r ? r : joiner_read_writer(c);
-}
-
-static int joiner_connect(const struct config_node *node, int port)
-{
-	const struct addrinfo wanted = {.ai_socktype = SOCK_STREAM};
-	struct addrinfo *found = NULL;
-	struct pollfd polled = {.events = POLLOUT};
-	socklen_t size = sizeof(int);
-	char service[16];
-	int error = 0;
-
-	(void)snprintf(service, sizeof(service), "%d", port);
-	if (getaddrinfo(node->address, service, &wanted, &found))
-		return -EHOSTUNREACH;
-	polled.fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (polled.fd >= 0 && connect(polled.fd, found->ai_addr, found->ai_addrlen) < 0 &&
-	    errno != EINPROGRESS)
-		error = errno;
-	freeaddrinfo(found);
-	if (!error && poll(&polled, 1, JOINER_CONNECT_MS) == 0)
-		error = ETIMEDOUT;
-	if (!error && getsockopt(polled.fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0)
-		error = errno;
-	if (!error && fcntl(polled.fd, F_SETFL, 0) < 0)
-		error = errno;
-	if (error && polled.fd >= 0)
-		(void)close(polled.fd);
-	return error ? -error : polled.fd;
+	return r ? r : joiner_query_primary(c);
 }
 
 /* Waits for a candidate donor to reach the primary's position, and records its state. */
 static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 {
-	struct context *ctx = &c->process.ctx;
+	struct context *ctx = &c->process->ctx;
 	const struct deadline wait = deadline_in(JOINER_DONOR_MS);
-	const bool writer = !strcmp(node->name, ctx->ledger.writer);
-	AUTO_VIEW struct view view = {.lag = 0};
-	int r = context_view_peer(ctx, node, &ctx->deadline, &view);
+	const struct view *v = &c->source;
+	int r;
 
-	if (!r && !writer && view.receiving && view.applying) {
-		r = context_await_peer(ctx, node, &c->written, &wait);
-		view_release(&view);
+	view_release(&c->source);
+	r = context_view_peer(ctx, node, &ctx->deadline, &c->source);
+	if (r || node == context_other_primary(ctx))
+		return r;
+	if (v->receiving && v->applying) {
+		r = context_await_peer(ctx, node, &c->primary.executed, &wait);
+		view_release(&c->source);
 		if (!r)
-			r = context_view_peer(ctx, node, &ctx->deadline, &view);
+			r = context_view_peer(ctx, node, &ctx->deadline, &c->source);
 	}
-	if (!r && !writer &&
-	    (!view.receiving || !view.applying || view.conflict || view.errant || !view.settled ||
-	     !node_names_has(&ctx->ledger.sync, node->name)))
+	if (!r && (!v->receiving || !v->applying || v->conflict || v->errant || !v->settled ||
+		   !node_names_has(&ctx->ledger.sync, node->name)))
 		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
 			      "%s is not a working in-sync replica", node->name);
-	if (r)
-		return r;
-	binlog_state_release(&c->binlog_state);
-	gtid_release(&c->had);
-	c->binlog_state = view.binlog_state;
-	c->had = view.executed;
-	view.binlog_state = BINLOG_STATE_INIT;
-	view.executed = GTID_SET_INIT(c->had.flavour);
-	return 0;
+	return r;
 }
 
 /*
@@ -148,32 +114,34 @@ static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
  */
 static int joiner_find_donor(struct joiner *c)
 {
-	struct context *ctx = &c->process.ctx;
+	struct context *ctx = &c->process->ctx;
 
-	for (int writer = 0; writer < 2; writer++) {
+	for (int primary = 0; primary < 2; primary++) {
 		for (size_t i = 0; i < ctx->nodes.count; i++) {
 			const struct config_node *node = &ctx->nodes.nodes[i];
 			int fd;
 
 			if (!strcmp(node->name, ctx->self) ||
-			    (strcmp(node->name, ctx->ledger.writer) ? 0 : 1) != writer)
+			    (node == context_other_primary(ctx)) != primary)
 				continue;
 			ctx->deadline = deadline_in(JOINER_DONOR_MS);
 			fd = joiner_ask_donor(c, node);
-			if (!fd && c->process.config->resync == RESYNC_BACKUP)
-				fd = joiner_connect(node, c->process.config->resync_port);
+			if (!fd && c->process->config->resync == RESYNC_BACKUP)
+				fd = copy_process_socket(node->address,
+							 c->process->config->resync_port, false);
 			if (fd >= 0) {
 				c->donor = node;
+				c->process->peer = node->name;
 				return fd;
 			}
 			if (!ctx->fault->kind)
 				(void)fault_set(ctx->fault, FAULT_GENERIC, fd,
 						"cannot connect to %s, port %d: %s", node->name,
-						c->process.config->resync_port, strerror(-fd));
-			log_line(&c->process.call.log, LOG_INFO,
+						c->process->config->resync_port, strerror(-fd));
+			log_line(&c->process->call.log, LOG_INFO,
 				 "skipping a node as the source of the full copy: %s",
 				 ctx->fault->reason);
-			if (!writer)
+			if (!primary)
 				*ctx->fault = FAULT_INIT;
 		}
 	}
@@ -183,15 +151,15 @@ static int joiner_find_donor(struct joiner *c)
 /* Switches to the server's user: unpacking the data does not require root. */
 static int joiner_drop_privileges(struct joiner *c)
 {
-	const struct passwd *user = getpwnam(c->process.config->user);
+	const struct passwd *user = getpwnam(c->process->config->user);
 
 	if (geteuid() != 0)
 		return 0;
 	if (!user || initgroups(user->pw_name, user->pw_gid) < 0 || setgid(user->pw_gid) < 0 ||
 	    setuid(user->pw_uid) < 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 ||
 	    prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) < 0)
-		return fault_set(&c->process.call.fault, FAULT_PERM, -EPERM,
-				 "user: cannot switch to user %s", c->process.config->user);
+		return fault_set(&c->process->call.fault, FAULT_PERM, -EPERM,
+				 "user: cannot switch to user %s", c->process->config->user);
 	return 0;
 }
 
@@ -199,28 +167,17 @@ static int joiner_drop_privileges(struct joiner *c)
 static int joiner_unpack(struct worker *unpack, const char *bytes, size_t length,
 			 struct fault *fault)
 {
-	for (size_t sent = 0; sent < length;) {
-		ssize_t n = write(unpack->input, bytes + sent, length - sent);
+	const int r = file_write_open(unpack->stream, bytes, length);
 
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0) {
-			const int error = errno;
-
-			return worker_finish(unpack, fault) ?
-				       -EIO :
-				       fault_set(fault, FAULT_GENERIC, -error, "%s: %s",
-						 unpack->name, strerror(error));
-		}
-		sent += (size_t)n;
-	}
-	return 0;
+	if (!r || worker_finish(unpack, fault))
+		return r ? -EIO : 0;
+	return fault_set(fault, FAULT_GENERIC, r, "%s: %s", unpack->name, strerror(-r));
 }
 
 /* Handles one message. Returns 0, 1 when the stream is complete, or -errno. */
 static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *unpack)
 {
-	struct fault *fault = &c->process.call.fault;
+	struct fault *fault = &c->process->call.fault;
 	char piece[TLS_PSK_MESSAGE_MAX + 1];
 	enum tls_psk_kind kind;
 	size_t length;
@@ -230,20 +187,20 @@ static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *
 		return r;
 	switch (kind) {
 	case TLS_PSK_SIZE:
-		return num_parse(piece, 0, LLONG_MAX / 2, &c->counts[1]) ?
+		return num_parse(piece, 0, LLONG_MAX / 2, &c->process->total) ?
 			       -EPROTO :
-			       staging_check_room(&c->staging, c->counts[1]);
+			       staging_check_room(&c->staging, c->process->total);
 	case TLS_PSK_BYTES:
-		c->counts[0] += (long long)length;
-		copy_process_report(&c->process, false, c->donor->name, "receive", c->counts);
+		c->process->done += (long long)length;
+		copy_process_report(c->process, false, "receive");
 		return joiner_unpack(unpack, piece, length, fault);
 	case TLS_PSK_END:
-		copy_process_report(&c->process, true, c->donor->name, "receive", c->counts);
+		copy_process_report(c->process, true, "receive");
 		return 1;
 	case TLS_PSK_FAILED:
 		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s: %s", c->donor->name, piece);
 	case TLS_PSK_WAIT:
-		copy_process_report(&c->process, false, c->donor->name, "receive", c->counts);
+		copy_process_report(c->process, false, "receive");
 		return 0;
 	case TLS_PSK_ASK:
 		break;
@@ -257,24 +214,24 @@ static int joiner_stream(struct joiner *c, int fd)
 	const char *const argv[] = {COPY_PROCESS_UNPACK, "-x", "-C", c->data, NULL};
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
 	AUTO_WORKER struct worker unpack = WORKER_INIT;
-	struct fault *fault = &c->process.call.fault;
+	struct fault *fault = &c->process->call.fault;
 	char request[300];
-	const struct tls_psk_plan plan = {.secret = c->process.ctx.password,
+	const struct tls_psk_plan plan = {.secret = c->process->ctx.password,
 					  .timeout = COPY_PROCESS_SILENCE_MS};
-	int r = tls_psk_open(fd, &plan, fault, &tls);
+	int r = joiner_drop_privileges(c);
 
 	(void)snprintf(request, sizeof(request), "backup %.*s %s",
-		       (int)strcspn(c->process.call.instance, ":"), c->process.call.instance,
-		       c->process.ctx.self);
+		       (int)strcspn(c->process->call.instance, ":"), c->process->call.instance,
+		       c->process->ctx.self);
+	if (!r)
+		r = tls_psk_open(fd, &plan, fault, &tls);
 	if (!r)
 		r = worker_start(&unpack, argv, WORKER_READS, NULL, fault);
 	if (!r)
 		r = tls_psk_send(tls, TLS_PSK_ASK, request, strlen(request), fault);
 	while (!r)
 		r = joiner_receive(c, tls, &unpack);
-	if (r < 0)
-		return r;
-	return worker_finish(&unpack, fault);
+	return r < 0 ? r : worker_finish(&unpack, fault);
 }
 
 /* The backup's own option file names the donor's page size and encryption plugin. */
@@ -287,9 +244,9 @@ static int joiner_recover(struct joiner *c)
 
 	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", c->data);
 	(void)snprintf(target, sizeof(target), "--target-dir=%s", c->data);
-	copy_process_report(&c->process, true, c->donor->name, "prepare", c->counts);
-	r = worker_start(&prepare, argv, WORKER_NONE, NULL, &c->process.call.fault);
-	return r ? r : worker_finish(&prepare, &c->process.call.fault);
+	copy_process_report(c->process, true, "prepare");
+	r = worker_start(&prepare, argv, WORKER_NONE, NULL, &c->process->call.fault);
+	return r ? r : worker_finish(&prepare, &c->process->call.fault);
 }
 
 /* Reads and verifies the backup's position, stored as tab-separated "FILE POSITION GTID". */
@@ -308,13 +265,14 @@ static int joiner_read_position(struct joiner *c, struct buf *text)
 	gtid = r ? NULL : strchr(text->data, '\t');
 	gtid = gtid ? strchr(gtid + 1, '\t') : NULL;
 	if (!gtid)
-		return fault_set(&c->process.call.fault, FAULT_GENERIC, -EINVAL,
+		return fault_set(&c->process->call.fault, FAULT_GENERIC, -EINVAL,
 				 "cannot read the GTID position of the copy from %s", path);
 	gtid++;
 	gtid[strcspn(gtid, "\n")] = '\0';
-	if (gtid_parse(&set, gtid) || gtid_unite(&set, &c->had) || !gtid_covers(&set, &c->written))
+	if (gtid_parse(&set, gtid) || gtid_unite(&set, &c->source.executed) ||
+	    !gtid_covers(&set, &c->primary.executed))
 		return fault_set(
-			&c->process.call.fault, FAULT_GENERIC, -EINVAL,
+			&c->process->call.fault, FAULT_GENERIC, -EINVAL,
 			"the copy is outdated: its position %.80s lacks transactions of the primary",
 			gtid);
 	buf_clear(text);
@@ -324,20 +282,20 @@ static int joiner_read_position(struct joiner *c, struct buf *text)
 
 static int joiner_finish(struct joiner *c)
 {
-	struct context *ctx = &c->process.ctx;
+	struct context *ctx = &c->process->ctx;
 	const struct node_state state = {.ledger = ctx->ledger, .state = STATE_FOLLOWING};
 	AUTO_RECORD struct record copied = RECORD_INIT;
 	AUTO_BUF struct buf position = BUF_INIT, binlog_state = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 	int r = 0;
 
-	if (c->process.config->resync == RESYNC_BACKUP) {
+	if (c->process->config->resync == RESYNC_BACKUP) {
 		r = joiner_read_position(c, &position);
 		if (r)
 			return r;
-		r = binlog_state_add(&c->binlog_state, position.data);
+		r = binlog_state_add(&c->source.binlog_state, position.data);
 	}
-	binlog_state_print_common(&c->binlog_state, &c->binlog_state, &binlog_state);
+	binlog_state_print_common(&c->source.binlog_state, &c->source.binlog_state, &binlog_state);
 	if (!r)
 		r = staging_enter(&c->staging, &root, &data);
 	if (!r)
@@ -350,15 +308,6 @@ static int joiner_finish(struct joiner *c)
 		r = record_set(&copied, "lineage", binlog_state.data);
 	return r ? fault_set(ctx->fault, FAULT_GENERIC, r, "%s: %s", c->data, strerror(-r)) :
 		   staging_finish(&c->staging, &copied);
-}
-
-static int joiner_backup(struct joiner *c, int fd)
-{
-	int r = joiner_drop_privileges(c);
-
-	if (!r)
-		r = joiner_stream(c, fd);
-	return r ? r : joiner_recover(c);
 }
 
 struct clone {
@@ -396,25 +345,22 @@ static int clone_build_statement(const struct context *ctx, const struct config_
  * Reports the progress of CLONE, which is read over a second connection because CLONE blocks its
  * own.
  */
-static void clone_report_progress(struct copy_process *process, struct context *observer,
-				  const char *donor)
+static void clone_report_progress(struct copy_process *process, struct context *observer)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	long long counts[2] = {0, 0};
 
 	observer->deadline = deadline_in(CLONE_ASK_MS);
 	if (!observer->sql && context_connect(observer, process_find(observer->config)))
 		return;
-	if (!sql_ask(observer->sql, &observer->deadline, observer->fault, &rows,
-		     "SELECT SUM(DATA) AS done, SUM(ESTIMATE) AS total "
-		     "FROM performance_schema.clone_progress")) {
-		counts[0] = rows_number(&rows, 0, "done", 0);
-		counts[1] = rows_number(&rows, 0, "total", 0);
-	}
-	copy_process_report(process, false, donor, "clone", counts);
+	(void)context_query(observer, &rows,
+			    "SELECT SUM(DATA) AS done, SUM(ESTIMATE) AS total "
+			    "FROM performance_schema.clone_progress");
+	process->done = rows_number(&rows, 0, "done", 0);
+	process->total = rows_number(&rows, 0, "total", 0);
+	copy_process_report(process, false, "clone");
 }
 
-static int clone_run(struct copy_process *process, struct clone *clone, const char *donor)
+static int clone_run(struct copy_process *process, struct clone *clone)
 {
 	struct fault ignored = FAULT_INIT;
 	struct context observer = {
@@ -427,7 +373,7 @@ static int clone_run(struct copy_process *process, struct clone *clone, const ch
 		return fault_set(clone->ctx->fault, FAULT_GENERIC, -r,
 				 "cannot create the clone thread: %s", strerror(r));
 	do {
-		clone_report_progress(process, &observer, donor);
+		clone_report_progress(process, &observer);
 		(void)clock_gettime(CLOCK_REALTIME, &until);
 		until.tv_sec++;
 	} while (pthread_timedjoin_np(thread, NULL, &until) == ETIMEDOUT);
@@ -440,25 +386,20 @@ static int clone_into(struct copy_process *process, const struct config_node *do
 		      const char *path)
 {
 	struct context *ctx = &process->ctx;
-	AUTO_BUF struct buf list = BUF_INIT, quoted = BUF_INIT;
 	struct clone clone = {.ctx = ctx, .statement = BUF_INIT};
-	int r;
+	char list[sizeof(donor->address) + 16];
+	int r = clone_build_statement(ctx, donor, path, &clone.statement);
 
-	buf_addf(&list, "%s:%d", donor->address, donor->port);
-	sql_quote(&quoted, list.data);
-	r = buf_error(&quoted) ? -ENOMEM :
-				 clone_build_statement(ctx, donor, path, &clone.statement);
-	ctx->deadline = deadline_in(CLONE_MOST_MS);
+	(void)snprintf(list, sizeof(list), "%s:%d", donor->address, donor->port);
+	ctx->deadline = deadline_in(CLONE_MAX_MS);
 	if (!r)
-		r = context_execute(ctx, "SET GLOBAL clone_valid_donor_list=%s", quoted.data);
-	if (r && ctx->sql && sql_error(ctx->sql) == CLONE_UNKNOWN_VARIABLE) {
-		*ctx->fault = FAULT_INIT;
+		r = context_execute_quoted(ctx, "SET GLOBAL clone_valid_donor_list=", list);
+	if (r && sql_error(ctx->sql) == SQL_UNKNOWN_VARIABLE)
 		r = fault_set(
 			ctx->fault, FAULT_ARGS, r,
 			"cannot clone: the clone plugin is not loaded; set plugin_load_add=mysql_clone.so on every node");
-	}
 	if (!r)
-		r = clone_run(process, &clone, donor->name);
+		r = clone_run(process, &clone);
 	explicit_bzero(clone.statement.data, clone.statement.length);
 	buf_release(&clone.statement);
 	return r;
@@ -479,7 +420,7 @@ static int joiner_clone(struct joiner *c)
 	(void)snprintf(path, sizeof(path), "%s/data", beside.root);
 	if (!staging_enter(&beside, &root, &data))
 		(void)unlinkat(root, "data", AT_REMOVEDIR); /* CLONE creates it */
-	r = clone_into(&c->process, c->donor, path);
+	r = clone_into(c->process, c->donor, path);
 	if (!c->staging.inside)
 		return r;
 	if (!r)
@@ -492,15 +433,15 @@ static int joiner_clone(struct joiner *c)
 static int joiner_request(struct joiner *c)
 {
 	AUTO_STAGING struct staging beside = STAGING_INIT;
-	struct call *call = &c->process.call;
-	int r = donor_estimate(c->process.config, &call->fault, &c->counts[1]);
+	struct call *call = &c->process->call;
+	int r = donor_estimate(c->process->config, &call->fault, &c->process->total);
 
 	call->deadline = deadline_in(JOINER_LOCK_MS);
 	if (!r)
-		r = staging_check_room(&c->staging, c->counts[1]);
-	if (!r && c->process.config->resync == RESYNC_CLONE &&
+		r = staging_check_room(&c->staging, c->process->total);
+	if (!r && c->process->config->resync == RESYNC_CLONE &&
 	    !staging_open_beside(&beside, &c->staging))
-		r = staging_check_room(&beside, c->counts[1]);
+		r = staging_check_room(&beside, c->process->total);
 	if (!r)
 		r = role_lock(call);
 	return r ? r : call_keep(call, RECORD_REINIT, "yes");
@@ -508,7 +449,7 @@ static int joiner_request(struct joiner *c)
 
 static int joiner_copy(struct joiner *c, bool check)
 {
-	const struct mysql_config *config = c->process.config;
+	const struct mysql_config *config = c->process->config;
 	const bool backup = config->resync == RESYNC_BACKUP;
 	AUTO_CLOSE int fd = -1;
 	int r = joiner_prepare(c, check), found;
@@ -523,27 +464,35 @@ static int joiner_copy(struct joiner *c, bool check)
 		return joiner_request(c);
 	r = staging_begin(&c->staging);
 	if (!r)
-		r = backup ? joiner_backup(c, fd) : joiner_clone(c);
+		r = backup ? joiner_stream(c, fd) : joiner_clone(c);
+	if (!r && backup)
+		r = joiner_recover(c);
 	return r ? r : joiner_finish(c);
 }
 
-int joiner_run(bool check)
+static int joiner_work(struct copy_process *process)
 {
-	struct joiner *c = calloc(1, sizeof(*c));
-	int r = c ? copy_process_open(&c->process) : -ENOMEM;
+	AUTO_JOINER struct joiner c = {.process = process, .staging = STAGING_INIT};
+	const int r = joiner_copy(&c, false);
 
-	if (!c)
-		return EXIT_FAILURE;
-	c->staging = STAGING_INIT;
-	if (!r)
-		r = joiner_copy(c, check);
-	if (r && !check)
-		staging_discard(&c->staging);
-	staging_close(&c->staging);
-	binlog_state_release(&c->binlog_state);
-	gtid_release(&c->written);
-	gtid_release(&c->had);
-	r = copy_process_end(&c->process, r);
-	free(c);
+	if (r)
+		staging_discard(&c.staging);
 	return r;
+}
+
+int joiner_run(const struct command_line *line)
+{
+	return copy_process_run(joiner_work);
+}
+
+static int request_work(struct copy_process *process)
+{
+	AUTO_JOINER struct joiner c = {.process = process, .staging = STAGING_INIT};
+
+	return joiner_copy(&c, true);
+}
+
+int request_run(const struct command_line *line)
+{
+	return copy_process_run(request_work);
 }

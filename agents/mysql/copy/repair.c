@@ -54,19 +54,20 @@ static int repair_replica(struct context *ctx)
 	return r;
 }
 
-int repair_run(void)
+static int repair_work(struct copy_process *process)
 {
-	struct copy_process process;
-	struct call *call = &process.call;
-	int r = copy_process_open(&process);
+	struct call *call = &process->call;
+	int r;
 
 	call->action = "start";
 	call->deadline = deadline_in(REPAIR_MS);
-	if (!r && !process.config->replication_passwd_file)
-		((struct mysql_config *)call->config)->replication_passwd = process.ctx.password;
-	if (!r)
-		r = role_lock(call);
-	if (!r && context_is_repairing(call))
-		r = repair_replica(&process.ctx);
-	return copy_process_end(&process, r);
+	if (!process->config->replication_passwd_file)
+		((struct mysql_config *)call->config)->replication_passwd = process->ctx.password;
+	r = role_lock(call);
+	return r || !context_is_repairing(call) ? r : repair_replica(&process->ctx);
+}
+
+int repair_run(const struct command_line *line)
+{
+	return copy_process_run(repair_work);
 }
