@@ -83,9 +83,8 @@ static void welcome(struct tls_listener *listener)
 {
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
 	struct fault fault = FAULT_INIT;
-	AUTO_CLOSE int fd = -1;
 
-	assert_int_equal(tls_listener_accept(listener, &fault, &fd, &tls), 0);
+	assert_int_equal(tls_listener_accept(listener, &fault, &tls), 0);
 	assert_int_equal(tls_psk_send(tls, TLS_PSK_ASK, "hello", 5, &fault), 0);
 }
 

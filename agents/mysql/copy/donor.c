@@ -229,9 +229,8 @@ static int donor_listen(struct copy_process *p)
 			      strerror(-listener.fd));
 	while (!r) {
 		AUTO_TLS_PSK struct tls_psk *tls = NULL;
-		AUTO_CLOSE int fd = -1;
 
-		r = tls_listener_accept(&listener, &p->call.fault, &fd, &tls);
+		r = tls_listener_accept(&listener, &p->call.fault, &tls);
 		if (!r)
 			donor_serve(p, tls);
 	}

@@ -209,7 +209,7 @@ static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *
 			 c->donor->name);
 }
 
-static int joiner_stream(struct joiner *c, int fd)
+static int joiner_stream(struct joiner *c, int *fd)
 {
 	const char *const argv[] = {COPY_PROCESS_UNPACK, "-x", "-C", c->data, NULL};
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
@@ -224,7 +224,7 @@ static int joiner_stream(struct joiner *c, int fd)
 		       (int)strcspn(c->process->call.instance, ":"), c->process->call.instance,
 		       c->process->ctx.self);
 	if (!r)
-		r = tls_psk_open(fd, &plan, fault, &tls);
+		r = tls_psk_open(TAKE_FD(*fd), &plan, fault, &tls);
 	if (!r)
 		r = worker_start(&unpack, argv, WORKER_READS, NULL, fault);
 	if (!r)
@@ -464,7 +464,7 @@ static int joiner_copy(struct joiner *c, bool check)
 		return joiner_request(c);
 	r = staging_begin(&c->staging);
 	if (!r)
-		r = backup ? joiner_stream(c, fd) : joiner_clone(c);
+		r = backup ? joiner_stream(c, &fd) : joiner_clone(c);
 	if (!r && backup)
 		r = joiner_recover(c);
 	return r ? r : joiner_finish(c);

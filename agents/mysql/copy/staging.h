@@ -84,7 +84,6 @@ void staging_forget(const struct mysql_config *config);
 /*
  * Installs a complete copy, or resumes that; the server must be stopped. The previous files are moved
  * aside first, and nothing is deleted before the end. Returns 1, 0 if there is no copy that passes
- * staging_check(), or -errno
- * with the fault set.
+ * staging_check(), or -errno with the fault set.
  */
 int staging_install(struct call *call, const struct mysql_config *config);

@@ -22,8 +22,10 @@ struct tls_psk {
 	struct openssl_crypto crypto;
 	SSL_CTX *context;
 	SSL *ssl;
-	int fd; /* borrowed */
+	int fd;
 	struct tls_psk_plan plan;
+	short wanted;		  /* the event of poll(2) that the handshake waits for */
+	struct deadline deadline; /* of the handshake */
 };
 
 /*
@@ -45,16 +47,17 @@ static unsigned tls_psk_key(SSL *ssl, unsigned char *key, unsigned room)
 	return (unsigned)length;
 }
 
-static unsigned tls_psk_asks(SSL *ssl, const char *hint, char *identity, unsigned most,
-			     unsigned char *key, unsigned room)
+static unsigned tls_psk_client_key(SSL *ssl, const char *hint, char *identity, unsigned size,
+				   unsigned char *key, unsigned room)
 {
-	if (most < sizeof(TLS_PSK_IDENTITY))
+	if (size < sizeof(TLS_PSK_IDENTITY))
 		return 0;
 	memcpy(identity, TLS_PSK_IDENTITY, sizeof(TLS_PSK_IDENTITY));
 	return tls_psk_key(ssl, key, room);
 }
 
-static unsigned tls_psk_serves(SSL *ssl, const char *identity, unsigned char *key, unsigned room)
+static unsigned tls_psk_server_key(SSL *ssl, const char *identity, unsigned char *key,
+				   unsigned room)
 {
 	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_key(ssl, key, room);
 }
@@ -90,12 +93,14 @@ void tls_psk_close(struct tls_psk **tls)
 		t->lib.SSL_free(t->ssl);
 	if (t && t->context)
 		t->lib.SSL_CTX_free(t->context);
+	if (t)
+		attr_close(&t->fd);
 	free(t);
 	*tls = NULL;
 }
 
 /* Configures TLS without certificates: only the secret authenticates the peers. */
-static int tls_psk_prepare(struct tls_psk *t, int fd, const struct tls_psk_plan *plan)
+static int tls_psk_prepare(struct tls_psk *t)
 {
 	t->context = t->lib.SSL_CTX_new(t->lib.TLS_method());
 	if (!t->context || t->lib.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_MIN_PROTO_VERSION,
@@ -103,23 +108,31 @@ static int tls_psk_prepare(struct tls_psk *t, int fd, const struct tls_psk_plan 
 		return -ENOMEM;
 	(void)t->lib.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
 				  NULL);
-	if (!plan->serves) /* reject a server that offers a certificate instead */
+	if (!t->plan.serves) /* reject a server that offers a certificate instead */
 		t->lib.SSL_CTX_set_verify(t->context, SSL_VERIFY_PEER, NULL);
-	t->lib.SSL_CTX_set_psk_client_callback(t->context, tls_psk_asks);
-	t->lib.SSL_CTX_set_psk_server_callback(t->context, tls_psk_serves);
+	t->lib.SSL_CTX_set_psk_client_callback(t->context, tls_psk_client_key);
+	t->lib.SSL_CTX_set_psk_server_callback(t->context, tls_psk_server_key);
 	t->ssl = t->lib.SSL_new(t->context);
-	if (!t->ssl || t->lib.SSL_set_ex_data(t->ssl, 0, (void *)(uintptr_t)plan->secret) != 1 ||
-	    t->lib.SSL_set_fd(t->ssl, fd) != 1)
+	if (!t->ssl || t->lib.SSL_set_ex_data(t->ssl, 0, (void *)(uintptr_t)t->plan.secret) != 1 ||
+	    t->lib.SSL_set_fd(t->ssl, t->fd) != 1)
 		return -ENOMEM;
-	return fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
+	return fcntl(t->fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
 }
 
+/* Takes ownership of the socket, even on failure. */
 static int tls_psk_begin(int fd, const struct tls_psk_plan *plan, struct fault *fault,
 			 struct tls_psk **ret_tls)
 {
-	AUTO_TLS_PSK struct tls_psk *t = calloc(1, sizeof(*t));
-	int r = t ? openssl_load_tls(fault, &t->lib) : -ENOMEM;
+	AUTO_TLS_PSK struct tls_psk *t = malloc(sizeof(*t));
+	int r;
 
+	if (!t) {
+		attr_close(&fd);
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	}
+	*t = (struct tls_psk){
+		.fd = fd, .plan = *plan, .wanted = POLLIN, .deadline = deadline_in(plan->timeout)};
+	r = openssl_load_tls(fault, &t->lib);
 	if (!r)
 		r = openssl_load_crypto(fault, &t->crypto);
 	if (!r && !*plan->secret)
@@ -127,12 +140,10 @@ static int tls_psk_begin(int fd, const struct tls_psk_plan *plan, struct fault *
 			fault, FAULT_ARGS, -EACCES,
 			"cannot authenticate a full copy: the replication password is empty");
 	if (!r)
-		r = tls_psk_prepare(t, fd, plan);
+		r = tls_psk_prepare(t);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot initialize TLS: %s",
 				 strerror(-r));
-	t->fd = fd;
-	t->plan = *plan;
 	*ret_tls = TAKE(t);
 	return 0;
 }
@@ -149,24 +160,21 @@ static int tls_psk_set_timeouts(const struct tls_psk *t)
 	return 0;
 }
 
-/* Returns 0 once connected, the event (POLLIN or POLLOUT) to wait for before the next call, or -errno. */
+/* Continues the handshake. Returns 0 once connected, 1 to wait for t->wanted, or -errno. */
 static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 {
-	int r;
+	int r, error;
 
 	t->crypto.ERR_clear_error(); /* all connections share one queue of errors */
 	errno = 0;
 	r = t->plan.serves ? t->lib.SSL_accept(t->ssl) : t->lib.SSL_connect(t->ssl);
-	if (r != 1) {
-		switch (t->lib.SSL_get_error(t->ssl, r)) {
-		case SSL_ERROR_WANT_READ:
-			return POLLIN;
-		case SSL_ERROR_WANT_WRITE:
-			return POLLOUT;
-		default:
-			return tls_psk_failed(t, r, "TLS handshake", fault);
-		}
-	}
+	error = t->lib.SSL_get_error(t->ssl, r);
+	t->wanted = error == SSL_ERROR_WANT_WRITE ? POLLOUT : POLLIN;
+	if ((error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) &&
+	    !deadline_passed(&t->deadline))
+		return 1;
+	if (r != 1)
+		return tls_psk_failed(t, r, "TLS handshake", fault);
 	if (t->lib.SSL_session_reused(t->ssl) != 1)
 		return fault_set(
 			fault, FAULT_ARGS, -EACCES,
@@ -179,21 +187,12 @@ static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 int tls_psk_open(int fd, const struct tls_psk_plan *plan, struct fault *fault,
 		 struct tls_psk **ret_tls)
 {
-	const struct deadline deadline = deadline_in(plan->timeout);
 	AUTO_TLS_PSK struct tls_psk *t = NULL;
 	int r = tls_psk_begin(fd, plan, fault, &t);
 
-	if (!t)
-		return r;
-	while (!r && (r = tls_psk_handshake(t, fault)) > 0) {
-		struct pollfd polled = {.fd = fd, .events = (short)r};
-
-		r = poll(&polled, 1, deadline_left(&deadline));
-		if (!r || deadline_passed(&deadline))
-			return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
-					 "TLS handshake timed out");
-		r = r < 0 && errno != EINTR ? -errno : 0;
-	}
+	while (t && (r = tls_psk_handshake(t, fault)) > 0)
+		(void)poll(&(struct pollfd){.fd = fd, .events = t->wanted}, 1,
+			   deadline_left(&t->deadline));
 	if (!r)
 		*ret_tls = TAKE(t);
 	return r;
@@ -261,11 +260,14 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_kind *ret_kind,
 	return tls_psk_get(tls, bytes, *ret_length, fault);
 }
 
-static void tls_listener_remove(struct tls_listener *listener, size_t place)
+/* Removes a client from the list, and returns it. */
+static struct tls_psk *tls_listener_remove(struct tls_listener *listener, size_t place)
 {
-	listener->count--;
-	memmove(&listener->clients[place], &listener->clients[place + 1],
-		(listener->count - place) * sizeof(listener->clients[0]));
+	struct tls_psk *client = listener->clients[place];
+
+	for (listener->count--; place < listener->count; place++)
+		listener->clients[place] = listener->clients[place + 1];
+	return client;
 }
 
 /*
@@ -274,58 +276,44 @@ static void tls_listener_remove(struct tls_listener *listener, size_t place)
  */
 static void tls_listener_close_client(struct tls_listener *listener, size_t place, const char *why)
 {
-	struct tls_listener_client *client = &listener->clients[place];
+	struct tls_psk *client = tls_listener_remove(listener, place);
 
 	log_line(listener->log, LOG_INFO, "%s", why);
-	tls_psk_close(&client->tls);
-	attr_close(&client->fd);
-	tls_listener_remove(listener, place);
+	tls_psk_close(&client);
 }
 
 static int tls_listener_add_client(struct tls_listener *listener, struct fault *fault)
 {
-	struct tls_listener_client client = {.wanted = POLLIN,
-					     .deadline = deadline_in(listener->plan.timeout)};
+	const int fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC);
 	int r;
 
-	client.fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC);
-	if (client.fd < 0)
-		return errno == EAGAIN || errno == EINTR || errno == ECONNABORTED ?
-			       0 :
-			       fault_set(fault, FAULT_GENERIC, -errno,
-					 "cannot accept a connection on resync_port: %s",
-					 strerror(errno));
-	r = tls_psk_begin(client.fd, &listener->plan, fault, &client.tls);
-	if (!client.tls) {
-		attr_close(&client.fd);
-		return r;
-	}
+	if (fd < 0 && (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED))
+		return 0;
+	if (fd < 0)
+		return fault_set(fault, FAULT_GENERIC, -errno,
+				 "cannot accept a connection on resync_port: %s", strerror(errno));
 	if (listener->count == TLS_LISTENER_CLIENTS)
 		tls_listener_close_client(listener, 0,
 					  "TLS handshake aborted: too many pending connections");
-	listener->clients[listener->count++] = client;
-	return 0;
+	r = tls_psk_begin(fd, &listener->plan, fault, &listener->clients[listener->count]);
+	listener->count += !r;
+	return r;
 }
 
 /* Advances a handshake, closing the connection on failure. Returns true once authenticated. */
-static bool tls_listener_handshake(struct tls_listener *listener, size_t place, bool came)
+static bool tls_listener_handshake(struct tls_listener *listener, size_t place, bool ready)
 {
-	struct tls_listener_client *client = &listener->clients[place];
+	struct tls_psk *client = listener->clients[place];
 	struct fault fault = FAULT_INIT;
-	const int r = came ? tls_psk_handshake(client->tls, &fault) : client->wanted;
+	const int r =
+		ready || deadline_passed(&client->deadline) ? tls_psk_handshake(client, &fault) : 1;
 
-	if (!r)
-		return true;
 	if (r < 0)
 		tls_listener_close_client(listener, place, fault.reason);
-	else if (deadline_passed(&client->deadline))
-		tls_listener_close_client(listener, place, "TLS handshake timed out");
-	else
-		client->wanted = (short)r;
-	return false;
+	return !r;
 }
 
-int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int *ret_fd,
+int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 			struct tls_psk **ret_tls)
 {
 	int r = 0;
@@ -336,21 +324,17 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int 
 		const size_t count = listener->count;
 
 		for (size_t i = 0; i < count; i++)
-			polled[i + 1] = (struct pollfd){.fd = listener->clients[i].fd,
-							.events = listener->clients[i].wanted};
+			polled[i + 1] = (struct pollfd){.fd = listener->clients[i]->fd,
+							.events = listener->clients[i]->wanted};
 		/* The first client is the oldest, so it has the earliest deadline. */
 		if (poll(polled, count + 1,
-			 count ? deadline_left(&listener->clients[0].deadline) : -1) < 0)
+			 count ? deadline_left(&listener->clients[0]->deadline) : -1) < 0)
 			continue;
 		for (size_t i = count; i > 0; i--) {
-			const struct tls_listener_client client = listener->clients[i - 1];
-
-			if (!tls_listener_handshake(listener, i - 1, polled[i].revents))
-				continue;
-			tls_listener_remove(listener, i - 1);
-			*ret_fd = client.fd;
-			*ret_tls = client.tls;
-			return 0;
+			if (tls_listener_handshake(listener, i - 1, polled[i].revents)) {
+				*ret_tls = tls_listener_remove(listener, i - 1);
+				return 0;
+			}
 		}
 		if (polled[0].revents)
 			r = tls_listener_add_client(listener, fault);
@@ -360,11 +344,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int 
 
 void tls_listener_close(struct tls_listener *listener)
 {
-	for (; listener->count; listener->count--) {
-		struct tls_listener_client *client = &listener->clients[listener->count - 1];
-
-		tls_psk_close(&client->tls);
-		attr_close(&client->fd);
-	}
+	while (listener->count)
+		tls_psk_close(&listener->clients[--listener->count]);
 	attr_close(&listener->fd);
 }

@@ -14,7 +14,6 @@
 #include <stdint.h>
 
 #include "base/attr.h"
-#include "base/deadline.h"
 
 struct fault;
 struct log;
@@ -43,7 +42,7 @@ struct tls_psk_plan {
 };
 
 /*
- * Performs the handshake on a borrowed socket. Returns 0, or with the fault set: -EACCES if the
+ * Takes over the socket and performs the handshake. Returns 0, or with the fault set: -EACCES if the
  * peer does not know the secret, -ETIMEDOUT, -ENOENT if OpenSSL is missing, or another -errno.
  */
 int tls_psk_open(int fd, const struct tls_psk_plan *plan, struct fault *fault,
@@ -62,27 +61,17 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_kind *ret_kind,
 
 #define TLS_LISTENER_CLIENTS 64 /* when exceeded, the oldest connection is closed */
 
-struct tls_listener_client {
-	int fd;
-	short wanted; /* the event of poll(2) that its handshake waits for */
-	struct tls_psk *tls;
-	struct deadline deadline;
-};
-
 /* Handshakes run concurrently, each with its own deadline, so a silent client delays no other. */
 struct tls_listener {
 	int fd; /* the non-blocking listening socket; owned */
 	struct tls_psk_plan plan;
 	const struct log *log;
-	struct tls_listener_client clients[TLS_LISTENER_CLIENTS]; /* oldest first */
+	struct tls_psk *clients[TLS_LISTENER_CLIENTS]; /* oldest first */
 	size_t count;
 };
 
-/*
- * Waits for an authenticated client. Returns 0 and passes ownership of the socket and the
- * connection to the caller, or -errno with the fault set.
- */
-int tls_listener_accept(struct tls_listener *listener, struct fault *fault, int *ret_fd,
+/* Waits for an authenticated client, which the caller closes. Returns 0, or -errno with the fault set. */
+int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 			struct tls_psk **ret_tls);
 void tls_listener_close(struct tls_listener *listener);
 

@@ -93,7 +93,7 @@ static void view_read_channel(struct view *view, const struct dialect *d, const 
 	if (view->io_error == VIEW_SOURCE_FATAL_MYSQL)
 		view->io_error = VIEW_SOURCE_FATAL;
 	view->sql_error = rows_number(rows, 0, "Last_SQL_Errno", 0);
-	view->source_port = (int)(rows_number(rows, 0, d->source_port, 0) & 0xffff);
+	view->source_port = rows_number(rows, 0, d->source_port, 0);
 	(void)snprintf(view->source_host, sizeof(view->source_host), "%s",
 		       rows_text(rows, 0, d->source_host));
 	(void)snprintf(view->error, sizeof(view->error), "%s",
@@ -342,7 +342,6 @@ bool view_is_reconnecting(const struct view *view)
 enum view_kind {
 	VIEW_BOOL,
 	VIEW_NUMBER,
-	VIEW_INT,
 	VIEW_TEXT,
 	VIEW_POSITION,
 	VIEW_HISTORY
@@ -366,7 +365,7 @@ static const struct {
 	VIEW_FIELD(VIEW_BOOL, outdated),       VIEW_FIELD(VIEW_NUMBER, semi_clients),
 	VIEW_FIELD(VIEW_NUMBER, semi_waiting), VIEW_FIELD(VIEW_NUMBER, lag),
 	VIEW_FIELD(VIEW_NUMBER, io_error),     VIEW_FIELD(VIEW_NUMBER, sql_error),
-	VIEW_FIELD(VIEW_INT, source_port),     VIEW_FIELD(VIEW_TEXT, source_host),
+	VIEW_FIELD(VIEW_NUMBER, source_port),  VIEW_FIELD(VIEW_TEXT, source_host),
 	VIEW_FIELD(VIEW_TEXT, error),	       VIEW_FIELD(VIEW_POSITION, executed),
 	VIEW_FIELD(VIEW_POSITION, received),   VIEW_FIELD(VIEW_HISTORY, binlog_state),
 	VIEW_FIELD(VIEW_BOOL, durable),	       VIEW_FIELD(VIEW_BOOL, saturated),
@@ -396,9 +395,6 @@ static void view_print_field(enum view_kind kind, const void *at, struct buf *te
 	case VIEW_HISTORY:
 		binlog_state_print_common(at, at, text);
 		break;
-	case VIEW_INT:
-		buf_addf(text, "%d", *(const int *)at);
-		break;
 	}
 }
 
@@ -419,39 +415,29 @@ int view_print(const struct view *view, pid_t server, struct buf *text)
 	return r ? r : record_print(&record, text);
 }
 
-static int view_take_field(size_t i, void *at, const char *value)
+static int view_parse_field(size_t i, void *at, const char *value)
 {
-	const enum view_kind kind = view_fields[i].kind;
-	long long number = 0;
+	long long flag = 0;
 
-	switch (kind) {
-	case VIEW_TEXT:
-		if (strlen(value) >= view_fields[i].size)
+	switch (view_fields[i].kind) {
+	case VIEW_BOOL:
+		if (num_parse(value, 0, 1, &flag))
 			return -EINVAL;
-		memcpy(at, value, strlen(value) + 1);
+		*(bool *)at = flag;
 		return 0;
+	case VIEW_NUMBER:
+		return num_parse(value, LLONG_MIN, LLONG_MAX, at);
+	case VIEW_TEXT:
+		return (size_t)snprintf(at, view_fields[i].size, "%s", value) <
+				       view_fields[i].size ?
+			       0 :
+			       -EINVAL;
 	case VIEW_POSITION:
 		return gtid_parse(at, value);
 	case VIEW_HISTORY:
 		return binlog_state_add(at, value);
-	case VIEW_BOOL:
-	case VIEW_NUMBER:
-	case VIEW_INT:
-		break;
 	}
-	if (num_parse(value, kind == VIEW_NUMBER ? LLONG_MIN : 0,
-		      kind == VIEW_BOOL ? 1 :
-		      kind == VIEW_INT	? UINT16_MAX :
-					  LLONG_MAX,
-		      &number))
-		return -EINVAL;
-	if (kind == VIEW_BOOL)
-		*(bool *)at = number;
-	else if (kind == VIEW_INT)
-		*(int *)at = (int)number;
-	else
-		*(long long *)at = number;
-	return 0;
+	return -EINVAL;
 }
 
 static int view_number(const struct record *record, const char *name, long long max,
@@ -478,7 +464,7 @@ int view_parse(struct view *view, const char *text, pid_t *ret_server)
 		const char *value = record_get(&record, view_fields[i].name);
 
 		if (value)
-			r = view_take_field(i, (char *)view + view_fields[i].offset, value);
+			r = view_parse_field(i, (char *)view + view_fields[i].offset, value);
 		else if (i < VIEW_REQUIRED_FIELDS)
 			r = -EINVAL;
 	}

@@ -51,7 +51,7 @@ struct view {
 	/* Number of transactions written on this replica (view_separate_errant()). */
 	long long errant;
 	char source_host[256];
-	int source_port;
+	long long source_port;
 	char error[256];		  /* the last replication error */
 	struct gtid_set executed;	  /* applied, or written by clients */
 	struct gtid_set received;	  /* executed, or in the relay log */
