@@ -241,6 +241,13 @@ int context_taint(struct context *ctx, bool tainted)
 	return 0;
 }
 
+void context_alert(struct context *ctx, const char *message)
+{
+	log_line(&ctx->call->log, LOG_ERR, "%s", message);
+	if (alert_save(ctx->call->instance, message))
+		log_line(&ctx->call->log, LOG_ERR, "cannot store that alert in /var/lib/quorate");
+}
+
 int context_observe(struct context *ctx)
 {
 	const struct view *v = &ctx->view;

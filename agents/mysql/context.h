@@ -118,6 +118,9 @@ int context_connect(struct context *ctx, pid_t server);
  */
 int context_taint(struct context *ctx, bool tainted);
 
+/* Logs the message, and stores it with alert_save(). */
+void context_alert(struct context *ctx, const char *message);
+
 /* Reads the local server's state into ctx->view, and taints the data if that state requires it. */
 int context_observe(struct context *ctx);
 

@@ -555,6 +555,10 @@ struct decision decide(const struct observation *o, struct fault *problem)
 	} else if (!decide_instance_failed(o, problem)) {
 		health = o->ctx.view.read_only ? decide_replica_state(o, problem) :
 						 decide_primary_state(o, problem);
+		if (*o->alert && (health.state == ROLE_ACTIVE || health.state == ROLE_STANDBY)) {
+			(void)REPORT(problem, "%s", o->alert);
+			health.state = health.state == ROLE_ACTIVE ? ROLE_DEGRADED : ROLE_LAGGING;
+		}
 		decision = decide_next(o, &health);
 	}
 	decision.state = health.state;

@@ -131,6 +131,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->stalled = primary_stalled_for(ctx) >= OBSERVE_STALLED_MS;
 	o->verdict = proof_verdict(ctx);
 	o->may_vote = proof_may_vote(ctx);
+	alert_load(call->instance, o->alert, sizeof(o->alert));
 	o->table_failed = observe_test_table(o) != 0;
 	return 0;
 }

@@ -60,6 +60,7 @@ struct observation {
 	bool stalled;	    /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict verdict;
 	bool may_vote;
+	char alert[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */
 	bool no_primary; /* according to the watchers, the recorded primary accepts no writes */
 	struct sync_facts members;    /* notifications: the instances that start or have stopped */
 	struct node_names candidates; /* notifications: the nodes that are being promoted */

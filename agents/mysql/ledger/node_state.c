@@ -132,6 +132,24 @@ static int node_files_write(const char *instance, const char *suffix, const stru
 	return r ? r : owned_dir_replace(dir, strrchr(path, '/') + 1, text->data, text->length);
 }
 
+int alert_save(const char *instance, const char *message)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	char path[PATH_MAX];
+	const int r = node_files_path(instance, "alert", path);
+
+	buf_addf(&text, "%s; then remove %s\n", message, path);
+	return r ? r : node_files_write(instance, "alert", &text, true);
+}
+
+void alert_load(const char *instance, char *message, size_t size)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	(void)node_files_read(instance, "alert", &text);
+	(void)snprintf(message, size, "%.*s", (int)strcspn(text.data, "\n"), text.data);
+}
+
 int ledger_file_load(const char *instance, struct ledger *ret_ledger)
 {
 	AUTO_BUF struct buf text = BUF_INIT;

@@ -134,6 +134,8 @@ int dual_primary_join(struct context *ctx)
 				 dual_primary_other(ctx)->name);
 	r = proof_require(ctx);
 	if (!r)
+		r = proof_publish(ctx);
+	if (!r)
 		r = dual_primary_await(ctx, &theirs.executed);
 	if (!r)
 		r = errant_prepare(ctx);

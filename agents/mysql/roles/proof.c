@@ -52,8 +52,15 @@ bool proof_may_vote(const struct context *ctx)
 {
 	const struct data_facts facts = proof_facts(ctx);
 
-	/* An earlier release may have cut commits off before an election collected them. */
+	/* Crash recovery may have cut commits off that no election has collected yet. */
 	if (ctx->state.partial && ctx->ledger.epoch <= ctx->state.ledger.epoch)
+		return false;
+	/*
+	 * No election needs the vote of a returning second primary. Without one it keeps its relay
+	 * logs, in which the watcher looks for conflicts (server/conflicts.h).
+	 */
+	if (context_is_dual_primary(ctx) && ctx->state.state == STATE_FOLLOWING &&
+	    !node_names_has(&ctx->ledger.sync, ctx->self))
 		return false;
 	return eligibility_may_vote(&facts);
 }

@@ -97,7 +97,7 @@ int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
 
 /* Events --------------------------------------------------------------------------------------- */
 
-static uint32_t binlog_u32(const uint8_t *bytes)
+uint32_t binlog_u32(const uint8_t *bytes)
 {
 	uint32_t number;
 
@@ -269,8 +269,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 	return reader->encrypted && !(reader->logs && reader->logs->sql) ? -EOPNOTSUPP : 1;
 }
 
-/* Skips forward to the event at `offset`; never moves backward. Call it after the second read, which detects encryption. */
-static void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
+void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
 {
 	if (offset <= reader->position)
 		return;

@@ -140,6 +140,9 @@ int binlog_reader_explain(const struct binlog_reader *reader, int error, struct 
  * read it, -EIO if it shrank while being read, or another -errno.
  */
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event);
+
+/* Skips forward to the event at `offset`; never moves backward. Call it after the second read, which detects encryption. */
+void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset);
 void binlog_reader_release(struct binlog_reader *reader);
 
 #define AUTO_BINLOG_READER CLEANUP(binlog_reader_release)
@@ -177,6 +180,7 @@ bool binlog_query_starts_with(const struct binlog_event *event, const char *pref
 bool binlog_query_is_maintenance(const struct binlog_event *event);
 
 /* Decodes an unaligned little-endian integer. */
+uint32_t binlog_u32(const uint8_t *bytes);
 uint64_t binlog_u64(const uint8_t *bytes);
 
 /*

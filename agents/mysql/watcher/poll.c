@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,6 +23,7 @@
 
 #define POLL_STALLED_MS 500
 #define POLL_BLOCKED_MS 1500
+#define POLL_CONFLICTS_MS 200 /* for reading logs, in one poll */
 #define POLL_IO_MAX 1024
 
 /* Skipped transactions, in the job's thread ---------------------------------------------------- */
@@ -181,13 +183,49 @@ static int poll_query_for_health(struct server_job *job)
 	return 0;
 }
 
+/*
+ * Both nodes find a conflict. A returning node that finds it as a replica is rebuilt, so the primary
+ * that has continued alone need not report it. Between two primaries, either may be right.
+ */
+static int poll_check_conflicts(struct context *ctx, struct conflicts *search)
+{
+	const struct deadline limit = deadline_within(&ctx->deadline, POLL_CONFLICTS_MS);
+	struct logfile_set relay, binary;
+	uint64_t sequence;
+	int r;
+
+	if (!context_is_dual_primary(ctx) || !ctx->view.has_source || ctx->tainted)
+		return 0;
+	r = context_find_logs(ctx, LOGFILE_RELAY, &relay);
+	if (!r)
+		r = context_find_logs(ctx, LOGFILE_BINARY, &binary);
+	if (r || !relay.index || !binary.index)
+		return r;
+	sequence = conflicts_find(search, &relay, &binary, &limit);
+	if (!sequence)
+		return 0;
+	log_line(&ctx->call->log, LOG_WARNING,
+		 "transaction number %" PRIu64
+		 " of the other node has replaced a row that differed here",
+		 sequence);
+	if (ctx->state.state == STATE_FOLLOWING && ctx->config->resync != RESYNC_NONE)
+		return context_taint(ctx, true);
+	if (ctx->state.state == STATE_FOLLOWING ||
+	    (!ctx->view.read_only && ctx->ledger.sync.count > 1))
+		context_alert(
+			ctx,
+			"both primaries have changed the same row concurrently, so the servers may differ: verify them");
+	return 0;
+}
+
 static int poll_inspect(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct poll_findings *found = &job->found;
 	const long long limit = headroom_plan(&found->headroom, &ctx->view);
 
-	if (skips_check(&found->skips, ctx, job->server))
+	if (skips_check(&found->skips, ctx, job->server) ||
+	    (!job->order.question_count && poll_check_conflicts(ctx, &found->conflicts)))
 		context_log_fault(ctx, LOG_WARNING);
 	found->verdict = proof_verdict(ctx);
 	found->may_vote = proof_may_vote(ctx);
@@ -408,6 +446,7 @@ static void poll_take_results(struct watcher *w, struct server_job *job)
 	s->ledger = ctx->ledger;
 	s->found.headroom = job->found.headroom;
 	s->found.skips = job->found.skips;
+	s->found.conflicts = job->found.conflicts;
 	if (ctx->sql) {
 		sql_close(&s->sql);
 		s->sql = TAKE(ctx->sql);

@@ -17,6 +17,7 @@
 #include "daemon/server.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/ledger/eligibility.h"
+#include "mysql/server/conflicts.h"
 #include "mysql/watcher/progress.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
@@ -49,6 +50,7 @@ struct skips {
 struct poll_findings {
 	struct headroom headroom;
 	struct skips skips;
+	struct conflicts conflicts;
 	enum data_verdict verdict; /* like the next two, from roles/proof.h */
 	bool may_vote;
 	long long errant;

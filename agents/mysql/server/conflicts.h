@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Detects concurrent writes to one row on two primaries, which replication applies without an error.
+ *
+ * The applier finds a row by its key, and logs the contents that it has replaced. The relay log holds
+ * the contents that the other primary replaced. If the two logs disagree about a transaction, the
+ * servers have changed that row in a different order.
+ *
+ * Only InnoDB transactions with uncompressed, unencrypted row events are compared.
+ */
+#pragma once
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct deadline;
+struct logfile_set;
+
+/* A transaction of another server. */
+struct conflict_transaction {
+	uint64_t source, sequence; /* its GTID; the source is a hash, and 0 between transactions */
+	uint64_t rows;		   /* hash of the updated and deleted rows */
+	uint64_t layouts;	   /* one bit per hash of a row layout; only equal sets compare */
+	bool complete;
+};
+
+struct conflict_cursor {
+	char file[NAME_MAX + 1];
+	uint64_t identity; /* tells the file from a later one with the same name */
+	uint64_t offset;
+	bool checksums; /* events end in one */
+	struct conflict_transaction transaction;
+};
+
+/* Where the previous search ended. Zero-initialize it. */
+struct conflicts {
+	struct conflict_cursor relay, binary;
+};
+
+/*
+ * Continues the search until the end of a log, or the deadline. Returns the sequence number of a
+ * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
+ */
+uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *relay,
+			const struct logfile_set *binary, const struct deadline *deadline);
