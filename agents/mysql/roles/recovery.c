@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <string.h>
 
+#include "base/owned_dir.h"
 #include "mysql/check_host.h"
 #include "mysql/context.h"
 #include "mysql/roles/errant.h"
@@ -177,6 +178,21 @@ static enum process_role recovery_choose_role(struct context *ctx)
 	return PROCESS_AS_PRIMARY;
 }
 
+/*
+ * Records whether the recovery discards the waiting commits of a crashed primary that had a replica in
+ * sync. That only adds evidence, so a failure does not prevent the start.
+ */
+static void recovery_mark_partial(struct context *ctx, bool partial)
+{
+	AUTO_CLOSE int dir = -1;
+
+	if (!ctx->mark.position || !*ctx->mark.files || ctx->state.ledger.sync.count < 2)
+		return;
+	ctx->state.partial = partial;
+	if (!owned_dir_open(ctx->config->datadir, &dir))
+		(void)node_state_save(&ctx->state, dir);
+}
+
 /* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
 static int recovery_spawn(struct context *ctx, struct process_plan *plan)
 {
@@ -211,6 +227,8 @@ int recovery_start_server(struct context *ctx)
 			   check_host_runs_events(ctx);
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
 		 plan.role == PROCESS_AS_REPLICA ? " as a replica" : "");
+	if (plan.role == PROCESS_AS_REPLICA)
+		recovery_mark_partial(ctx, true);
 	r = recovery_spawn(ctx, &plan);
 	if (r != -ECHILD || plan.role != PROCESS_AS_REPLICA)
 		return r;
@@ -218,6 +236,7 @@ int recovery_start_server(struct context *ctx)
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
 	context_log_fault(ctx, LOG_WARNING);
 	plan.role = PROCESS_AS_PRIMARY;
+	recovery_mark_partial(ctx, false);
 	return recovery_spawn(ctx, &plan);
 }
 
