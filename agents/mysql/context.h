@@ -48,7 +48,7 @@ struct context {
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
 #define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
-#define RECORD_RESYNC "resync"		 /* the node waits for a full copy */
+#define RECORD_RESYNC "resync"		 /* why the node waits for a full copy */
 #define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
 #define RECORD_REPAIR                                                                              \
 	"repair" /* "yes" during a repair (see repair_run()); "failed" after one has failed */

@@ -202,9 +202,16 @@ static bool decide_applier_failed(const struct observation *o)
 
 static bool decide_may_repair(const struct observation *o)
 {
-	return !decide_recorded(o, RECORD_REPAIR) && !decide_has_done(o, ACTION_REPAIR) &&
-	       o->ctx.config->rejoin != REJOIN_MANUAL &&
-	       (o->verdict != DATA_TAINTED || o->ctx.config->resync != RESYNC_NONE);
+	return !decide_recorded(o, RECORD_REPAIR) && !decide_has_done(o, ACTION_REPAIR);
+}
+
+/*
+ * A replica that needs a full copy waits for it, even if the administrator must make it. Only a
+ * watcher can tell the primary to hold elections without this node.
+ */
+static bool decide_may_await_copy(const struct observation *o)
+{
+	return o->watched || o->ctx.config->resync != RESYNC_NONE;
 }
 
 static bool decide_replica_failed(const struct observation *o, struct fault *fault)
@@ -237,6 +244,9 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 	const char *problem = decide_recorded(o, RECORD_PROBLEM);
 	const struct view *v = &ctx->view;
 
+	if (standby_waits_for_copy(ctx) && ctx->config->resync == RESYNC_NONE)
+		return REPORT(fault, "replication has stopped: %s",
+			      decide_recorded(o, RECORD_RESYNC));
 	if (standby_waits_for_copy(ctx) || decide_recorded(o, RECORD_REINIT))
 		return *v->copy ?
 			       REPORT(fault, "the full copy failed and will be retried: %s",
@@ -378,7 +388,7 @@ static struct decision decide_at_start(const struct observation *o)
 			return DO(DENY_CANDIDACY, "the replica is not in sync yet");
 		return DO(ALLOW_CANDIDACY, "the replica is in sync");
 	case FOLLOW_DIVERGED:
-		if (ctx->config->resync == RESYNC_NONE)
+		if (!decide_may_await_copy(o))
 			break;
 		return decide_may_discard_data(o) ?
 			       DO(REQUEST_COPY, "the replica cannot be repaired") :
@@ -455,7 +465,7 @@ static struct decision decide_after_follow(const struct observation *o)
 	if (o->follow == FOLLOW_DIVERGED && !replica_has_data_error(v, o->verdict)) {
 		if (v->io_error != VIEW_SOURCE_FATAL || v->errant)
 			return decide_repair(o, "the replica has diverged from the primary");
-		if (ctx->config->resync == RESYNC_NONE)
+		if (!decide_may_await_copy(o))
 			return DO(FAIL, "the replica needs a full copy");
 		if (decide_may_discard_data(o))
 			return DO(REQUEST_COPY, "the primary cannot send the missing transactions");

@@ -55,6 +55,7 @@ static int mysql_join(struct observation *o, int (*prepare)(struct context *))
 	if (r || !o->ctx.sql)
 		return r;
 	o->server = sql_owner(o->ctx.sql);
+	o->watched = watcher_client_is_installed(); /* it starts next */
 	context_allow_wait(&o->ctx, MYSQL_START_APPLY_MS);
 	return act_run(o);
 }
@@ -207,6 +208,9 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 
 	if (!call->promotable || !c->node_list)
 		return watcher_client_end(call);
+	if (c->resync ==
+	    RESYNC_NONE) /* the next monitor finds out whether a copy is still needed */
+		call_keep(call, RECORD_RESYNC, NULL);
 	r = watcher_client_renew(call);
 	return r ? r : mysql_check_order(call, c);
 }

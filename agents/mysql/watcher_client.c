@@ -22,17 +22,23 @@
 	2000 /* for a request that waits for other nodes or starts a process */
 #define WATCHER_CLIENT_MARGIN_MS 20 /* reserved for the reply to arrive */
 
+bool watcher_client_is_installed(void)
+{
+	char program[READY_PATH_MAX];
+
+	return !ready_find(WATCHER_CLIENT_PROGRAM, program, NULL);
+}
+
 /* Starts the watcher by calling `start`, which is keeper_ensure() or keeper_renew(). */
 static int watcher_client_start(struct call *call,
 				int (*start)(const struct keeper *, const char *, const char *,
 					     const struct deadline *, struct fault *))
 {
 	const struct mysql_config *config = call->config;
-	char program[READY_PATH_MAX];
 	struct keeper keeper;
 	int r;
 
-	if (ready_find(WATCHER_CLIENT_PROGRAM, program, NULL))
+	if (!watcher_client_is_installed())
 		return 0;
 	r = keeper_init(&keeper, call->record_path);
 	if (r)

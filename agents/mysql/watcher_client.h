@@ -12,6 +12,8 @@
 struct call;
 struct view;
 
+bool watcher_client_is_installed(void);
+
 /*
  * Ensures that the daemon is running and responsive. Returns 0, even if it is not installed, or
  * -errno with the call's fault set.
@@ -32,10 +34,7 @@ int watcher_client_end(struct call *call);
 int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
 			struct view *view);
 
-/*
- * Requests or cancels a full copy; idempotent. Returns 0, -ENOENT with resync=none, or another
- * -errno without a daemon.
- */
+/* Requests or cancels a full copy; idempotent. Returns 0, or -errno without a daemon. */
 int watcher_client_copy(const struct call *call, const struct deadline *deadline, bool wanted);
 
 /*

@@ -2,8 +2,10 @@
 
 #include "mysql/roles/errant.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -20,10 +22,13 @@
 #include "mysql/roles/replica.h"
 #include "mysql/server/binlog.h"
 #include "mysql/server/log_tail.h"
+#include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
 #define ERRANT_INDEX "quorate.binlog" /* holds the path of the binary log's index */
 #define ERRANT_NAMES 99 /* limit of the counter in file names with the same timestamp */
+#define ERRANT_PRECAUTION "crash.binlog" /* suffix of a whole file that is saved after a crash */
+#define ERRANT_PRECAUTIONS 3
 #define ERRANT_READER "/usr/bin/mariadb-binlog"
 #define ERRANT_CLIENT "/usr/bin/mariadb"
 #define ERRANT_FILES 60 /* binary log files that errant transactions may span */
@@ -170,7 +175,7 @@ static int errant_copy_range(int fd, int log, uint64_t from, uint64_t to)
 }
 
 /* Saves the binary log files from number `first` onwards as they are, for the reason `why`. */
-static int errant_copy_files(struct errant *e, size_t first, const char *why)
+static int errant_copy_files(struct errant *e, size_t first, const char *suffix, const char *why)
 {
 	char what[200];
 	int r = 0;
@@ -184,7 +189,7 @@ static int errant_copy_files(struct errant *e, size_t first, const char *why)
 		r = logfile_open(&e->logs, e->files.names[i], &log);
 		if (r || fstat(log, &st) < 0)
 			return errant_failed(e->ctx, e->files.names[i], r ? r : -errno);
-		r = errant_create(e, "binlog", &file);
+		r = errant_create(e, suffix, &file);
 		if (!r)
 			r = errant_finish(e, file,
 					  errant_copy_range(file, log, 0, (uint64_t)st.st_size),
@@ -280,13 +285,36 @@ static int errant_save(struct errant *e)
 	int r;
 
 	if (tail->unprintable || tail->encrypted)
-		return errant_copy_files(e, logfile_list_find(&e->files, tail->file),
+		return errant_copy_files(e, logfile_list_find(&e->files, tail->file), "binlog",
 					 tail->encrypted ? ERRANT_ENCRYPTED : ERRANT_UNPRINTABLE);
 	r = errant_create(e, "sql", &file);
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
 		   errant_finish_range(e, file, errant_read(e, "--verbose", file), tail->count,
 				       tail->from, tail->to);
+}
+
+static int errant_is_precaution(const struct dirent *entry)
+{
+	return !fnmatch("quorate.errant-*." ERRANT_PRECAUTION, entry->d_name, 0);
+}
+
+/*
+ * Saves the last binary log file, in case crash recovery cuts something off. That can only be
+ * unacknowledged commits, so the copies from earlier crashes expire.
+ */
+static int errant_copy_last(struct errant *e, const char *why)
+{
+	struct dirent **entries = NULL;
+	const int count = scandirat(e->dir, ".", &entries, errant_is_precaution, versionsort);
+
+	for (int i = 0; i < count; i++) {
+		if (i <= count - ERRANT_PRECAUTIONS)
+			(void)owned_dir_remove(e->dir, entries[i]->d_name);
+		free(entries[i]);
+	}
+	free(entries);
+	return errant_copy_files(e, e->files.count - 1, ERRANT_PRECAUTION, why);
 }
 
 int errant_keep(struct context *ctx, const struct binlog_state *theirs)
@@ -297,14 +325,14 @@ int errant_keep(struct context *ctx, const struct binlog_state *theirs)
 	if (r || !e.files.count)
 		return r;
 	if (!theirs->count)
-		return errant_copy_files(
-			&e, e.files.count - 1,
+		return errant_copy_last(
+			&e,
 			"cannot identify errant transactions without the GTID history of another node");
 	r = relay_read_tail(&e.tail, &e.logs, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
 		return r || !e.tail.count ? r : errant_save(&e);
 	*ctx->fault = FAULT_INIT;
-	return errant_copy_files(&e, e.files.count - 1, ERRANT_ENCRYPTED);
+	return errant_copy_last(&e, ERRANT_ENCRYPTED);
 }
 
 /*
@@ -395,21 +423,22 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 }
 
 /*
- * Saves errant data changes and, if possible, undoes them. A monitor returns -ESTALE instead: its
- * short timeout could interrupt a flashback.
+ * Saves errant data changes and, if possible, undoes them. That can take any time, so it is left to
+ * the watcher's repair, which a monitor starts after -ESTALE. Without a watcher, a start does it.
  */
 static int errant_remove(struct errant *e)
 {
 	struct context *ctx = e->ctx;
 	const struct relay *tail = &e->tail;
+	const bool monitor = context_is_action(ctx, "monitor");
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_obstacle(tail, rows_text(&rows, 0, "image"));
 
 	if (r || (!obstacle && tail->maintenance == tail->count))
 		return r;
-	if (context_is_action(ctx, "monitor"))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
+	if (monitor || (!context_is_repairing(ctx->call) && watcher_client_is_installed()))
+		return fault_set(ctx->fault, FAULT_GENERIC, monitor ? -ESTALE : -EAGAIN,
 				 "errant transactions have changed data on this replica: %s to %s",
 				 tail->from, tail->to);
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
@@ -599,5 +628,13 @@ int errant_rollback(struct context *ctx, const struct view *primary)
 			ctx->ledger.writer);
 	r = ctx->dialect->gtid == GTID_MYSQL ? errant_rollback_mysql(&e, primary) :
 					       errant_rollback_mariadb(&e, primary);
+	/*
+	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
+	 * completed, so something other than a node of the cluster has acknowledged or released it.
+	 */
+	if (ctx->state.partial && (r == -ESTALE || e.tail.maintenance < e.tail.count))
+		context_alert(
+			ctx,
+			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");
 	return r ? r : context_observe(ctx);
 }

@@ -48,6 +48,7 @@ void standby_keep_problem(struct context *ctx)
 
 int standby_request_copy(struct context *ctx)
 {
+	const struct fault cause = *ctx->fault;
 	int r;
 
 	log_line(&ctx->call->log, LOG_WARNING, "%s: a full copy of another node is needed",
@@ -63,7 +64,7 @@ int standby_request_copy(struct context *ctx)
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_UNELECTABLE, true);
-	context_set_flag(ctx, RECORD_RESYNC, true);
+	call_keep(ctx->call, RECORD_RESYNC, cause.reason);
 	return 0;
 }
 
@@ -205,7 +206,7 @@ int standby_finish_start(struct context *ctx)
 
 bool standby_waits_for_copy(const struct context *ctx)
 {
-	return record_get(&ctx->call->record, RECORD_RESYNC) && ctx->config->resync != RESYNC_NONE;
+	return record_get(&ctx->call->record, RECORD_RESYNC);
 }
 
 void standby_update_copy_job(struct context *ctx)
@@ -491,7 +492,10 @@ static int follow_start(struct context *ctx, const char *statement)
 		r = proof_publish(ctx);
 	if (r || v->receiving)
 		return r;
-	r = v->io_error == VIEW_SOURCE_FATAL && ctx->config->resync != RESYNC_NONE ? -ESTALE : -EIO;
+	r = v->io_error == VIEW_SOURCE_FATAL &&
+			    (ctx->config->resync != RESYNC_NONE || watcher_client_is_installed()) ?
+		    -ESTALE :
+		    -EIO;
 	(void)fault_set(ctx->fault, FAULT_GENERIC, r, "cannot replicate from %s: %s",
 			ctx->ledger.writer, *v->error ? v->error : "not connected yet");
 	if (!view_is_reconnecting(v))

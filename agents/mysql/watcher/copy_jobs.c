@@ -159,8 +159,9 @@ static int copy_job_start(struct copy_job *job)
 static void copy_job_due(void *data)
 {
 	struct copy_job *job = data;
+	const struct watcher *w = job->watcher;
 
-	if (job == &job->watcher->copies.donor || job->watcher->copies.wanted)
+	if (job == &w->copies.donor || (w->copies.wanted && w->config->resync != RESYNC_NONE))
 		(void)copy_job_start(job);
 }
 
@@ -193,7 +194,7 @@ int copy_jobs_want(struct watcher *w, bool wanted)
 {
 	struct copy_jobs *jobs = &w->copies;
 
-	if (!w->clustered || w->config->resync == RESYNC_NONE)
+	if (!w->clustered)
 		return -ENOENT;
 	if (wanted && jobs->complete && !jobs->repair.child)
 		return 0;

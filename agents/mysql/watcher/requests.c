@@ -205,13 +205,6 @@ static void requests_poll(struct watcher *w, struct server_request *request, con
 		poll_request(w, request, milliseconds);
 }
 
-static void requests_copy(struct watcher *w, struct server_request *request, bool wanted)
-{
-	const int error = copy_jobs_want(w, wanted);
-
-	server_answer(request, error, error ? "full copies are disabled (resync=none)" : "");
-}
-
 static void requests_release(struct watcher *w, struct server_request *request)
 {
 	w->polls.next.release = true;
@@ -226,7 +219,7 @@ static void requests_handle(struct server_request *request, const char *line, vo
 	if (!strncmp(line, "look ", 5))
 		requests_poll(w, request, line + 5);
 	else if (!strcmp(line, "copy yes") || !strcmp(line, "copy no"))
-		requests_copy(w, request, line[5] == 'y');
+		server_answer(request, copy_jobs_want(w, line[5] == 'y'), "");
 	else if (!strcmp(line, "release"))
 		requests_release(w, request);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
