@@ -285,13 +285,12 @@ static const char *reinit_stage(struct watcher *w, const struct buf *copy)
 		return "checking that a copy is possible";
 	if (copy->length && copy_jobs_is_wanted(&w->copies))
 		return copy->data;
-	if (copy_jobs_is_wanted(&w->copies) || context_is_repairing(&w->call))
+	if (copy_jobs_is_wanted(&w->copies) || context_is_repairing(&w->call) || !s->seen)
 		return "installing the copy";
 	if (record_get(&w->call.record, RECORD_REINIT) ||
 	    record_get(&w->call.record, RECORD_RESYNC))
 		return "stopping replication";
-	if (s->seen && s->found.verdict == DATA_VERIFIED &&
-	    node_names_has(&s->ledger.sync, w->self))
+	if (s->found.verdict == DATA_VERIFIED && node_names_has(&s->ledger.sync, w->self))
 		return REINIT_IN_SYNC;
 	return REINIT_CATCHING_UP;
 }
@@ -304,7 +303,6 @@ void reinit_answer(struct watcher *w, struct server_request *request, bool start
 {
 	AUTO_BUF struct buf text = BUF_INIT, copy = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	char files[WATERMARK_FILES_MAX];
 	int r = start ? reinit_start(w, &fault) : 0;
 
 	if (!r && *w->copies.reinit.error)
@@ -319,7 +317,6 @@ void reinit_answer(struct watcher *w, struct server_request *request, bool start
 		return;
 	}
 	copy_jobs_print(&w->copies, &copy);
-	watermark_identify(w->config->datadir, files);
-	buf_addf(&text, "%s %s", files, reinit_stage(w, &copy));
+	buf_addf(&text, "%s %s", w->server.found.files, reinit_stage(w, &copy));
 	server_answer(request, buf_error(&text), text.data);
 }

@@ -227,6 +227,7 @@ static int poll_inspect(struct server_job *job)
 	if (skips_check(&found->skips, ctx, job->server) ||
 	    (!job->order.question_count && poll_check_conflicts(ctx, &found->conflicts)))
 		context_log_fault(ctx, LOG_WARNING);
+	watermark_identify(ctx->config->datadir, found->files);
 	found->verdict = proof_verdict(ctx);
 	found->may_vote = proof_may_vote(ctx);
 	found->errant = proof_errant(ctx);

@@ -54,6 +54,7 @@ struct poll_findings {
 	enum data_verdict verdict; /* like the next two, from roles/proof.h */
 	bool may_vote;
 	long long errant;
+	char files[WATERMARK_FILES_MAX]; /* watermark_identify() */
 	long long last_client; /* highest ID of a remote session; -1 unless the order asks for it */
 	pid_t prefixes_of;     /* the server that `log_prefixes` describes */
 	char log_prefixes[2048]; /* one path per line, of files that a commit may write */
