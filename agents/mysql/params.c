@@ -319,8 +319,8 @@ const struct param mysql_params[] = {
 		.fallback = "true",
 		.reloadable = true,
 		.brief = "test commits on an idle primary",
-		.text = "While clients commit nothing, the watcher updates one row of the replicated table "
-			"mysql.quorate_heartbeat every few seconds. Without the probe, a primary that "
+		.text = "While clients commit nothing, the watcher commits a transaction that changes no "
+			"data every few seconds. Without the probe, a primary that "
 			"cannot commit appears to be idle.",
 	},
 	{

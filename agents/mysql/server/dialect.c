@@ -66,6 +66,9 @@ const struct dialect dialect_mariadb = {
 	.allow = "SET GLOBAL read_only=0",
 	.semi_master = "rpl_semi_sync_master",
 	.semi_slave = "rpl_semi_sync_slave",
+	.probe_insert =
+		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
+	.probe_delete = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
 	.forever = "18446744073709551615",
 	.source_host = "Master_Host",
 	.source_port = "Master_Port",
@@ -89,6 +92,8 @@ const struct dialect dialect_mariadb = {
 	.stop_io = "STOP REPLICA IO_THREAD" DIALECT_OWN, .stop_all = "STOP REPLICA" DIALECT_OWN,              \
 	.reset = "RESET REPLICA ALL" DIALECT_OWN, .wait = "WAIT_FOR_EXECUTED_GTID_SET",                       \
 	.refuse = "SET GLOBAL super_read_only=1", .allow = "SET GLOBAL read_only=0",                          \
+	.probe_insert = "mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                 \
+	.probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                                  \
 	.forever = "4294967295", .source_host = "Source_Host", .source_port = "Source_Port",                  \
 	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                             \
 	.lag = "Seconds_Behind_Source", .received = "Retrieved_Gtid_Set"

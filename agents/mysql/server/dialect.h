@@ -43,6 +43,11 @@ struct dialect {
 	const char *wait;
 	const char *refuse, *allow;	      /* statements that disable and enable writes */
 	const char *semi_master, *semi_slave; /* prefixes of the semi-synchronous variables */
+	/*
+	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
+	 * table. The server ID completes the key, which no real row has.
+	 */
+	const char *probe_insert, *probe_delete;
 	const char *forever; /* the largest timeout of semi-synchronous replication */
 	/* Names of columns in the result of the `channels` statement. */
 	const char *source_host, *source_port, *io_running, *sql_running, *lag, *received;

@@ -2,7 +2,7 @@
 /*
  * Measures what a client of the primary would see, for health_decide() (watcher/rules.h).
  *
- * Routinely, the primary commits a heartbeat if no client commits, and the other nodes log in to it.
+ * Routinely, the primary makes a test commit if no client commits, and the other nodes log in to it.
  * When either fails, every node also tests its storage and logs in to all others, which shows whether
  * a failover would help. No check is abandoned or repeated while it waits for a slow server or disk.
  */
@@ -30,8 +30,6 @@
 
 #define HEALTH_FILE "quorate.write-test"
 #define HEALTH_FILE_BYTES 65536
-#define HEALTH_TABLE "quorate_heartbeat"
-#define HEALTH_NO_TABLE 1146 /* ER_NO_SUCH_TABLE */
 
 #define CHECK_FAILED 1
 #define CHECK_UNKNOWN (-1)
@@ -68,54 +66,36 @@ static int health_check_result(const struct health_check *check)
 /* The commit probe ----------------------------------------------------------------------------- */
 
 /*
- * Connects and makes sure that the table exists. Replication filters treat the statement and the rows
- * alike only if the table is in the default database. A row lock is not a backup's, but that of an
- * earlier probe that hangs, so it must not end in a timeout.
+ * Inserts and deletes a row in one transaction, in a table that every server has. That exercises the
+ * redo log, the binary log and the acknowledgement, and needs nothing of a replica.
+ *
+ * A row lock is not a backup's, but that of an earlier probe that hangs, so it must not end in a
+ * timeout. MariaDB lets root write despite read_only, so the INSERT tests that itself, and a demotion
+ * then ends the session. Its second condition is for replicas, if the statement is logged as such.
  */
-static int health_prepare_probe(struct server_job *job)
+static int health_commit(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	long long id;
 	int r = server_job_connect(job);
 
 	if (r || ctx->view.read_only)
 		return r ? r : -EROFS;
 	r = context_execute(
 		ctx,
-		"SET SESSION autocommit=1, lock_wait_timeout=1, innodb_lock_wait_timeout=3600");
+		"SET SESSION autocommit=0, lock_wait_timeout=1, innodb_lock_wait_timeout=3600");
 	if (!r)
-		r = context_execute(ctx, "USE mysql");
-	if (!r)
-		r = context_execute(ctx, "SELECT 1 FROM " HEALTH_TABLE " LIMIT 0");
-	if (r != -EREMOTEIO || sql_error(ctx->sql) != HEALTH_NO_TABLE)
-		return r;
-	return context_execute(ctx,
-			       "CREATE TABLE IF NOT EXISTS " HEALTH_TABLE
-			       " (server_id INT UNSIGNED PRIMARY KEY, committed DATETIME NOT NULL)"
-			       " ENGINE=InnoDB COMMENT='Commit probe of ocf:quorate:mysql'");
-}
-
-/*
- * MariaDB lets root write despite read_only, so the statement tests that itself: a demotion waits for
- * a running statement. The second condition is for replicas, if the statement is logged as such.
- */
-static int health_commit(struct server_job *job)
-{
-	struct context *ctx = &job->ctx;
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = health_prepare_probe(job);
-	long long id;
-
-	if (!r)
-		r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			    "SELECT @@global.server_id AS id");
-	if (r)
-		return r;
+		r = context_query(ctx, &rows, "SELECT @@global.server_id AS id");
 	id = rows_number(&rows, 0, "id", 0);
-	return context_execute(ctx,
-			       "REPLACE INTO " HEALTH_TABLE
-			       " SELECT %lld, UTC_TIMESTAMP() FROM DUAL "
-			       "WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
-			       id, id);
+	if (!r)
+		r = context_execute(
+			ctx,
+			"INSERT INTO %s, %lld FROM DUAL WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
+			ctx->dialect->probe_insert, id, id);
+	if (!r)
+		r = context_execute(ctx, "DELETE FROM %s = %lld", ctx->dialect->probe_delete, id);
+	return r ? r : context_execute(ctx, "COMMIT");
 }
 
 static enum probe_outcome health_probe_outcome(const struct server_job *job)
@@ -168,11 +148,10 @@ static void health_probed(struct watcher *w, struct server_job *job)
 	const enum probe_outcome outcome = health_probe_outcome(job);
 
 	if (outcome >= PROBE_STORAGE && (int)outcome != h->probe.result)
-		log_line(&w->log, LOG_WARNING, "cannot write to mysql." HEALTH_TABLE ": %s",
+		log_line(&w->log, LOG_WARNING, "the commit probe has failed: %s",
 			 job->call.fault.reason);
 	health_check_end(&h->probe, (int)outcome);
-	h->has_table |= !job->result;
-	if (!job->result && job->act == health_commit)
+	if (!job->result)
 		health_note_commit(w);
 }
 
@@ -182,19 +161,14 @@ static bool health_is_primary(const struct watcher *w)
 	       w->server.state.state == STATE_WRITER && w->fence.retiring_since < 0;
 }
 
-/*
- * The table is created while the primary is healthy, even if it is busy: crash recovery can discard
- * an unacknowledged row, but not a CREATE TABLE.
- */
 void health_probe(struct watcher *w)
 {
 	struct health *h = &w->health;
 	const bool idle = watcher_now() - h->committed_at >= HEALTH_PROBE_IDLE_MS;
-	const struct server_job plan = {.act = idle ? health_commit : health_prepare_probe,
-					.done = health_probed};
+	const struct server_job plan = {.act = health_commit, .done = health_probed};
 
-	if (w->config->commit_probe && (idle || !h->has_table) && health_is_primary(w) &&
-	    !w->server.result && w->server.found.verdict == DATA_VERIFIED && !w->server.stalled &&
+	if (w->config->commit_probe && idle && health_is_primary(w) && !w->server.result &&
+	    w->server.found.verdict == DATA_VERIFIED && !w->server.stalled &&
 	    health_check_is_due(&h->probe))
 		health_check_begin(&h->probe,
 				   server_job_start(w, &plan, HEALTH_JOB_MS, &h->probe.job));

@@ -134,7 +134,6 @@ struct health {
 	struct health_check probe;		    /* result: an enum probe_outcome */
 	struct health_check storage;		    /* result: whether it failed */
 	struct health_check logins[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
-	bool has_table;				    /* of the probe */
 	bool in_doubt;				    /* a primary may have to be replaced */
 	bool untried;				    /* no commit was seen since the promotion */
 	long long committed_at;
