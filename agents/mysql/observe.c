@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
+#include "base/file.h"
+#include "base/hash.h"
+#include "base/num.h"
 #include "mysql/observe.h"
 
 #include <errno.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "mysql/context.h"
@@ -25,6 +29,10 @@
 #define OBSERVE_REPLICA_MS 3000
 #define OBSERVE_SILENT_MS 1000
 #define OBSERVE_STALLED_MS 1500
+
+#define OBSERVE_IDLE "idle_since" /* a timer: since when a starting server has done no I/O */
+#define OBSERVE_IDLE_MS 300000
+#define OBSERVE_IO_MAX 1024
 
 void observe_release(void *observation)
 {
@@ -90,6 +98,46 @@ static int observe_test_table(struct observation *o)
 	return r ? r : context_execute(ctx, "SELECT 1 FROM %s LIMIT 1", table.data);
 }
 
+/*
+ * Returns whether a starting server has read or written anything recently. A recovery may take any
+ * time, so only the lack of progress shows that it hangs.
+ */
+static bool observe_startup(struct call *call, pid_t server)
+{
+	AUTO_BUF struct buf io = BUF_INIT;
+	char text[32];
+
+	(void)snprintf(text, sizeof(text), "/proc/%d/io", (int)server);
+	if (file_read(text, OBSERVE_IO_MAX, &io))
+		return true;
+	(void)num_text(hash_text(io.data), text);
+	if (!strcmp(text, record_get(&call->record, RECORD_STARTING)))
+		return timer_track(call, OBSERVE_IDLE, true) < OBSERVE_IDLE_MS;
+	timer_restart(call, OBSERVE_IDLE, false);
+	call_keep(call, RECORD_STARTING, text);
+	return true;
+}
+
+/* Finds out whether a server that does not answer has a reason. */
+static void observe_silence(struct observation *o)
+{
+	const struct context *ctx = &o->ctx;
+	struct call *call = ctx->call;
+
+	if (o->server && record_get(&call->record, RECORD_STARTING))
+		o->recovering = (o->error == -ECONNREFUSED || o->error == -ETIMEDOUT) &&
+				(o->trigger == TRIGGER_ACTION || observe_startup(call, o->server));
+	else if (!o->server || o->error == -ECONNREFUSED)
+		o->recovering = watcher_client_is_recovering(call);
+	if (o->error != -ETIMEDOUT || o->trigger == TRIGGER_ACTION ||
+	    !context_has_role(ctx, "standby") || deadline_passed(&ctx->deadline))
+		return;
+	if (watcher_client_shares_fault(call)) /* a restart would not help */
+		timer_restart(call, RECORD_SILENT, true);
+	o->within_timeout = timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
+			    deadline_left(&ctx->deadline);
+}
+
 int observe_instance(struct call *call, const void *config, void *observation)
 {
 	struct observation *o = observation;
@@ -112,15 +160,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 			o->error = observe_server(o);
 	}
 	if (!o->server || o->error) {
-		if (o->server && record_get(&call->record, RECORD_STARTING))
-			o->recovering = o->error == -ECONNREFUSED || o->error == -ETIMEDOUT;
-		else if (!o->server || o->error == -ECONNREFUSED)
-			o->recovering = watcher_client_is_recovering(call);
-		o->within_timeout = o->error == -ETIMEDOUT && o->trigger != TRIGGER_ACTION &&
-				    context_has_role(ctx, "standby") &&
-				    !deadline_passed(&ctx->deadline) &&
-				    timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
-					    deadline_left(&ctx->deadline);
+		observe_silence(o);
 		return 0;
 	}
 	o->reload = o->watched && call->config && ctx->view.peers_hash != config_peers_hash(config);

@@ -146,6 +146,11 @@ bool watcher_client_is_unhealthy(const struct call *call)
 	return !watcher_client_request(call, &call->deadline, "unhealthy");
 }
 
+bool watcher_client_shares_fault(const struct call *call)
+{
+	return !watcher_client_request(call, &call->deadline, "shared fault");
+}
+
 bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline)
 {
 	return !watcher_client_request(call, deadline, "quorum");

@@ -63,6 +63,9 @@ bool watcher_client_is_recovering(const struct call *call);
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
 bool watcher_client_is_unhealthy(const struct call *call);
 
+/* Returns whether the storage of this node fails while the primary is in doubt. */
+bool watcher_client_shares_fault(const struct call *call);
+
 /* Returns whether this partition is known to have quorum. */
 bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline);
 

@@ -403,6 +403,13 @@ bool health_has_failed(const struct watcher *w)
 	return w->health.failed_at && watcher_now() - w->health.failed_at < HEALTH_SUCCESSION_MS;
 }
 
+bool health_shares_fault(const struct watcher *w)
+{
+	const int storage = health_check_result(&w->health.storage);
+
+	return w->health.in_doubt && (storage == CHECK_PENDING || storage == CHECK_FAILED);
+}
+
 static bool health_gives_way(const struct watcher *w)
 {
 	return health_has_failed(w) && peer_reports_epoch(&w->reports) <= w->health.epoch;

@@ -360,6 +360,9 @@ int health_recover(struct watcher *w);
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
 bool health_has_failed(const struct watcher *w);
 
+/* Returns whether the primary is in doubt, and the storage of this node fails too. */
+bool health_shares_fault(const struct watcher *w);
+
 /* Add the results to this node's report, and to the status for the agent. */
 void health_describe(const struct watcher *w, struct peer_health *report);
 void health_annotate(struct watcher *w, struct view *view);

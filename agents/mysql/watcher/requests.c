@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Handles the requests on the watcher's control socket, from the agent ("look MS", "quorum",
- * "votes", "copy yes", "copy no", "release", "repair", "recover", "recovering", "unhealthy") and from
- * the administrator ("status", "status --json", "reinit", "reinit progress").
+ * "votes", "copy yes", "copy no", "release", "repair", "recover", "recovering", "unhealthy",
+ * "shared fault") and from the administrator ("status", "status --json", "reinit", "reinit progress").
  *
  * "votes" and "status" ask the watchers of all nodes for new reports first.
  */
@@ -234,6 +234,8 @@ static void requests_handle(struct server_request *request, const char *line, vo
 		server_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "unhealthy"))
 		server_answer(request, health_has_failed(w) ? 0 : -ENOENT, "");
+	else if (!strcmp(line, "shared fault"))
+		server_answer(request, health_shares_fault(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "votes"))
 		requests_wait(w, (struct round_request){request, .answer = ANSWER_VOTES});
 	else if (!strcmp(line, "status"))
