@@ -4,6 +4,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <glob.h>
 #include <limits.h>
 #include <pwd.h>
 #include <signal.h>
@@ -200,11 +201,42 @@ static int check_host_secrets(struct context *ctx)
 	return c->sql_option_file ? secret_check_plain(c->sql_option_file, ctx->fault) : 0;
 }
 
+/* Compares resync_port with that of the other resources on this node, from their run records. */
+static int check_host_port(struct call *call, const struct mysql_config *config)
+{
+	AUTO_FREE char *pattern = NULL;
+	CLEANUP(globfree) glob_t found = {.gl_pathc = 0};
+
+	if (asprintf(&pattern, "%s/mysql-*.state", call_run_directory()) < 0)
+		pattern = NULL;
+	if (!pattern || glob(pattern, 0, NULL, &found))
+		return 0;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		AUTO_RECORD struct record other = RECORD_INIT;
+		const char *resync, *text, *datadir;
+
+		(void)record_load(&other, found.gl_pathv[i]);
+		resync = record_get(&other, "param.resync");
+		text = record_get(&other, "param.resync_port");
+		datadir = record_get(&other, "param.datadir");
+		if (resync && text && datadir && !strcasecmp(resync, "backup") &&
+		    strtol(text, NULL, 10) == config->resync_port &&
+		    strcmp(datadir, config->datadir) != 0)
+			return fault_set(
+				&call->fault, FAULT_ARGS, -EADDRINUSE,
+				"resync_port: the database in %s also uses port %d; give each its own",
+				datadir, config->resync_port);
+	}
+	return 0;
+}
+
 /* Only validate-all fails if full copies cannot work: the server runs without them. */
 static int check_host_copies(struct context *ctx, const struct dialect *dialect)
 {
-	const int r = ctx->config->resync == RESYNC_NONE ? 0 : copy_process_check(ctx, dialect);
+	int r = ctx->config->resync == RESYNC_NONE ? 0 : copy_process_check(ctx, dialect);
 
+	if (!r && ctx->config->resync == RESYNC_BACKUP)
+		r = check_host_port(ctx->call, ctx->config);
 	if (context_is_action(ctx, "validate-all"))
 		return r;
 	context_log_fault(ctx, LOG_WARNING);
