@@ -20,8 +20,8 @@ As a plain primitive, the agent runs one server without replication.
 
 With promoted-max=2, notify=true and two nodes, both are primaries. Each waits
 for the other and uses its own GTID domain and auto-increment offset.
-Concurrent updates of one row on both are not detected, so send all writes to
-one address.
+Concurrent updates of one row on both are reported but not prevented, so send
+all writes to one address.
 
 Each instance of a clone runs a watcher daemon. It reports a server crash
 immediately, detects stalled commits, and stops writes when the node loses
@@ -203,10 +203,10 @@ a failover.</longdesc>
       <longdesc lang="en">safe: when a crashed primary has been replaced, crash recovery discards its
 unacknowledged transactions. Errant ANALYZE, OPTIMIZE and FLUSH statements,
 which change no data, are also resolved. auto: in addition, errant
-transactions that contain only row changes are rolled back at the next start
-(MariaDB flashback). manual: all of these require manual intervention. Data
-changes are saved to quorate.errant-TIME.* in the data directory before they
-are removed. One of: manual, safe, auto.</longdesc>
+transactions that contain only row changes are rolled back (MariaDB
+flashback). manual: all of these require manual intervention. Data changes are
+saved to quorate.errant-TIME.* in the data directory before they are removed.
+One of: manual, safe, auto.</longdesc>
       <shortdesc lang="en">handling of errant transactions</shortdesc>
       <content type="select" default="safe">
         <option value="manual"/>

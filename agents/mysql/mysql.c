@@ -272,7 +272,7 @@ const struct agent agent = {
 		"plain primitive, the agent runs one server without replication.\n\n"
 		"With promoted-max=2, notify=true and two nodes, both are primaries. Each waits for the "
 		"other and uses its own GTID domain and auto-increment offset. Concurrent updates of "
-		"one row on both are not detected, so send all writes to one address.\n\n"
+		"one row on both are reported but not prevented, so send all writes to one address.\n\n"
 		"Each instance of a clone runs a watcher daemon. It reports a server crash immediately, "
 		"detects stalled commits, and stops writes when the node loses quorum (see write_fence). "
 		"\"quorate-mysql status\" shows the role, position and replication lag of every node.",

@@ -248,8 +248,8 @@ const struct param mysql_params[] = {
 		.text = "safe: when a crashed primary has been replaced, crash recovery discards "
 			"its unacknowledged transactions. Errant ANALYZE, OPTIMIZE and FLUSH "
 			"statements, which change no data, are also resolved. auto: in addition, "
-			"errant transactions that contain only row changes are rolled back at the "
-			"next start (MariaDB flashback). manual: all of these require manual "
+			"errant transactions that contain only row changes are rolled back "
+			"(MariaDB flashback). manual: all of these require manual "
 			"intervention. Data changes are saved to quorate.errant-TIME.* in the data "
 			"directory before they are removed.",
 	},
