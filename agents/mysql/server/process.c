@@ -628,6 +628,7 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 			"cannot create the socket for the server's readiness notification: %s",
 			strerror(errno));
 	process_raise_file_limit();
+	(void)unlink(config->pid); /* see process_has_started() */
 	r = process_spawn(arguments.items, address, &launch, &launch.pid);
 	if (r)
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
@@ -662,6 +663,23 @@ static int process_remove_files(const struct mysql_config *config)
 	return 0;
 }
 
+/*
+ * A server creates its socket and its PID file after crash recovery. Until then it needs no clean
+ * shutdown, and SIGTERM would wait for the recovery, and can then deadlock MariaDB. The PID file
+ * distinguishes it from a server that is shutting down.
+ */
+static bool process_has_started(const struct mysql_config *config)
+{
+	const pid_t server = process_find_locked(config);
+	AUTO_CLOSE int fd = -1;
+
+	if (server && process_is_ours(server) && access(config->pid, F_OK) < 0) {
+		fd = process_connect(config);
+		return fd >= 0;
+	}
+	return server > 0;
+}
+
 int process_stop(const struct mysql_config *config, bool kill, const struct deadline *deadline,
 		 struct fault *fault)
 {
@@ -673,8 +691,7 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 				 "cannot open a pidfd for the server process");
 	if (fd < 0)
 		return process_remove_files(config);
-	/* A server that has not locked the data files yet needs no clean shutdown. */
-	if (!kill && process_find_locked(config)) {
+	if (!kill && process_has_started(config)) {
 		(void)syscall(SYS_pidfd_send_signal, fd, SIGTERM, NULL, 0);
 		if (process_wait(fd,
 				 left > 2 * PROCESS_KILL_MS ? left - PROCESS_KILL_MS : left / 2))

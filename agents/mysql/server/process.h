@@ -80,8 +80,8 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 
 /*
  * Sends SIGTERM and waits for the server to exit. Sends SIGKILL when less than PROCESS_KILL_MS
- * remains, or immediately if `kill` is set. Returns 0, even without a server, or -ETIMEDOUT with
- * the fault set.
+ * remains, or immediately if `kill` is set or the server is still starting. Returns 0, even
+ * without a server, or -ETIMEDOUT with the fault set.
  */
 #define PROCESS_KILL_MS 3000
 int process_stop(const struct mysql_config *config, bool kill, const struct deadline *deadline,
