@@ -24,10 +24,10 @@
 #define DEMOTE_FINAL "final_position"
 
 /*
- * Disconnects the clients once no commit waits for its acknowledgement: if its client were killed,
- * that commit would exist on this node only.
+ * Waits for a moment at which no commit waits for its acknowledgement. With two primaries, the
+ * applier's commits keep waiting briefly after the clients have gone.
  */
-static int demote_kill_clients(struct context *ctx)
+static int demote_await_commits(struct context *ctx)
 {
 	long long waiting = 0; /* the deadline may cut the last query short */
 	int r = context_observe(ctx);
@@ -41,6 +41,14 @@ static int demote_kill_clients(struct context *ctx)
 			ctx->fault, FAULT_GENERIC, -EBUSY,
 			"no replica acknowledged %lld waiting commit(s) within retire_timeout",
 			waiting);
+	return r;
+}
+
+/* If the client of a waiting commit were killed, that commit would exist on this node only. */
+static int demote_kill_clients(struct context *ctx)
+{
+	const int r = demote_await_commits(ctx);
+
 	return r ? r : sessions_kill(ctx);
 }
 
@@ -131,9 +139,7 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 		if (!r)
 			r = demote_kill_clients(ctx);
 	}
-	if (!r)
-		r = context_observe(ctx);
-	return !r && ctx->view.semi_waiting ? -EBUSY : r;
+	return r ? r : demote_await_commits(ctx);
 }
 
 static int demote_in_order(struct context *ctx, pid_t server)
@@ -150,9 +156,7 @@ static int demote_in_order(struct context *ctx, pid_t server)
 	if (!r)
 		r = demote_await_replica(ctx);
 	if (!r)
-		r = context_observe(ctx);
-	if (!r && ctx->view.semi_waiting)
-		r = -EBUSY;
+		r = demote_await_commits(ctx);
 	return r ? r : primary_set_semisync(ctx, false);
 }
 
