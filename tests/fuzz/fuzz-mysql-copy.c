@@ -13,7 +13,7 @@
 #include "base/deadline.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/tls.h"
-#include "mysql/watcher/progress.h"
+#include "mysql/watcher/status.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "mysql/watcher/progress.h"
+#include "mysql/watcher/status.h"
 
 #define SECOND 1000000000LL
 

@@ -119,31 +119,26 @@ static void test_peer_reports(void **state)
 	peer_reports_release(&reports);
 }
 
-/* An unsolicited report keeps the request ID of the previous answer. */
+/* A later report does not undo an answer, even if it answers another node's question. */
 static void test_answer_stays(void **state)
 {
 	struct peer_reports reports = {.count = 0};
 
+	fill(&reports);
+	peer_reports_note_answer(&reports, 1, 5);
 	take(&reports, 1, 11,
-	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=2:5 "
+	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=3:9 "
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
-	take(&reports, 1, 11,
-	     "node=db1 state=writer epoch=7" TAIL
-	     "lag=-1 semi=off waiting=0 sync= office=- received=");
-	assert_int_equal(reports.entries[0].report.asked.node, 2);
-	assert_int_equal(reports.entries[0].report.asked.number, 5);
+	assert_int_equal(reports.entries[0].answered, 5);
 	peer_reports_release(&reports);
 }
 
 static void test_table(void **state)
 {
 	struct peer_reports reports = {.count = 0};
-	struct status_baseline baseline = {.node = "db3", .received = GTID_SET_INIT(GTID_MARIADB)};
 	struct status status = {.resource = "db",
 				.self = "db2",
 				.reports = &reports,
-				.baseline = &baseline,
-				.baseline_count = 1,
 				.first_question = 50,
 				.last_question = 60,
 				.clustered = true,
@@ -155,7 +150,7 @@ static void test_table(void **state)
 	fill(&reports);
 	for (uint32_t node = 1; node <= 3; node++)
 		peer_reports_note_answer(&reports, node, 60);
-	assert_int_equal(gtid_parse(&baseline.received, "0-1-98,4-3-5"), 0);
+	peer_reports_keep_baseline(&reports);
 	status_print(&status, &text);
 	print_message("%s", text.data);
 	assert_non_null(strstr(text.data, "db: the primary is db1, epoch 7\n"));
@@ -176,7 +171,6 @@ static void test_table(void **state)
 	status_print(&status, &text);
 	assert_non_null(strstr(text.data, "0-1-100, not responding (last role: writer)"));
 	assert_non_null(strstr(text.data, "* db2              following "));
-	gtid_release(&baseline.received);
 	peer_reports_release(&reports);
 }
 
@@ -193,19 +187,16 @@ static bool shows(const struct status *status, const char *wanted)
 static void test_stale_reports(void **state)
 {
 	struct peer_reports reports = {.count = 0};
-	struct status_baseline baseline = {.node = "db2", .received = GTID_SET_INIT(GTID_MARIADB)};
 	const struct status status = {.resource = "db",
 				      .self = "db3",
 				      .reports = &reports,
-				      .baseline = &baseline,
-				      .baseline_count = 1,
 				      .first_question = 50,
 				      .last_question = 60,
 				      .error = "",
 				      .copy = ""};
 
 	fill(&reports);
-	assert_int_equal(gtid_parse(&baseline.received, "0-1-101"), 0);
+	assert_int_equal(gtid_parse(&reports.entries[1].baseline, "0-1-101"), 0);
 	peer_reports_note_answer(&reports, 1, 50);
 	peer_reports_note_answer(&reports, 2, 49);
 	peer_reports_note_answer(&reports, 3, 60);
@@ -225,7 +216,6 @@ static void test_stale_reports(void **state)
 	     "lag=-1 semi=replica waiting=0 sync=db2 office=- received=0-1-99");
 	assert_false(shows(&status, "\"stale\":true"));
 	assert_true(shows(&status, "0-1-99, replication is interrupted"));
-	gtid_release(&baseline.received);
 	peer_reports_release(&reports);
 }
 

@@ -20,8 +20,7 @@ void peer_report_release(struct peer_report *report)
 	gtid_release(&report->vote.received);
 }
 
-/* Indexed by enum semisync_role. */
-static const char *const semisync_role_names[] = {"off", "writer", "replica", NULL};
+const char *const semisync_role_names[] = {"off", "writer", "replica", NULL};
 
 static const struct {
 	const char *name, *text;
@@ -206,23 +205,19 @@ int peer_reports_take(struct peer_reports *reports, uint32_t node, uint32_t pid,
 		      struct peer_report *report)
 {
 	const size_t i = peer_reports_index(reports, node);
-	long long answered = 0;
+	struct peer_entry *entry = &reports->entries[i];
 
 	if (i == NODE_NAMES_MAX) {
 		peer_report_release(report);
 		return -ENOSPC;
 	}
-	if (i == reports->count) {
-		reports->count++;
-	} else {
-		answered = reports->entries[i].answered;
-		if (!report->asked.node)
-			report->asked = reports->entries[i].report.asked;
-		peer_report_release(&reports->entries[i].report);
-	}
-	reports->entries[i] =
-		(struct peer_entry){node, pid, *report, answered, deadline_now() / 1000000};
-	*report = (struct peer_report){.lag = PEER_REPORT_LAG_UNKNOWN};
+	if (i == reports->count)
+		reports->entries[reports->count++] = (struct peer_entry){.node = node};
+	peer_report_release(&entry->report);
+	entry->pid = pid;
+	entry->report = *report;
+	entry->time = deadline_now() / 1000000;
+	report->vote.received = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
 }
 
@@ -234,6 +229,15 @@ void peer_reports_note_answer(struct peer_reports *reports, uint32_t node, long 
 		reports->entries[i].answered = number;
 }
 
+void peer_reports_keep_baseline(struct peer_reports *reports)
+{
+	for (struct peer_entry *e = reports->entries; e < reports->entries + reports->count; e++) {
+		gtid_release(&e->baseline);
+		e->baseline.flavour = e->report.vote.received.flavour;
+		(void)gtid_unite(&e->baseline, &e->report.vote.received);
+	}
+}
+
 void peer_reports_drop(struct peer_reports *reports, uint32_t node, uint32_t pid)
 {
 	const size_t i = peer_reports_index(reports, node);
@@ -241,6 +245,7 @@ void peer_reports_drop(struct peer_reports *reports, uint32_t node, uint32_t pid
 	if (i == reports->count || reports->entries[i].pid != pid)
 		return;
 	peer_report_release(&reports->entries[i].report);
+	gtid_release(&reports->entries[i].baseline);
 	reports->count--;
 	memmove(&reports->entries[i], &reports->entries[i + 1],
 		(reports->count - i) * sizeof(reports->entries[0]));
@@ -249,7 +254,7 @@ void peer_reports_drop(struct peer_reports *reports, uint32_t node, uint32_t pid
 void peer_reports_release(struct peer_reports *reports)
 {
 	while (reports->count)
-		peer_report_release(&reports->entries[--reports->count].report);
+		peer_reports_drop(reports, reports->entries[0].node, reports->entries[0].pid);
 }
 
 const struct peer_entry *peer_reports_find(const struct peer_reports *reports, const char *name)
@@ -262,18 +267,18 @@ const struct peer_entry *peer_reports_find(const struct peer_reports *reports, c
 
 const struct peer_entry *peer_reports_primary(const struct peer_reports *reports)
 {
-	const struct peer_entry *writer = NULL;
+	const struct peer_entry *primary = NULL;
 
 	for (size_t i = 0; i < reports->count; i++) {
-		const struct peer_entry *v = &reports->entries[i];
+		const struct peer_report *r = &reports->entries[i].report;
 
-		if (v->report.state == STATE_WRITER &&
-		    (!writer || v->report.vote.epoch > writer->report.vote.epoch ||
-		     (v->report.vote.epoch == writer->report.vote.epoch &&
-		      writer->report.semi == SEMISYNC_REPLICA)))
-			writer = v;
+		if (r->state == STATE_WRITER &&
+		    (!primary || r->vote.epoch > primary->report.vote.epoch ||
+		     (r->vote.epoch == primary->report.vote.epoch &&
+		      primary->report.semi == SEMISYNC_REPLICA)))
+			primary = &reports->entries[i];
 	}
-	return writer;
+	return primary;
 }
 
 long long peer_reports_epoch(const struct peer_reports *reports)

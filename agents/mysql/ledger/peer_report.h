@@ -27,6 +27,8 @@ enum semisync_role {
 	SEMISYNC_REPLICA, /* it acknowledges the commits of its source */
 };
 
+extern const char *const semisync_role_names[]; /* ends with NULL */
+
 /* Why a primary is unhealthy (watcher/rules.h). The numbers are sent to the agent. */
 enum primary_problem {
 	PROBLEM_NONE,
@@ -101,7 +103,8 @@ struct peer_entry {
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
 	long long answered;
-	long long time; /* when the report arrived, in milliseconds of deadline_now() */
+	struct gtid_set baseline; /* owned; see peer_reports_keep_baseline() */
+	long long time;		  /* when the report arrived, in milliseconds of deadline_now() */
 };
 
 /* The latest report of every node's watcher, this node's included. */
@@ -110,15 +113,18 @@ struct peer_reports {
 	size_t count;
 };
 
-/*
- * Replaces the node's report. An unsolicited report inherits the question that its predecessor
- * answered, since it is newer. If the table is full, releases the report and returns -ENOSPC.
- */
+/* Replaces the node's report. If the table is full, releases the report and returns -ENOSPC. */
 int peer_reports_take(struct peer_reports *reports, uint32_t node, uint32_t pid,
 		      struct peer_report *report);
 
 /* Records that the node has answered one of this node's questions. Later reports do not undo that. */
 void peer_reports_note_answer(struct peer_reports *reports, uint32_t node, long long number);
+
+/*
+ * Saves the nodes' current positions. A transaction in them that is missing from the primary's next
+ * report is errant.
+ */
+void peer_reports_keep_baseline(struct peer_reports *reports);
 
 /* Drops the report of a watcher that has ended. */
 void peer_reports_drop(struct peer_reports *reports, uint32_t node, uint32_t pid);

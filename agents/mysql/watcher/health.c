@@ -9,7 +9,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/owned_dir.h"
 #include "daemon/blocking_job.h"
@@ -286,6 +288,13 @@ static void health_start_storage_test(struct watcher *w)
 	w->jobs += !r;
 }
 
+static bool health_storage_fails(const struct health *h)
+{
+	const int result = health_check_result(&h->storage);
+
+	return result == CHECK_PENDING || result == CHECK_FAILED;
+}
+
 /* The decision --------------------------------------------------------------------------------- */
 
 /* Returns whether any node doubts a primary in a way that may lead to a failover. */
@@ -308,8 +317,7 @@ static bool health_is_in_doubt(const struct watcher *w)
 
 void health_investigate(struct watcher *w)
 {
-	w->health.in_doubt = health_is_in_doubt(w);
-	if (!w->health.in_doubt)
+	if (!health_is_in_doubt(w))
 		return;
 	health_start_logins(w, true);
 	health_start_storage_test(w);
@@ -319,11 +327,11 @@ void health_describe(const struct watcher *w, struct peer_health *report)
 {
 	const struct health *h = &w->health;
 	const struct local_server *s = &w->server;
-	const int storage = health_check_result(&h->storage);
+	const bool in_doubt = health_is_in_doubt(w);
 
 	if (health_is_primary(w))
 		report->problem = h->decision.problem;
-	else if (h->restart_wanted && (storage == CHECK_PENDING || storage == CHECK_FAILED))
+	else if (h->restart_wanted && health_storage_fails(h))
 		report->problem = PROBLEM_STORAGE;
 	for (size_t i = 0; i < h->nodes.count; i++) {
 		const char *node = h->nodes.nodes[i].name;
@@ -331,18 +339,17 @@ void health_describe(const struct watcher *w, struct peer_health *report)
 
 		if (result == CHECK_FAILED)
 			(void)node_names_add(&report->unreached, node);
-		else if (result != CHECK_UNKNOWN && h->in_doubt)
+		else if (result != CHECK_UNKNOWN && in_doubt)
 			(void)node_names_add(&report->reached, node);
 	}
-	report->ready = h->in_doubt && !storage && !report->problem && s->seen &&
-			s->found.verdict == DATA_VERIFIED && s->view.applying;
+	report->ready = in_doubt && !health_check_result(&h->storage) && !report->problem &&
+			s->seen && s->found.verdict == DATA_VERIFIED && s->view.applying;
 }
 
 static struct health_facts health_facts(const struct watcher *w)
 {
 	const struct health *h = &w->health;
-	const int probe = health_check_result(&h->probe),
-		  storage = health_check_result(&h->storage);
+	const int probe = health_check_result(&h->probe);
 	const long long now = watcher_now();
 
 	return (struct health_facts){
@@ -357,26 +364,13 @@ static struct health_facts health_facts(const struct watcher *w)
 		.probe = probe == CHECK_PENDING ? PROBE_PENDING :
 			 probe == CHECK_UNKNOWN ? PROBE_NONE :
 						  (enum probe_outcome)probe,
-		.storage_failed = storage == CHECK_PENDING || storage == CHECK_FAILED,
-		.storage_untested = storage == CHECK_UNKNOWN && h->storage.running,
+		.storage_failed = health_storage_fails(h),
+		.storage_untested = health_check_result(&h->storage) == CHECK_UNKNOWN &&
+				    h->storage.running,
 		.has_committed = !h->untried,
 		.has_clients = h->first_client >= 0 &&
 			       w->server.found.last_client > h->first_client,
 	};
-}
-
-static void health_log(struct watcher *w, const struct health_decision *next)
-{
-	const struct health_decision *last = &w->health.decision;
-
-	if (next->problem != last->problem)
-		log_line(&w->log, next->problem ? LOG_WARNING : LOG_NOTICE, "%s",
-			 next->problem ? primary_problem_text(next->problem) :
-					 "the primary is healthy again");
-	if (next->step_down && !last->step_down)
-		log_line(
-			&w->log, LOG_WARNING,
-			"giving up the primary role after health_timeout: an in-sync replica is healthy");
 }
 
 static void health_evaluate(struct watcher *w)
@@ -385,7 +379,14 @@ static void health_evaluate(struct watcher *w)
 	const struct health_facts facts = health_facts(w);
 	const struct health_decision next = health_decide(&facts, h->decision.since);
 
-	health_log(w, &next);
+	if (next.problem != h->decision.problem)
+		log_line(&w->log, next.problem ? LOG_WARNING : LOG_NOTICE, "%s",
+			 next.problem ? primary_problem_text(next.problem) :
+					"the primary is healthy again");
+	if (next.step_down && !h->decision.step_down)
+		log_line(
+			&w->log, LOG_WARNING,
+			"giving up the primary role after health_timeout: an in-sync replica is healthy");
 	h->decision = next;
 	if (next.problem != PROBLEM_UNREACHABLE)
 		h->first_client = -1;
@@ -405,9 +406,7 @@ bool health_has_failed(const struct watcher *w)
 
 bool health_shares_fault(const struct watcher *w)
 {
-	const int storage = health_check_result(&w->health.storage);
-
-	return w->health.in_doubt && (storage == CHECK_PENDING || storage == CHECK_FAILED);
+	return health_is_in_doubt(w) && health_storage_fails(&w->health);
 }
 
 static bool health_gives_way(const struct watcher *w)

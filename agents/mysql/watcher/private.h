@@ -18,7 +18,6 @@
 #include "mysql/copy/copy_process.h"
 #include "mysql/ledger/eligibility.h"
 #include "mysql/server/conflicts.h"
-#include "mysql/watcher/progress.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
 
@@ -119,7 +118,7 @@ struct write_fence {
 	bool unrecorded;	  /* the run record does not show the fence yet */
 	long long retiring_since; /* when stopping writes started; -1: not in progress */
 	struct attribute score;	  /* the node's promotion score */
-	struct loop_timer timer;  /* schedules the next write_fence_step() */
+	struct loop_timer timer;  /* expires after retire_timeout */
 };
 
 struct health_check {
@@ -134,7 +133,6 @@ struct health {
 	struct health_check probe;		    /* result: an enum probe_outcome */
 	struct health_check storage;		    /* result: whether it failed */
 	struct health_check logins[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
-	bool in_doubt;				    /* a primary may have to be replaced */
 	bool untried;				    /* no commit was seen since the promotion */
 	long long committed_at;
 	long long first_client; /* poll_findings.last_client when this node became unreachable */
@@ -187,8 +185,6 @@ struct report_round {
 	size_t count;
 	long long question;	 /* identifies the outstanding question; 0: none */
 	struct loop_timer timer; /* stops waiting for nodes that have not reported */
-	struct status_baseline baseline[NODE_NAMES_MAX]; /* the nodes' previous positions */
-	size_t baseline_count;
 };
 
 /* Times are those of watcher_now(). */
@@ -367,6 +363,11 @@ bool health_shares_fault(const struct watcher *w);
 void health_describe(const struct watcher *w, struct peer_health *report);
 void health_annotate(struct watcher *w, struct view *view);
 void health_close(struct watcher *w);
+
+/* inspect.c: the queries of a poll ------------------------------------------------------------- */
+
+/* The act() of a poll: carries out job->order, and fills job->found and job->ctx.view. */
+int inspect_server(struct server_job *job);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 

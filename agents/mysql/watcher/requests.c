@@ -9,7 +9,6 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/num.h"
@@ -18,30 +17,6 @@
 #include "mysql/watcher/private.h"
 
 #define REQUESTS_REPORTS_MS 1000 /* timeout for the other nodes' reports */
-
-static void requests_drop_baseline(struct report_round *r)
-{
-	while (r->baseline_count)
-		gtid_release(&r->baseline[--r->baseline_count].received);
-}
-
-/*
- * Saves the nodes' current positions. A transaction in them that is missing from the primary's next
- * report is errant.
- */
-static void requests_keep_baseline(struct report_round *r, const struct peer_reports *reports)
-{
-	requests_drop_baseline(r);
-	for (size_t i = 0; i < reports->count; i++) {
-		const struct election_vote *vote = &reports->entries[i].report.vote;
-		struct status_baseline *baseline = &r->baseline[r->baseline_count++];
-
-		*baseline =
-			(struct status_baseline){.received = GTID_SET_INIT(vote->received.flavour)};
-		(void)snprintf(baseline->node, sizeof(baseline->node), "%s", vote->node);
-		(void)gtid_unite(&baseline->received, &vote->received);
-	}
-}
 
 static void requests_reply(struct server_request *request, const struct buf *text)
 {
@@ -60,8 +35,6 @@ static void requests_answer_status(struct watcher *w, const struct round_request
 		.resource = w->resource,
 		.self = w->self,
 		.reports = &w->reports,
-		.baseline = w->round.baseline,
-		.baseline_count = w->round.baseline_count,
 		.first_question = waiting->first,
 		.last_question = waiting->first ? w->round.question : 0,
 		.clustered = w->clustered,
@@ -81,12 +54,6 @@ static void requests_answer_status(struct watcher *w, const struct round_request
 	requests_reply(waiting->request, &text);
 }
 
-static bool requests_is_answer(const struct watcher *w, const struct peer_report *report)
-{
-	return report->asked.node == peers_self(w->peers).node &&
-	       report->asked.number == w->round.question;
-}
-
 /* Replies with one report per line. Only an answer from the current membership is a vote. */
 static void requests_answer_votes(struct watcher *w, struct server_request *request)
 {
@@ -98,8 +65,8 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (!requests_is_answer(w, report) || report->ring_node != ring_node ||
-		    report->ring_seq != ring_seq)
+		if (w->reports.entries[i].answered != w->round.question ||
+		    report->ring_node != ring_node || report->ring_seq != ring_seq)
 			continue;
 		peer_report_print(report, &text);
 		buf_adds(&text, "\n");
@@ -149,7 +116,7 @@ static void requests_end_round(void *data)
 	}
 	r->count = kept;
 	r->question = 0;
-	requests_keep_baseline(r, &w->reports);
+	peer_reports_keep_baseline(&w->reports);
 	if (r->count)
 		requests_ask(w);
 }
@@ -162,7 +129,7 @@ void requests_check(struct watcher *w)
 		return;
 	(void)peers_members(w->peers, &members);
 	for (size_t i = 0; i < w->reports.count; i++)
-		answers += requests_is_answer(w, &w->reports.entries[i].report);
+		answers += w->reports.entries[i].answered == w->round.question;
 	if (answers >= members)
 		requests_end_round(w);
 }
@@ -256,5 +223,4 @@ void requests_close(struct watcher *w)
 {
 	server_close(&w->control);
 	loop_timer_clear(&w->round.timer);
-	requests_drop_baseline(&w->round);
 }

@@ -22,76 +22,65 @@ static bool status_is_stale(const struct status *s, const struct peer_entry *ent
 	return entry->answered < (entry->report.settled ? s->first_question : s->last_question);
 }
 
-static long long status_lag(const struct status *s, const struct peer_entry *entry)
+/* What the table and the JSON object show about a node in addition to its report. */
+struct status_row {
+	bool stale, in_sync;
+	long long lag;
+	uint64_t errant;
+	struct buf position, errant_position;
+};
+
+static void status_row_release(struct status_row *row)
 {
-	return status_is_stale(s, entry) ? PEER_REPORT_LAG_UNKNOWN : entry->report.lag;
+	buf_release(&row->position);
+	buf_release(&row->errant_position);
 }
 
-/*
- * Returns the number of errant transactions on the node. Positions are compared only if the primary's
- * was read after the baseline: an older one lacks ordinary transactions that replicas have received.
- */
-static uint64_t status_errant(const struct status *s, const struct peer_entry *entry,
-			      struct buf *text)
+static struct status_row status_row(const struct status *s, const struct peer_entry *entry)
 {
-	const struct peer_entry *writer = peer_reports_primary(s->reports);
-	const bool comparable = writer && writer != entry && writer->report.settled &&
-				writer->answered >= s->last_question;
-	uint64_t count = 0;
+	const struct peer_entry *primary = peer_reports_primary(s->reports);
+	/* Without a primary, the in-sync set is shown as the local node has stored it. */
+	const struct peer_entry *sets = primary ? primary : peer_reports_find(s->reports, s->self);
+	const struct peer_report *r = &entry->report;
+	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->baseline.flavour);
+	struct status_row row = {.stale = status_is_stale(s, entry),
+				 .in_sync = sets &&
+					    node_names_has(&sets->report.sync, r->vote.node),
+				 .errant = (uint64_t)r->errant,
+				 .position = BUF_INIT,
+				 .errant_position = BUF_INIT};
 
-	for (size_t i = 0; comparable && i < s->baseline_count; i++) {
-		const struct gtid_set *theirs = &writer->report.vote.received;
-		AUTO_GTID struct gtid_set errant = GTID_SET_INIT(theirs->flavour);
-
-		if (strcmp(s->baseline[i].node, entry->report.vote.node) ||
-		    gtid_errant(&s->baseline[i].received, theirs, &errant))
-			continue;
-		count = gtid_size(&errant);
-		if (text)
-			gtid_print(&errant, text);
-	}
-	return count > (uint64_t)entry->report.errant ? count : (uint64_t)entry->report.errant;
+	row.lag = row.stale ? PEER_REPORT_LAG_UNKNOWN : r->lag;
+	gtid_print(&r->vote.received, &row.position);
+	/*
+	 * The primary's position counts only if it was read after the baseline: an older one lacks
+	 * ordinary transactions that replicas have received.
+	 */
+	if (!primary || primary == entry || !primary->report.settled ||
+	    primary->answered < s->last_question ||
+	    gtid_errant(&entry->baseline, &primary->report.vote.received, &errant))
+		return row;
+	gtid_print(&errant, &row.errant_position);
+	if (gtid_size(&errant) > row.errant)
+		row.errant = gtid_size(&errant);
+	return row;
 }
-
-/* Without a primary, this is the set as the local node has stored it. */
-static const struct node_names *status_sync(const struct status *s)
-{
-	const struct peer_entry *writer = peer_reports_primary(s->reports);
-	const struct peer_entry *entry = writer ? writer : peer_reports_find(s->reports, s->self);
-
-	return entry ? &entry->report.sync : NULL;
-}
-
-static void status_position(const struct peer_report *report, struct buf *text)
-{
-	const size_t before = text->length;
-
-	gtid_print(&report->vote.received, text);
-	if (text->length == before)
-		buf_adds(text, "-");
-}
-
-static const char *const status_semis[] = {"-", "waits", "acknowledges"};
 
 /* "7@1763790000:ledger=12,votes=3": the epoch, the time, and the milliseconds of each phase. */
 struct status_failover {
+	const char *node;
 	long long epoch;
-	time_t when;
+	long long when;
 	char phases[PEER_REPORT_PROMOTION_MAX];
 };
 
-static bool status_read_failover(const struct status *s, const char **ret_node,
-				 struct status_failover *failover)
+static bool status_read_failover(const struct status *s, struct status_failover *failover)
 {
-	const struct peer_entry *writer = peer_reports_primary(s->reports);
-	long long when = 0;
+	const struct peer_entry *primary = peer_reports_primary(s->reports);
 
-	if (!writer || sscanf(writer->report.promotion, "%lld@%lld:%199s", &failover->epoch, &when,
-			      failover->phases) != 3)
-		return false;
-	failover->when = (time_t)when;
-	*ret_node = writer->report.vote.node;
-	return true;
+	failover->node = primary ? primary->report.vote.node : NULL;
+	return primary && sscanf(primary->report.promotion, "%lld@%lld:%199s", &failover->epoch,
+				 &failover->when, failover->phases) == 3;
 }
 
 static void status_time(time_t when, char text[40])
@@ -105,38 +94,34 @@ static void status_time(time_t when, char text[40])
 static void status_print_failover(const struct status *s, struct buf *text)
 {
 	struct status_failover failover;
-	const char *node = NULL;
 	char when[40];
 
-	if (!status_read_failover(s, &node, &failover))
+	if (!status_read_failover(s, &failover))
 		return;
-	status_time(failover.when, when);
+	status_time((time_t)failover.when, when);
 	for (char *c = failover.phases; *c; c++)
 		if (*c == ',' || *c == '=')
 			*c = *c == ',' ? ';' : ' ';
-	buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n", node,
-		 failover.epoch, when, failover.phases);
+	buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n",
+		 failover.node, failover.epoch, when, failover.phases);
 }
 
 static void status_print_node(const struct status *s, const struct peer_entry *entry,
 			      struct buf *text)
 {
+	static const char *const semis[] = {"-", "waits", "acknowledges"}; /* enum semisync_role */
+	CLEANUP(status_row_release) struct status_row row = status_row(s, entry);
 	const struct peer_report *r = &entry->report;
-	const struct node_names *sync = status_sync(s);
-	AUTO_BUF struct buf errant = BUF_INIT, lag = BUF_INIT;
-	const uint64_t count = status_errant(s, entry, &errant);
+	char lag[24] = "-";
 
-	if (status_lag(s, entry) == PEER_REPORT_LAG_UNKNOWN)
-		buf_adds(&lag, "-");
-	else
-		buf_addf(&lag, "%llds", r->lag);
-	buf_addf(text, "%c %-16s %-10s %5lld %-7s %7s %-12s %6" PRIu64 "  ",
+	if (row.lag != PEER_REPORT_LAG_UNKNOWN)
+		(void)snprintf(lag, sizeof(lag), "%llds", row.lag);
+	buf_addf(text, "%c %-16s %-10s %5lld %-7s %7s %-12s %6" PRIu64 "  %s",
 		 strcmp(r->vote.node, s->self) ? ' ' : '*', r->vote.node,
-		 status_is_stale(s, entry) ? "unknown" : state_names[r->state], r->vote.epoch,
-		 sync && node_names_has(sync, r->vote.node) ? "yes" : "no", lag.data,
-		 status_semis[r->semi], count);
-	status_position(r, text);
-	if (status_is_stale(s, entry))
+		 row.stale ? "unknown" : state_names[r->state], r->vote.epoch,
+		 row.in_sync ? "yes" : "no", lag, semis[r->semi], row.errant,
+		 row.position.length ? row.position.data : "-");
+	if (row.stale)
 		buf_addf(text, QUERY_STALE "%s)", state_names[r->state]);
 	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
@@ -152,19 +137,19 @@ static void status_print_node(const struct status *s, const struct peer_entry *e
 		buf_adds(text, ", crash recovery may have discarded commits");
 	if (r->copying)
 		buf_adds(text, ", waiting for a full copy");
-	if (errant.length)
-		buf_addf(text, ", errant: %s", errant.data);
+	if (row.errant_position.length)
+		buf_addf(text, ", errant: %s", row.errant_position.data);
 	buf_adds(text, "\n");
 }
 
 void status_print(const struct status *s, struct buf *text)
 {
-	const struct peer_entry *writer = peer_reports_primary(s->reports);
+	const struct peer_entry *primary = peer_reports_primary(s->reports);
 	char when[40];
 
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
-		 writer ? "the primary is " : "there is no primary",
-		 writer ? writer->report.vote.node : "", peer_reports_epoch(s->reports),
+		 primary ? "the primary is " : "there is no primary",
+		 primary ? primary->report.vote.node : "", peer_reports_epoch(s->reports),
 		 s->clustered && !s->quorate ? ", no quorum here" : "",
 		 s->fenced ? ", writes were stopped on this node after quorum loss" : "");
 	if (*s->error)
@@ -185,11 +170,10 @@ void status_print(const struct status *s, struct buf *text)
 static json_t *status_json_failover(const struct status *s)
 {
 	struct status_failover failover;
-	const char *node = NULL;
 	char *rest = failover.phases;
 	json_t *phases;
 
-	if (!status_read_failover(s, &node, &failover))
+	if (!status_read_failover(s, &failover))
 		return json_null();
 	phases = json_object();
 	for (char *number; (number = strsep(&rest, ","));) {
@@ -199,34 +183,27 @@ static json_t *status_json_failover(const struct status *s)
 		if (number && !num_parse(number, 0, INT64_MAX, &milliseconds))
 			(void)json_object_set_new(phases, phase, json_integer(milliseconds));
 	}
-	return json_pack("{s:o, s:I, s:I, s:o}", "node", json_line(node), "epoch",
+	return json_pack("{s:o, s:I, s:I, s:o}", "node", json_line(failover.node), "epoch",
 			 (json_int_t)failover.epoch, "at", (json_int_t)failover.when,
 			 "milliseconds", phases);
 }
 
 static json_t *status_json_node(const struct status *s, const struct peer_entry *entry)
 {
-	static const char *const semis[] = {[SEMISYNC_OFF] = "off",
-					    [SEMISYNC_WRITER] = "writer",
-					    [SEMISYNC_REPLICA] = "replica"};
+	CLEANUP(status_row_release) struct status_row row = status_row(s, entry);
 	const struct peer_report *r = &entry->report;
-	const struct node_names *sync = status_sync(s);
-	AUTO_BUF struct buf errant = BUF_INIT, position = BUF_INIT;
-	const uint64_t count = status_errant(s, entry, &errant);
 
-	gtid_print(&r->vote.received, &position);
 	return json_pack(
 		"{s:o, s:s, s:s, s:s, s:s, s:o, s:I, s:b, s:I, s:I, s:b, s:b, s:b, s:I, s:b, s:I, s:I, s:s}",
 		"node", json_line(r->vote.node), "role", state_names[r->state], "position",
-		position.data, "errant_position", errant.data, "semi_sync", semis[r->semi], "lag",
-		status_lag(s, entry) == PEER_REPORT_LAG_UNKNOWN ? json_null() :
-								  json_integer(r->lag),
-		"epoch", (json_int_t)r->vote.epoch, "in_sync",
-		sync && node_names_has(sync, r->vote.node), "waiting", (json_int_t)r->waiting,
-		"errant", (json_int_t)count, "partial", r->vote.partial, "settled", r->settled,
-		"copying", r->copying, "transactions", (json_int_t)gtid_size(&r->vote.received),
-		"stale", status_is_stale(s, entry), "backlog", (json_int_t)r->backlog,
-		"longest_write", (json_int_t)r->longest_write, "problem",
+		row.position.data, "errant_position", row.errant_position.data, "semi_sync",
+		semisync_role_names[r->semi], "lag",
+		row.lag == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag), "epoch",
+		(json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
+		(json_int_t)r->waiting, "errant", (json_int_t)row.errant, "partial",
+		r->vote.partial, "settled", r->settled, "copying", r->copying, "transactions",
+		(json_int_t)gtid_size(&r->vote.received), "stale", row.stale, "backlog",
+		(json_int_t)r->backlog, "longest_write", (json_int_t)r->longest_write, "problem",
 		primary_problem_text(r->health.problem));
 }
 
@@ -241,7 +218,7 @@ static json_t *status_json_copy(const struct copy_status *copy)
 
 void status_print_json(const struct status *s, struct buf *text)
 {
-	const struct peer_entry *writer = peer_reports_primary(s->reports);
+	const struct peer_entry *primary = peer_reports_primary(s->reports);
 	json_t *nodes = json_array();
 
 	for (size_t i = 0; i < s->reports->count; i++)
@@ -249,11 +226,73 @@ void status_print_json(const struct status *s, struct buf *text)
 			json_release(&nodes);
 	json_print_new(json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:I, s:b, s:b, s:f, s:o}",
 				 "resource", json_line(s->resource), "node", json_line(s->self),
-				 "writer", json_line(writer ? writer->report.vote.node : ""),
+				 "writer", json_line(primary ? primary->report.vote.node : ""),
 				 "error", json_line(s->error), "copy", json_line(s->copy),
 				 "copy_progress", status_json_copy(s->receiving), "last_failover",
 				 status_json_failover(s), "epoch",
 				 (json_int_t)peer_reports_epoch(s->reports), "quorate", s->quorate,
 				 "fenced", s->fenced, "died", s->died, "nodes", nodes),
 		       JSON_COMPACT, text);
+}
+
+/* The progress of a full copy ------------------------------------------------------------------ */
+
+#define PROGRESS_SECOND 1000000000LL
+#define PROGRESS_EVERY (10 * PROGRESS_SECOND)
+#define PROGRESS_STEP 10 /* percent */
+
+static const char *const progress_sizes[] = {"B", "kB", "MB", "GB", "TB"};
+
+struct progress progress_begin(long long total)
+{
+	const long long now = deadline_now();
+
+	return (struct progress){.started = now, .total = total, .logged = now};
+}
+
+/* Returns 0 to 100, or -1 while the total is unknown. */
+static int progress_percent(const struct progress *p)
+{
+	if (p->total <= 0)
+		return -1;
+	return p->done >= p->total ? 100 : (int)((double)p->done * 100 / (double)p->total);
+}
+
+/* Returns the unit in which to display a byte count; *ret_one is that unit's size in bytes. */
+static const char *progress_scale(double number, double *ret_one)
+{
+	size_t i = 0;
+
+	for (*ret_one = 1; number >= 1000 * *ret_one && i + 1 < ARRAY_SIZE(progress_sizes); i++)
+		*ret_one *= 1000;
+	return progress_sizes[i];
+}
+
+void progress_print(const struct progress *p, long long now, struct buf *text)
+{
+	const double seconds = (double)(now - p->started) / (double)PROGRESS_SECOND;
+	const double rate = (double)p->done / (seconds > 1 ? seconds : 1);
+	const double whole = (double)(p->total > p->done ? p->total : p->done);
+	double one, rate_one;
+	const char *size = progress_scale(whole, &one),
+		   *rate_size = progress_scale(rate, &rate_one);
+
+	buf_addf(text, "%.1f", (double)p->done / one);
+	if (p->total > 0)
+		buf_addf(text, " of %.1f", (double)p->total / one);
+	buf_addf(text, " %s", size);
+	if (p->total > 0)
+		buf_addf(text, " (%d %%)", progress_percent(p));
+	buf_addf(text, ", %.1f %s/s", rate / rate_one, rate_size);
+}
+
+bool progress_is_due(struct progress *p, long long now)
+{
+	const int percent = progress_percent(p);
+
+	if (now - p->logged < PROGRESS_EVERY && percent < p->logged_percent + PROGRESS_STEP)
+		return false;
+	p->logged = now;
+	p->logged_percent = percent;
+	return true;
 }

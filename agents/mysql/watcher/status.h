@@ -1,21 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Prints the state of all nodes as a table or as JSON. */
+/* Prints the state of all nodes as a table or as JSON, and the progress of a full copy. No I/O. */
 #pragma once
 
 #include "mysql/copy/copy_process.h"
 #include "mysql/ledger/peer_report.h"
 
-/* A node's position, sampled before the primary's. */
-struct status_baseline {
-	char node[NODE_NAME_MAX];
-	struct gtid_set received; /* owned */
-};
-
 struct status {
 	const char *resource, *self;
 	const struct peer_reports *reports;
-	const struct status_baseline *baseline;
-	size_t baseline_count;
 	/* The questions that were sent for the baseline and after it; 0 without a cluster. */
 	long long first_question, last_question;
 	bool clustered, quorate, fenced;
@@ -27,3 +19,18 @@ struct status {
 
 void status_print(const struct status *status, struct buf *text);
 void status_print_json(const struct status *status, struct buf *text);
+
+struct progress {
+	long long started;     /* start time, from deadline_now() */
+	long long done, total; /* total: 0 while it is unknown */
+	long long logged;      /* when progress_is_due() last returned true */
+	int logged_percent;
+};
+
+struct progress progress_begin(long long total);
+
+/* Appends "1.2 of 3.4 GB (35 %), 118.0 MB/s". `now` is from deadline_now(). */
+void progress_print(const struct progress *progress, long long now, struct buf *text);
+
+/* Returns whether to log another line: every ten percent, and every ten seconds. */
+bool progress_is_due(struct progress *progress, long long now);
