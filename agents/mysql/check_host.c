@@ -14,17 +14,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/fault.h"
 #include "base/num.h"
 #include "base/secret.h"
 #include "mysql/context.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 /*
@@ -59,16 +56,13 @@ static int check_host_server_id(struct context *ctx, const struct config_node *n
 {
 	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const char *theirs;
-	int r = context_ask_peer(ctx, node, &visit, "SELECT @@global.server_id AS number", &rows);
 
-	theirs = r ? NULL : rows_get(&rows, 0, "number");
-	if (r) {
-		log_line(&ctx->call->log, LOG_INFO, "cannot verify that server_id is unique: %s",
-			 ctx->fault->reason);
-		*ctx->fault = FAULT_INIT;
+	if (context_ask_peer(ctx, node, &visit, "SELECT @@global.server_id AS number", &rows)) {
+		fault_prefix(ctx->fault, "cannot verify that server_id is unique: ");
+		context_log_fault(ctx, LOG_INFO);
+		return 0;
 	}
-	if (!theirs || !own || strcmp(theirs, own) != 0)
+	if (!own || strcmp(rows_text(&rows, 0, "number"), own) != 0)
 		return 0;
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -EINVAL,
@@ -76,44 +70,15 @@ static int check_host_server_id(struct context *ctx, const struct config_node *n
 		own, node->name);
 }
 
-/* Warns about non-system accounts that can write to a read-only replica. */
-static int check_host_accounts(struct context *ctx)
+/* Logs the warning for every name that the query returns. */
+static int check_host_warn(struct context *ctx, const char *query, const char *warning)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = sql_ask(
-		ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		"SELECT DISTINCT grantee AS account FROM information_schema.user_privileges "
-		"WHERE privilege_type IN ('READ_ONLY ADMIN', 'READ ONLY ADMIN') AND grantee "
-		"NOT IN ('''root''@''localhost''', '''mysql''@''localhost''', "
-		"'''mariadb.sys''@''localhost''')");
+	const int r = context_query(ctx, &rows, "%s", query);
 
-	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
-		const char *account = rows_get(&rows, i, "account");
-
-		log_line(
-			&ctx->call->log, LOG_WARNING,
-			"%s can bypass read_only (READ_ONLY ADMIN): its writes to a replica become errant transactions",
-			account ? account : "an account");
-	}
-	return r;
-}
-
-static int check_host_memory_tables(struct context *ctx)
-{
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r = sql_ask(
-		ctx->sql, &ctx->deadline, ctx->fault, &rows,
-		"SELECT CONCAT(table_schema, '.', table_name) AS name FROM information_schema.tables "
-		"WHERE engine = 'MEMORY' AND table_type = 'BASE TABLE' LIMIT 10");
-
-	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
-		const char *name = rows_get(&rows, i, "name");
-
-		log_line(
-			&ctx->call->log, LOG_WARNING,
-			"%s is a MEMORY table: a restart empties it on one node, which can stop replication; convert it to InnoDB",
-			name ? name : "a table");
-	}
+	for (size_t i = 0; !r && i < rows_count(&rows); i++)
+		log_line(&ctx->call->log, LOG_WARNING, "%s %s", rows_text(&rows, i, "name"),
+			 warning);
 	return r;
 }
 
@@ -137,7 +102,7 @@ static struct settings_scope check_host_scope(const struct context *ctx,
 static int check_host_variables(struct context *ctx, bool needed, struct rows *variables)
 {
 	struct settings_scope scope = check_host_scope(ctx, ctx->dialect);
-	int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, variables, "SHOW GLOBAL VARIABLES");
+	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
 	scope.running = true;
 	scope.needed = needed;
@@ -159,9 +124,19 @@ static int check_host_server(struct context *ctx, pid_t server)
 	if (!r)
 		r = check_host_variables(ctx, false, &variables);
 	if (!r && ctx->dialect->gtid == GTID_MARIADB)
-		r = check_host_accounts(ctx);
+		r = check_host_warn(
+			ctx,
+			"SELECT DISTINCT grantee AS name FROM information_schema.user_privileges "
+			"WHERE privilege_type IN ('READ_ONLY ADMIN', 'READ ONLY ADMIN') AND grantee "
+			"NOT IN ('''root''@''localhost''', '''mysql''@''localhost''', "
+			"'''mariadb.sys''@''localhost''')",
+			"can bypass read_only (READ_ONLY ADMIN): its writes to a replica become errant transactions");
 	if (!r && ctx->nodes.count > 1)
-		r = check_host_memory_tables(ctx);
+		r = check_host_warn(
+			ctx,
+			"SELECT CONCAT(table_schema, '.', table_name) AS name FROM information_schema.tables "
+			"WHERE engine = 'MEMORY' AND table_type = 'BASE TABLE' LIMIT 10",
+			"is a MEMORY table: a restart empties it on one node, which can stop replication; convert it to InnoDB");
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++)
 		if (strcmp(ctx->nodes.nodes[i].name, ctx->self) != 0)
 			r = check_host_server_id(ctx, &ctx->nodes.nodes[i],
@@ -194,10 +169,10 @@ static int check_host_node_name(struct context *ctx)
 static int check_host_secrets(struct context *ctx)
 {
 	const struct mysql_config *c = ctx->config;
-	const char *doubt = c->replication_user ? secret_warning(ctx->password) : NULL;
+	const char *warning = c->replication_user ? secret_warning(ctx->password) : NULL;
 
-	if (doubt)
-		log_line(&ctx->call->log, LOG_WARNING, "replication password: %s", doubt);
+	if (warning)
+		log_line(&ctx->call->log, LOG_WARNING, "replication password: %s", warning);
 	return c->sql_option_file ? secret_check_plain(c->sql_option_file, ctx->fault) : 0;
 }
 
@@ -283,17 +258,17 @@ static int check_host_parameters(struct call *call, const struct mysql_config *c
 {
 	const char *max = getenv("OCF_RESKEY_CRM_meta_promoted_max");
 	struct config_nodes nodes = {.count = 0};
-	long long writers = 1;
+	long long primaries = 1;
 	int r = c->node_list ? config_read_nodes(c, &nodes, &call->fault) : 0;
 
 	if (r || !call->promotable)
 		return r;
-	if (max && num_parse(max, 0, INT_MAX, &writers))
-		writers = 1;
-	if (writers > 1 && (writers > 2 || nodes.count != 2))
+	if (max && num_parse(max, 0, INT_MAX, &primaries))
+		primaries = 1;
+	if (primaries > 1 && (primaries > 2 || nodes.count != 2))
 		return fault_set(&call->fault, FAULT_CONFIGURED, -EINVAL,
 				 "promoted-max=%lld must be 1, or 2 with two nodes in node_list",
-				 writers);
+				 primaries);
 	if (!c->node_list)
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,

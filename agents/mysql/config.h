@@ -2,8 +2,6 @@
 /* The parsed parameters of a mysql instance. params.c describes them. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/node_names.h"
 #include "ocf/param.h"
 
@@ -66,6 +64,7 @@ struct config_node {
 struct config_nodes {
 	struct config_node nodes[NODE_NAMES_MAX];
 	size_t count;
+	struct node_names names;
 };
 
 /* Parses node_list. Returns 0, or -EINVAL with the fault naming the invalid entry. */

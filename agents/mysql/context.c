@@ -9,16 +9,16 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/fault.h"
 #include "base/num.h"
 #include "base/owned_dir.h"
 #include "base/secret.h"
 #include "mysql/ledger/store.h"
-#include "mysql/server/dialect.h"
-#include "mysql/server/sql.h"
 #include "ocf/call.h"
 
 #define CONTEXT_TAINT_FILE "quorate.tainted"
+#define CONTEXT_STORE(ctx)                                                                         \
+	(&(const struct ledger_store){(ctx)->call->instance, (ctx)->self, &(ctx)->deadline,        \
+				      (ctx)->fault})
 
 int context_read_password(struct context *ctx)
 {
@@ -42,7 +42,6 @@ int context_read_password(struct context *ctx)
 /* A missing or unreadable state file is treated as that of a new node. */
 void context_load_state(struct context *ctx)
 {
-	struct node_names none = {.count = 0};
 	AUTO_CLOSE int dir = -1;
 	struct stat st;
 	int r = owned_dir_open(ctx->config->datadir, &dir);
@@ -54,7 +53,7 @@ void context_load_state(struct context *ctx)
 			 "cannot read state file %s/" NODE_STATE_FILE ": %s", ctx->config->datadir,
 			 strerror(-r));
 	if (r)
-		ctx->state = (struct node_state){.ledger = ledger_first(&none)};
+		ctx->state = (struct node_state){.state = STATE_DOWN};
 	if (!context_is_clustered(ctx))
 		return;
 	ctx->tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
@@ -135,13 +134,11 @@ bool context_has_source(const struct view *view, const struct config_node *node)
  */
 static int context_need_password(struct context *ctx)
 {
-	const char *action = ctx->call->action;
-	int r = context_read_password(ctx);
+	const int r = context_read_password(ctx);
 
-	if (!r || !strcmp(action, "start") || !strcmp(action, "promote"))
+	if (!r || context_is_action(ctx, "start") || context_is_action(ctx, "promote"))
 		return r;
-	log_line(&ctx->call->log, LOG_WARNING, "%s", ctx->fault->reason);
-	*ctx->fault = FAULT_INIT;
+	context_log_fault(ctx, LOG_WARNING);
 	return 0;
 }
 
@@ -212,17 +209,14 @@ int context_connect(struct context *ctx, pid_t server)
  * Queries a server's status. On a replica, transactions that were written locally are counted as
  * errant, except before the first promotion and in dual-primary mode.
  */
-static int context_take_view(const struct context *ctx, struct view *view,
-			     const struct dialect *dialect, struct sql *sql,
-			     const struct deadline *deadline)
+static int context_take_view(struct context *ctx, struct view *view, const struct dialect *dialect,
+			     struct sql *sql, const struct deadline *deadline)
 {
 	const int r = view_take(view, dialect, sql, deadline, ctx->fault);
 
 	if (r || !ctx->ledger.epoch || context_is_dual_primary(ctx) || !view->read_only)
 		return r;
-	return view_separate_errant(view) ?
-		       fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory") :
-		       0;
+	return view_separate_errant(view) ? context_no_memory(ctx) : 0;
 }
 
 int context_taint(struct context *ctx, bool tainted)
@@ -266,9 +260,8 @@ int context_observe(struct context *ctx)
 int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r = sql_ask(ctx->sql, &ctx->deadline, ctx->fault, &rows,
-			      "SELECT NULLIF(@@global.%s_index, '') AS path",
-			      kind == LOGFILE_RELAY ? "relay_log" : "log_bin");
+	const int r = context_query(ctx, &rows, "SELECT NULLIF(@@global.%s_index, '') AS path",
+				    kind == LOGFILE_RELAY ? "relay_log" : "log_bin");
 	const char *path = rows_get(&rows, 0, "path");
 	struct stat home;
 
@@ -286,14 +279,14 @@ int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfil
 
 int context_observe_within(struct context *ctx, pid_t server, long long ms)
 {
-	const struct deadline whole = ctx->deadline;
+	const struct deadline full = ctx->deadline;
 	int r;
 
-	ctx->deadline = deadline_within(&whole, ms);
+	ctx->deadline = deadline_within(&full, ms);
 	r = context_connect(ctx, server);
 	if (!r)
 		r = context_observe(ctx);
-	ctx->deadline = whole;
+	ctx->deadline = full;
 	return r;
 }
 
@@ -309,20 +302,6 @@ int context_execute_quoted(struct context *ctx, const char *statement, const cha
 int context_no_memory(struct context *ctx)
 {
 	return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-}
-
-static struct node_names context_configured_nodes(const struct context *ctx)
-{
-	struct node_names configured = {.count = 0};
-
-	for (size_t i = 0; i < ctx->nodes.count; i++)
-		(void)node_names_add(&configured, ctx->nodes.nodes[i].name);
-	return configured;
-}
-
-static struct ledger_store context_store(struct context *ctx)
-{
-	return (struct ledger_store){ctx->call->instance, ctx->self, &ctx->deadline, ctx->fault};
 }
 
 /*
@@ -343,12 +322,11 @@ static bool context_store_ledger(struct context *ctx)
 
 int context_read_ledger(struct context *ctx)
 {
-	const struct ledger_store store = context_store(ctx);
 	const bool writes = ctx->view.settled && !ctx->view.read_only && context_is_primary(ctx);
 	struct ledger_copies copies = {.datadir = ctx->state.ledger,
-				       .configured = context_configured_nodes(ctx),
+				       .configured = ctx->nodes.names,
 				       .primary = writes ? ctx->self : NULL};
-	const int r = ledger_store_read(&store, &copies);
+	const int r = ledger_store_read(CONTEXT_STORE(ctx), &copies);
 
 	if (r)
 		return r;
@@ -360,29 +338,27 @@ int context_read_ledger(struct context *ctx)
 	if (ctx->call->lock < 0)
 		return 0;
 	if (!ledger_is_storable(&ctx->ledger))
-		return copies.stored.epoch ? ledger_store_offer(&store, &copies.stored) : 0;
+		return copies.stored.epoch ?
+			       ledger_store_offer(CONTEXT_STORE(ctx), &copies.stored) :
+			       0;
 	/*
 	 * The offered copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_store_ledger(ctx) && !context_is_action(ctx, "notify")) ||
 	    !ctx->holders.count || ctx->call->probe || context_is_action(ctx, "start"))
-		return ledger_store_offer(&store, &ctx->ledger);
+		return ledger_store_offer(CONTEXT_STORE(ctx), &ctx->ledger);
 	return 0;
 }
 
 int context_require_quorum(struct context *ctx)
 {
-	const struct node_names configured = context_configured_nodes(ctx);
-
-	return store_read_members(&configured, &ctx->deadline, ctx->fault, &ctx->members);
+	return store_read_members(CONTEXT_STORE(ctx), &ctx->nodes.names, &ctx->members);
 }
 
 void context_withdraw_ledger(struct context *ctx)
 {
-	const struct ledger_store store = context_store(ctx);
-
-	if (ledger_store_offer(&store, NULL))
+	if (ledger_store_offer(CONTEXT_STORE(ctx), NULL))
 		context_log_fault(ctx, LOG_INFO);
 }
 
@@ -403,10 +379,9 @@ int context_save_state(struct context *ctx, enum server_state state)
 
 static int context_announce(struct context *ctx, const struct ledger *next)
 {
-	const struct ledger_store store = context_store(ctx);
 	const bool first = !ctx->ledger.revision;
 	struct ledger announced = *next;
-	const int r = ledger_store_announce(&store, &ctx->members, &announced);
+	const int r = ledger_store_announce(CONTEXT_STORE(ctx), &ctx->members, &announced);
 
 	if (r)
 		return r;
@@ -414,12 +389,11 @@ static int context_announce(struct context *ctx, const struct ledger *next)
 	ctx->ledger = announced;
 	ctx->holders = ctx->members;
 	(void)context_store_ledger(ctx);
-	return first ? ledger_store_offer(&store, &ctx->ledger) : 0;
+	return first ? ledger_store_offer(CONTEXT_STORE(ctx), &ctx->ledger) : 0;
 }
 
 int context_write_ledger(struct context *ctx, const struct ledger *next)
 {
-	const struct ledger_store store = context_store(ctx);
 	int r = 0;
 
 	if (!ledger_same(next, &ctx->ledger) || strcmp(next->floor, ctx->ledger.floor) ||
@@ -428,27 +402,13 @@ int context_write_ledger(struct context *ctx, const struct ledger *next)
 	    !node_names_include(&ctx->holders, &ctx->members))
 		r = context_announce(ctx, next);
 	if (!r && ctx->option_stale)
-		r = ledger_store_write_option(&store, &ctx->ledger);
+		r = ledger_store_write_option(CONTEXT_STORE(ctx), &ctx->ledger);
 	if (r)
 		return r;
 	ctx->option_stale = false;
 	return ledger_same(&ctx->ledger, &ctx->state.ledger) ?
 		       0 :
 		       context_save_state(ctx, STATE_WRITER);
-}
-
-/*
- * Extends an "access denied" error with a warning if the password appears to contain unintended
- * characters.
- */
-static void context_explain_refusal(struct context *ctx)
-{
-	const char *doubt = secret_warning(ctx->password);
-	char refused[FAULT_REASON_MAX];
-
-	(void)snprintf(refused, sizeof(refused), "%s", ctx->fault->reason);
-	(void)fault_set(ctx->fault, FAULT_GENERIC, -EACCES, "%s%s%s", refused, doubt ? ": " : "",
-			doubt ? doubt : "");
 }
 
 static int context_connect_peer(struct context *ctx, const struct config_node *node,
@@ -468,10 +428,13 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 		.certificate = ctx->config->ssl_cert,
 		.key = ctx->config->ssl_key,
 	};
-	int r = sql_open(&target, deadline, ctx->fault, ret_sql);
+	const int r = sql_open(&target, deadline, ctx->fault, ret_sql);
+	const char *warning = r == -EACCES ? secret_warning(ctx->password) : NULL;
+	const struct fault refusal = *ctx->fault;
 
 	if (r == -EACCES)
-		context_explain_refusal(ctx);
+		return fault_set(ctx->fault, FAULT_GENERIC, r, "%s%s%s", refusal.reason,
+				 warning ? ": " : "", warning ? warning : "");
 	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
 }
 
@@ -525,20 +488,16 @@ static int context_wait(struct sql *sql, const struct dialect *dialect,
 	AUTO_BUF struct buf text = BUF_INIT, quoted = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int left = deadline_left(deadline) * 9 / 10;
-	char seconds[32];
 	int r;
 
 	gtid_print(position, &text);
 	sql_quote(&quoted, text.data);
-	(void)snprintf(seconds, sizeof(seconds), "%d.%03d", left / 1000, left % 1000);
 	r = buf_error(&quoted);
 	if (!r)
-		r = sql_ask(sql, deadline, fault, &rows, "SELECT %s(%s, %s) AS late", dialect->wait,
-			    quoted.data, seconds);
-	if (r)
+		r = sql_ask(sql, deadline, fault, &rows, "SELECT %s(%s, %d.%03d) AS late",
+			    dialect->wait, quoted.data, left / 1000, left % 1000);
+	if (r || !rows_number(&rows, 0, "late", -1))
 		return r;
-	if (!rows_number(&rows, 0, "late", -1))
-		return 0;
 	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 			 "timed out applying transactions up to %.120s", text.data);
 }
@@ -586,8 +545,7 @@ long long timer_track(struct call *call, const char *key, bool holds)
 
 	if (holds == (elapsed >= 0))
 		return elapsed;
-	(void)snprintf(now, sizeof(now), "%lld", timer_now());
-	call_keep(call, key, holds ? now : NULL);
+	call_keep(call, key, holds ? num_text((unsigned long long)timer_now(), now) : NULL);
 	return holds ? 0 : -1;
 }
 

@@ -2,13 +2,9 @@
 /*
  * The context of an action: the local node, its server connection, the other nodes and the
  * replication state. An action creates it when it first needs SQL.
- *
- * The state file (quorate.state) is in the data directory, so a copy of the data shows in which
- * epoch it was taken.
  */
 #pragma once
 
-#include "base/deadline.h"
 #include "base/fault.h"
 #include "mysql/config.h"
 #include "mysql/ledger/node_state.h"
@@ -50,13 +46,12 @@ struct context {
 #define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
 #define RECORD_RESYNC "resync"		 /* why the node waits for a full copy */
 #define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
-#define RECORD_REPAIR                                                                              \
-	"repair" /* "yes" during a repair (see repair_run()); "failed" after one has failed */
-#define RECORD_FAIL_COUNT "fail_count" /* its value before the watcher reported a failure */
-#define RECORD_FENCED "fenced"	       /* the write fence has made the primary read-only */
-#define RECORD_PROBLEM "problem"       /* why the last repair failed */
-#define RECORD_SILENT "silent_since"   /* since when the replica has not answered (a timer) */
-#define RECORD_STARTING "starting"     /* a start has left the server in crash recovery */
+#define RECORD_REPAIR "repair"		 /* "yes" during repair_run(); "failed" after its failure */
+#define RECORD_FAIL_COUNT "fail_count"	 /* its value before the watcher reported a failure */
+#define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
+#define RECORD_PROBLEM "problem"	 /* why the last repair failed */
+#define RECORD_SILENT "silent_since"	 /* since when the replica has not answered (a timer) */
+#define RECORD_STARTING "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP "catch_up" /* the position that the applier must reach before a promotion */
 #define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
 
@@ -196,17 +191,12 @@ bool context_has_source(const struct view *view, const struct config_node *node)
 #define AUTO_CONTEXT CLEANUP(context_close)
 
 /*
- * Measures across actions how long a condition has held. The start time is kept in the resource's
- * run record, under `key`.
+ * A timer measures across actions how long a condition has held; the run record keeps its start under
+ * `key`. Returns the milliseconds since it started, or -1 if it is not running.
  */
-
-/* Returns the milliseconds since the timer started, or -1 if it is not running. */
 long long timer_elapsed(const struct call *call, const char *key);
 
-/*
- * If `holds`, starts the timer unless it is running; otherwise clears it. Returns the same as
- * timer_elapsed().
- */
+/* If `holds`, starts the timer unless it runs; otherwise clears it. Returns timer_elapsed(). */
 long long timer_track(struct call *call, const char *key, bool holds);
 
 /* If `holds`, restarts the timer from zero; otherwise clears it. */

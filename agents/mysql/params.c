@@ -11,6 +11,9 @@
 #include "mysql/config.h"
 
 #define IN(kind, member) FIELD(kind, struct mysql_config, member)
+#define IGNORED(parameter, summary, why)                                                           \
+	.name = (parameter), .type = PARAM_STRING, .standing = PARAM_IGNORED, .instead = (why),    \
+	.brief = (summary), .text = "Accepted for compatibility with ocf:heartbeat:mysql."
 
 #define WORD_OF(number) #number
 #define WORD(number) WORD_OF(number)
@@ -61,14 +64,8 @@ const struct param mysql_params[] = {
 		.brief = "system user of the server",
 		.text = "The account that the server runs as.",
 	},
-	{
-		.name = "group",
-		.type = PARAM_STRING,
-		.standing = PARAM_IGNORED,
-		.instead = "the server runs with the groups of its user",
-		.brief = "system group of the server",
-		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
-	},
+	{IGNORED("group", "system group of the server",
+		 "the server runs with the groups of its user")},
 	{
 		.name = "log",
 		IN(PARAM_PATH, log),
@@ -336,39 +333,14 @@ const struct param mysql_params[] = {
 			"node was promoted. To keep accepting writes while the stack is stopped in "
 			"maintenance mode, set this to false first.",
 	},
-	{
-		.name = "client_binary",
-		.type = PARAM_STRING,
-		.standing = PARAM_IGNORED,
-		.instead = "the agent connects without a client program",
-		.brief = "client executable",
-		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
-	},
-	{
-		.name = "test_user",
-		.type = PARAM_STRING,
-		.standing = PARAM_IGNORED,
-		.instead = "sql_user logs in over the socket",
-		.brief = "database user for monitoring",
-		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
-	},
-	{
-		.name = "test_passwd",
-		.type = PARAM_STRING,
-		.standing = PARAM_IGNORED,
-		.instead = "use sql_option_file if credentials are required",
-		.secret = true,
-		.brief = "password of test_user",
-		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
-	},
-	{
-		.name = "enable_creation",
-		.type = PARAM_STRING,
-		.standing = PARAM_IGNORED,
-		.instead = "the agent never creates a database; run mariadb-install-db",
-		.brief = "create a database at start",
-		.text = "Accepted for compatibility with ocf:heartbeat:mysql.",
-	},
+	{IGNORED("client_binary", "client executable",
+		 "the agent connects without a client program")},
+	{IGNORED("test_user", "database user for monitoring", "sql_user logs in over the socket")},
+	{IGNORED("test_passwd", "password of test_user",
+		 "use sql_option_file if credentials are required"),
+	 .secret = true},
+	{IGNORED("enable_creation", "create a database at start",
+		 "the agent never creates a database; run mariadb-install-db")},
 	{.name = NULL},
 };
 
@@ -483,11 +455,10 @@ static int config_read_node(const struct mysql_config *config, struct config_nod
 int config_read_nodes(const struct mysql_config *config, struct config_nodes *nodes,
 		      struct fault *fault)
 {
-	struct node_names names = {.count = 0};
 	AUTO_FREE char *copy = strdup(config->node_list ? config->node_list : "");
 	char *rest = copy, *piece;
 
-	nodes->count = 0;
+	nodes->count = nodes->names.count = 0;
 	if (!copy)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	while ((piece = strsep(&rest, " \t\n,"))) {
@@ -500,7 +471,7 @@ int config_read_nodes(const struct mysql_config *config, struct config_nodes *no
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 					 "node_list has more than %d nodes", NODE_NAMES_MAX);
 		if (config_read_node(config, &nodes->nodes[nodes->count], piece) ||
-		    node_names_add(&names, nodes->nodes[nodes->count].name))
+		    node_names_add(&nodes->names, nodes->nodes[nodes->count].name))
 			return config_bad_node(fault, shown);
 		nodes->count++;
 	}
@@ -517,10 +488,10 @@ const struct config_node *config_find_node(const struct config_nodes *nodes, con
 
 void config_own_name(char name[NODE_NAME_MAX])
 {
-	const char *told = getenv("OCF_RESKEY_CRM_meta_on_node");
+	const char *given = getenv("OCF_RESKEY_CRM_meta_on_node");
 
-	if (told && *told)
-		(void)snprintf(name, NODE_NAME_MAX, "%s", told);
+	if (given && *given)
+		(void)snprintf(name, NODE_NAME_MAX, "%s", given);
 	else if (gethostname(name, NODE_NAME_MAX) < 0)
 		*name = '\0';
 	name[NODE_NAME_MAX - 1] = '\0';
@@ -548,10 +519,8 @@ bool config_is_dual_primary(const struct config_nodes *nodes)
 int config_dual_primary_number(const struct mysql_config *config, const char *node)
 {
 	struct config_nodes nodes = {.count = 0};
-	struct fault ignored = FAULT_INIT;
 
-	if (!config->node_list || config_read_nodes(config, &nodes, &ignored) ||
-	    !config_is_dual_primary(&nodes))
+	if (config_read_nodes(config, &nodes, NULL) || !config_is_dual_primary(&nodes))
 		return 0;
 	return strcmp(nodes.nodes[0].name, node) ? 2 : 1;
 }

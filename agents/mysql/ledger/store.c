@@ -268,18 +268,18 @@ int ledger_store_offer(const struct ledger_store *store, const struct ledger *le
 
 /* The members ---------------------------------------------------------------------------------- */
 
-int store_read_members(const struct node_names *preferred, const struct deadline *deadline,
-		       struct fault *fault, struct node_names *ret_members)
+int store_read_members(const struct ledger_store *store, const struct node_names *preferred,
+		       struct node_names *ret_members)
 {
 	AUTO_TOOLS struct tools tools = {
 		{{.argv = {STORE_NODE_TOOL, "-q"}}, {.argv = {STORE_NODE_TOOL, "-p"}}}, 2};
-	const int r = tools_run(&tools, deadline, fault);
+	const int r = tools_run(&tools, store->deadline, store->fault);
 	char *members = tools.list[1].output.data;
 
 	/* Newer versions of crm_node also report a missing quorum by their exit status. */
 	if (tools.list[0].output.data[0] == '0' || (!r && tools.list[0].output.data[0] != '1'))
 		return fault_set(
-			fault, FAULT_GENERIC, -EPERM,
+			store->fault, FAULT_GENERIC, -EPERM,
 			"cannot change the replication state: this partition has no quorum");
 	ret_members->count = 0;
 	for (size_t i = 0; !r && i < preferred->count; i++)

@@ -155,7 +155,7 @@ static int force_election_write(const struct ledger_store *store, const struct l
 {
 	struct node_names members;
 	struct ledger now;
-	int r = store_read_members(&next->acks, store->deadline, store->fault, &members);
+	int r = store_read_members(store, &next->acks, &members);
 
 	if (!r)
 		r = force_election_read(store, &now);
