@@ -147,18 +147,18 @@ static void test_look(void **state)
 	const struct filter nothing = FILTER_INIT;
 	struct scratch *scratch = *state;
 	struct rsync_config config = {.directory = scratch->directory};
-	struct guard_anchor anchor = {.set = false};
+	struct guard_view anchor;
 	struct guard_view view;
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(guard_prepare(scratch->directory, &fault), 0);
 	assert_int_equal(guard_prepare(scratch->directory, &fault), 0);
-	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
+	assert_int_equal(guard_inspect(&config, NULL, &view, &fault), 0);
 	assert_true(view.there && !view.token && !view.moved && !view.mounted);
 	assert_true(guard_is_empty(scratch->directory, &nothing));
 	assert_int_equal(guard_write_token(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
-	assert_int_equal(guard_set_anchor(scratch->directory, &anchor), 0);
+	assert_int_equal(guard_inspect(&config, NULL, &anchor, &fault), 0);
 	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), 0);
 	assert_true(view.token && view.generation == 12 && !view.moved);
 	assert_false(guard_is_empty(scratch->directory, &nothing));
@@ -186,7 +186,6 @@ static void test_link(void **state)
 	struct scratch *scratch = *state;
 	char tree[SCRATCH_PATH_MAX];
 	struct rsync_config config = {.directory = tree};
-	struct guard_anchor anchor = {.set = false};
 	struct guard_view view;
 	struct fault fault = FAULT_INIT;
 
@@ -196,7 +195,7 @@ static void test_link(void **state)
 	assert_int_equal(guard_prepare(tree, &fault), -ELOOP);
 	assert_non_null(strstr(fault.reason, "tree/.quorate is a symbolic link"));
 	assert_int_equal(guard_write_token(tree, 12, &fault), -ELOOP);
-	assert_int_equal(guard_inspect(&config, &anchor, &view, &fault), -ELOOP);
+	assert_int_equal(guard_inspect(&config, NULL, &view, &fault), -ELOOP);
 	assert_int_equal(scratch_count(scratch, ""), 1);
 }
 

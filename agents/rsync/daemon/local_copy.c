@@ -193,11 +193,10 @@ void local_copy_complete(struct local_copy *copy, const struct lineage *lineage)
 /* Returns the generation in the state file, or in the token if that file is corrupt. */
 static uint64_t local_copy_generation(const struct local_copy *copy)
 {
-	const struct guard_anchor none = {.set = false};
 	const struct ledger *ledger = &copy->ledger;
 	struct guard_view view = {.token = false};
 
-	if (copy->damaged && !guard_inspect(copy->instance->config, &none, &view, NULL))
+	if (copy->damaged && !guard_inspect(copy->instance->config, NULL, &view, NULL))
 		return view.generation;
 	return ledger->lineage.at.generation ? ledger->lineage.at.generation : ledger->highest;
 }
@@ -260,10 +259,9 @@ bool local_copy_check(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
 	const bool unfit_before = copy->unfit, empty_before = copy->empty;
-	const struct guard_anchor none = {.set = false};
 	struct fault fault = FAULT_INIT;
 	struct guard_view view;
-	int r = guard_inspect(config, &none, &view, &fault);
+	int r = guard_inspect(config, NULL, &view, &fault);
 
 	view.empty = guard_is_empty(config->directory, &copy->instance->filter);
 	if (copy->damaged)

@@ -3,14 +3,18 @@
 #include "rsync/source/module.h"
 
 #include <ctype.h>
+#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
-#include <netinet/in.h>
+#include <netdb.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -20,21 +24,20 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/num.h"
 #include "base/secret.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "host/nosymfollow.h"
+#include "host/privileges.h"
 #include "rsync/config.h"
 #include "rsync/process/outcome.h"
-#include "rsync/process/privileges.h"
 #include "rsync/process/protocol.h"
 #include "rsync/process/report.h"
-#include "rsync/source/connections.h"
 #include "rsync/state/other_resource.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
 
-#define MODULE_RSYNC "/usr/bin/rsync"
 #define MODULE_STUNNEL "/usr/bin/stunnel"
 #define MODULE_SLEEP "/bin/sleep"
 #define MODULE_INHERITED "/proc/self/cwd"
@@ -42,6 +45,11 @@
 #define MODULE_PROBE_MS 10
 #define MODULE_POLL_MS 5000    /* interval of checks for abandoned connections */
 #define MODULE_STEADY_MS 60000 /* the count of failures is reset if the server has run this long */
+
+/* The server may read any file, but write only files that root owns. */
+#define MODULE_PRIVILEGES                                                                          \
+	(PRIVILEGE(CAP_DAC_READ_SEARCH) | PRIVILEGE(CAP_SYS_CHROOT) | PRIVILEGE(CAP_SETUID) |      \
+	 PRIVILEGE(CAP_SETGID) | PRIVILEGE(CAP_NET_BIND_SERVICE))
 
 struct module {
 	const struct setting *setting; /* a reload replaces its `config` */
@@ -51,13 +59,13 @@ struct module {
 	char conf[PATH_MAX], tls_conf[PATH_MAX], secrets[PATH_MAX]; /* the generated files */
 	/* stat(2) result of secrets_file when it was last read */
 	struct stat secrets_seen;
-	char root[32]; /* how rsync reaches the directory; "" if it needs the directory's path */
-	bool copied;   /* rsync reads a cleaned copy of the secrets */
+	bool inherited; /* the server's working directory is the one to serve */
+	bool copied;	/* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct report report;
-	struct loop_timer timer; /* the next readiness check, or the next start of the server */
-	struct loop_timer look;	 /* the next check for abandoned connections */
-	struct connections connections;
+	struct loop_timer timer;  /* the next readiness check, or the next start of the server */
+	struct loop_timer poll;	  /* the next check for abandoned connections */
+	struct changes abandoned; /* the process IDs that the last check has found */
 	unsigned failures;
 	long long started; /* when the server was started, from deadline_now() */
 };
@@ -84,53 +92,61 @@ static bool module_can_hold(const char *path)
 	return !strpbrk(path, "\r\n") && last != '\\' && !isspace((unsigned char)last);
 }
 
-/* Generates rsyncd.conf for serving `path`. */
-static int module_conf(const struct module *m, const char *path, struct buf *text)
+/* Writes one of the generated files. */
+static int module_write(const char *path, const struct buf *text, struct fault *fault)
 {
+	const int r = buf_error(text) ? -ENOMEM : file_replace(path, text->data, text->length);
+
+	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot write %s: %s", path, strerror(-r)) :
+		   0;
+}
+
+/* Generates rsyncd.conf for serving `path`. */
+static int module_write_conf(const struct module *m, const char *path, struct fault *fault)
+{
+	AUTO_BUF struct buf conf = BUF_INIT;
 	const struct rsync_config *config = m->setting->config;
 	const bool tls = config->transport == CONFIG_TLS;
 	char host[INET_TEXT_MAX];
 
-	buf_addf(text, "# Written by ocf:quorate:rsync at each promote.\naddress = %s\nport = %d\n",
+	buf_addf(&conf,
+		 "# Written by ocf:quorate:rsync at each promote.\naddress = %s\nport = %d\n",
 		 tls ? "127.0.0.1" : inet_host_text(&m->address, host), config->port);
-	buf_adds(text, "socket options = TCP_NODELAY\nreverse lookup = no\nforward lookup = no\n"
-		       "use chroot = yes\nuid = 0\ngid = 0\nnumeric ids = yes\n"
-		       "munge symlinks = no\nmax connections = 64\n"
-		       "transfer logging = no\ndont compress = *\n");
-	buf_addf(text, "[" PROTOCOL_MODULE "]\npath = %s\nread only = yes\nlist = no\n", path);
-	buf_adds(text, "refuse options = " MODULE_REFUSED "\n");
+	buf_adds(&conf, "socket options = TCP_NODELAY\nreverse lookup = no\nforward lookup = no\n"
+			"use chroot = yes\nuid = 0\ngid = 0\nnumeric ids = yes\n"
+			"munge symlinks = no\nmax connections = 64\n"
+			"transfer logging = no\ndont compress = *\n");
+	if (config->transport == CONFIG_SSH)
+		buf_addf(&conf, "[" PROTOCOL_MODULE "]\npath = /proc/%d/cwd\n",
+			 (int)child_pid(m->child));
+	else
+		buf_addf(&conf, "[" PROTOCOL_MODULE "]\npath = %s\n", path);
+	buf_adds(&conf, "read only = yes\nlist = no\nrefuse options = " MODULE_REFUSED "\n");
 	/* This is the maximum; each target requests the timeout that it needs. */
-	buf_addf(text, "timeout = %d\n", PROTOCOL_SILENT_MAX_S);
+	buf_addf(&conf, "timeout = %d\n", PROTOCOL_SILENT_MAX_S);
 	if (config->secrets_file)
-		buf_addf(text,
+		buf_addf(&conf,
 			 "auth users = " PROTOCOL_USER "\nsecrets file = %s\nstrict modes = yes\n",
 			 m->copied ? m->secrets : config->secrets_file);
-	return buf_error(text);
+	return module_write(m->conf, &conf, fault);
 }
 
 /* stunnel accepts the connections and runs an rsync for each, as inetd would. */
-static int module_tls_conf(const struct module *m, struct buf *text)
+static int module_write_tls_conf(const struct module *m, struct fault *fault)
 {
+	AUTO_BUF struct buf conf = BUF_INIT;
 	const struct rsync_config *c = m->setting->config;
 	char host[INET_TEXT_MAX];
 
-	buf_addf(text,
+	buf_addf(&conf,
 		 "foreground = quiet\nsyslog = no\npid =\nsocket = r:TCP_NODELAY=1\n"
 		 "socket = a:SO_REUSEADDR=1\n[" PROTOCOL_MODULE "]\naccept = %s:%d\n"
 		 "cert = %s\nkey = %s\nCAfile = %s\nverifyChain = yes\n"
-		 "sslVersionMin = TLSv1.2\nexec = " MODULE_RSYNC "\n"
+		 "sslVersionMin = TLSv1.2\nexec = " PROTOCOL_RSYNC "\n"
 		 "execArgs = rsync --daemon --config=%s\n",
 		 inet_host_text(&m->address, host), c->port, c->tls_certificate_file,
 		 c->tls_key_file, c->tls_ca_file, m->conf);
-	return buf_error(text);
-}
-
-static int module_write(const char *path, const char *text, struct fault *fault)
-{
-	const int r = file_replace(path, text, strlen(text));
-
-	return r ? fault_set(fault, FAULT_GENERIC, r, "cannot write %s: %s", path, strerror(-r)) :
-		   0;
+	return module_write(m->tls_conf, &conf, fault);
 }
 
 /*
@@ -154,13 +170,16 @@ static int module_write_secrets(struct module *m, struct fault *fault)
 	r = file_read(path, SECRET_MAX, &raw);
 	m->copied = r || strcmp(raw.data, secrets.text) != 0 || !module_can_hold(path);
 	explicit_bzero(raw.data, raw.length);
-	return m->copied ? module_write(m->secrets, secrets.text, fault) : 0;
+	return m->copied ? module_write(m->secrets,
+					&(struct buf){.data = secrets.text,
+						      .length = strlen(secrets.text)},
+					fault) :
+			   0;
 }
 
 static int module_write_confs(struct module *m, struct fault *fault)
 {
 	AUTO_FREE char *path = trusted_path_resolve(m->setting->config->directory);
-	AUTO_BUF struct buf text = BUF_INIT, tls = BUF_INIT;
 	int r;
 
 	if (!path)
@@ -172,13 +191,9 @@ static int module_write_confs(struct module *m, struct fault *fault)
 			      "rsync cannot serve a directory with this name; rename it: '%s'",
 			      path);
 	if (!r)
-		r = module_conf(m, *m->root ? m->root : path, &text);
-	if (!r)
-		r = module_write(m->conf, text.data, fault);
-	if (r || m->setting->config->transport != CONFIG_TLS)
-		return r;
-	r = module_tls_conf(m, &tls);
-	return r ? r : module_write(m->tls_conf, tls.data, fault);
+		r = module_write_conf(m, m->inherited ? MODULE_INHERITED : path, fault);
+	return r || m->setting->config->transport != CONFIG_TLS ? r :
+								  module_write_tls_conf(m, fault);
 }
 
 /*
@@ -200,6 +215,86 @@ static void module_follow_secrets(struct module *m)
 			 fault.reason);
 }
 
+/*
+ * Returns 1 if the process has a matching socket, 0 if not, or -1 if pidfd_getfd(2) is refused, which needs
+ * CAP_SYS_PTRACE. Each duplicate is closed immediately, since it would keep its connection open.
+ */
+static int module_find_socket(pid_t process, bool (*matches)(int socket))
+{
+	AUTO_CLOSE int handle = (int)syscall(SYS_pidfd_open, process, 0);
+	char path[64], target[64];
+	DIR *directory;
+	int found = 0;
+
+	(void)snprintf(path, sizeof(path), "/proc/%d/fd", (int)process);
+	directory = handle < 0 ? NULL : opendir(path);
+	if (!directory)
+		return -1;
+	for (const struct dirent *e; !found && (e = readdir(directory));) {
+		AUTO_CLOSE int fd = -1;
+		long long number;
+
+		if (readlinkat(dirfd(directory), e->d_name, target, sizeof(target)) < 8 ||
+		    strncmp(target, "socket:[", 8) != 0 ||
+		    num_parse(e->d_name, 0, 1 << 30, &number))
+			continue;
+		fd = (int)syscall(SYS_pidfd_getfd, handle, (int)number, 0);
+		found = fd >= 0 ? matches(fd) : -(errno != EBADF);
+	}
+	(void)closedir(directory);
+	return found;
+}
+
+static int module_socket_option(int socket, int option)
+{
+	socklen_t length = sizeof(int);
+	int value = 0;
+
+	return getsockopt(socket, SOL_SOCKET, option, &value, &length) < 0 ? -1 : value;
+}
+
+static bool module_is_listening(int socket)
+{
+	return module_socket_option(socket, SO_ACCEPTCONN) == 1;
+}
+
+static bool module_is_abandoned(int socket)
+{
+	struct pollfd polled = {.fd = socket, .events = POLLRDHUP};
+
+	return module_socket_option(socket, SO_TYPE) == SOCK_STREAM &&
+	       module_socket_option(socket, SO_ACCEPTCONN) == 0 && poll(&polled, 1, 0) == 1 &&
+	       polled.revents & (POLLRDHUP | POLLHUP | POLLERR);
+}
+
+/*
+ * An rsync that is computing checksums does not read its socket, so each retry of a target that has
+ * disconnected would add another one. Kills the server's children whose client was gone at two consecutive
+ * checks, which leaves time for a normal exit.
+ */
+static void module_end_abandoned(struct module *m)
+{
+	AUTO_CHANGES struct changes before = CHANGES_INIT(0);
+	const int server = (int)child_pid(m->child);
+	AUTO_BUF struct buf children = BUF_INIT;
+	long long child;
+	char path[64];
+
+	changes_move(&before, &m->abandoned);
+	(void)snprintf(path, sizeof(path), "/proc/%d/task/%d/children", server, server);
+	if (file_read(path, MODULE_CONF_MAX, &children) || !children.length)
+		return;
+	for (char *rest = children.data, *word; (word = strsep(&rest, " "));) {
+		if (num_parse(word, 1, INT_MAX, &child) ||
+		    module_find_socket((pid_t)child, module_is_abandoned) != 1)
+			continue;
+		if (changes_find(&before, word))
+			(void)kill((pid_t)child, SIGKILL);
+		else
+			changes_add(&m->abandoned, CHANGE_FILE, word);
+	}
+}
+
 static void module_poll(void *data)
 {
 	struct module *m = data;
@@ -207,36 +302,26 @@ static void module_poll(void *data)
 	if (!m->child)
 		return;
 	module_follow_secrets(m);
-	(void)connections_end_left(&m->connections, child_pid(m->child));
-	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
-}
-
-/* Fills in the listening address. Returns its length. */
-static socklen_t module_address(const struct module *m, struct sockaddr_storage *ret_address)
-{
-	struct sockaddr_in6 v6 = {.sin6_family = AF_INET6,
-				  .sin6_port = htons((uint16_t)m->setting->config->port)};
-	struct sockaddr_in v4 = {.sin_family = AF_INET,
-				 .sin_port = htons((uint16_t)m->setting->config->port)};
-	const bool six = m->address.family == AF_INET6;
-
-	memcpy(&v6.sin6_addr, m->address.bytes, sizeof(v6.sin6_addr));
-	memcpy(&v4.sin_addr, m->address.bytes, sizeof(v4.sin_addr));
-	memcpy(ret_address, six ? (const void *)&v6 : (const void *)&v4,
-	       six ? sizeof(v6) : sizeof(v4));
-	return six ? sizeof(v6) : sizeof(v4);
+	module_end_abandoned(m);
+	(void)loop_timer_set(&m->poll, MODULE_POLL_MS);
 }
 
 /* Returns whether a socket listens on the server's address. Like the server, it sets SO_REUSEADDR. */
 static bool module_port_is_used(const struct module *m)
 {
-	struct sockaddr_storage at;
-	const socklen_t length = module_address(m, &at);
+	const struct addrinfo numeric = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
 	AUTO_CLOSE int fd = socket(m->address.family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	const int on = 1;
+	char host[INET_TEXT_MAX], port[24];
+	struct addrinfo *at;
+	bool used;
 
-	return fd >= 0 && !setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) &&
-	       bind(fd, (const struct sockaddr *)&at, length) < 0 && errno == EADDRINUSE;
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) < 0 ||
+	    getaddrinfo(inet_host_text(&m->address, host),
+			num_text((unsigned)m->setting->config->port, port), &numeric, &at))
+		return false;
+	used = bind(fd, at->ai_addr, at->ai_addrlen) < 0 && errno == EADDRINUSE;
+	freeaddrinfo(at);
+	return used;
 }
 
 /* If another program has taken the port, the server fails to bind and exits. */
@@ -246,7 +331,7 @@ static void module_probe(struct module *m)
 	char directory[32];
 
 	if (m->setting->config->transport != CONFIG_SSH &&
-	    (!module_port_is_used(m) || !connections_listens(server))) {
+	    (!module_port_is_used(m) || !module_find_socket(server, module_is_listening))) {
 		(void)loop_timer_set(&m->timer, MODULE_PROBE_MS);
 		return;
 	}
@@ -255,7 +340,7 @@ static void module_probe(struct module *m)
 		log_line(
 			m->setting->log, LOG_INFO,
 			"the server can follow symbolic links within the directory; preventing that needs Linux 5.14, CAP_SYS_ADMIN and a shared root mount");
-	(void)loop_timer_set(&m->look, MODULE_POLL_MS);
+	(void)loop_timer_set(&m->poll, MODULE_POLL_MS);
 	m->ops->ready(m->data);
 }
 
@@ -273,18 +358,8 @@ static int module_enter(struct module *m, struct fault *fault)
 	if (fchdir(top) < 0)
 		return fault_set(fault, FAULT_GENERIC, -errno, "cannot enter %s: %s",
 				 m->setting->config->directory, strerror(errno));
-	(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
+	m->inherited = true;
 	return 0;
-}
-
-/* A server that an earlier release has started does not run in the directory. */
-static void module_resume(struct module *m)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	if (!file_read(m->conf, MODULE_CONF_MAX, &text) &&
-	    strstr(text.data, "\npath = " MODULE_INHERITED "\n"))
-		(void)snprintf(m->root, sizeof(m->root), MODULE_INHERITED);
 }
 
 static int module_run(struct module *m, struct fault *fault);
@@ -332,23 +407,30 @@ static int module_run(struct module *m, struct fault *fault)
 {
 	static const struct child_ops ops = {.output = module_output, .done = module_done};
 	const struct rsync_config *config = m->setting->config;
-	const char *const commands[][6] = {[CONFIG_RSYNC] = {MODULE_RSYNC, "--daemon",
+	const char *const commands[][6] = {[CONFIG_RSYNC] = {PROTOCOL_RSYNC, "--daemon",
 							     "--no-detach", "--config", m->conf},
 					   [CONFIG_SSH] = {MODULE_SLEEP, "infinity"},
 					   [CONFIG_TLS] = {MODULE_STUNNEL, m->tls_conf}};
+	const struct privileges privileges = {
+		.capabilities = MODULE_PRIVILEGES |
+				(config->xattrs ? PROTOCOL_XATTR_PRIVILEGES : 0),
+		.sealed = true};
 	const struct child_plan plan = {.argv = commands[config->transport],
 					.nosymfollow = nosymfollow_is_possible(),
-					.most = privileges_of_module(config),
+					.most = &privileges,
 					.ops = &ops,
 					.data = m};
 	const bool ssh = config->transport == CONFIG_SSH;
+	AUTO_BUF struct buf conf = BUF_INIT;
 	int r = 0;
 
 	report_release(&m->report);
 	report_init(&m->report, NULL, NULL);
 	m->started = deadline_now();
 	if (!child_adopt(m->setting->loop, &ops, m, &m->child))
-		module_resume(m);
+		/* A server that an earlier release has started does not run in the directory. */
+		m->inherited = !file_read(m->conf, MODULE_CONF_MAX, &conf) &&
+			       strstr(conf.data, "\npath = " MODULE_INHERITED "\n");
 	else if (!ssh && module_port_is_used(m)) /* rsync would not name the other program */
 		r = other_resource_blame_port(m->setting->base, config, fault);
 	else
@@ -357,10 +439,8 @@ static int module_run(struct module *m, struct fault *fault)
 		r = module_write_confs(m, fault);
 	if (!r && !m->child)
 		r = child_start(m->setting->loop, &plan, &m->child, fault);
-	if (!r && ssh) {
-		(void)snprintf(m->root, sizeof(m->root), "/proc/%d/cwd", (int)child_pid(m->child));
+	if (!r && ssh)
 		r = module_write_confs(m, fault);
-	}
 	if (r)
 		child_kill(&m->child);
 	return r ? r : loop_timer_set(&m->timer, 0);
@@ -378,7 +458,7 @@ int module_start(const struct setting *setting, const struct inet *address,
 	*m = (struct module){.setting = setting, .ops = ops, .data = data, .address = *address};
 	report_init(&m->report, NULL, NULL);
 	loop_timer_init(&m->timer, setting->loop, module_fire, m);
-	loop_timer_init(&m->look, setting->loop, module_poll, m);
+	loop_timer_init(&m->poll, setting->loop, module_poll, m);
 	(void)snprintf(m->conf, PATH_MAX, "%s" PROTOCOL_CONF, setting->base);
 	(void)snprintf(m->tls_conf, PATH_MAX, "%s" MODULE_TLS_CONF, setting->base);
 	(void)snprintf(m->secrets, PATH_MAX, "%s" MODULE_SECRETS, setting->base);
@@ -406,8 +486,9 @@ static void module_free(struct module **module)
 	struct module *m = *module;
 
 	loop_timer_clear(&m->timer);
-	loop_timer_clear(&m->look);
+	loop_timer_clear(&m->poll);
 	report_release(&m->report);
+	changes_release(&m->abandoned);
 	free(m);
 	*module = NULL;
 }

@@ -13,16 +13,15 @@
 #include "base/inet.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
-#include "rsync/source/flush.h"
 #include "rsync/source/inventory.h"
 #include "rsync/source/module.h"
 #include "rsync/state/changes.h"
-#include "rsync/state/entry.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/survey.h"
 #include "rsync/state/trusted_path.h"
+#include "rsync/state/walk.h"
 
 #define SOURCE_AGAIN_MS 1000	/* retry delay for an announcement that could not be sent */
 #define SOURCE_PATIENCE_S 60	/* how long the directory may be empty during a deployment */
@@ -46,9 +45,8 @@ struct source {
 	struct module *module;
 	struct changes changes;
 	struct inventory inventory;
-	struct guard_anchor anchor;
-	/* the generation in the directory's token when serving started */
-	uint64_t generation;
+	struct guard_view anchor;   /* the directory that is served */
+	uint64_t generation;	    /* in the first directory's token */
 	struct loop_timer step;	    /* set while the directory watcher has more work */
 	struct loop_timer announce; /* the end of the debounce */
 	/*
@@ -58,10 +56,10 @@ struct source {
 	struct loop_timer rest;
 	/* rewrites a missing generation token once deletions have stopped */
 	struct loop_timer mark;
-	struct flush *flush;	   /* the scan before a demotion; NULL if none is running */
+	struct walk flush;	   /* the scan before a demotion */
 	struct changes open_files; /* files open for writing, found by `flush` */
 	struct loop_timer flush_step;
-	bool flushed;
+	bool flushing, flushed;
 	/*
 	 * when an announcement began to wait for the watcher to list directories; 0 if none waits
 	 */
@@ -92,6 +90,8 @@ static void source_close_tree(struct source *s)
 		loop_unwatch(s->setting->loop, tree_fd(s->tree));
 	tree_close(&s->tree);
 	inventory_leave(&s->inventory);
+	walk_release(&s->flush);
+	s->flush.error = -ESTALE;
 	attr_close(&s->top);
 	s->top = -1;
 }
@@ -99,20 +99,20 @@ static void source_close_tree(struct source *s)
 static void source_end_flush(struct source *s)
 {
 	loop_timer_clear(&s->flush_step);
-	flush_close(&s->flush);
+	walk_release(&s->flush);
+	s->flushing = false;
 	changes_clear(&s->open_files);
 }
 
-static void source_lose(struct source *s, const struct fault *fault)
+static void source_close(struct source *s)
 {
-	source_end_flush(s);
+	module_stop(&s->module);
 	source_close_tree(s);
+	source_end_flush(s);
 	loop_timer_clear(&s->announce);
 	loop_timer_clear(&s->rest);
 	loop_timer_clear(&s->mark);
-	module_stop(&s->module);
 	s->serving = s->refilling = false;
-	s->ops->lost(fault, s->data);
 }
 
 /* Checks the directory at the configured path. Returns an enum guard_served, or -errno with the fault set. */
@@ -193,8 +193,10 @@ static bool source_has_tree(struct source *s)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
 			      "%s has been empty for more than %d s but had content before",
 			      s->setting->config->directory, SOURCE_PATIENCE_S);
-	if (r < 0)
-		source_lose(s, &fault);
+	if (r < 0) {
+		source_close(s);
+		s->ops->lost(&fault, s->data);
+	}
 	if (r == GUARD_EMPTIED)
 		source_wait(s);
 	if (r != GUARD_SERVED)
@@ -284,8 +286,8 @@ static bool source_is_listing(struct source *s)
 /* Announces the existing paths, and keeps the deletions for later. */
 static void source_announce_present(struct source *s)
 {
-	struct changes present = CHANGES_INIT(s->changes.limit);
-	struct changes gone = CHANGES_INIT(s->changes.limit);
+	AUTO_CHANGES struct changes present = CHANGES_INIT(0),
+				    gone = CHANGES_INIT(s->changes.limit);
 
 	for (size_t i = 0; i < s->changes.count; i++) {
 		const struct change *c = &s->changes.items[i];
@@ -297,12 +299,8 @@ static void source_announce_present(struct source *s)
 	 * old name is announced at the same time.
 	 */
 	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) && !present.full &&
-	    !gone.full && source_send(s, &present)) {
-		changes_release(&s->changes);
+	    !gone.full && source_send(s, &present))
 		changes_move(&s->changes, &gone);
-	}
-	changes_release(&present);
-	changes_release(&gone);
 	(void)loop_timer_set(&s->announce, SOURCE_MORE_MS);
 }
 
@@ -351,37 +349,28 @@ static void source_rest(void *data)
 	(void)loop_timer_set(&s->rest, SOURCE_COMPARE_MS);
 }
 
-static void source_tell_blind(struct source *s)
+/* Reports a new watch error, and a deployment that has emptied and refilled the directory unnoticed. */
+static void source_check_watcher(struct source *s)
 {
+	const char *directory = s->setting->config->directory;
 	struct fault fault = FAULT_INIT;
 	struct tree_facts facts;
 
 	tree_describe(s->tree, &facts);
-	if (facts.blind == s->blind)
-		return;
+	if (facts.blind && facts.blind != s->blind) {
+		(void)fault_set(
+			&fault, FAULT_GENERIC, -facts.blind,
+			facts.blind == ENOSPC ?
+				"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
+				"cannot watch all of %s",
+			directory);
+		s->ops->failing(&fault, s->data);
+	}
 	s->blind = facts.blind;
-	if (!s->blind)
-		return;
-	(void)fault_set(
-		&fault, FAULT_GENERIC, -s->blind,
-		s->blind == ENOSPC ?
-			"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
-			"cannot watch all of %s",
-		s->setting->config->directory);
-	s->ops->failing(&fault, s->data);
-}
-
-/* Detects a deployment that has emptied and refilled the directory since the last check. */
-static void source_tell_replaced(struct source *s)
-{
-	struct tree_facts facts;
-
-	tree_describe(s->tree, &facts);
-	if (!facts.replaced || s->emptied ||
-	    guard_is_empty(s->setting->config->directory, s->setting->filter))
-		return;
-	tree_rest(s->tree);
-	source_begin_refilling(s);
+	if (facts.replaced && !s->emptied && !guard_is_empty(directory, s->setting->filter)) {
+		tree_rest(s->tree);
+		source_begin_refilling(s);
+	}
 }
 
 static void source_step(void *data)
@@ -397,8 +386,7 @@ static void source_step(void *data)
 		return;
 	}
 	inventory_note_events(&s->inventory, &seen);
-	source_tell_blind(s);
-	source_tell_replaced(s);
+	source_check_watcher(s);
 	if (r == TREE_MORE)
 		(void)loop_timer_set(&s->step, 0);
 	if (!changes_any(&s->changes) || (s->announce.set && !s->emptied))
@@ -409,18 +397,26 @@ static void source_step(void *data)
 		source_announce(s);
 }
 
+/*
+ * Writes to a file that stays open cause no event, and writes through a mapping may not even change its
+ * modification time. This scan finds such files, so that the targets compare them by content.
+ */
 static void source_flush_step(void *data)
 {
+	const struct deadline slice = deadline_in(WALK_SLICE_MS);
 	struct source *s = data;
-	const int r = flush_step(s->flush, &s->open_files);
 
-	if (r > 0) {
-		(void)loop_timer_set(&s->flush_step, 0);
-		return;
+	while (walk_next_replicated(&s->flush)) {
+		if (entry_has_writer(&s->flush.entry))
+			changes_add(&s->open_files, CHANGE_FILE, s->flush.entry.path);
+		if (deadline_passed(&slice)) {
+			(void)loop_timer_set(&s->flush_step, 0);
+			return;
+		}
 	}
 	if (s->tree)
 		source_step(s);
-	if (!s->flush || !source_has_tree(s)) {
+	if (!s->flushing || !source_has_tree(s)) {
 		source_end_flush(s);
 		return;
 	}
@@ -432,7 +428,7 @@ static void source_flush_step(void *data)
 		return;
 	}
 	changes_clear(&s->changes);
-	s->flushed = !r;
+	s->flushed = !s->flush.error;
 	source_end_flush(s);
 }
 
@@ -441,8 +437,11 @@ void source_flush(struct source *s)
 	source_end_flush(s);
 	s->flushed = false;
 	s->inventory.final = true;
-	if (s->module && !flush_open(s->setting, &s->flush))
-		(void)loop_timer_set(&s->flush_step, 0);
+	s->flushing = s->module && s->tree;
+	if (!s->flushing)
+		return;
+	walk_start(&s->flush, s->top, "", s->setting->filter);
+	(void)loop_timer_set(&s->flush_step, 0);
 }
 
 static void source_readable(int fd, short events, void *data)
@@ -467,52 +466,31 @@ static void source_module_failed(const struct fault *fault, void *data)
 }
 
 /*
- * Starts watching the current directory. When the initial scan ends, the targets are told to run a
- * full comparison.
+ * Watches the current directory and then serves it, so that no change is missed. When the watcher's
+ * initial scan ends, the targets are told to run a full comparison.
  */
-static int source_open_tree(struct source *s, struct fault *fault)
+static int source_open(struct source *s, struct fault *fault)
 {
+	static const struct module_ops ops = {.ready = source_module_ready,
+					      .failed = source_module_failed};
 	const struct rsync_config *config = s->setting->config;
 	int r = guard_prepare(config->directory, fault);
 
+	if (!r)
+		r = trusted_path_open(config->directory, &s->top, fault);
+	if (!r)
+		r = guard_inspect(config, NULL, &s->anchor, fault);
 	if (r)
 		return r;
-	r = guard_set_anchor(config->directory, &s->anchor);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "%s: %s", config->directory,
-				 strerror(-r));
-	r = trusted_path_open(config->directory, &s->top, fault);
-	if (r)
-		return r;
+	if (!s->refilling)
+		s->generation = s->anchor.generation;
 	inventory_enter(&s->inventory, s->top, !s->refilling);
 	r = tree_open(config->directory, s->setting->filter, config->fanotify, &s->tree, fault);
 	if (!r)
 		r = loop_watch(s->setting->loop, tree_fd(s->tree), POLLIN, source_readable, s);
 	if (!r)
 		r = loop_timer_set(&s->step, 0);
-	return r;
-}
-
-static int source_open_module(struct source *s, struct fault *fault)
-{
-	static const struct module_ops ops = {.ready = source_module_ready,
-					      .failed = source_module_failed};
-
-	return module_start(s->setting, &s->address, &ops, s, &s->module, fault);
-}
-
-static int source_open(struct source *s, struct fault *fault)
-{
-	const struct rsync_config *config = s->setting->config;
-	struct guard_view view;
-	int r = source_open_tree(s, fault); /* Watch before serving, so that no change is missed. */
-
-	if (!r)
-		r = guard_inspect(config, &s->anchor, &view, fault);
-	if (r)
-		return r;
-	s->generation = view.generation;
-	return source_open_module(s, fault);
+	return r ? r : module_start(s->setting, &s->address, &ops, s, &s->module, fault);
 }
 
 /*
@@ -530,9 +508,7 @@ static int source_adopt(struct source *s, struct fault *fault)
 	module_stop(&s->module);
 	s->serving = false;
 	r = guard_mark(s->setting->config->directory, s->generation, fault);
-	if (!r)
-		r = source_open_tree(s, fault);
-	return r ? r : source_open_module(s, fault);
+	return r ? r : source_open(s, fault);
 }
 
 int source_start(const struct setting *setting, const struct inet *address,
@@ -549,6 +525,7 @@ int source_start(const struct setting *setting, const struct inet *address,
 			     .ops = ops,
 			     .data = data,
 			     .top = -1,
+			     .flush = WALK_INIT,
 			     .open_files = CHANGES_INIT(CHANGES_UNLIMITED),
 			     .changes = CHANGES_INIT((size_t)setting->config->list_max)};
 	loop_timer_init(&s->step, setting->loop, source_step, s);
@@ -566,21 +543,15 @@ int source_start(const struct setting *setting, const struct inet *address,
 
 void source_stop(struct source **source)
 {
-	struct source *s = *source;
+	struct source *s = TAKE(*source);
 
 	if (!s)
 		return;
-	module_stop(&s->module);
-	source_close_tree(s);
-	loop_timer_clear(&s->announce);
-	loop_timer_clear(&s->rest);
-	loop_timer_clear(&s->mark);
-	source_end_flush(s);
+	source_close(s);
 	changes_release(&s->changes);
 	survey_set_role(s->setting->survey, false);
 	inventory_close(&s->inventory);
 	free(s);
-	*source = NULL;
 }
 
 void source_leave(struct source **source, struct handover *handover)
@@ -597,7 +568,7 @@ void source_describe(const struct source *source, struct source_facts *ret_facts
 					   .emptied = source->emptied != 0,
 					   .refilling = source->refilling,
 					   .refilled = source->refilling && source->compared,
-					   .flushing = source->flush != NULL,
+					   .flushing = source->flushing,
 					   .flushed = source->flushed,
 					   .pending = source->changes.count + source->changes.full};
 	if (source->tree)

@@ -80,7 +80,7 @@ int source_start(const struct setting *setting, const struct inet *address,
 void source_check(struct source *source);
 
 /*
- * Call before a demotion. Announces the files that are open for writing (rsync/source/flush.h), and
+ * Call before a demotion. Announces the files that are open for writing, and
  * makes the targets compare the whole directory.
  */
 void source_flush(struct source *source);

@@ -164,10 +164,9 @@ void changes_clear(struct changes *changes)
 
 void changes_move(struct changes *to, struct changes *from)
 {
-	size_t limit = from->limit;
-
+	changes_release(to);
 	*to = *from;
-	*from = CHANGES_INIT(limit);
+	*from = CHANGES_INIT(to->limit);
 }
 
 void changes_release(struct changes *changes)

@@ -67,7 +67,7 @@ size_t changes_count_kind(const struct changes *changes, enum change_kind kind);
 /* Empties the set; the limit stays. */
 void changes_clear(struct changes *changes);
 
-/* Moves the content of one set into another, which was empty or released. */
+/* Replaces one set with another, which becomes empty. */
 void changes_move(struct changes *to, struct changes *from);
 void changes_release(struct changes *changes);
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -37,16 +38,6 @@ bool guard_is_empty(const char *path, const struct filter *filter)
 		    strcmp(walk.entry.name, "lost+found") != 0)
 			return false;
 	return true;
-}
-
-/* Returns the mount ID, or 0 on kernels before 5.8. */
-static uint64_t guard_mount(int fd)
-{
-	struct statx sx;
-
-	if (statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &sx) < 0 || !(sx.stx_mask & STATX_MNT_ID))
-		return 0;
-	return sx.stx_mnt_id;
 }
 
 static int guard_read_token(const char *directory, int fd, struct guard_view *view,
@@ -80,70 +71,34 @@ static int guard_read_token(const char *directory, int fd, struct guard_view *vi
 	return 0;
 }
 
-static bool guard_is_remounted(int fd, dev_t device, const struct guard_anchor *anchor)
-{
-	return device != anchor->device || guard_mount(fd) != anchor->mount;
-}
-
-static int guard_inspect_open(int fd, const struct guard_anchor *anchor, struct guard_view *view)
-{
-	struct stat st, parent;
-
-	if (fstat(fd, &st) < 0 || fstatat(fd, "..", &parent, 0) < 0)
-		return -errno;
-	view->remounted = anchor->set && guard_is_remounted(fd, st.st_dev, anchor);
-	view->moved = view->remounted || (anchor->set && st.st_ino != anchor->inode);
-	view->mounted = st.st_dev != parent.st_dev;
-	return 0;
-}
-
-/* If the directory was removed, its parent shows whether the mount is still the same. */
-static void guard_inspect_parent(const char *directory, const struct guard_anchor *anchor,
-				 struct guard_view *view)
-{
-	AUTO_CLOSE int fd = -1;
-	struct stat st;
-
-	(void)trusted_path_open_parent(directory, &fd, NULL);
-	view->moved = anchor->set;
-	view->remounted = anchor->set && (fd < 0 || fstat(fd, &st) < 0 ||
-					  guard_is_remounted(fd, st.st_dev, anchor));
-}
-
-int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
+int guard_inspect(const struct rsync_config *config, const struct guard_view *anchor,
 		  struct guard_view *ret_view, struct fault *fault)
 {
-	AUTO_CLOSE int fd = -1;
 	struct fault unopened = FAULT_INIT;
-	int r = trusted_path_open(config->directory, &fd, &unopened);
-	struct guard_view view = {.there = !r};
+	AUTO_CLOSE int fd = -1;
+	const int r = trusted_path_open(config->directory, &fd, &unopened);
+	struct statx st = {.stx_ino = 0};
+	struct stat parent = {.st_dev = 0};
 
 	if (r && r != -ENOENT && r != -ENOTDIR)
 		return fault_set(fault, FAULT_GENERIC, r, "%s", unopened.reason);
+	/* If the directory was removed, its parent shows whether the mount is still the same. */
 	if (r)
-		guard_inspect_parent(config->directory, anchor, &view);
-	r = r ? 0 : guard_inspect_open(fd, anchor, &view);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r, "cannot inspect %s: %s",
-				 config->directory, strerror(-r));
-	if (fd >= 0)
-		r = guard_read_token(config->directory, fd, &view, fault);
-	if (!r)
-		*ret_view = view;
-	return r;
-}
-
-int guard_set_anchor(const char *directory, struct guard_anchor *ret_anchor)
-{
-	AUTO_CLOSE int fd = -1;
-	const int r = trusted_path_open(directory, &fd, NULL);
-	struct stat st;
-
-	if (r || fstat(fd, &st) < 0)
-		return r ? r : -errno;
-	*ret_anchor = (struct guard_anchor){
-		.device = st.st_dev, .inode = st.st_ino, .mount = guard_mount(fd), .set = true};
-	return 0;
+		(void)trusted_path_open_parent(config->directory, &fd, NULL);
+	if ((statx(fd, "", AT_EMPTY_PATH, STATX_INO | STATX_MNT_ID, &st) < 0 ||
+	     fstatat(fd, "..", &parent, 0) < 0) &&
+	    !r)
+		return fault_set(fault, FAULT_GENERIC, -errno, "cannot inspect %s: %s",
+				 config->directory, strerror(errno));
+	*ret_view = (struct guard_view){.device = makedev(st.stx_dev_major, st.stx_dev_minor),
+					.inode = st.stx_ino,
+					.mount = st.stx_mnt_id,
+					.there = !r};
+	ret_view->mounted = !r && ret_view->device != parent.st_dev;
+	ret_view->remounted =
+		anchor && (ret_view->device != anchor->device || ret_view->mount != anchor->mount);
+	ret_view->moved = anchor && (r || ret_view->remounted || ret_view->inode != anchor->inode);
+	return r ? 0 : guard_read_token(config->directory, fd, ret_view, fault);
 }
 
 int guard_check_target(const struct rsync_config *config, const struct guard_view *view,
@@ -272,8 +227,6 @@ int guard_prepare(const char *directory, struct fault *fault)
 	AUTO_CLOSE int own = -1;
 	int r = own_directory_make(directory, &own, fault);
 
-	if (r)
-		return r;
 	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
 		AUTO_CLOSE int dir = -1;
 
@@ -281,12 +234,10 @@ int guard_prepare(const char *directory, struct fault *fault)
 		if (r)
 			return own_directory_blame(directory, names[i], r, fault);
 	}
-	/*
-	 * The result is not checked here: opening the conflict store later reports any error, and
-	 * follows no symbolic link.
-	 */
-	(void)mkdirat(own, GUARD_CONFLICTS, 0700);
-	return 0;
+	/* Opening the conflict store later reports any error, and follows no symbolic link. */
+	if (!r)
+		(void)mkdirat(own, GUARD_CONFLICTS, 0700);
+	return r;
 }
 
 int guard_mark(const char *directory, uint64_t generation, struct fault *fault)

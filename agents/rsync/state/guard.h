@@ -20,17 +20,13 @@ struct fault;
 struct filter;
 struct rsync_config;
 
-struct guard_anchor { /* identifies the directory that the daemon started with */
+struct guard_view {
 	dev_t device;
 	ino_t inode;
-	uint64_t mount; /* needed because bind mounts share a device number */
-	bool set;
-};
-
-struct guard_view {
+	uint64_t mount; /* needed because bind mounts share a device number; 0 before Linux 5.8 */
 	bool there;	/* the directory can be opened */
-	bool moved;	/* it is not the directory recorded in the struct guard_anchor */
-	bool remounted; /* it is on another mount than the recorded directory */
+	bool moved;	/* it is not the anchor's directory */
+	bool remounted; /* it is on another mount than the anchor */
 	bool mounted;	/* it is a mount point */
 	bool empty;	/* it contains no replicated entry */
 	bool token;
@@ -38,15 +34,14 @@ struct guard_view {
 };
 
 /*
- * Inspects the directory. Returns 0, even if it is missing, or -errno with the fault set if it cannot be
- * read.
+ * Inspects the directory, and compares it with an earlier view, the anchor (may be NULL). Returns 0, even
+ * if it is missing, or -errno with the fault set if it cannot be read.
  */
-int guard_inspect(const struct rsync_config *config, const struct guard_anchor *anchor,
+int guard_inspect(const struct rsync_config *config, const struct guard_view *anchor,
 		  struct guard_view *ret_view, struct fault *fault);
 
 /* Returns whether the directory is missing or contains only excluded entries. */
 bool guard_is_empty(const char *directory, const struct filter *filter);
-int guard_set_anchor(const char *directory, struct guard_anchor *ret_anchor);
 
 /*
  * guard_check_source() checks that the directory may be the source, and guard_check_target() that

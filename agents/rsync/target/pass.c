@@ -629,7 +629,7 @@ static void pass_init_changes(struct pass *p)
 static enum pass_step pass_become_full(struct pass *p)
 {
 	struct fault fault = FAULT_INIT;
-	struct changes moved;
+	struct changes moved = CHANGES_INIT(0);
 
 	changes_move(&moved, &p->transfer.moved);
 	p->result.brought += p->transfer.brought;
@@ -810,12 +810,11 @@ static void pass_finish(void *data)
 static int pass_prepare(struct pass *p, struct fault *fault)
 {
 	const struct rsync_config *config = p->setting->config;
-	const struct guard_anchor none = {.set = false};
 	struct guard_view view;
 	int r = config->mode == CONFIG_SNAPSHOT ? snapshot_prepare(config->directory, fault) : 0;
 
 	if (!r)
-		r = guard_inspect(config, &none, &view, fault);
+		r = guard_inspect(config, NULL, &view, fault);
 	if (!r)
 		r = guard_check_target(config, &view, p->order.known, fault);
 	buf_adds(&p->into, config->directory);

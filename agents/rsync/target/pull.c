@@ -14,9 +14,9 @@
 #include "base/fault.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
+#include "host/privileges.h"
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
-#include "rsync/process/privileges.h"
 #include "rsync/process/protocol.h"
 #include "rsync/process/report.h"
 #include "rsync/state/entry.h"
@@ -30,12 +30,17 @@
 #include "rsync/target/stage.h"
 #include "rsync/target/transport.h"
 
-#define PULL_RSYNC "/usr/bin/rsync"
 #define PULL_LIST_BLOCK 2048	    /* rsync reads its list in blocks of this size */
 #define PULL_SLOWEST (2ULL << 20)   /* lowest assumed disk speed, in bytes per second */
 #define PULL_ANY_SIZE (1ULL << 30)  /* assumed size, in bytes, if the real one is unknown */
 #define PULL_PORTION (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
 #define PULL_RENEW_MS (TRANSPORT_SILENT_S * 750LL) /* before the source closes an idle connection */
+
+/* Includes CAP_SYS_RESOURCE, so that quotas do not limit replication. */
+#define PULL_PRIVILEGES                                                                            \
+	(PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_DAC_OVERRIDE) | PRIVILEGE(CAP_DAC_READ_SEARCH) |     \
+	 PRIVILEGE(CAP_FOWNER) | PRIVILEGE(CAP_FSETID) | PRIVILEGE(CAP_MKNOD) |                    \
+	 PRIVILEGE(CAP_SETFCAP) | PRIVILEGE(CAP_SYS_RESOURCE))
 
 /* The rsync runs of a pull, in order. Only PULL_BY_TIME always runs. */
 enum pull_run {
@@ -164,7 +169,7 @@ static int pull_argv(struct pull *pull, uint64_t bytes)
 	struct argv *argv = &pull->argv;
 
 	argv_release(argv);
-	argv_add(argv, PULL_RSYNC);
+	argv_add(argv, PROTOCOL_RSYNC);
 	argv_add(argv, "--one-file-system");
 	pull_argv_attributes(setting->config, argv);
 	pull_argv_run(pull, argv);
@@ -269,6 +274,10 @@ static const struct child_ops pull_child_ops = {.output = pull_output, .done = p
 
 static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fault *fault)
 {
+	const struct rsync_config *config = pull->setting->config;
+	const struct privileges privileges = {
+		.capabilities = PULL_PRIVILEGES | (config->xattrs ? PROTOCOL_XATTR_PRIVILEGES : 0),
+		.sealed = true};
 	const struct child_plan plan = {
 		.argv = (const char *const *)pull->argv.items,
 		.environment = (const char *const *)pull->environment.items,
@@ -276,7 +285,8 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 		.input = pull->input.length ? pull->input.data : NULL,
 		.input_length = pull->input.length,
 		.later = pull->prewarmed,
-		.most = privileges_of_pull(pull->setting->config),
+		/* ssh's configuration may run programs of the administrator's choice. */
+		.most = config->transport == CONFIG_SSH ? NULL : &privileges,
 		.ops = ops,
 		.data = pull,
 	};
