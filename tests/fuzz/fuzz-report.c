@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Fuzzes the output of rsync. Parsing it at once and byte by byte must give the same report, and
- * every reported path must be valid in a set of changes.
+ * every reported path must be the top directory or valid in a set of changes.
  */
 
 #include <stdbool.h>
@@ -20,10 +20,10 @@ static void demand(bool holds)
 		abort();
 }
 
-static void seen(enum change_kind kind, const char *path, void *data)
+static void seen(const struct report_item *item, void *data)
 {
-	demand(changes_accepts(path));
-	(*(size_t *)data)++;
+	demand(!*item->path || changes_accepts(item->path));
+	*(size_t *)data += !item->skipped;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

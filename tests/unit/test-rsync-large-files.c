@@ -190,9 +190,9 @@ static void measure(const struct measured *files, size_t count)
 	go();
 	assert_true(query.runs);
 	for (size_t i = 0; i < count; i++)
-		query.ops->seen(&(struct pull_item){.path = files[i].path,
-						    .moved = true,
-						    .size = files[i].size},
+		query.ops->seen(&(struct report_item){.path = files[i].path,
+						      .moved = true,
+						      .size = files[i].size},
 				query.data);
 	query.runs = false;
 	query.ops->done(&(struct pull_result){.outcome = OUTCOME_DONE}, query.data);

@@ -12,19 +12,19 @@
 
 #include <cmocka.h>
 
-#include "rsync/process/outcome.h"
 #include "rsync/process/report.h"
 
 struct heard {
 	char text[512];
 };
 
-static void heard_seen(enum change_kind kind, const char *path, void *data)
+static void heard_seen(const struct report_item *item, void *data)
 {
 	struct heard *heard = data;
 	size_t length = strlen(heard->text);
 
-	(void)snprintf(heard->text + length, sizeof(heard->text) - length, "%c%s|", kind, path);
+	(void)snprintf(heard->text + length, sizeof(heard->text) - length, "%c%s|", item->kind,
+		       item->path);
 }
 
 /* Feeds the text in chunks of the given length, since a pipe may split it anywhere. */
@@ -62,7 +62,7 @@ static void test_itemized(void **state)
 		struct heard heard = {""};
 
 		hear(look, false, &report, &heard, piece);
-		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|+d/f|/g|+ln|"
+		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|/|+d/f|/g|+ln|"
 						"+back\\#101slash|");
 		assert_int_equal(report.deleted, 3);
 		assert_int_equal(report.brought, 5);
@@ -77,23 +77,16 @@ struct told {
 	uint64_t size;
 	bool moved;
 	char path[64], skipped[64];
-	const struct report *report;
 };
 
-static void told_seen(enum change_kind kind, const char *path, void *data)
+static void told_seen(const struct report_item *item, void *data)
 {
 	struct told *told = data;
 
-	told->size = told->report->size;
-	told->moved = told->report->moved;
-	(void)snprintf(told->path, sizeof(told->path), "%s", path);
-}
-
-static void told_skipped(const char *path, void *data)
-{
-	struct told *told = data;
-
-	(void)snprintf(told->skipped, sizeof(told->skipped), "%s", path);
+	told->size = item->size;
+	told->moved = item->moved;
+	(void)snprintf(item->skipped ? told->skipped : told->path, sizeof(told->path), "%s",
+		       item->path);
 }
 
 /* With REPORT_FORMAT_SIZED and --info=skip1, as rsync 3.5.0 wrote it. */
@@ -114,10 +107,9 @@ static void test_sized(void **state)
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct report report;
-		struct told told = {.report = &report};
+		struct told told = {.size = 0};
 
 		report_init(&report, told_seen, &told);
-		report.skipped = told_skipped;
 		report.sized = true;
 		report_feed(&report, false, rows[i].line, strlen(rows[i].line));
 		assert_string_equal(told.path, rows[i].path);

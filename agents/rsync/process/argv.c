@@ -8,29 +8,25 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int argv_take(struct argv *argv, char *word)
+/* Takes ownership of the word, which is NULL if memory has run out. */
+static void argv_take(struct argv *argv, char *word)
 {
-	AUTO_FREE char *owned = word;
+	char **items = word ? reallocarray(argv->items, argv->count + 2, sizeof(*items)) : NULL;
 
-	if (!owned)
-		return argv->error = -ENOMEM;
-	if (argv->count + 2 > argv->room) {
-		size_t room = argv->room ? argv->room * 2 : 32;
-		char **items = reallocarray(argv->items, room, sizeof(*items));
-
-		if (!items)
-			return argv->error = -ENOMEM;
-		argv->items = items;
-		argv->room = room;
+	if (!items) {
+		free(word);
+		argv->error = -ENOMEM;
+		return;
 	}
-	argv->items[argv->count++] = TAKE(owned);
-	argv->items[argv->count] = NULL;
-	return 0;
+	argv->items = items;
+	items[argv->count++] = word;
+	items[argv->count] = NULL;
 }
 
-void argv_add(struct argv *argv, const char *word)
+void argv_add_all(struct argv *argv, const char *const *words)
 {
-	(void)argv_take(argv, strdup(word));
+	while (*words)
+		argv_take(argv, strdup(*words++));
 }
 
 void argv_addf(struct argv *argv, const char *format, ...)
@@ -42,7 +38,7 @@ void argv_addf(struct argv *argv, const char *format, ...)
 	if (vasprintf(&word, format, args) < 0)
 		word = NULL;
 	va_end(args);
-	(void)argv_take(argv, word);
+	argv_take(argv, word);
 }
 
 bool argv_same(const struct argv *a, const struct argv *b)
@@ -51,11 +47,6 @@ bool argv_same(const struct argv *a, const struct argv *b)
 		if (strcmp(a->items[i], b->items[i]))
 			return false;
 	return a->count == b->count;
-}
-
-int argv_error(const struct argv *argv)
-{
-	return argv->error;
 }
 
 void argv_release(struct argv *argv)

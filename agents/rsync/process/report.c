@@ -5,13 +5,14 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 
 #include "base/line.h"
 
 #define ITEM_LENGTH 11 /* length of %i: "YXcstpoguax" */
 #define LIST_COLUMN 46 /* position of the name in a line of --list-only */
 
-void report_init(struct report *report, void (*seen)(enum change_kind, const char *, void *),
+void report_init(struct report *report, void (*seen)(const struct report_item *, void *),
 		 void *data)
 {
 	*report = (struct report){.seen = seen, .data = data, .line = {BUF_INIT, BUF_INIT}};
@@ -66,62 +67,44 @@ static uint64_t report_number(const char *text)
 	return number;
 }
 
-/* Parses the size. Returns the text after it, or NULL if there is none. */
-static char *report_take_size(struct report *report, char *text)
+static void report_pass_on(const struct report *report, const struct report_item *item)
 {
-	const size_t digits = strspn(text, "0123456789");
-
-	if (!digits || text[digits] != ' ' || !text[digits + 1])
-		return NULL;
-	report->size = report_number(text);
-	return text + digits + 1;
-}
-
-/*
- * Removes the "//%L" part of REPORT_FORMAT_LINKED from the name. Returns the other name of a hard
- * link, or NULL.
- */
-static const char *report_take_link(char *name)
-{
-	static const char hard[] = "// => ";
-	char *end = strstr(name, "//");
-	const bool linked = end && !strncmp(end, hard, strlen(hard));
-
-	if (end)
-		*end = '\0';
-	return linked ? end + strlen(hard) : NULL;
+	if (report->seen && changes_accepts(item->path))
+		report->seen(item, report->data);
 }
 
 static void report_item(struct report *report, char *line)
 {
-	char *name = line + ITEM_LENGTH + 1;
-	enum change_kind kind = CHANGE_FILE;
-	size_t length;
+	static const char hard[] = "// => "; /* the "//%L" part of REPORT_FORMAT_LINKED */
+	char *name = line + ITEM_LENGTH + 1, *end;
+	const size_t digits = strspn(name, "0123456789");
+	struct report_item item = {.kind = *line == '*'	  ? CHANGE_GONE :
+					   line[1] == 'd' ? CHANGE_DIRECTORY :
+							    CHANGE_FILE,
+				   .moved = *line == '>',
+				   .attributes_only = *line == '.' && line[2] != ' ',
+				   .content_only = !strncmp(line, ">fc..", 5)};
 
-	if (report->sized)
-		name = report_take_size(report, name);
-	if (!name)
-		return;
-	report->moved = *line == '>';
-	report->attributes_only = *line == '.' && line[2] != ' ';
-	report->content_only = !strncmp(line, ">fc..", 5);
+	if (report->sized) {
+		if (!digits || name[digits] != ' ' || !name[digits + 1])
+			return;
+		item.size = report_number(name);
+		name += digits + 1;
+	}
 	report_unescape(name);
-	report->linked_to = report_take_link(name);
-	if (report->top && (!strcmp(name, "./") || !strcmp(name, ".")))
-		report->top(report->data);
-	length = strlen(name);
-	if (length > 1 && name[length - 1] == '/')
-		name[length - 1] = '\0';
-	if (*line == '*')
-		kind = CHANGE_GONE;
-	else if (line[1] == 'd')
-		kind = CHANGE_DIRECTORY;
-	if (kind == CHANGE_GONE)
-		report->deleted++;
-	else
-		report->brought++;
-	if (report->seen && changes_accepts(name))
-		report->seen(kind, name, report->data);
+	end = strstr(name, "//");
+	if (end && !strncmp(end, hard, strlen(hard)))
+		item.linked_to = end + strlen(hard);
+	if (!end)
+		end = strchr(name, '\0');
+	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
+	report->deleted += item.kind == CHANGE_GONE;
+	report->brought += item.kind != CHANGE_GONE;
+	item.path = name;
+	if (report->seen && !strcmp(name, "."))
+		report->seen(&(struct report_item){.kind = CHANGE_DIRECTORY, .path = ""},
+			     report->data);
+	report_pass_on(report, &item);
 }
 
 /* Passes a path on that rsync has printed outside of an itemized line. */
@@ -134,14 +117,13 @@ static void report_named(struct report *report, char *line)
 	    strspn(line + 8, " ") >= LIST_COLUMN - 8) {
 		report->deleted++;
 		report_unescape(line);
-		if (report->seen && changes_accepts(line + LIST_COLUMN))
-			report->seen(CHANGE_GONE, line + LIST_COLUMN, report->data);
-	} else if (report->skipped && length >= sizeof(end) &&
-		   !strcmp(line + length + 1 - sizeof(end), end)) {
+		report_pass_on(report, &(struct report_item){.kind = CHANGE_GONE,
+							     .path = line + LIST_COLUMN});
+	} else if (length >= sizeof(end) && !strcmp(line + length + 1 - sizeof(end), end)) {
 		line[length + 1 - sizeof(end)] = '\0';
 		report_unescape(line);
-		if (changes_accepts(line))
-			report->skipped(line, report->data);
+		report_pass_on(report, &(struct report_item){
+					       .kind = CHANGE_FILE, .path = line, .skipped = true});
 	}
 }
 
@@ -222,4 +204,79 @@ void report_release(struct report *report)
 {
 	buf_release(&report->line[0]);
 	buf_release(&report->line[1]);
+}
+
+/* The exit status ------------------------------------------------------------------------------ */
+
+#define OUTCOME_FIRST_MS 1000
+#define OUTCOME_LAST_MS 30000 /* longest retry delay, so that replication resumes within a minute */
+
+/* The exit codes of rsync(1) that identify a cause. */
+enum {
+	RSYNC_AUTH = 5, /* "error starting client-server protocol" */
+	RSYNC_SOCKET = 10,
+	RSYNC_STREAM = 12,
+	RSYNC_PARTIAL = 23,
+	RSYNC_VANISHED = 24,
+	RSYNC_MAX_DELETE = 25,
+	RSYNC_TIMEOUT = 30,
+	RSYNC_CONNECT_TIMEOUT = 35,
+};
+
+enum outcome outcome_of(int status, bool stopped, bool partial, bool full)
+{
+	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+
+	/* A file that has vanished is not an error: the source announces its deletion separately. */
+	if (!code || code == RSYNC_VANISHED)
+		return partial ? OUTCOME_PARTIAL : OUTCOME_DONE;
+	if (stopped)
+		return OUTCOME_STOPPED;
+	if (full)
+		return OUTCOME_SPACE;
+	switch (code) {
+	case RSYNC_PARTIAL:
+		return OUTCOME_PARTIAL;
+	case RSYNC_SOCKET:
+	case RSYNC_STREAM:
+	case RSYNC_TIMEOUT:
+	case RSYNC_CONNECT_TIMEOUT:
+		return OUTCOME_NETWORK;
+	case RSYNC_AUTH:
+		return OUTCOME_AUTH;
+	case RSYNC_MAX_DELETE:
+		return OUTCOME_LIMIT;
+	default:
+		return OUTCOME_BROKEN;
+	}
+}
+
+bool outcome_is_usable(enum outcome outcome)
+{
+	return outcome == OUTCOME_DONE || outcome == OUTCOME_PARTIAL || outcome == OUTCOME_SPACE;
+}
+
+const char *outcome_text(enum outcome outcome)
+{
+	static const char *const texts[] = {
+		[OUTCOME_DONE] = "done",
+		[OUTCOME_PARTIAL] = "some files could not be replicated",
+		[OUTCOME_NETWORK] = "the source does not answer",
+		[OUTCOME_AUTH] = "the source rejected the login",
+		[OUTCOME_LIMIT] = "a deletion limit was reached",
+		[OUTCOME_STOPPED] = "stopped",
+		[OUTCOME_SPACE] = "the disk is full",
+		[OUTCOME_BROKEN] = "rsync failed",
+	};
+
+	return texts[outcome];
+}
+
+long long outcome_delay(unsigned failures)
+{
+	long long delay = OUTCOME_FIRST_MS;
+
+	for (; failures > 1 && delay < OUTCOME_LAST_MS; failures--)
+		delay *= 2;
+	return delay < OUTCOME_LAST_MS ? delay : OUTCOME_LAST_MS;
 }

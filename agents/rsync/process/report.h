@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Parses rsync's output line by line as it arrives. The input is untrusted.
+ * Parses rsync's output line by line as it arrives, and classifies its exit status (rsync(1), "EXIT
+ * VALUES"). No I/O. The input is untrusted.
  *
  * Lines in REPORT_FORMAT name a path that was, or would be, transferred, changed or deleted; names are
  * unescaped (\#ooo). Other lines are the figures of --stats, or errors, of which the first is kept. One
@@ -21,27 +22,24 @@
 /* Room for a line with two fully escaped paths. Longer lines are dropped. */
 #define REPORT_LINE_MAX (10U * 4096 + 64)
 
+/* A path that rsync has listed. */
+struct report_item {
+	enum change_kind kind; /* CHANGE_GONE: a deletion, or missing according to --list-only */
+	const char *path; /* valid according to changes_accepts(), or "" for the top directory */
+	const char *linked_to; /* another hard link to the file, or NULL */
+	bool moved;	       /* its content is transferred */
+	bool attributes_only;  /* it differs in attributes, but not in content */
+	bool content_only;     /* it differs in checksum, but not in size or time */
+	bool skipped;	       /* it exceeds --max-size (--info=skip1), and may differ */
+	uint64_t size;	       /* in bytes, if report.sized is set */
+};
+
 struct report {
-	/*
-	 * Called for each path that is valid according to changes_accepts(). CHANGE_GONE is a
-	 * deletion, or a path that --list-only reports as missing.
-	 */
-	void (*seen)(enum change_kind kind, const char *path, void *data);
-	/* Called for a file that --max-size has skipped (--info=skip1). May be NULL. */
-	void (*skipped)(const char *path, void *data);
-	/* Called when rsync lists the top directory. May be NULL. */
-	void (*top)(void *data);
+	void (*seen)(const struct report_item *item, void *data); /* may be NULL */
 	void *data;
-	bool sized; /* the format is REPORT_FORMAT_SIZED; set it after report_init() */
-	bool moved; /* the content of the path passed to seen() is transferred */
-	/* the path passed to seen() differs in attributes, but not in content */
-	bool attributes_only;
-	/* the path passed to seen() differs in checksum, but not in size or time */
-	bool content_only;
-	const char *linked_to; /* another hard link to the file passed to seen(), or NULL */
-	uint64_t size;	       /* size in bytes of the path passed to seen(), if `sized` is set */
-	struct buf line[2];    /* the incomplete lines of stdout and stderr */
-	size_t brought;	       /* number of paths that rsync has listed, excluding deletions */
+	bool sized;	    /* the format is REPORT_FORMAT_SIZED; set it after report_init() */
+	struct buf line[2]; /* the incomplete lines of stdout and stderr */
+	size_t brought;	    /* number of paths that rsync has listed, excluding deletions */
 	size_t deleted;
 	uint64_t files;	  /* "Number of files" from --stats, or 0 */
 	uint64_t created; /* "Number of created files" from --stats */
@@ -50,8 +48,41 @@ struct report {
 	char error[160]; /* the first line of the first error, or "" */
 };
 
-void report_init(struct report *report, void (*seen)(enum change_kind, const char *, void *),
+void report_init(struct report *report, void (*seen)(const struct report_item *, void *),
 		 void *data);
 void report_feed(struct report *report, bool errors, const char *bytes, size_t length);
 void report_end(struct report *report); /* processes final lines that lack a line feed */
 void report_release(struct report *report);
+
+enum outcome {
+	OUTCOME_DONE,
+	/* exit status 23, or a path could not be installed; those paths stay pending */
+	OUTCOME_PARTIAL,
+	OUTCOME_NETWORK, /* exit status 10, 12, 30 or 35: the source is unreachable */
+	OUTCOME_AUTH,	 /* exit status 5: the login was refused; the secrets probably differ */
+	/*
+	 * exit status 25 (--max-delete, never set here), or a pass has refused to overwrite a
+	 * directory that was never a copy
+	 */
+	OUTCOME_LIMIT,
+	OUTCOME_STOPPED, /* this daemon terminated rsync */
+	OUTCOME_SPACE,	 /* the disk is full */
+	/* anything else: rsync crashed, was killed by another process, or is misconfigured */
+	OUTCOME_BROKEN,
+};
+
+/*
+ * Classifies rsync's wait(2) status. Set `stopped` if this daemon terminated rsync, `partial` if an
+ * earlier rsync run of the same pull was partial, and `full` if rsync reported a full disk or an
+ * exceeded quota.
+ */
+enum outcome outcome_of(int status, bool stopped, bool partial, bool full);
+
+/* Returns whether the outcome concerns only some paths, so that the others can be used. */
+bool outcome_is_usable(enum outcome outcome);
+
+/* Returns a description such as "the source does not answer". */
+const char *outcome_text(enum outcome outcome);
+
+/* Returns the retry delay in milliseconds after this many consecutive failures: 1, 2, 4 ... 30 s. */
+long long outcome_delay(unsigned failures);

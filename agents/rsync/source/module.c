@@ -31,7 +31,6 @@
 #include "host/nosymfollow.h"
 #include "host/privileges.h"
 #include "rsync/config.h"
-#include "rsync/process/outcome.h"
 #include "rsync/process/protocol.h"
 #include "rsync/process/report.h"
 #include "rsync/state/other_resource.h"

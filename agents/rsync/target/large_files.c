@@ -117,7 +117,7 @@ static void large_files_remove(struct large_files *b, size_t index)
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-static void large_files_measured(const struct pull_item *item, void *data)
+static void large_files_measured(const struct report_item *item, void *data)
 {
 	const struct large_files *b = data;
 	const size_t i = large_files_find(b, item->path);

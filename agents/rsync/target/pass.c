@@ -181,7 +181,7 @@ void pass_prewarm(const struct setting *setting, const struct pass_order *order)
 
 /* Comparison ----------------------------------------------------------------------------------- */
 
-static void pass_differs(const struct pull_item *item, void *data)
+static void pass_differs(const struct report_item *item, void *data)
 {
 	struct pass *p = data;
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
@@ -326,25 +326,21 @@ static enum pass_step pass_sample(struct pass *p)
 	return PASS_SAMPLE;
 }
 
-static void pass_sample_differs(const struct pull_item *item, void *data)
+static void pass_sample_differs(const struct report_item *item, void *data)
 {
 	struct pass *p = data;
 
+	if (item->skipped)
+		large_files_add(p->order.large_files, item->path,
+				changes_find(&p->transfer.suspects, item->path) ?
+					LARGE_FILES_DOUBTED :
+					LARGE_FILES_CHANGED,
+				NULL);
 	/* Any other difference arose after the scan, so the source announces it. */
 	if (!item->content_only || (p->order.later && changes_find(p->order.later, item->path)))
 		return;
 	p->result.rotten++;
 	pass_differs(item, p);
-}
-
-static void pass_sample_skipped(const char *path, void *data)
-{
-	const struct pass *p = data;
-
-	large_files_add(p->order.large_files, path,
-			changes_find(&p->transfer.suspects, path) ? LARGE_FILES_DOUBTED :
-								    LARGE_FILES_CHANGED,
-			NULL);
 }
 
 static void pass_failed(const struct change *change, void *data)
@@ -357,7 +353,7 @@ static void pass_failed(const struct change *change, void *data)
 static enum pass_step pass_compare(struct pass *p)
 {
 	static const struct pull_ops ops = {.seen = pass_sample_differs,
-					    .skipped = pass_sample_skipped,
+
 					    .failed = pass_failed,
 					    .done = pass_pulled};
 
@@ -422,7 +418,7 @@ static void pass_remove(struct pass *p, const struct argv *argv)
 					.ops = &ops,
 					.data = p};
 
-	if (argv_error(argv))
+	if (argv->error)
 		pass_note(p, OUTCOME_BROKEN, "out of memory");
 	else if (r || (argv->count && child_start(p->setting->loop, &plan, &p->child, &fault)))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
@@ -555,20 +551,12 @@ static enum pass_step pass_seed(struct pass *p)
 	return p->transfer.portion.count ? PASS_PULL : PASS_CONFIRM;
 }
 
-static void pass_listed(const struct pull_item *item, void *data)
+static void pass_listed(const struct report_item *item, void *data)
 {
 	struct pass *p = data;
 
 	transfer_listed(&p->transfer, item);
 	p->named = p->transfer.listed.count;
-}
-
-static void pass_skipped(const char *path, void *data)
-{
-	struct pass *p = data;
-
-	changes_add(&p->transfer.listed, CHANGE_FILE, path);
-	changes_add(&p->transfer.skipped, CHANGE_FILE, path);
 }
 
 static void pass_delivered(void *data)
@@ -585,7 +573,7 @@ static void pass_delivered(void *data)
 static enum pass_step pass_pull_portion(struct pass *p)
 {
 	static const struct pull_ops ops = {.seen = pass_listed,
-					    .skipped = pass_skipped,
+
 					    .failed = pass_failed,
 					    .delivered = pass_delivered,
 					    .done = pass_pulled};

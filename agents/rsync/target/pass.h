@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "rsync/process/outcome.h"
+#include "rsync/process/report.h"
 #include "rsync/target/pass_order.h"
 
 struct fault;

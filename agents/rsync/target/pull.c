@@ -12,6 +12,8 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
+#include "base/num.h"
+#include "base/secret.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "host/privileges.h"
@@ -28,13 +30,15 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/stage.h"
-#include "rsync/target/transport.h"
 
 #define PULL_LIST_BLOCK 2048	    /* rsync reads its list in blocks of this size */
 #define PULL_SLOWEST (2ULL << 20)   /* lowest assumed disk speed, in bytes per second */
 #define PULL_ANY_SIZE (1ULL << 30)  /* assumed size, in bytes, if the real one is unknown */
 #define PULL_PORTION (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
-#define PULL_RENEW_MS (TRANSPORT_SILENT_S * 750LL) /* before the source closes an idle connection */
+#define PULL_HOST_MAX (INET_TEXT_MAX + 2)
+#define PULL_CONNECT_S 10
+#define PULL_SILENT_S 60		      /* I/O timeout for both ends */
+#define PULL_RENEW_MS (PULL_SILENT_S * 750LL) /* before the source closes an idle connection */
 
 /* Includes CAP_SYS_RESOURCE, so that quotas do not limit replication. */
 #define PULL_PRIVILEGES                                                                            \
@@ -65,7 +69,8 @@ struct pull {
 	enum outcome outcome; /* of the runs so far */
 	struct child *child;
 	struct argv argv, environment;
-	int place; /* rsync's working directory, outside which it cannot write */
+	const char *warning; /* a likely mistake in secrets_file, or NULL */
+	int place;	     /* rsync's working directory, outside which it cannot write */
 	struct buf input;
 	struct report report;
 	uint8_t *progress; /* one enum pull_progress for each path of the list */
@@ -79,28 +84,114 @@ struct pull {
 
 /* The command line ----------------------------------------------------------------------------- */
 
+/* An IPv6 address needs brackets in a URL and before a port. */
+static const char *pull_host(const struct pull *pull, char host[PULL_HOST_MAX])
+{
+	char text[INET_TEXT_MAX];
+
+	(void)snprintf(host, PULL_HOST_MAX, pull->order.source.family == AF_INET6 ? "[%s]" : "%s",
+		       inet_host_text(&pull->order.source, text));
+	return host;
+}
+
+/* Appends the transport's options and the source. The timeout allows for checksumming `bytes` in silence. */
+static void pull_argv_source(const struct pull *pull, uint64_t bytes, struct argv *argv)
+{
+	const char *shortened = getenv("QUORATE_RSYNC_SILENT"); /* by tests */
+	const struct rsync_config *config = pull->setting->config;
+	const char *key = config->ssh_key_file;
+	long long timeout = PULL_SILENT_S;
+	char host[PULL_HOST_MAX];
+
+	if (shortened)
+		(void)num_parse(shortened, 1, PULL_SILENT_S, &timeout);
+	timeout += (long long)(bytes / PULL_SLOWEST);
+	argv_addf(argv, "--timeout=%lld",
+		  timeout < PROTOCOL_SILENT_MAX_S ? timeout : PROTOCOL_SILENT_MAX_S);
+	if (config->transport != CONFIG_SSH) {
+		argv_addf(argv, "--contimeout=%d", PULL_CONNECT_S);
+		/* Without TCP_NODELAY, Nagle's algorithm and delayed acknowledgements add 80 ms to each pull. */
+		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
+		argv_addf(argv, "rsync://%s%s:%d/" PROTOCOL_MODULE "/",
+			  config->secrets_file ? PROTOCOL_USER "@" : "", pull_host(pull, host),
+			  pull->order.port);
+		return;
+	}
+	/* ssh is confined like the rsync that starts it, so it cannot write a control socket or known_hosts. */
+	argv_addf(argv,
+		  "--rsh=ssh -l root -p %d -o BatchMode=yes -o StrictHostKeyChecking=yes "
+		  "-o ConnectTimeout=%d -o ServerAliveInterval=15 -o LogLevel=ERROR "
+		  "-o ControlMaster=no -o UpdateHostKeys=no%s%s",
+		  pull->order.port, PULL_CONNECT_S, key ? " -i " : "", key ? key : "");
+	/* With the module's configuration, the directory is read-only and served only by the source. */
+	argv_addf(argv, "--rsync-path=" PROTOCOL_RSYNC " --config=%s" PROTOCOL_CONF,
+		  pull->setting->base);
+	ARGV_ADD(argv, "--");
+	argv_addf(argv, "%s::" PROTOCOL_MODULE "/", pull_host(pull, host));
+}
+
+/* Adds the secret from the line "quorate:SECRET" to the environment; other users can read arguments. */
+static int pull_add_secret(struct pull *pull, const char *path, struct fault *fault)
+{
+	static const char user[] = PROTOCOL_USER ":";
+	AUTO_SECRET struct secret file = SECRET_INIT;
+	const int r = secret_read(path, fault, &file);
+
+	if (r) {
+		fault_prefix(fault, "secrets_file: ");
+		return r;
+	}
+	for (char *rest = file.text, *line; (line = strsep(&rest, "\n"));)
+		if (!strncmp(line, user, strlen(user))) {
+			pull->warning = secret_warning(line + strlen(user));
+			argv_addf(&pull->environment, "RSYNC_PASSWORD=%s", line + strlen(user));
+			return pull->environment.error;
+		}
+	return fault_set(fault, FAULT_ARGS, -EINVAL, "secrets_file: %s has no line \"%sSECRET\"",
+			 path, user);
+}
+
+/* Takes the daemon's environment without the variables that affect rsync, and adds the transport's. */
+static int pull_environment(struct pull *pull, struct fault *fault)
+{
+	const struct rsync_config *config = pull->setting->config;
+	char host[PULL_HOST_MAX];
+
+	for (char **e = environ; *e; e++)
+		if (strncmp(*e, "RSYNC_", 6) && strncmp(*e, "LC_", 3) && strncmp(*e, "LANG", 4))
+			ARGV_ADD(&pull->environment, *e);
+	ARGV_ADD(&pull->environment, "LC_ALL=C");
+	if (config->transport == CONFIG_TLS)
+		argv_addf(&pull->environment,
+			  "RSYNC_CONNECT_PROG=exec openssl s_client -quiet -verify_quiet "
+			  "-verify_return_error -noservername -CAfile %s -cert %s -key %s "
+			  "-connect %s:%d %s",
+			  config->tls_ca_file, config->tls_certificate_file, config->tls_key_file,
+			  pull_host(pull, host), pull->order.port,
+			  pull->setting->peer ? pull->setting->peer : "");
+	return config->secrets_file ? pull_add_secret(pull, config->secrets_file, fault) :
+				      pull->environment.error;
+}
+
 static void pull_argv_attributes(const struct rsync_config *config, struct argv *argv)
 {
 	/* Compare nanoseconds, or two edits of the same size within one second would look equal. */
-	argv_add(argv, "--modify-window=-1");
-	argv_add(argv, "-lptD");
+	ARGV_ADD(argv, "--modify-window=-1", "-lptD");
 	/*
 	 * Directory times are not replicated, because excluded local files make them differ from
 	 * the source's.
 	 */
-	argv_add(argv, "--omit-dir-times");
-	if (config->owner) {
-		argv_add(argv, "-go");
-		argv_add(argv, "--numeric-ids");
-	}
+	ARGV_ADD(argv, "--omit-dir-times");
+	if (config->owner)
+		ARGV_ADD(argv, "-go", "--numeric-ids");
 	if (config->acls)
-		argv_add(argv, "--acls");
+		ARGV_ADD(argv, "--acls");
 	if (config->xattrs)
-		argv_add(argv, "--xattrs");
+		ARGV_ADD(argv, "--xattrs");
 	if (config->hard_links) {
-		argv_add(argv, "--hard-links");
+		ARGV_ADD(argv, "--hard-links");
 		/* With hard links, an incremental dry run can stall until rsync's timeout. */
-		argv_add(argv, "--no-inc-recursive");
+		ARGV_ADD(argv, "--no-inc-recursive");
 	}
 }
 
@@ -133,118 +224,82 @@ static void pull_argv_run(const struct pull *pull, struct argv *argv)
 	const struct pull_order *order = &pull->order;
 
 	if (pull->run == PULL_PROBE) {
-		argv_add(argv, "--list-only");
-		argv_add(argv, "--delete-missing-args");
-		argv_add(argv, "--no-implied-dirs");
+		ARGV_ADD(argv, "--list-only", "--delete-missing-args", "--no-implied-dirs");
 		return;
 	}
-	argv_add(argv, "--force");
-	for (const char *const *word = words[order->kind]; *word; word++)
-		argv_add(argv, *word);
+	ARGV_ADD(argv, "--force");
+	argv_add_all(argv, words[order->kind]);
 	if (pull->run == PULL_SIZING || order->kind != PULL_PATHS) {
-		argv_add(argv, "--dry-run");
+		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		argv_add(argv,
+		ARGV_ADD(argv,
 			 order->lane ? "--temp-dir=" CHILD_PLACE : "--temp-dir=" STAGE_TEMPORARY);
 		if (config->partial)
-			argv_add(argv, "--partial-dir=" CHILD_PLACE "/" STAGE_PARTIAL);
+			ARGV_ADD(argv, "--partial-dir=" CHILD_PLACE "/" STAGE_PARTIAL);
 	}
 	if (pull->run == PULL_BY_CONTENT)
-		argv_add(argv, "--checksum");
+		ARGV_ADD(argv, "--checksum");
 	if (pull->run == PULL_BY_TIME && order->kind == PULL_PATHS && order->limit) {
 		argv_addf(argv, "--max-size=%llu", (unsigned long long)order->limit);
-		argv_add(argv, "--info=skip1");
+		ARGV_ADD(argv, "--info=skip1");
 	}
-	argv_add(argv, pull_is_sized(pull) ? "--out-format=" REPORT_FORMAT_SIZED :
+	ARGV_ADD(argv, pull_is_sized(pull) ? "--out-format=" REPORT_FORMAT_SIZED :
 		       config->hard_links  ? "--out-format=" REPORT_FORMAT_LINKED :
 					     "--out-format=" REPORT_FORMAT);
 }
 
-/* Builds the command line, which contains no path that another user can change. The timeout allows for checksumming `bytes` without sending data. */
+/* Builds the command line, which contains no path that another user can change. */
 static int pull_argv(struct pull *pull, uint64_t bytes)
 {
-	const uint64_t timeout = (uint64_t)transport_silent() + bytes / PULL_SLOWEST;
 	const struct setting *setting = pull->setting;
 	struct argv *argv = &pull->argv;
 
 	argv_release(argv);
-	argv_add(argv, PROTOCOL_RSYNC);
-	argv_add(argv, "--one-file-system");
+	ARGV_ADD(argv, PROTOCOL_RSYNC, "--one-file-system");
 	pull_argv_attributes(setting->config, argv);
 	pull_argv_run(pull, argv);
 	/* Two rsync processes share the pipe, and block buffering would mix their lines. */
-	argv_add(argv, "--outbuf=Line");
-	argv_add(argv, "--no-motd");
+	ARGV_ADD(argv, "--outbuf=Line", "--no-motd");
 	if (setting->config->bwlimit)
 		argv_addf(argv, "--bwlimit=%ld", setting->config->bwlimit);
 	/* The source's watcher has filtered the paths of a list; rsync does not filter them. */
 	if (pull->order.kind == PULL_SCAN) {
 		pull_argv_filter(setting->filter, argv);
 	} else {
-		argv_add(argv, "--files-from=-");
-		argv_add(argv, "--from0");
+		ARGV_ADD(argv, "--files-from=-", "--from0");
 	}
-	transport_argv(setting, &pull->order.source, pull->order.port,
-		       timeout < PROTOCOL_SILENT_MAX_S ? (int)timeout : PROTOCOL_SILENT_MAX_S,
-		       argv);
+	pull_argv_source(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	argv_addf(argv, CHILD_PLACE "/%s/",
 		  pull->order.kind != PULL_PATHS ? "." :
 		  pull->order.lane		 ? STAGE_OF_LANE :
 						   STAGE_OF_PASS);
-	return argv_error(argv);
+	return argv->error;
 }
 
 /* rsync's output ------------------------------------------------------------------------------- */
 
-static void pull_note(struct pull *pull, const char *path, enum pull_progress progress)
-{
-	const struct changes *paths = pull->order.paths;
-	const struct change *change = paths ? changes_find(paths, path) : NULL;
-
-	if (change)
-		pull->progress[change - paths->items] = (uint8_t)progress;
-	pull->comparing = pull->comparing || progress == PULL_LOOKS_EQUAL;
-}
-
-static void pull_seen(enum change_kind kind, const char *path, void *data)
+static void pull_seen(const struct report_item *item, void *data)
 {
 	struct pull *pull = data;
-	const struct report *report = &pull->report;
-	const struct pull_item item = {.kind = kind,
-				       .path = path,
-				       .linked_to = report->linked_to,
-				       .moved = report->moved,
-				       .attributes_only = report->attributes_only,
-				       .content_only = report->content_only,
-				       .size = report->size};
+	const struct changes *paths = pull->order.paths;
+	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
 	const bool compare = (pull->order.checksum || pull->order.kind == PULL_COMPARE) &&
-			     pull->run == PULL_BY_TIME && kind == CHANGE_FILE && !item.moved;
+			     pull->run == PULL_BY_TIME && item->kind == CHANGE_FILE &&
+			     !item->moved && !item->skipped;
 
 	if (pull->run == PULL_SIZING) {
-		pull->bytes += item.moved ? item.size : 0;
+		pull->bytes += item->moved ? item->size : 0;
 		return;
 	}
 	/* Any other run deletes only what is in the way in the staging directory. */
-	if (kind != CHANGE_GONE || pull->run == PULL_PROBE)
-		pull_note(pull, path, compare ? PULL_LOOKS_EQUAL : PULL_SETTLED);
+	if (requested && (item->kind != CHANGE_GONE || pull->run == PULL_PROBE))
+		pull->progress[requested - paths->items] = compare ? PULL_LOOKS_EQUAL :
+								     PULL_SETTLED;
+	pull->comparing = pull->comparing || compare;
 	if (pull->ops->seen && pull->run != PULL_PROBE)
-		pull->ops->seen(&item, pull->data);
-}
-
-static void pull_seen_top(void *data)
-{
-	pull_seen(CHANGE_DIRECTORY, "", data);
-}
-
-static void pull_skipped(const char *path, void *data)
-{
-	struct pull *pull = data;
-
-	pull_note(pull, path, PULL_SETTLED);
-	if (pull->ops->skipped)
-		pull->ops->skipped(path, pull->data);
+		pull->ops->seen(item, pull->data);
 }
 
 static void pull_output(bool errors, const char *bytes, size_t length, void *data)
@@ -261,8 +316,6 @@ static void pull_begin_report(struct pull *pull)
 {
 	report_release(&pull->report);
 	report_init(&pull->report, pull_seen, pull);
-	pull->report.top = pull_seen_top;
-	pull->report.skipped = pull_skipped;
 	pull->report.sized = pull_is_sized(pull);
 }
 
@@ -329,7 +382,10 @@ static uint64_t pull_request_portion(struct pull *pull)
 		if (entry_open(top, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
 			pull->progress[pull->next] = PULL_SETTLED;
 		} else if (pull->order.limit && e.st.stx_size > pull->order.limit) {
-			pull_skipped(path, pull);
+			pull_seen(&(struct report_item){.kind = CHANGE_FILE,
+							.path = path,
+							.skipped = true},
+				  pull);
 		} else if (bytes && bytes + e.st.stx_size > PULL_PORTION) {
 			break;
 		} else {
@@ -400,9 +456,8 @@ static void pull_finish(struct pull *pull)
 	struct pull_result result = {.outcome = pull->outcome,
 				     .files = pull->report.files,
 				     .created = pull->report.created};
-	const char *doubt =
-		result.outcome == OUTCOME_AUTH ? transport_doubt(pull->setting->config) : NULL;
-	const char *cause = doubt ? doubt : pull->report.error;
+	const char *cause = result.outcome == OUTCOME_AUTH && pull->warning ? pull->warning :
+									      pull->report.error;
 
 	if (result.outcome != OUTCOME_DONE)
 		(void)snprintf(result.reason, sizeof(result.reason), "%s%s%s",
@@ -533,8 +588,7 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 	if (!pull->progress || buf_error(&pull->input) ||
 	    pull_argv(pull, stages && !order->limit && !order->size ? PULL_ANY_SIZE : order->size))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	return transport_environment(setting, &order->source, order->port, &pull->environment,
-				     fault);
+	return pull_environment(pull, fault);
 }
 
 int pull_start(const struct setting *setting, const struct pull_order *order,

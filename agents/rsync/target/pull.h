@@ -14,8 +14,7 @@
 #include <stdint.h>
 
 #include "base/inet.h"
-#include "rsync/process/outcome.h"
-#include "rsync/state/changes.h"
+#include "rsync/process/report.h"
 
 struct argv;
 struct fault;
@@ -40,7 +39,7 @@ struct pull_order {
 	bool checksum;	  /* PULL_PATHS: compare by checksum if size and time are equal */
 	const struct changes *paths; /* the list; borrowed until done() */
 	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
-	uint64_t limit;		     /* larger files are passed to skipped(); 0: no limit */
+	uint64_t limit;		     /* larger files are skipped; 0: no limit */
 	const char *lane;	     /* as for stage_open() */
 	uint64_t size; /* if `paths` contains a single file: its size, or 0 if unknown */
 };
@@ -52,21 +51,10 @@ struct pull_result {
 	char reason[256]; /* the error, or "" */
 };
 
-struct pull_item {
-	enum change_kind kind;
-	const char *path;      /* "": the top directory */
-	const char *linked_to; /* this and the following fields are as in struct report */
-	bool moved, attributes_only, content_only;
-	uint64_t size; /* only for PULL_MEASURE */
-};
-
 /* Only done() is required. */
 struct pull_ops {
-	/* Called for each path that rsync lists. */
-	void (*seen)(const struct pull_item *item, void *data);
-
-	/* Called for a file that exceeds pull_order.limit and may differ. */
-	void (*skipped)(const char *path, void *data);
+	/* Called for each path that rsync lists, or skips because of pull_order.limit. */
+	void (*seen)(const struct report_item *item, void *data);
 
 	/*
 	 * Called at the end of a pull whose outcome is OUTCOME_PARTIAL or OUTCOME_SPACE, for

@@ -145,12 +145,8 @@ int snapshot_path(const char *directory, const char *name, struct buf *path)
 
 static void snapshot_remove_argv(const char *name, struct argv *argv)
 {
-	if (!argv->count) {
-		argv_add(argv, "/bin/rm");
-		argv_add(argv, "-rf");
-		argv_add(argv, "--one-file-system");
-		argv_add(argv, "--");
-	}
+	if (!argv->count)
+		ARGV_ADD(argv, "/bin/rm", "-rf", "--one-file-system", "--");
 	argv_addf(argv, "./%s", name);
 }
 
@@ -207,7 +203,7 @@ int snapshot_prune_argv(const char *directory, long keep, struct argv *argv)
 		snapshot_remove_argv(s.entries[i]->d_name, argv);
 		surplus--;
 	}
-	return argv_error(argv);
+	return argv->error;
 }
 
 int snapshot_roll_back(const char *directory, struct fault *fault)

@@ -313,7 +313,7 @@ static const struct transfer_item *transfer_item(const struct transfer *t, const
 	return c ? &t->items[c - t->wanted.items] : &none;
 }
 
-void transfer_listed(struct transfer *t, const struct pull_item *item)
+void transfer_listed(struct transfer *t, const struct report_item *item)
 {
 	const struct change *wanted = changes_find(&t->wanted, item->path);
 
@@ -322,6 +322,8 @@ void transfer_listed(struct transfer *t, const struct pull_item *item)
 		return;
 	t->top_listed = t->top_listed || !*item->path;
 	changes_add(&t->listed, item->kind, item->path);
+	if (item->skipped)
+		changes_add(&t->skipped, item->kind, item->path);
 	if (item->attributes_only)
 		changes_add(&t->updated, item->kind, item->path);
 	if (wanted && item->moved)

@@ -23,7 +23,7 @@
 
 struct install;
 struct pass_order;
-struct pull_item;
+struct report_item;
 struct setting;
 
 struct rename_origin {
@@ -105,7 +105,7 @@ bool transfer_install_step(struct transfer *transfer); /* after each pull */
 bool transfer_confirm_step(struct transfer *transfer); /* after the last pull */
 
 /* Record what the pull of a portion reports; see struct pull_ops. */
-void transfer_listed(struct transfer *transfer, const struct pull_item *item);
+void transfer_listed(struct transfer *transfer, const struct report_item *item);
 void transfer_failed(struct transfer *transfer, const struct change *change);
 
 /* Returns the deleted local file that a skipped path was probably renamed from, or NULL. */
