@@ -16,6 +16,7 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
+#include "base/log.h"
 #include "daemon/loop.h"
 #include "ocf/record.h"
 #include "rsync/config.h"
@@ -35,6 +36,7 @@ struct here {
 	struct rsync_config *config;
 	struct filter filter;
 	struct setting setting;
+	struct log log;
 	struct history history;
 	struct target *target;
 	uint64_t sequence;
@@ -131,6 +133,8 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->setting.config = here->config;
 	here->setting.filter = &here->filter;
 	here->setting.history = &here->history;
+	log_init(&here->log, "rsync-target", NULL);
+	here->setting.log = &here->log;
 	here->setting.base = getenv("BASE");
 	return r;
 }

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "rsync/target/recent_deletions.h"
+#include "rsync/state/history.h"
 
 static void test_the_minute(void **state)
 {
@@ -34,7 +34,7 @@ static void test_a_trickle(void **state)
 	for (long long now = 7; now < 1000; now++) {
 		recent_deletions_add(&recent_deletions, now, 2);
 		assert_int_equal(recent_deletions_sum(&recent_deletions, now),
-				 2 * (now - 6 < RECENT_DELETIONS_S ? now - 6 : RECENT_DELETIONS_S));
+				 2 * (now - 6 < HISTORY_RECENT_S ? now - 6 : HISTORY_RECENT_S));
 	}
 }
 

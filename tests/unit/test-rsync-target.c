@@ -20,6 +20,7 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trash.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
@@ -87,6 +88,10 @@ void pull_kill(struct pull **pull)
 bool hooks_due(const struct hooks *hooks)
 {
 	return false;
+}
+
+void trash_close(struct trash *trash)
+{
 }
 
 /* Captures the target's first two timers. */

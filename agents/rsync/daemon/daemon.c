@@ -201,7 +201,7 @@ static void daemon_tick(void *data)
 	own_directory_protect(d->instance.config->directory);
 	survey_maintain(&d->instance.survey);
 	trash_maintain(&d->instance.setting);
-	history_find_conflicts(&d->copy.history, d->instance.config);
+	conflicts_find_newest(d->instance.config, d->copy.history.copies);
 }
 
 static void daemon_passed(void *data)

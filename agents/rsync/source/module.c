@@ -209,7 +209,7 @@ static void module_follow_secrets(struct module *m)
 	    (now.st_ino == seen->st_ino && now.st_ctim.tv_sec == seen->st_ctim.tv_sec &&
 	     now.st_ctim.tv_nsec == seen->st_ctim.tv_nsec))
 		return;
-	if (module_write_confs(m, &fault) && m->setting->log)
+	if (module_write_confs(m, &fault))
 		log_line(m->setting->log, LOG_WARNING, "cannot load the changed secrets_file: %s",
 			 fault.reason);
 }
@@ -335,7 +335,7 @@ static void module_probe(struct module *m)
 		return;
 	}
 	(void)snprintf(directory, sizeof(directory), "/proc/%d/cwd", (int)server);
-	if (!nosymfollow_holds(directory) && m->setting->log)
+	if (!nosymfollow_holds(directory))
 		log_line(
 			m->setting->log, LOG_INFO,
 			"the server can follow symbolic links within the directory; preventing that needs Linux 5.14, CAP_SYS_ADMIN and a shared root mount");

@@ -27,19 +27,19 @@ void history_note_arrival(struct history *history, const char *path)
 {
 	const long long now = history_now();
 
-	path_times_set(&history->arrivals, path, now, now - HISTORY_ARRIVAL_S);
+	path_times_set(&history->arrivals, path, now, now - HISTORY_RECENT_S);
 }
 
 bool history_is_arrival(const struct history *history, const char *path)
 {
 	const int64_t came = path_times_get(&history->arrivals, path);
 
-	return came && came >= history_now() - HISTORY_ARRIVAL_S;
+	return came && came >= history_now() - HISTORY_RECENT_S;
 }
 
 size_t history_count_arrivals(const struct history *history)
 {
-	return path_times_count(&history->arrivals, history_now() - HISTORY_ARRIVAL_S);
+	return path_times_count(&history->arrivals, history_now() - HISTORY_RECENT_S);
 }
 
 size_t history_shrinks(struct history *history, size_t before, size_t after)
@@ -58,7 +58,23 @@ size_t history_shrinks(struct history *history, size_t before, size_t after)
 	return reference > after ? reference - after : 0;
 }
 
-void history_find_conflicts(struct history *history, const struct rsync_config *config)
+void recent_deletions_add(struct recent_deletions *r, long long now, size_t count)
 {
-	conflicts_find_newest(config, history->copies);
+	const long long from = r->last > now - HISTORY_RECENT_S ? r->last : now - HISTORY_RECENT_S;
+
+	for (long long s = from + 1; s <= now; s++)
+		r->count[s % HISTORY_RECENT_S] = 0;
+	r->last = now;
+	r->count[now % HISTORY_RECENT_S] += count;
+}
+
+size_t recent_deletions_sum(const struct recent_deletions *r, long long now)
+{
+	const long long over =
+		now - HISTORY_RECENT_S; /* this second and earlier ones have expired */
+	size_t sum = 0;
+
+	for (long long s = r->last; s >= 0 && s > over && s > r->last - HISTORY_RECENT_S; s--)
+		sum += r->count[s % HISTORY_RECENT_S];
+	return sum;
 }

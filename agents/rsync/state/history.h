@@ -16,7 +16,7 @@
 #include "rsync/state/path_times.h"
 #include "rsync/state/trash.h"
 
-#define HISTORY_ARRIVAL_S 60 /* same time window as in rsync/target/recent_deletions.h */
+#define HISTORY_RECENT_S 60 /* the deletion guard's time window */
 /* time allowed for a deployment to refill the directory that it has emptied */
 #define HISTORY_REPLACED_S 600
 
@@ -55,5 +55,14 @@ size_t history_count_arrivals(const struct history *history);
  */
 size_t history_shrinks(struct history *history, size_t before, size_t after);
 
-/* Updates `copies` from the conflict store. */
-void history_find_conflicts(struct history *history, const struct rsync_config *config);
+/* Counts the deletions of the last minute. max_delete limits their sum, across all passes. */
+struct recent_deletions {
+	size_t count[HISTORY_RECENT_S]; /* a ring buffer with one count per second */
+	long long last;			/* the newest second that has a count */
+};
+
+#define RECENT_DELETIONS_INIT ((struct recent_deletions){.last = 0})
+
+/* Times are seconds of a monotonic clock. */
+void recent_deletions_add(struct recent_deletions *recent, long long now, size_t count);
+size_t recent_deletions_sum(const struct recent_deletions *recent, long long now);

@@ -21,7 +21,7 @@ struct setting {
 	const struct receipts_basis *basis; /* may be NULL */
 	const struct lineage *lineage;	    /* the history of the local copy */
 	struct survey *survey;		    /* may be NULL */
-	const struct log *log;		    /* used to log saved conflicts; may be NULL */
+	const struct log *log;
 	/*
 	 * The openssl option that verifies the source's certificate, or NULL
 	 * (rsync/daemon/certificate.h).

@@ -50,7 +50,7 @@ static void survey_report(const struct survey *s, struct buf *result, struct buf
 {
 	if (text->length)
 		line_clean(text->data);
-	if (text->length && strcmp(text->data, result->data) != 0 && s->setting->log)
+	if (text->length && strcmp(text->data, result->data) != 0)
 		log_line(s->setting->log, LOG_WARNING, "%s", text->data);
 	buf_clear(result);
 	buf_adds(result, text->data);

@@ -287,7 +287,7 @@ static void trash_log_yielded(const struct setting *setting, uint64_t count)
 {
 	struct trash *t = &setting->history->trash;
 
-	if (!count || !setting->log || llabs(time(NULL) - t->warned) < TRASH_WARNING_S)
+	if (!count || llabs(time(NULL) - t->warned) < TRASH_WARNING_S)
 		return;
 	t->warned = time(NULL);
 	log_line(setting->log, LOG_WARNING,

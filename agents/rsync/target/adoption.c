@@ -11,7 +11,7 @@
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/install.h"
-#include "rsync/target/pass_order.h"
+#include "rsync/target/pass.h"
 
 /*
  * Returns the time before which all files were replicated, for a directory last managed by a

@@ -13,24 +13,13 @@
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
 #include "rsync/target/install.h"
-#include "rsync/target/pass_order.h"
+#include "rsync/target/pass.h"
 
 /* minimum number of paths in a directory that counts as a deployed release */
 #define DELETIONS_RELEASE 10
 #define DELETIONS_SAMPLE 64 /* files of an old release that are looked up in a newer one */
 #define DELETIONS_SIBLINGS 256
 #define DELETIONS_FEW 10 /* up to this many paths do not count as a mass deletion */
-
-void deletions_init(struct deletions *d, struct install *install, const struct pass_order *order,
-		    const struct changes *roots, const struct changes *moved)
-{
-	*d = (struct deletions){.install = install,
-				.order = order,
-				.roots = roots,
-				.moved = moved,
-				.classes = BUF_INIT,
-				.walk = WALK_INIT};
-}
 
 void deletions_release(struct deletions *d)
 {

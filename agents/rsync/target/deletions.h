@@ -30,6 +30,7 @@ enum deletion_class {
 	DELETION_HELD,	 /* waits for the administrator */
 };
 
+/* The caller sets the first five fields, which are borrowed, and initializes `classes` and `walk`. */
 struct deletions {
 	struct install *install;
 	const struct pass_order *order;
@@ -60,10 +61,6 @@ struct deletions {
 	size_t files, renamed;
 };
 
-/* All arguments are borrowed. */
-void deletions_init(struct deletions *deletions, struct install *install,
-		    const struct pass_order *order, const struct changes *roots,
-		    const struct changes *moved);
 void deletions_release(struct deletions *deletions);
 
 /*

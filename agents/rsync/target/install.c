@@ -10,17 +10,17 @@
 #include <sys/xattr.h>
 
 #include "base/log.h"
+#include "base/num.h"
 #include "base/owned_dir.h"
-#include "rsync/config.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/history.h"
+#include "rsync/state/own_directory.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 #include "rsync/target/hooks.h"
-#include "rsync/target/stage.h"
 
 #define INSTALL_DISPLACED STAGE_TEMPORARY "/displaced"
 #define INSTALL_LOGGED 20 /* conflicts that are logged by name in one pass */
@@ -46,6 +46,92 @@ struct install_xattrs {
 	char names[XATTR_LIST_MAX];
 	char wanted[XATTR_SIZE_MAX], present[XATTR_SIZE_MAX];
 };
+
+/* An empty directory that holds the space for STAGE_TEMPORARY, so that a full disk can be cleaned. */
+#define STAGE_SPARE "../spare"
+#define STAGE_LEFTOVERS "leftovers"
+
+static void stage_clear(int stage)
+{
+	AUTO_WALK struct walk walk = WALK_INIT;
+
+	walk_start(&walk, stage, "", NULL);
+	while (walk_next(&walk) && !owned_dir_remove(stage, walk.entry.name))
+		walk.descend = false;
+	(void)mkdirat(stage, STAGE_SPARE, 0700);
+}
+
+/* Removes a staging directory. What cannot be removed is set aside, and tried again each time. */
+static int stage_remove(int parent, const char *name)
+{
+	AUTO_CLOSE int aside = -1;
+	char number[24];
+	struct stat st;
+	int r;
+
+	(void)owned_dir_remove(parent, STAGE_LEFTOVERS);
+	r = owned_dir_remove(parent, name);
+	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
+	    owned_dir_make(parent, STAGE_LEFTOVERS, &aside))
+		return r;
+	return renameat(parent, name, aside, num_text(st.st_ino, number)) < 0 ? r : 0;
+}
+
+/*
+ * Opens and empties the staging directory of a large-file lane or, if `lane` is NULL, the one that
+ * passes use. Returns 0, or -errno with the fault set.
+ */
+static int stage_open(const char *directory, const char *lane, int *ret_stage, struct fault *fault)
+{
+	const char *name = lane ? STAGE_OF_LANE : STAGE_OF_PASS;
+	AUTO_CLOSE int own = -1, parent = -1, partial = -1;
+	int r = own_directory_make(directory, &own, fault);
+
+	if (r)
+		return r;
+	r = own_directory_enter(own, lane ? lane : ".", &parent);
+	if (!r && lane) /* removes the temporary file of a killed rsync */
+		r = owned_dir_sweep(parent);
+	if (!r)
+		r = own_directory_enter(parent, STAGE_PARTIAL, &partial);
+	/* rsync addresses the stage by path. No other user can have a new directory open. */
+	if (!r)
+		r = stage_remove(parent, name);
+	if (!r)
+		r = owned_dir_make(parent, name, ret_stage);
+	if (!r && mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0) {
+		(void)unlinkat(*ret_stage, STAGE_SPARE, AT_REMOVEDIR);
+		r = mkdirat(*ret_stage, STAGE_TEMPORARY, 0700) < 0 ? -errno : 0;
+	}
+	return r ? own_directory_blame(directory, lane ? lane : STAGE_OF_PASS, r, fault) : 0;
+}
+
+struct stage_seed stage_seed(const struct install *in, const struct entry *basis, const char *path)
+{
+	AUTO_ENTRY struct entry staged = ENTRY_INIT;
+
+	if (entry_open_with_parents(in->stage, path, in->top, &staged) != -ENOENT ||
+	    linkat(basis->parent, basis->name, staged.parent, staged.name, 0) < 0)
+		return (struct stage_seed){.inode = 0};
+	/*
+	 * If a program has just replaced the file, the link must not be mistaken for a file that
+	 * rsync delivered.
+	 */
+	if (entry_stat(&staged) || !entry_same_inode(basis, &staged)) {
+		(void)unlinkat(staged.parent, staged.name, 0);
+		return (struct stage_seed){.inode = 0};
+	}
+	return (struct stage_seed){.inode = basis->st.stx_ino,
+				   .size = basis->st.stx_size,
+				   .modified = entry_time(basis->st.stx_mtime),
+				   .received = receipts_has(in->receipts, basis)};
+}
+
+bool stage_is_intact(const struct stage_seed *seed, const struct entry *staged)
+{
+	return seed->inode == staged->st.stx_ino && seed->size == staged->st.stx_size &&
+	       seed->modified == entry_time(staged->st.stx_mtime);
+}
 
 int install_fail(struct install *in, const char *operation, const char *path, int error)
 {
@@ -91,16 +177,16 @@ void install_close(struct install *in)
 
 	if (!setting)
 		return;
-	if (in->saved > INSTALL_LOGGED && setting->log)
+	if (in->saved > INSTALL_LOGGED)
 		log_line(setting->log, LOG_WARNING,
 			 "saved %zu more local files as conflicts; see quorate-rsync conflicts",
 			 in->saved - INSTALL_LOGGED);
-	if (in->store >= 0 && setting->history)
-		history_find_conflicts(setting->history, setting->config);
+	if (in->store >= 0)
+		conflicts_find_newest(setting->config, setting->history->copies);
 	if (in->trash >= 0)
 		trash_maintain(setting);
 	if (in->stage >= 0)
-		(void)stage_clear(in->stage);
+		stage_clear(in->stage);
 	attr_close(&in->top);
 	attr_close(&in->stage);
 	attr_close(&in->receipts);
@@ -116,25 +202,18 @@ static const struct conflicts_set *install_set(struct install *in)
 	return &in->set;
 }
 
-static int install_open_store(struct install *in)
-{
-	const int r = in->store >= 0 ? 0 :
-				       conflicts_open(in->setting->config, &in->store,
-						      in->error ? NULL : &in->fault);
-
-	if (!in->error)
-		in->error = r;
-	return r;
-}
-
 /* Returns 0, -ENOBUFS if the quota is used up, or another -errno. */
 static int install_save(struct install *in, const struct entry *e, enum install_quota quota)
 {
 	const uint64_t limit = ((uint64_t)in->setting->config->conflict_limit << 20) * quota;
-	int r = install_open_store(in);
+	int r = in->store >= 0 ? 0 :
+				 conflicts_open(in->setting->config, &in->store,
+						in->error ? NULL : &in->fault);
 
-	if (r)
+	if (r) {
+		in->error = in->error ? in->error : r;
 		return r;
+	}
 	if (in->usage == UINT64_MAX)
 		in->usage = conflicts_usage(in->store);
 	if (limit && !in->unlimited && in->usage >= limit)
@@ -143,18 +222,12 @@ static int install_save(struct install *in, const struct entry *e, enum install_
 	if (r <= 0)
 		return r;
 	in->usage += conflicts_cost(e);
-	if (in->saved++ < INSTALL_LOGGED && in->setting->log)
+	if (in->saved++ < INSTALL_LOGGED)
 		log_line(
 			in->setting->log, LOG_WARNING,
 			"saved %s as a conflict: the source does not have this version; see quorate-rsync conflicts",
 			e->path);
 	return 0;
-}
-
-/* Returns whether the entry is an unmodified copy from a source, and therefore not a conflict. */
-static bool install_is_copy(const struct install *in, const struct entry *e)
-{
-	return receipts_has(in->receipts, e);
 }
 
 static bool install_has_content(const struct entry *e)
@@ -172,7 +245,7 @@ static int install_secure(struct install *in, const struct entry *e, const struc
 	bool differs;
 	int r;
 
-	if (!install_has_content(e) || install_is_copy(in, e))
+	if (!install_has_content(e) || receipts_has(in->receipts, e))
 		return 0;
 	differs = !successor || !entry_same_content(e, successor);
 	r = differs ? install_save(in, e, quota) : 0;
@@ -548,11 +621,9 @@ int install_remove(struct install *in, const char *path, bool renamed)
 	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY ||
 	    S_ISSOCK(live.st.stx_mode))
 		return 0;
-	if (!r && entry_is_directory(&live)) {
-		r = install_remove_directory(in, &live);
-	} else if (!r) {
-		r = install_remove_file(in, &live, renamed);
-	}
+	if (!r)
+		r = entry_is_directory(&live) ? install_remove_directory(in, &live) :
+						install_remove_file(in, &live, renamed);
 	in->left += r == -ENOBUFS;
 	if (r == -ENOBUFS || r == -ENOTEMPTY || (r == -ENOENT && entry_stat(&live) == -ENOENT))
 		return 0;

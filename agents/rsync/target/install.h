@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The installer: the only code that overwrites or deletes anything in a target's directory. rsync
- * writes to a staging directory (rsync/target/stage.h), from which entries are moved into place.
+ * writes to a staging directory in .quorate, from which entries are moved into place.
  *
- * It enforces three invariants:
+ * Before a transfer the stage is seeded with hard links to the current versions of the requested files.
+ * rsync uses a seed as the basis of its delta transfer and replaces the link if the content differs.
+ * It never writes into a seed, but does update its attributes, which thereby take effect in place.
+ *
+ * The installer enforces three invariants:
  *
  *  - The last name of a file or symbolic link is never removed before the trash
  *    (rsync/state/trash.h) or the conflict store has one.
@@ -23,11 +27,24 @@
 #include <stdint.h>
 
 #include "base/fault.h"
+#include "rsync/config.h"
 #include "rsync/state/conflicts.h"
+
+#define STAGE_OF_PASS "tmp"
+#define STAGE_OF_LANE "stage"	/* in the directory of a lane (rsync/target/disk.h) */
+#define STAGE_PARTIAL "partial" /* interrupted transfers, next to the stage */
+/* rsync's temporary directory in the stage; no replicated path has this name */
+#define STAGE_TEMPORARY CONFIG_OWN_DIRECTORY
 
 struct entry;
 struct setting;
-struct stage_seed;
+
+struct stage_seed {
+	uint64_t inode; /* 0: not seeded */
+	uint64_t size;
+	int64_t modified;
+	bool received; /* the file had a receipt when it was linked */
+};
 
 struct install {
 	const struct setting *setting; /* NULL while the installer is closed */
@@ -47,7 +64,7 @@ struct install {
 	struct fault fault;
 };
 
-/* Opens the installer; `lane` is as for stage_open(). Returns 0, or -errno with the fault set. */
+/* Opens the installer; `lane` names a large-file lane, or is NULL. Returns 0, or -errno with the fault set. */
 int install_open(struct install *install, const struct setting *setting, const char *directory,
 		 const char *lane, uint64_t generation, struct fault *fault);
 void install_close(struct install *install); /* empties the staging directory */
@@ -65,7 +82,7 @@ int install_entry(struct install *install, const char *path);
 int install_remove(struct install *install, const char *path, bool renamed);
 
 /*
- * Records that rsync has found the existing file (the seed, rsync/target/stage.h) equal to the
+ * Records that rsync has found the existing file (the seed) equal to the
  * source's. `updated` is set if rsync has changed the file's attributes.
  */
 void install_keep_seed(struct install *install, const struct stage_seed *seed,
@@ -90,3 +107,16 @@ int install_copy_attributes(const struct rsync_config *config, int from, int to)
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
 int install_fail(struct install *install, const char *operation, const char *path, int error);
+
+/*
+ * Hard-links the existing file `basis` to `path` in the staging directory. A failure only means
+ * that the whole file is sent.
+ */
+struct stage_seed stage_seed(const struct install *install, const struct entry *basis,
+			     const char *path);
+
+/*
+ * Returns whether the staged entry is still the seed, and no program has written to it. Only rsync
+ * may have changed its attributes.
+ */
+bool stage_is_intact(const struct stage_seed *seed, const struct entry *staged);

@@ -11,6 +11,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/hash.h"
+#include "base/log.h"
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
@@ -23,11 +24,9 @@
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/adoption.h"
-#include "rsync/target/large_files.h"
-#include "rsync/target/cutover.h"
-#include "rsync/target/deletions.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/install.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/snapshot.h"
 #include "rsync/target/transfer.h"
@@ -84,8 +83,6 @@ struct pass {
 	struct install install;
 	struct adoption adoption;
 	struct transfer transfer;
-	struct deletions deletions;
-	struct cutover cutover;
 	struct snapshot_walk snapshot;
 	struct argv prune; /* the command that removes old snapshots */
 	size_t rescued;	   /* index in `prune` of the next old snapshot to search for local files */
@@ -94,7 +91,6 @@ struct pass {
 	struct child *child;
 	struct loop_timer timer, finish;
 	size_t named;
-	long long started; /* when the pass started, from deadline_now() */
 	struct pass_result result;
 };
 
@@ -429,7 +425,7 @@ static enum pass_step pass_clear(struct pass *p)
 	AUTO_ARGV struct argv argv = ARGV_INIT;
 
 	install_close(&p->install);
-	snapshot_clear_argv(&argv);
+	snapshot_remove_argv(SNAPSHOT_NEW, &argv);
 	pass_remove(p, &argv);
 	return p->copied ? PASS_END : PASS_COPY;
 }
@@ -598,16 +594,8 @@ static enum pass_step pass_confirm(struct pass *p)
 		(void)install_fail(&p->install, "install", p->order.paths->items[0].path, -EAGAIN);
 	if (p->order.lane.name || (p->copied && !pass_may_flip(p)))
 		return PASS_END;
-	p->deletions.count_local = p->adopts && !p->order.conflicts;
+	p->transfer.deletions.count_local = p->adopts && !p->order.conflicts;
 	return transfer_confirm_step(&p->transfer) ? PASS_CONFIRM : PASS_GUARD;
-}
-
-static void pass_init_changes(struct pass *p)
-{
-	transfer_init(&p->transfer, &p->install, &p->order,
-		      p->order.full ? &p->differences : p->order.paths);
-	deletions_init(&p->deletions, &p->install, &p->order, &p->transfer.gone,
-		       &p->transfer.moved);
 }
 
 /*
@@ -617,14 +605,15 @@ static void pass_init_changes(struct pass *p)
 static enum pass_step pass_become_full(struct pass *p)
 {
 	struct fault fault = FAULT_INIT;
+	const long long started = p->transfer.started;
 	struct changes moved = CHANGES_INIT(0);
 
 	changes_move(&moved, &p->transfer.moved);
 	p->result.brought += p->transfer.brought;
 	p->order.full = true;
-	deletions_release(&p->deletions);
 	transfer_release(&p->transfer);
-	pass_init_changes(p);
+	transfer_init(&p->transfer, p->setting, &p->install, &p->order, &p->differences);
+	p->transfer.started = started;
 	changes_move(&p->transfer.moved, &moved);
 	if (pass_open_install(p, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
@@ -633,21 +622,21 @@ static enum pass_step pass_become_full(struct pass *p)
 
 static enum pass_step pass_guard(struct pass *p)
 {
-	if (deletions_expand_step(&p->deletions))
+	if (deletions_expand_step(&p->transfer.deletions))
 		return PASS_GUARD;
 	if (p->order.full)
-		deletions_judge_full(&p->deletions, p->here, (size_t)p->result.files);
-	else if (!deletions_judge_batch(&p->deletions))
+		deletions_judge_full(&p->transfer.deletions, p->here, (size_t)p->result.files);
+	else if (!deletions_judge_batch(&p->transfer.deletions))
 		return pass_become_full(p);
-	p->result.losses = p->deletions.losses;
-	p->result.pruned = p->deletions.pruned;
-	cutover_start(&p->cutover, p->into.data, &p->transfer, &p->deletions, p->started);
+	p->result.losses = p->transfer.deletions.losses;
+	p->result.pruned = p->transfer.deletions.pruned;
+	transfer_start_cutover(&p->transfer, p->into.data);
 	return PASS_CUTOVER;
 }
 
 static enum pass_step pass_cutover(struct pass *p)
 {
-	return cutover_step(&p->cutover) ? PASS_CUTOVER : PASS_FLIP;
+	return transfer_cutover_step(&p->transfer) ? PASS_CUTOVER : PASS_FLIP;
 }
 
 /* Control -------------------------------------------------------------------------------------- */
@@ -694,8 +683,6 @@ static void pass_free(struct pass **pass)
 	loop_timer_clear(&p->timer);
 	loop_timer_clear(&p->finish);
 	snapshot_walk_release(&p->snapshot);
-	cutover_release(&p->cutover);
-	deletions_release(&p->deletions);
 	transfer_release(&p->transfer);
 	walk_release(&p->adoption.walk);
 	install_close(&p->install);
@@ -724,16 +711,27 @@ static void pass_queue_large_files(const struct pass *p)
 	}
 }
 
+static void pass_report_hidden(const struct pass *p)
+{
+	if (p->transfer.hidden && !p->setting->history->hidden)
+		log_line(
+			p->setting->log, LOG_WARNING,
+			"%zu paths of the source are not replicated because a mount covers them on this node; exclude the mount point or unmount it",
+			p->transfer.hidden);
+	p->setting->history->hidden = p->transfer.hidden;
+}
+
 static void pass_report_held(struct pass *p)
 {
 	struct pass_result *result = &p->result;
 
 	if (!outcome_is_usable(result->outcome))
 		return;
-	result->withheld = p->deletions.withheld + p->install.left;
+	result->withheld = p->transfer.deletions.withheld + p->install.left;
 	result->held = result->withheld != 0;
-	if (p->deletions.withheld)
-		(void)snprintf(result->hold, sizeof(result->hold), "%s", p->deletions.reason);
+	if (p->transfer.deletions.withheld)
+		(void)snprintf(result->hold, sizeof(result->hold), "%s",
+			       p->transfer.deletions.reason);
 	else if (p->install.left)
 		(void)snprintf(
 			result->hold, sizeof(result->hold),
@@ -776,7 +774,7 @@ static void pass_finish(void *data)
 		pass_note(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
 	pass_note_install(p);
 	if (p->order.full && result->outcome == OUTCOME_DONE)
-		transfer_report_hidden(&p->transfer, p->setting);
+		pass_report_hidden(p);
 	install_close(&p->install); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_SPACE || result->outcome == OUTCOME_PARTIAL ||
@@ -790,8 +788,8 @@ static void pass_finish(void *data)
 	result->brought += p->transfer.brought;
 	result->repaired = p->transfer.repaired;
 	result->deleted = p->install.deleted;
-	result->deferred = &p->cutover.deferred;
-	result->in_grace = p->cutover.in_grace;
+	result->deferred = &p->transfer.deferred;
+	result->in_grace = p->transfer.in_grace;
 	p->done(result, p->data);
 }
 
@@ -824,9 +822,9 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 			   .data = data,
 			   .step = order->full ? PASS_SCAN : PASS_SELECT,
 			   .into = BUF_INIT,
-			   .snapshot = SNAPSHOT_WALK_INIT,
-			   .started = deadline_now()};
-	pass_init_changes(p);
+			   .snapshot = SNAPSHOT_WALK_INIT};
+	transfer_init(&p->transfer, setting, &p->install, &p->order,
+		      order->full ? &p->differences : order->paths);
 	loop_timer_init(&p->timer, setting->loop, pass_run, p);
 	loop_timer_init(&p->finish, setting->loop, pass_finish, p);
 	r = pass_prepare(p, fault);

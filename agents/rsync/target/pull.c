@@ -29,7 +29,7 @@
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/disk.h"
-#include "rsync/target/stage.h"
+#include "rsync/target/install.h"
 
 #define PULL_LIST_BLOCK 2048	    /* rsync reads its list in blocks of this size */
 #define PULL_SLOWEST (2ULL << 20)   /* lowest assumed disk speed, in bytes per second */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A pull fetches or compares content from the source, with one or more rsync runs that do not block the
- * event loop. It writes only to a staging directory (rsync/target/stage.h).
+ * event loop. It writes only to a staging directory (rsync/target/install.h).
  *
  * A pull by content first handles the files that differ in size or time, and then compares the others by
  * checksum. It does so in portions, because rsync checksums a whole list before it sends anything, and the
@@ -40,7 +40,7 @@ struct pull_order {
 	const struct changes *paths; /* the list; borrowed until done() */
 	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
 	uint64_t limit;		     /* larger files are skipped; 0: no limit */
-	const char *lane;	     /* as for stage_open() */
+	const char *lane;	     /* as for install_open() */
 	uint64_t size; /* if `paths` contains a single file: its size, or 0 if unknown */
 };
 

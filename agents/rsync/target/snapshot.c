@@ -25,8 +25,7 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/install.h"
 
-#define SNAPSHOT_DIGITS                                                                            \
-	9 /* "000000012.000000047": generation and number, so that names sort by age */
+#define SNAPSHOT_DIGITS 9 /* of the generation and the number, so that names sort by age */
 #define SNAPSHOT_NAME_MAX 64
 
 struct snapshots {
@@ -57,11 +56,6 @@ static int snapshot_is_one(const struct dirent *entry)
 	       !name[strspn(name, "0123456789.")];
 }
 
-static int snapshot_order(const struct dirent **a, const struct dirent **b)
-{
-	return strcmp((*a)->d_name, (*b)->d_name);
-}
-
 int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
@@ -81,7 +75,7 @@ static int snapshot_open(const char *directory, struct snapshots *s, struct faul
 	if (r)
 		return r;
 	s->link = strrchr(directory, '/') + 1;
-	s->count = scandirat(s->store, ".", &s->entries, snapshot_is_one, snapshot_order);
+	s->count = scandirat(s->store, ".", &s->entries, snapshot_is_one, alphasort);
 	if (s->count < 0)
 		return fault_set(fault, FAULT_GENERIC, -errno,
 				 "cannot list the snapshots of %s: %s", directory, strerror(errno));
@@ -143,16 +137,11 @@ int snapshot_path(const char *directory, const char *name, struct buf *path)
 	return buf_error(path);
 }
 
-static void snapshot_remove_argv(const char *name, struct argv *argv)
+void snapshot_remove_argv(const char *name, struct argv *argv)
 {
 	if (!argv->count)
 		ARGV_ADD(argv, "/bin/rm", "-rf", "--one-file-system", "--");
 	argv_addf(argv, "./%s", name);
-}
-
-void snapshot_clear_argv(struct argv *argv)
-{
-	snapshot_remove_argv(SNAPSHOT_NEW, argv);
 }
 
 /* Returns the next unused number, so that names sort by age. */

@@ -32,7 +32,7 @@ int snapshot_path(const char *directory, const char *name, struct buf *path);
 
 /* Opens DIRECTORY.snapshots, in which the commands of this file run. Returns like trusted_path_make(). */
 int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault);
-void snapshot_clear_argv(struct argv *argv); /* rm -rf of the new snapshot */
+void snapshot_remove_argv(const char *name, struct argv *argv); /* builds or extends rm -rf */
 
 /* Gives the new snapshot its name and switches to it. Returns 0, or -errno with the fault set. */
 int snapshot_flip(const char *directory, uint64_t generation, struct fault *fault);

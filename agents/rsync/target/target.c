@@ -12,13 +12,13 @@
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
+#include "rsync/state/history.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
-#include "rsync/target/large_files.h"
 #include "rsync/target/hooks.h"
+#include "rsync/target/large_files.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
-#include "rsync/target/recent_deletions.h"
 
 #define TARGET_FAILURES 3  /* consecutive failed batches before a full pass */
 #define TARGET_DEFERRALS 3 /* consecutive passes that may defer links and deletions */
@@ -80,7 +80,7 @@ struct target {
 
 	struct changes pending;	 /* announced, but not yet part of a pass */
 	struct changes running;	 /* the paths of the running pass */
-	struct changes deferred; /* links and deletions that wait (rsync/target/cutover.h) */
+	struct changes deferred; /* links and deletions that wait (rsync/target/transfer.h) */
 	struct changes blocked;	 /* paths that could not be replicated */
 	bool missed;		 /* paths that `pending` does not list may have changed too */
 	long long since;	 /* pass_order.since for the next full pass */

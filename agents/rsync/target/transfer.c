@@ -3,42 +3,60 @@
 #include "rsync/target/transfer.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
 #include "base/hash.h"
-#include "base/log.h"
+#include "rsync/config.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/setting.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/large_files.h"
-#include "rsync/target/install.h"
-#include "rsync/target/pass_order.h"
+#include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 
 #define TRANSFER_PORTION 2500 /* paths per portion */
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define TRANSFER_RECENT_NS 60000000000LL
+#define CUTOVER_GRACE_MS 2000
 #define RENAMES_CANDIDATES 64 /* most deleted files examined per path suffix */
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
 #define RENAMES_ANY_NAME (1U << 20)
 
-void transfer_init(struct transfer *t, struct install *install, const struct pass_order *order,
-		   const struct changes *changes)
+void transfer_init(struct transfer *t, const struct setting *setting, struct install *install,
+		   const struct pass_order *order, const struct changes *changes)
 {
-	*t = (struct transfer){
-		.install = install, .order = order, .changes = changes, .walk = WALK_INIT};
+	*t = (struct transfer){.setting = setting,
+			       .history = setting->history,
+			       .install = install,
+			       .order = order,
+			       .changes = changes,
+			       .started = deadline_now(),
+			       .walk = WALK_INIT};
+	t->deletions = (struct deletions){.install = install,
+					  .order = order,
+					  .roots = &t->gone,
+					  .moved = &t->moved,
+					  .classes = BUF_INIT,
+					  .walk = WALK_INIT};
 }
 
 void transfer_release(struct transfer *t)
 {
-	struct changes *sets[] = {&t->wanted,  &t->portion,  &t->listed, &t->updated,
-				  &t->skipped, &t->switches, &t->gone,	 &t->moved,
-				  &t->retry,   &t->suspects, &t->blocked};
+	struct changes *sets[] = {&t->wanted,	  &t->portion,	&t->listed,	    &t->updated,
+				  &t->skipped,	  &t->switches, &t->gone,	    &t->moved,
+				  &t->retry,	  &t->suspects, &t->blocked,	    &t->deferred,
+				  &t->incomplete, &t->in_use,	&t->switched_paths, &t->unannounced,
+				  &t->linked};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sets); i++)
 		changes_release(sets[i]);
+	deletions_release(&t->deletions);
+	free(TAKE(t->real_path));
 	free(TAKE(t->items));
 	for (size_t i = 0; i < t->renames.count; i++)
 		free(t->renames.items[i].path);
@@ -57,18 +75,6 @@ bool transfer_overflowed(const struct transfer *t)
 	return t->changes->full || t->wanted.full || t->portion.full || t->listed.full ||
 	       t->skipped.full || t->suspects.full || t->switches.full || t->gone.full ||
 	       t->blocked.full;
-}
-
-void transfer_report_hidden(const struct transfer *t, const struct setting *setting)
-{
-	struct history *history = setting->history;
-
-	if (t->hidden && !history->hidden && setting->log)
-		log_line(
-			setting->log, LOG_WARNING,
-			"%zu paths of the source are not replicated because a mount covers them on this node; exclude the mount point or unmount it",
-			t->hidden);
-	history->hidden = t->hidden;
 }
 
 /* Renames -------------------------------------------------------------------------------------- */
@@ -158,7 +164,7 @@ static const struct rename_origin *renames_take(struct renames *r, const char *p
 
 static void transfer_select(struct transfer *t, const struct change *c)
 {
-	const struct filter *filter = t->install->setting->filter;
+	const struct filter *filter = t->setting->filter;
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	const bool gone = c->kind == CHANGE_GONE;
 	int r;
@@ -201,7 +207,7 @@ static void transfer_explore(struct transfer *t, const struct change *c)
 		return;
 	if (entry_is_directory(&live)) {
 		t->root = c->path;
-		walk_start(&t->walk, t->install->top, c->path, t->install->setting->filter);
+		walk_start(&t->walk, t->install->top, c->path, t->setting->filter);
 	} else if (renamed) {
 		renames_offer(&t->renames, c->path, &live);
 	}
@@ -280,7 +286,7 @@ static void transfer_seed(struct transfer *t, const struct change *c, struct tra
 	 * invalidates its receipt.
 	 */
 	if (entry_is_file(&basis))
-		item->seed = stage_seed(in->stage, in->top, in->receipts, &basis, c->path);
+		item->seed = stage_seed(in, &basis, c->path);
 }
 
 bool transfer_seed_step(struct transfer *t)
@@ -292,7 +298,7 @@ bool transfer_seed_step(struct transfer *t)
 	 * within one run.
 	 */
 	if (t->seeded >= t->wanted.count ||
-	    (t->portion.count == TRANSFER_PORTION && !t->install->setting->config->hard_links))
+	    (t->portion.count == TRANSFER_PORTION && !t->setting->config->hard_links))
 		return false;
 	c = &t->wanted.items[t->seeded];
 	if (c->kind == CHANGE_FILE && t->hard_links && !transfer_limit(t))
@@ -367,7 +373,7 @@ static void transfer_count(struct transfer *t, enum change_kind kind, const stru
 		return;
 	t->brought++;
 	if (!live->st.stx_mode && !t->order->full && !t->order->lane.name)
-		history_note_arrival(t->install->setting->history, live->path);
+		history_note_arrival(t->history, live->path);
 }
 
 static void transfer_add_directory(struct transfer *t, const struct entry *live)
@@ -452,7 +458,7 @@ static void transfer_add_file(struct transfer *t, const struct entry *staged,
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
 		transfer_add_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->install->setting->history->links, live->path);
+		path_times_drop(&t->history->links, live->path);
 	} else if (entry_is_link(staged) || entry_is_directory(live)) {
 		changes_add(&t->switches, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
@@ -540,5 +546,371 @@ bool transfer_confirm_step(struct transfer *t)
 	 */
 	if ((c->kind == CHANGE_GONE || t->listed.count) && !transfer_lost_parent(t, c->path))
 		changes_add(&t->gone, CHANGE_GONE, c->path);
+	return true;
+}
+
+/* Links and deletions -------------------------------------------------------------------------- */
+
+/*
+ * The last part of a pass, after all additions: first symbolic links and changes of type, then
+ * deletions. It defers those that would make content unreachable for a while:
+ *
+ *  - a link whose destination is still incomplete here
+ *  - the deletion of the directory to which a deferred or newly announced link currently points
+ *  - the deletion of a large file while large files are in transit, since it may have been renamed
+ *  - any deletion while the source has changes that it has not announced yet, for the same reason
+ *
+ * Waiting for announcements is bounded by pass_order.patient, since a busy source always has
+ * unannounced changes. A pass does not see the source at one instant, so two more rules apply
+ * regardless of that bound:
+ *
+ *  - An unannounced deletion that may break a link waits for one more pass, because the source may
+ *    have switched the link meanwhile. After a full pass, that pass reads the link again.
+ *  - A working link whose change a full or impatient pass finds has a grace period. It is not
+ *    switched for CUTOVER_GRACE_MS, so that the announcements of its new destination can arrive.
+ */
+
+/*
+ * Entries are installed in these rounds, so that a symbolic link is installed after the links that
+ * it points to or through.
+ */
+enum cutover_round {
+	CUTOVER_DIRECTORIES, /* directories that replace a file or a link */
+	CUTOVER_NEW_LINKS,
+	CUTOVER_REST,
+	CUTOVER_ROUNDS,
+};
+
+static void cutover_add_parents(struct changes *set, const char *path)
+{
+	AUTO_FREE char *part = strdup(path);
+
+	for (char *end = part ? strrchr(part, '/') : NULL; end; end = strrchr(part, '/')) {
+		*end = '\0';
+		if (!changes_find(set, part))
+			changes_add(set, CHANGE_DIRECTORY, part);
+	}
+}
+
+/* Marks the path and its parents as incomplete, unless some version of it exists here. */
+static void cutover_expect(struct transfer *t, const char *path)
+{
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+
+	if (!entry_open(t->install->top, path, &live))
+		return;
+	changes_add(&t->incomplete, CHANGE_FILE, path);
+	cutover_add_parents(&t->incomplete, path);
+}
+
+static void cutover_expect_all(struct transfer *t, const struct changes *changes)
+{
+	for (size_t i = 0; i < changes->count; i++)
+		if (changes->items[i].kind != CHANGE_GONE)
+			cutover_expect(t, changes->items[i].path);
+}
+
+/*
+ * Resolves a symbolic link as if it were already installed. If its destination does not exist, the
+ * path is cut after the first missing component. Returns that path relative to the top, which the
+ * caller frees, or NULL if it is outside the replicated directory.
+ */
+static char *cutover_destination(const struct transfer *t, const struct entry *link,
+				 bool *ret_dangling)
+{
+	const char *directory = t->setting->config->directory;
+	AUTO_BUF struct buf path = BUF_INIT, resolved = BUF_INIT;
+	char text[PATH_MAX + 1] = "";
+	AUTO_FREE char *real = NULL;
+	const char *missing = NULL;
+
+	if (!t->real_path || !entry_is_link(link) ||
+	    readlinkat(link->parent, link->name, text, PATH_MAX) < 0)
+		return NULL;
+	if (*text != '/')
+		buf_addf(&path, "%s/%.*s%s", t->real_path,
+			 (int)(strlen(link->path) - strlen(link->name)), link->path, text);
+	else if (entry_is_within(text,
+				 directory)) /* `top` may be a snapshot that is not current yet */
+		buf_addf(&path, "%s%s", t->real_path, text + strlen(directory));
+	else
+		buf_adds(&path, text);
+	while (!(real = realpath(path.data, NULL))) {
+		char *slash = strrchr(path.data, '/');
+
+		if (!slash)
+			return NULL;
+		*slash = '\0';
+		missing = slash + 1;
+	}
+	*ret_dangling = missing != NULL;
+	buf_addf(&resolved, "%s%s%s", real, missing ? "/" : "", missing ? missing : "");
+	if (!entry_is_within(resolved.data, t->real_path) ||
+	    resolved.length == strlen(t->real_path))
+		return NULL;
+	return strdup(resolved.data + strlen(t->real_path) + 1);
+}
+
+/*
+ * Returns the path that must remain for an installed link to keep working: its destination, or the deleted
+ * directory that contains it (releases/1 for a link to releases/1/public). The caller frees it.
+ * Returns NULL if the entry is not a working link into the replicated directory.
+ */
+static char *cutover_needed_by(const struct transfer *t, const struct entry *live)
+{
+	bool dangling = false;
+	AUTO_FREE char *destination = cutover_destination(t, live, &dangling);
+	const struct change *root;
+
+	if (!destination || dangling)
+		return NULL;
+	root = changes_find_above(&t->gone, destination);
+	return root ? strdup(root->path) : TAKE(destination);
+}
+
+/* Defers the deletions that would break the installed entry, if it is a symbolic link. */
+static void cutover_keep_destination(struct transfer *t, const struct entry *live)
+{
+	AUTO_FREE char *needed = cutover_needed_by(t, live);
+
+	if (needed)
+		changes_add(&t->in_use, CHANGE_DIRECTORY, needed);
+}
+
+static bool cutover_lists_deletion(const struct changes *announced, const char *path)
+{
+	const struct change *change = changes_find(announced, path);
+
+	return change && change->kind == CHANGE_GONE;
+}
+
+/*
+ * Collects the deletions that were neither announced nor deferred before. It collects none if a later
+ * pass would apply them differently: without the administrator's permission, or without knowing that
+ * a deployment has replaced the content.
+ */
+static void cutover_find_unannounced(struct transfer *t)
+{
+	const struct changes *roots = &t->gone;
+
+	if (!t->order->later || t->order->let_through || t->deletions.replaced)
+		return;
+	for (size_t i = 0; i < roots->count; i++) {
+		const char *path = roots->items[i].path;
+
+		if (roots->items[i].kind != CHANGE_GONE ||
+		    cutover_lists_deletion(t->order->paths, path) ||
+		    cutover_lists_deletion(t->order->later, path) ||
+		    changes_find(&t->history->approved, path) ||
+		    !changes_find(&t->deletions.entries, path))
+			continue;
+		changes_add(&t->unannounced, CHANGE_GONE, path);
+		cutover_add_parents(&t->unannounced, path);
+	}
+	t->searching = t->order->full && t->unannounced.count;
+	if (t->searching)
+		walk_start(&t->walk, t->install->top, "", t->setting->filter);
+}
+
+void transfer_start_cutover(struct transfer *t, const char *directory)
+{
+	const struct pass_order *order = t->order;
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+	struct large_files_facts large;
+	const char *path;
+
+	cutover_find_unannounced(t);
+	changes_clear(&t->history->approved);
+	changes_add_all(&t->deferred, &t->retry);
+	if (!t->switches.count && !t->deletions.entries.count)
+		return;
+	t->real_path = trusted_path_resolve(directory);
+	/* Links that were announced during the pass keep their destinations until the next one. */
+	for (size_t i = 0; order->later && i < order->later->count; i++)
+		if (!entry_open(t->install->top, order->later->items[i].path, &live))
+			cutover_keep_destination(t, &live);
+	if (order->patient && order->later)
+		cutover_expect_all(t, order->later);
+	cutover_expect_all(t, &t->retry);
+	t->unsettled = order->patient && !t->deletions.replaced &&
+		       (t->outdated || t->incomplete.count ||
+			(order->later && (order->later->full || *order->later_full)));
+	cutover_expect_all(t, &t->skipped);
+	cutover_expect_all(t, &t->blocked);
+	if (order->blocked)
+		cutover_expect_all(t, order->blocked);
+	for (size_t i = 0; (path = large_files_next_owed(order->large_files, &i));)
+		cutover_expect(t, path);
+	large_files_describe(order->large_files, &large);
+	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
+	t->large_pending = (large.owed || t->skipped.count) && !large.failing;
+}
+
+/* Starts a link's grace period, unless an earlier pass has started it and deferred the link. */
+static void cutover_start_grace(const struct transfer *t, const char *link)
+{
+	const struct changes *paths = t->order->paths;
+
+	if (!path_times_get(&t->history->links, link) ||
+	    !(paths->full || changes_find(paths, link)))
+		path_times_set(&t->history->links, link, deadline_now(),
+			       deadline_now() - HISTORY_REPLACED_S * 1000000000LL);
+}
+
+/*
+ * Returns whether a working link keeps its old destination for now. A patient batch needs no grace
+ * period for an announced link, because the source announces a release before the link to it.
+ */
+static bool cutover_in_grace(const struct transfer *t, const struct entry *live,
+			     const char *destination)
+{
+	const struct pass_order *order = t->order;
+	bool dangling = false;
+	AUTO_FREE char *current = cutover_destination(t, live, &dangling);
+	long long noted;
+
+	if (!order->later || !current || dangling || !strcmp(current, destination))
+		return false;
+	if (order->full || !order->patient)
+		cutover_start_grace(t, live->path);
+	noted = path_times_get(&t->history->links, live->path);
+	return noted && t->started < noted + CUTOVER_GRACE_MS * 1000000LL;
+}
+
+static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
+			      const struct entry *live)
+{
+	const struct pass_order *order = t->order;
+	bool dangling = false;
+	AUTO_FREE char *destination = cutover_destination(t, staged, &dangling);
+
+	if (entry_is_directory(live) && t->unsettled)
+		return true;
+	if (!destination)
+		return false;
+	if (cutover_in_grace(t, live, destination)) {
+		t->in_grace = true;
+		return true;
+	}
+	/*
+	 * A full comparison may see the link to a newly deployed directory although it has listed
+	 * only part of that directory.
+	 */
+	return changes_find(&t->incomplete, destination) ||
+	       (order->patient && live->st.stx_mode && (dangling || order->full || t->unsettled));
+}
+
+static void cutover_switch(struct transfer *t, const struct change *change,
+			   enum cutover_round round)
+{
+	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
+	bool exists;
+	int r;
+
+	if (changes_find(&t->switched_paths, change->path) ||
+	    (round == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
+		return;
+	exists = entry_open(t->install->top, change->path, &live) != -ENOENT;
+	if (round == CUTOVER_NEW_LINKS && exists)
+		return;
+	changes_add(&t->switched_paths, change->kind, change->path);
+	if (entry_is_directory(&live) && deletions_holds(&t->deletions, change->path))
+		return;
+	if (!entry_open(t->install->stage, change->path, &staged) &&
+	    cutover_must_wait(t, &staged, &live)) {
+		changes_add(&t->deferred, CHANGE_FILE, change->path);
+		cutover_expect(t, change->path);
+		cutover_keep_destination(t, &live);
+		return;
+	}
+	r = install_entry(t->install, change->path);
+	transfer_count(t, change->kind, &live, r);
+	if (r < 0) {
+		cutover_expect(t, change->path);
+		cutover_keep_destination(t, &live);
+	} else if (r) {
+		path_times_drop(&t->history->links, change->path);
+	}
+}
+
+/* Defers a link whose destination this pass found deleted, so that the next pass reads it again. */
+static void cutover_check_link(struct transfer *t, const struct entry *live)
+{
+	AUTO_FREE char *needed = NULL;
+
+	if (!entry_is_link(live) || changes_find_above(&t->gone, live->path))
+		return;
+	needed = cutover_needed_by(t, live);
+	if (!needed || !changes_find(&t->unannounced, needed))
+		return;
+	cutover_start_grace(t, live->path);
+	changes_add(&t->linked, CHANGE_DIRECTORY, needed);
+	changes_add(&t->deferred, CHANGE_FILE, live->path);
+}
+
+/*
+ * Returns whether the deletion is unannounced and a link may point to it. A batch assumes such a link,
+ * because searching the whole directory would cost too much.
+ */
+static bool cutover_may_break_link(const struct transfer *t, const char *root)
+{
+	const struct change *unannounced = changes_find(&t->unannounced, root);
+
+	return unannounced && unannounced->kind == CHANGE_GONE &&
+	       (!t->order->full || changes_find_above(&t->linked, root));
+}
+
+static bool cutover_is_large(const struct transfer *t, const char *path)
+{
+	AUTO_ENTRY struct entry live = ENTRY_INIT;
+
+	return !entry_open(t->install->top, path, &live) && entry_is_file(&live) &&
+	       live.st.stx_size > large_files_limit(t->order->large_files);
+}
+
+static void cutover_remove(struct transfer *t, const char *path)
+{
+	struct install *in = t->install;
+	const struct change *root = changes_find_above(&t->gone, path);
+	int r;
+
+	if (!root)
+		return;
+	if (root->kind == CHANGE_GONE) {
+		if (t->unsettled || changes_find_above(&t->in_use, path) ||
+		    cutover_may_break_link(t, root->path) ||
+		    (t->large_pending && !changes_find(&t->skipped, root->path) &&
+		     cutover_is_large(t, path)))
+			changes_add(&t->deferred, CHANGE_GONE, root->path);
+		else if ((r = install_remove(in, path, changes_find(&t->moved, path))) > 0)
+			path_times_drop(&t->history->arrivals, path);
+		else if (r)
+			changes_add(&t->blocked, CHANGE_GONE, root->path);
+	}
+	if (changes_find(&t->deferred, root->path))
+		changes_add(&t->history->approved, CHANGE_GONE, path);
+}
+
+bool transfer_cutover_step(struct transfer *t)
+{
+	const struct changes *switches = &t->switches;
+	const struct deletions *d = &t->deletions;
+
+	if (switches->count && t->switched < CUTOVER_ROUNDS * switches->count) {
+		cutover_switch(t, &switches->items[t->switched % switches->count],
+			       (enum cutover_round)(t->switched / switches->count));
+		t->switched++;
+	} else if (t->searching) {
+		t->searching = walk_next_replicated(&t->walk);
+		if (t->searching)
+			cutover_check_link(t, &t->walk.entry);
+	} else if (t->removed < d->entries.count) {
+		const size_t i = d->entries.count - ++t->removed;
+
+		if (d->classes.data[i] != DELETION_HELD)
+			cutover_remove(t, d->entries.items[i].path);
+	} else {
+		return false;
+	}
 	return true;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The additive part of a pass: selects the paths to request, seeds the staging directory, and
- * installs the directories and files that rsync has delivered. It only collects symbolic links,
- * changes of type and deletions, which the pass applies afterwards.
+ * Applies a set of changed paths, in this order: selects the paths to request, seeds the staging
+ * directory, installs the directories and files that rsync has delivered, confirms the deletions,
+ * and after the deletion guard switches the symbolic links and deletes.
  *
  * Paths that were announced as deleted are requested like all others. rsync lists every path that
  * exists, so a deletion is confirmed by a pull that neither lists the path nor reports it as failed.
@@ -19,9 +19,10 @@
 #include "base/hash_index.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/walk.h"
-#include "rsync/target/stage.h"
+#include "rsync/target/deletions.h"
+#include "rsync/target/install.h"
 
-struct install;
+struct history;
 struct pass_order;
 struct report_item;
 struct setting;
@@ -48,6 +49,8 @@ struct transfer_item {
 };
 
 struct transfer {
+	const struct setting *setting;
+	struct history *history;
 	struct install *install;
 	const struct pass_order *order;
 	const struct changes *changes; /* the paths that were announced, or found by a comparison */
@@ -79,17 +82,34 @@ struct transfer {
 	size_t hidden; /* paths of the source that a local mount covers */
 	bool outdated; /* a requested path has vanished: more changes are on their way */
 
+	struct deletions deletions; /* of `gone` */
+	struct changes deferred;    /* links and deletions that are left to a later pass */
+	bool in_grace;		    /* a link was deferred for its grace period */
+
+	long long started;	   /* from deadline_now() */
+	char *real_path;	   /* of the directory; owned */
+	struct changes incomplete; /* paths that have not arrived yet, and their parents */
+	struct changes in_use;	   /* current destinations of links that are still to be switched */
+	struct changes switched_paths; /* the part of `switches` that has been handled */
+	struct changes
+		unannounced; /* such deletions (CHANGE_GONE) and their parents (CHANGE_DIRECTORY) */
+	struct changes linked; /* destinations of links that unannounced deletions would break */
+	bool searching;	       /* `walk` searches for such links */
+	bool unsettled; /* more additions may follow from the same operation, such as a rename */
+	bool large_pending;
+
 	struct renames renames;
 	struct walk walk;
 	const char *root; /* the path below which `walk` runs; NULL if it is not running */
 	bool adds_files;
-	size_t selected, explored, matched, seeded, confirmed;
+	size_t selected, explored, matched, seeded, confirmed, switched, removed;
 	size_t added, overwritten; /* positions in `listed` */
 };
 
 /* All arguments are borrowed. */
-void transfer_init(struct transfer *transfer, struct install *install,
-		   const struct pass_order *order, const struct changes *changes);
+void transfer_init(struct transfer *transfer, const struct setting *setting,
+		   struct install *install, const struct pass_order *order,
+		   const struct changes *changes);
 void transfer_release(struct transfer *transfer);
 
 /*
@@ -104,15 +124,16 @@ bool transfer_seed_step(struct transfer *transfer);   /* fills `portion`, which 
 bool transfer_install_step(struct transfer *transfer); /* after each pull */
 bool transfer_confirm_step(struct transfer *transfer); /* after the last pull */
 
+/* Call after the deletion guard. Replaces history.approved with the deletions that it defers. */
+void transfer_start_cutover(struct transfer *transfer, const char *directory);
+bool transfer_cutover_step(struct transfer *transfer);
+
 /* Record what the pull of a portion reports; see struct pull_ops. */
 void transfer_listed(struct transfer *transfer, const struct report_item *item);
 void transfer_failed(struct transfer *transfer, const struct change *change);
 
 /* Returns the deleted local file that a skipped path was probably renamed from, or NULL. */
 const char *transfer_origin(const struct transfer *transfer, const char *path);
-
-/* After a full pass: logs once that a mount covers paths of the source. */
-void transfer_report_hidden(const struct transfer *transfer, const struct setting *setting);
 
 /* Returns whether a set has overflowed or memory has run out: the results are incomplete. */
 bool transfer_overflowed(const struct transfer *transfer);
