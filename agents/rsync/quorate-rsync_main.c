@@ -4,11 +4,388 @@
  * ("daemon RECORD").
  */
 
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/fault.h"
+#include "base/line.h"
 #include "command/dispatch.h"
+#include "command/lookup.h"
 #include "command/query.h"
 #include "command/renewal.h"
-#include "rsync/daemon/cli.h"
+#include "daemon/control.h"
+#include "daemon/handover.h"
+#include "daemon/keeper.h"
+#include "daemon/pause.h"
+#include "ocf/record.h"
+#include "rsync/config.h"
 #include "rsync/daemon/daemon.h"
+#include "rsync/params.h"
+#include "rsync/state/changes.h"
+#include "rsync/state/conflicts.h"
+#include "rsync/state/trash.h"
+#include "rsync/state/trusted_path.h"
+#include "rsync/state/walk.h"
+
+#define CLI_PROGRAM "quorate-rsync"
+#define CLI_SYNC_MS 86400000LL /* request timeout; the initial synchronization may take hours */
+#define CLI_PROGRESS_MS 200
+#define CLI_BAR 40 /* width of the progress bar in characters */
+
+/* The state of "conflicts" or "restore". */
+struct cli_visit {
+	bool trash;
+	const char *since, *to; /* the options, or NULL */
+	const char *name; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
+	int destination;
+	struct changes seen; /* the original paths that were restored, oldest version first */
+	struct fault *fault;
+	int error;
+};
+
+/*
+ * Daemons of the oldest releases cannot re-execute themselves. Such a daemon is demoted, which
+ * brings the other nodes in sync, and restarted. The new one resumes the role without a promotion.
+ */
+static int cli_restart(const struct local_daemon *daemon, const struct deadline *deadline,
+		       struct fault *fault)
+{
+	AUTO_BUF struct buf status = BUF_INIT, answer = BUF_INIT;
+	const struct keeper *keeper = &daemon->keeper;
+	int r = control_ask(keeper->socket, "monitor", deadline, &status, fault);
+	const bool source = !r && !strncmp(status.data, "source=1 ", 9);
+
+	if (!r && source)
+		r = control_ask(keeper->socket, "demote", deadline, &answer, fault);
+	if (!r)
+		r = renewal_adopt_context(daemon, fault);
+	if (!r)
+		r = keeper_end(keeper, deadline, fault);
+	if (!r && source)
+		(void)setenv(HANDOVER_VARIABLE, "sequence=0", 1);
+	return r ? r : keeper_ensure(keeper, CLI_PROGRAM, daemon->base, deadline, fault);
+}
+
+/*
+ * Replaces the running daemon with the installed program, for "quorate-rsync renew". Implements
+ * daemon_kind.replace.
+ */
+static int cli_renew(const struct local_daemon *daemon, const struct deadline *deadline,
+		     struct fault *fault)
+{
+	AUTO_BUF struct buf request = BUF_INIT, answer = BUF_INIT;
+	char program[COMMAND_PATH_MAX] = "";
+	int pause = -1, r = command_sibling(CLI_PROGRAM, program);
+
+	buf_addf(&request, "renew %lld %s", deadline_now(), program);
+	if (!r)
+		r = buf_error(&request);
+	if (r)
+		return fault_set(fault, FAULT_GENERIC, r, "cannot prepare the renew request: %s",
+				 strerror(-r));
+	r = control_ask(daemon->keeper.socket, request.data, deadline, &answer, fault);
+	if (r != -EINVAL)
+		return r;
+	*fault = FAULT_INIT;
+	r = pause_begin(daemon->base, deadline, &pause);
+	if (r)
+		return fault_set(fault, FAULT_GENERIC, r,
+				 "cannot lock the daemon for its restart: %s", strerror(-r));
+	r = cli_restart(daemon, deadline, fault);
+	pause_end(daemon->base, &pause);
+	return r;
+}
+
+static void cli_progress(const char *socket)
+{
+	const struct deadline deadline = deadline_in(QUERY_ANSWER_MS);
+	AUTO_BUF struct buf answer = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+	unsigned long named, expected;
+	char bar[CLI_BAR], *end;
+
+	if (control_ask(socket, "progress", &deadline, &answer, &fault) ||
+	    !(named = strtoul(answer.data, &end, 10)))
+		return;
+	expected = strtoul(end, NULL, 10);
+	if (!expected) {
+		(void)fprintf(stderr, "\r%lu paths", named);
+		return;
+	}
+	named = named < expected ? named : expected;
+	memset(bar, '.', CLI_BAR);
+	memset(bar, '#', named * CLI_BAR / expected);
+	(void)fprintf(stderr, "\r[%.*s] %3lu %%  %lu of %lu", CLI_BAR, bar, named * 100 / expected,
+		      named, expected);
+}
+
+/* On a terminal a child sends the request and waits, while this process shows the progress. */
+static int cli_watch(const struct command_line *line, const struct local_daemon *daemon)
+{
+	const char *request = line->command->name;
+	struct pollfd child = {.events = POLLIN};
+	bool shown = false;
+	int status = 0;
+	pid_t pid;
+
+	(void)fflush(stdout);
+	pid = isatty(STDERR_FILENO) ? fork() : -1;
+	if (pid < 0)
+		return query_print(line, daemon, request, CLI_SYNC_MS);
+	if (!pid) {
+		status = query_print(line, daemon, request, CLI_SYNC_MS);
+		(void)fflush(stdout);
+		_exit(status);
+	}
+	child.fd = (int)syscall(SYS_pidfd_open, pid, 0);
+	while (child.fd >= 0 && poll(&child, 1, CLI_PROGRESS_MS) == 0) {
+		cli_progress(daemon->keeper.socket);
+		shown = true;
+	}
+	if (child.fd >= 0)
+		(void)close(child.fd);
+	if (shown)
+		(void)fputc('\n', stderr);
+	if (waitpid(pid, &status, 0) < 0 || !WIFEXITED(status))
+		return COMMAND_FAILED;
+	return WEXITSTATUS(status);
+}
+
+/* Sends the command's name as a request and waits for the result, with a progress bar on a terminal. */
+static int cli_request(const struct command_line *line)
+{
+	struct local_daemon daemon;
+	const int status = lookup_one(line, line->operands[0], &daemon);
+
+	return status ? status : cli_watch(line, &daemon);
+}
+
+/* Conflicts and trash -------------------------------------------------------------------------- */
+
+/* File names come from users and may contain terminal control sequences. */
+static void cli_conflicts_print(FILE *stream, const char *prefix, const char *path)
+{
+	AUTO_FREE char *clean = strdup(path);
+
+	if (!clean)
+		return;
+	line_clean(clean);
+	(void)fprintf(stream, "%s %s\n", prefix, clean);
+}
+
+/* Moves an entry to its original path below the destination. Never overwrites. */
+static int cli_conflicts_move(int store, const struct entry *saved, int destination)
+{
+	const char *path = strchr(saved->path, '/') + 1;
+	AUTO_FREE char *name = strndup(saved->path, (size_t)(path - 1 - saved->path));
+	AUTO_ENTRY struct entry to = ENTRY_INIT;
+	AUTO_BUF struct buf inside = BUF_INIT;
+	AUTO_CLOSE int set = -1;
+	int r = name ? entry_open_directory(store, name, &set) : -ENOMEM;
+	bool moved;
+
+	buf_addf(&inside, "%s%s", path, entry_is_directory(saved) ? "/." : "");
+	if (r || buf_error(&inside))
+		return r ? r : -ENOMEM;
+	r = entry_open_with_parents(destination, inside.data, set, &to);
+	if (!r && entry_is_directory(saved)) {
+		(void)conflicts_remove(store, saved);
+		return 0;
+	}
+	if (r != -ENOENT)
+		return r ? r : -EEXIST;
+	/*
+	 * Unlike a hard link, a rename and a copy both cause an event that the source announces. A
+	 * file with other names is copied, or writes to it would change them too.
+	 */
+	moved = saved->st.stx_nlink == 1 &&
+		!renameat2(saved->parent, saved->name, to.parent, to.name, RENAME_NOREPLACE);
+	r = moved ? 0 : entry_copy(saved, &to, true);
+	if (!r)
+		r = conflicts_remove(store, saved);
+	if (!r)
+		cli_conflicts_print(stdout, "restored", path);
+	return r;
+}
+
+/*
+ * Matches `name` against the real path, and against the sanitized one that cli_conflicts_print()
+ * shows.
+ */
+static bool cli_conflicts_matches(const char *path, const char *name)
+{
+	AUTO_FREE char *listed = strdup(path);
+
+	if (listed)
+		line_clean(listed);
+	return entry_is_within(path, name) || (listed && entry_is_within(listed, name));
+}
+
+/* Detects a write through another name of the file. A time from the source's clock may be ahead. */
+static bool cli_conflicts_was_modified(const struct entry *e)
+{
+	return e->st.stx_mtime.tv_sec > conflicts_set_time(e->path) + 1 &&
+	       entry_time(e->st.stx_mtime) <= entry_time(e->st.stx_ctime);
+}
+
+static void cli_conflicts_visit_entry(struct cli_visit *v, int store, const struct entry *e)
+{
+	const char *path = strchr(e->path, '/') + 1;
+	const bool directory = entry_is_directory(e);
+	char size[32];
+	int r;
+
+	if (v->name && !(v->since && !strcmp(v->name, ".")) &&
+	    !cli_conflicts_matches(v->since ? path : e->path, v->name))
+		return;
+	if ((directory && !(v->trash && v->name)) || changes_find(&v->seen, path))
+		return;
+	if (v->trash && !directory && cli_conflicts_was_modified(e))
+		cli_conflicts_print(
+			stderr,
+			"warning: modified through a hard link while in the trash:", e->path);
+	if (!v->name) {
+		(void)snprintf(size, sizeof(size), "%12llu", (unsigned long long)e->st.stx_size);
+		cli_conflicts_print(stdout, size, e->path);
+		return;
+	}
+	changes_add(&v->seen, CHANGE_FILE, path);
+	r = cli_conflicts_move(store, e, v->destination);
+	if (r && !v->error)
+		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s", e->path,
+				     strerror(-r),
+				     r == -EEXIST ? "; restore it elsewhere with --to" : "");
+}
+
+/* Visits either the CONFLICTS_REPLACED sets or the others, oldest first. */
+static void cli_conflicts_visit(struct cli_visit *v, int store, bool replaced)
+{
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
+	const char *since = v->since;
+	AUTO_WALK struct walk walk = WALK_INIT;
+	int r = sets.count < 0 ? sets.count : 0;
+
+	for (int i = 0; i < sets.count; i++) {
+		const char *set = sets.items[i]->d_name;
+
+		if (conflicts_set_is_replaced(set) != replaced || (since && strcmp(set, since) < 0))
+			continue;
+		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);)
+			cli_conflicts_visit_entry(v, store, &walk.entry);
+		r = r ? r : walk.error;
+	}
+	if (r && !v->error)
+		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot read the %s: %s",
+				     v->trash ? "trash" : "conflict store", strerror(-r));
+}
+
+static int cli_conflicts_run(const struct rsync_config *config, struct cli_visit *v)
+{
+	AUTO_CLOSE int store = -1, trash = -1, top = -1;
+	int r = conflicts_open(config, &store, v->fault);
+
+	if (v->trash)
+		r = trash_open(config, false, &trash, v->fault);
+	if (r && r != -ENOENT)
+		return r;
+	*v->fault = FAULT_INIT;
+	r = v->name ? trusted_path_open(v->to ? v->to : config->directory, &top, v->fault) : 0;
+	if (r)
+		return r;
+	v->destination = top;
+	if (store >= 0)
+		cli_conflicts_visit(v, store, v->trash);
+	if (trash >= 0)
+		cli_conflicts_visit(v, trash, false);
+	if (!v->name || v->seen.count || v->error)
+		return v->error;
+	return fault_set(
+		v->fault, FAULT_GENERIC, -ENOENT,
+		v->trash ? "the trash does not contain %s; see quorate-rsync conflicts --trash" :
+			   "no conflict is named %s; see quorate-rsync conflicts",
+		v->name);
+}
+
+static int cli_require_source(const struct local_daemon *daemon, struct fault *fault)
+{
+	const struct deadline deadline = deadline_in(QUERY_ANSWER_MS);
+	AUTO_BUF struct buf status = BUF_INIT;
+	const int r = control_ask(daemon->keeper.socket, "monitor", &deadline, &status, fault);
+
+	if (r || !strncmp(status.data, "source=1 ", 9))
+		return r;
+	return fault_set(
+		fault, FAULT_GENERIC, -EINVAL,
+		"cannot restore in place on a target: promote this node first, or use --to DIRECTORY and copy the files to the source");
+}
+
+static bool cli_is_time(const char *text)
+{
+	const char *time = text + strspn(text, "0123456789");
+	const size_t digits = *time == '-' ? strspn(time + 1, "0123456789") : 0;
+
+	return time - text == 8 &&
+	       (!*time || (digits && digits <= 6 && !(digits % 2) && !time[digits + 1]));
+}
+
+/* Restores the saved files named by `conflict`, or lists all conflicts if it is NULL. */
+static int cli_conflicts(const struct command_line *line, const char *resource,
+			 const char *conflict)
+{
+	AUTO_FREE char *name = conflict ? strdup(conflict) : NULL;
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_CONFIG struct rsync_config *config = NULL;
+	struct fault fault = FAULT_INIT;
+	struct cli_visit v = {.trash = command_flag(line, "trash"),
+			      .since = command_value(line, "since"),
+			      .to = command_value(line, "to"),
+			      .name = name ? name : conflict,
+			      .seen = CHANGES_INIT(CHANGES_UNLIMITED),
+			      .fault = &fault};
+	struct local_daemon daemon;
+	int r;
+
+	if (v.since && !cli_is_time(v.since))
+		return command_usage_error(line,
+					   "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]");
+	if (name && *name && name[strlen(name) - 1] == '/')
+		name[strlen(name) - 1] = '\0';
+	if (name && !strncmp(name, "./", 2))
+		v.name += 2;
+	r = lookup_one(line, resource, &daemon);
+	if (r)
+		return r;
+	r = record_load(&record, daemon.base);
+	if (!r)
+		r = config_read(&record, &config, &fault);
+	if (!r && conflict && !v.to)
+		r = cli_require_source(&daemon, &fault);
+	if (!r)
+		r = cli_conflicts_run(config, &v);
+	changes_release(&v.seen);
+	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
+		   COMMAND_OK;
+}
+
+static int cli_list_conflicts(const struct command_line *line)
+{
+	return cli_conflicts(line, line->operands[0], NULL);
+}
+
+static int cli_restore(const struct command_line *line)
+{
+	return cli_conflicts(line, line->operands[1], line->operands[0]);
+}
+
+/* The commands --------------------------------------------------------------------------------- */
 
 /* A command whose only operand is the resource. */
 #define RESOURCE_COMMAND(word, function, text, table)                                              \
@@ -28,15 +405,12 @@ static int run_daemon(const struct command_line *line)
 	return daemon_run(line->operands[0]);
 }
 
-#define TRASH_OPTION                                                                               \
-	{                                                                                          \
-		"trash", NULL, "use the trash: files that replication deleted or overwrote", NULL, \
-			0                                                                          \
-	}
-#define SINCE_OPTION                                                                               \
-	{                                                                                          \
-		"since", "TIME", "only files saved since YYYYMMDD[-HH[MM[SS]]], in UTC", NULL, 0   \
-	}
+static const struct command_option restore_options[] = {
+	{"to", "DIRECTORY", "restore below this directory, not in place", command_files, 0},
+	/* "conflicts" has the remaining ones. */
+	{"trash", NULL, "use the trash: files that replication deleted or overwrote", NULL, 0},
+	{"since", "TIME", "only files saved since YYYYMMDD[-HH[MM[SS]]], in UTC", NULL, 0},
+	{.name = NULL}};
 
 static const struct command restore_command = {
 	.name = "restore",
@@ -47,9 +421,7 @@ static const struct command restore_command = {
 	.details =
 		"CONFLICT is a name that 'conflicts' lists, or a directory above it.\n"
 		"With --since it is an original path, or . for all; the oldest version is restored.",
-	.options = COMMAND_OPTIONS({"to", "DIRECTORY", "restore below this directory, not in place",
-				    command_files, 0},
-				   TRASH_OPTION, SINCE_OPTION),
+	.options = restore_options,
 	.run = cli_restore,
 };
 
@@ -68,8 +440,7 @@ static const struct command *const commands[] = {
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 request_options),
 	RESOURCE_COMMAND("conflicts", cli_list_conflicts,
-			 "list the local files that were saved as conflicts",
-			 COMMAND_OPTIONS(TRASH_OPTION, SINCE_OPTION)),
+			 "list the local files that were saved as conflicts", restore_options + 1),
 	&restore_command,
 	&renewal_command,
 	&(const struct command){

@@ -141,13 +141,12 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 
 static int follow(struct here *here, struct fault *fault)
 {
-	static const struct target_ops ops = {.passed = passed};
 	const struct target_basis basis = {.known = 0};
 	struct target_source source = {.generation = GENERATION, .port = here->config->port};
 	int r = inet_parse("127.0.0.1", &source.address);
 
 	if (!r)
-		r = target_start(&here->setting, &ops, here, &here->target, fault);
+		r = target_start(&here->setting, passed, here, &here->target, fault);
 	if (!r)
 		r = loop_watch(here->setting.loop, STDIN_FILENO, POLLIN, readable, here);
 	if (r)

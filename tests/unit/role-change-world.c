@@ -15,7 +15,7 @@
 
 #include "base/fault.h"
 #include "daemon/server.h"
-#include "rsync/daemon/clock.h"
+#include "rsync/state/clock.h"
 #include "rsync/source/module.h"
 #include "rsync/target/snapshot.h"
 

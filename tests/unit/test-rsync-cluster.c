@@ -14,7 +14,7 @@
 #include "base/buf.h"
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
-#include "rsync/daemon/clock.h"
+#include "rsync/state/clock.h"
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/setup.h"
 

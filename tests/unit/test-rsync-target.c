@@ -22,7 +22,6 @@
 #include "rsync/state/setting.h"
 #include "rsync/state/trash.h"
 #include "rsync/target/large_files.h"
-#include "rsync/target/hooks.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/target.h"
@@ -83,11 +82,6 @@ void pass_progress(const struct pass *pass, size_t *ret_named, size_t *ret_expec
 
 void pull_kill(struct pull **pull)
 {
-}
-
-bool hooks_due(const struct hooks *hooks)
-{
-	return false;
 }
 
 void trash_close(struct trash *trash)
@@ -185,7 +179,6 @@ static void passed(const struct target_facts *facts, bool full, void *data)
 /* A complete, in-sync target that is idle until the interval expires. */
 static int world_setup(void **state)
 {
-	static const struct target_ops ops = {.passed = passed};
 	struct world *w = calloc(1, sizeof(*w));
 	struct fault fault = FAULT_INIT;
 
@@ -194,7 +187,7 @@ static int world_setup(void **state)
 	w->setting.config = &w->config;
 	the_pass.runs = guard_refuses = false;
 	retry = verify = NULL;
-	assert_int_equal(target_start(&w->setting, &ops, NULL, &w->target, &fault), 0);
+	assert_int_equal(target_start(&w->setting, passed, NULL, &w->target, &fault), 0);
 	follow(w);
 	assert_true(the_pass.order.full);
 	ends_with(OUTCOME_DONE);

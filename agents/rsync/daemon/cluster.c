@@ -6,8 +6,8 @@
 #include "base/fault.h"
 #include "cluster/group_name.h"
 #include "cluster/quorum.h"
-#include "rsync/daemon/clock.h"
 #include "rsync/daemon/setup.h"
+#include "rsync/state/clock.h"
 
 /* Timeout for the state messages of all members. That of a later release may be unreadable. */
 #define CLUSTER_STATES_S 5

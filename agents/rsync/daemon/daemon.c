@@ -2,31 +2,38 @@
 
 #include "rsync/daemon/daemon.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/deadline.h"
 #include "base/fault.h"
+#include "base/num.h"
 #include "base/version.h"
 #include "cluster/quorum.h"
+#include "command/query.h"
 #include "daemon/handover.h"
 #include "daemon/ready.h"
 #include "daemon/server.h"
+#include "rsync/config.h"
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/election.h"
 #include "rsync/daemon/follower.h"
 #include "rsync/daemon/local_copy.h"
 #include "rsync/daemon/publish.h"
-#include "rsync/daemon/requests.h"
 #include "rsync/daemon/role_change.h"
 #include "rsync/daemon/setup.h"
+#include "rsync/daemon/status.h"
 #include "rsync/source/source.h"
-#include "rsync/target/hooks.h"
-#include "rsync/target/target.h"
-#include "rsync/config.h"
+#include "rsync/state/guard.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/trash.h"
+#include "rsync/target/hooks.h"
+#include "rsync/target/target.h"
+#include "text/json.h"
 
 #define DAEMON_READY_MS 5000 /* without a cluster, the daemon reports ready after this time */
 #define DAEMON_RESUME_MS 100 /* wait for the other nodes' states after quorum returns */
@@ -36,6 +43,15 @@
 #define DAEMON_SETTLE_MS 20 /* interval of checks whether a renewed daemon has resumed its role */
 /* maximum number of those checks; the daemon then answers requests anyway */
 #define DAEMON_SETTLES 500
+#define REQUESTS_STATES_MS 2000 /* timeout for the other nodes' states */
+
+/* A status request that waits for the other nodes to respond. */
+struct requests_waiting {
+	struct server_request *request;
+	bool json;
+	uint64_t updates; /* see roster_is_stale() */
+	struct deadline deadline;
+};
 
 struct daemon {
 	struct instance instance;
@@ -45,9 +61,11 @@ struct daemon {
 	struct publish publish;
 	struct follower follower;
 	struct role_change role_change;
-	struct requests requests;
 	struct server *server;
-	struct loop_timer unready, resume;
+	struct server_request *sync;			 /* the pending sync request */
+	struct requests_waiting waiting[SERVER_CLIENTS]; /* oldest first */
+	size_t waiting_count;
+	struct loop_timer unready, resume, late;
 	bool forgotten; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* State for replacing this executable, or for resuming after a replacement. */
@@ -55,11 +73,21 @@ struct daemon {
 	struct handover handover;
 	char program[512]; /* the new executable, or "" if no renewal was requested */
 	long long number;  /* identifies the "renew" request */
+	long long renewed; /* the number of the request that started this program, or -1 */
 	bool leaves;
 	int settles;
 };
 
 /* Node state ----------------------------------------------------------------------------------- */
+
+static struct source_facts daemon_source(const struct daemon *d)
+{
+	struct source_facts facts = {.serving = false};
+
+	if (d->role_change.source)
+		source_describe(d->role_change.source, &facts);
+	return facts;
+}
 
 static int daemon_score(const struct daemon *d)
 {
@@ -70,27 +98,6 @@ static int daemon_score(const struct daemon *d)
 	return roster_score(&d->cluster.roster, d->instance.nodes.own);
 }
 
-static bool daemon_source_refills(const struct daemon *d)
-{
-	const struct roster_entry *source = roster_source(&d->cluster.roster);
-
-	return source && source->state.flags & MESSAGE_REFILLING;
-}
-
-/* Replaces "the source" with that node's name in a message such as "the source does not answer". */
-static void daemon_name_source(const struct daemon *d, const char *error, char text[160])
-{
-	static const char general[] = "the source ";
-	const struct roster_entry *source = roster_source(&d->cluster.roster);
-
-	if (source && !strncmp(error, general, sizeof(general) - 1))
-		(void)snprintf(text, 160, "%.40s %.110s",
-			       setup_node_name(&d->instance, source->node),
-			       error + sizeof(general) - 1);
-	else
-		(void)snprintf(text, 160, "%.150s", error);
-}
-
 /* While there is a source, an outdated node simply catches up. */
 static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
 {
@@ -99,45 +106,43 @@ static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
 }
 
 /* Selects the most urgent message for a status. */
-static void daemon_explain(const struct daemon *d, bool serves, const char *error, const char *hook,
-			   char text[160])
+static void daemon_explain(const struct daemon *d, const char *error, const char *hook,
+			   struct status *s)
 {
+	static const char general[] = "the source ";
+	const struct roster_entry *source = roster_source(&d->cluster.roster);
 	const struct local_copy *copy = &d->copy;
 	struct fault fault = FAULT_INIT;
 
 	if (daemon_waits_for_node(d, &fault))
-		(void)snprintf(text, 160, "%.150s", fault.reason);
-	else if (!serves && *error)
-		daemon_name_source(d, error, text);
-	else if (!serves && *hook && !copy->unfit)
-		(void)snprintf(text, 160, "%.150s", hook);
-	else if (*copy->history.copies && !copy->unfit && !(serves && d->role_change.failing))
-		(void)snprintf(text, 160, "local files were saved as conflicts in %.120s",
+		(void)snprintf(s->text, sizeof(s->text), "%.150s", fault.reason);
+	else if (!s->source && source && !strncmp(error, general, strlen(general)))
+		(void)snprintf(s->text, sizeof(s->text), "%.40s %.110s",
+			       setup_node_name(&d->instance, source->node),
+			       error + strlen(general));
+	else if (!s->source && (*error || (*hook && !copy->unfit)))
+		(void)snprintf(s->text, sizeof(s->text), "%.150s", *error ? error : hook);
+	else if (s->conflicts && !copy->unfit && !(s->source && s->failing))
+		(void)snprintf(s->text, sizeof(s->text),
+			       "local files were saved as conflicts in %.120s",
 			       copy->history.copies);
 	else
-		(void)snprintf(text, 160, "%.150s", copy->text);
+		(void)snprintf(s->text, sizeof(s->text), "%.150s", copy->text);
 }
 
-static void daemon_describe_status(struct status *ret_status, void *data)
+static struct status daemon_status(const struct daemon *d)
 {
-	const struct daemon *d = data;
+	const struct roster_entry *leader = roster_source(&d->cluster.roster);
 	const struct local_copy *copy = &d->copy;
 	const bool serves = d->role_change.role == ROLE_SOURCE ||
 			    d->role_change.role == ROLE_DEMOTING;
 	/* During a deployment at the source a target may lack files or hold back deletions. */
-	const bool refilling = d->follower.following && daemon_source_refills(d);
-	struct target_facts target = {.in_step = true};
-	struct source_facts source = {.serving = false};
-	unsigned long runs, failures;
-	const char *hook = "";
-
-	if (d->instance.hooks)
-		hooks_describe(d->instance.hooks, &runs, &failures, &hook);
-	if (d->follower.target)
-		target_describe(d->follower.target, &target);
-	if (d->role_change.source)
-		source_describe(d->role_change.source, &source);
-	*ret_status = (struct status){
+	const bool refilling = d->follower.following && leader &&
+			       leader->state.flags & MESSAGE_REFILLING;
+	const struct target_facts target = follower_facts(&d->follower);
+	const struct source_facts source = daemon_source(d);
+	const char *hook = hooks_error(d->instance.hooks);
+	struct status status = {
 		.source = serves,
 		.quorate = cluster_is_quorate(&d->cluster),
 		.serving = source.serving,
@@ -153,23 +158,19 @@ static void daemon_describe_status(struct status *ret_status, void *data)
 		.pending = serves ? source.pending : target.pending,
 		.score = daemon_score(d),
 	};
-	daemon_explain(d, serves, target.error, hook, ret_status->text);
+
+	daemon_explain(d, target.error, hook, &status);
+	return status;
 }
 
 static void daemon_describe(struct publish_view *ret_view, void *data)
 {
 	const struct daemon *d = data;
-	struct source_facts source = {.refilling = false};
-	struct target_facts target = {.failing = false};
+	const struct source_facts source = daemon_source(d);
 
-	if (d->follower.target)
-		target_describe(d->follower.target, &target);
-
-	if (d->role_change.source)
-		source_describe(d->role_change.source, &source);
-	daemon_describe_status(&ret_view->status, data);
+	ret_view->status = daemon_status(d);
 	ret_view->flags = (d->copy.ledger.lineage.at.generation ? MESSAGE_WHOLE : 0) |
-			  (target.failing ? MESSAGE_STALLED : 0) |
+			  (follower_facts(&d->follower).failing ? MESSAGE_STALLED : 0) |
 			  (d->copy.history.hidden ? MESSAGE_COVERED : 0) |
 			  (source.refilling ? MESSAGE_REFILLING : 0) |
 			  (source.refilled ? MESSAGE_REFILLED : 0) |
@@ -179,13 +180,340 @@ static void daemon_describe(struct publish_view *ret_view, void *data)
 		ret_view->lineage.at.sequence = d->election.weight;
 }
 
-/* Callbacks ------------------------------------------------------------------------------------ */
-
 static void daemon_check_copy(struct daemon *d)
 {
 	if (local_copy_check(&d->copy))
 		publish_state_soon(&d->publish);
 }
+
+/* Requests ------------------------------------------------------------------------------------- */
+
+static void requests_answer(struct server_request *request, int result, const char *text,
+			    const struct fault *fault)
+{
+	if (result)
+		server_answer_fault(request, result, fault);
+	else
+		server_answer(request, 0, text);
+}
+
+static void requests_answer_text(struct server_request *request, const struct buf *text)
+{
+	server_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
+}
+
+static void requests_monitor(struct server_request *request, struct daemon *d)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	struct status status;
+
+	if (d->role_change.source)
+		source_check(d->role_change.source);
+	status = daemon_status(d);
+	(void)status_print(&status, &text);
+	requests_answer_text(request, &text);
+}
+
+static const char *requests_role(enum message_role role)
+{
+	return role == MESSAGE_SOURCE ? "source" : "target";
+}
+
+/*
+ * Before the first promotion, the `sequence` field carries the directory's weight (guard_weigh())
+ * instead of a sequence number.
+ */
+static uint64_t requests_sequence(const struct roster_entry *e)
+{
+	return e->lineage.at.generation ? e->lineage.at.sequence : 0;
+}
+
+static void requests_print_survey(const struct survey *survey, struct buf *text)
+{
+	if (survey->omitted.length)
+		buf_addf(text, "  %s\n", survey->omitted.data);
+	if (survey->database.length)
+		buf_addf(text, "  %s\n", survey->database.data);
+}
+
+static void requests_status_text(struct daemon *d, uint64_t updates, struct buf *text)
+{
+	const struct source_facts source = daemon_source(d);
+	const struct status status = daemon_status(d);
+
+	buf_addf(text, "%s: %s of %s%s\n", d->instance.resource,
+		 status.source ? "source" : "target", d->instance.config->directory,
+		 status.quorate ? "" : ", no quorum");
+	if (status.text[0])
+		buf_addf(text, "  %s\n", status.text);
+	requests_print_survey(&d->instance.survey, text);
+	if (d->role_change.source)
+		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.tree.watches,
+			 source.tree.memory / 1024, source.tree.scanning ? ", scanning" : "");
+	buf_addf(text, "  %-16s %-7s %10s %10s %8s %8s\n", "NODE", "ROLE", "GENERATION", "SEQUENCE",
+		 "LAG", "PENDING");
+	for (size_t i = 0; i < d->cluster.roster.count; i++) {
+		const struct roster_entry *e = &d->cluster.roster.entries[i];
+		const bool stale = roster_is_stale(e, updates);
+
+		buf_addf(text, "%c %-16s %-7s %10llu %10llu %7us %8u",
+			 e->node == d->instance.nodes.own ? '*' : ' ',
+			 setup_node_name(&d->instance, e->node),
+			 stale ? "unknown" : requests_role(e->state.role),
+			 (unsigned long long)e->lineage.at.generation,
+			 (unsigned long long)requests_sequence(e), e->state.lag, e->state.pending);
+		if (stale)
+			buf_addf(text, QUERY_STALE "%s)", requests_role(e->state.role));
+		if (!e->lineage.at.generation && e->lineage.at.sequence)
+			buf_addf(text, ", %llu pre-existing files",
+				 (unsigned long long)GUARD_WEIGHT_FILES(e->lineage.at.sequence));
+		if (e->state.flags & MESSAGE_HELD)
+			buf_adds(text, ", deletions are held: run quorate-rsync allow");
+		if (e->state.flags & MESSAGE_SICK)
+			buf_adds(text, ", directory rejected");
+		buf_addf(text, "%s%s\n", e->state.error[0] ? ": " : "", e->state.error);
+	}
+}
+
+static json_t *requests_node_json(const struct daemon *d, const struct roster_entry *e,
+				  uint64_t updates)
+{
+	const uint32_t flags = e->state.flags;
+
+	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b}", "id",
+			 (json_int_t)e->node, "generation", (json_int_t)e->lineage.at.generation,
+			 "sequence", (json_int_t)requests_sequence(e), "lag",
+			 (json_int_t)e->state.lag, "pending", (json_int_t)e->state.pending, "whole",
+			 !!(flags & MESSAGE_WHOLE), "dirty", !!(flags & MESSAGE_DIRTY), "held",
+			 !!(flags & MESSAGE_HELD), "sick", !!(flags & MESSAGE_SICK), "node",
+			 json_line(setup_node_name(&d->instance, e->node)), "role",
+			 requests_role(e->state.role), "error", json_line(e->state.error), "stale",
+			 roster_is_stale(e, updates));
+}
+
+static void requests_status_json(struct daemon *d, uint64_t updates, struct buf *text)
+{
+	const struct status s = daemon_status(d);
+	const struct source_facts source = daemon_source(d);
+	const struct target_facts target = follower_facts(&d->follower);
+	json_t *nodes = json_array();
+
+	for (size_t i = 0; i < d->cluster.roster.count; i++)
+		if (json_array_append_new(
+			    nodes, requests_node_json(d, &d->cluster.roster.entries[i], updates)))
+			json_release(&nodes);
+	json_print_new(
+		json_pack(
+			"{s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
+			"quorate", s.quorate, "serving", s.serving, "sick", s.sick, "held", s.held,
+			"score", s.score, "watches", (json_int_t)source.tree.watches, "watch_bytes",
+			(json_int_t)source.tree.memory, "scanning", source.tree.scanning,
+			"resource", json_line(d->instance.resource), "node",
+			json_line(setup_node_name(&d->instance, d->instance.nodes.own)),
+			"directory", json_line(d->instance.config->directory), "role",
+			s.source ? "source" : "target", "error", json_line(s.text), "pass",
+			target.busy ? json_pack("{s:I, s:I}", "done", (json_int_t)target.named,
+						"total", (json_int_t)target.expected) :
+				      json_null(),
+			"omitted", json_line(d->instance.survey.omitted.data), "warning",
+			json_line(d->instance.survey.database.data), "nodes", nodes),
+		JSON_COMPACT, text);
+}
+
+static bool requests_must_wait(const struct daemon *d, const struct requests_waiting *waiting)
+{
+	for (size_t i = 0; i < d->cluster.roster.count; i++)
+		if (roster_is_stale(&d->cluster.roster.entries[i], waiting->updates))
+			return !deadline_passed(&waiting->deadline);
+	return false;
+}
+
+/* Answers the status requests that need not wait any longer. Call it when the roster has changed. */
+static void requests_check(void *data)
+{
+	struct daemon *d = data;
+
+	loop_timer_clear(&d->late);
+	while (d->waiting_count && !requests_must_wait(d, d->waiting)) {
+		const struct requests_waiting oldest = *d->waiting;
+		AUTO_BUF struct buf text = BUF_INIT;
+
+		memmove(d->waiting, d->waiting + 1, --d->waiting_count * sizeof(*d->waiting));
+		(oldest.json ? requests_status_json : requests_status_text)(d, oldest.updates,
+									    &text);
+		requests_answer_text(oldest.request, &text);
+	}
+	if (d->waiting_count)
+		(void)loop_timer_set(&d->late, deadline_left(&d->waiting->deadline));
+}
+
+static void requests_status(struct server_request *request, const char *line, struct daemon *d)
+{
+	if (d->waiting_count == ARRAY_SIZE(d->waiting)) {
+		server_answer(request, -EBUSY, "too many concurrent requests");
+		return;
+	}
+	d->waiting[d->waiting_count++] = (struct requests_waiting){
+		.request = request,
+		.json = strstr(line, "--json"),
+		.updates = d->cluster.roster.updates,
+		.deadline = deadline_in(REQUESTS_STATES_MS),
+	};
+	survey_refresh(&d->instance.survey);
+	publish_query(&d->publish); /* also refreshes this node's own row */
+	requests_check(d);
+}
+
+static void requests_synced(int result, const struct fault *fault, void *data)
+{
+	struct daemon *d = data;
+	const struct roster_entry *source = roster_source(&d->cluster.roster);
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	buf_adds(&text, "in sync\n");
+	survey_refresh(&d->instance.survey);
+	requests_print_survey(&d->instance.survey, &text);
+	if (source && !strncmp(source->state.error, SURVEY_OMITTED, strlen(SURVEY_OMITTED)))
+		buf_addf(&text, "  on the source, %s\n", source->state.error);
+	requests_answer(TAKE(d->sync), result, text.data, fault);
+}
+
+static void requests_sync(struct server_request *request, const char *line, struct daemon *d)
+{
+	struct fault fault = FAULT_INIT;
+	int r;
+
+	if (!d->follower.target) {
+		server_answer(request, -EINVAL,
+			      "this node is the source; run the command on a target");
+		return;
+	}
+	if (d->sync) {
+		server_answer(request, -EBUSY, "another sync request is already running");
+		return;
+	}
+	d->sync = request;
+	publish_query(&d->publish); /* for the paths that the source omits */
+	r = target_sync(d->follower.target, !strcmp(line, "allow"), requests_synced, d, &fault);
+	if (r)
+		requests_synced(r, &fault, d);
+}
+
+static void requests_progress(struct server_request *request, struct daemon *d)
+{
+	const struct target_facts facts = follower_facts(&d->follower);
+	char text[64];
+
+	(void)snprintf(text, sizeof(text), "%zu %zu\n", facts.named, facts.expected);
+	server_answer(request, 0, text);
+}
+
+static void requests_reload(struct server_request *request, struct daemon *d)
+{
+	struct fault fault = FAULT_INIT;
+	int r = setup_read_parameters(&d->instance, &fault);
+
+	if (!r && d->follower.target)
+		target_reload(d->follower.target);
+	requests_answer(request, r, "done\n", &fault);
+}
+
+/*
+ * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
+ * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
+ */
+static bool requests_takes_over(const struct daemon *d)
+{
+	const struct roster_entry *source = roster_source(&d->cluster.roster);
+
+	return !d->copy.damaged && !d->copy.ledger.lineage.at.generation && source &&
+	       source->node != d->instance.nodes.own;
+}
+
+static void requests_accept(struct server_request *request, struct daemon *d)
+{
+	/* A source that had lost its directory serves other content from now on. */
+	const bool resumes = d->role_change.role == ROLE_SOURCE && d->copy.unfit;
+	struct fault fault = FAULT_INIT;
+	const int r = local_copy_accept(&d->copy, resumes || requests_takes_over(d), &fault);
+
+	daemon_check_copy(d);
+	requests_answer(request, r, "done\n", &fault);
+	role_change_resume(&d->role_change);
+	publish_state(&d->publish);
+	role_change_follow(&d->role_change);
+}
+
+/* Handles the request "demote [SECONDS]". */
+static void requests_demote(struct server_request *request, const char *line, struct daemon *d)
+{
+	const char *blank = strchr(line, ' ');
+	long long seconds = 0;
+
+	if (blank && num_parse(blank + 1, 0, INT32_MAX, &seconds))
+		server_answer(request, -EINVAL, "invalid demotion timeout");
+	else
+		role_change_demote(&d->role_change, request, seconds);
+}
+
+/* The request is not answered. The client repeats it, and the new program answers. */
+static void daemon_renew(struct daemon *d, const char *program, long long number)
+{
+	(void)snprintf(d->program, sizeof(d->program), "%s", program);
+	d->number = number;
+	(void)loop_timer_set(&d->renewal, 0);
+}
+
+/* Handles the request "renew NUMBER PROGRAM". */
+static void requests_renew(struct server_request *request, const char *line, struct daemon *d)
+{
+	const char *program = strchr(line + strlen("renew "), ' ');
+	const enum node_role role = d->role_change.role;
+	const long long number = strtoll(line + strlen("renew "), NULL, 10);
+
+	if (number == d->renewed)
+		server_answer(request, 0, "done\n");
+	else if (!program || access(program + 1, X_OK) < 0)
+		server_answer(request, -ENOENT,
+			      "cannot renew: the new program is missing or not executable");
+	else if (d->sync)
+		server_answer(request, -EBUSY, "cannot renew while a sync request is running");
+	else if (role != ROLE_TARGET && role != ROLE_SOURCE)
+		server_answer(request, -EBUSY, "cannot renew during a role change");
+	else
+		daemon_renew(d, program + 1, number);
+}
+
+/* Answers a request from the agent or from quorate-rsync(8), immediately or later. */
+static void requests_handle(struct server_request *request, const char *line, void *data)
+{
+	struct daemon *d = data;
+
+	if (!strcmp(line, "monitor"))
+		requests_monitor(request, d);
+	else if (!strcmp(line, "status") || !strcmp(line, "status --json"))
+		requests_status(request, line, d);
+	else if (!strcmp(line, "promote"))
+		role_change_promote(&d->role_change, request);
+	else if (!strcmp(line, "demote") || !strncmp(line, "demote ", 7))
+		requests_demote(request, line, d);
+	else if (!strcmp(line, "reload"))
+		requests_reload(request, d);
+	else if (!strcmp(line, "sync") || !strcmp(line, "allow"))
+		requests_sync(request, line, d);
+	else if (!strcmp(line, "progress"))
+		requests_progress(request, d);
+	else if (!strcmp(line, "accept"))
+		requests_accept(request, d);
+	else if (!strcmp(line, "rollback"))
+		role_change_roll_back(&d->role_change, request);
+	else if (!strncmp(line, "renew ", 6))
+		requests_renew(request, line, d);
+	else
+		server_answer(request, -EINVAL, "unknown request");
+}
+
+/* Events --------------------------------------------------------------------------------------- */
 
 static void daemon_tick(void *data)
 {
@@ -227,7 +555,7 @@ static void daemon_state(const struct roster_entry *now, void *data)
 	role_change_follow(&d->role_change);
 	if (now->state.flags & MESSAGE_QUERY)
 		publish_state(&d->publish);
-	requests_check(&d->requests);
+	requests_check(d);
 }
 
 static void daemon_changes(const struct message *changes, void *data)
@@ -250,7 +578,7 @@ static void daemon_members(bool source_left, void *data)
 	if (source_left || !roster_source(&d->cluster.roster))
 		publish_score(&d->publish);
 	role_change_follow(&d->role_change);
-	requests_check(&d->requests);
+	requests_check(d);
 }
 
 static void daemon_connection(enum peers_state state, void *data)
@@ -333,8 +661,8 @@ static void daemon_resume(void *data)
 
 static int daemon_open_server(struct daemon *d, struct fault *fault)
 {
-	return server_open(d->instance.loop, d->instance.keeper.socket, requests_handle,
-			   &d->requests, &d->server, fault);
+	return server_open(d->instance.loop, d->instance.keeper.socket, requests_handle, d,
+			   &d->server, fault);
 }
 
 /*
@@ -343,14 +671,11 @@ static int daemon_open_server(struct daemon *d, struct fault *fault)
  */
 static void daemon_settle(struct daemon *d)
 {
-	struct source_facts facts = {.serving = false};
 	struct fault fault = FAULT_INIT;
-	bool settled = cluster_is_quorate(&d->cluster) && d->cluster.introduced;
+	const bool settled = d->role_change.role == ROLE_SOURCE ?
+				     daemon_source(d).serving :
+				     cluster_is_quorate(&d->cluster) && d->cluster.introduced;
 
-	if (d->role_change.source)
-		source_describe(d->role_change.source, &facts);
-	if (d->role_change.role == ROLE_SOURCE)
-		settled = facts.serving;
 	if (!settled && d->settles++ < DAEMON_SETTLES) {
 		(void)loop_timer_set(&d->renewal, DAEMON_SETTLE_MS);
 		return;
@@ -382,20 +707,11 @@ static void daemon_renewal(void *data)
 		return;
 	}
 	handover_begin(&d->handover);
-	requests_close(&d->requests);
+	d->waiting_count = 0;
 	server_leave(&d->server, &d->handover);
 	role_change_pause(&d->role_change);
 	publish_close(&d->publish); /* keeps the score in Pacemaker unchanged */
 	(void)loop_timer_set(&d->renewal, d->role_change.paused ? DAEMON_PAUSE_MS : 0);
-}
-
-static void daemon_renew(const char *program, long long number, void *data)
-{
-	struct daemon *d = data;
-
-	(void)snprintf(d->program, sizeof(d->program), "%s", program);
-	d->number = number;
-	(void)loop_timer_set(&d->renewal, 0);
 }
 
 /* Startup and shutdown ------------------------------------------------------------------------- */
@@ -422,18 +738,9 @@ static void daemon_connect_parts(struct daemon *d)
 					      .cluster = &d->cluster,
 					      .follower = &d->follower,
 					      .publish = &d->publish};
-	d->requests = (struct requests){.instance = instance,
-					.copy = &d->copy,
-					.cluster = &d->cluster,
-					.follower = &d->follower,
-					.publish = &d->publish,
-					.role_change = &d->role_change,
-					.describe = daemon_describe_status,
-					.renew = daemon_renew,
-					.renewed = handover_take("number"),
-					.data = d};
+	d->renewed = handover_take("number");
 	publish_open(&d->publish, instance, &d->cluster, &publish_ops, d);
-	requests_open(&d->requests);
+	loop_timer_init(&d->late, instance->loop, requests_check, d);
 	local_copy_begin(&d->copy);
 	follower_open(&d->follower);
 	role_change_open(&d->role_change);
@@ -459,16 +766,14 @@ static int daemon_join(struct daemon *d, struct fault *fault)
 
 static void daemon_on_term(int number, void *data)
 {
-	struct daemon *d = data;
-
-	loop_stop(d->instance.loop);
+	loop_stop(data);
 }
 
 /* Starts answering requests. */
 static int daemon_listen(struct daemon *d, struct fault *fault)
 {
 	struct loop *loop = d->instance.loop;
-	int r = loop_on_signal(loop, SIGTERM, daemon_on_term, d);
+	int r = loop_on_signal(loop, SIGTERM, daemon_on_term, loop);
 
 	if (!r)
 		r = loop_timer_set(&d->unready, DAEMON_READY_MS);
@@ -476,13 +781,6 @@ static int daemon_listen(struct daemon *d, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot install the SIGTERM handler: %s",
 				 strerror(-r));
 	return handover_is() ? loop_timer_set(&d->renewal, 0) : daemon_open_server(d, fault);
-}
-
-static void daemon_fail(struct daemon *d, const struct fault *fault)
-{
-	log_line(&d->instance.log, LOG_ERR, "%s", fault->reason);
-	if (!ready_say(fault))
-		(void)fprintf(stderr, "%s\n", fault->reason);
 }
 
 static void daemon_end(struct daemon *d)
@@ -496,7 +794,7 @@ static void daemon_end(struct daemon *d)
 	loop_timer_clear(&d->resume);
 	loop_timer_clear(&d->unready);
 	loop_timer_clear(&d->renewal);
-	requests_close(&d->requests);
+	loop_timer_clear(&d->late);
 	server_close(&d->server);
 	setup_end(&d->instance);
 }
@@ -516,17 +814,6 @@ static void daemon_leave(struct daemon *d)
 	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->program, strerror(-r));
 }
 
-static void daemon_work(struct daemon *d)
-{
-	daemon_check_copy(d);
-	role_change_continue(&d->role_change);
-	if (d->role_change.role == ROLE_SOURCE)
-		/* the promotion score needs this node's state in the roster */
-		publish_state(&d->publish);
-	publish_begin(&d->publish);
-	loop_run(d->instance.loop);
-}
-
 int daemon_run(const char *record)
 {
 	struct daemon daemon = {.server = NULL};
@@ -542,10 +829,19 @@ int daemon_run(const char *record)
 		r = daemon_join(d, &fault);
 	if (!r)
 		r = daemon_listen(d, &fault);
-	if (r)
-		daemon_fail(d, &fault);
-	else
-		daemon_work(d);
+	if (r) {
+		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
+		if (!ready_say(&fault))
+			(void)fprintf(stderr, "%s\n", fault.reason);
+	} else {
+		daemon_check_copy(d);
+		role_change_continue(&d->role_change);
+		if (d->role_change.role ==
+		    ROLE_SOURCE) /* its score needs its state in the roster */
+			publish_state(&d->publish);
+		publish_begin(&d->publish);
+		loop_run(d->instance.loop);
+	}
 	if (d->leaves)
 		daemon_leave(d);
 	else

@@ -11,10 +11,10 @@
 #include "daemon/blocking_job.h"
 #include "daemon/child.h"
 #include "rsync/config.h"
-#include "rsync/daemon/clock.h"
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/local_copy.h"
 #include "rsync/daemon/setup.h"
+#include "rsync/state/clock.h"
 #include "rsync/state/guard.h"
 
 /* Timeout for the directory weights of all nodes, some of which may be offline. */

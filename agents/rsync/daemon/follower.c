@@ -8,20 +8,28 @@
 
 #include "base/fault.h"
 #include "rsync/config.h"
-#include "rsync/daemon/clock.h"
 #include "rsync/daemon/cluster.h"
 #include "rsync/daemon/local_copy.h"
 #include "rsync/daemon/publish.h"
 #include "rsync/daemon/setup.h"
+#include "rsync/state/clock.h"
 #include "rsync/state/guard.h"
 #include "rsync/target/hooks.h"
-#include "rsync/target/target.h"
 
 #define FOLLOWER_HOOKS_MS 500 /* idle time that ends a burst of passes */
 #define FOLLOWER_HOOKS_LATE_S 10
 #define FOLLOWER_SETTLE_S 3 /* a source announces a write within this time after the debounce */
 /* time for Pacemaker to promote a node whose generation is higher than the source's */
 #define FOLLOWER_TAKEOVER_S 30
+
+struct target_facts follower_facts(const struct follower *f)
+{
+	struct target_facts facts = {.busy = false};
+
+	if (f->target)
+		target_describe(f->target, &facts);
+	return facts;
+}
 
 /* Logs each error once, since the target retries continuously. */
 static void follower_log_trouble(struct follower *f, const struct target_facts *facts)
@@ -102,6 +110,12 @@ static void follower_passed(const struct target_facts *facts, bool full, void *d
 	struct follower *f = data;
 	struct ledger *ledger = &f->copy->ledger;
 
+	if (hooks_due(f->instance->hooks)) {
+		if (!f->hooks_until)
+			f->hooks_until = clock_seconds() + FOLLOWER_HOOKS_LATE_S;
+		if (!f->hooks.set || clock_seconds() < f->hooks_until)
+			(void)loop_timer_set(&f->hooks, FOLLOWER_HOOKS_MS);
+	}
 	follower_log_trouble(f, facts);
 	if (f->following) { /* a pass that was stopped says nothing about the next source */
 		if (full && facts->whole)
@@ -118,27 +132,13 @@ static void follower_run_hooks(void *data)
 {
 	struct follower *f = data;
 	struct instance *i = f->instance;
-	struct target_facts facts = {.busy = false};
 
-	if (f->target)
-		target_describe(f->target, &facts);
-	if (facts.busy && clock_seconds() < f->hooks_until) {
+	if (follower_facts(f).busy && clock_seconds() < f->hooks_until) {
 		(void)loop_timer_set(&f->hooks, FOLLOWER_HOOKS_MS);
 		return;
 	}
 	f->hooks_until = 0;
-	if (i->hooks)
-		hooks_run(i->hooks, i->loop, i->config->directory, &i->log);
-}
-
-static void follower_hooks_due(void *data)
-{
-	struct follower *f = data;
-
-	if (!f->hooks_until)
-		f->hooks_until = clock_seconds() + FOLLOWER_HOOKS_LATE_S;
-	if (!f->hooks.set || clock_seconds() < f->hooks_until)
-		(void)loop_timer_set(&f->hooks, FOLLOWER_HOOKS_MS);
+	hooks_run(i->hooks, i->loop, i->config->directory, &i->log);
 }
 
 void follower_open(struct follower *f)
@@ -154,11 +154,8 @@ void follower_close(struct follower *f)
 
 int follower_start(struct follower *f, struct fault *fault)
 {
-	static const struct target_ops ops = {.passed = follower_passed,
-					      .hooks = follower_hooks_due};
-
 	f->following = false;
-	return target_start(&f->instance->setting, &ops, f, &f->target, fault);
+	return target_start(&f->instance->setting, follower_passed, f, &f->target, fault);
 }
 
 void follower_stop(struct follower *f)
@@ -254,11 +251,9 @@ void follower_follow(struct follower *f)
 
 bool follower_is_stalled(const struct follower *f)
 {
-	struct target_facts facts = {.stalled = false};
+	const struct target_facts facts = follower_facts(f);
 
-	if (f->following)
-		target_describe(f->target, &facts);
-	return facts.stalled && facts.lag >= ROSTER_LAG_S;
+	return f->following && facts.stalled && facts.lag >= ROSTER_LAG_S;
 }
 
 void follower_lose_source(struct follower *f)

@@ -9,14 +9,12 @@
 #include <stdint.h>
 
 #include "daemon/loop.h"
+#include "rsync/target/target.h"
 
 struct cluster;
-struct fault;
 struct instance;
 struct local_copy;
-struct message;
 struct publish;
-struct target;
 
 struct follower {
 	struct instance *instance;
@@ -49,6 +47,8 @@ void follower_stop(struct follower *follower);
  * quorum, or if the state file is corrupt.
  */
 void follower_follow(struct follower *follower);
+
+struct target_facts follower_facts(const struct follower *follower); /* zero on the source */
 
 /* Returns whether replication has stalled for longer than a normal lag. */
 bool follower_is_stalled(const struct follower *follower);

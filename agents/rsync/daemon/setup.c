@@ -18,18 +18,6 @@
 #include "rsync/params.h"
 #include "rsync/target/hooks.h"
 
-/* Strips the clone instance number: "web:0" becomes "web". */
-static void setup_resource(struct instance *i)
-{
-	const char *name = getenv("OCF_RESOURCE_INSTANCE");
-	size_t length;
-
-	if (!name || !*name)
-		name = strrchr(i->record_path, '/') + 1;
-	length = strcspn(name, ":");
-	(void)snprintf(i->resource, sizeof(i->resource), "%.*s", (int)length, name);
-}
-
 static bool setup_same_hooks(const struct rsync_config *a, const struct rsync_config *b)
 {
 	return a && a->hook_timeout == b->hook_timeout &&
@@ -52,29 +40,24 @@ int setup_read_parameters(struct instance *i, struct fault *fault)
 	if (r)
 		return r;
 	/* Unchanged hooks are kept, including those that are running or due. */
-	if (setup_same_hooks(i->config, config))
-		hooks_free(&hooks);
-	else
+	if (!setup_same_hooks(i->config, config)) {
 		hooks_free(&i->hooks);
+		i->setting.hooks = i->hooks = TAKE(hooks);
+	}
 	config_free(&i->config);
 	record_release(&i->record);
 	i->record = record;
 	record = RECORD_INIT;
 	i->setting.config = i->config = TAKE(config);
-	if (hooks)
-		i->hooks = TAKE(hooks);
-	i->setting.hooks = i->hooks;
 	return 0;
 }
 
 static bool setup_address_of(const struct sockaddr *from, struct inet *ret_address)
 {
-	if (!from)
-		return false;
-	if (from->sa_family == AF_INET)
+	if (from && from->sa_family == AF_INET)
 		*ret_address = inet_from_bytes(
 			AF_INET, &((const struct sockaddr_in *)(const void *)from)->sin_addr);
-	else if (from->sa_family == AF_INET6)
+	else if (from && from->sa_family == AF_INET6)
 		*ret_address = inet_from_bytes(
 			AF_INET6, &((const struct sockaddr_in6 *)(const void *)from)->sin6_addr);
 	else
@@ -159,6 +142,7 @@ static int setup_address(struct instance *i, struct fault *fault)
 
 int setup_begin(struct instance *i, const char *record, struct fault *fault)
 {
+	const char *name = getenv("OCF_RESOURCE_INSTANCE");
 	const struct rlimit none = {0, 0};
 	int r;
 
@@ -171,7 +155,10 @@ int setup_begin(struct instance *i, const char *record, struct fault *fault)
 			fault, FAULT_GENERIC, -EINVAL,
 			"the path of the daemon's record file must be absolute, not '%.80s'",
 			record);
-	setup_resource(i);
+	if (!name || !*name)
+		name = strrchr(record, '/') + 1;
+	/* Strips the clone instance number: "web:0" becomes "web". */
+	(void)snprintf(i->resource, sizeof(i->resource), "%.*s", (int)strcspn(name, ":"), name);
 	log_init(&i->log, "quorate-rsync", i->resource);
 	r = keeper_init(&i->keeper, record);
 	if (r)

@@ -12,24 +12,13 @@
 
 static int status_number(const char *line, const char *key, long long min, long long *ret_value)
 {
-	const char *at = line;
 	char value[32];
-	size_t length;
+	const char *at = strstr(line, key);
 
-	for (;;) {
-		at = strstr(at, key);
-		if (!at)
-			return -EPROTO;
-		if ((at == line || at[-1] == ' ') && at[strlen(key)] == '=')
-			break;
-		at++;
-	}
-	at += strlen(key) + 1;
-	length = strcspn(at, " ");
-	if (length >= sizeof(value))
-		return -EPROTO;
-	(void)snprintf(value, sizeof(value), "%.*s", (int)length, at);
-	return num_parse(value, min, INT64_MAX, ret_value) ? -EPROTO : 0;
+	return at && sscanf(at + strlen(key), "%31[^ ]", value) == 1 &&
+			       !num_parse(value, min, INT64_MAX, ret_value) ?
+		       0 :
+		       -EPROTO;
 }
 
 int status_print(const struct status *s, struct buf *text)
@@ -45,22 +34,22 @@ int status_print(const struct status *s, struct buf *text)
 
 int status_read(const char *text, struct status *ret_status)
 {
-	static const char *const keys[] = {"source", "quorate", "serving",    "sick",
-					   "held",   "failing", "generation", "sequence",
-					   "lag",    "pending", "score"};
+	static const char *const keys[] = {
+		" source=",	" quorate=",  " serving=", " sick=",	" held=", " failing=",
+		" generation=", " sequence=", " lag=",	   " pending=", " score="};
 	const size_t length = strcspn(text, "\n");
 	long long v[ARRAY_SIZE(keys)], conflicts = 0;
 	char line[1024];
 	int r = 0;
 
-	if (length >= sizeof(line))
+	if (length >= sizeof(line) - 1)
 		return -EPROTO;
-	(void)snprintf(line, sizeof(line), "%.*s", (int)length, text);
+	(void)snprintf(line, sizeof(line), " %.*s", (int)length, text);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(keys); i++)
-		r = status_number(line, keys[i], !strcmp(keys[i], "score") ? -1000000 : 0, &v[i]);
+		r = status_number(line, keys[i], !strcmp(keys[i], " score=") ? -1000000 : 0, &v[i]);
 	if (r || v[10] > 1000000)
 		return -EPROTO;
-	(void)status_number(line, "conflicts", 0, &conflicts);
+	(void)status_number(line, " conflicts=", 0, &conflicts);
 	*ret_status = (struct status){.source = v[0],
 				      .quorate = v[1],
 				      .serving = v[2],

@@ -16,6 +16,7 @@
 #include "rsync/source/inventory.h"
 #include "rsync/source/module.h"
 #include "rsync/state/changes.h"
+#include "rsync/state/clock.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/setting.h"
@@ -78,11 +79,6 @@ struct source {
 
 static int source_adopt(struct source *s, struct fault *fault);
 
-static long long source_now(void)
-{
-	return deadline_now() / 1000000000;
-}
-
 static void source_close_tree(struct source *s)
 {
 	loop_timer_clear(&s->step);
@@ -133,7 +129,7 @@ static void source_begin_refilling(struct source *s)
 {
 	s->refilling = true;
 	s->compared = false;
-	s->filled = source_now();
+	s->filled = clock_seconds();
 	(void)loop_timer_set(&s->rest, SOURCE_QUIET_MS);
 	s->ops->refilling(s->data);
 }
@@ -141,7 +137,7 @@ static void source_begin_refilling(struct source *s)
 static void source_wait(struct source *s)
 {
 	if (!s->emptied) {
-		s->emptied = source_now();
+		s->emptied = clock_seconds();
 		source_begin_refilling(s);
 		loop_timer_clear(&s->rest);
 	}
@@ -155,9 +151,9 @@ static void source_wait(struct source *s)
 static void source_expect_mark(struct source *s)
 {
 	if (!s->unmarked)
-		s->unmarked = source_now();
+		s->unmarked = clock_seconds();
 	if (!s->mark.set || (changes_count_kind(&s->changes, CHANGE_GONE) &&
-			     source_now() - s->unmarked < SOURCE_MARK_S))
+			     clock_seconds() - s->unmarked < SOURCE_MARK_S))
 		(void)loop_timer_set(&s->mark, SOURCE_QUIET_MS);
 }
 
@@ -189,7 +185,7 @@ static bool source_has_tree(struct source *s)
 	}
 	if (r == GUARD_REPLACED || (r == GUARD_SERVED && !s->tree))
 		r = source_adopt(s, &fault);
-	if (r == GUARD_EMPTIED && s->emptied && source_now() - s->emptied > SOURCE_PATIENCE_S)
+	if (r == GUARD_EMPTIED && s->emptied && clock_seconds() - s->emptied > SOURCE_PATIENCE_S)
 		r = fault_set(&fault, FAULT_GENERIC, -ESTALE,
 			      "%s has been empty for more than %d s but had content before",
 			      s->setting->config->directory, SOURCE_PATIENCE_S);
@@ -206,7 +202,7 @@ static bool source_has_tree(struct source *s)
 	if (s->emptied) {
 		tree_rest(s->tree);
 		s->emptied = 0;
-		s->filled = source_now();
+		s->filled = clock_seconds();
 		(void)loop_timer_set(&s->rest, SOURCE_QUIET_MS);
 		s->ops->refilling(s->data);
 	}
@@ -226,9 +222,9 @@ static bool source_expects_more(struct source *s)
 	const bool more = deletions > SOURCE_FEW && deletions != s->deletions;
 
 	if (!s->deleting)
-		s->deleting = source_now();
+		s->deleting = clock_seconds();
 	s->deletions = deletions;
-	if (more && source_now() - s->deleting < SOURCE_MORE_S)
+	if (more && clock_seconds() - s->deleting < SOURCE_MORE_S)
 		return true;
 	s->deletions = 0;
 	s->deleting = 0;
@@ -276,8 +272,8 @@ static bool source_send(struct source *s, const struct changes *changes)
 static bool source_is_listing(struct source *s)
 {
 	if (!s->listing)
-		s->listing = source_now();
-	if (s->step.set && source_now() - s->listing < SOURCE_LISTING_S)
+		s->listing = clock_seconds();
+	if (s->step.set && clock_seconds() - s->listing < SOURCE_LISTING_S)
 		return true;
 	s->listing = 0;
 	return false;
@@ -325,7 +321,7 @@ static void source_announce(void *data)
 	changes_clear(&s->changes);
 	tree_rest(s->tree);
 	/* The wait is bounded, since a busy directory is never idle. */
-	if (s->refilling && !s->compared && source_now() - s->filled < SOURCE_PATIENCE_S)
+	if (s->refilling && !s->compared && clock_seconds() - s->filled < SOURCE_PATIENCE_S)
 		(void)loop_timer_set(&s->rest, SOURCE_QUIET_MS);
 }
 

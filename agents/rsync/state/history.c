@@ -4,14 +4,9 @@
 
 #include <stdint.h>
 
-#include "base/deadline.h"
+#include "rsync/state/clock.h"
 
 #define HISTORY_MORE 10 /* a deployment may add this many paths to a directory of any size */
-
-static long long history_now(void)
-{
-	return deadline_now() / 1000000000;
-}
 
 void history_release(struct history *history)
 {
@@ -25,7 +20,7 @@ void history_release(struct history *history)
 
 void history_note_arrival(struct history *history, const char *path)
 {
-	const long long now = history_now();
+	const long long now = clock_seconds();
 
 	path_times_set(&history->arrivals, path, now, now - HISTORY_RECENT_S);
 }
@@ -34,17 +29,17 @@ bool history_is_arrival(const struct history *history, const char *path)
 {
 	const int64_t came = path_times_get(&history->arrivals, path);
 
-	return came && came >= history_now() - HISTORY_RECENT_S;
+	return came && came >= clock_seconds() - HISTORY_RECENT_S;
 }
 
 size_t history_count_arrivals(const struct history *history)
 {
-	return path_times_count(&history->arrivals, history_now() - HISTORY_RECENT_S);
+	return path_times_count(&history->arrivals, clock_seconds() - HISTORY_RECENT_S);
 }
 
 size_t history_shrinks(struct history *history, size_t before, size_t after)
 {
-	const long long now = history_now();
+	const long long now = clock_seconds();
 	size_t reference;
 
 	if (!history->before_waiting) {

@@ -3,7 +3,6 @@
 #include "rsync/target/hook_list.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/attr.h"
@@ -15,6 +16,7 @@ struct fault;
 struct hook {
 	char *pattern; /* see rsync/state/filter.h */
 	char *command;
+	bool due; /* a changed path has matched */
 };
 
 struct hook_list {

@@ -23,7 +23,6 @@
 
 struct hooks {
 	struct hook_list list;
-	bool *noted; /* per hook: a changed path has matched */
 	long long milliseconds;
 	size_t at; /* index of the running hook */
 	struct child *child;
@@ -31,55 +30,47 @@ struct hooks {
 	struct loop *loop;
 	char directory[PATH_MAX];
 	const struct log *log;
-	unsigned long runs, failures;
 	char error[FAULT_REASON_MAX + 16];
 };
 
 int hooks_parse(const char *text, long long milliseconds, struct hooks **ret_hooks,
 		struct fault *fault)
 {
-	AUTO_HOOKS struct hooks *hooks = calloc(1, sizeof(*hooks));
-	int r = hooks ? 0 : -ENOMEM;
+	AUTO_FREE struct hooks *hooks = malloc(sizeof(*hooks));
+	int r;
 
-	if (r)
-		return r;
-	hooks->output = BUF_INIT;
-	hooks->milliseconds = milliseconds;
-	r = hook_list_read(text, &hooks->list, fault);
-	if (r)
-		return r;
-	hooks->noted = calloc(hooks->list.count + 1, sizeof(*hooks->noted));
-	if (!hooks->noted)
+	if (!hooks)
 		return -ENOMEM;
-	*ret_hooks = TAKE(hooks);
-	return 0;
+	*hooks = (struct hooks){.milliseconds = milliseconds, .output = BUF_INIT};
+	r = hook_list_read(text, &hooks->list, fault);
+	if (!r)
+		*ret_hooks = TAKE(hooks);
+	return r;
 }
 
 void hooks_free(struct hooks **hooks)
 {
-	struct hooks *h = *hooks;
+	struct hooks *h = TAKE(*hooks);
 
 	if (!h)
 		return;
 	child_kill(&h->child);
 	hook_list_release(&h->list);
 	buf_release(&h->output);
-	free(h->noted);
 	free(h);
-	*hooks = NULL;
 }
 
 void hooks_note(struct hooks *hooks, const char *path)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
-		if (!hooks->noted[i] && filter_matches(hooks->list.items[i].pattern, path))
-			hooks->noted[i] = true;
+		if (!hooks->list.items[i].due && filter_matches(hooks->list.items[i].pattern, path))
+			hooks->list.items[i].due = true;
 }
 
 bool hooks_due(const struct hooks *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
-		if (hooks->noted[i])
+		if (hooks->list.items[i].due)
 			return true;
 	return hooks->child != NULL;
 }
@@ -89,7 +80,8 @@ static void hooks_output(bool errors, const char *bytes, size_t length, void *da
 	struct hooks *hooks = data;
 	struct buf *output = &hooks->output;
 
-	buf_add(output, bytes, length);
+	for (size_t i = 0; i < length; i++)
+		buf_add(output, bytes[i] ? bytes + i : "\n", 1);
 	if (output->length <= HOOK_OUTPUT_MAX)
 		return;
 	memmove(output->data, output->data + output->length - HOOK_OUTPUT_MAX, HOOK_OUTPUT_MAX);
@@ -97,37 +89,19 @@ static void hooks_output(bool errors, const char *bytes, size_t length, void *da
 	output->data[HOOK_OUTPUT_MAX] = '\0';
 }
 
-static void hooks_log_output(struct hooks *hooks, int level)
+/* Logs the output, and extracts its last non-blank line, where most programs report why they failed. */
+static void hooks_log_output(struct hooks *hooks, int level, char cause[HOOK_CAUSE_MAX])
 {
-	char *line = hooks->output.data;
+	char *rest = hooks->output.length ? hooks->output.data : NULL;
 
-	for (size_t left = hooks->output.length; left;) {
-		size_t length = strcspn(line, "\n");
-
-		if (length) {
-			line[length] = '\0';
-			line_clean(line);
-			log_line(hooks->log, level, "hook: %s", line);
-		}
-		if (length >= left)
-			break;
-		line += length + 1;
-		left -= length + 1;
+	for (char *line; (line = strsep(&rest, "\n"));) {
+		line_clean(line);
+		if (!*line)
+			continue;
+		log_line(hooks->log, level, "hook: %s", line);
+		(void)snprintf(cause, HOOK_CAUSE_MAX, "%s", line);
 	}
 	buf_clear(&hooks->output);
-}
-
-/* Extracts the last non-blank line of the output, where most programs report why they failed. */
-static void hooks_last_line(const struct hooks *hooks, char *line, size_t size)
-{
-	const char *text = hooks->output.data;
-	size_t end = hooks->output.length, start;
-
-	while (end && strchr(" \t\r\n", text[end - 1]))
-		end--;
-	for (start = end; start && text[start - 1] != '\n';)
-		start--;
-	(void)snprintf(line, size, "%.*s", (int)(end - start), text + start);
 }
 
 static void hooks_next(struct hooks *hooks);
@@ -136,12 +110,10 @@ static void hooks_done(int status, bool late, void *data)
 {
 	struct hooks *hooks = data;
 	const char *command = hooks->list.items[hooks->at++].command;
-	char cause[HOOK_CAUSE_MAX];
+	char cause[HOOK_CAUSE_MAX] = "";
 
 	hooks->child = NULL;
-	hooks->runs++;
-	hooks_last_line(hooks, cause, sizeof(cause));
-	hooks_log_output(hooks, late || status ? LOG_WARNING : LOG_INFO);
+	hooks_log_output(hooks, late || status ? LOG_WARNING : LOG_INFO, cause);
 	*hooks->error = '\0';
 	/* The cause comes first, since Pacemaker truncates long exit reasons. */
 	if (late)
@@ -154,7 +126,6 @@ static void hooks_done(int status, bool late, void *data)
 			       WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status),
 			       command);
 	line_clean(hooks->error);
-	hooks->failures += late || status;
 	if (late || status)
 		log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
 	hooks_next(hooks);
@@ -178,7 +149,6 @@ static void hooks_start(struct hooks *hooks)
 	if (!r)
 		r = child_start(hooks->loop, &plan, &hooks->child, &fault);
 	if (r) {
-		hooks->failures++;
 		(void)snprintf(hooks->error, sizeof(hooks->error), "hook: %s", fault.reason);
 		log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
 	}
@@ -189,8 +159,8 @@ static void hooks_next(struct hooks *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count && !hooks->child; i++) {
 		hooks->at %= hooks->list.count;
-		if (hooks->noted[hooks->at]) {
-			hooks->noted[hooks->at] = false;
+		if (hooks->list.items[hooks->at].due) {
+			hooks->list.items[hooks->at].due = false;
 			hooks_start(hooks);
 		}
 		hooks->at += !hooks->child;
@@ -208,10 +178,7 @@ void hooks_run(struct hooks *hooks, struct loop *loop, const char *directory, co
 	hooks_next(hooks);
 }
 
-void hooks_describe(const struct hooks *hooks, unsigned long *ret_runs, unsigned long *ret_failures,
-		    const char **ret_error)
+const char *hooks_error(const struct hooks *hooks)
 {
-	*ret_runs = hooks->runs;
-	*ret_failures = hooks->failures;
-	*ret_error = hooks->error;
+	return hooks->error;
 }

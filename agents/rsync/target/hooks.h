@@ -35,8 +35,6 @@ bool hooks_due(const struct hooks *hooks);
 void hooks_run(struct hooks *hooks, struct loop *loop, const char *directory,
 	       const struct log *log);
 
-/* Returns the numbers of runs and failures, and the last error message or "". */
-void hooks_describe(const struct hooks *hooks, unsigned long *ret_runs, unsigned long *ret_failures,
-		    const char **ret_error);
+const char *hooks_error(const struct hooks *hooks); /* of the last hook, or "" */
 
 #define AUTO_HOOKS CLEANUP(hooks_free)

@@ -7,15 +7,14 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
+#include "rsync/state/clock.h"
 #include "rsync/state/history.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
-#include "rsync/target/hooks.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
@@ -69,7 +68,7 @@ struct target_sync {
 
 struct target {
 	const struct setting *setting;
-	const struct target_ops *ops;
+	target_callback *passed;
 	void *data;
 	struct target_source source;
 	struct target_basis basis;
@@ -103,16 +102,11 @@ struct target {
 	struct pull *idle;		 /* an idle rsync for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry, verify, defer;
-	long long out_since; /* when it fell out of sync, from target_now(); 0: in sync */
+	long long out_since; /* when it fell out of sync, from clock_seconds(); 0: in sync */
 	long long in_sync;   /* when it was last in sync, in seconds since the epoch */
 	/* Why the last pass failed, why paths are blocked, and why deletions are held. */
 	char failure[256], blockage[256], hold[256];
 };
-
-static long long target_now(void)
-{
-	return deadline_now() / 1000000000;
-}
 
 /* Returns whether finished passes have left paths for later, other than large files. */
 static bool target_has_leftovers(const struct target *t)
@@ -134,7 +128,7 @@ static void target_note_lag(struct target *t)
 		t->out_since = 0;
 		t->in_sync = time(NULL);
 	} else if (!t->out_since) {
-		t->out_since = target_now();
+		t->out_since = clock_seconds();
 	}
 }
 
@@ -186,8 +180,6 @@ static void target_report(struct target *t)
 	struct target_facts facts;
 	bool completed;
 
-	if (t->setting->hooks && hooks_due(t->setting->hooks))
-		t->ops->hooks(t->data);
 	target_note_lag(t);
 	target_describe(t, &facts);
 	/* The daemon writes the generation token now. Only from then on may the guard require it. */
@@ -196,7 +188,7 @@ static void target_report(struct target *t)
 		t->copy = TARGET_COMPLETE;
 		t->basis.known = t->source.generation;
 	}
-	t->ops->passed(&facts, completed, t->data);
+	t->passed(&facts, completed, t->data);
 	target_update_sync(t, &facts);
 }
 
@@ -224,8 +216,7 @@ void target_describe(const struct target *target, struct target_facts *ret_facts
 		.pending = t->pending.count + (t->pass ? t->running.count : t->deferred.count) +
 			   t->blocked.count + large.owed +
 			   (t->due & TARGET_DUE_FULL || t->pending.full || t->incomplete),
-		.lag = t->out_since ? target_now() - t->out_since : 0,
-		.files = t->files,
+		.lag = t->out_since ? clock_seconds() - t->out_since : 0,
 	};
 	if (t->pass)
 		pass_progress(t->pass, &ret_facts->named, &ret_facts->expected);
@@ -242,7 +233,6 @@ void target_describe(const struct target *target, struct target_facts *ret_facts
 static void target_requeue(struct target *t)
 {
 	changes_add_all(&t->running, &t->pending);
-	changes_release(&t->pending);
 	changes_move(&t->pending, &t->running);
 	if (t->order.full)
 		t->due |= TARGET_DUE_FULL;
@@ -362,8 +352,8 @@ static void target_passed(const struct pass_result *result, void *data)
 	t->low_space = result->outcome == OUTCOME_SPACE || (t->low_space && t->attempts);
 	t->last.deferred = t->last.blocked = NULL;
 	large_files_end_pass(t->large_files, t->order.full && applied);
-	recent_deletions_add(&t->gone, target_now(), result->losses);
-	recent_deletions_add(&t->pruned, target_now(), result->pruned);
+	recent_deletions_add(&t->gone, clock_seconds(), result->losses);
+	recent_deletions_add(&t->pruned, clock_seconds(), result->pruned);
 	if (t->order.let_through)
 		t->gone = t->pruned = RECENT_DELETIONS_INIT;
 	if (t->sync.stage == TARGET_SYNC_RUNS)
@@ -392,8 +382,8 @@ static void target_order(struct target *t, bool full)
 		.unshare = t->repairs != 0,
 		.tolerant = t->attempts || (t->failures && t->last.outcome == OUTCOME_PARTIAL),
 		.low_space = t->low_space,
-		.gone = recent_deletions_sum(&t->gone, target_now()),
-		.pruned = recent_deletions_sum(&t->pruned, target_now()),
+		.gone = recent_deletions_sum(&t->gone, clock_seconds()),
+		.pruned = recent_deletions_sum(&t->pruned, clock_seconds()),
 		.conflicts = t->basis.conflicts,
 		.generation = t->source.generation,
 		.known = t->basis.known,
@@ -521,7 +511,7 @@ static void target_large_files_changed(bool overflowed, void *data)
 	target_resume_deferred(t);
 }
 
-int target_start(const struct setting *setting, const struct target_ops *ops, void *data,
+int target_start(const struct setting *setting, target_callback *passed, void *data,
 		 struct target **ret_target, struct fault *fault)
 {
 	const size_t most = (size_t)setting->config->list_max;
@@ -530,7 +520,7 @@ int target_start(const struct setting *setting, const struct target_ops *ops, vo
 	if (!t)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	*t = (struct target){.setting = setting,
-			     .ops = ops,
+			     .passed = passed,
 			     .data = data,
 			     .pending = CHANGES_INIT(most),
 			     .running = CHANGES_INIT(most)};

@@ -46,26 +46,19 @@ struct target_facts {
 	uint64_t sequence; /* sequence number of the last fully applied change message */
 	size_t pending;	   /* pending paths; a full pass that is due counts as one */
 	long long lag;	   /* seconds since it was last in sync; 0: in sync */
-	uint64_t files;	   /* paths on the source at the last full pass */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t named, expected;
 	char error[256]; /* the current error, or "" */
 };
 
-struct target_ops {
-	/*
-	 * Called after a pass or a change in the large files, so that the state file is written. If
-	 * `full` is set, a full pass has succeeded and nothing is outstanding, so the generation
-	 * token is written too.
-	 */
-	void (*passed)(const struct target_facts *facts, bool full, void *data);
-
-	/* Called when a pass has changed paths that hooks are waiting for. */
-	void (*hooks)(void *data);
-};
+/*
+ * Called after a pass or a change in the large files, so that the state file is written. If `full` is
+ * set, a full pass has succeeded and nothing is outstanding, so the generation token is written too.
+ */
+typedef void target_callback(const struct target_facts *facts, bool full, void *data);
 
 /* Returns 0, or -errno with the fault set. The target pulls nothing until it follows a source. */
-int target_start(const struct setting *setting, const struct target_ops *ops, void *data,
+int target_start(const struct setting *setting, target_callback *passed, void *data,
 		 struct target **ret_target, struct fault *fault);
 void target_stop(struct target **target); /* kills a running pass */
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "rsync/daemon/clock.h"
+#include "rsync/state/clock.h"
 
 #include "base/deadline.h"
 
