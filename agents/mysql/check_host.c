@@ -4,7 +4,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <glob.h>
 #include <limits.h>
 #include <pwd.h>
 #include <signal.h>
@@ -23,6 +22,7 @@
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "ocf/call.h"
+#include "ocf/siblings.h"
 
 /*
  * Reports every setting that violates a rule. The first violation of a required rule becomes the
@@ -179,18 +179,14 @@ static int check_host_secrets(struct context *ctx)
 /* Compares resync_port with that of the other resources on this node, from their run records. */
 static int check_host_port(struct call *call, const struct mysql_config *config)
 {
-	AUTO_FREE char *pattern = NULL;
-	CLEANUP(globfree) glob_t found = {.gl_pathc = 0};
+	AUTO_SIBLINGS struct siblings others = SIBLINGS_INIT;
 
-	if (asprintf(&pattern, "%s/mysql-*.state", call_run_directory()) < 0)
-		pattern = NULL;
-	if (!pattern || glob(pattern, 0, NULL, &found))
-		return 0;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
+	(void)siblings_list(call->record_path, &others, NULL);
+	for (size_t i = 0; i < others.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 		const char *resync, *text, *datadir;
 
-		(void)record_load(&other, found.gl_pathv[i]);
+		(void)record_load(&other, others.items[i].path);
 		resync = record_get(&other, "param.resync");
 		text = record_get(&other, "param.resync_port");
 		datadir = record_get(&other, "param.datadir");
@@ -263,8 +259,8 @@ static int check_host_parameters(struct call *call, const struct mysql_config *c
 
 	if (r || !call->promotable)
 		return r;
-	if (max && num_parse(max, 0, INT_MAX, &primaries))
-		primaries = 1;
+	if (max)
+		(void)num_parse(max, 0, INT_MAX, &primaries);
 	if (primaries > 1 && (primaries > 2 || nodes.count != 2))
 		return fault_set(&call->fault, FAULT_CONFIGURED, -EINVAL,
 				 "promoted-max=%lld must be 1, or 2 with two nodes in node_list",

@@ -18,9 +18,7 @@
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/standby.h"
-#include "mysql/server/dialect.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
@@ -208,8 +206,8 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 
 	if (!call->promotable || !c->node_list)
 		return watcher_client_end(call);
-	if (c->resync ==
-	    RESYNC_NONE) /* the next monitor finds out whether a copy is still needed */
+	/* The next monitor finds out whether a copy is still needed. */
+	if (c->resync == RESYNC_NONE)
 		call_keep(call, RECORD_RESYNC, NULL);
 	r = watcher_client_renew(call);
 	return r ? r : mysql_check_order(call, c);

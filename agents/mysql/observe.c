@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "base/file.h"
-#include "base/hash.h"
-#include "base/num.h"
 #include "mysql/observe.h"
 
 #include <errno.h>
@@ -10,14 +7,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "mysql/context.h"
+#include "base/file.h"
+#include "base/hash.h"
+#include "base/num.h"
 #include "mysql/copy/staging.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
-#include "mysql/roles/recovery.h"
 #include "mysql/server/files.h"
 #include "mysql/server/process.h"
-#include "mysql/server/sql.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 

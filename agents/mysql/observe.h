@@ -9,7 +9,7 @@
 
 #include "base/fault.h"
 #include "mysql/context.h"
-#include "mysql/ledger/eligibility.h"
+#include "mysql/ledger/election.h"
 #include "mysql/ledger/sync_plan.h"
 
 /* The action name of a monitor that the watcher runs between Pacemaker's (watcher/refresh.c). */

@@ -12,7 +12,7 @@
 
 #include <stdbool.h>
 
-#include "mysql/ledger/eligibility.h"
+#include "mysql/ledger/election.h"
 #include "mysql/ledger/ledger.h"
 #include "mysql/ledger/node_state.h"
 #include "mysql/server/view.h"

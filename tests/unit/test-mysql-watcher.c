@@ -124,8 +124,10 @@ static void test_answer_stays(void **state)
 {
 	struct peer_reports reports = {.count = 0};
 
-	fill(&reports);
-	peer_reports_note_answer(&reports, 1, 5);
+	reports.self = 2;
+	take(&reports, 1, 11,
+	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=2:5 "
+	     "lag=-1 semi=off waiting=0 sync= office=- received=");
 	take(&reports, 1, 11,
 	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=3:9 "
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
@@ -149,7 +151,7 @@ static void test_table(void **state)
 
 	fill(&reports);
 	for (uint32_t node = 1; node <= 3; node++)
-		peer_reports_note_answer(&reports, node, 60);
+		reports.entries[node - 1].answered = 60;
 	peer_reports_keep_baseline(&reports);
 	status_print(&status, &text);
 	print_message("%s", text.data);
@@ -197,20 +199,20 @@ static void test_stale_reports(void **state)
 
 	fill(&reports);
 	assert_int_equal(gtid_parse(&reports.entries[1].baseline, "0-1-101"), 0);
-	peer_reports_note_answer(&reports, 1, 50);
-	peer_reports_note_answer(&reports, 2, 49);
-	peer_reports_note_answer(&reports, 3, 60);
+	reports.entries[0].answered = 50;
+	reports.entries[1].answered = 49;
+	reports.entries[2].answered = 60;
 	assert_true(shows(&status, "db2              unknown "));
 	assert_true(shows(&status, "0-1-99, not responding (last role: following)\n"));
 	assert_true(shows(&status, "\"transactions\":99,\"stale\":true"));
 	assert_false(shows(&status, "\"lag\":0,"));
 	/* The primary's position is older than the baseline. */
 	assert_false(shows(&status, "errant: "));
-	peer_reports_note_answer(&reports, 1, 60);
+	reports.entries[0].answered = 60;
 	assert_true(shows(&status, "errant: 0-1-101"));
 
 	/* An answer to another node's question does not hide the answer to ours. */
-	peer_reports_note_answer(&reports, 2, 60);
+	reports.entries[1].answered = 60;
 	take(&reports, 2, 22,
 	     "node=db2 state=following epoch=7 partial=0 settled=1 ring=1:8 asked=1:7 "
 	     "lag=-1 semi=replica waiting=0 sync=db2 office=- received=0-1-99");

@@ -214,19 +214,13 @@ int peer_reports_take(struct peer_reports *reports, uint32_t node, uint32_t pid,
 	if (i == reports->count)
 		reports->entries[reports->count++] = (struct peer_entry){.node = node};
 	peer_report_release(&entry->report);
+	if (report->asked.node == reports->self && report->asked.number > entry->answered)
+		entry->answered = report->asked.number;
 	entry->pid = pid;
 	entry->report = *report;
 	entry->time = deadline_now() / 1000000;
 	report->vote.received = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
-}
-
-void peer_reports_note_answer(struct peer_reports *reports, uint32_t node, long long number)
-{
-	const size_t i = peer_reports_index(reports, node);
-
-	if (i < reports->count && number > reports->entries[i].answered)
-		reports->entries[i].answered = number;
 }
 
 void peer_reports_keep_baseline(struct peer_reports *reports)

@@ -111,14 +111,12 @@ struct peer_entry {
 struct peer_reports {
 	struct peer_entry entries[NODE_NAMES_MAX]; /* their positions are owned */
 	size_t count;
+	uint32_t self; /* this node's Corosync ID, which identifies its questions */
 };
 
 /* Replaces the node's report. If the table is full, releases the report and returns -ENOSPC. */
 int peer_reports_take(struct peer_reports *reports, uint32_t node, uint32_t pid,
 		      struct peer_report *report);
-
-/* Records that the node has answered one of this node's questions. Later reports do not undo that. */
-void peer_reports_note_answer(struct peer_reports *reports, uint32_t node, long long number);
 
 /*
  * Saves the nodes' current positions. A transaction in them that is missing from the primary's next

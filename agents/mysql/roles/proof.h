@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Compares the local server with the node's watermark (the position that its data is known to have
- * reached, ledger/node_state.h), and maintains the watermark. ledger/eligibility.h makes the
+ * reached, ledger/node_state.h), and maintains the watermark. ledger/election.h makes the
  * decisions. All functions use ctx->view.
  */
 #pragma once
 
 #include <stdbool.h>
 
-#include "mysql/ledger/eligibility.h"
+#include "mysql/ledger/election.h"
 
 struct context;
 struct view;

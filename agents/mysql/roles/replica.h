@@ -11,7 +11,7 @@
 #pragma once
 
 #include "mysql/context.h"
-#include "mysql/ledger/eligibility.h"
+#include "mysql/ledger/election.h"
 
 /*
  * Stops the named channels, and keeps their settings and positions. They ignore read_only, so on a

@@ -34,21 +34,6 @@ static enum server_state poll_server_state(const struct watcher *w)
 	return v->has_source && v->applying ? STATE_FROZEN : STATE_DETACHED;
 }
 
-/* Returns the timing of this node's promotion, which the promote action saves in the run record. */
-static const char *poll_promotion(struct watcher *w)
-{
-	char epoch[32];
-	const char *kept;
-
-	(void)snprintf(epoch, sizeof(epoch), "%lld@", w->server.state.ledger.epoch);
-	if (!watcher_is_writable(w) || !strncmp(w->promotion, epoch, strlen(epoch)))
-		return w->promotion;
-	call_load_record(&w->call);
-	kept = record_get(&w->call.record, "office");
-	(void)snprintf(w->promotion, sizeof(w->promotion), "%s", kept ? kept : "");
-	return w->promotion;
-}
-
 int poll_report(struct watcher *w, struct peer_report *report)
 {
 	const struct local_server *s = &w->server;
@@ -64,7 +49,7 @@ int poll_report(struct watcher *w, struct peer_report *report)
 		.sync = s->ledger.sync,
 	};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
-	(void)snprintf(report->promotion, sizeof(report->promotion), "%s", poll_promotion(w));
+	(void)snprintf(report->promotion, sizeof(report->promotion), "%s", s->promotion);
 	if (w->peers)
 		peers_ring(w->peers, &report->ring_node, &report->ring_seq);
 	health_describe(w, &report->health);
@@ -160,7 +145,9 @@ static void poll_take_results(struct watcher *w, struct server_job *job)
 {
 	struct local_server *s = &w->server;
 	struct context *ctx = &job->ctx;
+	const char *promotion = record_get(&job->call.record, "office");
 
+	(void)snprintf(s->promotion, sizeof(s->promotion), "%s", promotion ? promotion : "");
 	s->result = job->result;
 	s->fault = job->call.fault;
 	s->state = ctx->state;

@@ -16,7 +16,6 @@
 #include "daemon/keeper.h"
 #include "daemon/server.h"
 #include "mysql/copy/copy_process.h"
-#include "mysql/ledger/eligibility.h"
 #include "mysql/server/conflicts.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
@@ -87,8 +86,9 @@ struct local_server {
 	int result;  /* of the last poll */
 	struct fault fault;
 	struct node_state state;
-	struct ledger ledger; /* this node's copy of the replication state */
-	bool seen;	      /* the remaining fields describe the current server process */
+	struct ledger ledger;			   /* this node's copy of the replication state */
+	char promotion[PEER_REPORT_PROMOTION_MAX]; /* its timing, from the run record */
+	bool seen; /* the remaining fields describe the current server process */
 	struct view view;
 	struct poll_findings found;
 	bool stalled; /* commits are waiting, and none was acknowledged for a while */
@@ -214,7 +214,6 @@ struct watcher {
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
 	struct peer_reports reports;
-	char promotion[PEER_REPORT_PROMOTION_MAX]; /* the timing of this node's promotion */
 	struct report_round round;
 };
 

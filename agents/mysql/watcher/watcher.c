@@ -73,11 +73,9 @@ static void watcher_received(struct peer from, const void *bytes, size_t length,
 			 from.node);
 		return;
 	}
-	question = report.asked;
+	w->reports.self = peers_self(w->peers).node;
 	if (peer_reports_take(&w->reports, from.node, from.pid, &report))
 		return;
-	if (question.node == peers_self(w->peers).node)
-		peer_reports_note_answer(&w->reports, from.node, question.number);
 	/* If another node reports a later epoch, this primary may have been replaced. */
 	if (watcher_is_writable(w) && !w->polls.job &&
 	    peer_reports_epoch(&w->reports) > w->server.state.ledger.epoch)
