@@ -11,6 +11,7 @@
 #include "ocf/params.h"
 #include "ocf/record.h"
 #include "rsync/config.h"
+#include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/target/hook_list.h"
 
@@ -364,9 +365,7 @@ const struct param rsync_params[] = {
 	{.name = NULL},
 };
 
-/*
- * Checks. ----------------------------------------------------------------------------------------
- */
+/* Checks --------------------------------------------------------------------------------------- */
 
 /* Validates a path that is used in rsyncd.conf and in rsync's arguments. */
 static int config_check_path(const char *name, const char *path, struct fault *fault)
@@ -387,30 +386,25 @@ static int config_check_path(const char *name, const char *path, struct fault *f
 	return 0;
 }
 
-/* Validates a path that is used in a shell command line (RSYNC_CONNECT_PROG, rsync -e). */
-static int config_check_word(const char *name, const char *path, struct fault *fault)
+/* Validates the paths that are used in a shell command line (RSYNC_CONNECT_PROG, rsync -e). */
+static int config_check_words(const struct rsync_config *c, struct fault *fault)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				    "0123456789/._+-";
+	const struct {
+		const char *name, *path;
+	} files[] = {{"ssh_key_file", c->ssh_key_file},
+		     {"tls_certificate_file", c->tls_certificate_file},
+		     {"tls_key_file", c->tls_key_file},
+		     {"tls_ca_file", c->tls_ca_file}};
 
-	if (path && path[strspn(path, plain)])
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "%s may contain only letters, digits and /._+-, not '%.60s'", name,
-				 path);
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
+		if (files[i].path && files[i].path[strspn(files[i].path, plain)])
+			return fault_set(
+				fault, FAULT_CONFIGURED, -EINVAL,
+				"%s may contain only letters, digits and /._+-, not '%.60s'",
+				files[i].name, files[i].path);
 	return 0;
-}
-
-static int config_check_words(const struct rsync_config *c, struct fault *fault)
-{
-	int r = config_check_word("ssh_key_file", c->ssh_key_file, fault);
-
-	if (!r)
-		r = config_check_word("tls_certificate_file", c->tls_certificate_file, fault);
-	if (!r)
-		r = config_check_word("tls_key_file", c->tls_key_file, fault);
-	if (!r)
-		r = config_check_word("tls_ca_file", c->tls_ca_file, fault);
-	return r;
 }
 
 static int config_check_transport(const struct rsync_config *c, struct fault *fault)
@@ -457,32 +451,20 @@ static int config_check_sizes(const struct rsync_config *c, struct fault *fault)
 	return 0;
 }
 
-static int config_check_conflict_dir(const struct rsync_config *c, struct fault *fault)
-{
-	size_t length = strlen(c->directory);
-
-	if (c->conflict_dir && !strncmp(c->conflict_dir, c->directory, length) &&
-	    (!c->conflict_dir[length] || c->conflict_dir[length] == '/'))
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "conflict_dir must be outside the replicated directory");
-	return 0;
-}
-
 int rsync_check(const void *config, struct fault *fault)
 {
 	AUTO_HOOK_LIST struct hook_list hooks = HOOK_LIST_INIT;
 	AUTO_FILTER struct filter filter = FILTER_INIT;
 	const struct rsync_config *c = config;
-	struct rsync_config words = {.exclude =
-					     c->exclude}; /* filter_file is checked on each host */
 	int r = config_check_path("directory", c->directory, fault);
 
 	if (!r)
 		r = config_check_path("conflict_dir", c->conflict_dir, fault);
 	if (!r)
 		r = config_check_path("secrets_file", c->secrets_file, fault);
-	if (!r)
-		r = config_check_conflict_dir(c, fault);
+	if (!r && c->conflict_dir && entry_is_within(c->conflict_dir, c->directory))
+		r = fault_set(fault, FAULT_CONFIGURED, -EINVAL,
+			      "conflict_dir must be outside the replicated directory");
 	if (!r)
 		r = config_check_transport(c, fault);
 	if (!r)
@@ -490,11 +472,10 @@ int rsync_check(const void *config, struct fault *fault)
 	if (!r)
 		r = config_check_sizes(c, fault);
 	if (!r)
-		r = filter_read(&words, &filter, fault);
-	filter_release(&filter);
-	words.exclude = c->max_delete_exempt;
+		r = filter_add_words(&filter, c->exclude,
+				     fault); /* filter_file is checked on each host */
 	if (!r)
-		r = filter_read(&words, &filter, fault);
+		r = filter_add_words(&filter, c->max_delete_exempt, fault);
 	if (!r)
 		r = hook_list_read(c->hooks, &hooks, fault);
 	return r;

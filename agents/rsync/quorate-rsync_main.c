@@ -290,7 +290,7 @@ static void cli_conflicts_visit(struct cli_visit *v, int store, bool replaced)
 static int cli_conflicts_run(const struct rsync_config *config, struct cli_visit *v)
 {
 	AUTO_CLOSE int store = -1, trash = -1, top = -1;
-	int r = conflicts_open(config, &store, v->fault);
+	int r = conflicts_open(config, true, &store, v->fault);
 
 	if (v->trash)
 		r = trash_open(config, false, &trash, v->fault);
@@ -370,7 +370,7 @@ static int cli_conflicts(const struct command_line *line, const char *resource,
 		r = cli_require_source(&daemon, &fault);
 	if (!r)
 		r = cli_conflicts_run(config, &v);
-	changes_release(&v.seen);
+	changes_clear(&v.seen);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;
 }

@@ -50,16 +50,10 @@ static int rsync_keeper(struct call *call, struct keeper *ret_keeper)
 		   0;
 }
 
-static int rsync_ask(struct call *call, const struct keeper *keeper, const char *request,
-		     struct buf *answer)
-{
-	return control_ask(keeper->socket, request, &call->deadline, answer, &call->fault);
-}
-
 static int rsync_status(struct call *call, const struct keeper *keeper, struct status *ret_status)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
-	int r = rsync_ask(call, keeper, "monitor", &answer);
+	int r = control_ask(keeper->socket, "monitor", &call->deadline, &answer, &call->fault);
 
 	if (!r)
 		r = status_read(answer.data, ret_status);
@@ -157,7 +151,7 @@ static int rsync_request(struct call *call, const char *request)
 	if (!r)
 		r = keeper_ensure(&keeper, RSYNC_DAEMON, call->record_path, &call->deadline,
 				  &call->fault);
-	return r ? r : rsync_ask(call, &keeper, request, &answer);
+	return r ? r : control_ask(keeper.socket, request, &call->deadline, &answer, &call->fault);
 }
 
 static int rsync_activate(struct call *call, const void *config)

@@ -16,6 +16,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < replaced.paths.count; i++)
 		if (replaced_when(&replaced, replaced.paths.items[i].path) < replaced.times[i])
 			abort();
-	changes_release(&replaced.paths);
+	changes_clear(&replaced.paths);
 	return 0;
 }

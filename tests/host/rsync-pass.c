@@ -323,7 +323,7 @@ int main(int argc, char **argv)
 	loop_free(&here.setting.loop);
 	config_free(&here.config);
 	filter_release(&here.filter);
-	changes_release(&here.paths);
+	changes_clear(&here.paths);
 	record_release(&here.record);
 	return r ? 3 : here.status;
 }

@@ -32,7 +32,7 @@ static void test_paths_cover_their_contents(void **state)
 	assert_int_equal(replaced_when(&r, "application"), 10);
 	assert_int_equal(replaced_when(&r, "app/old/file"), 30);
 	assert_int_equal(replaced_when(&r, "app/new/file"), 40);
-	changes_release(&r.paths);
+	changes_clear(&r.paths);
 }
 
 static void test_malformed_records_are_rejected(void **state)
@@ -62,7 +62,7 @@ static void test_old_paths_merge_into_whole_directory(void **state)
 		assert_true(replaced_when(&r, path) >= i);
 	}
 	assert_in_range(replaced_when(&r, "other"), 1, count - REPLACED_MAX / 2 + 1);
-	changes_release(&r.paths);
+	changes_clear(&r.paths);
 }
 
 int main(void)

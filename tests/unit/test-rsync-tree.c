@@ -53,7 +53,7 @@ static int watch_teardown(void **state)
 
 	tree_close(&w->tree);
 	filter_release(&w->filter);
-	changes_release(&w->changes);
+	changes_clear(&w->changes);
 	free(w);
 	return scratch_teardown(&scratch);
 }

@@ -220,5 +220,5 @@ void inventory_close(struct inventory *i)
 {
 	inventory_leave(i);
 	path_times_release(&i->directories);
-	changes_release(&i->replaced.paths);
+	changes_clear(&i->replaced.paths);
 }

@@ -487,7 +487,7 @@ static void module_free(struct module **module)
 	loop_timer_clear(&m->timer);
 	loop_timer_clear(&m->poll);
 	report_release(&m->report);
-	changes_release(&m->abandoned);
+	changes_clear(&m->abandoned);
 	free(m);
 	*module = NULL;
 }

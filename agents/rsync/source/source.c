@@ -544,7 +544,7 @@ void source_stop(struct source **source)
 	if (!s)
 		return;
 	source_close(s);
-	changes_release(&s->changes);
+	changes_clear(&s->changes);
 	survey_set_role(s->setting->survey, false);
 	inventory_close(&s->inventory);
 	free(s);

@@ -24,25 +24,20 @@
 #define FANOTIFY_READ 16384
 #define FANOTIFY_WORK 256 /* directories listed per tree_step() */
 
-struct fanotify {
-	struct buf
-		waiting; /* directories that were moved in and must be listed, each after a NUL */
-	struct buf path; /* of the current event */
-};
-
-static struct fanotify *fanotify_of(const struct tree *tree)
+/* Returns the directories that were moved in and must be listed, each after a NUL. */
+static struct buf *fanotify_waiting(const struct tree *tree)
 {
 	return tree->kind;
 }
 
 static int fanotify_open(struct tree *tree, struct fault *fault)
 {
-	struct fanotify *f = tree->kind = malloc(sizeof(*f));
+	struct buf *waiting = tree->kind = malloc(sizeof(*waiting));
 	int r = 0;
 
-	if (!f)
+	if (!waiting)
 		return -ENOMEM;
-	*f = (struct fanotify){.waiting = BUF_INIT, .path = BUF_INIT};
+	*waiting = BUF_INIT;
 	tree->fd = fanotify_init(FAN_CLASS_NOTIF | FAN_REPORT_DFID_NAME | FAN_NONBLOCK |
 					 FAN_CLOEXEC | FAN_UNLIMITED_QUEUE,
 				 O_RDONLY | O_CLOEXEC);
@@ -60,31 +55,30 @@ static int fanotify_open(struct tree *tree, struct fault *fault)
 
 static void fanotify_close(struct tree *tree)
 {
-	buf_release(&fanotify_of(tree)->waiting);
-	buf_release(&fanotify_of(tree)->path);
+	buf_release(fanotify_waiting(tree));
 }
 
-static void fanotify_wait(struct fanotify *f, const char *path, struct changes *changes)
+static void fanotify_wait(struct buf *waiting, const char *path, struct changes *changes)
 {
-	buf_add(&f->waiting, "", 1);
-	buf_adds(&f->waiting, path);
-	if (!buf_error(&f->waiting))
+	buf_add(waiting, "", 1);
+	buf_adds(waiting, path);
+	if (!buf_error(waiting))
 		return;
-	buf_release(&f->waiting);
+	buf_release(waiting);
 	changes_fill(changes);
 }
 
 /*
- * Stores the event's relative path in fanotify.path. Returns false if it is outside the watched
+ * Builds the event's relative path. Returns false if it is outside the watched
  * directory, or if its parent directory was deleted (that deletion has its own event).
  */
-static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fid *info)
+static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fid *info,
+			  struct buf *relative)
 {
 	const struct file_handle *handle = (const struct file_handle *)info->handle;
 	const char *name = (const char *)handle->f_handle + handle->handle_bytes;
 	AUTO_CLOSE int fd = open_by_handle_at(tree->top, (struct file_handle *)(uintptr_t)handle,
 					      O_PATH | O_CLOEXEC);
-	struct buf *relative = &fanotify_of(tree)->path;
 	char link[64], path[PATH_MAX];
 	const size_t length = tree->directory.length;
 	ssize_t n;
@@ -98,7 +92,6 @@ static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fi
 	path[n] = '\0';
 	if (strncmp(path, tree->directory.data, length) || (path[length] && path[length] != '/'))
 		return false;
-	buf_clear(relative);
 	buf_adds(relative, path[length] ? path + length + 1 : "");
 	/* An event on a directory itself, such as a mode change, has the name ".". */
 	if (strcmp(name, ".") != 0)
@@ -106,16 +99,15 @@ static bool fanotify_path(struct tree *tree, const struct fanotify_event_info_fi
 	return relative->length && !buf_error(relative);
 }
 
-static void fanotify_report(struct tree *tree, const struct fanotify_event_metadata *event,
+static void fanotify_report(struct tree *tree, uint64_t mask, const char *path,
 			    struct changes *changes)
 {
-	const bool directory = event->mask & FAN_ONDIR;
-	const char *path = fanotify_of(tree)->path.data;
+	const bool directory = mask & FAN_ONDIR;
 	struct statx st;
 
 	if (filter_hides(tree->filter, path, directory))
 		return;
-	if (event->mask & (FAN_DELETE | FAN_MOVED_FROM))
+	if (mask & (FAN_DELETE | FAN_MOVED_FROM))
 		tree_note_gone(tree, path, directory);
 	/* The kernel merges the events of one name, so only the current state counts. */
 	if (tree_stat(tree, path, &st)) {
@@ -124,12 +116,12 @@ static void fanotify_report(struct tree *tree, const struct fanotify_event_metad
 	}
 	tree_note_present(tree, path);
 	/* A new file is reported when it is closed. */
-	if (!(event->mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
+	if (!(mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
 	    tree_awaits_close(tree, path))
 		return;
 	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (S_ISDIR(st.stx_mode) && event->mask & FAN_MOVED_TO)
-		fanotify_wait(fanotify_of(tree), path, changes);
+	if (S_ISDIR(st.stx_mode) && mask & FAN_MOVED_TO)
+		fanotify_wait(fanotify_waiting(tree), path, changes);
 }
 
 static void fanotify_event(struct tree *tree, const struct fanotify_event_metadata *event,
@@ -137,12 +129,14 @@ static void fanotify_event(struct tree *tree, const struct fanotify_event_metada
 {
 	const struct fanotify_event_info_fid *info =
 		(const struct fanotify_event_info_fid *)(event + 1);
+	AUTO_BUF struct buf path = BUF_INIT;
 
 	if (event->mask & FAN_Q_OVERFLOW)
 		tree_overflow(tree, changes);
 	else if (event->event_len > sizeof(*event) &&
-		 info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME && fanotify_path(tree, info))
-		fanotify_report(tree, event, changes);
+		 info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME &&
+		 fanotify_path(tree, info, &path))
+		fanotify_report(tree, event->mask, path.data, changes);
 }
 
 static int fanotify_events(struct tree *tree, struct changes *changes)
@@ -172,24 +166,24 @@ static void fanotify_found(struct tree *tree, const char *path, bool directory, 
 
 	changes_add(changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	if (directory)
-		fanotify_wait(fanotify_of(tree), path, changes);
+		fanotify_wait(fanotify_waiting(tree), path, changes);
 }
 
 static int fanotify_work(struct tree *tree, struct changes *changes)
 {
-	struct fanotify *f = fanotify_of(tree);
+	struct buf *waiting = fanotify_waiting(tree);
 
 	if (tree->facts.scanning)
 		(void)tree_list(tree, "", NULL, NULL);
-	for (size_t i = 0; i < FANOTIFY_WORK && f->waiting.length; i++) {
-		char *last = memrchr(f->waiting.data, '\0', f->waiting.length);
+	for (size_t i = 0; i < FANOTIFY_WORK && waiting->length; i++) {
+		char *last = memrchr(waiting->data, '\0', waiting->length);
 		AUTO_FREE char *path = strdup(last + 1);
 
-		f->waiting.length = (size_t)(last - f->waiting.data);
+		waiting->length = (size_t)(last - waiting->data);
 		if (!path || tree_list(tree, path, fanotify_found, changes) == -ENOMEM)
 			changes_fill(changes);
 	}
-	return f->waiting.length ? TREE_MORE : 0;
+	return waiting->length ? TREE_MORE : 0;
 }
 
 const struct tree_ops tree_fanotify = {

@@ -31,9 +31,8 @@ struct watched {
 
 struct inotify {
 	struct watched *dirs; /* sorted by wd; the kernel assigns them in increasing order */
-	size_t count, room, live;
+	size_t count, room;
 	size_t listed; /* no directory before this index is queued */
-	size_t name_bytes;
 };
 
 static struct inotify *inotify_of(const struct tree *tree)
@@ -65,14 +64,6 @@ static struct watched *inotify_find(const struct inotify *n, int wd)
 	return at < n->count && n->dirs[at].wd == wd && n->dirs[at].name ? &n->dirs[at] : NULL;
 }
 
-static void inotify_count(struct tree *tree)
-{
-	const struct inotify *n = inotify_of(tree);
-
-	tree->facts.watches = n->live;
-	tree->facts.memory = n->room * sizeof(*n->dirs) + n->name_bytes;
-}
-
 /* Appends the directory's relative path and a slash; nothing for the top directory. */
 static void inotify_path(const struct inotify *n, const struct watched *w, struct buf *path)
 {
@@ -99,16 +90,17 @@ static void inotify_drop(struct tree *tree, struct watched *w, bool watched)
 		other->previous = w->previous;
 	if (watched)
 		(void)inotify_rm_watch(tree->fd, w->wd);
-	n->live--;
-	n->name_bytes -= strlen(w->name) + 1;
+	tree->facts.watches--;
+	tree->facts.memory -= strlen(w->name) + 1;
 	free(w->name);
 	*w = (struct watched){.wd = w->wd};
 }
 
 /* Removes the dropped directories from the array, and resizes it to hold half as many again. */
-static int inotify_resize(struct inotify *n)
+static int inotify_resize(struct tree *tree)
 {
-	const size_t room = n->live + n->live / 2 + 64, count = n->count;
+	struct inotify *n = inotify_of(tree);
+	const size_t room = tree->facts.watches * 3 / 2 + 64, count = n->count;
 	struct watched *dirs;
 
 	n->count = n->listed = 0;
@@ -119,17 +111,19 @@ static int inotify_resize(struct inotify *n)
 	if (!dirs)
 		return -ENOMEM;
 	n->dirs = dirs;
+	tree->facts.memory += (room - n->room) * sizeof(*dirs);
 	n->room = room;
 	return 0;
 }
 
-static struct watched *inotify_insert(struct inotify *n, int parent, const char *name, int wd)
+static struct watched *inotify_insert(struct tree *tree, int parent, const char *name, int wd)
 {
+	struct inotify *n = inotify_of(tree);
 	AUTO_FREE char *copy = strdup(name);
 	struct watched *w, *above, *next;
 	size_t at;
 
-	if (!copy || (n->count == n->room && inotify_resize(n)))
+	if (!copy || (n->count == n->room && inotify_resize(tree)))
 		return NULL;
 	at = inotify_index(n, wd);
 	w = &n->dirs[at];
@@ -142,8 +136,8 @@ static struct watched *inotify_insert(struct inotify *n, int parent, const char 
 	}
 	if ((next = inotify_find(n, w->next)))
 		next->previous = wd;
-	n->live++;
-	n->name_bytes += strlen(name) + 1;
+	tree->facts.watches++;
+	tree->facts.memory += strlen(name) + 1;
 	return w;
 }
 
@@ -182,7 +176,7 @@ static void inotify_watch(struct tree *tree, int parent, const char *path, bool 
 		inotify_drop(tree, w, false);
 		w = NULL;
 	}
-	if (!w && !(w = inotify_insert(n, parent, name, wd))) {
+	if (!w && !(w = inotify_insert(tree, parent, name, wd))) {
 		tree->facts.blind = ENOMEM;
 		return;
 	}
@@ -200,6 +194,7 @@ static void inotify_free(struct tree *tree)
 		free(n->dirs[i].name);
 	free(n->dirs);
 	*n = (struct inotify){.dirs = NULL};
+	tree->facts.watches = tree->facts.memory = 0;
 }
 
 /* Starts the scan by watching the top directory. Subdirectories follow step by step. */
@@ -207,7 +202,7 @@ static int inotify_begin(struct tree *tree)
 {
 	tree->facts.blind = 0;
 	inotify_watch(tree, 0, "", false);
-	return tree->facts.blind ? -tree->facts.blind : inotify_of(tree)->live ? 0 : -ENOENT;
+	return tree->facts.blind ? -tree->facts.blind : tree->facts.watches ? 0 : -ENOENT;
 }
 
 static int inotify_open(struct tree *tree, struct fault *fault)
@@ -222,7 +217,6 @@ static int inotify_open(struct tree *tree, struct fault *fault)
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot watch %s: %s",
 				 tree->directory.data, strerror(-r));
-	inotify_count(tree);
 	return 0;
 }
 
@@ -327,10 +321,7 @@ static int inotify_events(struct tree *tree, struct changes *changes)
 		if (tree->facts.overflows != overflows)
 			break;
 	}
-	inotify_count(tree);
-	if (r)
-		return r;
-	return n > (ssize_t)(sizeof(bytes) / 2) ? TREE_MORE : 0;
+	return !r && n > (ssize_t)(sizeof(bytes) / 2) ? TREE_MORE : r;
 }
 
 struct inotify_listing {
@@ -372,7 +363,6 @@ static int inotify_work(struct tree *tree, struct changes *changes)
 		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
 			inotify_drop(tree, w, true);
 	}
-	inotify_count(tree);
 	return n->listed < n->count ? TREE_MORE : 0;
 }
 

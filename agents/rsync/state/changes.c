@@ -3,28 +3,24 @@
 #include "rsync/state/changes.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/hash.h"
 #include "rsync/config.h"
-
-#define PATH_LIMIT 4096 /* PATH_MAX, with the NUL */
-#define PIECE_LIMIT 255 /* NAME_MAX */
+#include "rsync/state/entry.h"
 
 bool changes_accepts(const char *path)
 {
-	size_t own = strlen(CONFIG_OWN_DIRECTORY);
 	const char *piece = path;
 
-	if (strnlen(path, PATH_LIMIT) == PATH_LIMIT)
-		return false;
-	if (!strncmp(path, CONFIG_OWN_DIRECTORY, own) && (!path[own] || path[own] == '/'))
+	if (strnlen(path, PATH_MAX) == PATH_MAX || entry_is_within(path, CONFIG_OWN_DIRECTORY))
 		return false;
 	for (;;) {
 		size_t length = strcspn(piece, "/");
 
-		if (!length || length > PIECE_LIMIT || (length == 1 && *piece == '.') ||
+		if (!length || length > NAME_MAX || (length == 1 && *piece == '.') ||
 		    (length == 2 && !strncmp(piece, "..", 2)))
 			return false;
 		if (!piece[length])
@@ -33,61 +29,38 @@ bool changes_accepts(const char *path)
 	}
 }
 
-/* Returns the path's slot, or the free slot where it would go. At least half of the slots are free. */
-static uint32_t *changes_slot(const struct changes *changes, const char *path)
+static bool changes_grow(struct changes *changes)
 {
-	size_t at = hash_text(path) & (changes->slot_count - 1);
+	const size_t room = changes->room ? changes->room * 2 : HASH_INDEX_LEAST - 1;
+	struct change *items = reallocarray(changes->items, room, sizeof(*items));
 
-	while (changes->slots[at] && strcmp(changes->items[changes->slots[at] - 1].path, path))
-		at = (at + 1) & (changes->slot_count - 1);
-	return &changes->slots[at];
-}
-
-static int changes_grow(struct changes *changes)
-{
-	size_t room = changes->room ? changes->room * 2 : 64;
-	struct change *items;
-	uint32_t *slots;
-
-	items = reallocarray(changes->items, room, sizeof(*items));
 	if (!items)
-		return -ENOMEM;
+		return false;
 	changes->items = items;
-	slots = calloc(room * 2, sizeof(*slots));
-	if (!slots)
-		return -ENOMEM;
-	free(changes->slots);
-	changes->slots = slots;
-	changes->slot_count = room * 2;
 	changes->room = room;
+	hash_index_open(&changes->lookup, room);
 	for (size_t i = 0; i < changes->count; i++)
-		*changes_slot(changes, items[i].path) = (uint32_t)(i + 1);
-	return 0;
+		hash_index_add(&changes->lookup, hash_text(items[i].path), i);
+	return true;
 }
 
 void changes_add(struct changes *changes, enum change_kind kind, const char *path)
 {
+	const struct change *found = changes_find(changes, path);
 	AUTO_FREE char *copy = NULL;
-	uint32_t *slot;
 
-	if (changes->full || !changes_accepts(path))
+	if (found)
+		changes->items[found - changes->items].kind = kind;
+	if (found || changes->full || !changes_accepts(path))
 		return;
-	if (changes->count == changes->room && changes_grow(changes)) {
-		changes_fill(changes);
-		return;
-	}
-	slot = changes_slot(changes, path);
-	if (*slot) {
-		changes->items[*slot - 1].kind = kind;
-		return;
-	}
 	copy = strdup(path);
-	if (!copy || (changes->limit && changes->count >= changes->limit)) {
+	if (!copy || (changes->limit && changes->count >= changes->limit) ||
+	    (changes->count == changes->room && !changes_grow(changes))) {
 		changes_fill(changes);
 		return;
 	}
+	hash_index_add(&changes->lookup, hash_text(path), changes->count);
 	changes->items[changes->count++] = (struct change){.path = TAKE(copy), .kind = kind};
-	*slot = (uint32_t)changes->count;
 }
 
 void changes_add_all(struct changes *changes, const struct changes *more)
@@ -106,15 +79,19 @@ void changes_fill(struct changes *changes)
 
 const struct change *changes_find(const struct changes *changes, const char *path)
 {
-	uint32_t index = changes->count ? *changes_slot(changes, path) : 0;
+	const struct hash_index *lookup = &changes->lookup;
 
-	return index ? &changes->items[index - 1] : NULL;
+	for (size_t i = lookup->room ? hash_index_first(lookup, hash_text(path)) : 0;
+	     i < changes->count; i = hash_index_next(lookup, i))
+		if (!strcmp(changes->items[i].path, path))
+			return &changes->items[i];
+	return NULL;
 }
 
 static const struct change *changes_find_parent(const struct changes *changes, const char *path,
 						bool directories)
 {
-	char part[PATH_LIMIT];
+	char part[PATH_MAX];
 
 	for (size_t i = 0; changes->count && i < sizeof(part) && path[i]; i++) {
 		const struct change *found;
@@ -154,26 +131,18 @@ size_t changes_count_kind(const struct changes *changes, enum change_kind kind)
 	return count;
 }
 
-void changes_clear(struct changes *changes)
-{
-	size_t limit = changes->limit;
-
-	changes_release(changes);
-	changes->limit = limit;
-}
-
 void changes_move(struct changes *to, struct changes *from)
 {
-	changes_release(to);
+	changes_clear(to);
 	*to = *from;
 	*from = CHANGES_INIT(to->limit);
 }
 
-void changes_release(struct changes *changes)
+void changes_clear(struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		free(changes->items[i].path);
 	free(changes->items);
-	free(changes->slots);
-	*changes = CHANGES_INIT(0);
+	hash_index_release(&changes->lookup);
+	*changes = CHANGES_INIT(changes->limit);
 }

@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "base/attr.h"
+#include "base/hash_index.h"
 
 /* The values are the first byte of a path in a message (rsync/state/message.h). */
 enum change_kind {
@@ -29,8 +30,7 @@ struct change {
 struct changes {
 	struct change *items; /* owned, with their paths; in order of insertion */
 	size_t count, room;
-	uint32_t *slots; /* hash table of indices + 1 */
-	size_t slot_count;
+	struct hash_index lookup;
 	size_t limit; /* maximum number of paths; 0: none, so a zeroed set is valid */
 	bool full;
 };
@@ -69,6 +69,5 @@ void changes_clear(struct changes *changes);
 
 /* Replaces one set with another, which becomes empty. */
 void changes_move(struct changes *to, struct changes *from);
-void changes_release(struct changes *changes);
 
-#define AUTO_CHANGES CLEANUP(changes_release)
+#define AUTO_CHANGES CLEANUP(changes_clear)

@@ -20,18 +20,13 @@
 #define CONFLICTS_DATE "%Y%m%d-%H%M%S"
 #define CONFLICTS_PATTERN "[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]-[0-9]*-*[0-9]"
 
-static int conflicts_open_existing(const struct rsync_config *config, int *ret_store,
-				   struct fault *fault)
+int conflicts_open(const struct rsync_config *config, bool create, int *ret_store,
+		   struct fault *fault)
 {
-	return config->conflict_dir ?
-		       trusted_path_open(config->conflict_dir, ret_store, fault) :
-		       own_directory_open(config->directory, GUARD_CONFLICTS, ret_store, fault);
-}
-
-int conflicts_open(const struct rsync_config *config, int *ret_store, struct fault *fault)
-{
-	return config->conflict_dir ? trusted_path_make(config->conflict_dir, ret_store, fault) :
-				      conflicts_open_existing(config, ret_store, fault);
+	if (!config->conflict_dir)
+		return own_directory_open(config->directory, GUARD_CONFLICTS, ret_store, fault);
+	return (create ? trusted_path_make : trusted_path_open)(config->conflict_dir, ret_store,
+								fault);
 }
 
 static int conflicts_save_in(int store, const char *set, int top, const struct entry *e, bool copy)
@@ -150,7 +145,7 @@ void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICT
 	AUTO_CLOSE int store = -1;
 
 	*path = '\0';
-	if (!conflicts_open_existing(config, &store, NULL))
+	if (!conflicts_open(config, false, &store, NULL))
 		sets = conflicts_list_sets(store);
 	for (int i = sets.count - 1; i >= 0 && !*path; i--)
 		if (!conflicts_set_is_replaced(sets.items[i]->d_name))

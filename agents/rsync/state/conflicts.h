@@ -35,8 +35,9 @@ struct conflicts_sets {
 	int count;	       /* -errno if the store cannot be read */
 };
 
-/* Opens the store, creating conflict_dir if needed. Returns 0, or -errno with the fault set. */
-int conflicts_open(const struct rsync_config *config, int *ret_store, struct fault *fault);
+/* Opens the store; `create` applies to conflict_dir. Returns 0, or -errno with the fault set. */
+int conflicts_open(const struct rsync_config *config, bool create, int *ret_store,
+		   struct fault *fault);
 
 /*
  * Saves an entry without overwriting an earlier one; a directory is saved without its contents. On

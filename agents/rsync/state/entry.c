@@ -48,10 +48,17 @@ int entry_stat(struct entry *e)
 	return 0;
 }
 
+char *entry_parent_path(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return strndup(path, slash ? (size_t)(slash - path) : 0);
+}
+
 int entry_open(int top, const char *path, struct entry *e)
 {
 	const char *slash = strrchr(path, '/');
-	AUTO_FREE char *parent = strndup(path, slash ? (size_t)(slash - path) : 0);
+	AUTO_FREE char *parent = entry_parent_path(path);
 	int r;
 
 	entry_close(e);
@@ -107,7 +114,7 @@ int entry_open_with_parents(int top, const char *path, int model, struct entry *
 	return entry_open(top, path, e);
 }
 
-static int entry_open_file(const struct entry *e, int *ret_fd)
+int entry_open_file(const struct entry *e, int *ret_fd)
 {
 	if (!entry_is_file(e))
 		return -EINVAL;

@@ -37,6 +37,8 @@ int entry_open_with_parents(int top, const char *path, int model, struct entry *
 /* Opens the directory at a path, "" for the top directory. Errors as for entry_open(). */
 int entry_open_directory(int top, const char *path, int *ret_dir);
 
+int entry_open_file(const struct entry *entry, int *ret_fd); /* a regular one, for reading */
+
 bool entry_is_directory(const struct entry *entry);
 bool entry_is_file(const struct entry *entry); /* true only for a regular file */
 bool entry_is_link(const struct entry *entry);
@@ -63,6 +65,8 @@ int64_t entry_time(struct statx_timestamp time); /* nanoseconds */
  * later never gets an earlier time.
  */
 int64_t entry_now(void);
+
+char *entry_parent_path(const char *path); /* "" at the top; the caller frees it */
 
 /* Returns whether `path` equals `above` or lies below it. */
 bool entry_is_within(const char *path, const char *above);

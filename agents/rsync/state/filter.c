@@ -45,21 +45,12 @@ static bool filter_set(const char *pattern, char c, const char **ret_next)
 static bool filter_one(const char **pattern, char c)
 {
 	const char *p = *pattern;
+	const bool escaped = *p == '\\' && p[1];
 
-	switch (*p) {
-	case '?':
-		*pattern = p + 1;
-		return c != '/';
-	case '[':
+	if (*p == '[')
 		return filter_set(p, c, pattern);
-	case '\\':
-		p += p[1] != '\0';
-		break;
-	default:
-		break;
-	}
-	*pattern = p + 1;
-	return *p == c;
+	*pattern = p + escaped + 1;
+	return *p == '?' ? c != '/' : p[escaped] == c;
 }
 
 /* Backtracks only to the last star of each kind, which bounds the time by the product of both lengths. */
@@ -100,51 +91,24 @@ static bool filter_text_matches(const char *pattern, const char *text)
 
 static bool filter_pattern_matches(const char *pattern, const char *path)
 {
-	const char *at = path;
+	const char *slash = strrchr(path, '/');
 
 	if (*pattern == '/')
 		return filter_text_matches(pattern + 1, path);
-	if (!strchr(pattern, '/') && !strstr(pattern, "**")) {
-		at = strrchr(path, '/');
-		return filter_text_matches(pattern, at ? at + 1 : path);
-	}
+	if (!strchr(pattern, '/') && !strstr(pattern, "**"))
+		return filter_text_matches(pattern, slash ? slash + 1 : path);
 	/* An unanchored pattern may match the whole path, or its end after any slash. */
-	for (;;) {
-		if (filter_text_matches(pattern, at))
-			return true;
-		at = strchr(at, '/');
-		if (!at)
+	for (; !filter_text_matches(pattern, path); path++)
+		if (!(path = strchr(path, '/')))
 			return false;
-		at++;
-	}
-}
-
-bool filter_matches(const char *pattern, const char *path)
-{
-	AUTO_FREE char *part = strdup(path);
-	size_t length = strlen(pattern);
-
-	if (length < 2 || pattern[length - 1] != '/')
-		return filter_pattern_matches(pattern, path);
-	AUTO_FREE char *directory = strndup(pattern, length - 1);
-	for (char *p = part && directory ? strchr(part, '/') : NULL; p; p = strchr(p + 1, '/')) {
-		*p = '\0';
-		if (filter_pattern_matches(directory, part))
-			return true;
-		*p = '/';
-	}
-	return false;
-}
-
-static bool filter_rule_matches(const struct filter_rule *rule, const char *path, bool directory)
-{
-	return (!rule->directory || directory) && filter_pattern_matches(rule->pattern, path);
+	return true;
 }
 
 bool filter_excludes(const struct filter *filter, const char *path, bool directory)
 {
 	for (size_t i = 0; i < filter->count; i++)
-		if (filter_rule_matches(&filter->rules[i], path, directory))
+		if ((directory || !filter->rules[i].directory) &&
+		    filter_pattern_matches(filter->rules[i].pattern, path))
 			return !filter->rules[i].include;
 	return false;
 }
@@ -153,28 +117,34 @@ bool filter_hides(const struct filter *filter, const char *path, bool directory)
 {
 	AUTO_FREE char *part = strdup(path);
 
-	for (char *p = part ? strchr(part, '/') : NULL; p; p = strchr(p + 1, '/')) {
-		*p = '\0';
+	for (char *slash; part && (slash = strrchr(part, '/'));) {
+		*slash = '\0';
 		if (filter_excludes(filter, part, true))
 			return true;
-		*p = '/';
 	}
 	return filter_excludes(filter, path, directory);
+}
+
+bool filter_matches(const char *pattern, const char *path)
+{
+	const size_t length = strlen(pattern);
+	AUTO_FREE char *name =
+		length > 1 && pattern[length - 1] == '/' ? strndup(pattern, length - 1) : NULL;
+	struct filter_rule rule = {.pattern = name, .directory = true};
+
+	return name ? filter_hides(&(struct filter){&rule, 1}, path, false) :
+		      filter_pattern_matches(pattern, path);
 }
 
 static int filter_add(struct filter *filter, bool include, const char *text, size_t length,
 		      struct fault *fault)
 {
-	AUTO_FREE char *pattern = strndup(text, length);
+	const bool directory = length > 1 && text[length - 1] == '/';
+	AUTO_FREE char *pattern = strndup(text, length - directory);
 	struct filter_rule *rules;
-	bool directory = false;
 
 	if (!pattern)
 		return -ENOMEM;
-	if (length > 1 && pattern[length - 1] == '/') {
-		pattern[length - 1] = '\0';
-		directory = true;
-	}
 	if (strstr(pattern, "***"))
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
@@ -189,12 +159,12 @@ static int filter_add(struct filter *filter, bool include, const char *text, siz
 	return 0;
 }
 
-static int filter_words(struct filter *filter, const char *text, struct fault *fault)
+int filter_add_words(struct filter *filter, const char *text, struct fault *fault)
 {
 	static const char blanks[] = " \t\r\n";
 	int r = 0;
 
-	for (text += strspn(text, blanks); !r && *text; text += strspn(text, blanks)) {
+	while (!r && text && *(text += strspn(text, blanks))) {
 		size_t length = strcspn(text, blanks);
 
 		r = filter_add(filter, false, text, length, fault);
@@ -233,8 +203,7 @@ int filter_read(const struct rsync_config *config, struct filter *ret_filter, st
 	AUTO_FILTER struct filter filter = FILTER_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char reason[FILE_REASON_MAX];
-	int r = filter_add(&filter, false, "/" CONFIG_OWN_DIRECTORY,
-			   strlen("/" CONFIG_OWN_DIRECTORY), fault);
+	int r = filter_add_words(&filter, "/" CONFIG_OWN_DIRECTORY, fault);
 
 	if (!r && config->filter_file) {
 		r = file_read_text(config->filter_file, FILTER_FILE_MAX, &text);
@@ -244,8 +213,8 @@ int filter_read(const struct rsync_config *config, struct filter *ret_filter, st
 					 file_reason(r, FILTER_FILE_MAX, reason));
 		r = filter_lines(&filter, config->filter_file, text.data, fault);
 	}
-	if (!r && config->exclude)
-		r = filter_words(&filter, config->exclude, fault);
+	if (!r)
+		r = filter_add_words(&filter, config->exclude, fault);
 	if (r)
 		return r;
 	*ret_filter = filter;

@@ -36,6 +36,8 @@ struct filter {
  * and '#' comments). Returns 0, or -errno with the fault set.
  */
 int filter_read(const struct rsync_config *config, struct filter *ret_filter, struct fault *fault);
+int filter_add_words(struct filter *filter, const char *text,
+		     struct fault *fault); /* as in exclude */
 void filter_release(struct filter *filter);
 
 /* Returns whether a pattern matches the path. A trailing '/' also matches everything below it. */

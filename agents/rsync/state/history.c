@@ -12,9 +12,9 @@ void history_release(struct history *history)
 {
 	path_times_release(&history->arrivals);
 	path_times_release(&history->links);
-	changes_release(&history->held);
-	changes_release(&history->approved);
-	changes_release(&history->unverified);
+	changes_clear(&history->held);
+	changes_clear(&history->approved);
+	changes_clear(&history->unverified);
 	trash_close(&history->trash);
 }
 

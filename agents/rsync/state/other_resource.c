@@ -21,13 +21,6 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/trusted_path.h"
 
-static bool other_resource_lives(const char *record_path)
-{
-	struct keeper keeper;
-
-	return !keeper_init(&keeper, record_path) && keeper_holder(&keeper) > 0;
-}
-
 /* Calls check() for the other running instances, and returns its first result other than 0. */
 static int other_resource_each(const char *own_record, const struct rsync_config *own,
 			       int (*check)(const struct rsync_config *own,
@@ -43,9 +36,11 @@ static int other_resource_each(const char *own_record, const struct rsync_config
 		const struct sibling *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;
 		struct rsync_config config;
+		struct keeper keeper;
 		long long port = 0;
 
-		if (record_load(&record, other->path) || !other_resource_lives(other->path))
+		if (record_load(&record, other->path) || keeper_init(&keeper, other->path) ||
+		    keeper_holder(&keeper) <= 0)
 			continue;
 		if (record_get(&record, "param.port"))
 			(void)num_parse(record_get(&record, "param.port"), 1, 65535, &port);
@@ -103,9 +98,8 @@ static bool other_resource_covers(const struct rsync_config *outer, const char *
 	AUTO_FREE char *real = trusted_path_resolve(directory);
 	AUTO_FREE char *alias = top && real ? other_resource_path_in_mount(real, top) : NULL;
 	AUTO_FILTER struct filter filter = FILTER_INIT;
-	struct fault ignored = FAULT_INIT;
 
-	(void)filter_read(outer, &filter, &ignored);
+	(void)filter_read(outer, &filter, NULL);
 	if (!top || !real) /* mode=snapshot creates its directory later */
 		return other_resource_includes(&filter, outer->directory, directory);
 	return other_resource_includes(&filter, top, real) ||

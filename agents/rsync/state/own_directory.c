@@ -27,14 +27,13 @@ int own_directory_blame(const char *tree, const char *path, int error, struct fa
 }
 
 /* `chmod -R` and `chown -R` on the replicated directory also change .quorate. This undoes that. */
-static int own_directory_restrict(int own)
+static void own_directory_restrict(int own)
 {
 	struct stat st;
 
-	if (fstat(own, &st) < 0 || ((st.st_mode & 0777) != 0700 && fchmod(own, 0700) < 0) ||
-	    (st.st_uid != geteuid() && fchown(own, geteuid(), (gid_t)-1) < 0))
-		return -errno;
-	return 0;
+	if (!fstat(own, &st) && ((st.st_mode & 0777) == 0700 || !fchmod(own, 0700)) &&
+	    st.st_uid != geteuid())
+		(void)!fchown(own, geteuid(), (gid_t)-1);
 }
 
 void own_directory_protect(const char *tree)
@@ -42,7 +41,7 @@ void own_directory_protect(const char *tree)
 	AUTO_CLOSE int own = -1;
 
 	if (!own_directory_open(tree, "", &own, NULL))
-		(void)own_directory_restrict(own);
+		own_directory_restrict(own);
 }
 
 int own_directory_open(const char *tree, const char *path, int *ret_dir, struct fault *fault)
@@ -64,7 +63,7 @@ int own_directory_enter(int parent, const char *name, int *ret_dir)
 	const int r = owned_dir_make(parent, name, ret_dir);
 
 	if (!r)
-		(void)own_directory_restrict(*ret_dir);
+		own_directory_restrict(*ret_dir);
 	return r;
 }
 
@@ -77,12 +76,4 @@ int own_directory_make(const char *tree, int *ret_dir, struct fault *fault)
 		return r;
 	r = own_directory_enter(top, CONFIG_OWN_DIRECTORY, ret_dir);
 	return r ? own_directory_blame(tree, "", r, fault) : 0;
-}
-
-int own_directory_sweep(const char *tree, const char *path)
-{
-	AUTO_CLOSE int dir = -1;
-	int r = own_directory_open(tree, path, &dir, NULL);
-
-	return r ? r : owned_dir_sweep(dir);
 }

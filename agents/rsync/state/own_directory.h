@@ -28,8 +28,5 @@ int own_directory_enter(int parent, const char *name, int *ret_dir);
 /* Restores the owner and mode 0700 of .quorate, if it exists. */
 void own_directory_protect(const char *tree);
 
-/* Removes the files in a directory below .quorate. Returns 0 or -errno. */
-int own_directory_sweep(const char *tree, const char *path);
-
 /* Sets the fault for an error at a path below .quorate. Returns the error. */
 int own_directory_blame(const char *tree, const char *path, int error, struct fault *fault);

@@ -19,16 +19,6 @@
 #define SURVEY_NAMED 20			     /* further omitted paths are only counted */
 #define SURVEY_LIVE_NS (7200 * 1000000000LL) /* how long a database stays live after a write */
 
-/* Returns the length of the database's path if this may be one of its journals, otherwise 0. */
-static size_t survey_database_length(const char *path)
-{
-	const char *suffix = strrchr(path, '-');
-
-	return suffix && (!strcmp(suffix, "-wal") || !strcmp(suffix, "-journal")) ?
-		       (size_t)(suffix - path) :
-		       0;
-}
-
 static bool survey_is_database(const struct setting *setting, const char *path)
 {
 	static const char magic[] = "SQLite format 3";
@@ -36,12 +26,10 @@ static bool survey_is_database(const struct setting *setting, const char *path)
 	AUTO_CLOSE int top = -1, file = -1;
 	char header[sizeof(magic)];
 
-	if (filter_hides(setting->filter, path, false) ||
-	    trusted_path_open(setting->config->directory, &top, NULL) ||
-	    entry_open(top, path, &e) || !entry_is_file(&e))
-		return false;
-	file = openat(e.parent, e.name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-	return file >= 0 && read(file, header, sizeof(header)) == sizeof(header) &&
+	return !filter_hides(setting->filter, path, false) &&
+	       !trusted_path_open(setting->config->directory, &top, NULL) &&
+	       !entry_open(top, path, &e) && !entry_open_file(&e, &file) &&
+	       read(file, header, sizeof(header)) == sizeof(header) &&
 	       !memcmp(header, magic, sizeof(magic));
 }
 
@@ -58,8 +46,9 @@ static void survey_report(const struct survey *s, struct buf *result, struct buf
 
 void survey_note_change(struct survey *s, const char *path)
 {
-	const size_t length = s && s->source ? survey_database_length(path) : 0;
-	AUTO_FREE char *database = length ? strndup(path, length) : NULL;
+	const char *suffix = s && s->source ? strrchr(path, '-') : NULL;
+	const bool journal = suffix && (!strcmp(suffix, "-wal") || !strcmp(suffix, "-journal"));
+	AUTO_FREE char *database = journal ? strndup(path, (size_t)(suffix - path)) : NULL;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (!database || (s->database.length && !strstr(s->database.data, database)) ||
@@ -156,7 +145,7 @@ const char *survey_note(const struct survey *s)
 
 void survey_set_role(struct survey *s, bool source)
 {
-	if (!s || !s->setting)
+	if (!s)
 		return;
 	s->source = source;
 	buf_clear(&s->database);
@@ -174,7 +163,6 @@ void survey_open(struct survey *s, const struct setting *setting)
 			     .walk = WALK_INIT,
 			     .found = BUF_INIT};
 	loop_timer_init(&s->step, setting->loop, survey_step, s);
-	survey_set_role(s, false);
 }
 
 void survey_close(struct survey *s)

@@ -23,7 +23,7 @@
 
 void deletions_release(struct deletions *d)
 {
-	changes_release(&d->entries);
+	changes_clear(&d->entries);
 	buf_release(&d->classes);
 	filter_release(&d->exempt);
 	walk_release(&d->walk);
@@ -101,21 +101,14 @@ static void deletions_read_links(const struct install *in, const char *directory
 	}
 }
 
-static char *deletions_parent(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	return strndup(path, slash ? (size_t)(slash - path) : 0);
-}
-
 /* Returns DELETION_LOSS unless the deleted directory is a release; see the header. */
 static enum deletion_class deletions_classify_release(const struct deletions *d, const char *root)
 {
 	const struct install *in = d->install;
 	const size_t size = d->entries.count - d->first;
 	const size_t most = (size_t)in->setting->config->max_delete;
-	AUTO_FREE char *parent = deletions_parent(root);
-	AUTO_FREE char *above = parent ? deletions_parent(parent) : NULL;
+	AUTO_FREE char *parent = entry_parent_path(root);
+	AUTO_FREE char *above = parent ? entry_parent_path(parent) : NULL;
 	AUTO_BUF struct buf links = BUF_INIT, name = BUF_INIT;
 	AUTO_WALK struct walk siblings = WALK_INIT;
 	const struct entry *sibling = &siblings.entry;
@@ -146,11 +139,11 @@ static enum deletion_class deletions_classify_release(const struct deletions *d,
 /* Returns whether the path is inside a directory that matches max_delete_exempt. */
 static bool deletions_is_exempt(struct deletions *d, const char *root)
 {
-	const struct rsync_config words = {.exclude =
-						   d->install->setting->config->max_delete_exempt};
-	AUTO_FREE char *parent = deletions_parent(root);
+	const char *patterns = d->install->setting->config->max_delete_exempt;
+	AUTO_FREE char *parent = entry_parent_path(root);
 
-	return parent && *parent && (d->exempt.count || !filter_read(&words, &d->exempt, NULL)) &&
+	return parent && *parent &&
+	       (d->exempt.count || !filter_add_words(&d->exempt, patterns, NULL)) &&
 	       filter_hides(&d->exempt, parent, true);
 }
 

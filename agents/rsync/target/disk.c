@@ -5,15 +5,18 @@
 #include <stdio.h>
 #include <sys/statvfs.h>
 
+#include "base/owned_dir.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/walk.h"
 
 void disk_drop_parts(const char *tree, const char *name)
 {
+	AUTO_CLOSE int parts = -1;
 	char path[64];
 
 	(void)snprintf(path, sizeof(path), "%s/partial", name);
-	(void)own_directory_sweep(tree, path);
+	if (!own_directory_open(tree, path, &parts, NULL))
+		(void)owned_dir_sweep(parts);
 }
 
 uint64_t disk_arrived(const char *tree, const char *name)

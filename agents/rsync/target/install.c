@@ -207,7 +207,7 @@ static int install_save(struct install *in, const struct entry *e, enum install_
 {
 	const uint64_t limit = ((uint64_t)in->setting->config->conflict_limit << 20) * quota;
 	int r = in->store >= 0 ? 0 :
-				 conflicts_open(in->setting->config, &in->store,
+				 conflicts_open(in->setting->config, true, &in->store,
 						in->error ? NULL : &in->fault);
 
 	if (r) {

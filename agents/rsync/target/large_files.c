@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -38,8 +39,8 @@ struct large_file {
 	uint64_t sequence; /* large_files.sequence when it was first added */
 	uint64_t again;	   /* and when it was added during its transfer; otherwise UINT64_MAX */
 	unsigned failures;
-	bool refused;	/* `error` says why its transfer could not start */
-	long long wait; /* earliest retry, from large_files_now() */
+	bool refused; /* `error` says why its transfer could not start */
+	struct deadline retry;
 	char error[160];
 };
 
@@ -64,13 +65,8 @@ struct large_files {
 	struct pull *query; /* for the sizes of the `queried` files */
 	struct changes queried;
 	struct loop_timer timer;
-	long long reported; /* when the progress was last reported */
+	struct deadline report; /* the progress is not reported again before this */
 };
-
-static long long large_files_now(void)
-{
-	return deadline_now() / 1000000;
-}
 
 /* Returns the index of the path, or `count`. */
 static size_t large_files_find(const struct large_files *b, const char *path)
@@ -146,8 +142,7 @@ static void large_files_query(struct large_files *b)
 	static const struct pull_ops ops = {.seen = large_files_measured,
 					    .done = large_files_queried};
 	const struct pull_order order = {.kind = PULL_MEASURE,
-					 .source = b->order.source,
-					 .port = b->order.port,
+					 .pass = &b->order,
 					 .into = b->setting->config->directory,
 					 .paths = &b->queried};
 	struct fault fault = FAULT_INIT;
@@ -157,7 +152,7 @@ static void large_files_query(struct large_files *b)
 	for (size_t i = 0; i < b->count; i++) {
 		struct large_file *file = b->items[i];
 
-		if (file->stage != LARGE_FILE_NEW || file->wait > large_files_now())
+		if (file->stage != LARGE_FILE_NEW || !deadline_passed(&file->retry))
 			continue;
 		file->stage = LARGE_FILE_QUERIED;
 		file->size = large_files_size_here(b, file->path);
@@ -171,7 +166,7 @@ static void large_files_query(struct large_files *b)
 static void large_files_postpone(struct large_file *file, const char *error, bool report)
 {
 	file->stage = LARGE_FILE_NEW;
-	file->wait = large_files_now() + outcome_delay(++file->failures);
+	file->retry = deadline_in(outcome_delay(++file->failures));
 	if (report)
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
 }
@@ -203,7 +198,7 @@ static uint64_t large_files_arrived(const struct large_files_lane *lane)
 {
 	const uint64_t bytes = disk_arrived(lane->files->setting->config->directory, lane->name);
 
-	return bytes < lane->file->size ? bytes : lane->file->size;
+	return MIN(bytes, lane->file->size);
 }
 
 /* The old version stays until the new one is complete, so the whole file must fit. */
@@ -294,20 +289,17 @@ static void large_files_next(void *data)
 		for (struct large_file *file;
 		     !b->lanes[i].file && (file = large_files_choose(b, i));) {
 			large_files_start(&b->lanes[i], file);
-			b->reported = 0;
+			b->report.at = 0;
 		}
 	large_files_query(b);
-	for (size_t i = 0; i < b->count; i++) {
-		const long long wait = b->items[i]->wait - large_files_now();
-
-		if (b->items[i]->stage == LARGE_FILE_NEW && !b->query && wait < delay)
-			delay = wait > 0 ? wait : 0;
-	}
+	for (size_t i = 0; !b->query && i < b->count; i++)
+		if (b->items[i]->stage == LARGE_FILE_NEW)
+			delay = MIN(delay, deadline_left(&b->items[i]->retry));
 	if (!b->timer.set)
 		(void)loop_timer_set(&b->timer, delay);
-	if (b->reported && large_files_now() - b->reported < LARGE_FILES_TICK_MS / 2)
+	if (!deadline_passed(&b->report))
 		return;
-	b->reported = large_files_now();
+	b->report = deadline_in(LARGE_FILES_TICK_MS / 2);
 	b->changed(false, b->data);
 }
 
@@ -387,7 +379,7 @@ void large_files_add(struct large_files *b, const char *path, enum large_files_c
 		file->stage = LARGE_FILE_NEW;
 	file->again = b->sequence;
 	file->listed = true;
-	file->wait = 0;
+	file->retry.at = 0;
 	(void)loop_timer_set(&b->timer, 0);
 }
 

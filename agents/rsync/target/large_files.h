@@ -25,8 +25,7 @@ struct setting;
 
 #define LARGE_FILES_FROM (16ULL << 20) /* largest file, in bytes, that a pass transfers itself */
 #define LARGE_FILES_HUGE (1ULL << 30)
-#define LARGE_FILES_MAX                                                                            \
-	1000 /* maximum queue length; after an overflow, a full pass finds the rest */
+#define LARGE_FILES_MAX 1000 /* queue length; after an overflow, a full pass finds the rest */
 
 struct large_files_facts {
 	size_t owed; /* outstanding files */

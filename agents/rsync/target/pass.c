@@ -128,17 +128,11 @@ static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes 
 {
 	const struct pull_order order = {
 		.kind = kind,
-		.source = p->order.source,
-		.port = p->order.port,
+		.pass = &p->order,
 		.into = p->into.data,
 		.stage = p->install.stage,
-		/* Two edits within one tick of the kernel's clock can have the same size and time. */
-		.checksum = kind == PULL_PATHS && (!p->order.lane.name || p->order.lane.checksum),
 		.replaced = p->step == PASS_FETCH,
-		.lane = p->order.lane.name,
-		.size = p->order.lane.size,
 		.paths = paths,
-		.idle = kind == PULL_PATHS && !p->order.full ? p->order.idle : NULL,
 		.limit = p->step == PASS_FETCH ? 0 :
 			 kind == PULL_PATHS    ? transfer_limit(&p->transfer) :
 						 large_files_limit(p->order.large_files),
@@ -164,11 +158,8 @@ void pass_prewarm(const struct setting *setting, const struct pass_order *order)
 {
 	/* These values must match those in pass_pull(), or the idle rsync will not be used. */
 	const struct pull_order pull = {.kind = PULL_PATHS,
-					.source = order->source,
-					.port = order->port,
+					.pass = order,
 					.into = setting->config->directory,
-					.checksum = true,
-					.idle = order->idle,
 					.limit = large_files_limit(order->large_files)};
 
 	if (setting->config->mode != CONFIG_SNAPSHOT)
@@ -686,10 +677,10 @@ static void pass_free(struct pass **pass)
 	transfer_release(&p->transfer);
 	walk_release(&p->adoption.walk);
 	install_close(&p->install);
-	changes_release(&p->differences);
-	changes_release(&p->sample);
+	changes_clear(&p->differences);
+	changes_clear(&p->sample);
 	walk_release(&p->walk);
-	changes_release(&p->replaced.paths);
+	changes_clear(&p->replaced.paths);
 	argv_release(&p->prune);
 	buf_release(&p->into);
 	free(p);

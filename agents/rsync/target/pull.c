@@ -30,6 +30,7 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/disk.h"
 #include "rsync/target/install.h"
+#include "rsync/target/pass.h"
 
 #define PULL_LIST_BLOCK 2048	    /* rsync reads its list in blocks of this size */
 #define PULL_SLOWEST (2ULL << 20)   /* lowest assumed disk speed, in bytes per second */
@@ -89,8 +90,9 @@ static const char *pull_host(const struct pull *pull, char host[PULL_HOST_MAX])
 {
 	char text[INET_TEXT_MAX];
 
-	(void)snprintf(host, PULL_HOST_MAX, pull->order.source.family == AF_INET6 ? "[%s]" : "%s",
-		       inet_host_text(&pull->order.source, text));
+	(void)snprintf(host, PULL_HOST_MAX,
+		       pull->order.pass->source.family == AF_INET6 ? "[%s]" : "%s",
+		       inet_host_text(&pull->order.pass->source, text));
 	return host;
 }
 
@@ -114,7 +116,7 @@ static void pull_argv_source(const struct pull *pull, uint64_t bytes, struct arg
 		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
 		argv_addf(argv, "rsync://%s%s:%d/" PROTOCOL_MODULE "/",
 			  config->secrets_file ? PROTOCOL_USER "@" : "", pull_host(pull, host),
-			  pull->order.port);
+			  pull->order.pass->port);
 		return;
 	}
 	/* ssh is confined like the rsync that starts it, so it cannot write a control socket or known_hosts. */
@@ -122,7 +124,7 @@ static void pull_argv_source(const struct pull *pull, uint64_t bytes, struct arg
 		  "--rsh=ssh -l root -p %d -o BatchMode=yes -o StrictHostKeyChecking=yes "
 		  "-o ConnectTimeout=%d -o ServerAliveInterval=15 -o LogLevel=ERROR "
 		  "-o ControlMaster=no -o UpdateHostKeys=no%s%s",
-		  pull->order.port, PULL_CONNECT_S, key ? " -i " : "", key ? key : "");
+		  pull->order.pass->port, PULL_CONNECT_S, key ? " -i " : "", key ? key : "");
 	/* With the module's configuration, the directory is read-only and served only by the source. */
 	argv_addf(argv, "--rsync-path=" PROTOCOL_RSYNC " --config=%s" PROTOCOL_CONF,
 		  pull->setting->base);
@@ -167,7 +169,7 @@ static int pull_environment(struct pull *pull, struct fault *fault)
 			  "-verify_return_error -noservername -CAfile %s -cert %s -key %s "
 			  "-connect %s:%d %s",
 			  config->tls_ca_file, config->tls_certificate_file, config->tls_key_file,
-			  pull_host(pull, host), pull->order.port,
+			  pull_host(pull, host), pull->order.pass->port,
 			  pull->setting->peer ? pull->setting->peer : "");
 	return config->secrets_file ? pull_add_secret(pull, config->secrets_file, fault) :
 				      pull->environment.error;
@@ -233,8 +235,8 @@ static void pull_argv_run(const struct pull *pull, struct argv *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv,
-			 order->lane ? "--temp-dir=" CHILD_PLACE : "--temp-dir=" STAGE_TEMPORARY);
+		ARGV_ADD(argv, order->pass->lane.name ? "--temp-dir=" CHILD_PLACE :
+							"--temp-dir=" STAGE_TEMPORARY);
 		if (config->partial)
 			ARGV_ADD(argv, "--partial-dir=" CHILD_PLACE "/" STAGE_PARTIAL);
 	}
@@ -273,7 +275,7 @@ static int pull_argv(struct pull *pull, uint64_t bytes)
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	argv_addf(argv, CHILD_PLACE "/%s/",
 		  pull->order.kind != PULL_PATHS ? "." :
-		  pull->order.lane		 ? STAGE_OF_LANE :
+		  pull->order.pass->lane.name	 ? STAGE_OF_LANE :
 						   STAGE_OF_PASS);
 	return argv->error;
 }
@@ -285,8 +287,11 @@ static void pull_seen(const struct report_item *item, void *data)
 	struct pull *pull = data;
 	const struct changes *paths = pull->order.paths;
 	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
-	const bool compare = (pull->order.checksum || pull->order.kind == PULL_COMPARE) &&
-			     pull->run == PULL_BY_TIME && item->kind == CHANGE_FILE &&
+	const struct pass_lane *lane = &pull->order.pass->lane;
+	/* Two edits within one tick of the kernel's clock can have the same size and time. */
+	const bool checksum = pull->order.kind == PULL_COMPARE ||
+			      (pull->order.kind == PULL_PATHS && (!lane->name || lane->checksum));
+	const bool compare = checksum && pull->run == PULL_BY_TIME && item->kind == CHANGE_FILE &&
 			     !item->moved && !item->skipped;
 
 	if (pull->run == PULL_SIZING) {
@@ -553,6 +558,7 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 		    struct pull **ret_pull, struct fault *fault)
 {
 	const bool stages = order->kind == PULL_PATHS;
+	const uint64_t size = order->pass->lane.size;
 	struct pull *pull = calloc(1, sizeof(*pull));
 	int r = 0;
 
@@ -586,7 +592,7 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 		pull_request_unlisted(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (!pull->progress || buf_error(&pull->input) ||
-	    pull_argv(pull, stages && !order->limit && !order->size ? PULL_ANY_SIZE : order->size))
+	    pull_argv(pull, stages && !order->limit && !size ? PULL_ANY_SIZE : size))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	return pull_environment(pull, fault);
 }
@@ -594,7 +600,9 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
-	CLEANUP(pull_kill) struct pull *idle = order->idle ? TAKE(*order->idle) : NULL;
+	const bool batch = order->kind == PULL_PATHS && !order->pass->full;
+	CLEANUP(pull_kill)
+	struct pull *idle = batch && order->pass->idle ? TAKE(*order->pass->idle) : NULL;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	int r = pull_new(setting, order, &pull, fault);
 
@@ -620,11 +628,11 @@ void pull_prewarm(const struct setting *setting, const struct pull_order *order)
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	struct fault fault = FAULT_INIT;
 
-	if (pull_new(setting, order, &pull, &fault) || pull_idle_matches(*order->idle, pull))
+	if (pull_new(setting, order, &pull, &fault) || pull_idle_matches(*order->pass->idle, pull))
 		return;
-	pull_kill(order->idle);
+	pull_kill(order->pass->idle);
 	pull_idle_begin(pull);
-	*order->idle = TAKE(pull);
+	*order->pass->idle = TAKE(pull);
 }
 
 void pull_end(struct pull *pull)

@@ -13,12 +13,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/inet.h"
 #include "rsync/process/report.h"
 
 struct argv;
 struct fault;
 struct filter;
+struct pass_order;
 struct pull;
 struct setting;
 
@@ -31,17 +31,12 @@ enum pull_kind {
 
 struct pull_order {
 	enum pull_kind kind;
-	struct inet source;
-	int port;
-	const char *into; /* absolute path of the directory, or of a new snapshot */
-	int stage;	  /* PULL_PATHS: descriptor of the staging directory */
-	bool replaced;	  /* PULL_PATHS: also fetch the source's record of replaced files */
-	bool checksum;	  /* PULL_PATHS: compare by checksum if size and time are equal */
+	const struct pass_order *pass; /* the source, the lane and the idle rsync; borrowed */
+	const char *into;	       /* absolute path of the directory, or of a new snapshot */
+	int stage;		       /* PULL_PATHS: descriptor of the staging directory */
+	bool replaced; /* PULL_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
-	struct pull **idle;	     /* see pull_prewarm(); may be NULL */
 	uint64_t limit;		     /* larger files are skipped; 0: no limit */
-	const char *lane;	     /* as for install_open() */
-	uint64_t size; /* if `paths` contains a single file: its size, or 0 if unknown */
 };
 
 struct pull_result {
@@ -79,7 +74,7 @@ int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault);
 
 /*
- * Keeps an rsync in *order->idle that has logged in to the source and waits for its list. A later pull
+ * Keeps an rsync in pass_order.idle that has logged in to the source and waits for its list. A later pull
  * with the same parameters takes it over, which saves a process start, a login and a fork on the source.
  * It holds the directory open on both nodes. End it with pull_kill().
  */

@@ -277,7 +277,7 @@ static void target_block(struct target *t, const struct pass_result *result)
 		again = again || changes_find(&t->blocked, c->path);
 		changes_add(&blocked, c->kind, c->path);
 	}
-	changes_release(&t->blocked);
+	changes_clear(&t->blocked);
 	t->blocked = blocked;
 	if (result->outcome != OUTCOME_DONE)
 		(void)snprintf(t->blockage, sizeof(t->blockage), "%s", result->reason);
@@ -566,10 +566,10 @@ void target_stop(struct target **target)
 	target_answer(t, -ECANCELED, "sync cancelled: this node is no longer a target");
 	target_unfollow(t);
 	large_files_close(&t->large_files);
-	changes_release(&t->pending);
-	changes_release(&t->running);
-	changes_release(&t->deferred);
-	changes_release(&t->blocked);
+	changes_clear(&t->pending);
+	changes_clear(&t->running);
+	changes_clear(&t->deferred);
+	changes_clear(&t->blocked);
 	free(t);
 }
 

@@ -54,7 +54,7 @@ void transfer_release(struct transfer *t)
 				  &t->linked};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sets); i++)
-		changes_release(sets[i]);
+		changes_clear(sets[i]);
 	deletions_release(&t->deletions);
 	free(TAKE(t->real_path));
 	free(TAKE(t->items));
@@ -516,17 +516,9 @@ bool transfer_install_step(struct transfer *t)
 	return true;
 }
 
-/* Returns whether the parent was requested and has vanished, which covers this path. */
-static bool transfer_lost_parent(const struct transfer *t, const char *path)
-{
-	const char *slash = strrchr(path, '/');
-	AUTO_FREE char *parent = slash ? strndup(path, (size_t)(slash - path)) : NULL;
-
-	return parent && changes_find(&t->wanted, parent) && transfer_is_missing(t, parent);
-}
-
 bool transfer_confirm_step(struct transfer *t)
 {
+	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
 	if (t->confirmed >= t->wanted.count)
@@ -542,9 +534,11 @@ bool transfer_confirm_step(struct transfer *t)
 	/*
 	 * A requested path that the source lacks is deleted even without an announcement, since
 	 * none is sent for the contents of a replaced directory. The exception is a source that has
-	 * none of the requested paths: it may have been unmounted.
+	 * none of the requested paths: it may have been unmounted. A vanished parent covers the path.
 	 */
-	if ((c->kind == CHANGE_GONE || t->listed.count) && !transfer_lost_parent(t, c->path))
+	parent = entry_parent_path(c->path);
+	if ((c->kind == CHANGE_GONE || t->listed.count) &&
+	    !(parent && changes_find(&t->wanted, parent) && transfer_is_missing(t, parent)))
 		changes_add(&t->gone, CHANGE_GONE, c->path);
 	return true;
 }
