@@ -2,7 +2,6 @@
 
 #include "rsync/state/changes.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>

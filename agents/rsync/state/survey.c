@@ -2,12 +2,10 @@
 
 #include "rsync/state/survey.h"
 
-#include <fcntl.h>
 #include <string.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/line.h"
 #include "base/log.h"
 #include "rsync/config.h"

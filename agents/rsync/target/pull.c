@@ -20,7 +20,6 @@
 #include "rsync/config.h"
 #include "rsync/process/argv.h"
 #include "rsync/process/protocol.h"
-#include "rsync/process/report.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"

@@ -17,7 +17,6 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass.h"
-#include "rsync/target/pull.h"
 
 #define TRANSFER_PORTION 2500 /* paths per portion */
 /* replacing a file that was modified more recently on the source does not count as a repair */
