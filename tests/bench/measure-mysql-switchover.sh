@@ -3,7 +3,8 @@
 #
 # The write pause that clients see during a switchover and after a crash of the primary's server, for mysql and
 # ocf:heartbeat:mariadb. The agents alternate twice; each turn is LAB_ROUNDS of both in a new cluster (measure-mysql.sh).
-# The floor is the time that Pacemaker needs for the same role change of an agent that does nothing.
+# The floor is the time that Pacemaker needs for the same role change of an agent that does nothing. All three get the
+# same cluster options and operations.
 
 name_mysql-switchover() { name_mysql; }
 floor_mysql-switchover() { echo floor; }
@@ -32,18 +33,19 @@ commits_reach() {
 }
 
 commits_continue() {
-	until_true 60 commits_reach $(($(wc -l <"$WORK/commits") + 100))
+	until_true 60 commits_reach $(($(wc -l <"$WORK/commits") + 30))
 }
 
 # write_pause COMMAND...: runs it under a light load. REPLY is the longest time between two commits, in microseconds.
+# COMMAND sleeps before it polls, which would take CPU time from the cluster.
 write_pause() {
 	local client status=0
-	until_true 60 mysql_ready && sql "$writer" 'TRUNCATE app.t' || return
+	sql "$writer" 'TRUNCATE app.t' || return
 	: >"$WORK/commits"
 	"$TOP/tests/lab/lab" client -- "$BUILD/tests/cluster/writers" "$WORK/commits" 2 20 \
 		n1=192.0.2.1 n2=192.0.2.2 n3=192.0.2.3 &>>"$WORK/complaints" </dev/null &
 	client=$!
-	sleep 3 # monitors update the promotion scores
+	sleep 2 # monitors update the promotion scores
 	mysql_rest
 	commits_continue && "$@" && commits_continue || status=$?
 	kill "$client"
@@ -54,10 +56,14 @@ write_pause() {
 
 switch_to() {
 	on n1 crm_resource --resource db-clone --move --promoted --node "$1" >>"$WORK/complaints" &&
-		until_true 60 grep -q " $1 " "$WORK/commits"
+		sleep 1 && until_true 60 grep -q " $1 " "$WORK/commits"
 }
 
-# Pacemaker notifies the nodes in a fixed order, so each node takes its turn as the target.
+crash_primary() {
+	lab signal "$writer" KILL mariadbd && sleep 1
+}
+
+# Each node takes its turn as the target, because one of them is also Pacemaker's DC.
 measure_switchovers() {
 	local round
 	for ((round = 0; round < lab_rounds; round++)); do
@@ -69,11 +75,10 @@ measure_switchovers() {
 
 # A cluster that does not repair its crashed node is set up again.
 measure_crashes() {
-	local round since
+	local round
 	for ((round = 0; round < lab_rounds; round++)); do
-		mysql_rest
-		until_true 30 mysql_ready || { mysql_end && mysql_begin; } || return
-		write_pause kill_server "$writer" || return
+		until_true 30 mysql_ready || { mysql_down && mysql_open && mysql_begin; } || return
+		write_pause crash_primary || return
 		sample crash "$REPLY"
 	done
 }
@@ -91,20 +96,19 @@ floor_promoted_since() {
 	((${REPLY:-0} > $1))
 }
 
-# A switchover counts from the demotion. A crash counts from its report, so it includes no time for detection.
+# A switchover counts from the demotion, and a crash from the call of crm_resource that reports it. Both end when the
+# promotion starts: the floor includes no time for detection, for connecting a replica, or for a client's next attempt.
 measure_floor() {
 	local round node since
 	WORK=$(mktemp -d)
 	install -D "$TOP/tests/bench/floor-agent" "$WORK/agents/floor-agent"
 	export LAB=mb-$((BASHPID % 100000)) LAB_OWNER=$$ LAB_AGENTS=$WORK/agents
 	trap mysql_down EXIT
-	lab up 3 >>"$WORK/complaints" 2>&1 || return
+	mysql_cluster || return
 	for node in n1 n2 n3; do
 		on n1 crm_attribute --node "$node" --lifetime forever --name master-db --update 1 || return
 	done
-	on n1 pcs resource create db ocf:quorate:floor-agent op monitor interval=2s \
-		monitor interval=1s role=Promoted promotable notify=true >>"$WORK/complaints" &&
-		until_true 60 floor_promoted_since 0 || return
+	mysql_create ocf:quorate:floor-agent && until_true 60 floor_promoted_since 0 || return
 	for ((round = 0; round < 2 * lab_rounds; round++)); do
 		mysql_rest
 		writer=$(on n1 crm_mon -1 | sed -n 's/.*\* Promoted: \[ \(n[123]\) \]$/\1/p')
@@ -113,8 +117,9 @@ measure_floor() {
 			sleep 1 && until_true 60 floor_promoted_since "$since" || return
 		echo "switchover2 floor $((REPLY - $(floor_time demote)))"
 		mysql_rest
-		since=${EPOCHREALTIME/./}
-		on "$node" crm_resource --fail --resource db --node "$node" >>"$WORK/complaints" &&
+		# shellcheck disable=SC2016 # expands on the node
+		since=$(on "$node" bash -c 'echo "${EPOCHREALTIME/./}"; exec "$@" >&2' - \
+			crm_resource --fail --resource db --node "$node") &&
 			sleep 1 && until_true 60 floor_promoted_since "$since" || return
 		echo "crash2 floor $((REPLY - since))"
 	done

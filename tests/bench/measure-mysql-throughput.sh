@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 #
-# The cost of waiting for a replica at every commit: sysbench against three servers under the agent, and against the same
-# servers replicating asynchronously without an agent, or under the agent without its commit probe. They alternate
-# LAB_ROUNDS times, each time in a new cluster.
+# The cost of waiting for a replica at every commit: sysbench against three servers that replicate asynchronously without
+# an agent, and then against the same servers under the agent. The cost of the commit probe: the agent alternates between
+# commit_probe=true and false, and the probe's transactions are counted. Each workload runs LAB_ROUNDS times.
 
 name_mysql-throughput() { name_mysql; }
 floor_mysql-throughput() { :; }
@@ -11,21 +11,15 @@ packages_mysql-throughput() { echo mariadb-server sysbench; }
 need_mysql-throughput() { echo "$(need_mysql)" /usr/bin/sysbench; }
 inside_mysql-throughput() { :; }
 
+sysbench_workloads=(oltp_write_only.{1,16} oltp_read_write.16)
+
 outside_mysql-throughput() {
-	local round
 	((lab_rounds)) || return 0
 	agent_is us
-	for ((round = 0; round < lab_rounds; round++)); do
-		mysql_open
-		measure 'sysbench: under the agent' measure_semisync 'us probe.us'
-		mysql_down
-		mysql_open
-		mysql_extra=commit_probe=false measure 'sysbench: without the probe' measure_semisync probe.peer
-		mysql_down
-		mysql_open
-		measure 'sysbench: asynchronous replication' measure_async
-		mysql_down
-	done
+	mysql_open
+	measure 'sysbench: asynchronous replication' measure_async
+	measure 'sysbench: under the agent, with and without the probe' measure_semisync
+	mysql_down
 }
 
 semisync_status() {
@@ -36,14 +30,32 @@ both_acknowledge() {
 	[[ $(semisync_status status) == ON && $(semisync_status clients) == 2 ]]
 }
 
+set_probe() {
+	on n1 crm_resource --resource db --set-parameter commit_probe --parameter-value "$1" >>"$WORK/complaints" &&
+		mysql_rest
+}
+
 # The server's counters confirm that each side ran in the mode that it is listed under.
 measure_semisync() {
-	mysql_begin && until_true 30 both_acknowledge && run_workloads "$1" &&
-		both_acknowledge && [[ $(semisync_status no_tx) == 0 ]]
+	local round key since probes=0
+	mysql_begin && until_true 30 both_acknowledge && sysbench_prepare || return
+	since=$(binlog_end) && sleep 10 && echo "probes.idle us $(count_probes "$since" idle)" || return
+	for ((round = 0; round < lab_rounds; round++)); do
+		for key in "${sysbench_workloads[@]}"; do
+			since=$(binlog_end) && sysbench_run "$key" || return
+			echo "$key us $REPLY"
+			[[ $key != oltp_write_only.16 ]] || echo "probe us $REPLY"
+			REPLY=$(count_probes "$since" loaded) || return
+			probes=$((probes + REPLY))
+		done
+		set_probe false && sysbench_run oltp_write_only.16 && echo "probe peer $REPLY" && set_probe true || return
+	done
+	echo "probes.loaded us $probes"
+	both_acknowledge && [[ $(semisync_status no_tx) == 0 ]]
 }
 
 measure_async() {
-	local node
+	local node round key
 	for node in n1 n2 n3; do
 		# The agent starts its servers with four appliers as well.
 		on "$node" bash -c 'unset TMPDIR; cp -a /var/log/template /var/log/db
@@ -54,10 +66,19 @@ measure_async() {
 			MASTER_PASSWORD='$mysql_password', MASTER_USE_GTID=slave_pos; START SLAVE" || return
 	done
 	writer=n1
-	run_workloads peer && [[ $(semisync_status yes_tx) == 0 ]]
+	sysbench_prepare || return
+	for ((round = 0; round < lab_rounds; round++)); do
+		for key in "${sysbench_workloads[@]}"; do
+			sysbench_run "$key" && echo "$key peer $REPLY" || return
+		done
+	done
+	[[ $(semisync_status yes_tx) == 0 ]] || return
+	for node in n1 n2 n3; do
+		kill_server "$node" && on "$node" rm -r /var/log/db /var/log/db.log || return
+	done
 }
 
-run_sysbench() {
+sysbench_client() {
 	lab client -- sysbench --mysql-host="192.0.2.${writer#n}" --mysql-user=app --mysql-password=app --mysql-db=app \
 		--tables=2 --table-size=10000 --rand-type=uniform "$@" 2>&1 | tee -a "$WORK/complaints"
 }
@@ -71,15 +92,27 @@ await_replicas() {
 	done
 }
 
-# run_workloads SIDES: prints one sample for each workload and side. A side is [KEY PREFIX.]WHO.
-run_workloads() {
-	local key output side
-	run_sysbench oltp_write_only prepare >/dev/null && await_replicas || return
-	for key in oltp_write_only.{1,16} oltp_read_write.16; do
-		output=$(run_sysbench --threads="${key#*.}" --time=5 "${key%.*}" run) && await_replicas || return
-		[[ $output =~ transactions:\ +[0-9]+\ +\(([0-9]+) ]] || return
-		for side in $1; do
-			echo "${side%"${side##*.}"}$key ${side##*.} ${BASH_REMATCH[1]}"
-		done
-	done
+sysbench_prepare() {
+	sysbench_client oltp_write_only prepare >/dev/null && await_replicas
+}
+
+# sysbench_run WORKLOAD.CLIENTS: sets REPLY to the transactions per second. A run is longer than the probe's interval.
+sysbench_run() {
+	local output
+	output=$(sysbench_client --threads="${1#*.}" --time=3 "${1%.*}" run) && await_replicas &&
+		[[ $output =~ transactions:\ +[0-9]+\ +\(([0-9]+) ]] && REPLY=${BASH_REMATCH[1]}
+}
+
+# Prints the end of the primary's binary log, in the syntax of SHOW BINLOG EVENTS.
+binlog_end() {
+	sql "$writer" 'SHOW MASTER STATUS' | awk '{ print "IN \"" $1 "\" FROM " $2 }'
+}
+
+# count_probes SINCE idle|loaded: counts the logged transactions that are not sysbench's. With "loaded", counts only
+# those between its first and its last one.
+count_probes() {
+	sql "$writer" "SHOW BINLOG EVENTS $1" | awk -F '\t' -v mode="$2" '
+		$3 == "Gtid" { others++; fresh = 1 }
+		fresh && /sbtest/ { if (clients++) between += others - 1; others = fresh = 0 }
+		END { print mode == "idle" ? others + 0 : between + 0; exit mode == "loaded" && !clients }'
 }

@@ -87,14 +87,21 @@ sample() {
 	done < <(if (($# > 1)); then echo "- $2"; else cat; fi)
 }
 
+# The nodes share one load average. Above load-threshold, Pacemaker would run one action at a time in the whole
+# cluster, for whichever agent happens to be measured then.
+mysql_cluster() {
+	lab up 3 >>"$WORK/complaints" 2>&1 &&
+		on n1 crm_attribute --name load-threshold --update 0% &&
+		on n1 crm_attribute --type rsc_defaults --name resource-stickiness --update 1
+}
+
 mysql_up() {
 	local node
-	lab up 3 >>"$WORK/complaints" 2>&1 || return
+	mysql_cluster || return
 	for node in n1 n2 n3; do
 		on "$node" bash -euo pipefail -c "$(declare -f mysql_database); mysql_database ${node#n} \
 			$mysql_password" >>"$WORK/complaints" || return
 	done
-	on n1 crm_attribute --type rsc_defaults --name resource-stickiness --update 1
 }
 
 # Creates a template database with its users on a node, and an option file that suits all agents.
@@ -135,7 +142,7 @@ mysql_parameters() {
 	case $agent in
 	*quorate*)
 		parameters+=("node_list=n1=192.0.2.1 n2=192.0.2.2 n3=192.0.2.3"
-			replication_passwd_file=/var/log/repl.secret ${mysql_extra:+"$mysql_extra"})
+			replication_passwd_file=/var/log/repl.secret)
 		;;
 	*mariadb) parameters+=("replication_passwd=$mysql_password" "node_list=n1 n2 n3" test_user=root) ;;
 	*) parameters+=("replication_passwd=$mysql_password" test_user=root) ;;
@@ -149,12 +156,16 @@ mysql_begin() {
 		on "$node" bash -c 'cp -a /var/log/template /var/log/db
 			install -o mysql -g mysql /dev/null /var/log/db.log'
 	done
-	on n1 pcs resource create db "$agent" "${parameters[@]}" \
+	mysql_create "$agent" "${parameters[@]}" && until_true 90 mysql_ready
+}
+
+# mysql_create AGENT PARAMETER...: all agents get the same operations and clone options.
+mysql_create() {
+	on n1 pcs resource create db "$@" \
 		op start timeout=60s stop timeout=60s promote timeout=60s demote timeout=60s \
 		notify timeout=30s monitor interval=2s timeout=20s \
 		monitor interval=1s timeout=20s role=Promoted promotable promoted-max=1 notify=true \
-		>>"$WORK/complaints" || return
-	until_true 90 mysql_ready
+		>>"$WORK/complaints"
 }
 
 # One node is promoted and accepts writes, and two replicate from it. Sets `writer` and `replica` to
