@@ -73,13 +73,25 @@ measure_switchovers() {
 	on n1 crm_resource --resource db-clone --clear >>"$WORK/complaints"
 }
 
-# A cluster that does not repair its crashed node is set up again.
+# ocf:heartbeat:mariadb cannot attach a former primary that has more transactions than its successor. The next round
+# empties the table, so that server needs only the new position.
+reattach_by_hand() {
+	local position
+	mysql_rest
+	! mysql_ready || return 0
+	position=$(sql "$writer" 'SELECT @@gtid_binlog_pos') &&
+		sql "$1" "STOP SLAVE; RESET MASTER; SET GLOBAL gtid_slave_pos='$position'; START SLAVE"
+}
+
+# A cluster that does not recover is set up again.
 measure_crashes() {
-	local round
+	local round crashed
 	for ((round = 0; round < lab_rounds; round++)); do
 		until_true 30 mysql_ready || { mysql_down && mysql_open && mysql_begin; } || return
+		crashed=$writer
 		write_pause crash_primary || return
 		sample crash "$REPLY"
+		[[ $agent == *:quorate:* ]] || reattach_by_hand "$crashed" || :
 	done
 }
 
