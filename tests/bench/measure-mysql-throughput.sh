@@ -55,10 +55,10 @@ measure_semisync() {
 }
 
 measure_async() {
-	local node round key
+	local node round key since
 	for node in n1 n2 n3; do
 		# The agent starts its servers with four appliers as well.
-		on "$node" bash -c 'unset TMPDIR; cp -a /var/log/template /var/log/db
+		on "$node" bash -c 'cp -a /var/log/template /var/log/db
 			setsid -f mariadbd --defaults-file=/var/log/db.cnf --user=mysql --datadir=/var/log/db \
 				--socket=/run/mysqld/mysqld.sock --slave-parallel-threads=4 &>/var/log/db.log </dev/null'
 		until_true 30 sql "$node" 'DO 1' || return

@@ -108,12 +108,12 @@ mysql_up() {
 # The first transactions are identical on all nodes, because ocf:heartbeat:mariadb needs an initial
 # position.
 mysql_database() {
-	unset TMPDIR # the server runs as another user, and would try to write there
-	install -d -o mysql -g mysql /var/log/template /run/mysqld
+	export TMPDIR=/var/log/tmp # the nodes share /tmp, where a starting server deletes all temporary tables
+	install -d -o mysql -g mysql /var/log/template /run/mysqld "$TMPDIR"
 	printf '%s\n' '[mysqld]' "server-id=$1" log-bin=binlog relay-log=relay log-slave-updates \
 		binlog-format=ROW bind-address=0.0.0.0 skip-name-resolve gtid-strict-mode=1 sync-binlog=1 \
 		innodb-buffer-pool-size=32M innodb-log-file-size=16M performance-schema=0 \
-		slave-net-timeout=4 >/var/log/db.cnf
+		slave-net-timeout=4 "tmpdir=$TMPDIR" >/var/log/db.cnf
 	mariadb-install-db --no-defaults --user=mysql --datadir=/var/log/template --skip-test-db \
 		--auth-root-authentication-method=socket
 	mariadbd --defaults-file=/var/log/db.cnf --server-id=9 --datadir=/var/log/template --user=mysql \
