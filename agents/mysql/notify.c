@@ -18,9 +18,8 @@
 #include "ocf/role.h"
 
 #define NOTIFY_WAIT_MS 5000
-#define NOTIFY_BRIEF_WAIT_MS 1000 /* while another replica waits for its notification */
-#define NOTIFY_REPLICA_MS 3000	  /* how long a replica's server may take to answer */
-#define NOTIFY_SILENT_MS 300	  /* the same limit, if it failed to answer last time */
+#define NOTIFY_REPLICA_MS 3000 /* how long a replica's server may take to answer */
+#define NOTIFY_SILENT_MS 300   /* the same limit, if it failed to answer last time */
 
 static const char *notify_value(const char *name)
 {
@@ -91,7 +90,7 @@ static bool notify_concerns_replica(void)
 	       notify_is("post", "promote");
 }
 
-/* Returns whether Pacemaker may notify another replica of the promotion after this node. */
+/* Returns whether the new primary has a replica other than this node. */
 static bool notify_has_other_replicas(const struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -105,14 +104,15 @@ static bool notify_has_other_replicas(const struct context *ctx)
 }
 
 /*
- * The watcher restarts a crashed primary after the promotion. Waits for that briefly, so that the node
- * replicates before its next monitor. Returns whether the server is up.
+ * The watcher restarts a crashed primary after the promotion. If this is the only replica, waits for
+ * that briefly, so that it replicates before its next monitor. Otherwise the wait would only delay
+ * the other replicas and the resources that follow the promotion. Returns whether the server is up.
  */
 static bool notify_await_recovery(const struct context *ctx)
 {
-	const int patience = notify_has_other_replicas(ctx) ? NOTIFY_BRIEF_WAIT_MS : NOTIFY_WAIT_MS;
+	const bool needed = notify_is("post", "promote") && !notify_has_other_replicas(ctx);
 	const struct deadline wait =
-		deadline_within(&ctx->call->deadline, notify_is("post", "promote") ? patience : 0);
+		deadline_within(&ctx->call->deadline, needed ? NOTIFY_WAIT_MS : 0);
 
 	return !record_get(&ctx->call->record, RECORD_UNELECTABLE) ||
 	       recovery_await(ctx->call, &wait);

@@ -6,6 +6,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/num.h"
@@ -137,9 +138,12 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 {
 	const char *observed = record_get(&call->record, PUBLISH_SCORE);
 	const char *last = record_get(&call->record, "score");
+	const char *stopping = getenv("OCF_RESKEY_CRM_meta_notify_stop_uname");
 	const bool primary = state == ROLE_ACTIVE || state == ROLE_DEGRADED;
 	long long score = primary ? SCORE_PRIMARY : SCORE_REPLICA;
+	char self[NODE_NAME_MAX];
 
+	config_own_name(self);
 	if (observed)
 		(void)num_parse(observed, INT_MIN, INT_MAX, &score);
 	(void)record_set(&call->record, PUBLISH_SCORE, NULL);
@@ -149,10 +153,11 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 	    record_get(&call->record, RECORD_CATCH_UP))
 		return SCORE_UNELECTABLE;
 	/*
-	 * A new score would abort a switchover's transition while clients wait. Pacemaker has decided
-	 * on the demotion despite the old score, so the next monitor can lower it.
+	 * A new score would abort the transition while clients wait. Pacemaker has decided on the
+	 * demotion despite the old score, so the next monitor can lower it, or a stop deletes it.
 	 */
-	if (!strcmp(call->action, "demote") && last && process_find(config))
+	if (!strcmp(call->action, "demote") && last &&
+	    (process_find(config) || (stopping && config_names(stopping, self))))
 		(void)num_parse(last, SCORE_PRIMARY, SCORE_PRIMARY, &score);
 	return (int)score;
 }

@@ -112,6 +112,8 @@ static int recovery_choose_dialect(struct context *ctx)
 {
 	char version[PROCESS_VERSION_MAX];
 
+	if (ctx->dialect)
+		return 0;
 	return process_ask_version(ctx->config, &ctx->deadline, ctx->fault, version, &ctx->dialect);
 }
 
@@ -318,9 +320,11 @@ int recovery_run(struct context *ctx)
 		*ctx->fault = FAULT_INIT;
 		if (!r && !hold.at)
 			hold = deadline_in(RECOVERY_HOLD_MS);
-		/* If no other node can be elected, the server starts before the election and votes. */
-		alone = !r && (ctx->config->rejoin == REJOIN_MANUAL || !votes_elect_another(ctx) ||
-			       deadline_passed(&hold));
+		/* Only the servers are queried during the election, which Pacemaker's tools would slow. */
+		while (!r && ctx->config->rejoin != REJOIN_MANUAL && !deadline_passed(&hold) &&
+		       votes_elect_another(ctx))
+			(void)poll(NULL, 0, RECOVERY_POLL_MS);
+		alone = !r; /* unless it was replaced, the server starts and votes */
 		(void)poll(NULL, 0, turn);
 		turn = turn * 3 / 2 < RECOVERY_POLL_MAX_MS ? turn * 3 / 2 : RECOVERY_POLL_MAX_MS;
 		r = 0;
