@@ -13,13 +13,13 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/num.h"
 #include "host/launch.h"
 #include "mysql/copy/staging.h"
+#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "ocf/agent.h"
 
@@ -213,14 +213,9 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_st
 static const char *worker_error_line(const struct worker *w, char tail[WORKER_TAIL + 1])
 {
 	const char *found = "failed without an error message";
-	struct stat st;
-	ssize_t n = 0;
 	char *rest = tail, *line;
 
-	if (!fstat(w->errors, &st))
-		n = pread(w->errors, tail, WORKER_TAIL,
-			  st.st_size > WORKER_TAIL ? st.st_size - WORKER_TAIL : 0);
-	tail[n < 0 ? 0 : n] = '\0';
+	files_read_tail(w->errors, 0, tail, WORKER_TAIL + 1);
 	while ((line = strsep(&rest, "\n"))) {
 		if (strcasestr(line, "error") || strstr(line, "No space"))
 			return line;

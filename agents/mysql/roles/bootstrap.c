@@ -330,7 +330,7 @@ static bool bootstrap_is_needed(struct context *ctx)
  */
 static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_set *logs)
 {
-	AUTO_FREE struct binlog_search *search = calloc(1, sizeof(*search));
+	struct binlog_search search = {.count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
 	int r = context_query(ctx, &rows, BOOTSTRAP_SCHEMATA);
 
@@ -339,16 +339,16 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
 			ctx->sql, &ctx->deadline, ctx->fault, &oldest,
 			"SELECT UNIX_TIMESTAMP(MIN(create_time)) AS time FROM "
 			"information_schema.tables WHERE table_schema NOT IN " BOOTSTRAP_SYSTEM);
-	if (r || !search)
-		return r ? r : context_no_memory(ctx);
-	search->count = MIN(rows_count(&rows), BINLOG_NAMES_MAX);
-	for (size_t i = 0; i < search->count; i++)
-		search->names[i] = rows_get(&rows, i, "name");
-	r = binlog_search(search, logs, ctx->fault);
-	return r ? r :
-		   search->cut || !search->count ||
-			       (binlog_has_all(search) &&
-				rows_number(&oldest, 0, "time", search->begun) >= search->begun);
+	if (r)
+		return r;
+	search.count = MIN(rows_count(&rows), BINLOG_NAMES_MAX);
+	for (size_t i = 0; i < search.count; i++)
+		search.names[i] = rows_get(&rows, i, "name");
+	r = binlog_search(&search, logs, ctx->fault);
+	if (r || search.cut || !search.count)
+		return r ? r : 1;
+	return binlog_has_all(&search) &&
+	       rows_number(&oldest, 0, "time", search.begun) >= search.begun;
 }
 
 /*

@@ -43,7 +43,6 @@ static const char *const dialect_mysql_8_options[] = {
 #define DIALECT_KEYED ",caching_sha2_password,sha256_password"
 
 const struct dialect dialect_mariadb = {
-	.name = "MariaDB",
 	.gtid = GTID_MARIADB,
 	.options = dialect_mariadb_options,
 	.logins = DIALECT_PROOFS,
@@ -79,7 +78,7 @@ const struct dialect dialect_mariadb = {
 };
 
 #define DIALECT_MYSQL                                                                                         \
-	.name = "MySQL", .gtid = GTID_MYSQL, .logins = DIALECT_PROOFS DIALECT_KEYED,                          \
+	.gtid = GTID_MYSQL, .logins = DIALECT_PROOFS DIALECT_KEYED,                                           \
 	.positions =                                                                                          \
 		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
 	.events = "SELECT event_schema AS db, event_name AS name, definer, status, "                          \

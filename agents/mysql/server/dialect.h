@@ -20,7 +20,6 @@ struct fault;
 #define DIALECT_OWN " FOR CHANNEL ''"
 
 struct dialect {
-	const char *name;
 	enum gtid_flavour gtid;
 	const char *const *options; /* server options for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -82,8 +83,12 @@ static int directories_make_one(char *path, const struct passwd *user)
 	return 0;
 }
 
-int directories_make(const struct mysql_config *config, const struct passwd *user,
-		     struct fault *fault)
+/*
+ * Creates the directories of the socket, pid file and log, which can be missing after a reboot or a
+ * fresh installation. Returns 0, or -errno with a fault that names the parameter.
+ */
+static int directories_make(const struct mysql_config *config, const struct passwd *user,
+			    struct fault *fault)
 {
 	const struct {
 		const char *parameter, *file;
@@ -198,21 +203,29 @@ static int error_log_open_old(const char *path, const struct passwd *user, struc
 	return fcntl(fd, F_SETFL, O_APPEND) < 0 ? error_log_failed(path, fault) : TAKE_FD(fd);
 }
 
-int error_log_open(const char *option, const struct passwd *user, struct fault *fault,
-		   off_t *ret_begin)
+int files_prepare(const struct mysql_config *config, struct fault *fault, int *ret_log,
+		  off_t *ret_size)
 {
+	const struct passwd *user = getpwnam(config->user);
 	struct stat st = {.st_size = 0};
 	char path[PATH_MAX];
-	AUTO_CLOSE int fd = -1;
+	int r;
 
-	error_log_name(option, path);
-	fd = open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_CREAT | O_EXCL | O_NOFOLLOW, 0640);
-	if (fd >= 0 && geteuid() == 0 && fchown(fd, user->pw_uid, user->pw_gid) < 0)
+	if (!user)
+		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "user: '%.60s' does not exist",
+				 config->user);
+	r = directories_make(config, user, fault);
+	if (r)
+		return r;
+	error_log_name(config->log, path);
+	*ret_log =
+		open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_CREAT | O_EXCL | O_NOFOLLOW, 0640);
+	if (*ret_log >= 0 && geteuid() == 0 && fchown(*ret_log, user->pw_uid, user->pw_gid) < 0)
 		return error_log_failed(path, fault);
-	if (fd < 0)
-		fd = error_log_open_old(path, user, &st, fault);
-	*ret_begin = st.st_size;
-	return fd < 0 ? fd : TAKE_FD(fd);
+	if (*ret_log < 0)
+		*ret_log = error_log_open_old(path, user, &st, fault);
+	*ret_size = st.st_size;
+	return *ret_log < 0 ? *ret_log : 0;
 }
 
 /* Returns whether a line only reports the shutdown or a consequence of an earlier error. */
@@ -249,24 +262,27 @@ void error_log_reason(const char *text, char reason[ERROR_LOG_REASON_MAX])
 	}
 }
 
-void error_log_read_reason(int log, off_t begin, char reason[ERROR_LOG_REASON_MAX])
+void files_read_tail(int fd, off_t begin, char *text, size_t size)
 {
-	AUTO_FREE char *text = malloc(ERROR_LOG_TAIL + 1);
-	AUTO_CLOSE int fd = -1;
-	char opened[40];
-	ssize_t n = -1;
+	const off_t room = (off_t)size - 1;
 	struct stat st;
+	ssize_t n = 0;
 
-	*reason = '\0';
+	if (!fstat(fd, &st)) /* a file that is shorter than `begin` was truncated */
+		n = pread(fd, text, size - 1,
+			  MAX(begin > st.st_size ? 0 : begin, st.st_size - room));
+	text[MAX(n, 0)] = '\0';
+}
+
+int error_log_explain_exit(int log, off_t begin, struct fault *fault)
+{
+	char text[ERROR_LOG_TAIL + 1], opened[40], reason[ERROR_LOG_REASON_MAX];
+	AUTO_CLOSE int fd = -1;
+
 	(void)snprintf(opened, sizeof(opened), "/proc/self/fd/%d", log);
 	fd = open(opened, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	if (fd < 0 || !text || fstat(fd, &st) < 0)
-		return;
-	if (begin > st.st_size) /* the file was truncated */
-		begin = 0;
-	if (st.st_size - begin > ERROR_LOG_TAIL)
-		begin = st.st_size - ERROR_LOG_TAIL;
-	n = pread(fd, text, ERROR_LOG_TAIL, begin);
-	text[n < 0 ? 0 : n] = '\0';
+	files_read_tail(fd, begin, text, sizeof(text));
 	error_log_reason(text, reason);
+	return fault_set(fault, FAULT_GENERIC, -ECHILD, "the server exited during startup: %s",
+			 *reason ? reason : "no error was logged");
 }

@@ -11,11 +11,14 @@ struct mysql_config;
 struct passwd;
 
 /*
- * Creates the directories of the socket, pid file and log, which can be missing after a reboot or a
- * fresh installation. Returns 0, or -errno with a fault that names the parameter.
+ * Creates missing directories, and opens the error log for appending; a new one belongs to the
+ * server's user. The caller closes *ret_log, even after an error. Returns 0, or -errno with the fault set.
  */
-int directories_make(const struct mysql_config *config, const struct passwd *user,
-		     struct fault *fault);
+int files_prepare(const struct mysql_config *config, struct fault *fault, int *ret_log,
+		  off_t *ret_size);
+
+/* Reads as much of the end of a file as fits, but nothing before `begin`. Empty after an error. */
+void files_read_tail(int fd, off_t begin, char *text, size_t size);
 
 /*
  * Checks that the server's user can write to the data directory and its system files. Returns 0, or
@@ -30,13 +33,6 @@ bool directories_disk_is_full(const struct mysql_config *config);
 /* Derives the file name as the server does: ".err" is appended if there is no extension. */
 void error_log_name(const char *option, char path[PATH_MAX]);
 
-/*
- * Opens the log for appending; a new file is owned by `user`. *ret_begin is its current size.
- * Returns a descriptor, or -errno with the fault set.
- */
-int error_log_open(const char *option, const struct passwd *user, struct fault *fault,
-		   off_t *ret_begin);
-
 #define ERROR_LOG_REASON_MAX 256
 
 /*
@@ -45,5 +41,5 @@ int error_log_open(const char *option, const struct passwd *user, struct fault *
  */
 void error_log_reason(const char *text, char reason[ERROR_LOG_REASON_MAX]);
 
-/* Like error_log_reason(), for a log from error_log_open(), starting at the offset `begin`. */
-void error_log_read_reason(int log, off_t begin, char reason[ERROR_LOG_REASON_MAX]);
+/* Sets the fault to that reason, from what was logged after `begin`. Returns -ECHILD. */
+int error_log_explain_exit(int log, off_t begin, struct fault *fault);

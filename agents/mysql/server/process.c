@@ -2,16 +2,15 @@
 
 #include "mysql/server/process.h"
 
+#include <argz.h>
 #include <dirent.h>
+#include <envz.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/filter.h>
 #include <poll.h>
-#include <pwd.h>
 #include <signal.h>
-#include <spawn.h>
-#include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,13 +29,14 @@
 #include "base/log.h"
 #include "base/num.h"
 #include "base/owned_dir.h"
+#include "host/launch.h"
 #include "host/scope.h"
 #include "host/spawn.h"
 #include "mysql/config.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/files.h"
 
-#define PROCESS_RESOURCE "QUORATE_RESOURCE="
+#define PROCESS_RESOURCE "QUORATE_RESOURCE"
 #define PROCESS_LINE_LIMIT 65536U
 #define PROCESS_ENVIRONMENT_LIMIT (1U << 20)
 #define PROCESS_ARGUMENTS_MAX 128
@@ -48,7 +48,6 @@
 #define PROCESS_POLL_MS 500
 #define PROCESS_GREETING_MS 100
 #define PROCESS_ADDRESS_MAX 112
-#define PROCESS_NOTIFY_FD 3	 /* descriptor of the notification socket in the server process */
 #define PROCESS_OPEN_FILES 32768 /* LimitNOFILE of mariadb.service */
 #define PROCESS_NOTIFIES "STATUS=Server "
 
@@ -57,13 +56,10 @@
 static pid_t process_lock_holder(const char *datadir, const char *file)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-	AUTO_FREE char *path = NULL;
 	AUTO_CLOSE int fd = -1;
+	char path[PATH_MAX + 32];
 
-	if (asprintf(&path, "%s/%s", datadir, file) < 0) {
-		path = NULL;
-		return 0;
-	}
+	(void)snprintf(path, sizeof(path), "%s/%s", datadir, file);
 	if (owned_file_open(path, 0, &fd) || fcntl(fd, F_GETLK, &lock) < 0 ||
 	    lock.l_type == F_UNLCK)
 		return 0;
@@ -71,12 +67,12 @@ static pid_t process_lock_holder(const char *datadir, const char *file)
 }
 
 /* Returns whether that process was started with this option. */
-static bool process_has_argument(const char *process, const char *argument)
+static bool process_has_argument(pid_t pid, const char *argument)
 {
 	AUTO_BUF struct buf line = BUF_INIT;
-	char path[300];
+	char path[40];
 
-	(void)snprintf(path, sizeof(path), "/proc/%.255s/cmdline", process);
+	(void)snprintf(path, sizeof(path), "/proc/%d/cmdline", pid);
 	if (file_read(path, PROCESS_LINE_LIMIT, &line))
 		return false;
 	for (size_t at = 0; at < line.length; at += strlen(line.data + at) + 1)
@@ -87,16 +83,12 @@ static bool process_has_argument(const char *process, const char *argument)
 
 bool process_is_ours(pid_t server)
 {
-	char number[24];
-
-	return process_has_argument(num_text((unsigned)server, number), PROCESS_UNSETTLED);
+	return process_has_argument(server, PROCESS_UNSETTLED);
 }
 
 bool process_holds_events(pid_t server)
 {
-	char number[24];
-
-	return process_has_argument(num_text((unsigned)server, number), PROCESS_HOLD_EVENTS);
+	return process_has_argument(server, PROCESS_HOLD_EVENTS);
 }
 
 /*
@@ -105,23 +97,20 @@ bool process_holds_events(pid_t server)
  */
 static pid_t process_find_starting(const struct mysql_config *config)
 {
-	AUTO_FREE char *argument = NULL;
 	DIR *processes = opendir("/proc");
-	long long pid = 0;
+	char argument[PATH_MAX + 16];
+	pid_t found = 0;
+	long long pid;
 
-	if (asprintf(&argument, "--datadir=%s", config->datadir) < 0)
-		argument = NULL;
-	for (struct dirent *entry; processes && argument && (entry = readdir(processes));) {
-		if (num_parse(entry->d_name, 1, INT_MAX, &pid) || pid == getpid() ||
-		    !process_has_argument(entry->d_name, argument) ||
-		    !process_has_argument(entry->d_name, config->binary))
-			pid = 0;
-		else
-			break;
-	}
+	(void)snprintf(argument, sizeof(argument), "--datadir=%s", config->datadir);
+	for (struct dirent *entry; processes && !found && (entry = readdir(processes));)
+		if (!num_parse(entry->d_name, 1, INT_MAX, &pid) && pid != getpid() &&
+		    process_has_argument((pid_t)pid, argument) &&
+		    process_has_argument((pid_t)pid, config->binary))
+			found = (pid_t)pid;
 	if (processes)
 		(void)closedir(processes);
-	return (pid_t)pid;
+	return found;
 }
 
 /*
@@ -145,16 +134,14 @@ static bool process_is_foreign(pid_t pid, char theirs[PROCESS_RESOURCE_MAX])
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[40], own[PROCESS_RESOURCE_MAX];
+	const char *name;
 
-	*theirs = '\0';
 	process_resource(own);
 	(void)snprintf(path, sizeof(path), "/proc/%d/environ", pid);
-	if (!*own || file_read(path, PROCESS_ENVIRONMENT_LIMIT, &text))
-		return false;
-	for (size_t at = 0; at < text.length; at += strlen(text.data + at) + 1)
-		if (!strncmp(text.data + at, PROCESS_RESOURCE, strlen(PROCESS_RESOURCE)))
-			(void)snprintf(theirs, PROCESS_RESOURCE_MAX, "%s",
-				       text.data + at + strlen(PROCESS_RESOURCE));
+	name = !*own || file_read(path, PROCESS_ENVIRONMENT_LIMIT, &text) ?
+		       NULL :
+		       envz_get(text.data, text.length, PROCESS_RESOURCE);
+	(void)snprintf(theirs, PROCESS_RESOURCE_MAX, "%s", name ? name : "");
 	return *theirs && strcmp(theirs, own) != 0;
 }
 
@@ -289,42 +276,16 @@ int process_ask_version(const struct mysql_config *config, const struct deadline
 	return dialect_choose(version, fault, ret_dialect);
 }
 
-struct process_arguments {
-	char *items[PROCESS_ARGUMENTS_MAX + 1];
-	size_t count;
-	int error;
-};
-
-static void process_release_arguments(struct process_arguments *a)
-{
-	while (a->count)
-		free(a->items[--a->count]);
-}
-
-static void PRINTF_LIKE(2, 3)
-	process_add_argument(struct process_arguments *a, const char *format, ...)
-{
-	va_list arguments;
-	char *text = NULL;
-
-	if (a->count == PROCESS_ARGUMENTS_MAX) {
-		a->error = -E2BIG;
-		return;
-	}
-	va_start(arguments, format);
-	if (vasprintf(&text, format, arguments) < 0)
-		a->error = -ENOMEM;
-	else
-		a->items[a->count++] = text;
-	va_end(arguments);
-}
+/* Appends an argument and its NUL to a struct buf, which then is a vector as in argz(3). */
+#define process_add_argument(a, ...) (buf_addf(a, __VA_ARGS__), buf_add(a, "", 1))
 
 /* The agent's own options come last, and so override the others. */
-static int process_fill_arguments(struct process_arguments *a, const struct mysql_config *c,
+static int process_fill_arguments(struct buf *a, const struct mysql_config *c,
 				  const struct dialect *dialect, const struct process_plan *plan,
 				  const char *name)
 {
 	const bool maria = dialect->gtid == GTID_MARIADB;
+	const bool replica = plan->role == PROCESS_AS_REPLICA;
 	const int number = config_dual_primary_number(c, name);
 	AUTO_FREE char *copy = strdup(c->additional_parameters ? c->additional_parameters : "");
 	char *rest = copy, *piece;
@@ -352,12 +313,10 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 	process_add_argument(a, PROCESS_UNSETTLED);
 	for (const char *const *option = dialect->options; *option; option++)
 		process_add_argument(a, "%s", *option);
-	if (maria)
-		process_add_argument(a, "--rpl-semi-sync-slave-enabled=%d",
-				     plan->role == PROCESS_AS_REPLICA);
-	if (maria)
-		process_add_argument(a, "--init-rpl-role=%s",
-				     plan->role == PROCESS_AS_REPLICA ? "SLAVE" : "MASTER");
+	if (maria) {
+		process_add_argument(a, "--rpl-semi-sync-slave-enabled=%d", replica);
+		process_add_argument(a, "--init-rpl-role=%s", replica ? "SLAVE" : "MASTER");
+	}
 	/*
 	 * An emptied former primary must apply the transactions that it once wrote. The GTIDs prevent
 	 * loops; MySQL refuses this option without them, and a standalone server may have none.
@@ -372,15 +331,15 @@ static int process_fill_arguments(struct process_arguments *a, const struct mysq
 	}
 	if (plan->hold_events)
 		process_add_argument(a, PROCESS_HOLD_EVENTS);
-	return a->error;
+	return argz_count(a->data, a->length) > PROCESS_ARGUMENTS_MAX ? -E2BIG : buf_error(a);
 }
 
 /* A server process that was just spawned, and the descriptors that show its progress. */
 struct process_launch {
 	pid_t pid;
-	int notify, log;
-	off_t logged;  /* size of the log before the start */
-	bool notifies; /* the server uses sd_notify, so only READY=1 proves readiness */
+	int child, notify, log; /* a pidfd, the sd_notify(3) socket and the error log */
+	off_t logged;		/* size of the log before the start */
+	bool notifies;		/* the server uses sd_notify, so only READY=1 proves readiness */
 };
 
 /*
@@ -428,41 +387,25 @@ static int process_listen(char name[PROCESS_ADDRESS_MAX])
  * Starts the server in a session of its own, without the agent's descriptors and without secrets in
  * its environment.
  */
-static int process_spawn(char *const argv[], const char *notify,
-			 const struct process_launch *launch, pid_t *ret_pid)
+static int process_spawn(const struct buf *arguments, const char *notify,
+			 struct process_launch *launch)
 {
-	char variable[PROCESS_ADDRESS_MAX + 16], path[] = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
-	char whose[sizeof(PROCESS_RESOURCE) + PROCESS_RESOURCE_MAX] = PROCESS_RESOURCE;
-	char *environment[] = {path, variable, whose, NULL};
-	posix_spawn_file_actions_t actions;
-	posix_spawnattr_t attributes;
-	sigset_t signals;
-	int r;
+	char *argv[PROCESS_ARGUMENTS_MAX + 1], variable[PROCESS_ADDRESS_MAX + 16];
+	char whose[sizeof(PROCESS_RESOURCE) + PROCESS_RESOURCE_MAX] = PROCESS_RESOURCE "=";
+	const char *const environment[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", variable, whose,
+					   NULL};
+	const struct launch plan = {.argv = (const char *const *)argv,
+				    .environment = environment,
+				    .input = -1,
+				    .output = launch->log,
+				    .errors = launch->log,
+				    .fourth = launch->notify,
+				    .session = true};
 
+	argz_extract(arguments->data, arguments->length, argv);
 	(void)snprintf(variable, sizeof(variable), "NOTIFY_SOCKET=%s", notify);
-	process_resource(whose + strlen(PROCESS_RESOURCE));
-	(void)posix_spawn_file_actions_init(&actions);
-	(void)posix_spawnattr_init(&attributes);
-	r = posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-	if (!r)
-		r = posix_spawn_file_actions_adddup2(&actions, launch->log, STDOUT_FILENO);
-	if (!r)
-		r = posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
-	if (!r)
-		r = posix_spawn_file_actions_adddup2(&actions, launch->notify, PROCESS_NOTIFY_FD);
-	if (!r)
-		r = posix_spawn_file_actions_addclosefrom_np(&actions, PROCESS_NOTIFY_FD + 1);
-	(void)sigfillset(&signals);
-	(void)posix_spawnattr_setsigdefault(&attributes, &signals);
-	(void)sigemptyset(&signals);
-	(void)posix_spawnattr_setsigmask(&attributes, &signals);
-	(void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF |
-							    POSIX_SPAWN_SETSIGMASK);
-	if (!r)
-		r = posix_spawn(ret_pid, argv[0], &actions, &attributes, argv, environment);
-	(void)posix_spawnattr_destroy(&attributes);
-	(void)posix_spawn_file_actions_destroy(&actions);
-	return -r;
+	process_resource(whose + strlen(whose));
+	return launch_start(&plan, &launch->pid, &launch->child);
 }
 
 /*
@@ -497,16 +440,6 @@ static void process_enter_scope(pid_t server, const struct deadline *deadline)
 	log_init(&log, "mysql", resource);
 	log_line(&log, LOG_WARNING, "%s; the server remains in Pacemaker's control group",
 		 fault.reason);
-}
-
-/* Reports why the server exited, from what it logged since its start. */
-static int process_explain_end(int log, off_t logged, struct fault *fault)
-{
-	char reason[ERROR_LOG_REASON_MAX];
-
-	error_log_read_reason(log, logged, reason);
-	return fault_set(fault, FAULT_GENERIC, -ECHILD, "the server exited during startup: %s",
-			 *reason ? reason : "no error was logged");
 }
 
 static bool process_is_ready(struct process_launch *launch)
@@ -548,13 +481,12 @@ static bool process_greets(const struct mysql_config *c)
 	return fd >= 0 && poll(&polled, 1, PROCESS_GREETING_MS) > 0 && recv(fd, &byte, 1, 0) == 1;
 }
 
-static int process_await(const struct mysql_config *c, struct process_launch *launch, bool leave,
+/* Waits until the server is ready or has exited. Returns -EINPROGRESS at the deadline. */
+static int process_await(const struct mysql_config *c, struct process_launch *launch,
 			 const struct deadline *deadline, struct fault *fault)
 {
-	const pid_t pid = launch->pid;
-	AUTO_CLOSE int child = (int)syscall(SYS_pidfd_open, pid, 0);
 	struct pollfd polled[2] = {{.fd = launch->notify, .events = POLLIN},
-				   {.fd = child, .events = POLLIN}};
+				   {.fd = launch->child, .events = POLLIN}};
 
 	while (!deadline_passed(deadline)) {
 		const struct deadline turn = deadline_within(deadline, PROCESS_POLL_MS);
@@ -568,49 +500,30 @@ static int process_await(const struct mysql_config *c, struct process_launch *la
 				polled[0].revents && process_is_ready(launch))
 			return 0;
 		if (polled[1].revents) {
-			(void)waitpid(pid, NULL, 0);
-			return process_explain_end(launch->log, launch->logged, fault);
+			(void)waitpid(launch->pid, NULL, 0);
+			return error_log_explain_exit(launch->log, launch->logged, fault);
 		}
 	}
-	if (leave)
-		return -EINPROGRESS;
-	(void)syscall(SYS_pidfd_send_signal, child, SIGKILL, NULL, 0);
-	(void)waitpid(pid, NULL, 0);
-	return fault_set(
-		fault, FAULT_TIMEOUT, -ETIMEDOUT,
-		"the server was not ready in time; crash recovery may need a longer start timeout");
+	return -EINPROGRESS;
 }
 
 static void process_release_start(struct process_launch *launch)
 {
+	attr_close(&launch->child);
 	attr_close(&launch->notify);
 	attr_close(&launch->log);
-}
-
-static int process_prepare(const struct mysql_config *c, struct process_launch *launch,
-			   struct fault *fault)
-{
-	const struct passwd *user = getpwnam(c->user);
-	int r;
-
-	if (!user)
-		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "user: '%.60s' does not exist",
-				 c->user);
-	r = directories_make(c, user, fault);
-	if (r)
-		return r;
-	launch->log = error_log_open(c->log, user, fault, &launch->logged);
-	return launch->log < 0 ? launch->log : 0;
 }
 
 int process_start(const struct mysql_config *config, const struct process_plan *plan,
 		  const char *name, const struct deadline *deadline, struct fault *fault)
 {
-	CLEANUP(process_release_arguments) struct process_arguments arguments = {.count = 0};
-	CLEANUP(process_release_start) struct process_launch launch = {.notify = -1, .log = -1};
+	AUTO_BUF struct buf arguments = BUF_INIT;
+	CLEANUP(process_release_start)
+	struct process_launch launch = {.child = -1, .notify = -1, .log = -1};
 	const struct dialect *dialect = &dialect_mariadb;
 	char address[PROCESS_ADDRESS_MAX], version[PROCESS_VERSION_MAX];
-	int r = process_prepare(config, &launch, fault);
+	struct deadline wait;
+	int r = files_prepare(config, fault, &launch.log, &launch.logged);
 
 	if (!r)
 		r = process_ask_version(config, deadline, fault, version, &dialect);
@@ -629,14 +542,20 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 			strerror(errno));
 	process_raise_file_limit();
 	(void)unlink(config->pid); /* see process_has_started() */
-	r = process_spawn(arguments.items, address, &launch, &launch.pid);
+	r = process_spawn(&arguments, address, &launch);
 	if (r)
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));
 	process_enter_scope(launch.pid, deadline);
-	const struct deadline wait = plan->wait_ms ? deadline_in(plan->wait_ms) : *deadline;
-
-	return process_await(config, &launch, plan->wait_ms > 0, &wait, fault);
+	wait = plan->wait_ms ? deadline_in(plan->wait_ms) : *deadline;
+	r = process_await(config, &launch, &wait, fault);
+	if (r != -EINPROGRESS || plan->wait_ms)
+		return r;
+	(void)kill(launch.pid, SIGKILL);
+	(void)waitpid(launch.pid, NULL, 0);
+	return fault_set(
+		fault, FAULT_TIMEOUT, -ETIMEDOUT,
+		"the server was not ready in time; crash recovery may need a longer start timeout");
 }
 
 static bool process_wait(int fd, int milliseconds)
