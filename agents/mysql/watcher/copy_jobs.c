@@ -74,15 +74,13 @@ static void copy_job_output(bool errors, const char *bytes, size_t length, void 
 {
 	struct copy_job *job = data;
 
-	for (size_t i = 0; i < length; i++) {
-		if (bytes[i] != '\n') {
-			if (job->line.length < COPY_JOBS_LINE_MAX)
-				buf_add(&job->line, &bytes[i], 1);
-			continue;
-		}
-		if (!errors)
+	for (size_t i = 0; !errors && i < length; i++) {
+		if (bytes[i] == '\n') {
 			copy_job_read_line(job, job->line.data);
-		buf_clear(&job->line);
+			buf_clear(&job->line);
+		} else if (job->line.length < COPY_JOBS_LINE_MAX) {
+			buf_add(&job->line, &bytes[i], 1);
+		}
 	}
 }
 
@@ -241,17 +239,6 @@ void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text)
 		copy_job_print(&jobs->joiner, text);
 	if (jobs->donor.active)
 		copy_job_print(&jobs->donor, text);
-}
-
-void copy_jobs_close(struct copy_jobs *jobs)
-{
-	struct copy_job *const all[] = {&jobs->donor, &jobs->joiner, &jobs->reinit, &jobs->repair};
-
-	for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
-		loop_timer_clear(&all[i]->retry.timer);
-		child_kill(&all[i]->child);
-		buf_release(&all[i]->line);
-	}
 }
 
 /* quorate-mysql reinit -------------------------------------------------------------------------- */

@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "base/owned_dir.h"
-#include "daemon/blocking_job.h"
 #include "host/privileges.h"
 #include "mysql/server/sql.h"
 #include "mysql/watcher/private.h"
@@ -172,8 +171,7 @@ void health_probe(struct watcher *w)
 	if (w->config->commit_probe && idle && health_is_primary(w) && !w->server.result &&
 	    w->server.found.verdict == DATA_VERIFIED && !w->server.stalled &&
 	    health_check_is_due(&h->probe))
-		health_check_begin(&h->probe,
-				   server_job_start(w, &plan, HEALTH_JOB_MS, &h->probe.job));
+		health_check_begin(&h->probe, server_job_start(w, &plan, HEALTH_JOB_MS, NULL));
 }
 
 /* Logins to other nodes ------------------------------------------------------------------------ */
@@ -212,8 +210,7 @@ static void health_start_logins(struct watcher *w, bool all)
 
 		if (peer && strcmp(node, w->self) != 0 && health_check_is_due(check) &&
 		    (all || peer->report.state == STATE_WRITER))
-			health_check_begin(check,
-					   server_job_start(w, &plan, HEALTH_JOB_MS, &check->job));
+			health_check_begin(check, server_job_start(w, &plan, HEALTH_JOB_MS, NULL));
 	}
 }
 
@@ -263,7 +260,6 @@ static void health_storage_tested(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->jobs--;
 	health_check_end(&w->health.storage, status != 0);
 }
 
@@ -279,13 +275,9 @@ static void health_start_storage_test(struct watcher *w)
 	const struct child_plan plan = {
 		.argv = argv, .environment = (const char *const[]){NULL}, .ops = &ops, .data = w};
 	struct child *child;
-	int r;
 
-	if (!health_check_is_due(&w->health.storage))
-		return;
-	r = watcher_spawn(w, plan, &child, NULL);
-	health_check_begin(&w->health.storage, r);
-	w->jobs += !r;
+	if (health_check_is_due(&w->health.storage))
+		health_check_begin(&w->health.storage, watcher_spawn(w, plan, &child, NULL));
 }
 
 static bool health_storage_fails(const struct health *h)
@@ -466,11 +458,4 @@ int health_open(struct watcher *w, struct fault *fault)
 {
 	w->health.first_client = -1;
 	return w->clustered ? config_read_nodes(w->config, &w->health.nodes, fault) : 0;
-}
-
-void health_close(struct watcher *w)
-{
-	blocking_job_abandon(&w->health.probe.job);
-	for (size_t i = 0; i < w->health.nodes.count; i++)
-		blocking_job_abandon(&w->health.logins[i].job);
 }

@@ -86,6 +86,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	static const struct blocking_job_ops ops = {
 		.run = server_job_run, .done = server_job_done, .abandon = server_job_free};
 	struct server_job *job = malloc(sizeof(*job));
+	struct blocking_job *unused;
 	int r;
 
 	if (!job) {
@@ -102,7 +103,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	job->call.lock = job->pidfd = -1;
 	job->call.deadline = deadline_in(milliseconds);
 	w->jobs++;
-	r = blocking_job_start(w->loop, &ops, job, ret_job, NULL);
+	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);
 	if (r)
 		server_job_free(job);
 	return r;

@@ -8,7 +8,6 @@
 #include <time.h>
 
 #include "cluster/peers.h"
-#include "daemon/blocking_job.h"
 #include "daemon/ready.h"
 #include "mysql/watcher/private.h"
 
@@ -283,12 +282,4 @@ void poll_request(struct watcher *w, struct server_request *request, long long m
 	q->requests[q->request_count++].deadline = deadline_in(milliseconds);
 	if (!q->job)
 		poll_start(w, milliseconds);
-}
-
-void poll_close(struct watcher *w)
-{
-	blocking_job_abandon(&w->polls.job);
-	poll_forget_server(w);
-	sql_close(&w->server.sql);
-	view_release(&w->server.view);
 }

@@ -20,6 +20,7 @@
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
 
+struct blocking_job;
 struct watcher;
 
 #define WATCHER_QUEUE_MAX 8 /* pending requests or questions of one kind */
@@ -87,7 +88,7 @@ struct local_server {
 	struct fault fault;
 	struct node_state state;
 	struct ledger ledger;			   /* this node's copy of the replication state */
-	char promotion[PEER_REPORT_PROMOTION_MAX]; /* its timing, from the run record */
+	char promotion[PEER_REPORT_PROMOTION_MAX]; /* as in struct peer_report */
 	bool seen; /* the remaining fields describe the current server process */
 	struct view view;
 	struct poll_findings found;
@@ -122,7 +123,6 @@ struct write_fence {
 };
 
 struct health_check {
-	struct blocking_job *job;
 	bool running;
 	long long started, ended;
 	int result;
@@ -201,7 +201,7 @@ struct watcher {
 	struct loop_timer tick, wake;
 	unsigned deferred; /* the tasks that `wake` runs */
 
-	atomic_int jobs; /* server jobs and storage tests that exist, including abandoned ones */
+	atomic_int jobs; /* server jobs that exist, including abandoned ones */
 	/* The job that stops writes or starts the server. Only one at a time may change it. */
 	struct blocking_job *change;
 	struct refresh refresh;
@@ -242,8 +242,9 @@ int watcher_spawn(struct watcher *w, struct child_plan plan, struct child **ret_
 		  struct fault *fault);
 
 /*
- * Starts a job with a time limit, and stores its handle in *ret_job. The job is a copy of `plan`,
- * which must set `act` and `done`. It takes over plan->ctx.sql, even on failure. Returns 0 or -errno.
+ * Starts a job with a time limit, and stores its handle in *ret_job unless that is NULL. The job is a
+ * copy of `plan`, which must set `act` and `done`. It takes over plan->ctx.sql, even on failure.
+ * Returns 0 or -errno.
  */
 int server_job_start(struct watcher *w, const struct server_job *plan, long long milliseconds,
 		     struct blocking_job **ret_job);
@@ -282,7 +283,6 @@ void refresh_cancel(struct watcher *w);
  * stopped the server or will detect the failure. `why` must be a string literal.
  */
 void refresh_report_failure(struct watcher *w, const char *why);
-void refresh_close(struct watcher *w);
 
 /* copy_jobs.c: full copies and repairs --------------------------------------------------------- */
 
@@ -291,7 +291,7 @@ void copy_jobs_open(struct watcher *w);
 /* Starts the repair, unless it is running. Returns 0 or -errno. */
 int copy_jobs_repair(struct watcher *w);
 
-/* Requests or cancels a full copy. Returns 0, or -ENOENT with resync=none. */
+/* Requests or cancels a full copy. Returns 0, or -ENOENT without a cluster. */
 int copy_jobs_want(struct watcher *w, bool wanted);
 
 /* Restarts an idle donor after a change of the replication password, which is its TLS key. */
@@ -308,7 +308,6 @@ void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text);
 
 /* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
 void reinit_answer(struct watcher *w, struct server_request *request, bool start);
-void copy_jobs_close(struct copy_jobs *jobs);
 
 /* write_fence.c: stops writes when another node may be promoted -------------------------------- */
 
@@ -361,7 +360,6 @@ bool health_shares_fault(const struct watcher *w);
 /* Add the results to this node's report, and to the status for the agent. */
 void health_describe(const struct watcher *w, struct peer_health *report);
 void health_annotate(struct watcher *w, struct view *view);
-void health_close(struct watcher *w);
 
 /* inspect.c: the queries of a poll ------------------------------------------------------------- */
 
@@ -381,7 +379,6 @@ int poll_report(struct watcher *w, struct peer_report *ret_report);
 
 /* Sends this node's report to all watchers, as the answer to `question` unless that is NULL. */
 void poll_broadcast(struct watcher *w, const struct peer_question *question);
-void poll_close(struct watcher *w);
 
 /* requests.c: the control socket --------------------------------------------------------------- */
 
@@ -390,4 +387,3 @@ int requests_open(struct watcher *w, struct fault *fault);
 
 /* Answers the waiting requests if all nodes have reported. */
 void requests_check(struct watcher *w);
-void requests_close(struct watcher *w);

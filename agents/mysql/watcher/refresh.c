@@ -232,10 +232,3 @@ void refresh_report_failure(struct watcher *w, const char *why)
 	if (child_start(w->loop, &plan, &w->refresh.report, &fault))
 		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
 }
-
-void refresh_close(struct watcher *w)
-{
-	child_kill(&w->refresh.child);
-	child_kill(&w->refresh.report);
-	child_kill(&w->refresh.query);
-}

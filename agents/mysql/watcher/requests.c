@@ -218,9 +218,3 @@ int requests_open(struct watcher *w, struct fault *fault)
 	loop_timer_init(&w->round.timer, w->loop, requests_end_round, w);
 	return server_open(w->loop, w->keeper.socket, requests_handle, w, &w->control, fault);
 }
-
-void requests_close(struct watcher *w)
-{
-	server_close(&w->control);
-	loop_timer_clear(&w->round.timer);
-}

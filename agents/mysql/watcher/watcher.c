@@ -13,7 +13,6 @@
 #include "cluster/group_name.h"
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
-#include "daemon/blocking_job.h"
 #include "daemon/ready.h"
 #include "host/privileges.h"
 #include "mysql/watcher/private.h"
@@ -159,7 +158,6 @@ static int watcher_configure(struct watcher *w, const char *base, struct fault *
 	(void)privileges_limit(&watcher_privileges);
 	if (!r)
 		r = call_load(&w->call);
-	*fault = w->call.fault;
 	if (r)
 		return r;
 	call_hide_secrets(&w->call);
@@ -201,48 +199,27 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	return r ? r : loop_timer_set(&w->tick, 0);
 }
 
-static void watcher_close(struct watcher *w)
-{
-	requests_close(w);
-	refresh_close(w);
-	copy_jobs_close(&w->copies);
-	quorum_close(&w->quorum);
-	peers_close(&w->peers);
-	peer_reports_release(&w->reports);
-	blocking_job_abandon(&w->change);
-	loop_timer_clear(&w->fence.timer);
-	attribute_release(&w->fence.score);
-	health_close(w);
-	poll_close(w);
-	loop_timer_clear(&w->tick);
-	loop_timer_clear(&w->wake);
-	loop_free(&w->loop);
-}
-
+/*
+ * The watcher must be safe to kill, so it ends in the same way: its children die with it, and Corosync
+ * sees the connections close. It never waits for a child or a thread, which may be blocked on the disk.
+ */
 int watcher_run(const struct command_line *line)
 {
-	struct watcher *w = calloc(1, sizeof(*w));
-	struct fault fault = FAULT_INIT;
-	int r;
+	struct watcher w = {.lock = -1, .server.pidfd = -1};
+	struct fault *fault = &w.call.fault;
+	const int r = watcher_open(&w, line->operands[0], fault);
 
-	if (!w)
-		return EXIT_FAILURE;
-	w->lock = w->server.pidfd = -1;
-	r = watcher_open(w, line->operands[0], &fault);
 	if (!r) {
-		loop_run(w->loop);
+		loop_run(w.loop);
 	} else {
-		if (!fault.kind)
-			(void)fault_set(&fault, FAULT_GENERIC, r, "%s", strerror(-r));
-		if (!ready_say(&fault))
-			(void)fprintf(stderr, "quorate-mysql: %s\n", fault.reason);
+		if (!fault->kind)
+			(void)fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
+		if (!ready_say(fault))
+			(void)fprintf(stderr, "quorate-mysql: %s\n", fault->reason);
 	}
-	if (w->loop)
-		watcher_close(w);
-	/* An abandoned job still uses the configuration, and libraries that exit() would clean up. */
-	if (w->jobs)
+	server_close(&w.control);
+	/* A running job uses libraries that exit() would clean up. */
+	if (w.jobs)
 		_exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
-	call_release(&w->call);
-	free(w);
-	return r ? EXIT_FAILURE : EXIT_SUCCESS;
+	exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
 }

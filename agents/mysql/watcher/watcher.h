@@ -4,7 +4,7 @@
  * the other watchers, runs the agent's monitor when something has changed (refresh.c) and stops
  * writes when quorum is lost (write_fence.c). It never makes a server writable.
  *
- * These are the subcommands that run its processes. Each returns an exit status.
+ * These are the subcommands that run its processes. Each ends with an exit status.
  */
 #pragma once
 
