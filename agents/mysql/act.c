@@ -107,7 +107,8 @@ static int act_resume_primary(struct context *ctx)
 	/* The old watcher may not have reconnected to Corosync yet, and would stop writes again. */
 	int r = watcher_client_renew(ctx->call);
 
-	while (!r && !watcher_client_is_quorate(ctx->call, &wait) && !deadline_passed(&wait))
+	while (!r && !watcher_client_confirms(ctx->call, WATCHER_IS_QUORATE) &&
+	       !deadline_passed(&wait))
 		(void)poll(NULL, 0, ACT_POLL_MS);
 	if (!r)
 		r = promote_server(ctx);
@@ -195,7 +196,7 @@ static int act_await_copy(struct observation *o)
 	if (ctx->ledger.forced ||
 	    (!decide_may_discard_data(o) && (o->no_primary || !follow_primary_answers(ctx)))) {
 		context_set_flag(ctx, RECORD_RESYNC, false);
-		(void)watcher_client_copy(ctx->call, &ctx->deadline, false);
+		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
 		standby_update_copy_job(ctx);
 	}

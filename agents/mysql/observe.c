@@ -125,11 +125,11 @@ static void observe_silence(struct observation *o)
 		o->recovering = (o->error == -ECONNREFUSED || o->error == -ETIMEDOUT) &&
 				(o->trigger == TRIGGER_ACTION || observe_startup(call, o->server));
 	else if (!o->server || o->error == -ECONNREFUSED)
-		o->recovering = watcher_client_is_recovering(call);
+		o->recovering = watcher_client_confirms(call, WATCHER_IS_RECOVERING);
 	if (o->error != -ETIMEDOUT || o->trigger == TRIGGER_ACTION ||
 	    !context_has_role(ctx, "standby") || deadline_passed(&ctx->deadline))
 		return;
-	if (watcher_client_shares_fault(call)) /* a restart would not help */
+	if (watcher_client_confirms(call, WATCHER_SHARES_FAULT)) /* a restart would not help */
 		timer_restart(call, RECORD_SILENT, true);
 	o->within_timeout = timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
 			    deadline_left(&ctx->deadline);
@@ -147,7 +147,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 				  .watcher_fault = o->watcher_fault};
 	if (context_is_repairing(call)) {
 		o->server = 0;
-		o->recovering = watcher_client_is_recovering(call);
+		o->recovering = watcher_client_confirms(call, WATCHER_IS_RECOVERING);
 		return context_open(ctx, call, config);
 	}
 	if (o->server) {

@@ -18,8 +18,7 @@
 #define WATCHER_CLIENT_PROGRAM "quorate-mysql"
 #define WATCHER_CLIENT_PING_MS 1000
 #define WATCHER_CLIENT_COUNT_MS 3000
-#define WATCHER_CLIENT_SLOW_MS                                                                     \
-	2000 /* for a request that waits for other nodes or starts a process */
+#define WATCHER_CLIENT_SLOW_MS 2000 /* if it waits for other nodes or starts a process */
 #define WATCHER_CLIENT_MARGIN_MS 20 /* reserved for the reply to arrive */
 
 bool watcher_client_is_installed(void)
@@ -95,12 +94,16 @@ static int watcher_client_ask(const struct call *call, const char *request,
 			   fault ? fault : &ignored);
 }
 
-/* For a request that the watcher answers immediately. */
-static int watcher_client_request(const struct call *call, const struct deadline *deadline,
-				  const char *request)
+int watcher_client_request(const struct call *call, const struct deadline *deadline,
+			   const char *request)
 {
 	return watcher_client_ask(call, request, deadline_within(deadline, WATCHER_CLIENT_PING_MS),
 				  NULL, NULL);
+}
+
+bool watcher_client_confirms(const struct call *call, const char *question)
+{
+	return !watcher_client_request(call, &call->deadline, question);
 }
 
 int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
@@ -124,36 +127,6 @@ int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_
 	view_release(view);
 	*view = (struct view){.lag = VIEW_LAG_UNKNOWN};
 	return view_parse(view, answer.data, &seen) || seen != server ? -ESRCH : 0;
-}
-
-int watcher_client_copy(const struct call *call, const struct deadline *deadline, bool wanted)
-{
-	return watcher_client_request(call, deadline, wanted ? "copy yes" : "copy no");
-}
-
-int watcher_client_recover(const struct call *call, const struct deadline *deadline)
-{
-	return watcher_client_request(call, deadline, "recover");
-}
-
-bool watcher_client_is_recovering(const struct call *call)
-{
-	return !watcher_client_request(call, &call->deadline, "recovering");
-}
-
-bool watcher_client_is_unhealthy(const struct call *call)
-{
-	return !watcher_client_request(call, &call->deadline, "unhealthy");
-}
-
-bool watcher_client_shares_fault(const struct call *call)
-{
-	return !watcher_client_request(call, &call->deadline, "shared fault");
-}
-
-bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline)
-{
-	return !watcher_client_request(call, deadline, "quorum");
 }
 
 int watcher_client_repair(const struct call *call)

@@ -34,17 +34,26 @@ int watcher_client_end(struct call *call);
 int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
 			struct view *view);
 
-/* Requests or cancels a full copy; idempotent. Returns 0, or -errno without a daemon. */
-int watcher_client_copy(const struct call *call, const struct deadline *deadline, bool wanted);
+/* Sends one of these requests, which are idempotent. Returns 0 or -errno, without a fault. */
+int watcher_client_request(const struct call *call, const struct deadline *deadline,
+			   const char *request);
+#define WATCHER_START_COPY "copy yes"
+#define WATCHER_CANCEL_COPY "copy no"
+#define WATCHER_RECOVER "recover" /* restart the local server (roles/recovery.h) */
+
+/* Returns whether a watcher answers one of these questions with yes. */
+bool watcher_client_confirms(const struct call *call, const char *question);
+#define WATCHER_IS_RECOVERING "recovering" /* it restarts or repairs the server, or stops writes */
+#define WATCHER_IS_UNHEALTHY                                                                       \
+	"unhealthy" /* this is or just was a failing primary with a successor */
+#define WATCHER_SHARES_FAULT "shared fault" /* the primary is in doubt, and this storage fails */
+#define WATCHER_IS_QUORATE "quorum"
 
 /*
  * Turns semi-synchronous replication off over the watcher's connection, when no new one can be opened.
  * Returns 0, or -errno with the call's fault set.
  */
 int watcher_client_release(struct call *call, const struct deadline *deadline);
-
-/* Requests a restart of the local server (roles/recovery.h). Returns 0 or -errno. */
-int watcher_client_recover(const struct call *call, const struct deadline *deadline);
 
 /* Requests a repair of the replica (see repair_run()); idempotent. Returns 0 or -errno, without a fault. */
 int watcher_client_repair(const struct call *call);
@@ -56,18 +65,6 @@ int watcher_client_repair(const struct call *call);
 void watcher_client_correct_fail_count(struct call *call);
 
 #define WATCHER_CLIENT_FAIL_COUNT "fail-count-%.*s#asyncmon_0"
-
-/* Returns whether the watcher is restarting or repairing the server, or is stopping its writes. */
-bool watcher_client_is_recovering(const struct call *call);
-
-/* Returns whether this node is a failing primary that has a successor, or was one recently. */
-bool watcher_client_is_unhealthy(const struct call *call);
-
-/* Returns whether the storage of this node fails while the primary is in doubt. */
-bool watcher_client_shares_fault(const struct call *call);
-
-/* Returns whether this partition is known to have quorum. */
-bool watcher_client_is_quorate(const struct call *call, const struct deadline *deadline);
 
 /*
  * Collects fresh reports from the watchers of all nodes; the caller releases each. Returns the

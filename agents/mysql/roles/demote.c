@@ -167,7 +167,7 @@ int demote_server(struct context *ctx)
 	int r;
 
 	ctx->deadline = deadline_within(&whole, ctx->config->retire_timeout);
-	if (watcher_client_is_unhealthy(ctx->call)) {
+	if (watcher_client_confirms(ctx->call, WATCHER_IS_UNHEALTHY)) {
 		context_set_flag(ctx, RECORD_UNELECTABLE, true);
 		ctx->deadline = deadline_within(&ctx->deadline, DEMOTE_UNHEALTHY_MS);
 	}

@@ -259,7 +259,8 @@ int recovery_restart_primary(struct context *ctx)
 bool recovery_defer(struct context *ctx, bool starts)
 {
 	/* A start on failed storage would fail, and ban the node until a cleanup. */
-	const bool unfit = process_is_stuck(ctx->config) || watcher_client_is_unhealthy(ctx->call);
+	const bool unfit = process_is_stuck(ctx->config) ||
+			   watcher_client_confirms(ctx->call, WATCHER_IS_UNHEALTHY);
 	bool deferred;
 
 	if (!unfit && (!recovery_was_primary(ctx) || recovery_is_replaced(ctx) ||
@@ -269,7 +270,7 @@ bool recovery_defer(struct context *ctx, bool starts)
 	}
 	deferred = (unfit || recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
 		   (!starts || !watcher_client_ensure(ctx->call)) &&
-		   !watcher_client_recover(ctx->call, &ctx->deadline);
+		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER);
 	*ctx->fault = FAULT_INIT;
 	if (!deferred)
 		return false;
@@ -291,7 +292,7 @@ bool recovery_is_for_start(struct context *ctx)
 
 bool recovery_await(struct call *call, const struct deadline *deadline)
 {
-	while (watcher_client_is_recovering(call)) {
+	while (watcher_client_confirms(call, WATCHER_IS_RECOVERING)) {
 		if (deadline_passed(deadline))
 			return false;
 		(void)poll(NULL, 0, RECOVERY_AWAIT_POLL_MS);

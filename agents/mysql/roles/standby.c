@@ -215,7 +215,8 @@ void standby_update_copy_job(struct context *ctx)
 
 	if (follows)
 		call_keep(ctx->call, RECORD_RESYNC, NULL);
-	if (watcher_client_copy(ctx->call, &ctx->deadline, !follows))
+	if (watcher_client_request(ctx->call, &ctx->deadline,
+				   follows ? WATCHER_CANCEL_COPY : WATCHER_START_COPY))
 		log_line(&ctx->call->log, LOG_WARNING,
 			 "cannot request a full copy: the watcher is not responding");
 }

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Handles the requests on the watcher's control socket, from the agent ("look MS", "quorum",
- * "votes", "copy yes", "copy no", "release", "repair", "recover", "recovering", "unhealthy",
- * "shared fault") and from the administrator ("status", "status --json", "reinit", "reinit progress").
- *
+ * Handles the requests on the control socket, from the agent (watcher_client.h) and quorate-mysql.
  * "votes" and "status" ask the watchers of all nodes for new reports first.
  */
 
@@ -15,6 +12,7 @@
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
 #include "mysql/watcher/private.h"
+#include "mysql/watcher_client.h"
 
 #define REQUESTS_REPORTS_MS 1000 /* timeout for the other nodes' reports */
 
@@ -185,23 +183,23 @@ static void requests_handle(struct server_request *request, const char *line, vo
 
 	if (!strncmp(line, "look ", 5))
 		requests_poll(w, request, line + 5);
-	else if (!strcmp(line, "copy yes") || !strcmp(line, "copy no"))
-		server_answer(request, copy_jobs_want(w, line[5] == 'y'), "");
+	else if (!strcmp(line, WATCHER_START_COPY) || !strcmp(line, WATCHER_CANCEL_COPY))
+		server_answer(request, copy_jobs_want(w, !strcmp(line, WATCHER_START_COPY)), "");
 	else if (!strcmp(line, "release"))
 		requests_release(w, request);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
 		reinit_answer(w, request, !strcmp(line, "reinit"));
-	else if (!strcmp(line, "quorum"))
+	else if (!strcmp(line, WATCHER_IS_QUORATE))
 		server_answer(request, requests_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
 		server_answer(request, copy_jobs_repair(w), "");
-	else if (!strcmp(line, "recover"))
+	else if (!strcmp(line, WATCHER_RECOVER))
 		server_answer(request, health_recover(w), "");
-	else if (!strcmp(line, "recovering"))
+	else if (!strcmp(line, WATCHER_IS_RECOVERING))
 		server_answer(request, recovering ? 0 : -ENOENT, "");
-	else if (!strcmp(line, "unhealthy"))
+	else if (!strcmp(line, WATCHER_IS_UNHEALTHY))
 		server_answer(request, health_has_failed(w) ? 0 : -ENOENT, "");
-	else if (!strcmp(line, "shared fault"))
+	else if (!strcmp(line, WATCHER_SHARES_FAULT))
 		server_answer(request, health_shares_fault(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, "votes"))
 		requests_wait(w, (struct round_request){request, .answer = ANSWER_VOTES});
