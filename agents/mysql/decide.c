@@ -162,6 +162,8 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 	for (size_t i = 0; i < ctx->nodes.count; i++)
 		if (!node_names_has(&ctx->ledger.sync, ctx->nodes.nodes[i].name))
 			return REPORT(fault, "node %s is not in sync", ctx->nodes.nodes[i].name);
+	if (decide_lags(ctx))
+		return REPORT(fault, "replication lag exceeds max_slave_lag");
 	if (ctx->view.saturated)
 		return REPORT(fault, "max_connections is exhausted: clients are being refused");
 	return false;
@@ -611,8 +613,10 @@ enum decide_readers decide_readers(const struct observation *o, enum role_state 
 	const struct context *ctx = &o->ctx;
 	const struct view *v = &ctx->view;
 
+	/* One of two primaries can lag behind the other. */
 	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !decide_is_promoting(o))
-		return READERS_YES;
+		return decide_lags(ctx) || (v->has_source && v->blocked) ? READERS_GRACE :
+									   READERS_YES;
 	if (o->error == -EUSERS)
 		return READERS_GRACE;
 	if (state == ROLE_BROKEN || !o->server || o->error || o->verdict != DATA_VERIFIED ||

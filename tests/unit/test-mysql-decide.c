@@ -260,6 +260,27 @@ static void test_long_work_is_left_running(void **state)
 	CHECK_ROWS(catch_ups);
 }
 
+static void test_one_of_two_primaries_can_lag(void **state)
+{
+	AUTO_OBSERVATION struct observation o = {.server = 0};
+	struct fault problem = FAULT_INIT;
+	struct view *v = &o.ctx.view;
+	struct mysql_config config;
+	struct call call;
+
+	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
+	v->has_source = true;
+	assert_int_equal(decide_readers(&o, ROLE_ACTIVE), READERS_YES);
+	v->blocked = true;
+	assert_int_equal(decide_readers(&o, ROLE_ACTIVE), READERS_GRACE);
+	v->blocked = false;
+	v->lag = config.max_slave_lag + 1;
+	assert_int_equal(decide_readers(&o, ROLE_ACTIVE), READERS_GRACE);
+	assert_true(decide(&o, &problem).warning_only);
+	assert_string_equal(problem.reason, "replication lag exceeds max_slave_lag");
+	record_release(&call.record);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -268,6 +289,7 @@ int main(void)
 		cmocka_unit_test(test_start_follows_or_prepares_an_election),
 		cmocka_unit_test(test_notifications),
 		cmocka_unit_test(test_long_work_is_left_running),
+		cmocka_unit_test(test_one_of_two_primaries_can_lag),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
