@@ -33,6 +33,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -220,7 +221,7 @@ static void *writers_work(void *given)
 			writers_insert(&line);
 		mysql_close(&line.mysql);
 		if (!line.late)
-			(void)poll(NULL, 0, WRITERS_REFUSED_MS);
+			(void)poll(NULL, 0, MAX(line.job->desk->pause, WRITERS_REFUSED_MS));
 	}
 	return NULL;
 }

@@ -32,6 +32,7 @@ do_hang_replicas()
 
 	allow_restart "${replicas[@]}"
 	for node in "${replicas[@]}"; do
+		allow_failure "$node"
 		signal_server STOP "$node" || return
 	done
 	await_commits && await 20 status_reports_problem
@@ -54,6 +55,7 @@ lose_node()
 {
 	allow_pause "$failover_limit"
 	allow_restart "$2"
+	allow_failure "$2" fence
 	break_node "$1" "$2" || return
 	[[ $1 != pacemaker ]] || at stonith_admin --fence "$2" --timeout 40 || return
 	await_fencing "$2" && await_commits && power_on "$2"
@@ -78,6 +80,7 @@ do_power_outage()
 	local node early=()
 
 	allow_outage
+	allow_failure "${!1}" fence
 	for node in n1 n2 n3; do
 		lab poweroff "$node" || return
 		[[ $node == "${!1}" ]] || early+=("$node")
@@ -127,6 +130,7 @@ do_outside_replica()
 		start_outside_server 0 && await_commits 100 && await 1 reported_healthy
 	else
 		allow_outage
+		allow_exclusion "${nodes[@]}"
 		start_outside_server 1 && await 20 reported_degraded "$primary" && block_port 3306 "${replicas[@]}" &&
 			await_commits && kill_server "$primary" && each unblock "${replicas[@]}" && await_commits
 	fi || return

@@ -40,7 +40,7 @@ do_disable_enable()
 action routine reprobe
 do_reprobe()
 {
-	at pcs resource refresh db && rest
+	verify_failures && at pcs resource refresh db && rest
 }
 
 action routine unmanage resource node cluster
@@ -136,9 +136,10 @@ do_start_outside_cluster()
 	local pid
 
 	allow_restart "$replica"
+	allow_failure "$replica"
 	evacuate "$replica" && maintenance true && unstandby "$replica" &&
 		lab client -- ip route add prohibit "192.0.2.${replica#n}" && start_manually "$replica" "--$1" &&
-		at crm_resource --refresh --resource db --node "$replica" && rest && maintenance false &&
+		verify_failures && at crm_resource --refresh --resource db --node "$replica" && rest && maintenance false &&
 		await 90 reported_healthy && rest && lab client -- ip route delete prohibit "192.0.2.${replica#n}" || return
 	pid=$(server_pid "$replica")
 	writable "$replica" || do_switchover || return
@@ -175,6 +176,7 @@ do_push_cib_after_switchover()
 lose_primary_for_a_while()
 {
 	allow_outage
+	allow_failure "$primary" fence
 	lab poweroff "$primary" && each "$1" "${replicas[@]}" && await_fencing "$primary" &&
 		await 90 each answers "${replicas[@]}" || return
 	until_true 6 acked_more $(($(acked) + 5)) || await 20 writes_or_reports "$(acked)"

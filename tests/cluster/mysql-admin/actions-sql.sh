@@ -20,7 +20,7 @@ do_table_maintenance()
 action routine replica_maintenance analyze optimize flush
 do_replica_maintenance()
 {
-	[[ $final_kind != failover ]] || allow_restart "$replica"
+	[[ $final_kind != failover ]] || { allow_restart "$replica" && allow_failure "$replica" promote; }
 	case $1 in
 	analyze) as_root_on_replica 'ANALYZE TABLE app.t; FLUSH PRIVILEGES' ;;
 	optimize) as_root_on_replica 'OPTIMIZE TABLE app.orders' ;;
@@ -253,5 +253,6 @@ action disruptive shutdown primary replica
 do_shutdown()
 {
 	affects "$1"
+	allow_failure "${!1}"
 	sql "${!1}" SHUTDOWN
 }

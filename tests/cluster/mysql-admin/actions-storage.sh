@@ -34,6 +34,7 @@ with_disk()
 	local device='' disk_fd='' status=0
 
 	allow_restart "$replica"
+	allow_exclusion "$replica"
 	[[ $1 == replica ]] || { allow_failover && allow_pause "$unhealthy_limit"; }
 	attach_disk "$replica" && { [[ $1 == replica ]] || { move_primary "$replica" && await 90 reported_healthy; }; } &&
 		"$2" "$replica" && await 120 reported_healthy && detach_disk "$replica" || status=$?
@@ -50,7 +51,8 @@ freeze_disk()
 
 	setsid sh -c 'sleep 200; fsfreeze --unfreeze /proc/self/fd/3' 3<&"$disk_fd" &>/dev/null &
 	timer=$!
-	fsfreeze --freeze "/proc/$$/fd/$disk_fd" && await 30 status_reports_problem && await_commits || status=$?
+	fsfreeze --freeze "/proc/$$/fd/$disk_fd" && await 30 status_reports_problem &&
+		await_updates "$unhealthy_limit" || status=$?
 	fsfreeze --unfreeze "/proc/$$/fd/$disk_fd"
 	kill -- "-$timer"
 	wait "$timer" 2>/dev/null
@@ -65,7 +67,7 @@ fill_disk()
 	# shellcheck disable=SC2016 # expanded on the node
 	on "$1" sh -c 'cd /var/log/db; fallocate -l "$(($(stat -f -c "%a * %S" .) - 1000000))" ballast
 		cat /dev/zero >>ballast; sync -f .; cat /dev/zero >>ballast' 2>/dev/null
-	await 30 status_reports_problem && await_commits 100 || status=$?
+	await 30 status_reports_problem && await_commits 100 && await_updates "$unhealthy_limit" || status=$?
 	on "$1" rm /var/log/db/ballast && return "$status"
 }
 
@@ -83,6 +85,7 @@ do_hang_disk()
 action disruptive fill_disk primary replica
 do_fill_disk()
 {
+	allow_failure "$replica" degraded
 	with_disk "$1" fill_disk
 }
 
@@ -103,10 +106,12 @@ drop_incoming()
 action disruptive block_one_way primary replica
 do_block_one_way()
 {
+	allow_exclusion "${nodes[@]}"
 	if [[ $1 == primary ]]; then
 		allow_failover
 		allow_pause "$unhealthy_limit"
-		drop_incoming "$primary" 'tcp dport 3306' && await 20 status_reports_problem && await_commits
+		drop_incoming "$primary" 'tcp dport 3306' && await 20 status_reports_problem &&
+			await_updates "$unhealthy_limit"
 	else
 		allow_restart "$replica"
 		drop_incoming "$replica" 'tcp sport 3306' && await_commits && await 60 reported_degraded "$replica"
@@ -118,7 +123,8 @@ action disruptive long_statement alone crash
 do_long_statement()
 {
 	sql "$primary" "SET binlog_format = STATEMENT;
-		UPDATE app.orders SET amount = amount + 1 + SLEEP(IF(@@global.read_only, 40, 0)) WHERE id = 1" &&
+		UPDATE app.orders SET amount = amount + 1 + SLEEP(IF(@@global.server_id = ${primary#n}, 0, 40))
+		WHERE id = 1" &&
 		await_commits 20 || return
 	[[ $1 == crash ]] || return 0
 	allow_failover

@@ -15,9 +15,23 @@ password=
 replicas=()
 sessions=() # process IDs of background clients
 
+# on NODE [NAME=VALUE...] COMMAND...: like `lab exec`, whose startup would cost more than most of the polled commands.
 on()
 {
-	lab exec "$1" -- env -u TMPDIR "${@:2}"
+	local REPLY
+
+	recorded_process "/run/quorate-lab/$LAB/$1/init.pid" || return 125
+	nsenter -t "$REPLY" -m -u -i -n -p -- env -u TMPDIR HOME=/run/home "${@:2}"
+}
+
+at()
+{
+	on "$seat" "$@"
+}
+
+sql()
+{
+	on "$1" timeout 20 mariadb --no-defaults --socket="$socket" -BN -e "$2"
 }
 
 # tool NODE COMMAND...: runs a Quorate command of the build that is installed on NODE.
@@ -140,20 +154,26 @@ deploy()
 	: >"$work/increments"
 	update_counter >>"$work/increments" 2>/dev/null &
 	updating=$!
-	until_true 30 acked_more 20 && clear_failures
+	until_true 30 acked_more 20
 }
 
-# Increments one row at whichever address accepts that, and prints a line for each acknowledged increment.
+increments()
+{
+	while [[ ! -e $work/pause-updates ]]; do
+		echo 'UPDATE app.counter SET n = LAST_INSERT_ID(n + 1); SELECT LAST_INSERT_ID();' && sleep 0.2 || return
+	done
+}
+
+# Increments one row at whichever address accepts that, and prints the result of each acknowledged increment. The
+# timeout ends a connection to a node that has lost power.
 update_counter()
 {
 	local address
 
 	while sleep 0.2; do
 		for address in "${update_addresses[@]}"; do
-			while [[ ! -e $work/pause-updates ]] && lab client -- timeout 10 mariadb --no-defaults --connect-timeout=1 \
-				-h "$address" -uapp -papp -BN -e 'UPDATE app.counter SET n = n + 1; SELECT 1'; do
-				sleep 0.3
-			done
+			[[ -e $work/pause-updates ]] || increments | lab client -- timeout 10 mariadb --no-defaults \
+				--connect-timeout=1 --skip-reconnect --unbuffered -h "$address" -uapp -papp -BN
 		done
 	done
 }
@@ -162,13 +182,6 @@ stop_updating()
 {
 	[[ -z $updating ]] || { kill -KILL "$updating" && wait "$updating"; } 2>/dev/null
 	updating=
-}
-
-clear_failures()
-{
-	[[ $(at crm_mon -1) != *'Failed '* ]] || {
-		at crm_resource --cleanup --quiet && at stonith_admin --cleanup --history '*' && rest
-	}
 }
 
 # find_roles INDEX: sets `primary`, `replicas`, and `replica`, which INDEX (1 or 2) selects.
@@ -214,6 +227,7 @@ signal_server()
 
 kill_server()
 {
+	allow_failure "$1"
 	signal_server KILL "$1"
 }
 

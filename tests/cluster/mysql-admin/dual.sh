@@ -13,6 +13,7 @@ for name in "${catalog[@]}"; do
 	kill_primary | kill_replica | kill_all_servers | hang_replicas | lose_primary | lose_replica | shutdown) ;;
 	standby | ban_primary | disable_enable | reprobe | unmanage | update_parameter | restart_cluster_stack) ;;
 	table_maintenance | bulk_change | manage_accounts | rotate_logs | dump | kill_connections | outside_replica) ;;
+	hang_disk | fill_disk | block_one_way | long_statement) ;;
 	*) unset "kinds[$name]" ;;
 	esac
 done
@@ -21,11 +22,23 @@ done
 action disruptive split_primaries
 do_split_primaries()
 {
+	local first
+
 	allow_pause "$failover_limit"
-	allow_restart "${nodes[@]}"
+	allow_exclusion "${nodes[@]}"
 	on "$replica" nft "add table inet admin; add chain inet admin in { type filter hook input priority 0; };
 		add rule inet admin in ip saddr 192.0.2.${primary#n} tcp sport 3306 drop" &&
-		await 30 status_reports_problem && await_commits 50 && unblock "$replica"
+		await 30 status_reports_problem && await_commits 20 || return
+	first=$(acked)
+	await_commits 50 || return
+	(($(moves "$first") == 0)) || violation "both primaries acknowledged commits without replication"
+	unblock "$replica"
+}
+
+# The address moves as in a failover, so that the other primary applies the last update first.
+move_primary()
+{
+	evacuate "$primary" && unstandby "$primary"
 }
 
 eval "clone_$(declare -f create_resource)"

@@ -7,8 +7,8 @@
 #	- the cluster reports itself healthy again, without manual intervention
 #	- exactly one server is writable, and it contains every acknowledged row
 #	- no two servers have acknowledged commits during the same period
-#	- all servers have the same tables, accounts and checksums, and a counter that includes every acknowledged update
-#	- Pacemaker has recorded failures only on nodes whose server the step may restart
+#	- all servers have the same tables, accounts and checksums, and no acknowledged update of a counter was undone
+#	- Pacemaker has recorded only the failures and the fencing that the step allows; nothing else is ever cleared
 #	- writes paused no longer than the step allows, and only servers that the step allows were restarted
 #
 # During each step:
@@ -22,6 +22,7 @@ readonly failover_limit=$((25 + margin))
 readonly stale_limit=$((20 + margin))
 pause_limit=0
 restartable=
+explained= # NODE:OPERATION for each failure that the step allows
 observer=
 
 # violation TEXT: records a failure of the current step. Returns 1.
@@ -43,6 +44,17 @@ await_commits()
 	until_true 90 acked_more $(($(acked) + ${1:-5})) || violation "writes did not resume within 90 s"
 }
 
+updated_more()
+{
+	(($(wc -l <"$work/increments") >= $1))
+}
+
+# await_updates SECONDS: with two primaries, commits on the other node do not show that the address works.
+await_updates()
+{
+	await "$1" updated_more $(($(wc -l <"$work/increments") + 2))
+}
+
 await_monitor()
 {
 	await_commits 25
@@ -56,6 +68,24 @@ allow_pause()
 allow_restart()
 {
 	restartable+=" $*"
+}
+
+# allow_failure NODE [OPERATION...]: by default a monitor. `degraded` stands for a monitor's exit code 190 or 191,
+# and `fence` for the fencing of that node.
+allow_failure()
+{
+	local operation
+
+	(($# > 1)) || set -- "$1" monitor
+	for operation in "${@:2}"; do
+		explained+=" $1:$operation"
+	done
+}
+
+# allow_exclusion NODE...: one of two primaries fails its monitor and is restarted if the other continues without it.
+allow_exclusion()
+{
+	((primaries == 1)) || { allow_restart "$@" && each allow_failure "$@"; }
 }
 
 allow_failover()
@@ -180,7 +210,7 @@ start_observing()
 	local node
 
 	: >"$work/violations"
-	pause_limit=$stall_limit restartable='' first_ack=$(acked)
+	pause_limit=$stall_limit restartable='' explained='' recorded='' first_ack=$(acked) first_epoch=$(epoch)
 	declare -gA pids=() unlogged_before=()
 	for node in "${nodes[@]}"; do
 		pids[$node]=$(server_pid "$node")
@@ -196,14 +226,16 @@ stop_observing()
 	observer=
 }
 
+# One client increments the counter, so a result that does not exceed the previous one shows a lost update.
 verify_data()
 {
 	local acknowledged counted
 
 	touch "$work/pause-updates"
 	until_true 30 same_data || violation "the servers' data differ"
-	acknowledged=$(wc -l <"$work/increments") counted=$(sql "$writer" 'SELECT n FROM app.counter')
-	((counted >= acknowledged)) || violation "LOST: the counter is $counted after $acknowledged acknowledged increments"
+	acknowledged=$(tail -n 1 "$work/increments") counted=$(sql "$writer" 'SELECT n FROM app.counter')
+	((counted >= acknowledged)) || violation "LOST: the counter is $counted after $acknowledged was acknowledged"
+	sort --check --numeric-sort --unique "$work/increments" || violation "LOST: an acknowledged update was undone"
 	rm "$work/pause-updates"
 }
 
@@ -212,14 +244,38 @@ may_restart()
 	[[ $restartable == *$1* || $(unlogged "$1") -gt ${unlogged_before[$1]:-0} ]]
 }
 
-# A cleanup would hide a failure that the step does not explain, so it is a violation.
+# Prints NODE:OPERATION for each failed operation and each fencing in Pacemaker's history.
+failures()
+{
+	at crm_mon --output-as xml | sed -n 's/ task="asyncmon"/ task="monitor"/
+		s/\(.* exitcode="19[01]".*\) task="monitor"/\1 task="degraded"/
+		s/.*<failure .* node="\([^"]*\)".* task="\([^"]*\)".*/\1:\2/p
+		s/.*<fence_event .* target="\([^"]*\)".* status="success".*/\1:fence/p
+		s/.*<fence_event .* target="\([^"]*\)".*/\1:unsuccessful-fence/p'
+}
+
+# Must precede anything that erases the history. Sets `recorded` to the result of `failures`.
 verify_failures()
 {
-	local node operation
+	local failure status=0
 
-	while read -r node operation; do
-		may_restart "$node" || violation "unexplained failure of $operation on $node"
-	done < <(at crm_mon --output-as xml | sed -n 's/.*<failure op_key="\([^"]*\)" node="\([^"]*\)".*/\2 \1/p')
+	recorded=$(failures) || violation "cannot read Pacemaker's failures" || return
+	for failure in $recorded; do
+		[[ "$explained " == *" $failure "* ]] || violation "unexplained failure: $failure" || status=1
+	done
+	return "$status"
+}
+
+clear_failures()
+{
+	verify_failures || return
+	[[ -z $recorded ]] || { at crm_resource --cleanup --quiet && at stonith_admin --cleanup --history '*' && rest; }
+}
+
+# Every promotion of a single primary increments it.
+epoch()
+{
+	[[ $(tool "$writer" quorate-mysql status) =~ epoch\ ([0-9]+) ]] && echo "${BASH_REMATCH[1]}"
 }
 
 # Prints how often a server acknowledged a commit within a second of its previous one, with another's in between.
@@ -229,15 +285,23 @@ overlaps()
 		END { print n + 0 }'
 }
 
+# A former primary that acknowledges even one commit after its successor's first adds two changes, but no promotion.
+verify_single_primary()
+{
+	local changes promotions
+
+	changes=$(moves "$first_ack") promotions=$(($(epoch) - first_epoch))
+	((changes <= promotions)) || violation "the acknowledging server changed $changes times in $promotions promotions"
+	(($(overlaps) == 0)) || violation "two servers acknowledged commits during the same period"
+}
+
 verify_recovery()
 {
-	await_monitor && await 90 reported_healthy && await 1 rest && await 90 reported_healthy || return
+	await_monitor && await_updates 90 && await 90 reported_healthy && await 1 rest && await 90 reported_healthy || return
 	verify_data
 	await 30 one_writer
-	verify_failures
-	[[ ! -s $work/violations ]] || return
-	clear_failures
-	await 30 tool "$writer" quorate status
+	((primaries == 2)) || verify_single_primary
+	[[ ! -s $work/violations ]] && clear_failures && await 30 tool "$writer" quorate status
 }
 
 has_all_rows()
@@ -261,5 +325,4 @@ verify_client_view()
 		until_true $((primaries == 1 ? 0 : 10)) has_all_rows "$node" ||
 			violation "LOST: the primary $node lacks $(wc -l <"$work/missing") of $(acked) acknowledged rows"
 	done
-	((primaries == 2 || $(overlaps) == 0)) || violation "two servers acknowledged commits during the same period"
 }

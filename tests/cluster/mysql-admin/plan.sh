@@ -51,17 +51,16 @@ deal()
 	REPLY=$card
 }
 
-# random_plan SEED COUNT: prints steps that contain COUNT actions in total. A longer plan extends a shorter one.
+# random_plan SEED COUNT: prints COUNT steps. A longer plan extends a shorter one.
 random_plan()
 {
 	local random_state=$1 left=$2 routine=() failover=() disruptive=() kind step
 	local shapes=(routine 'routine routine' 'routine routine' 'routine failover' disruptive disruptive disruptive)
 
-	while ((left > 0)); do
+	while ((left-- > 0)); do
 		step=
 		draw ${#shapes[@]}
 		for kind in ${shapes[REPLY]}; do
-			((left-- > 0)) || break
 			deal "$kind"
 			step+=${step:++}$REPLY
 		done

@@ -138,7 +138,7 @@ run_step()
 		verify_client_view
 	} &>"$work/output"
 	stop_observing
-	title+=": $((EPOCHSECONDS - started)) s, longest write pause $pause ms"
+	title+=": $((EPOCHSECONDS - started)) s, longest write pause $pause ms${recorded:+, recorded: ${recorded//$'\n'/ }}"
 	if [[ ! -s $work/violations ]]; then
 		actions_passed=$((actions_passed + ${#items[@]}))
 		check_ok "$title"
