@@ -89,6 +89,7 @@ static struct settings_scope check_host_scope(const struct context *ctx,
 
 	return (struct settings_scope){
 		.flavour = dialect->gtid,
+		.release = dialect->release,
 		.replicates = context_replicates(ctx),
 		.clones = ctx->config->resync == RESYNC_CLONE,
 		.remote = self && strncmp(self->address, "127.", 4) != 0,
@@ -223,7 +224,6 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	AUTO_ROWS struct rows options = ROWS_INIT;
-	char version[PROCESS_VERSION_MAX];
 	const struct dialect *dialect = NULL;
 	struct settings_scope scope;
 	pid_t server;
@@ -234,13 +234,12 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 	if (!r)
 		r = check_host_node_name(&ctx);
 	if (!r)
-		r = process_ask_version(config, &call->deadline, &call->fault, version, &dialect);
+		r = process_ask_version(config, &call->deadline, &call->fault, &dialect);
 	if (!r)
 		r = settings_read(&options, config, &call->deadline, &call->fault);
 	if (r)
 		return r;
 	scope = check_host_scope(&ctx, dialect);
-	scope.release = (int)strtol(version, NULL, 10);
 	r = check_host_report(call, &options, &scope);
 	if (!r)
 		r = check_host_copies(&ctx, dialect);

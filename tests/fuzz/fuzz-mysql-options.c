@@ -30,7 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	AUTO_ROWS struct rows settings = ROWS_INIT;
 	struct settings_scope scope = {.flavour = GTID_MARIADB};
 
-	if (!text || settings_begin(&settings))
+	if (!text)
 		return 0;
 	(void)settings_add_options(&settings, text);
 	scope.flavour = data[0] & 1 ? GTID_MYSQL : GTID_MARIADB;

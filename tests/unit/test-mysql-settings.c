@@ -22,7 +22,6 @@ static void expect(const struct settings_scope *scope, const char *options, cons
 	AUTO_ROWS struct rows settings = ROWS_INIT;
 	AUTO_BUF struct buf told = BUF_INIT;
 
-	assert_int_equal(settings_begin(&settings), 0);
 	assert_int_equal(settings_add_options(&settings, options), 0);
 	for (const struct setting_rule *d = NULL; (d = settings_next_unmet(d, &settings, scope));) {
 		AUTO_BUF struct buf text = BUF_INIT;

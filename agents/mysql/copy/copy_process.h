@@ -15,7 +15,6 @@
  */
 #pragma once
 
-#include <limits.h>
 #include <stdbool.h>
 
 #include "mysql/context.h"

@@ -7,7 +7,6 @@
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <time.h>
@@ -408,10 +407,10 @@ static int clone_into(struct copy_process *process, const struct config_node *do
 /* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
 static int joiner_clone(struct joiner *c)
 {
-	AUTO_STAGING struct staging beside = STAGING_INIT;
+	AUTO_STAGING struct staging beside = STAGING_BESIDE;
 	AUTO_CLOSE int root = -1, data = -1;
 	char path[sizeof(c->data)];
-	int r = staging_open_beside(&beside, &c->staging);
+	int r = staging_open(&beside, c->staging.call, c->staging.config);
 
 	if (!r && c->staging.inside)
 		r = staging_begin(&beside);
@@ -432,7 +431,7 @@ static int joiner_clone(struct joiner *c)
 /* Asks the agent for a copy, if there is room for one that is as large as the local data. */
 static int joiner_request(struct joiner *c)
 {
-	AUTO_STAGING struct staging beside = STAGING_INIT;
+	AUTO_STAGING struct staging beside = STAGING_BESIDE;
 	struct call *call = &c->process->call;
 	int r = donor_estimate(c->process->config, &call->fault, &c->process->total);
 
@@ -440,7 +439,7 @@ static int joiner_request(struct joiner *c)
 	if (!r)
 		r = staging_check_room(&c->staging, c->process->total);
 	if (!r && c->process->config->resync == RESYNC_CLONE &&
-	    !staging_open_beside(&beside, &c->staging))
+	    !staging_open(&beside, c->staging.call, c->staging.config))
 		r = staging_check_room(&beside, c->process->total);
 	if (!r)
 		r = role_lock(call);

@@ -130,7 +130,7 @@ static int staging_make(int dir, const char *name, const struct stat *like, int 
 
 /* The staging directory ------------------------------------------------------------------------- */
 
-static int staging_locate(struct staging *s, const struct mysql_config *config, bool beside)
+static int staging_locate(struct staging *s, const struct mysql_config *config)
 {
 	int r = realpath(config->datadir, s->datadir) ? owned_dir_open(s->datadir, &s->home) :
 							-errno;
@@ -141,7 +141,7 @@ static int staging_locate(struct staging *s, const struct mysql_config *config, 
 	s->parent = openat(s->home, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (s->parent < 0)
 		return -errno;
-	s->inside = !beside && staging_is_mount(s->parent, basename(s->datadir));
+	s->inside = !s->beside && staging_is_mount(s->parent, basename(s->datadir));
 	(void)snprintf(s->name, sizeof(s->name), "%s", s->inside ? "data" : basename(s->datadir));
 	(void)snprintf(s->root, sizeof(s->root), "%s%s.copy", s->datadir,
 		       s->inside ? "/" STAGING_HIDDEN "/data" : "");
@@ -154,18 +154,10 @@ static int staging_locate(struct staging *s, const struct mysql_config *config, 
 
 int staging_open(struct staging *s, struct call *call, const struct mysql_config *config)
 {
-	const int r = staging_locate(s, config, false);
+	const int r = staging_locate(s, config);
 
 	s->call = call;
 	return r ? staging_failed(s, config->datadir, r) : 0;
-}
-
-int staging_open_beside(struct staging *beside, const struct staging *s)
-{
-	const int r = staging_locate(beside, s->config, true);
-
-	beside->call = s->call;
-	return r ? staging_failed(s, s->datadir, r) : 0;
 }
 
 void staging_close(struct staging *s)
@@ -200,7 +192,7 @@ bool staging_is_complete(const struct mysql_config *config)
 {
 	AUTO_STAGING struct staging s = STAGING_INIT;
 
-	return !staging_locate(&s, config, false) && staging_is_pending(&s);
+	return !staging_locate(&s, config) && staging_is_pending(&s);
 }
 
 void staging_discard(const struct staging *s)
@@ -214,7 +206,7 @@ void staging_forget(const struct mysql_config *config)
 	AUTO_STAGING struct staging s = STAGING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 
-	if (staging_locate(&s, config, false) || staging_has(s.home, STAGING_PROGRESS))
+	if (staging_locate(&s, config) || staging_has(s.home, STAGING_PROGRESS))
 		return;
 	(void)staging_enter(&s, &root, &data);
 	/* Remove "wanted" first: a concurrent staging_finish() renames it to the other file. */

@@ -40,21 +40,20 @@ struct staging {
 	int home, parent;	  /* the data directory, and the directory of BASE; -1 if missing */
 	struct stat owner;	  /* of the data directory */
 	bool inside;		  /* the data directory is a mount point */
+	bool beside;		  /* use DATADIR.copy even then, as a temporary place for a copy */
 	char datadir[PATH_MAX];	  /* without symbolic links */
 	char name[NAME_MAX + 1];  /* the last component of BASE */
 	char root[PATH_MAX + 32]; /* BASE.copy */
 };
 
 #define STAGING_INIT ((struct staging){.home = -1, .parent = -1})
+#define STAGING_BESIDE ((struct staging){.home = -1, .parent = -1, .beside = true})
 #define AUTO_STAGING CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
 void staging_close(struct staging *staging);
 
-/* Opens DATADIR.copy even if the data directory is a mount point, as a temporary place for a copy. */
-int staging_open_beside(struct staging *beside, const struct staging *staging);
-
-/* Moves the copy from such a place into the staging directory. */
+/* Moves the copy from a STAGING_BESIDE into the staging directory. */
 int staging_take(const struct staging *staging, const struct staging *beside);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */

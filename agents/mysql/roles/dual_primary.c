@@ -20,19 +20,14 @@
 #define DUAL_PRIMARY_DRAIN_MS 5000   /* for the rest of it, in one action */
 #define DUAL_PRIMARY_CLOSED "closed" /* key of the run record: new sessions are read-only */
 
-static size_t dual_primary_place(const struct context *ctx)
-{
-	return strcmp(ctx->nodes.nodes[0].name, ctx->self) ? 1 : 0;
-}
-
 bool dual_primary_is_second(const struct context *ctx)
 {
-	return context_is_dual_primary(ctx) && dual_primary_place(ctx) == 1;
+	return context_is_dual_primary(ctx) && strcmp(ctx->nodes.nodes[0].name, ctx->self) != 0;
 }
 
 const struct config_node *dual_primary_other(const struct context *ctx)
 {
-	return &ctx->nodes.nodes[1 - dual_primary_place(ctx)];
+	return &ctx->nodes.nodes[strcmp(ctx->nodes.nodes[0].name, ctx->self) ? 0 : 1];
 }
 
 /*

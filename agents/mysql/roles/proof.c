@@ -106,43 +106,36 @@ static int proof_save(const struct context *ctx, struct watermark mark,
 	return watermark_save(&mark, previous, ctx->call->instance, &ctx->deadline);
 }
 
-static bool proof_may_advance(const struct context *ctx, struct watermark *ret_mark)
+/* Stores positions in the current watermark, if the data is verified. A sealed one names no files. */
+static void proof_raise(const struct context *ctx, bool sealed, const struct gtid_set *position,
+			const struct gtid_set *durable)
 {
-	*ret_mark = (struct watermark){.epoch = ctx->state.ledger.epoch,
-				       .own = ctx->mark.position ? ctx->mark.own : ctx->view.own};
-	return context_is_clustered(ctx) && ctx->state.ledger.epoch && ctx->view.settled &&
-	       proof_verdict(ctx) == DATA_VERIFIED;
+	const struct watermark mark = {.epoch = ctx->state.ledger.epoch,
+				       .own = ctx->mark.position ? ctx->mark.own : ctx->view.own,
+				       .files = sealed ? "" : NULL};
+
+	if (context_is_clustered(ctx) && mark.epoch && ctx->view.settled &&
+	    proof_verdict(ctx) == DATA_VERIFIED)
+		(void)proof_save(ctx, mark, position, durable, sealed ? NULL : &ctx->mark);
 }
 
 /*
  * A stopped receiver may still show a relay log that was purged, and a primary that cannot write its
  * binary log shows transactions that a crash would lose.
  */
-static bool proof_position_is_reliable(const struct context *ctx)
-{
-	if (ctx->view.read_only)
-		return ctx->view.receiving;
-	return context_is_primary(ctx) && !directories_disk_is_full(ctx->config);
-}
-
 void proof_advance(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
-	struct watermark mark;
 
-	if (proof_may_advance(ctx, &mark) && proof_position_is_reliable(ctx))
-		(void)proof_save(ctx, mark, v->read_only ? &v->received : &v->executed,
-				 v->durable ? &v->executed : NULL, &ctx->mark);
+	if (v->read_only ? v->receiving :
+			   context_is_primary(ctx) && !directories_disk_is_full(ctx->config))
+		proof_raise(ctx, false, v->read_only ? &v->received : &v->executed,
+			    v->durable ? &v->executed : NULL);
 }
 
 void proof_seal(const struct context *ctx)
 {
-	struct watermark mark;
-
-	if (!proof_may_advance(ctx, &mark))
-		return;
-	mark.files = "";
-	(void)proof_save(ctx, mark, &ctx->view.received, &ctx->view.received, NULL);
+	proof_raise(ctx, true, &ctx->view.received, &ctx->view.received);
 }
 
 int proof_reset(struct context *ctx, const struct view *required, const struct view *primary)

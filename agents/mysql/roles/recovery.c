@@ -110,11 +110,9 @@ static int recovery_await_detachment(struct context *ctx)
 /* The GTID format depends on the version. The server is down, so query its executable. */
 static int recovery_choose_dialect(struct context *ctx)
 {
-	char version[PROCESS_VERSION_MAX];
-
 	if (ctx->dialect)
 		return 0;
-	return process_ask_version(ctx->config, &ctx->deadline, ctx->fault, version, &ctx->dialect);
+	return process_ask_version(ctx->config, &ctx->deadline, ctx->fault, &ctx->dialect);
 }
 
 /*

@@ -16,10 +16,7 @@
 #include "base/fault.h"
 #include "mysql/server/sql.h"
 
-struct deadline;
-struct fault;
 struct gtid_set;
-struct sql;
 
 /*
  * Locates a server's binary and relay logs through their index. The server's user can replace these

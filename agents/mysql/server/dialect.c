@@ -99,6 +99,7 @@ const struct dialect dialect_mariadb = {
 
 const struct dialect dialect_mysql = {
 	DIALECT_MYSQL,
+	.release = 9,
 	.options = dialect_mysql_options,
 	.semi_master = "rpl_semi_sync_source",
 	.semi_slave = "rpl_semi_sync_replica",

@@ -21,6 +21,7 @@ struct fault;
 
 struct dialect {
 	enum gtid_flavour gtid;
+	int release; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
 	const char *const *options; /* server options for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *logins;

@@ -3,15 +3,12 @@
 #pragma once
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 #include "mysql/server/binlog.h"
 #include "mysql/server/gtid.h"
 
-struct binlog_state;
 struct fault;
-struct logfile_set;
 
 /*
  * Finds unapplied transactions in MariaDB's relay log files.

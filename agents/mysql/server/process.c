@@ -254,13 +254,12 @@ static enum fault_kind process_fault_kind(int error)
 }
 
 int process_ask_version(const struct mysql_config *config, const struct deadline *deadline,
-			struct fault *fault, char version[PROCESS_VERSION_MAX],
-			const struct dialect **ret_dialect)
+			struct fault *fault, const struct dialect **ret_dialect)
 {
 	const char *const argv[] = {config->binary, "--version", NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0, r = spawn_run(argv, deadline, &output, &status);
-	const char *word = r ? NULL : strstr(output.data, "Ver ");
+	char *word = r ? NULL : strstr(output.data, "Ver ");
 
 	if (!r && !word && WIFSIGNALED(status))
 		r = -EINTR; /* killed, for example by the OOM killer */
@@ -272,8 +271,8 @@ int process_ask_version(const struct mysql_config *config, const struct deadline
 				 "binary: %s is not a database server: it reports no version",
 				 config->binary);
 	word += strlen("Ver ");
-	(void)snprintf(version, PROCESS_VERSION_MAX, "%.*s", (int)strcspn(word, " \n"), word);
-	return dialect_choose(version, fault, ret_dialect);
+	word[strcspn(word, " \n")] = '\0';
+	return dialect_choose(word, fault, ret_dialect);
 }
 
 /* Appends an argument and its NUL to a struct buf, which then is a vector as in argz(3). */
@@ -521,12 +520,12 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 	CLEANUP(process_release_start)
 	struct process_launch launch = {.child = -1, .notify = -1, .log = -1};
 	const struct dialect *dialect = &dialect_mariadb;
-	char address[PROCESS_ADDRESS_MAX], version[PROCESS_VERSION_MAX];
+	char address[PROCESS_ADDRESS_MAX];
 	struct deadline wait;
 	int r = files_prepare(config, fault, &launch.log, &launch.logged);
 
 	if (!r)
-		r = process_ask_version(config, deadline, fault, version, &dialect);
+		r = process_ask_version(config, deadline, fault, &dialect);
 	if (r)
 		return r;
 	r = process_fill_arguments(&arguments, config, dialect, plan, name);

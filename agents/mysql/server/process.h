@@ -44,14 +44,11 @@ bool process_holds_events(pid_t server);
 int process_open(const struct mysql_config *config);
 
 /*
- * Gets the version ("10.11.19-MariaDB-...", "8.4.3") and dialect from the executable, whose name
- * does not identify the product. Returns 0, or -errno with the fault set, including for an
- * unsupported version.
+ * Gets the dialect from the version of the executable, whose name does not identify the product.
+ * Returns 0, or -errno with the fault set, including for an unsupported version.
  */
-#define PROCESS_VERSION_MAX 64
 int process_ask_version(const struct mysql_config *config, const struct deadline *deadline,
-			struct fault *fault, char version[PROCESS_VERSION_MAX],
-			const struct dialect **ret_dialect);
+			struct fault *fault, const struct dialect **ret_dialect);
 
 /*
  * What recovery does with transactions that were written and never acknowledged (MariaDB's

@@ -145,15 +145,6 @@ static const struct setting_rule setting_rules[] = {
 	 .mysql = "InnoDB"},
 };
 
-int settings_begin(struct rows *settings)
-{
-	int r = rows_begin(settings, 2);
-
-	if (!r)
-		r = rows_add(settings, "Variable_name", 13);
-	return r ? r : rows_add(settings, "Value", 5);
-}
-
 /* Adds one option of the form "--name=value", "--name" or "--skip-name". */
 static int settings_add_option(struct rows *settings, const char *word, size_t length)
 {
@@ -180,6 +171,10 @@ int settings_add_options(struct rows *settings, const char *text)
 {
 	int r = 0;
 
+	if (!settings->columns &&
+	    (rows_begin(settings, 2) || rows_add(settings, "Variable_name", 13) ||
+	     rows_add(settings, "Value", 5)))
+		return -ENOMEM;
 	while (!r && (text = strstr(text, "--"))) {
 		const char *next = strstr(text, " --"), *end = next ? next : text + strlen(text);
 
@@ -205,8 +200,6 @@ int settings_read(struct rows *options, const struct mysql_config *config,
 	r = spawn_run(argv, deadline, &output, &status);
 	if (!r && WIFSIGNALED(status))
 		r = -EINTR;
-	if (!r)
-		r = settings_begin(options);
 	if (!r)
 		r = settings_add_options(options, output.data);
 	if (!r && config->additional_parameters)

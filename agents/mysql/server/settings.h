@@ -17,8 +17,6 @@
 #include "mysql/server/gtid.h"
 #include "mysql/server/sql.h"
 
-struct deadline;
-struct fault;
 struct mysql_config;
 
 struct settings_scope {
@@ -60,10 +58,9 @@ void settings_explain(const struct setting_rule *rule, const struct rows *settin
 		      const struct settings_scope *scope, struct buf *text);
 
 /*
- * Parses options from --print-defaults or additional_parameters. Each extends from its "--" to the
- * next option. Call settings_begin() first. Both return 0, -ENOMEM or -E2BIG.
+ * Appends options from --print-defaults or additional_parameters. Each extends from its "--" to the
+ * next option. Returns 0, -ENOMEM or -E2BIG.
  */
-int settings_begin(struct rows *settings);
 int settings_add_options(struct rows *settings, const char *text);
 
 /* Reads the options that the server would start with. Returns 0, or -errno with the fault set. */
