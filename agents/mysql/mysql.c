@@ -225,8 +225,9 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
  */
 
 #define NOTIFY_WAIT_MS 5000
-#define NOTIFY_REPLICA_MS 3000 /* how long a replica's server may take to answer */
-#define NOTIFY_SILENT_MS 300   /* the same limit, if it failed to answer last time */
+#define NOTIFY_PRIMARY_MS 10000 /* for a whole notification on a primary */
+#define NOTIFY_REPLICA_MS 3000	/* how long a replica's server may take to answer */
+#define NOTIFY_SILENT_MS 300	/* the same limit, if it failed to answer last time */
 
 static const char *notify_value(const char *name)
 {
@@ -326,14 +327,16 @@ static bool notify_await_recovery(const struct context *ctx)
 }
 
 /*
- * Connects to the local server, with a short timeout on a replica: the whole cluster waits for a
- * notification to finish, and a replica's next monitor makes up for a missed one.
+ * Connects to the local server, and limits the waits for it: the whole cluster waits for a
+ * notification to finish, even for a failover, and the next monitor makes up for a missed one.
  */
 static int notify_connect(struct context *ctx, pid_t server)
 {
 	const bool silent = record_get(&ctx->call->record, RECORD_SILENT);
 	int r;
 
+	if (context_has_role(ctx, "active"))
+		ctx->deadline = deadline_within(&ctx->deadline, NOTIFY_PRIMARY_MS);
 	if (!context_has_role(ctx, "standby"))
 		return context_observe_within(ctx, server, deadline_left(&ctx->deadline));
 	r = context_observe_within(ctx, server, silent ? NOTIFY_SILENT_MS : NOTIFY_REPLICA_MS);
