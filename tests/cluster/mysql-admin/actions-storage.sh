@@ -126,7 +126,7 @@ do_long_statement()
 		UPDATE app.orders SET amount = amount + 1 + SLEEP(IF(@@global.server_id = ${primary#n}, 0, 40))
 		WHERE id = 1" &&
 		await_commits 20 || return
-	[[ $1 == crash ]] || return 0
+	[[ $1 == crash ]] || { await 20 status_reports_problem; return; }
 	allow_failover
 	allow_pause $((40 + failover_limit))
 	kill_server "$primary"
