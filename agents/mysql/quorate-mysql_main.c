@@ -13,7 +13,6 @@
 #include "command/query.h"
 #include "command/renewal.h"
 #include "mysql/copy/copy_process.h"
-#include "mysql/watcher/force_election.h"
 #include "mysql/watcher/watcher.h"
 
 #define REINIT_POLL_MS 500
@@ -25,7 +24,7 @@
  * Sends a request to the watcher. It is retried while the watcher is restarting or, in an earlier
  * release, finds the instance lock busy.
  */
-static int reinit_ask(const char *socket, bool start, struct buf *answer, struct fault *fault)
+static int reinit_query(const char *socket, bool start, struct buf *answer, struct fault *fault)
 {
 	const struct deadline timeout = deadline_in(REINIT_RESTART_MS);
 
@@ -45,9 +44,9 @@ static int reinit_ask(const char *socket, bool start, struct buf *answer, struct
 static int reinit_follow(const char *socket, struct fault *fault)
 {
 	AUTO_BUF struct buf first = BUF_INIT, answer = BUF_INIT, shown = BUF_INIT;
-	int r = reinit_ask(socket, true, &first, fault);
+	int r = reinit_query(socket, true, &first, fault);
 
-	while (!r && !(r = reinit_ask(socket, false, &answer, fault))) {
+	while (!r && !(r = reinit_query(socket, false, &answer, fault))) {
 		const size_t length = strcspn(answer.data, " ");
 		const char *stage = answer.data + length + (answer.data[length] == ' ');
 		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
@@ -83,14 +82,6 @@ static int run_reinit(const struct command_line *line)
 	return EXIT_FAILURE;
 }
 
-static int run_force_election(const struct command_line *line)
-{
-	struct local_daemon daemon;
-	const int status = lookup_one(line, line->operands[0], &daemon);
-
-	return status ? status : force_election(daemon.name, daemon.keeper.socket);
-}
-
 static const struct command status_command = {
 	.name = "status",
 	.operands = "[RESOURCE]",
@@ -120,7 +111,7 @@ static const struct command force_election_command = {
 	.summary = "elect a primary without the missing nodes; may lose commits",
 	.details = "Lists what may be lost and reads a confirmation from standard input.",
 	.complete = lookup_complete,
-	.run = run_force_election,
+	.run = force_election_run,
 };
 
 static const struct command *const commands[] = {

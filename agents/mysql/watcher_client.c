@@ -79,8 +79,8 @@ int watcher_client_end(struct call *call)
  * Sends a request. `answer` and `fault` may be NULL. Returns the result of control_ask(), or -ESRCH
  * without a fault if the watcher ignores a ping, which it answers even if the database server hangs.
  */
-static int watcher_client_ask(const struct call *call, const char *request,
-			      struct deadline deadline, struct buf *answer, struct fault *fault)
+static int watcher_client_query(const struct call *call, const char *request,
+				struct deadline deadline, struct buf *answer, struct fault *fault)
 {
 	const struct deadline ping = deadline_within(&deadline, WATCHER_CLIENT_PING_MS);
 	AUTO_BUF struct buf unused = BUF_INIT;
@@ -97,8 +97,8 @@ static int watcher_client_ask(const struct call *call, const char *request,
 int watcher_client_request(const struct call *call, const struct deadline *deadline,
 			   const char *request)
 {
-	return watcher_client_ask(call, request, deadline_within(deadline, WATCHER_CLIENT_PING_MS),
-				  NULL, NULL);
+	return watcher_client_query(call, request,
+				    deadline_within(deadline, WATCHER_CLIENT_PING_MS), NULL, NULL);
 }
 
 bool watcher_client_confirms(const struct call *call, const char *question)
@@ -118,7 +118,7 @@ int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_
 	if (left <= 0)
 		return -ESRCH;
 	(void)LINE_JOIN(request, "look ", num_text((unsigned)left, number));
-	r = watcher_client_ask(call, request, *deadline, &answer, &call->fault);
+	r = watcher_client_query(call, request, *deadline, &answer, &call->fault);
 	if (r == -ETIMEDOUT) /* the watcher has just answered a ping */
 		return fault_set(&call->fault, FAULT_TIMEOUT, r,
 				 "the server did not answer in time");
@@ -131,14 +131,14 @@ int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_
 
 int watcher_client_repair(const struct call *call)
 {
-	return watcher_client_ask(call, "repair",
-				  deadline_within(&call->deadline, WATCHER_CLIENT_SLOW_MS), NULL,
-				  NULL);
+	return watcher_client_query(call, "repair",
+				    deadline_within(&call->deadline, WATCHER_CLIENT_SLOW_MS), NULL,
+				    NULL);
 }
 
 int watcher_client_release(struct call *call, const struct deadline *deadline)
 {
-	const int r = watcher_client_ask(call, "release", *deadline, NULL, &call->fault);
+	const int r = watcher_client_query(call, "release", *deadline, NULL, &call->fault);
 
 	if (r != -ESRCH)
 		return r;
@@ -153,7 +153,7 @@ size_t watcher_client_votes(const struct call *call, const struct deadline *dead
 	const struct deadline wait = deadline_within(deadline, WATCHER_CLIENT_SLOW_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	if (watcher_client_ask(call, "votes", wait, &answer, NULL))
+	if (watcher_client_query(call, "votes", wait, &answer, NULL))
 		return 0;
 	return peer_report_parse_lines(answer.data, flavour, reports);
 }

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "base/fault.h"
-#include "mysql/watcher/force_election.h"
+#include "mysql/watcher/rules.h"
 
 #define REPORTS_MAX 3
 

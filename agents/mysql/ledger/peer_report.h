@@ -23,7 +23,7 @@
 /* The semi-synchronous replication role that the server reports. */
 enum semisync_role {
 	SEMISYNC_OFF,
-	SEMISYNC_WRITER,  /* its commits wait for an acknowledgement */
+	SEMISYNC_SOURCE,  /* its commits wait for an acknowledgement */
 	SEMISYNC_REPLICA, /* it acknowledges the commits of its source */
 };
 

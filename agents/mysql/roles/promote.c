@@ -199,7 +199,7 @@ static void votes_take_report(struct context *ctx, const char *node, struct vote
 		return;
 	votes_add(ctx, votes, node, true, &report->vote.received)->partial =
 		report->vote.partial && report->vote.epoch >= ctx->ledger.epoch;
-	if (report->semi != SEMISYNC_WRITER)
+	if (report->semi != SEMISYNC_SOURCE)
 		(void)node_names_add(&votes->quiet, node);
 }
 

@@ -58,7 +58,7 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	if (copy_process_parse_status(text, &status))
 		return;
 	if (!job->active || strcmp(status.phase, job->status.phase) != 0) {
-		job->progress = progress_begin(status.total);
+		job->progress = progress_start(status.total);
 		job->active = true;
 	}
 	job->status = status;
@@ -93,7 +93,7 @@ static void copy_job_failed(struct copy_job *job, const char *error)
 		retry_later(&job->retry);
 }
 
-static void copy_job_ended(int status, bool late, void *data)
+static void copy_job_ended(int status, bool timed_out, void *data)
 {
 	struct copy_job *job = data;
 	struct copy_jobs *jobs = &job->watcher->copies;

@@ -1,98 +1,24 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "mysql/watcher/force_election.h"
+/*
+ * Forces an election despite missing votes.
+ *
+ * The only node that holds an acknowledged commit may be permanently lost. The agent never accepts
+ * that loss automatically: there is no primary until the node returns or the administrator forces
+ * the election.
+ */
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/control.h"
+#include "command/lookup.h"
 #include "mysql/ledger/store.h"
+#include "mysql/watcher/rules.h"
+#include "mysql/watcher/watcher.h"
 
 #define FORCE_ELECTION_WORD "lose-commits"
 #define FORCE_ELECTION_TIME_MS 30000
 #define FORCE_ELECTION_EPOCH_GAP 1000
-
-/*
- * Returns -EALREADY if a primary exists or a regular election would succeed. Without a primary, no
- * node can receive more commits, so every position counts as final.
- */
-static int force_election_check_need(const struct ledger *ledger, const struct peer_report *reports,
-				     size_t count, struct fault *fault)
-{
-	struct election_vote votes[NODE_NAMES_MAX];
-	const struct election_vote *best = NULL;
-	struct node_names errant = {.count = 0};
-	size_t running = 0;
-
-	for (size_t i = 0; i < count; i++) {
-		if (reports[i].state == STATE_WRITER)
-			return fault_set(fault, FAULT_GENERIC, -EALREADY,
-					 "no election is needed: %s accepts writes",
-					 reports[i].vote.node);
-		if (reports[i].state == STATE_DOWN)
-			continue;
-		if (reports[i].errant)
-			(void)node_names_add(&errant, reports[i].vote.node);
-		votes[running] = reports[i].vote;
-		votes[running].epoch = ledger->epoch;
-		votes[running++].frozen = reports[i].settled;
-	}
-	for (size_t i = 0; i < count; i++) {
-		const char *node = reports[i].vote.node;
-		const enum election_outcome outcome =
-			election_decide(ledger, node, votes, running, &best, NULL);
-
-		if ((outcome != ELECTION_WON && outcome != ELECTION_BEHIND) ||
-		    node_names_has(&errant, node) || node_names_has(&errant, best->node))
-			continue;
-		return fault_set(
-			fault, FAULT_GENERIC, -EALREADY,
-			"%s can be elected without force; Pacemaker promotes it if constraints and fail counts allow",
-			node);
-	}
-	return 0;
-}
-
-int force_election_plan(const struct ledger *ledger, const struct peer_report *reports,
-			size_t count, struct ledger *ret_next, struct fault *fault)
-{
-	const struct election_vote *best = NULL;
-	struct node_names survivors = {.count = 0};
-
-	if (force_election_check_need(ledger, reports, count, fault))
-		return -EALREADY;
-	for (size_t i = 0; i < count; i++) {
-		const struct election_vote *vote = &reports[i].vote;
-		enum gtid_order order;
-
-		if (reports[i].state == STATE_DOWN || reports[i].state == STATE_DIVERGED)
-			continue;
-		if (reports[i].errant)
-			return fault_set(
-				fault, FAULT_GENERIC, -ESTALE,
-				"%s has errant transactions: stop its instance to elect another node, or run STOP REPLICA; RESET REPLICA ALL on it to keep them and discard its relay log",
-				vote->node);
-		(void)node_names_add(&survivors, vote->node);
-		order = best ? gtid_compare(&vote->received, &best->received) : GTID_MORE;
-		if (order == GTID_DIVERGED)
-			return fault_set(
-				fault, FAULT_GENERIC, -ESTALE,
-				"%s and %s have diverged: stop the node whose commits you want to discard, and try again",
-				vote->node, best->node);
-		if (order == GTID_MORE)
-			best = vote;
-	}
-	if (!best)
-		return fault_set(fault, FAULT_GENERIC, -ENOENT, "no running server can be elected");
-	*ret_next = ledger_elect(ledger, best->node, &survivors);
-	ret_next->forced = true;
-	for (size_t i = 0; i < count; i++)
-		if (node_names_has(&survivors, reports[i].vote.node) &&
-		    gtid_covers(&reports[i].vote.received, &best->received))
-			(void)ledger_join(ret_next, best->node, reports[i].vote.node);
-	return 0;
-}
 
 /* Prints what may be lost, and reads the administrator's answer. */
 static int force_election_confirm(const char *instance, const struct ledger *ledger,
@@ -173,25 +99,30 @@ static int force_election_write(const struct ledger_store *store, const struct l
 	return r ? r : ledger_store_write_option(store, next);
 }
 
-int force_election(const char *instance, const char *socket)
+int force_election_run(const struct command_line *line)
 {
+	struct local_daemon daemon;
+	const int status = lookup_one(line, line->operands[0], &daemon);
 	struct deadline deadline = deadline_in(FORCE_ELECTION_TIME_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	const struct ledger_store store = {instance, "", &deadline, &fault};
+	const struct ledger_store store = {daemon.name, "", &deadline, &fault};
 	struct ledger ledger, next = {.epoch = 0};
 	struct peer_report reports[NODE_NAMES_MAX];
 	size_t count = 0;
-	int r = force_election_read(&store, &ledger);
+	int r;
 
+	if (status)
+		return status;
+	r = force_election_read(&store, &ledger);
 	if (!r)
-		r = control_ask(socket, "votes", &deadline, &answer, &fault);
+		r = control_ask(daemon.keeper.socket, "votes", &deadline, &answer, &fault);
 	if (!r) {
 		count = peer_report_parse_lines(answer.data, GTID_MARIADB, reports);
 		r = force_election_plan(&ledger, reports, count, &next, &fault);
 	}
 	if (!r)
-		r = force_election_confirm(instance, &ledger, &next, reports, count, &fault);
+		r = force_election_confirm(daemon.name, &ledger, &next, reports, count, &fault);
 	while (count)
 		peer_report_release(&reports[--count]);
 	deadline = deadline_in(FORCE_ELECTION_TIME_MS);

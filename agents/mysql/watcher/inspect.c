@@ -153,7 +153,7 @@ static int inspect_for_health(struct server_job *job)
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = 0;
 
-	if (job->order.last_client)
+	if (job->options.last_client)
 		r = context_query(
 			ctx, &rows,
 			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
@@ -216,7 +216,7 @@ static int inspect_status(struct server_job *job)
 	const long long limit = headroom_plan(&found->headroom, &ctx->view);
 
 	if (skips_check(&found->skips, ctx, job->server) ||
-	    (!job->order.question_count && inspect_conflicts(ctx, &found->conflicts)))
+	    (!job->options.question_count && inspect_conflicts(ctx, &found->conflicts)))
 		context_log_fault(ctx, LOG_WARNING);
 	watermark_identify(ctx->config->datadir, found->files);
 	found->verdict = proof_verdict(ctx);
@@ -224,10 +224,11 @@ static int inspect_status(struct server_job *job)
 	found->errant = proof_errant(ctx);
 	found->backlog = replica_backlog(ctx);
 	found->caught_up = !found->backlog && replica_is_catching_up(ctx);
-	found->longest_write =
-		job->order.question_count && !ctx->view.read_only ? sessions_longest_write(ctx) : 0;
+	found->longest_write = job->options.question_count && !ctx->view.read_only ?
+				       sessions_longest_write(ctx) :
+				       0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
-	if (!job->order.question_count)
+	if (!job->options.question_count)
 		proof_advance(ctx);
 	if (limit) {
 		log_line(
@@ -237,7 +238,7 @@ static int inspect_status(struct server_job *job)
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
 			context_log_fault(ctx, LOG_WARNING);
 	}
-	if (job->order.release && ctx->ledger.sync.count == 1)
+	if (job->options.release && ctx->ledger.sync.count == 1)
 		return primary_set_semisync(ctx, false);
 	return 0;
 }
@@ -279,7 +280,7 @@ int inspect_server(struct server_job *job)
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
-	if (!r && job->order.with_ledger) {
+	if (!r && job->options.read_state) {
 		(void)context_read_ledger(ctx);
 		job->call.fault = FAULT_INIT;
 	}

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 
@@ -58,7 +57,7 @@ int poll_report(struct watcher *w, struct peer_report *report)
 	report->settled = !s->result && s->found.may_vote && v->settled;
 	report->errant = s->found.errant;
 	report->lag = !s->result && v->has_source ? v->lag : PEER_REPORT_LAG_UNKNOWN;
-	report->semi = v->semi_writer  ? SEMISYNC_WRITER :
+	report->semi = v->semi_writer  ? SEMISYNC_SOURCE :
 		       v->semi_replica ? SEMISYNC_REPLICA :
 					 SEMISYNC_OFF;
 	report->backlog = v->blocked || !v->receiving ? s->found.backlog : 0;
@@ -239,10 +238,10 @@ static void poll_done(struct watcher *w, struct server_job *job)
 	(void)ready_say(NULL); /* a server exit is detected from now on */
 	poll_reply_all(w);
 	write_fence_polled(w);
-	if (!job->order.question_count)
+	if (!job->options.question_count)
 		poll_broadcast(w, NULL);
-	for (size_t i = 0; i < job->order.question_count; i++)
-		poll_broadcast(w, &job->order.questions[i]);
+	for (size_t i = 0; i < job->options.question_count; i++)
+		poll_broadcast(w, &job->options.questions[i]);
 	copy_jobs_check_password(&w->copies, job->ctx.password);
 	if (q->ticked && w->server.pid && !w->change)
 		refresh_tick(w);
@@ -256,15 +255,15 @@ void poll_start(struct watcher *w, long long milliseconds)
 	struct poll_queue *q = &w->polls;
 	struct server_job plan = {.act = inspect_server,
 				  .done = poll_done,
-				  .order = q->next,
+				  .options = q->next,
 				  .found = w->server.found};
 
 	q->again = q->job != NULL;
 	if (q->job)
 		return;
-	plan.order.last_client = w->health.decision.problem == PROBLEM_UNREACHABLE;
+	plan.options.last_client = w->health.decision.problem == PROBLEM_UNREACHABLE;
 	plan.ctx.sql = TAKE(w->server.sql);
-	q->next = (struct poll_order){.question_count = 0};
+	q->next = (struct poll_options){.question_count = 0};
 	q->served = q->request_count;
 	if (server_job_start(w, &plan, milliseconds, &q->job))
 		log_line(&w->log, LOG_ERR, "cannot start a thread to query the server");

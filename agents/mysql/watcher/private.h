@@ -27,10 +27,10 @@ struct watcher;
 #define POLL_MS 2000	    /* timeout of a background poll */
 
 /* What a poll is asked to do in addition to reading the server's status. */
-struct poll_order {
+struct poll_options {
 	bool release;	  /* turn semi-synchronous replication off, to release stalled commits */
 	bool last_client; /* fill in that finding */
-	bool with_ledger; /* read the cluster's replication state */
+	bool read_state;  /* read the cluster's replication state */
 	struct peer_question questions[WATCHER_QUEUE_MAX]; /* answer these with a report */
 	size_t question_count;
 };
@@ -54,12 +54,12 @@ struct poll_findings {
 	bool may_vote;
 	long long errant;
 	char files[WATERMARK_FILES_MAX]; /* watermark_identify() */
-	long long last_client; /* highest ID of a remote session; -1 unless the order asks for it */
-	pid_t prefixes_of;     /* the server that `log_prefixes` describes */
-	char log_prefixes[2048]; /* one path per line, of files that a commit may write */
-	long long backlog;	 /* replica_backlog() */
-	long long longest_write; /* only queried to answer a question */
-	bool caught_up;		 /* the applier has finished the work that an action left to it */
+	long long last_client;		 /* highest ID of a remote session; -1 unless requested */
+	pid_t prefixes_of;		 /* the server that `log_prefixes` describes */
+	char log_prefixes[2048];	 /* one path per line, of files that a commit may write */
+	long long backlog;		 /* replica_backlog() */
+	long long longest_write;	 /* only queried to answer a question */
+	bool caught_up; /* the applier has finished the work that an action left to it */
 };
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
@@ -69,7 +69,7 @@ struct server_job {
 	pid_t server;	    /* updated by server_job_connect(); 0: none */
 	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
 	size_t node;	    /* index in node_list, for a job about another node */
-	struct poll_order order;
+	struct poll_options options;
 	struct poll_findings found;
 	int result;			    /* return value of act() */
 	int (*act)(struct server_job *job); /* runs in the thread */
@@ -101,7 +101,7 @@ struct poll_queue {
 	struct blocking_job *job; /* the running poll */
 	bool again;		  /* another poll is queued */
 	bool ticked;		  /* the next completed poll may start a refresh */
-	struct poll_order next;
+	struct poll_options next;
 	struct {
 		struct server_request *request;
 		struct deadline deadline;
@@ -363,7 +363,7 @@ void health_annotate(struct watcher *w, struct view *view);
 
 /* inspect.c: the queries of a poll ------------------------------------------------------------- */
 
-/* The act() of a poll: carries out job->order, and fills job->found and job->ctx.view. */
+/* The act() of a poll: carries out job->options, and fills job->found and job->ctx.view. */
 int inspect_server(struct server_job *job);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */

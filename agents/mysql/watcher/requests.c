@@ -73,7 +73,7 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 }
 
 /* Queries all nodes once on behalf of all pending requests. */
-static void requests_ask(struct watcher *w)
+static void requests_start_round(struct watcher *w)
 {
 	const struct peer_question question = {peers_self(w->peers).node, watcher_now()};
 	struct report_round *r = &w->round;
@@ -116,7 +116,7 @@ static void requests_end_round(void *data)
 	r->question = 0;
 	peer_reports_keep_baseline(&w->reports);
 	if (r->count)
-		requests_ask(w);
+		requests_start_round(w);
 }
 
 void requests_check(struct watcher *w)
@@ -156,7 +156,7 @@ static void requests_wait(struct watcher *w, const struct round_request waiting)
 	} else {
 		w->round.waiting[w->round.count++] = waiting;
 		if (!w->round.question)
-			requests_ask(w);
+			requests_start_round(w);
 	}
 }
 

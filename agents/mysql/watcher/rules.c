@@ -2,8 +2,10 @@
 
 #include "mysql/watcher/rules.h"
 
+#include <errno.h>
 #include <string.h>
 
+#include "base/fault.h"
 #include "mysql/server/view.h"
 
 #define HEALTH_FRESH_MS 5000 /* an older report proves nothing */
@@ -144,4 +146,85 @@ long long headroom_plan(struct headroom *h, const struct view *view)
 		return 0;
 	h->raised = view->connections + HEADROOM_STEP;
 	return h->raised;
+}
+
+/*
+ * Returns -EALREADY if a primary exists or a regular election would succeed. Without a primary, no
+ * node can receive more commits, so every position counts as final.
+ */
+static int force_election_check_need(const struct ledger *ledger, const struct peer_report *reports,
+				     size_t count, struct fault *fault)
+{
+	struct election_vote votes[NODE_NAMES_MAX];
+	const struct election_vote *best = NULL;
+	struct node_names errant = {.count = 0};
+	size_t running = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		if (reports[i].state == STATE_WRITER)
+			return fault_set(fault, FAULT_GENERIC, -EALREADY,
+					 "no election is needed: %s accepts writes",
+					 reports[i].vote.node);
+		if (reports[i].state == STATE_DOWN)
+			continue;
+		if (reports[i].errant)
+			(void)node_names_add(&errant, reports[i].vote.node);
+		votes[running] = reports[i].vote;
+		votes[running].epoch = ledger->epoch;
+		votes[running++].frozen = reports[i].settled;
+	}
+	for (size_t i = 0; i < count; i++) {
+		const char *node = reports[i].vote.node;
+		const enum election_outcome outcome =
+			election_decide(ledger, node, votes, running, &best, NULL);
+
+		if ((outcome != ELECTION_WON && outcome != ELECTION_BEHIND) ||
+		    node_names_has(&errant, node) || node_names_has(&errant, best->node))
+			continue;
+		return fault_set(
+			fault, FAULT_GENERIC, -EALREADY,
+			"%s can be elected without force; Pacemaker promotes it if constraints and fail counts allow",
+			node);
+	}
+	return 0;
+}
+
+int force_election_plan(const struct ledger *ledger, const struct peer_report *reports,
+			size_t count, struct ledger *ret_next, struct fault *fault)
+{
+	const struct election_vote *best = NULL;
+	struct node_names survivors = {.count = 0};
+
+	if (force_election_check_need(ledger, reports, count, fault))
+		return -EALREADY;
+	for (size_t i = 0; i < count; i++) {
+		const struct election_vote *vote = &reports[i].vote;
+		enum gtid_order order;
+
+		if (reports[i].state == STATE_DOWN || reports[i].state == STATE_DIVERGED)
+			continue;
+		if (reports[i].errant)
+			return fault_set(
+				fault, FAULT_GENERIC, -ESTALE,
+				"%s has errant transactions: stop its instance to elect another node, or run STOP REPLICA; RESET REPLICA ALL on it to keep them and discard its relay log",
+				vote->node);
+		(void)node_names_add(&survivors, vote->node);
+		order = best ? gtid_compare(&vote->received, &best->received) : GTID_MORE;
+		if (order == GTID_DIVERGED)
+			return fault_set(
+				fault, FAULT_GENERIC, -ESTALE,
+				"%s and %s have diverged: stop the node whose commits you want to discard, and try again",
+				vote->node, best->node);
+		if (order == GTID_MORE)
+			best = vote;
+	}
+	if (!best)
+		return fault_set(fault, FAULT_GENERIC, -ENOENT, "no running server can be elected");
+	*ret_next = ledger_elect(ledger, best->node, &survivors);
+	ret_next->forced = true;
+	for (size_t i = 0; i < count; i++)
+		if (node_names_has(&survivors, reports[i].vote.node) &&
+		    gtid_covers(&reports[i].vote.received, &best->received))
+			(void)ledger_join(ret_next, best->node, reports[i].vote.node);
+	return 0;
 }

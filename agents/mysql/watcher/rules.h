@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The watcher's decisions. No I/O. */
+/* The decisions of the watcher and of force-election. No I/O. */
 #pragma once
 
 #include "mysql/ledger/peer_report.h"
@@ -75,3 +75,12 @@ struct headroom {
  * new value, or 0 to leave it unchanged.
  */
 long long headroom_plan(struct headroom *headroom, const struct view *view);
+
+/*
+ * Computes a replication state in which the surviving nodes, which `reports` describes, can elect a
+ * primary. It names the most advanced node as primary, and puts the nodes at the same position in
+ * the in-sync set. Returns 0, -EALREADY with the fault set if a primary exists or can be elected,
+ * -ENOENT without a candidate, or -ESTALE if two nodes have diverged.
+ */
+int force_election_plan(const struct ledger *ledger, const struct peer_report *reports,
+			size_t count, struct ledger *ret_next, struct fault *fault);

@@ -243,7 +243,7 @@ void status_print_json(const struct status *s, struct buf *text)
 
 static const char *const progress_sizes[] = {"B", "kB", "MB", "GB", "TB"};
 
-struct progress progress_begin(long long total)
+struct progress progress_start(long long total)
 {
 	const long long now = deadline_now();
 

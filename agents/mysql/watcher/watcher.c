@@ -55,7 +55,7 @@ static void watcher_woken(void *data)
 static void watcher_received(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct watcher *w = data;
-	struct poll_order *next = &w->polls.next;
+	struct poll_options *next = &w->polls.next;
 	struct peer_question question;
 	struct peer_report report = {.lag = 0};
 
@@ -114,7 +114,7 @@ static void watcher_quorum_changed(unsigned events, const struct quorum_view *vi
 	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_signs_text(events, text));
 	write_fence_quorum_changed(w, events);
 	if (events & (QUORUM_BACK | QUORUM_LEFT) && watcher_is_writable(w)) {
-		w->polls.next.with_ledger = true;
+		w->polls.next.read_state = true;
 		poll_start(w, WATCHER_STATE_MS);
 	}
 	write_fence_step(w);

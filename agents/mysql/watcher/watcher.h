@@ -4,7 +4,7 @@
  * the other watchers, runs the agent's monitor when something has changed (refresh.c) and stops
  * writes when quorum is lost (write_fence.c). It never makes a server writable.
  *
- * These are the subcommands that run its processes. Each ends with an exit status.
+ * These are the subcommands of quorate-mysql that this directory provides. Each ends with an exit status.
  */
 #pragma once
 
@@ -25,3 +25,6 @@ int health_test_storage(const struct command_line *line);
 
 /* "refresh": the monitor that the watcher runs between Pacemaker's. */
 int refresh_run(const struct command_line *line);
+
+/* "force-election RESOURCE": prints what may be lost, and asks before it writes the new state. */
+int force_election_run(const struct command_line *line);
