@@ -2,9 +2,74 @@
 
 #include "rsync/health.h"
 
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/buf.h"
 #include "base/fault.h"
+#include "base/line.h"
+#include "base/num.h"
 #include "rsync/config.h"
-#include "rsync/daemon/status.h"
+
+static int status_number(const char *line, const char *key, long long min, long long *ret_value)
+{
+	char value[32];
+	const char *at = strstr(line, key);
+
+	return at && sscanf(at + strlen(key), "%31[^ ]", value) == 1 &&
+			       !num_parse(value, min, INT64_MAX, ret_value) ?
+		       0 :
+		       -EPROTO;
+}
+
+int status_print(const struct status *s, struct buf *text)
+{
+	buf_addf(text,
+		 "source=%d quorate=%d serving=%d sick=%d held=%d failing=%d generation=%llu "
+		 "sequence=%llu lag=%lld pending=%llu score=%d conflicts=%d\n%s\n",
+		 s->source, s->quorate, s->serving, s->sick, s->held, s->failing,
+		 (unsigned long long)s->generation, (unsigned long long)s->sequence, s->lag,
+		 (unsigned long long)s->pending, s->score, s->conflicts, s->text);
+	return buf_error(text);
+}
+
+int status_read(const char *text, struct status *ret_status)
+{
+	static const char *const keys[] = {
+		" source=",	" quorate=",  " serving=", " sick=",	" held=", " failing=",
+		" generation=", " sequence=", " lag=",	   " pending=", " score="};
+	const size_t length = strcspn(text, "\n");
+	long long v[ARRAY_SIZE(keys)], conflicts = 0;
+	char line[1024];
+	int r = 0;
+
+	if (length >= sizeof(line) - 1)
+		return -EPROTO;
+	(void)snprintf(line, sizeof(line), " %.*s", (int)length, text);
+	for (size_t i = 0; !r && i < ARRAY_SIZE(keys); i++)
+		r = status_number(line, keys[i], !strcmp(keys[i], " score=") ? -1000000 : 0, &v[i]);
+	if (r || v[10] > 1000000)
+		return -EPROTO;
+	(void)status_number(line, " conflicts=", 0, &conflicts);
+	*ret_status = (struct status){.source = v[0],
+				      .quorate = v[1],
+				      .serving = v[2],
+				      .sick = v[3],
+				      .held = v[4],
+				      .failing = v[5],
+				      .conflicts = conflicts,
+				      .generation = (uint64_t)v[6],
+				      .sequence = (uint64_t)v[7],
+				      .lag = v[8],
+				      .pending = (uint64_t)v[9],
+				      .score = (int)v[10]};
+	if (text[length])
+		(void)snprintf(ret_status->text, sizeof(ret_status->text), "%.*s",
+			       (int)strcspn(text + length + 1, "\n"), text + length + 1);
+	line_clean(ret_status->text);
+	return 0;
+}
 
 static enum role_state health_judge_source(const struct status *s, struct fault *fault)
 {
@@ -29,21 +94,15 @@ enum role_state health_judge(const struct rsync_config *config, const struct sta
 			     struct fault *fault)
 {
 	const long long lag = s->lag * 1000;
-	const char *colon = *s->text ? ": " : "";
 
 	if (s->source)
 		return health_judge_source(s, fault);
-	if (config->lag_fail && lag > config->lag_fail) {
+	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
-				colon, s->text);
-		return ROLE_BROKEN;
-	}
-	if (lag > config->lag_degraded)
-		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
-				colon, s->text);
+				*s->text ? ": " : "", s->text);
 	else if (s->held || s->sick || s->failing)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
 	else
 		return ROLE_STANDBY;
-	return ROLE_LAGGING;
+	return config->lag_fail && lag > config->lag_fail ? ROLE_BROKEN : ROLE_LAGGING;
 }

@@ -1,14 +1,38 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Derives an instance's state from its daemon's status. No I/O.
+ * The daemon's status, and the instance's state that the agent derives from it. No I/O.
+ *
+ * The response to "monitor" is one line of KEY=VALUE words, then a line with a message, which may be
+ * empty. Unknown keys are ignored.
  */
 #pragma once
 
+#include <stdbool.h>
+#include <stdint.h>
+
 #include "ocf/role.h"
 
+struct buf;
 struct fault;
 struct rsync_config;
-struct status;
+
+struct status {
+	bool source;	/* false: a target */
+	bool quorate;	/* without quorum nothing is pulled and nothing is served */
+	bool serving;	/* the source's rsync server accepts connections */
+	bool sick;	/* the checks of rsync/state/guard.h have rejected the directory */
+	bool held;	/* deletions over the limit wait for the administrator */
+	bool failing;	/* the last pass, the watcher or a hook failed; see `text` */
+	bool conflicts; /* the conflict store is not empty; earlier releases omit this key */
+	uint64_t generation, sequence;
+	long long lag;	  /* seconds since this node was last in sync; 0: in sync */
+	uint64_t pending; /* changed paths that are not here yet */
+	int score;	  /* promotion score */
+	char text[160];
+};
+
+int status_print(const struct status *status, struct buf *text);
+int status_read(const char *text, struct status *ret_status); /* returns 0 or -EPROTO */
 
 /*
  * Returns the state. If the instance needs the administrator's attention, the fault contains the

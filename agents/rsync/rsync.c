@@ -24,10 +24,8 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 #include "rsync/config.h"
-#include "rsync/daemon/status.h"
 #include "rsync/health.h"
 #include "rsync/params.h"
-#include "rsync/process/protocol.h"
 #include "rsync/source/module.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/ledger.h"
@@ -286,22 +284,29 @@ static int rsync_need(struct call *call, const char *program, const char *packag
 			 program, package);
 }
 
-/* Checks a file that openssl or ssh will read. */
-static int rsync_check_plain(struct call *call, const char *name, const char *path)
+/* Checks the files that openssl or ssh will read. */
+static int rsync_check_files(struct call *call, const struct rsync_config *c)
 {
-	const int r = path ? secret_check_plain(path, &call->fault) : 0;
+	const struct {
+		const char *name, *path;
+	} files[] = {{"ssh_key_file", c->ssh_key_file},
+		     {"tls_key_file", c->tls_key_file},
+		     {"tls_certificate_file", c->tls_certificate_file},
+		     {"tls_ca_file", c->tls_ca_file}};
+	int r = 0;
 
-	if (r)
-		fault_prefix(&call->fault, "%s: ", name);
+	for (size_t i = 0; !r && i < ARRAY_SIZE(files); i++) {
+		const char *path = files[i].path;
+
+		if (path && access(path, R_OK) < 0)
+			r = fault_set(&call->fault, FAULT_ARGS, -errno, "%s: %s", path,
+				      strerror(errno));
+		else if (path)
+			r = secret_check_plain(path, &call->fault);
+		if (r)
+			fault_prefix(&call->fault, "%s: ", files[i].name);
+	}
 	return r;
-}
-
-static int rsync_check_file(struct call *call, const char *name, const char *path)
-{
-	if (path && access(path, R_OK) < 0)
-		return fault_set(&call->fault, FAULT_ARGS, -errno, "%s: %s: %s", name, path,
-				 strerror(errno));
-	return rsync_check_plain(call, name, path);
 }
 
 static int rsync_check_directory(struct call *call, const struct rsync_config *c)
@@ -340,13 +345,7 @@ static int rsync_check_host(struct call *call, const void *config)
 	if (!r)
 		r = other_resource_check_directory(call->record_path, c, &call->fault);
 	if (!r)
-		r = rsync_check_plain(call, "ssh_key_file", c->ssh_key_file);
-	if (!r)
-		r = rsync_check_plain(call, "tls_key_file", c->tls_key_file);
-	if (!r)
-		r = rsync_check_file(call, "tls_certificate_file", c->tls_certificate_file);
-	if (!r)
-		r = rsync_check_file(call, "tls_ca_file", c->tls_ca_file);
+		r = rsync_check_files(call, c);
 	if (!r)
 		r = filter_read(c, &filter, &call->fault);
 	return r;

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "rsync/daemon/status.h"
+#include "rsync/health.h"
 #include "rsync/state/ledger.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

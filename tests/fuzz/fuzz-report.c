@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rsync/process/report.h"
+#include "rsync/state/report.h"
 #include "rsync/state/changes.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

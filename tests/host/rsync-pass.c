@@ -182,7 +182,7 @@ static void say_result(const struct pass_result *result, void *data)
 		(unsigned long long)result->files, result->differed, result->rotten,
 		*result->reason ? result->reason : result->hold);
 	here->status = result->outcome != OUTCOME_DONE;
-	hooks_run(here->setting.hooks, here->setting.loop, here->config->directory, &here->log);
+	hooks_run(&here->setting);
 	(void)loop_timer_set(&here->poll, 0);
 }
 

@@ -13,9 +13,7 @@
 
 #include "base/fault.h"
 #include "rsync/config.h"
-#include "rsync/process/argv.h"
 #include "rsync/state/filter.h"
-#include "rsync/target/pull.h"
 #include "scratch.h"
 
 static void test_matches(void **state)
@@ -87,7 +85,6 @@ static void test_file(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_FILTER struct filter filter = FILTER_INIT;
-	AUTO_ARGV struct argv argv = ARGV_INIT;
 	struct rsync_config config = {.exclude = "*.log"};
 	struct fault fault = FAULT_INIT;
 
@@ -97,12 +94,15 @@ static void test_file(void **state)
 	assert_false(filter_hides(&filter, "a/keep.log", false));
 	assert_true(filter_hides(&filter, "a/other.log", false));
 	assert_true(filter_hides(&filter, "tmp/x", false));
-	pull_argv_filter(&filter, &argv);
-	assert_int_equal(argv.count, 4);
-	assert_string_equal(argv.items[0], "--filter=- /.quorate");
-	assert_string_equal(argv.items[1], "--filter=+ keep.log");
-	assert_string_equal(argv.items[2], "--filter=- /tmp/");
-	assert_string_equal(argv.items[3], "--filter=- *.log");
+	assert_int_equal(filter.count, 4);
+	assert_string_equal(filter.rules[0].pattern, "/.quorate");
+	assert_string_equal(filter.rules[1].pattern, "keep.log");
+	assert_string_equal(filter.rules[2].pattern, "/tmp");
+	assert_string_equal(filter.rules[3].pattern, "*.log");
+	for (size_t i = 0; i < filter.count; i++) {
+		assert_int_equal(filter.rules[i].include, i == 1);
+		assert_int_equal(filter.rules[i].directory, i == 2);
+	}
 	scratch_write(scratch, "rules", "keep.log\n");
 	filter_release(&filter);
 	assert_int_equal(filter_read(&config, &filter, &fault), -EINVAL);

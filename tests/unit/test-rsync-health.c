@@ -12,7 +12,6 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "rsync/config.h"
-#include "rsync/daemon/status.h"
 #include "rsync/health.h"
 
 static void test_status(void **state)

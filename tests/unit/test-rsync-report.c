@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "rsync/process/report.h"
+#include "rsync/state/report.h"
 
 struct heard {
 	char text[512];

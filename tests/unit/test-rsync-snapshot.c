@@ -14,7 +14,6 @@
 #include <cmocka.h>
 
 #include "base/fault.h"
-#include "rsync/process/argv.h"
 #include "rsync/target/snapshot.h"
 #include "scratch.h"
 
@@ -39,7 +38,7 @@ static void test_life(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_FREE char *www = strdup(scratch_path(scratch, "www"));
-	AUTO_ARGV struct argv argv = ARGV_INIT, few = ARGV_INIT;
+	AUTO_BUF struct buf surplus = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 
 	/* An existing directory becomes the first snapshot. */
@@ -55,16 +54,19 @@ static void test_life(void **state)
 	make_new(scratch, "2");
 	assert_int_equal(snapshot_flip(www, 12, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000012.000000002");
-	assert_int_equal(snapshot_prune_argv(www, 2, &few), 0);
-	assert_int_equal(few.count, 0);
-	assert_int_equal(snapshot_prune_argv(www, 1, &argv), 0);
-	assert_non_null(strstr(argv.items[argv.count - 1], "/000000000.000000000"));
-	assert_int_equal(argv.count, 5);
+	assert_int_equal(snapshot_find_surplus(www, 2, &surplus), 0);
+	assert_string_equal(surplus.data, "");
+	assert_int_equal(snapshot_find_surplus(www, 1, &surplus), 0);
+	assert_string_equal(strrchr(surplus.data, '/'), "/000000000.000000000");
 	assert_int_equal(snapshot_roll_back(www, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000012.000000001");
 	assert_int_equal(snapshot_roll_back(www, &fault), 0);
 	assert_int_equal(snapshot_roll_back(www, &fault), -ENOENT);
 	assert_string_equal(current(scratch, "www"), "000000000.000000000");
+	buf_clear(&surplus);
+	/* The current snapshot is never pruned, even if it is the oldest. */
+	assert_int_equal(snapshot_find_surplus(www, 0, &surplus), 0);
+	assert_string_equal(strrchr(surplus.data, '/'), "/000000012.000000001");
 	/* The next snapshot gets a number above all others. */
 	make_new(scratch, "3");
 	assert_int_equal(snapshot_flip(www, 13, &fault), 0);

@@ -16,7 +16,6 @@
 #include "base/fault.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
-#include "rsync/process/argv.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"

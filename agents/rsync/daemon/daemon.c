@@ -26,7 +26,7 @@
 #include "rsync/daemon/publish.h"
 #include "rsync/daemon/role_change.h"
 #include "rsync/daemon/setup.h"
-#include "rsync/daemon/status.h"
+#include "rsync/health.h"
 #include "rsync/source/source.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/own_directory.h"

@@ -131,14 +131,13 @@ static void follower_passed(const struct target_facts *facts, bool full, void *d
 static void follower_run_hooks(void *data)
 {
 	struct follower *f = data;
-	struct instance *i = f->instance;
 
 	if (follower_facts(f).busy && clock_seconds() < f->hooks_until) {
 		(void)loop_timer_set(&f->hooks, FOLLOWER_HOOKS_MS);
 		return;
 	}
 	f->hooks_until = 0;
-	hooks_run(i->hooks, i->loop, i->config->directory, &i->log);
+	hooks_run(&f->instance->setting);
 }
 
 void follower_open(struct follower *f)

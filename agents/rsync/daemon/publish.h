@@ -9,7 +9,7 @@
 
 #include "cluster/attribute.h"
 #include "daemon/loop.h"
-#include "rsync/daemon/status.h"
+#include "rsync/health.h"
 #include "rsync/state/lineage.h"
 
 struct cluster;

@@ -31,9 +31,8 @@
 #include "host/nosymfollow.h"
 #include "host/privileges.h"
 #include "rsync/config.h"
-#include "rsync/process/protocol.h"
-#include "rsync/process/report.h"
 #include "rsync/state/other_resource.h"
+#include "rsync/state/report.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
 
@@ -298,8 +297,6 @@ static void module_poll(void *data)
 {
 	struct module *m = data;
 
-	if (!m->child)
-		return;
 	module_follow_secrets(m);
 	module_end_abandoned(m);
 	(void)loop_timer_set(&m->poll, MODULE_POLL_MS);
@@ -389,6 +386,7 @@ static void module_done(int status, bool late, void *data)
 	struct fault fault = FAULT_INIT;
 
 	m->child = NULL;
+	loop_timer_clear(&m->poll);
 	file_remove(m->conf); /* it may name the process, whose ID can now be reused */
 	report_end(&m->report);
 	if (deadline_now() - m->started > MODULE_STEADY_MS * 1000000LL)
@@ -480,21 +478,18 @@ void module_end_left(struct loop *loop)
 		child_kill(&left);
 }
 
-static void module_free(struct module **module)
+static void module_free(struct module *m)
 {
-	struct module *m = *module;
-
 	loop_timer_clear(&m->timer);
 	loop_timer_clear(&m->poll);
 	report_release(&m->report);
 	changes_clear(&m->abandoned);
 	free(m);
-	*module = NULL;
 }
 
 void module_stop(struct module **module)
 {
-	struct module *m = *module;
+	struct module *m = TAKE(*module);
 
 	if (!m)
 		return;
@@ -503,7 +498,7 @@ void module_stop(struct module **module)
 	file_remove(m->tls_conf);
 	file_remove(m->secrets);
 	(void)!chdir("/");
-	module_free(module);
+	module_free(m);
 }
 
 /*
@@ -514,5 +509,5 @@ void module_leave(struct module **module, struct handover *handover)
 	if (!*module)
 		return;
 	child_leave(&(*module)->child, handover);
-	module_free(module);
+	module_free(TAKE(*module));
 }

@@ -3,7 +3,6 @@
 #include "rsync/target/hooks.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +13,9 @@
 #include "base/line.h"
 #include "base/log.h"
 #include "daemon/child.h"
+#include "rsync/config.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/setting.h"
 #include "rsync/state/trusted_path.h"
 #include "rsync/target/hook_list.h"
 
@@ -27,9 +28,7 @@ struct hooks {
 	size_t at; /* index of the running hook */
 	struct child *child;
 	struct buf output;
-	struct loop *loop;
-	char directory[PATH_MAX];
-	const struct log *log;
+	const struct setting *setting;
 	char error[FAULT_REASON_MAX + 16];
 };
 
@@ -98,7 +97,7 @@ static void hooks_log_output(struct hooks *hooks, int level, char cause[HOOK_CAU
 		line_clean(line);
 		if (!*line)
 			continue;
-		log_line(hooks->log, level, "hook: %s", line);
+		log_line(hooks->setting->log, level, "hook: %s", line);
 		(void)snprintf(cause, HOOK_CAUSE_MAX, "%s", line);
 	}
 	buf_clear(&hooks->output);
@@ -127,7 +126,7 @@ static void hooks_done(int status, bool late, void *data)
 			       command);
 	line_clean(hooks->error);
 	if (late || status)
-		log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
+		log_line(hooks->setting->log, LOG_WARNING, "%s", hooks->error);
 	hooks_next(hooks);
 }
 
@@ -143,14 +142,14 @@ static void hooks_start(struct hooks *hooks)
 					.data = hooks};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int top = -1;
-	int r = trusted_path_open(hooks->directory, &top, &fault);
+	int r = trusted_path_open(hooks->setting->config->directory, &top, &fault);
 
 	(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d", top);
 	if (!r)
-		r = child_start(hooks->loop, &plan, &hooks->child, &fault);
+		r = child_start(hooks->setting->loop, &plan, &hooks->child, &fault);
 	if (r) {
 		(void)snprintf(hooks->error, sizeof(hooks->error), "hook: %s", fault.reason);
-		log_line(hooks->log, LOG_WARNING, "%s", hooks->error);
+		log_line(hooks->setting->log, LOG_WARNING, "%s", hooks->error);
 	}
 }
 
@@ -167,13 +166,13 @@ static void hooks_next(struct hooks *hooks)
 	}
 }
 
-void hooks_run(struct hooks *hooks, struct loop *loop, const char *directory, const struct log *log)
+void hooks_run(const struct setting *setting)
 {
+	struct hooks *hooks = setting->hooks;
+
 	if (hooks->child)
 		return;
-	hooks->loop = loop;
-	(void)snprintf(hooks->directory, sizeof(hooks->directory), "%s", directory);
-	hooks->log = log;
+	hooks->setting = setting;
 	hooks->at = 0;
 	hooks_next(hooks);
 }

@@ -15,8 +15,7 @@
 
 struct fault;
 struct hooks;
-struct log;
-struct loop;
+struct setting;
 
 /*
  * Parses the `hooks` parameter; NULL or "" gives no hooks. Returns 0, -EINVAL with the fault set,
@@ -31,8 +30,7 @@ void hooks_note(struct hooks *hooks, const char *path);
 bool hooks_due(const struct hooks *hooks);
 
 /* Runs the hooks that are due. If hooks are already running, the due ones run after them. */
-void hooks_run(struct hooks *hooks, struct loop *loop, const char *directory,
-	       const struct log *log);
+void hooks_run(const struct setting *setting);
 
 const char *hooks_error(const struct hooks *hooks); /* of the last hook, or "" */
 

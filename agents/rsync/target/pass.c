@@ -15,7 +15,6 @@
 #include "daemon/child.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
-#include "rsync/process/argv.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
@@ -53,8 +52,8 @@ enum pass_step {
 	PASS_GUARD,
 	PASS_CUTOVER,
 	PASS_FLIP, /* makes the new snapshot the current one */
-	PASS_RESCUE,
-	PASS_PRUNE, /* removes old snapshots */
+	PASS_RESCUE, /* saves local files from an old snapshot, and removes it if it is being pruned */
+	PASS_PRUNE, /* chooses the next snapshot to remove */
 	PASS_END,
 };
 
@@ -84,8 +83,8 @@ struct pass {
 	struct adoption adoption;
 	struct transfer transfer;
 	struct snapshot_walk snapshot;
-	struct argv prune; /* the command that removes old snapshots */
-	size_t rescued;	   /* index in `prune` of the next old snapshot to search for local files */
+	long keep;	/* old snapshots; 0 to free space */
+	struct buf old; /* path of the snapshot that is being pruned, or "" */
 
 	struct pull *pull;
 	struct child *child;
@@ -393,31 +392,24 @@ static void pass_removed(int status, bool late, void *data)
 	pass_run(p);
 }
 
-/* Runs the command that removes snapshots, unless it is empty. */
-static void pass_remove(struct pass *p, const struct argv *argv)
+static void pass_remove_snapshot(struct pass *p, const char *name)
 {
 	static const struct child_ops ops = {.done = pass_removed};
+	const char *const argv[] = {"/bin/rm", "-rf", "--one-file-system", "--", name, NULL};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int store = -1;
 	const int r = snapshot_open_store(p->setting->config->directory, &store, &fault);
-	const struct child_plan plan = {.argv = (const char *const *)argv->items,
-					.places = (const int[]){store, store},
-					.ops = &ops,
-					.data = p};
+	const struct child_plan plan = {
+		.argv = argv, .places = (const int[]){store, store}, .ops = &ops, .data = p};
 
-	if (argv->error)
-		pass_note(p, OUTCOME_BROKEN, "out of memory");
-	else if (r || (argv->count && child_start(p->setting->loop, &plan, &p->child, &fault)))
+	if (r || child_start(p->setting->loop, &plan, &p->child, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
 }
 
 static enum pass_step pass_clear(struct pass *p)
 {
-	AUTO_ARGV struct argv argv = ARGV_INIT;
-
 	install_close(&p->install);
-	snapshot_remove_argv(SNAPSHOT_NEW, &argv);
-	pass_remove(p, &argv);
+	pass_remove_snapshot(p, SNAPSHOT_NEW);
 	return p->copied ? PASS_END : PASS_COPY;
 }
 
@@ -465,15 +457,6 @@ static bool pass_may_flip(const struct pass *p)
 	       (p->result.outcome == OUTCOME_SPACE && p->order.low_space);
 }
 
-static enum pass_step pass_list_old(struct pass *p, long keep)
-{
-	argv_release(&p->prune);
-	p->rescued = SNAPSHOT_PRUNE_FIRST;
-	if (snapshot_prune_argv(p->setting->config->directory, keep, &p->prune))
-		pass_note(p, OUTCOME_BROKEN, "cannot list the old snapshots");
-	return PASS_RESCUE;
-}
-
 static enum pass_step pass_flip(struct pass *p)
 {
 	const struct rsync_config *config = p->setting->config;
@@ -494,28 +477,29 @@ static enum pass_step pass_flip(struct pass *p)
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
 	else if (previous)
 		snapshot_rescue_start(&p->snapshot, &p->install, previous, false);
-	return pass_list_old(p, p->result.outcome == OUTCOME_SPACE ? 0 : config->keep);
+	p->keep = p->result.outcome == OUTCOME_SPACE ? 0 : config->keep;
+	return PASS_RESCUE;
 }
 
 static enum pass_step pass_rescue(struct pass *p)
 {
-	AUTO_BUF struct buf path = BUF_INIT;
-
 	if (snapshot_rescue_step(&p->snapshot))
 		return PASS_RESCUE;
-	if (p->rescued >= p->prune.count)
-		return PASS_PRUNE;
-	if (snapshot_path(p->setting->config->directory, p->prune.items[p->rescued++], &path))
-		return PASS_END;
-	snapshot_rescue_start(&p->snapshot, &p->install, path.data, true);
-	return PASS_RESCUE;
+	if (p->old.length && !p->install.error)
+		pass_remove_snapshot(p, strrchr(p->old.data, '/') + 1);
+	return PASS_PRUNE;
 }
 
 static enum pass_step pass_prune(struct pass *p)
 {
-	if (!p->install.error)
-		pass_remove(p, &p->prune);
-	return p->copied ? PASS_END : PASS_CLEAR;
+	buf_clear(&p->old);
+	if (!p->install.error &&
+	    snapshot_find_surplus(p->setting->config->directory, p->keep, &p->old))
+		pass_note(p, OUTCOME_BROKEN, "cannot list the old snapshots");
+	if (!p->old.length)
+		return p->copied ? PASS_END : PASS_CLEAR;
+	snapshot_rescue_start(&p->snapshot, &p->install, p->old.data, true);
+	return PASS_RESCUE;
 }
 
 /* Changes -------------------------------------------------------------------------------------- */
@@ -528,7 +512,7 @@ static enum pass_step pass_select(struct pass *p)
 		return PASS_CONFIRM;
 	if (p->setting->config->mode != CONFIG_SNAPSHOT || p->copied)
 		return PASS_SEED;
-	return p->order.low_space ? pass_list_old(p, 0) : PASS_CLEAR;
+	return p->order.low_space ? PASS_PRUNE : PASS_CLEAR;
 }
 
 static enum pass_step pass_seed(struct pass *p)
@@ -665,12 +649,14 @@ static void pass_run(void *data)
 	}
 }
 
-static void pass_free(struct pass **pass)
+void pass_kill(struct pass **pass)
 {
 	struct pass *p = TAKE(*pass);
 
 	if (!p)
 		return;
+	pull_kill(&p->pull);
+	child_kill(&p->child);
 	loop_timer_clear(&p->timer);
 	loop_timer_clear(&p->finish);
 	snapshot_walk_release(&p->snapshot);
@@ -681,7 +667,7 @@ static void pass_free(struct pass **pass)
 	changes_clear(&p->sample);
 	walk_release(&p->walk);
 	changes_clear(&p->replaced.paths);
-	argv_release(&p->prune);
+	buf_release(&p->old);
 	buf_release(&p->into);
 	free(p);
 }
@@ -758,7 +744,7 @@ static void pass_report_blocked(struct pass *p)
 
 static void pass_finish(void *data)
 {
-	CLEANUP(pass_free) struct pass *p = data;
+	CLEANUP(pass_kill) struct pass *p = data;
 	struct pass_result *result = &p->result;
 
 	if (p->ending)
@@ -802,7 +788,7 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
 	       struct pass **ret_pass, struct fault *fault)
 {
-	CLEANUP(pass_free) struct pass *p = calloc(1, sizeof(*p));
+	CLEANUP(pass_kill) struct pass *p = calloc(1, sizeof(*p));
 	int r;
 
 	if (!p)
@@ -813,6 +799,7 @@ int pass_start(const struct setting *setting, const struct pass_order *order,
 			   .data = data,
 			   .step = order->full ? PASS_SCAN : PASS_SELECT,
 			   .into = BUF_INIT,
+			   .old = BUF_INIT,
 			   .snapshot = SNAPSHOT_WALK_INIT};
 	transfer_init(&p->transfer, setting, &p->install, &p->order,
 		      order->full ? &p->differences : order->paths);
@@ -839,17 +826,6 @@ void pass_end(struct pass *pass)
 		pull_end(pass->pull);
 	if (pass->child)
 		child_end(pass->child);
-}
-
-void pass_kill(struct pass **pass)
-{
-	struct pass *p = *pass;
-
-	if (!p)
-		return;
-	pull_kill(&p->pull);
-	child_kill(&p->child);
-	pass_free(pass);
 }
 
 void pass_progress(const struct pass *pass, size_t *ret_named, size_t *ret_expected)

@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 #include "base/inet.h"
-#include "rsync/process/report.h"
+#include "rsync/state/report.h"
 
 struct fault;
 struct large_files;

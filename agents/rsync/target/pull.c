@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,8 +19,6 @@
 #include "daemon/loop.h"
 #include "host/privileges.h"
 #include "rsync/config.h"
-#include "rsync/process/argv.h"
-#include "rsync/process/protocol.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
@@ -54,6 +53,14 @@ enum pull_run {
 	PULL_PROBE,	 /* after an error: lists the paths that the source lacks */
 };
 
+struct argv {
+	char **items; /* owned; NULL-terminated unless empty */
+	size_t count;
+	int error; /* -ENOMEM if any allocation has failed */
+};
+
+#define ARGV_ADD(argv, ...) argv_add_all(argv, (const char *const[]){__VA_ARGS__, NULL})
+
 enum pull_progress {
 	PULL_UNLISTED,
 	PULL_LOOKS_EQUAL,
@@ -83,6 +90,56 @@ struct pull {
 };
 
 /* The command line ----------------------------------------------------------------------------- */
+
+/* Takes ownership of the word, which is NULL if memory has run out. */
+static void argv_take(struct argv *argv, char *word)
+{
+	char **items = word ? reallocarray(argv->items, argv->count + 2, sizeof(*items)) : NULL;
+
+	if (!items) {
+		free(word);
+		argv->error = -ENOMEM;
+		return;
+	}
+	argv->items = items;
+	items[argv->count++] = word;
+	items[argv->count] = NULL;
+}
+
+/* up to a NULL */
+static void argv_add_all(struct argv *argv, const char *const *words)
+{
+	while (*words)
+		argv_take(argv, strdup(*words++));
+}
+
+PRINTF_LIKE(2, 3) static void argv_addf(struct argv *argv, const char *format, ...)
+{
+	char *word = NULL;
+	va_list args;
+
+	va_start(args, format);
+	if (vasprintf(&word, format, args) < 0)
+		word = NULL;
+	va_end(args);
+	argv_take(argv, word);
+}
+
+static bool argv_same(const struct argv *a, const struct argv *b)
+{
+	for (size_t i = 0; i < a->count && i < b->count; i++)
+		if (strcmp(a->items[i], b->items[i]))
+			return false;
+	return a->count == b->count;
+}
+
+static void argv_release(struct argv *argv)
+{
+	for (size_t i = 0; i < argv->count; i++)
+		free(argv->items[i]);
+	free(argv->items);
+	*argv = (struct argv){.items = NULL};
+}
 
 /* An IPv6 address needs brackets in a URL and before a port. */
 static const char *pull_host(const struct pull *pull, char host[PULL_HOST_MAX])
@@ -196,16 +253,6 @@ static void pull_argv_attributes(const struct rsync_config *config, struct argv 
 	}
 }
 
-void pull_argv_filter(const struct filter *filter, struct argv *argv)
-{
-	for (size_t i = 0; i < filter->count; i++) {
-		const struct filter_rule *rule = &filter->rules[i];
-
-		argv_addf(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
-			  rule->directory ? "/" : "");
-	}
-}
-
 static bool pull_is_sized(const struct pull *pull)
 {
 	return pull->order.kind == PULL_MEASURE || pull->run == PULL_SIZING;
@@ -265,10 +312,13 @@ static int pull_argv(struct pull *pull, uint64_t bytes)
 	if (setting->config->bwlimit)
 		argv_addf(argv, "--bwlimit=%ld", setting->config->bwlimit);
 	/* The source's watcher has filtered the paths of a list; rsync does not filter them. */
-	if (pull->order.kind == PULL_SCAN) {
-		pull_argv_filter(setting->filter, argv);
-	} else {
+	if (pull->order.kind != PULL_SCAN)
 		ARGV_ADD(argv, "--files-from=-", "--from0");
+	for (size_t i = 0; pull->order.kind == PULL_SCAN && i < setting->filter->count; i++) {
+		const struct filter_rule *rule = &setting->filter->rules[i];
+
+		argv_addf(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
+			  rule->directory ? "/" : "");
 	}
 	pull_argv_source(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
@@ -570,8 +620,6 @@ static int pull_new(const struct setting *setting, const struct pull_order *orde
 						     setting->config->mode == CONFIG_SNAPSHOT ?
 					     PULL_SIZING :
 					     PULL_BY_TIME,
-			      .argv = ARGV_INIT,
-			      .environment = ARGV_INIT,
 			      .place = -1,
 			      .input = BUF_INIT,
 			      .progress = calloc(order->paths ? order->paths->count + 1 : 1, 1)};

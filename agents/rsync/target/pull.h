@@ -12,11 +12,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "rsync/process/report.h"
+#include "rsync/state/report.h"
 
-struct argv;
 struct fault;
-struct filter;
 struct pass_order;
 struct pull;
 struct setting;
@@ -83,6 +81,3 @@ void pull_prewarm(const struct setting *setting, const struct pull_order *order)
 void pull_end(struct pull *pull);
 void pull_kill(struct pull **pull); /* kills rsync immediately; done() is not called */
 void pull_pause(const struct pull *pull, bool pause); /* suspends or resumes rsync */
-
-/* Appends a --filter option for each rule. */
-void pull_argv_filter(const struct filter *filter, struct argv *argv);

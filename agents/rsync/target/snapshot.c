@@ -17,7 +17,6 @@
 #include "base/num.h"
 #include "base/owned_dir.h"
 #include "rsync/config.h"
-#include "rsync/process/argv.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/own_directory.h"
 #include "rsync/state/receipts.h"
@@ -137,13 +136,6 @@ int snapshot_path(const char *directory, const char *name, struct buf *path)
 	return buf_error(path);
 }
 
-void snapshot_remove_argv(const char *name, struct argv *argv)
-{
-	if (!argv->count)
-		ARGV_ADD(argv, "/bin/rm", "-rf", "--one-file-system", "--");
-	argv_addf(argv, "./%s", name);
-}
-
 /* Returns the next unused number, so that names sort by age. */
 static long long snapshot_next_number(const struct snapshots *s)
 {
@@ -178,21 +170,15 @@ int snapshot_flip(const char *directory, uint64_t generation, struct fault *faul
 	return snapshot_switched(directory, r, fault);
 }
 
-int snapshot_prune_argv(const char *directory, long keep, struct argv *argv)
+int snapshot_find_surplus(const char *directory, long keep, struct buf *path)
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	const int r = snapshot_open(directory, &s, NULL);
-	long surplus = s.count - 1 - keep; /* `keep` does not count the current snapshot */
 
 	if (r || s.current < 0)
 		return r ? r : -ENOENT;
-	for (int i = 0; i < s.count && surplus > 0; i++) {
-		if (i == s.current)
-			continue;
-		snapshot_remove_argv(s.entries[i]->d_name, argv);
-		surplus--;
-	}
-	return argv->error;
+	return s.count - 1 > keep ? snapshot_path(directory, s.entries[!s.current]->d_name, path) :
+				    0;
 }
 
 int snapshot_roll_back(const char *directory, struct fault *fault)

@@ -18,7 +18,6 @@
 #include "base/buf.h"
 #include "rsync/state/walk.h"
 
-struct argv;
 struct fault;
 struct install;
 
@@ -30,19 +29,14 @@ int snapshot_prepare(const char *directory, struct fault *fault);
 /* Appends the path DIRECTORY.snapshots/NAME. Returns 0 or -ENOMEM. */
 int snapshot_path(const char *directory, const char *name, struct buf *path);
 
-/* Opens DIRECTORY.snapshots, in which the commands of this file run. Returns like trusted_path_make(). */
+/* Opens DIRECTORY.snapshots. Returns like trusted_path_make(). */
 int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault);
-void snapshot_remove_argv(const char *name, struct argv *argv); /* builds or extends rm -rf */
 
 /* Gives the new snapshot its name and switches to it. Returns 0, or -errno with the fault set. */
 int snapshot_flip(const char *directory, uint64_t generation, struct fault *fault);
 
-/*
- * Builds the rm -rf command for the oldest snapshots, so that `keep` old ones remain. The argv is
- * empty if there are none.
- */
-#define SNAPSHOT_PRUNE_FIRST 4 /* index of the first snapshot in that command */
-int snapshot_prune_argv(const char *directory, long keep, struct argv *argv);
+/* Appends the path of the oldest snapshot if there are more than `keep` old ones. 0 or -errno. */
+int snapshot_find_surplus(const char *directory, long keep, struct buf *path);
 
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);

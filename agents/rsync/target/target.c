@@ -192,9 +192,8 @@ static void target_report(struct target *t)
 	target_update_sync(t, &facts);
 }
 
-void target_describe(const struct target *target, struct target_facts *ret_facts)
+void target_describe(const struct target *t, struct target_facts *ret_facts)
 {
-	const struct target *t = target;
 	const bool rejected = t->state == TARGET_REJECTED;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
 	const bool failing = t->failures > (t->last.outcome == OUTCOME_PARTIAL) ||
@@ -573,10 +572,9 @@ void target_stop(struct target **target)
 	free(t);
 }
 
-void target_follow(struct target *target, const struct target_source *source,
+void target_follow(struct target *t, const struct target_source *source,
 		   const struct target_basis *basis)
 {
-	struct target *t = target;
 	const bool same = source && t->source.generation == source->generation &&
 			  inet_same(&t->source.address, &source->address) &&
 			  t->source.port == source->port;
@@ -605,10 +603,8 @@ void target_follow(struct target *target, const struct target_source *source,
 	target_notify_sequence(t, source->sequence);
 }
 
-void target_notify(struct target *target, const struct message *changes)
+void target_notify(struct target *t, const struct message *changes)
 {
-	struct target *t = target;
-
 	if (t->state == TARGET_NO_SOURCE || changes->generation != t->source.generation ||
 	    changes->sequence <= t->latest)
 		return;

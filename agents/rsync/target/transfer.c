@@ -225,15 +225,6 @@ static void transfer_explore_below(struct transfer *t)
 	}
 }
 
-static void transfer_match(struct transfer *t, size_t index)
-{
-	const struct change *c = &t->wanted.items[index];
-	AUTO_ENTRY struct entry live = ENTRY_INIT;
-
-	if (c->kind == CHANGE_FILE && entry_open(t->install->top, c->path, &live) == -ENOENT)
-		t->items[index].origin = renames_take(&t->renames, c->path, true);
-}
-
 bool transfer_select_step(struct transfer *t)
 {
 	const size_t count = t->changes->count;
@@ -254,7 +245,12 @@ bool transfer_select_step(struct transfer *t)
 		if (!t->items)
 			changes_fill(&t->wanted);
 	} else if (t->renames.count && t->matched < t->wanted.count) {
-		transfer_match(t, t->matched++);
+		const struct change *c = &t->wanted.items[t->matched++];
+		AUTO_ENTRY struct entry live = ENTRY_INIT;
+
+		if (c->kind == CHANGE_FILE &&
+		    entry_open(t->install->top, c->path, &live) == -ENOENT)
+			t->items[t->matched - 1].origin = renames_take(&t->renames, c->path, true);
 	} else {
 		return false;
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "rsync/process/report.h"
+#include "rsync/state/report.h"
 
 #include <ctype.h>
 #include <stdio.h>
