@@ -71,7 +71,7 @@ int status_read(const char *text, struct status *ret_status)
 	return 0;
 }
 
-static enum role_state health_judge_source(const struct status *s, struct fault *fault)
+static enum role_state health_evaluate_source(const struct status *s, struct fault *fault)
 {
 	if (s->sick) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
@@ -90,13 +90,13 @@ static enum role_state health_judge_source(const struct status *s, struct fault 
 	return ROLE_DEGRADED;
 }
 
-enum role_state health_judge(const struct rsync_config *config, const struct status *s,
-			     struct fault *fault)
+enum role_state health_evaluate(const struct rsync_config *config, const struct status *s,
+				struct fault *fault)
 {
 	const long long lag = s->lag * 1000;
 
 	if (s->source)
-		return health_judge_source(s, fault);
+		return health_evaluate_source(s, fault);
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
 				*s->text ? ": " : "", s->text);

@@ -38,5 +38,5 @@ int status_read(const char *text, struct status *ret_status); /* returns 0 or -E
  * Returns the state. If the instance needs the administrator's attention, the fault contains the
  * reason.
  */
-enum role_state health_judge(const struct rsync_config *config, const struct status *status,
-			     struct fault *fault);
+enum role_state health_evaluate(const struct rsync_config *config, const struct status *status,
+				struct fault *fault);

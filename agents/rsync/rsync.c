@@ -75,14 +75,14 @@ static bool rsync_is_changing(const struct call *call)
  * Determines the instance's state from its daemon. If no daemon is running, the instance has failed
  * if it was started (its run record contains a role), and is stopped otherwise.
  */
-static enum role_state rsync_judge(struct call *call, const struct rsync_config *config,
-				   const struct keeper *keeper)
+static enum role_state rsync_evaluate(struct call *call, const struct rsync_config *config,
+				      const struct keeper *keeper)
 {
 	const bool runs = keeper_holder(keeper);
 	struct status status;
 
 	if (runs && !rsync_status(call, keeper, &status))
-		return health_judge(config, &status, &call->fault);
+		return health_evaluate(config, &status, &call->fault);
 	/* the daemon is still running, but gave no valid status */
 	if (runs && keeper_holder(keeper))
 		return ROLE_BROKEN;
@@ -112,11 +112,11 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 
 	if (r)
 		return r;
-	*ret_state = rsync_judge(call, config, &keeper);
+	*ret_state = rsync_evaluate(call, config, &keeper);
 	if (rsync_is_surprised(call, *ret_state) &&
 	    pause_await(call->record_path, &call->deadline) > 0) {
 		call->fault = FAULT_INIT;
-		*ret_state = rsync_judge(call, config, &keeper);
+		*ret_state = rsync_evaluate(call, config, &keeper);
 	}
 	if (*ret_state != ROLE_ACTIVE && *ret_state != ROLE_STANDBY && rsync_is_changing(call)) {
 		*ret_state = ROLE_ABSENT;

@@ -39,8 +39,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < size; i++)
 		report_feed(&pieces, errors, (const char *)data + i, 1);
 	report_end(&pieces);
-	demand(a == b && whole.brought == pieces.brought && whole.deleted == pieces.deleted);
-	demand(a <= whole.brought + whole.deleted);
+	demand(a == b && whole.transferred == pieces.transferred &&
+	       whole.deleted == pieces.deleted);
+	demand(a <= whole.transferred + whole.deleted);
 	demand(whole.files == pieces.files && whole.full_disk == pieces.full_disk);
 	demand(!strcmp(whole.error, pieces.error));
 	report_release(&whole);

@@ -15,7 +15,7 @@
  *
  * NAME=VALUE are the agent's parameters; directory is the local directory. In addition, address
  * replaces 127.0.0.1 as the source's address; generation, known, files, since and gone set the
- * fields of struct pass_order; and peer sets that of struct setting. A source prints "ready" when
+ * fields of struct pass_options; and peer sets that of struct setting. A source prints "ready" when
  * the module is served. A pass prints its result in one line and runs its hooks.
  */
 
@@ -54,7 +54,7 @@ struct here {
 	long long generation, known, files, since, gone, refilled;
 	struct history history;
 	struct loop_timer poll; /* waits for the hooks to finish */
-	struct pass_order order;
+	struct pass_options order;
 	struct pull *idle;
 	struct source *source;
 	bool begun; /* the prewarmed rsync's pass has started */
@@ -178,9 +178,9 @@ static void say_result(const struct pass_result *result, void *data)
 	(void)printf(
 		"outcome=%d held=%d brought=%zu deleted=%zu withheld=%zu files=%llu differed=%d "
 		"rotten=%zu: %s\n",
-		result->outcome, result->held, result->brought, result->deleted, result->withheld,
-		(unsigned long long)result->files, result->differed, result->rotten,
-		*result->reason ? result->reason : result->hold);
+		result->outcome, result->held, result->transferred, result->deleted,
+		result->withheld, (unsigned long long)result->files, result->differed,
+		result->content_differs, *result->reason ? result->reason : result->hold);
 	here->status = result->outcome != OUTCOME_DONE;
 	hooks_run(&here->setting);
 	(void)loop_timer_set(&here->poll, 0);
@@ -222,9 +222,9 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 	const bool prewarmed = !strcmp(kind, "prewarmed");
 	int r;
 
-	here->order = (struct pass_order){
+	here->order = (struct pass_options){
 		.full = !prewarmed && strcmp(kind, "batch") != 0,
-		.let_through = !strcmp(kind, "allowed"),
+		.force = !strcmp(kind, "allowed"),
 		.conflicts = !strcmp(kind, "conflicts"),
 		.generation = (uint64_t)here->generation,
 		.known = (uint64_t)here->known,

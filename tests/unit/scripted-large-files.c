@@ -31,7 +31,7 @@ void large_files_end_pass(struct large_files *large_files, bool compared)
 
 size_t large_files_owed(const struct large_files *large_files)
 {
-	return scripted_large_files.facts.owed;
+	return scripted_large_files.facts.pending;
 }
 
 void large_files_describe(const struct large_files *large_files,

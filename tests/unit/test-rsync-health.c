@@ -77,7 +77,7 @@ static void test_judged(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct fault fault = FAULT_INIT;
 
-		assert_int_equal(health_judge(&config, &rows[i].status, &fault), rows[i].wanted);
+		assert_int_equal(health_evaluate(&config, &rows[i].status, &fault), rows[i].wanted);
 		assert_int_equal(fault.kind != FAULT_NONE, rows[i].explained);
 		assert_int_equal(*fault.reason != '\0', rows[i].explained);
 	}

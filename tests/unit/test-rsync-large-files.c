@@ -37,7 +37,7 @@ struct pull {
 };
 
 struct pass {
-	struct pass_order order;
+	struct pass_options order;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
 	bool runs, paused;
@@ -65,7 +65,7 @@ int pull_start(const struct setting *setting, const struct pull_order *order,
 	return 0;
 }
 
-int pass_start(const struct setting *setting, const struct pass_order *order,
+int pass_start(const struct setting *setting, const struct pass_options *order,
 	       void (*done)(const struct pass_result *, void *), void *data, struct pass **ret_pass,
 	       struct fault *fault)
 {
@@ -175,8 +175,8 @@ static void begin_pass(const struct world *w, uint64_t sequence, const char *gon
 	AUTO_CHANGES struct changes paths = CHANGES_INIT(1);
 
 	changes_add(&paths, CHANGE_GONE, gone);
-	large_files_begin_pass(w->large_files, &(struct pass_order){.full = true, .paths = &paths},
-			       sequence);
+	large_files_begin_pass(w->large_files,
+			       &(struct pass_options){.full = true, .paths = &paths}, sequence);
 }
 
 struct measured {
@@ -243,11 +243,11 @@ static void test_order(void **state)
 	assert_non_null(running("photo"));
 	assert_non_null(running("image"));
 	assert_null(running("film"));
-	assert_int_equal(facts(w).owed, 3);
+	assert_int_equal(facts(w).pending, 3);
 	end(running("photo"), OUTCOME_DONE);
 	end(running("film"), OUTCOME_DONE);
 	end(running("image"), OUTCOME_DONE);
-	assert_int_equal(facts(w).owed, 0);
+	assert_int_equal(facts(w).pending, 0);
 }
 
 static void test_room(void **state)
@@ -297,7 +297,7 @@ static void test_sequence(void **state)
 	large_files_add(w->large_files, "film", LARGE_FILES_CHANGED, NULL);
 	assert_int_equal(facts(w).sequence, 5);
 	end(running("film"), OUTCOME_DONE);
-	assert_int_equal(facts(w).owed, 1);
+	assert_int_equal(facts(w).pending, 1);
 	assert_int_equal(facts(w).sequence, 9);
 }
 
@@ -314,7 +314,7 @@ static void test_gone(void **state)
 	assert_non_null(running("d/film"));
 	begin_pass(w, 0, "d");
 	assert_null(running("d/film"));
-	assert_int_equal(facts(w).owed, 0);
+	assert_int_equal(facts(w).pending, 0);
 	large_files_add(w->large_files, "d/film", LARGE_FILES_DIFFERS, NULL);
 	measure(&film, 1);
 	begin_pass(w, 0, "");
@@ -335,12 +335,12 @@ static void test_too_many(void **state)
 		(void)snprintf(name, sizeof(name), "%d", i);
 		large_files_add(w->large_files, name, LARGE_FILES_DIFFERS, NULL);
 	}
-	assert_int_equal(facts(w).owed, LARGE_FILES_MAX + 1);
+	assert_int_equal(facts(w).pending, LARGE_FILES_MAX + 1);
 	measure(NULL, 0);
 	for (int i = 0; i < LARGE_FILES_MAX; i++)
 		end(&passes[0], OUTCOME_DONE);
 	assert_int_equal(again, 1);
-	assert_int_equal(facts(w).owed, 0);
+	assert_int_equal(facts(w).pending, 0);
 }
 
 static void test_limit(void **state)

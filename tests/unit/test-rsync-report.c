@@ -65,7 +65,7 @@ static void test_itemized(void **state)
 		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|/|+d/f|/g|+ln|"
 						"+back\\#101slash|");
 		assert_int_equal(report.deleted, 3);
-		assert_int_equal(report.brought, 5);
+		assert_int_equal(report.transferred, 5);
 		assert_int_equal(report.files, 1234);
 		assert_int_equal(report.created, 3);
 		assert_string_equal(report.error, "");
@@ -141,7 +141,7 @@ static void test_errors(void **state)
 	report_release(&report);
 	/* A name that looks like an item is one only on stdout. */
 	hear(">f+++++++++ x\n", true, &report, &heard, 3);
-	assert_int_equal(report.brought, 0);
+	assert_int_equal(report.transferred, 0);
 	report_release(&report);
 }
 
@@ -155,7 +155,7 @@ static void test_foreign(void **state)
 	hear(">f+++++++++ ../x\n>f+++++++++ /etc/passwd\n*deleting   \n>f++ x\n>f+++++++++\n",
 	     false, &report, &heard, 4);
 	assert_string_equal(heard.text, "");
-	assert_int_equal(report.brought, 2);
+	assert_int_equal(report.transferred, 2);
 	report_release(&report);
 	memset(line, 'x', sizeof(line));
 	line[sizeof(line) - 1] = '\0';

@@ -30,7 +30,7 @@
 #define INTERVAL 60000
 
 struct pass {
-	struct pass_order order;
+	struct pass_options order;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
 	bool runs;
@@ -47,7 +47,7 @@ static struct pass the_pass;
 static bool guard_refuses;
 static struct loop_timer *retry, *verify; /* due: in milliseconds */
 
-int pass_start(const struct setting *setting, const struct pass_order *order,
+int pass_start(const struct setting *setting, const struct pass_options *order,
 	       void (*done)(const struct pass_result *, void *), void *data, struct pass **ret_pass,
 	       struct fault *fault)
 {
@@ -70,7 +70,7 @@ void pass_kill(struct pass **pass)
 	*pass = NULL;
 }
 
-void pass_prewarm(const struct setting *setting, const struct pass_order *order)
+void pass_prewarm(const struct setting *setting, const struct pass_options *order)
 {
 }
 
@@ -387,8 +387,8 @@ static void test_owes(void **state)
 
 	announce(w, "image");
 	ends_with(OUTCOME_DONE);
-	scripted_large_files.facts =
-		(struct large_files_facts){.owed = 1, .sequence = 0, .text = "transferring image"};
+	scripted_large_files.facts = (struct large_files_facts){
+		.pending = 1, .sequence = 0, .text = "transferring image"};
 	announce(w, "small");
 	assert_brings("small", NULL);
 	ends_with(OUTCOME_DONE);
@@ -397,7 +397,7 @@ static void test_owes(void **state)
 	assert_int_equal(facts(w).pending, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_GONE, "image");
-	scripted_large_files.facts.owed = 0;
+	scripted_large_files.facts.pending = 0;
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_step && facts(w).whole);
 	assert_int_equal(facts(w).sequence, 3);
@@ -408,13 +408,13 @@ static void test_whole_later(void **state)
 {
 	whole_copies = 0;
 	fire(verify);
-	scripted_large_files.facts.owed = 2;
+	scripted_large_files.facts.pending = 2;
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(whole_copies, 0);
-	scripted_large_files.facts.owed = 1;
+	scripted_large_files.facts.pending = 1;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 0);
-	scripted_large_files.facts.owed = 0;
+	scripted_large_files.facts.pending = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 1);
 	scripted_large_files.changed(false, scripted_large_files.data);
@@ -438,22 +438,22 @@ static void test_sync(void **state)
 	int result = 1;
 
 	assert_int_equal(target_sync(w->target, true, answered, &result, &fault), 0);
-	assert_true(the_pass.order.full && the_pass.order.let_through);
-	scripted_large_files.facts.owed = 1;
+	assert_true(the_pass.order.full && the_pass.order.force);
+	scripted_large_files.facts.pending = 1;
 	ends_with(OUTCOME_DONE);
 	announce(w, "small");
-	assert_false(the_pass.order.full || the_pass.order.let_through);
+	assert_false(the_pass.order.full || the_pass.order.force);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
-	scripted_large_files.facts.owed = 0;
+	scripted_large_files.facts.pending = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
-	assert_true(the_pass.order.full && !the_pass.order.let_through);
+	assert_true(the_pass.order.full && !the_pass.order.force);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
 	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
 	scripted_large_files.facts =
-		(struct large_files_facts){.owed = 1, .failing = true, .text = "no space"};
+		(struct large_files_facts){.pending = 1, .failing = true, .text = "no space"};
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, -EIO);
 }

@@ -73,7 +73,7 @@ struct source {
 	bool refilling;
 	bool compared;	  /* the targets were told to compare everything */
 	size_t deletions; /* number of unannounced deletions at the last check */
-	int blind;	  /* the last reported value of tree_facts.blind */
+	int watch_error;  /* the last reported value of tree_facts.watch_error */
 };
 
 static int source_adopt(struct source *s, struct fault *fault);
@@ -352,16 +352,16 @@ static void source_check_watcher(struct source *s)
 	struct tree_facts facts;
 
 	tree_describe(s->tree, &facts);
-	if (facts.blind && facts.blind != s->blind) {
+	if (facts.watch_error && facts.watch_error != s->watch_error) {
 		(void)fault_set(
-			&fault, FAULT_GENERIC, -facts.blind,
-			facts.blind == ENOSPC ?
+			&fault, FAULT_GENERIC, -facts.watch_error,
+			facts.watch_error == ENOSPC ?
 				"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
 				"cannot watch all of %s",
 			directory);
 		s->ops->failing(&fault, s->data);
 	}
-	s->blind = facts.blind;
+	s->watch_error = facts.watch_error;
 	if (facts.replaced && !s->emptied && !guard_is_empty(directory, s->setting->filter)) {
 		tree_rest(s->tree);
 		source_begin_refilling(s);

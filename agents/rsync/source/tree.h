@@ -25,7 +25,7 @@ struct tree_facts {
 	size_t overflows; /* overflows of the kernel's event queue; each restarts the scan */
 	bool scanning;	  /* not everything is watched yet */
 	bool replaced;	  /* all top-level entries were deleted since tree_rest() */
-	int blind;	  /* errno of a failed watch, which leaves a part unwatched; or 0 */
+	int watch_error;  /* errno of a failed watch, which leaves a part unwatched; or 0 */
 };
 
 /*

@@ -143,7 +143,7 @@ static struct watched *inotify_insert(struct tree *tree, int parent, const char 
 
 /*
  * Watches a directory and queues it for listing. If it has already vanished, an event follows. Any other
- * failure leaves it unwatched and sets facts.blind.
+ * failure leaves it unwatched and sets facts.watch_error.
  */
 static void inotify_watch(struct tree *tree, int parent, const char *path, bool reported)
 {
@@ -162,7 +162,7 @@ static void inotify_watch(struct tree *tree, int parent, const char *path, bool 
 	if (wd < 0) {
 		r = r ? r : -errno;
 		if (r != -ENOENT && r != -ENOTDIR && r != -ELOOP)
-			tree->facts.blind = -r;
+			tree->facts.watch_error = -r;
 		return;
 	}
 	w = inotify_find(n, wd);
@@ -177,7 +177,7 @@ static void inotify_watch(struct tree *tree, int parent, const char *path, bool 
 		w = NULL;
 	}
 	if (!w && !(w = inotify_insert(tree, parent, name, wd))) {
-		tree->facts.blind = ENOMEM;
+		tree->facts.watch_error = ENOMEM;
 		return;
 	}
 	w->reported = reported || (w->queued && w->reported);
@@ -200,9 +200,11 @@ static void inotify_free(struct tree *tree)
 /* Starts the scan by watching the top directory. Subdirectories follow step by step. */
 static int inotify_begin(struct tree *tree)
 {
-	tree->facts.blind = 0;
+	tree->facts.watch_error = 0;
 	inotify_watch(tree, 0, "", false);
-	return tree->facts.blind ? -tree->facts.blind : tree->facts.watches ? 0 : -ENOENT;
+	return tree->facts.watch_error ? -tree->facts.watch_error :
+	       tree->facts.watches     ? 0 :
+					 -ENOENT;
 }
 
 static int inotify_open(struct tree *tree, struct fault *fault)
@@ -359,7 +361,7 @@ static int inotify_work(struct tree *tree, struct changes *changes)
 		r = buf_error(&path) ? -ENOMEM :
 				       tree_list(tree, path.data, inotify_found, &listing);
 		if (r == -ENOMEM)
-			tree->facts.blind = ENOMEM;
+			tree->facts.watch_error = ENOMEM;
 		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
 			inotify_drop(tree, w, true);
 	}

@@ -99,7 +99,7 @@ static void report_item(struct report *report, char *line)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
 	report->deleted += item.kind == CHANGE_GONE;
-	report->brought += item.kind != CHANGE_GONE;
+	report->transferred += item.kind != CHANGE_GONE;
 	item.path = name;
 	if (report->seen && !strcmp(name, "."))
 		report->seen(&(struct report_item){.kind = CHANGE_DIRECTORY, .path = ""},

@@ -39,7 +39,7 @@ struct report {
 	void *data;
 	bool sized;	    /* the format is REPORT_FORMAT_SIZED; set it after report_init() */
 	struct buf line[2]; /* the incomplete lines of stdout and stderr */
-	size_t brought;	    /* number of paths that rsync has listed, excluding deletions */
+	size_t transferred; /* number of paths that rsync has listed, excluding deletions */
 	size_t deleted;
 	uint64_t files;	  /* "Number of files" from --stats, or 0 */
 	uint64_t created; /* "Number of created files" from --stats */

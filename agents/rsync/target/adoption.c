@@ -28,7 +28,7 @@ static int64_t adoption_verified(const struct setting *setting, const struct ent
 	return served > passed ? served : passed;
 }
 
-bool adoption_start(struct adoption *a, const struct install *in, const struct pass_order *order,
+bool adoption_start(struct adoption *a, const struct install *in, const struct pass_options *order,
 		    struct changes *differences, int64_t compared)
 {
 	AUTO_ENTRY struct entry token = ENTRY_INIT;

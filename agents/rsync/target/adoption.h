@@ -21,12 +21,12 @@
 
 struct changes;
 struct install;
-struct pass_order;
+struct pass_options;
 struct receipts_basis;
 
 struct adoption {
 	const struct install *install;
-	const struct pass_order *order;
+	const struct pass_options *order;
 	const struct receipts_basis *basis;
 	struct changes *differences;
 	/* entry_now() before the comparison; 0 if the comparison was incomplete */
@@ -38,7 +38,8 @@ struct adoption {
 
 /* Returns false if there is nothing to do. The arguments are borrowed; release `walk` at the end. */
 bool adoption_start(struct adoption *adoption, const struct install *install,
-		    const struct pass_order *order, struct changes *differences, int64_t compared);
+		    const struct pass_options *order, struct changes *differences,
+		    int64_t compared);
 bool adoption_step(struct adoption *adoption); /* handles one entry; false when finished */
 
 /*

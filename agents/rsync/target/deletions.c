@@ -229,7 +229,7 @@ static bool deletions_exceed(const struct deletions *d, size_t losses, size_t pa
 	       guard_check_deletions(&limits, losses + d->pruned + earlier, paths + earlier, fault);
 }
 
-bool deletions_judge_batch(struct deletions *d)
+bool deletions_evaluate_batch(struct deletions *d)
 {
 	d->losses = deletions_count(d, DELETION_LOSS);
 	d->pruned = deletions_count(d, DELETION_PRUNED);
@@ -307,14 +307,14 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 	(void)snprintf(d->reason, sizeof(d->reason), "%s", reason);
 }
 
-void deletions_judge_full(struct deletions *d, size_t here, size_t there)
+void deletions_evaluate_full(struct deletions *d, size_t here, size_t there)
 {
 	const size_t held = deletions_count(d, DELETION_HELD);
 	struct fault fault = FAULT_INIT;
 
 	d->losses = deletions_count(d, DELETION_LOSS);
 	d->pruned = deletions_count(d, DELETION_PRUNED);
-	if (!d->order->let_through && !there && d->entries.count) {
+	if (!d->order->force && !there && d->entries.count) {
 		/*
 		 * Called for its side effect: it records the number of
 		 * paths before the source was emptied.
@@ -327,7 +327,7 @@ void deletions_judge_full(struct deletions *d, size_t here, size_t there)
 			"the directory is empty on the source; run quorate-rsync allow to delete everything here too");
 		return;
 	}
-	if (!d->order->let_through && deletions_exceed(d, d->losses + held, here, &fault)) {
+	if (!d->order->force && deletions_exceed(d, d->losses + held, here, &fault)) {
 		d->replaced = deletions_is_deployment(d, here, there);
 		if (!d->replaced) {
 			deletions_hold(d, here > held ? here - held : 1, fault.reason);

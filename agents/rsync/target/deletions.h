@@ -21,7 +21,7 @@
 #include "rsync/state/walk.h"
 
 struct install;
-struct pass_order;
+struct pass_options;
 
 enum deletion_class {
 	DELETION_FREE,
@@ -33,7 +33,7 @@ enum deletion_class {
 /* The caller sets the first five fields, which are borrowed, and initializes `classes` and `walk`. */
 struct deletions {
 	struct install *install;
-	const struct pass_order *order;
+	const struct pass_options *order;
 	/*
 	 * The topmost paths to delete. CHANGE_FILE marks a directory that a file replaces, of which
 	 * only the contents are listed.
@@ -73,13 +73,13 @@ bool deletions_expand_step(struct deletions *deletions);
  * Checks the deletions of a batch against the limits. Returns true if they are approved, or false
  * if the decision requires a full comparison.
  */
-bool deletions_judge_batch(struct deletions *deletions);
+bool deletions_evaluate_batch(struct deletions *deletions);
 
 /*
  * Approves or holds the deletions of a full pass. `here` is the number of local paths before the
  * pass, and `there` the number on the source.
  */
-void deletions_judge_full(struct deletions *deletions, size_t here, size_t there);
+void deletions_evaluate_full(struct deletions *deletions, size_t here, size_t there);
 
 /* Returns whether the path or anything below it is withheld. */
 bool deletions_holds(const struct deletions *deletions, const char *path);

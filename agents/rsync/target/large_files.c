@@ -56,8 +56,8 @@ struct large_files {
 	const struct setting *setting;
 	void (*changed)(bool overflowed, void *data);
 	void *data;
-	struct pass_order order; /* of the latest pass */
-	uint64_t sequence;	 /* the last fully applied change message when it started */
+	struct pass_options order; /* of the latest pass */
+	uint64_t sequence;	   /* the last fully applied change message when it started */
 	bool paused, overflowed;
 	struct large_file *items[LARGE_FILES_MAX];
 	size_t count;
@@ -230,10 +230,10 @@ static int large_files_find_room(const struct large_files_lane *lane, const stru
 
 static void large_files_start(struct large_files_lane *lane, struct large_file *file)
 {
-	struct pass_order order = lane->files->order;
+	struct pass_options order = lane->files->order;
 	struct fault fault = FAULT_INIT;
 
-	order.full = order.let_through = order.unshare = false;
+	order.full = order.force = order.unshare = false;
 	order.idle = NULL;
 	order.large_files = NULL;
 	order.paths = &lane->paths;
@@ -401,7 +401,7 @@ static void large_files_pause(struct large_files *b, bool pause)
 	(void)loop_timer_set(&b->timer, 0);
 }
 
-void large_files_begin_pass(struct large_files *b, const struct pass_order *order,
+void large_files_begin_pass(struct large_files *b, const struct pass_options *order,
 			    uint64_t sequence)
 {
 	if (!b)
@@ -429,7 +429,7 @@ void large_files_end_pass(struct large_files *b, bool compared)
 	large_files_pause(b, false);
 }
 
-const char *large_files_next_owed(const struct large_files *b, size_t *index)
+const char *large_files_next_pending(const struct large_files *b, size_t *index)
 {
 	while (b && *index < b->count) {
 		const struct large_file *file = b->items[(*index)++];
@@ -440,13 +440,13 @@ const char *large_files_next_owed(const struct large_files *b, size_t *index)
 	return NULL;
 }
 
-size_t large_files_owed(const struct large_files *b)
+size_t large_files_pending(const struct large_files *b)
 {
-	size_t owed = b && b->overflowed;
+	size_t pending = b && b->overflowed;
 
-	for (size_t i = 0; large_files_next_owed(b, &i);)
-		owed++;
-	return owed;
+	for (size_t i = 0; large_files_next_pending(b, &i);)
+		pending++;
+	return pending;
 }
 
 void large_files_describe(const struct large_files *b, struct large_files_facts *ret_facts)
@@ -455,9 +455,9 @@ void large_files_describe(const struct large_files *b, struct large_files_facts 
 	const struct large_file *file = lane ? lane->file : NULL;
 	char size[DISK_SIZE_MAX];
 
-	*ret_facts =
-		(struct large_files_facts){.owed = large_files_owed(b), .sequence = UINT64_MAX};
-	for (size_t i = 0; b && large_files_next_owed(b, &i);)
+	*ret_facts = (struct large_files_facts){.pending = large_files_pending(b),
+						.sequence = UINT64_MAX};
+	for (size_t i = 0; b && large_files_next_pending(b, &i);)
 		if (b->items[i - 1]->sequence < ret_facts->sequence)
 			ret_facts->sequence = b->items[i - 1]->sequence;
 	if (file && file->differs && file->size)

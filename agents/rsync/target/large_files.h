@@ -7,7 +7,7 @@
  * source, and the smallest goes first. Files above LARGE_FILES_HUGE use a second transfer slot
  * ("lane"), so that they do not delay the others. A file that does not fit on the disk is reported
  * before its transfer starts, and retried when there is space. The copy is incomplete while any
- * file is outstanding ("owed").
+ * file is outstanding .
  *
  * A pass that creates hard links skips nothing (transfer_limit()).
  * mode=snapshot does not use this, since a snapshot appears only when it is complete. All functions except
@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 struct large_files;
-struct pass_order;
+struct pass_options;
 struct setting;
 
 #define LARGE_FILES_FROM (16ULL << 20) /* largest file, in bytes, that a pass transfers itself */
@@ -28,7 +28,7 @@ struct setting;
 #define LARGE_FILES_MAX 1000 /* queue length; after an overflow, a full pass finds the rest */
 
 struct large_files_facts {
-	size_t owed; /* outstanding files */
+	size_t pending; /* outstanding files */
 	/*
 	 * If files are outstanding: the sequence number of the last change message that is fully
 	 * applied.
@@ -55,7 +55,7 @@ void large_files_clear(
  * back the reported sequence number at `sequence` until they have arrived. With bwlimit, transfers
  * are suspended until it ends.
  */
-void large_files_begin_pass(struct large_files *files, const struct pass_order *order,
+void large_files_begin_pass(struct large_files *files, const struct pass_options *order,
 			    uint64_t sequence);
 
 /* `compared`: it was a full pass, so the source lacks the queued files that it did not add again. */
@@ -79,11 +79,11 @@ void large_files_add(struct large_files *files, const char *path, enum large_fil
 /* Removes a path that no longer is a large file on the source. */
 void large_files_forget(struct large_files *files, const char *path);
 
-size_t large_files_owed(
+size_t large_files_pending(
 	const struct large_files *files); /* returns the number of outstanding files */
 
 /* Iterates over the outstanding files, from *index = 0. Returns NULL at the end. */
-const char *large_files_next_owed(const struct large_files *files, size_t *index);
+const char *large_files_next_pending(const struct large_files *files, size_t *index);
 
 /* Describes the queue. Progress is measured from the size of the unfinished file on disk. */
 void large_files_describe(const struct large_files *files, struct large_files_facts *ret_facts);

@@ -59,7 +59,7 @@ enum pass_step {
 
 struct pass {
 	const struct setting *setting;
-	struct pass_order order;
+	struct pass_options order;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
 	enum pass_step step;
@@ -153,7 +153,7 @@ static void pass_pulled(const struct pull_result *result, void *data)
 	pass_run(p);
 }
 
-void pass_prewarm(const struct setting *setting, const struct pass_order *order)
+void pass_prewarm(const struct setting *setting, const struct pass_options *order)
 {
 	/* These values must match those in pass_pull(), or the idle rsync will not be used. */
 	const struct pull_order pull = {.kind = PULL_PATHS,
@@ -193,7 +193,7 @@ static void pass_check_first_copy(struct pass *p, size_t extra)
 {
 	char reason[192];
 
-	if (!p->order.conflicts || p->order.known || p->order.let_through ||
+	if (!p->order.conflicts || p->order.known || p->order.force ||
 	    !guard_check_deletions(p->setting->config, extra, p->here, NULL))
 		return;
 	(void)snprintf(
@@ -325,7 +325,7 @@ static void pass_sample_differs(const struct report_item *item, void *data)
 	/* Any other difference arose after the scan, so the source announces it. */
 	if (!item->content_only || (p->order.later && changes_find(p->order.later, item->path)))
 		return;
-	p->result.rotten++;
+	p->result.content_differs++;
 	pass_differs(item, p);
 }
 
@@ -420,7 +420,7 @@ static int pass_open_install(struct pass *p, struct fault *fault)
 	if (!r)
 		r = install_open(&p->install, p->setting, p->into.data, p->order.lane.name,
 				 p->order.generation, fault);
-	p->install.unlimited = p->order.let_through;
+	p->install.unlimited = p->order.force;
 	p->install.in_service = p->order.known || !p->order.full;
 	return r;
 }
@@ -470,8 +470,8 @@ static enum pass_step pass_flip(struct pass *p)
 	if (!p->copied)
 		return PASS_END;
 	p->install.error = 0; /* from here on, an error stops the pruning */
-	if (!p->install.deleted &&
-	    (p->result.outcome == OUTCOME_SPACE || (!p->result.brought && !p->transfer.brought)))
+	if (!p->install.deleted && (p->result.outcome == OUTCOME_SPACE ||
+				    (!p->result.transferred && !p->transfer.transferred)))
 		return PASS_CLEAR;
 	if (snapshot_flip(config->directory, p->order.generation, &fault))
 		pass_note(p, OUTCOME_BROKEN, fault.reason);
@@ -584,7 +584,7 @@ static enum pass_step pass_become_full(struct pass *p)
 	struct changes moved = CHANGES_INIT(0);
 
 	changes_move(&moved, &p->transfer.moved);
-	p->result.brought += p->transfer.brought;
+	p->result.transferred += p->transfer.transferred;
 	p->order.full = true;
 	transfer_release(&p->transfer);
 	transfer_init(&p->transfer, p->setting, &p->install, &p->order, &p->differences);
@@ -600,8 +600,8 @@ static enum pass_step pass_guard(struct pass *p)
 	if (deletions_expand_step(&p->transfer.deletions))
 		return PASS_GUARD;
 	if (p->order.full)
-		deletions_judge_full(&p->transfer.deletions, p->here, (size_t)p->result.files);
-	else if (!deletions_judge_batch(&p->transfer.deletions))
+		deletions_evaluate_full(&p->transfer.deletions, p->here, (size_t)p->result.files);
+	else if (!deletions_evaluate_batch(&p->transfer.deletions))
 		return pass_become_full(p);
 	p->result.losses = p->transfer.deletions.losses;
 	p->result.pruned = p->transfer.deletions.pruned;
@@ -762,7 +762,7 @@ static void pass_finish(void *data)
 	pass_report_held(p);
 	pass_report_blocked(p);
 	result->compared = p->order.full;
-	result->brought += p->transfer.brought;
+	result->transferred += p->transfer.transferred;
 	result->repaired = p->transfer.repaired;
 	result->deleted = p->install.deleted;
 	result->deferred = &p->transfer.deferred;
@@ -784,7 +784,7 @@ static int pass_prepare(struct pass *p, struct fault *fault)
 	return r ? r : pass_open_install(p, fault);
 }
 
-int pass_start(const struct setting *setting, const struct pass_order *order,
+int pass_start(const struct setting *setting, const struct pass_options *order,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
 	       struct pass **ret_pass, struct fault *fault)
 {

@@ -30,9 +30,9 @@ struct pass_lane {
 	bool suspect;  /* no change was announced; see install_distrust() */
 };
 
-struct pass_order {
+struct pass_options {
 	bool full;
-	bool let_through; /* the administrator has allowed deletions over the limit, once */
+	bool force; /* the administrator has allowed deletions over the limit, once */
 	/* links and deletions may wait for further announcements (rsync/target/transfer.h) */
 	bool patient;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
@@ -66,7 +66,7 @@ struct pass_result {
 	bool held;	      /* deletions over the limit wait for the administrator */
 	bool compared;	      /* it was a full pass, or became one */
 	bool made_room;	      /* the disk was full, and the trash has given way */
-	size_t brought, deleted;
+	size_t transferred, deleted;
 	size_t losses, pruned; /* deletions that count against the limits */
 	/*
 	 * existing entries that were replaced although they had not changed recently on the source
@@ -78,26 +78,26 @@ struct pass_result {
 	 * whole, or has held back its snapshot.
 	 */
 	const struct changes *blocked;
-	bool incomplete;  /* an error concerns paths that only a full pass can find again */
-	bool in_grace;	  /* a deferred link only waits for its grace period to end */
-	size_t withheld;  /* deletions that were not done */
-	uint64_t files;	  /* number of paths on the source; 0 if unknown */
-	bool differed;	  /* a full pass found something to do */
-	size_t rotten;	  /* files that differ only in content */
-	char reason[256]; /* the error, or "" */
-	char hold[256];	  /* why deletions are held, or "" */
+	bool incomplete;	/* an error concerns paths that only a full pass can find again */
+	bool in_grace;		/* a deferred link only waits for its grace period to end */
+	size_t withheld;	/* deletions that were not done */
+	uint64_t files;		/* number of paths on the source; 0 if unknown */
+	bool differed;		/* a full pass found something to do */
+	size_t content_differs; /* files that differ only in content */
+	char reason[256];	/* the error, or "" */
+	char hold[256];		/* why deletions are held, or "" */
 };
 
 /*
  * Starts a pass. Returns 0, or -errno with the fault set (-ESTALE or -ENOENT if the checks of
  * rsync/state/guard.h reject the directory); done() is then not called.
  */
-int pass_start(const struct setting *setting, const struct pass_order *order,
+int pass_start(const struct setting *setting, const struct pass_options *order,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
 	       struct pass **ret_pass, struct fault *fault);
 
 /* Starts an idle rsync for the next batch from this source. */
-void pass_prewarm(const struct setting *setting, const struct pass_order *order);
+void pass_prewarm(const struct setting *setting, const struct pass_options *order);
 
 void pass_pause(const struct pass *pass, bool pause); /* suspends or resumes its rsync */
 void pass_end(struct pass *pass);   /* stops the pass soon; done() is called with OUTCOME_STOPPED */

@@ -537,7 +537,7 @@ static void pull_done(int status, bool late, void *data)
 		(void)snprintf(report->error, sizeof(report->error), "killed by signal %d",
 			       WTERMSIG(status));
 	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !report->brought) {
+	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !report->transferred) {
 		pull_begin_report(pull);
 	} else {
 		if (outcome != OUTCOME_DONE)

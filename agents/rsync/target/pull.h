@@ -15,7 +15,7 @@
 #include "rsync/state/report.h"
 
 struct fault;
-struct pass_order;
+struct pass_options;
 struct pull;
 struct setting;
 
@@ -28,9 +28,9 @@ enum pull_kind {
 
 struct pull_order {
 	enum pull_kind kind;
-	const struct pass_order *pass; /* the source, the lane and the idle rsync; borrowed */
-	const char *into;	       /* absolute path of the directory, or of a new snapshot */
-	int stage;		       /* PULL_PATHS: descriptor of the staging directory */
+	const struct pass_options *pass; /* the source, the lane and the idle rsync; borrowed */
+	const char *into;		 /* absolute path of the directory, or of a new snapshot */
+	int stage;			 /* PULL_PATHS: descriptor of the staging directory */
 	bool replaced; /* PULL_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
 	uint64_t limit;		     /* larger files are skipped; 0: no limit */
@@ -71,7 +71,7 @@ int pull_start(const struct setting *setting, const struct pull_order *order,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault);
 
 /*
- * Keeps an rsync in pass_order.idle that has logged in to the source and waits for its list. A later pull
+ * Keeps an rsync in pass_options.idle that has logged in to the source and waits for its list. A later pull
  * with the same parameters takes it over, which saves a process start, a login and a fork on the source.
  * It holds the directory open on both nodes. End it with pull_kill().
  */

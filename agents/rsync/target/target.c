@@ -61,7 +61,7 @@ struct target_sync {
 	} stage;
 	void (*done)(int result, const struct fault *fault, void *data);
 	void *data;
-	bool let_through;
+	bool force;
 	uint64_t sequence; /* the latest change message when its pass started */
 	unsigned repeats;
 };
@@ -82,17 +82,17 @@ struct target {
 	struct changes deferred; /* links and deletions that wait (rsync/target/transfer.h) */
 	struct changes blocked;	 /* paths that could not be replicated */
 	bool missed;		 /* paths that `pending` does not list may have changed too */
-	long long since;	 /* pass_order.since for the next full pass */
+	long long since;	 /* pass_options.since for the next full pass */
 	uint64_t latest;	 /* sequence number of the latest change message */
 	uint64_t done;		 /* sequence number of the last fully applied one */
 	uint64_t aimed;		 /* the value that `done` gets if the running pass succeeds */
 
 	struct pass *pass;
-	struct pass_order order; /* of the running or last pass */
-	struct pass_result last; /* its result, without the sets */
-	bool held;		 /* deletions wait for the administrator */
-	bool low_space;		 /* paths are blocked, or the pass has failed, for lack of space */
-	bool incomplete;	 /* the last comparison has missed some paths */
+	struct pass_options order; /* of the running or last pass */
+	struct pass_result last;   /* its result, without the sets */
+	bool held;		   /* deletions wait for the administrator */
+	bool low_space;	 /* paths are blocked, or the pass has failed, for lack of space */
+	bool incomplete; /* the last comparison has missed some paths */
 	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
 	unsigned failures, attempts, deferrals, repairs;
 	uint64_t files;
@@ -117,7 +117,7 @@ static bool target_has_leftovers(const struct target *t)
 static bool target_in_sync(const struct target *t)
 {
 	return t->copy != TARGET_UNCOMPARED && t->done == t->latest && !changes_any(&t->pending) &&
-	       !target_has_leftovers(t) && !large_files_owed(t->large_files) &&
+	       !target_has_leftovers(t) && !large_files_pending(t->large_files) &&
 	       !(t->due & TARGET_DUE_FULL) && !t->repairs && !t->failures && !t->held &&
 	       t->state != TARGET_REJECTED && (!t->pass || t->order.full);
 }
@@ -158,7 +158,7 @@ static void target_answer(struct target *t, int error, const char *reason)
 /* Answers the request when its pass has ended and nothing is outstanding, or at the first error. */
 static void target_update_sync(struct target *t, const struct target_facts *facts)
 {
-	const bool outstanding = target_has_leftovers(t) || large_files_owed(t->large_files);
+	const bool outstanding = target_has_leftovers(t) || large_files_pending(t->large_files);
 
 	if (t->sync.stage != TARGET_SYNC_ENDS)
 		return;
@@ -169,7 +169,7 @@ static void target_update_sync(struct target *t, const struct target_facts *fact
 	} else if (t->repairs || (!outstanding && t->sync.sequence != t->latest &&
 				  t->sync.repeats++ < TARGET_REPEATS)) {
 		t->sync.stage = TARGET_SYNC_WAITS;
-		t->sync.let_through = false;
+		t->sync.force = false;
 	} else if (!outstanding) {
 		target_answer(t, 0, NULL);
 	}
@@ -203,17 +203,18 @@ void target_describe(const struct target *t, struct target_facts *ret_facts)
 	large_files_describe(t->large_files, &large);
 	*ret_facts = (struct target_facts){
 		.busy = t->pass != NULL,
-		.whole = !large.owed && (t->copy == TARGET_COMPLETE ||
-					 (t->copy == TARGET_COMPARED && !target_has_leftovers(t))),
+		.whole = !large.pending &&
+			 (t->copy == TARGET_COMPLETE ||
+			  (t->copy == TARGET_COMPARED && !target_has_leftovers(t))),
 		.in_step = target_in_sync(t),
 		.held = t->held,
 		.sick = rejected,
 		.failing = failing || large.failing,
 		.stalled = t->failures > 1 || (t->attempts && t->low_space) || large.refused,
-		.blocked = t->attempts > 1 && !t->failures && !t->low_space && !large.owed,
-		.sequence = large.owed && large.sequence < t->done ? large.sequence : t->done,
+		.blocked = t->attempts > 1 && !t->failures && !t->low_space && !large.pending,
+		.sequence = large.pending && large.sequence < t->done ? large.sequence : t->done,
 		.pending = t->pending.count + (t->pass ? t->running.count : t->deferred.count) +
-			   t->blocked.count + large.owed +
+			   t->blocked.count + large.pending +
 			   (t->due & TARGET_DUE_FULL || t->pending.full || t->incomplete),
 		.lag = t->out_since ? clock_seconds() - t->out_since : 0,
 	};
@@ -353,7 +354,7 @@ static void target_passed(const struct pass_result *result, void *data)
 	large_files_end_pass(t->large_files, t->order.full && applied);
 	recent_deletions_add(&t->gone, clock_seconds(), result->losses);
 	recent_deletions_add(&t->pruned, clock_seconds(), result->pruned);
-	if (t->order.let_through)
+	if (t->order.force)
 		t->gone = t->pruned = RECENT_DELETIONS_INIT;
 	if (t->sync.stage == TARGET_SYNC_RUNS)
 		t->sync.stage = TARGET_SYNC_ENDS;
@@ -372,11 +373,11 @@ static void target_passed(const struct pass_result *result, void *data)
 
 /* The next pass -------------------------------------------------------------------------------- */
 
-static void target_order(struct target *t, bool full)
+static void target_set_options(struct target *t, bool full)
 {
-	t->order = (struct pass_order){
+	t->order = (struct pass_options){
 		.full = full,
-		.let_through = t->sync.stage == TARGET_SYNC_WAITS && t->sync.let_through,
+		.force = t->sync.stage == TARGET_SYNC_WAITS && t->sync.force,
 		.patient = t->failures < TARGET_FAILURES && t->deferrals < TARGET_DEFERRALS,
 		.unshare = t->repairs != 0,
 		.tolerant = t->attempts || (t->failures && t->last.outcome == OUTCOME_PARTIAL),
@@ -412,7 +413,7 @@ static void target_start_pass(struct target *t, bool full)
 	changes_clear(&t->pending);
 	if (t->running.full)
 		target_doubt(t, TARGET_DUE_FULL);
-	target_order(t, full || t->running.full);
+	target_set_options(t, full || t->running.full);
 	if (t->order.full)
 		t->since = 0;
 	if (t->sync.stage == TARGET_SYNC_WAITS) {
@@ -455,9 +456,9 @@ static void target_next(struct target *t)
 		/* After TARGET_DEFERRALS, paths that wait for a file are retried when that file is. */
 		if (t->deferred.count && !t->defer.set &&
 		    (t->deferrals || t->last.in_grace ||
-		     !(t->blocked.count || large_files_owed(t->large_files))))
+		     !(t->blocked.count || large_files_pending(t->large_files))))
 			(void)loop_timer_set(&t->defer, TARGET_DEFER_MS);
-		target_order(t, false);
+		target_set_options(t, false);
 		pass_prewarm(t->setting, &t->order);
 	}
 	target_note_lag(t);
@@ -633,7 +634,7 @@ void target_notify_sequence(struct target *target, uint64_t sequence)
 		target_next(target);
 }
 
-int target_sync(struct target *target, bool let_through,
+int target_sync(struct target *target, bool force,
 		void (*done)(int result, const struct fault *fault, void *data), void *data,
 		struct fault *fault)
 {
@@ -644,7 +645,7 @@ int target_sync(struct target *target, bool let_through,
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another sync request is already running");
 	target->sync = (struct target_sync){
-		.stage = TARGET_SYNC_WAITS, .done = done, .data = data, .let_through = let_through};
+		.stage = TARGET_SYNC_WAITS, .done = done, .data = data, .force = force};
 	target_end_backoff(target);
 	target_next(target);
 	return 0;

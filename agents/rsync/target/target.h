@@ -90,10 +90,10 @@ void target_notify_sequence(struct target *target, uint64_t sequence);
 
 /*
  * Runs a full pass now. done() gets 0, or -errno with the fault set: -EAGAIN without a source,
- * -EDQUOT if deletions are held, or -EIO. `let_through` lifts the deletion limits. Returns -EBUSY
+ * -EDQUOT if deletions are held, or -EIO. `force` lifts the deletion limits. Returns -EBUSY
  * if another request is pending.
  */
-int target_sync(struct target *target, bool let_through,
+int target_sync(struct target *target, bool force,
 		void (*done)(int result, const struct fault *fault, void *data), void *data,
 		struct fault *fault);
 

@@ -27,7 +27,7 @@
 #define RENAMES_ANY_NAME (1U << 20)
 
 void transfer_init(struct transfer *t, const struct setting *setting, struct install *install,
-		   const struct pass_order *order, const struct changes *changes)
+		   const struct pass_options *order, const struct changes *changes)
 {
 	*t = (struct transfer){.setting = setting,
 			       .history = setting->history,
@@ -366,7 +366,7 @@ static void transfer_count(struct transfer *t, enum change_kind kind, const stru
 		changes_add(&t->blocked, kind, live->path);
 	if (result <= 0)
 		return;
-	t->brought++;
+	t->transferred++;
 	if (!live->st.stx_mode && !t->order->full && !t->order->lane.name)
 		history_note_arrival(t->history, live->path);
 }
@@ -419,12 +419,12 @@ static void transfer_add_seed(struct transfer *t, const struct entry *staged,
 
 		if (t->complete || item->seed.received)
 			install_keep_seed(t->install, &item->seed, staged, updated);
-		t->brought += updated;
+		t->transferred += updated;
 		t->repaired += updated;
 		(void)unlinkat(staged->parent, staged->name, 0);
 	} else if (origin && intact) {
 		r = install_entry(t->install, live->path);
-		t->brought += r > 0;
+		t->transferred += r > 0;
 		if (r)
 			changes_add(r > 0 ? &t->moved : &t->blocked, CHANGE_FILE,
 				    r > 0 ? origin : live->path);
@@ -505,7 +505,7 @@ bool transfer_install_step(struct transfer *t)
 		transfer_add(t, &t->listed.items[t->overwritten++], true);
 	} else {
 		if (t->top_listed && t->complete)
-			t->brought += install_directory(t->install, "") > 0;
+			t->transferred += install_directory(t->install, "") > 0;
 		return false;
 	}
 	return true;
@@ -549,7 +549,7 @@ bool transfer_confirm_step(struct transfer *t)
  *  - the deletion of a large file while large files are in transit, since it may have been renamed
  *  - any deletion while the source has changes that it has not announced yet, for the same reason
  *
- * Waiting for announcements is bounded by pass_order.patient, since a busy source always has
+ * Waiting for announcements is bounded by pass_options.patient, since a busy source always has
  * unannounced changes. A pass does not see the source at one instant, so two more rules apply
  * regardless of that bound:
  *
@@ -682,7 +682,7 @@ static void cutover_find_unannounced(struct transfer *t)
 {
 	const struct changes *roots = &t->gone;
 
-	if (!t->order->later || t->order->let_through || t->deletions.replaced)
+	if (!t->order->later || t->order->force || t->deletions.replaced)
 		return;
 	for (size_t i = 0; i < roots->count; i++) {
 		const char *path = roots->items[i].path;
@@ -703,7 +703,7 @@ static void cutover_find_unannounced(struct transfer *t)
 
 void transfer_start_cutover(struct transfer *t, const char *directory)
 {
-	const struct pass_order *order = t->order;
+	const struct pass_options *order = t->order;
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	struct large_files_facts large;
 	const char *path;
@@ -728,11 +728,11 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 	cutover_expect_all(t, &t->blocked);
 	if (order->blocked)
 		cutover_expect_all(t, order->blocked);
-	for (size_t i = 0; (path = large_files_next_owed(order->large_files, &i));)
+	for (size_t i = 0; (path = large_files_next_pending(order->large_files, &i));)
 		cutover_expect(t, path);
 	large_files_describe(order->large_files, &large);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	t->large_pending = (large.owed || t->skipped.count) && !large.failing;
+	t->large_pending = (large.pending || t->skipped.count) && !large.failing;
 }
 
 /* Starts a link's grace period, unless an earlier pass has started it and deferred the link. */
@@ -753,7 +753,7 @@ static void cutover_start_grace(const struct transfer *t, const char *link)
 static bool cutover_in_grace(const struct transfer *t, const struct entry *live,
 			     const char *destination)
 {
-	const struct pass_order *order = t->order;
+	const struct pass_options *order = t->order;
 	bool dangling = false;
 	AUTO_FREE char *current = cutover_destination(t, live, &dangling);
 	long long noted;
@@ -769,7 +769,7 @@ static bool cutover_in_grace(const struct transfer *t, const struct entry *live,
 static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
 			      const struct entry *live)
 {
-	const struct pass_order *order = t->order;
+	const struct pass_options *order = t->order;
 	bool dangling = false;
 	AUTO_FREE char *destination = cutover_destination(t, staged, &dangling);
 

@@ -23,7 +23,7 @@
 #include "rsync/target/install.h"
 
 struct history;
-struct pass_order;
+struct pass_options;
 struct report_item;
 struct setting;
 
@@ -52,7 +52,7 @@ struct transfer {
 	const struct setting *setting;
 	struct history *history;
 	struct install *install;
-	const struct pass_order *order;
+	const struct pass_options *order;
 	const struct changes *changes; /* the paths that were announced, or found by a comparison */
 
 	struct changes wanted;	     /* the paths to request from the source, deleted ones first */
@@ -73,9 +73,9 @@ struct transfer {
 	struct changes moved;	 /* local files that also exist under a new name now */
 	struct changes retry;	 /* paths to request again */
 	struct changes blocked;	 /* paths that have failed */
-	size_t brought;
+	size_t transferred;
 	/*
-	 * the part of `brought` that replaced existing entries which had not changed recently on
+	 * the part of `transferred` that replaced existing entries which had not changed recently on
 	 * the source
 	 */
 	size_t repaired;
@@ -108,7 +108,7 @@ struct transfer {
 
 /* All arguments are borrowed. */
 void transfer_init(struct transfer *transfer, const struct setting *setting,
-		   struct install *install, const struct pass_order *order,
+		   struct install *install, const struct pass_options *order,
 		   const struct changes *changes);
 void transfer_release(struct transfer *transfer);
 
