@@ -20,7 +20,7 @@ void large_files_clear(struct large_files *large_files)
 {
 }
 
-void large_files_begin_pass(struct large_files *large_files, const struct pass_order *order,
+void large_files_begin_pass(struct large_files *large_files, const struct pass_options *order,
 			    uint64_t sequence)
 {
 }
@@ -29,7 +29,7 @@ void large_files_end_pass(struct large_files *large_files, bool compared)
 {
 }
 
-size_t large_files_owed(const struct large_files *large_files)
+size_t large_files_pending(const struct large_files *large_files)
 {
 	return scripted_large_files.facts.pending;
 }

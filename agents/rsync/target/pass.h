@@ -3,8 +3,8 @@
  * A pass synchronizes a target with its source; one runs at a time. A batch handles the announced
  * paths. A full pass first compares both directories and handles the differences.
  *
- * Both then apply them (rsync/target/transfer.h). With
- * mode=snapshot this happens in a hard-linked copy, which then becomes the current snapshot.
+ * Both then apply those paths (rsync/target/transfer.h). With mode=snapshot this happens in a
+ * hard-linked copy, which then becomes the current snapshot.
  */
 #pragma once
 
@@ -33,7 +33,7 @@ struct pass_lane {
 struct pass_options {
 	bool full;
 	bool force; /* the administrator has allowed deletions over the limit, once */
-	/* links and deletions may wait for further announcements (rsync/target/transfer.h) */
+	/* links and deletions may wait for further announcements (rsync/target/transfer.c) */
 	bool patient;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool unshare;

@@ -79,7 +79,7 @@ struct target {
 
 	struct changes pending;	 /* announced, but not yet part of a pass */
 	struct changes running;	 /* the paths of the running pass */
-	struct changes deferred; /* links and deletions that wait (rsync/target/transfer.h) */
+	struct changes deferred; /* links and deletions that wait (rsync/target/transfer.c) */
 	struct changes blocked;	 /* paths that could not be replicated */
 	bool missed;		 /* paths that `pending` does not list may have changed too */
 	long long since;	 /* pass_options.since for the next full pass */
