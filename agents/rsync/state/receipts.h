@@ -23,7 +23,7 @@
 
 struct entry;
 
-/* What the daemon knows about the receipts of a target (rsync/target/pass.c). */
+/* What the daemon knows about the receipts of a target (rsync/target/adoption.h). */
 struct receipts_basis {
 	struct lineage source; /* `at` is its latest announcement, and stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */

@@ -18,12 +18,13 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
-#include "rsync/state/receipts.h"
 #include "rsync/state/replaced.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
+#include "rsync/target/adoption.h"
 #include "rsync/target/disk.h"
+#include "rsync/target/install.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/pull.h"
 #include "rsync/target/snapshot.h"
@@ -58,7 +59,6 @@ enum pass_step {
 
 struct pass {
 	const struct setting *setting;
-	const struct receipts_basis *basis;
 	struct pass_options order;
 	void (*done)(const struct pass_result *result, void *data);
 	void *data;
@@ -71,16 +71,16 @@ struct pass {
 
 	struct changes differences; /* found by a comparison */
 	struct changes sample;	    /* files to compare by content */
-	struct walk walk;	    /* of the adoption, and then of the search for those files */
+	struct walk walk;	    /* finds them */
 	struct replaced replaced;   /* only if order.since is set */
 	unsigned polls;
 	size_t merged;	  /* position in order.paths */
 	size_t here;	  /* number of local paths, according to the comparison */
 	int64_t compared; /* entry_now() before the comparison */
-	int64_t verified; /* files older than this were replicated by an earlier release; 0 if unknown */
 	bool top_differs;
 
 	struct install install;
+	struct adoption adoption;
 	struct transfer transfer;
 	struct snapshot_walk snapshot;
 	long keep;	/* old snapshots; 0 to free space */
@@ -101,12 +101,6 @@ enum pass_doubt {
 };
 
 static void pass_run(void *data);
-
-/* Returns whether the comparison by size and time has found no difference at the path. */
-static bool pass_seems_equal(const struct pass *p, const char *path)
-{
-	return !changes_find(&p->differences, path) && !changes_obsoletes(&p->differences, path);
-}
 
 /* Keeps the first failure, unless a later one is more severe. */
 static void pass_note(struct pass *p, enum outcome outcome, const char *reason)
@@ -171,151 +165,6 @@ void pass_prewarm(const struct setting *setting, const struct pass_options *orde
 		pull_prewarm(setting, &pull);
 }
 
-/* Adoption ------------------------------------------------------------------------------------- */
-
-/*
- * Adoption checks the receipts (rsync/state/receipts.h) against the history of a new source, after the
- * first full comparison with it and before anything is changed:
- *
- *  - A receipt from beyond that history is revoked, since this node may have the only copy.
- *  - A file without a receipt gets one if it equals the source's. Size and time prove that only for a
- *    pre-seeded directory or an ancestor of the source's; otherwise it is compared by checksum.
- *  - After an unclean shutdown, so is every file that may not have reached the disk.
- *
- * A file that is open for writing is not adopted, because a write through a memory mapping need not
- * change its time. Any file that was not adopted is compared by checksum in the first full pass that
- * finds it equal and closed.
- */
-
-/*
- * Returns the time before which all files were replicated, for a directory last managed by a
- * Quorate release without receipts. On a target, those releases rewrote the generation token after
- * each full pass, which left no local file behind. On the source, they replicated open files only
- * in the targets' periodic full passes, so two intervals are subtracted.
- */
-static int64_t adoption_verified(const struct setting *setting, const struct entry *token)
-{
-	const int64_t passed = entry_time(token->st.stx_mtime);
-	const int64_t served =
-		setting->history->source_until - 2 * setting->config->interval * 1000000;
-
-	return served > passed ? served : passed;
-}
-
-/* Starts the walk. Returns false if there is nothing to do. */
-static bool adoption_start(struct pass *p)
-{
-	AUTO_ENTRY struct entry token = ENTRY_INIT;
-	const uint64_t generation = receipts_generation(p->install.receipts);
-
-	if (generation == p->order.generation && !p->order.conflicts && !p->basis->unclean)
-		return false;
-	if (generation == RECEIPTS_UNUSED && !p->order.conflicts &&
-	    !entry_open(p->install.top, CONFIG_OWN_DIRECTORY "/" GUARD_TOKEN, &token))
-		p->verified = adoption_verified(p->setting, &token);
-	walk_start(&p->walk, p->install.top, "", p->setting->filter);
-	return true;
-}
-
-/*
- * Files keep their ctime when a directory is moved here, so the ctime of that directory is checked
- * too.
- */
-static bool adoption_was_verified(const struct pass *p, const struct entry *e)
-{
-	AUTO_ENTRY struct entry root = ENTRY_INIT;
-	const struct change *obsolete;
-
-	if (entry_time(e->st.stx_ctime) > p->verified)
-		return false;
-	obsolete = changes_obsoletes(&p->differences, e->path);
-	return !obsolete || (!entry_open(p->install.top, obsolete->path, &root) &&
-			     entry_time(root.st.stx_ctime) <= p->verified);
-}
-
-/* Returns whether the source's history includes the version that a receipt was issued for. */
-static bool adoption_is_covered(const struct pass *p, const struct position *stamp)
-{
-	const struct receipts_basis *basis = p->basis;
-
-	if (!stamp->generation) /* it stands for the position of the whole copy */
-		return !p->order.conflicts;
-	if (stamp->generation != basis->source.at.generation && basis->doubt.generation &&
-	    position_is_after(stamp, &basis->doubt))
-		return false;
-	return lineage_contains(&basis->source, stamp);
-}
-
-static void adoption_keep(struct pass *p, const struct position *stamp, bool equal)
-{
-	const struct entry *e = &p->walk.entry;
-
-	if (stamp->generation)
-		receipts_keep(p->install.receipts, e, stamp, &p->basis->source);
-	else if (equal)
-		receipts_add(p->install.receipts, e);
-	if (equal && entry_is_file(e) && p->basis->unclean &&
-	    !position_is_after(&p->basis->flushed, stamp)) {
-		changes_add(&p->setting->history->unverified, CHANGE_FILE, e->path);
-		changes_add(&p->differences, CHANGE_FILE, e->path);
-	}
-}
-
-/* Handles one entry. Returns false at the end. */
-static bool adoption_step(struct pass *p)
-{
-	const struct entry *e = &p->walk.entry;
-	const int receipts = p->install.receipts;
-	const bool suspect = p->order.known && (p->order.conflicts || p->basis->unclean);
-	struct position stamp;
-	bool equal, proven;
-
-	if (!walk_next_replicated(&p->walk)) {
-		if (!p->walk.error)
-			receipts_set_generation(receipts, p->order.generation);
-		return false;
-	}
-	equal = pass_seems_equal(p, e->path);
-	if (receipts_find(receipts, e, &stamp)) {
-		if (adoption_is_covered(p, &stamp)) {
-			adoption_keep(p, &stamp, equal);
-			return true;
-		}
-		receipts_remove(receipts, e);
-	}
-	proven = equal && entry_time(e->st.stx_ctime) < p->compared &&
-		 !(suspect && entry_is_file(e));
-	if ((proven || adoption_was_verified(p, e)) && !entry_has_writer(e))
-		receipts_add(receipts, e);
-	else if (entry_is_file(e))
-		changes_add(&p->setting->history->unverified, CHANGE_FILE, e->path);
-	return true;
-}
-
-/*
- * Adds the files that are not yet proven to be copies to `differences`, so that they are compared
- * by checksum. Skips files that are still open for writing.
- */
-static void adoption_request_unverified(struct pass *p)
-{
-	struct history *history = p->setting->history;
-	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
-	AUTO_ENTRY struct entry e = ENTRY_INIT;
-
-	changes_move(&files, &history->unverified);
-	for (size_t i = 0; i < files.count; i++) {
-		const char *path = files.items[i].path;
-		const bool equal = pass_seems_equal(p, path);
-
-		if (equal && (entry_open(p->install.top, path, &e) || !entry_is_file(&e) ||
-			      receipts_has(p->install.receipts, &e)))
-			continue;
-		changes_add(&history->unverified, CHANGE_FILE, path);
-		if (equal && !entry_has_writer(&e))
-			changes_add(&p->differences, CHANGE_FILE, path);
-	}
-}
-
 /* Comparison ----------------------------------------------------------------------------------- */
 
 static void pass_differs(const struct report_item *item, void *data)
@@ -369,7 +218,8 @@ static void pass_scanned(const struct pull_result *result, void *data)
 	p->here += p->result.files > result->created ? p->result.files - result->created : 0;
 	if (complete) {
 		pass_check_first_copy(p, extra);
-		p->adopts = adoption_start(p);
+		p->adopts = adoption_start(&p->adoption, &p->install, &p->order, &p->differences,
+					   p->compared);
 	}
 	pass_pulled(result, p);
 }
@@ -385,7 +235,14 @@ static enum pass_step pass_scan(struct pass *p)
 
 static enum pass_step pass_adopt(struct pass *p)
 {
-	return p->adopts && adoption_step(p) ? PASS_ADOPT : PASS_FETCH;
+	return p->adopts && adoption_step(&p->adoption) ? PASS_ADOPT : PASS_FETCH;
+}
+
+/* Returns whether the comparison by size and time has found no difference at the path. */
+static bool pass_seems_equal(const struct pass *p, const char *path)
+{
+	return !changes_find(&p->differences, path) && !changes_obsoletes(&p->differences, path) &&
+	       !filter_hides(p->setting->filter, path, false);
 }
 
 static void pass_fetched(const struct pull_result *result, void *data)
@@ -511,14 +368,14 @@ static enum pass_step pass_merge(struct pass *p)
 	const char *path;
 
 	if (p->merged == p->order.paths->count) {
-		adoption_request_unverified(p);
+		adoption_request_unverified(&p->install, &p->differences);
 		if (p->top_differs)
 			pass_request_top(p);
 		return PASS_SELECT;
 	}
 	path = p->order.paths->items[p->merged++].path;
-	if (pass_seems_equal(p, path) && !filter_hides(p->setting->filter, path, false) &&
-	    !entry_open(p->install.top, path, &live) && entry_is_file(&live))
+	if (pass_seems_equal(p, path) && !entry_open(p->install.top, path, &live) &&
+	    entry_is_file(&live))
 		changes_add(&p->differences, CHANGE_FILE, path);
 	return PASS_MERGE;
 }
@@ -804,6 +661,7 @@ void pass_kill(struct pass **pass)
 	loop_timer_clear(&p->finish);
 	snapshot_walk_release(&p->snapshot);
 	transfer_release(&p->transfer);
+	walk_release(&p->adoption.walk);
 	install_close(&p->install);
 	changes_clear(&p->differences);
 	changes_clear(&p->sample);
@@ -930,14 +788,12 @@ int pass_start(const struct setting *setting, const struct pass_options *order,
 	       void (*done)(const struct pass_result *result, void *data), void *data,
 	       struct pass **ret_pass, struct fault *fault)
 {
-	static const struct receipts_basis none;
 	CLEANUP(pass_kill) struct pass *p = calloc(1, sizeof(*p));
 	int r;
 
 	if (!p)
 		return -ENOMEM;
 	*p = (struct pass){.setting = setting,
-			   .basis = setting->basis ? setting->basis : &none,
 			   .order = *order,
 			   .done = done,
 			   .data = data,

@@ -106,7 +106,6 @@ static void argv_take(struct argv *argv, char *word)
 	items[argv->count] = NULL;
 }
 
-/* up to a NULL */
 static void argv_add_all(struct argv *argv, const char *const *words)
 {
 	while (*words)
