@@ -31,6 +31,7 @@ struct joiner {
 	struct staging staging;
 	char data[PATH_MAX + 64]; /* the path of the copy */
 	const struct config_node *donor;
+	int socket; /* connected to the donor; -1 for CLONE, where the servers connect directly */
 	struct view source;  /* the donor before the copy started */
 	struct view primary; /* the primary after local replication stopped */
 };
@@ -38,10 +39,13 @@ struct joiner {
 static void joiner_release(struct joiner *c)
 {
 	staging_close(&c->staging);
+	attr_close(&c->socket);
 	view_release(&c->source);
 	view_release(&c->primary);
 }
 
+#define JOINER_INIT(owner)                                                                         \
+	((struct joiner){.process = (owner), .staging = STAGING_INIT, .socket = -1})
 #define AUTO_JOINER CLEANUP(joiner_release)
 
 /*
@@ -107,10 +111,7 @@ static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 	return r;
 }
 
-/*
- * Selects a donor, preferring a replica to the primary. Returns a connected socket, 0 for CLONE
- * (the servers connect directly), or -ENOENT.
- */
+/* Selects and connects to a donor, preferring a replica to the primary. Returns 0 or -ENOENT. */
 static int joiner_find_donor(struct joiner *c)
 {
 	struct context *ctx = &c->process->ctx;
@@ -126,12 +127,12 @@ static int joiner_find_donor(struct joiner *c)
 			ctx->deadline = deadline_in(JOINER_DONOR_MS);
 			fd = joiner_ask_donor(c, node);
 			if (!fd && c->process->config->resync == RESYNC_BACKUP)
-				fd = copy_process_socket(node->address,
-							 c->process->config->resync_port, false);
+				fd = c->socket = copy_process_socket(
+					node->address, c->process->config->resync_port, false);
 			if (fd >= 0) {
 				c->donor = node;
 				c->process->peer = node->name;
-				return fd;
+				return 0;
 			}
 			if (!ctx->fault->kind)
 				(void)fault_set(ctx->fault, FAULT_GENERIC, fd,
@@ -208,7 +209,22 @@ static int joiner_receive(struct joiner *c, struct tls_psk *tls, struct worker *
 			 c->donor->name);
 }
 
-static int joiner_stream(struct joiner *c, int *fd)
+/* The backup's own option file names the donor's page size and encryption plugin. */
+static int joiner_recover(struct joiner *c)
+{
+	char options[sizeof(c->data) + 40], target[sizeof(c->data) + 40];
+	const char *const argv[] = {COPY_PROCESS_BACKUP, options, "--prepare", target, NULL};
+	AUTO_WORKER struct worker prepare = WORKER_INIT;
+	int r;
+
+	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", c->data);
+	(void)snprintf(target, sizeof(target), "--target-dir=%s", c->data);
+	copy_process_report(c->process, true, "prepare");
+	r = worker_start(&prepare, argv, WORKER_NONE, NULL, &c->process->call.fault);
+	return r ? r : worker_finish(&prepare, &c->process->call.fault);
+}
+
+static int joiner_backup(struct joiner *c)
 {
 	const char *const argv[] = {COPY_PROCESS_UNPACK, "-x", "-C", c->data, NULL};
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
@@ -223,29 +239,17 @@ static int joiner_stream(struct joiner *c, int *fd)
 		       (int)strcspn(c->process->call.instance, ":"), c->process->call.instance,
 		       c->process->ctx.self);
 	if (!r)
-		r = tls_psk_open(TAKE_FD(*fd), &plan, fault, &tls);
+		r = tls_psk_open(TAKE_FD(c->socket), &plan, fault, &tls);
 	if (!r)
 		r = worker_start(&unpack, argv, WORKER_READS, NULL, fault);
 	if (!r)
 		r = tls_psk_send(tls, TLS_PSK_ASK, request, strlen(request), fault);
 	while (!r)
 		r = joiner_receive(c, tls, &unpack);
-	return r < 0 ? r : worker_finish(&unpack, fault);
-}
-
-/* The backup's own option file names the donor's page size and encryption plugin. */
-static int joiner_recover(struct joiner *c)
-{
-	char options[sizeof(c->data) + 40], target[sizeof(c->data) + 40];
-	const char *const argv[] = {COPY_PROCESS_BACKUP, options, "--prepare", target, NULL};
-	AUTO_WORKER struct worker prepare = WORKER_INIT;
-	int r;
-
-	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", c->data);
-	(void)snprintf(target, sizeof(target), "--target-dir=%s", c->data);
-	copy_process_report(c->process, true, "prepare");
-	r = worker_start(&prepare, argv, WORKER_NONE, NULL, &c->process->call.fault);
-	return r ? r : worker_finish(&prepare, &c->process->call.fault);
+	tls_psk_close(&tls);
+	if (r > 0)
+		r = worker_finish(&unpack, fault);
+	return r ? r : joiner_recover(c);
 }
 
 /* Reads and verifies the backup's position, stored as tab-separated "FILE POSITION GTID". */
@@ -428,52 +432,21 @@ static int joiner_clone(struct joiner *c)
 	return r;
 }
 
-/* Asks the agent for a copy, if there is room for one that is as large as the local data. */
-static int joiner_request(struct joiner *c)
+static int joiner_copy(struct copy_process *process)
 {
-	AUTO_STAGING struct staging beside = STAGING_BESIDE;
-	struct call *call = &c->process->call;
-	int r = donor_estimate(c->process->config, &call->fault, &c->process->total);
+	AUTO_JOINER struct joiner c = JOINER_INIT(process);
+	int r = joiner_prepare(&c, false);
 
-	call->deadline = deadline_in(JOINER_LOCK_MS);
+	if (!r && staging_is_complete(process->config))
+		return 0;
 	if (!r)
-		r = staging_check_room(&c->staging, c->process->total);
-	if (!r && c->process->config->resync == RESYNC_CLONE &&
-	    !staging_open(&beside, c->staging.call, c->staging.config))
-		r = staging_check_room(&beside, c->process->total);
+		r = joiner_find_donor(&c);
 	if (!r)
-		r = role_lock(call);
-	return r ? r : call_keep(call, RECORD_REINIT, "yes");
-}
-
-static int joiner_copy(struct joiner *c, bool check)
-{
-	const struct mysql_config *config = c->process->config;
-	const bool backup = config->resync == RESYNC_BACKUP;
-	AUTO_CLOSE int fd = -1;
-	int r = joiner_prepare(c, check), found;
-
-	if (r || (!check && staging_is_complete(config)))
-		return r;
-	found = joiner_find_donor(c);
-	if (found < 0)
-		return found;
-	fd = backup ? found : -1;
-	if (check)
-		return joiner_request(c);
-	r = staging_begin(&c->staging);
+		r = staging_begin(&c.staging);
 	if (!r)
-		r = backup ? joiner_stream(c, &fd) : joiner_clone(c);
-	if (!r && backup)
-		r = joiner_recover(c);
-	return r ? r : joiner_finish(c);
-}
-
-static int joiner_work(struct copy_process *process)
-{
-	AUTO_JOINER struct joiner c = {.process = process, .staging = STAGING_INIT};
-	const int r = joiner_copy(&c, false);
-
+		r = process->config->resync == RESYNC_BACKUP ? joiner_backup(&c) : joiner_clone(&c);
+	if (!r)
+		r = joiner_finish(&c);
 	if (r)
 		staging_discard(&c.staging);
 	return r;
@@ -481,17 +454,34 @@ static int joiner_work(struct copy_process *process)
 
 int joiner_run(const struct command_line *line)
 {
-	return copy_process_run(joiner_work);
+	return copy_process_run(joiner_copy);
 }
 
-static int request_work(struct copy_process *process)
+/* Asks the agent for a copy, if there is a donor, and room for one that is as large as the local data. */
+static int joiner_request(struct copy_process *process)
 {
-	AUTO_JOINER struct joiner c = {.process = process, .staging = STAGING_INIT};
+	AUTO_JOINER struct joiner c = JOINER_INIT(process);
+	AUTO_STAGING struct staging beside = STAGING_BESIDE;
+	struct call *call = &process->call;
+	long long size = 0;
+	int r = joiner_prepare(&c, true);
 
-	return joiner_copy(&c, true);
+	if (!r)
+		r = joiner_find_donor(&c);
+	if (!r)
+		r = donor_estimate(process->config, &call->fault, &size);
+	call->deadline = deadline_in(JOINER_LOCK_MS);
+	if (!r)
+		r = staging_check_room(&c.staging, size);
+	if (!r && process->config->resync == RESYNC_CLONE &&
+	    !staging_open(&beside, call, process->config))
+		r = staging_check_room(&beside, size);
+	if (!r)
+		r = role_lock(call);
+	return r ? r : call_keep(call, RECORD_REINIT, "yes");
 }
 
 int request_run(const struct command_line *line)
 {
-	return copy_process_run(request_work);
+	return copy_process_run(joiner_request);
 }

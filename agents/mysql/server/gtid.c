@@ -216,19 +216,14 @@ int gtid_parse(struct gtid_set *set, const char *text)
 
 	gtid_release(set);
 	text = gtid_skip_blanks(text);
-	while (*text && !error) {
+	while (!error && *text) {
 		text = set->flavour == GTID_MARIADB ? gtid_parse_mariadb(set, text, &error) :
 						      gtid_parse_mysql(set, text, &error);
 		text = text ? gtid_skip_blanks(text) : NULL;
-		if (!error && (!text || (*text && *text != ',')))
-			error = -EINVAL;
-		if (error)
-			break;
-		if (*text == ',') {
+		if (text && *text == ',' && *gtid_skip_blanks(text + 1))
 			text = gtid_skip_blanks(text + 1);
-			if (!*text)
-				error = -EINVAL;
-		}
+		else if (!error && (!text || *text))
+			error = -EINVAL;
 	}
 	if (error)
 		gtid_release(set);
