@@ -3,12 +3,16 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
+#include "base/deadline.h"
 #include "base/file.h"
 #include "mysql/server/binlog.h"
+#include "mysql/server/conflicts.h"
 #include "mysql/server/log_tail.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -88,6 +92,18 @@ static void read_as_binary_log(int fd, size_t size)
 		       tail.end == size);
 }
 
+static void compare_with_itself(int fd)
+{
+	const struct deadline deadline = deadline_in(600000);
+	AUTO_CLOSE int index = memfd_create("index", MFD_CLOEXEC);
+	struct logfile_set logs = {.index = logs.path, .user = geteuid()};
+	struct conflicts search = {.relay.offset = 0};
+
+	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);
+	(void)snprintf(logs.path, sizeof(logs.path), "/proc/self/fd/%d", index);
+	demand(!conflicts_find(&search, &logs, &logs, &deadline));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_CLOSE int fd = memfd_create("binlog", MFD_CLOEXEC);
@@ -99,5 +115,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	read_sequence(fd, 0);
 	read_sequence(fd, size / 2);
 	read_as_binary_log(fd, size);
+	compare_with_itself(fd);
 	return 0;
 }

@@ -138,16 +138,20 @@ int alert_save(const char *instance, const char *message)
 	char path[PATH_MAX];
 	const int r = node_files_path(instance, "alert", path);
 
-	buf_addf(&text, "%s; then remove %s\n", message, path);
+	buf_addf(&text, "version=1\nmessage=%s; then remove %s\n", message, path);
 	return r ? r : node_files_write(instance, "alert", &text, true);
 }
 
 void alert_load(const char *instance, char *message, size_t size)
 {
+	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
+	const char *found;
 
-	(void)node_files_read(instance, "alert", &text);
-	(void)snprintf(message, size, "%.*s", (int)strcspn(text.data, "\n"), text.data);
+	if (!node_files_read(instance, "alert", &text))
+		(void)record_parse(&record, text.data, text.length);
+	found = record_get(&record, "message");
+	(void)snprintf(message, size, "%s", found ? found : "");
 }
 
 int ledger_file_load(const char *instance, struct ledger *ret_ledger)

@@ -100,8 +100,8 @@ int watermark_save(const struct watermark *mark, const struct watermark *previou
 void watermark_identify(const char *datadir, char files[WATERMARK_FILES_MAX]);
 
 /*
- * An alert is a sign of lost or differing data. It is one line for the administrator, which monitors
- * report until the file is removed; a full copy does not remove it. alert_save() returns 0 or -errno,
+ * An alert is a sign of lost or differing data. It is stored as a record with the keys version (1) and message. Monitors
+ * report it until the file is removed; a full copy does not remove it. alert_save() returns 0 or -errno,
  * and alert_load() gives "" if there is none.
  */
 int alert_save(const char *instance, const char *message);
