@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/owned_dir.h"
 #include "host/spawn.h"
 #include "mysql/context.h"
@@ -29,6 +30,7 @@
 #define ERRANT_NAMES 99 /* limit of the counter in file names with the same timestamp */
 #define ERRANT_PRECAUTION "crash.binlog" /* suffix of a whole file that is saved after a crash */
 #define ERRANT_PRECAUTIONS 3
+#define ERRANT_SQL_MAX (256U << 20)
 #define ERRANT_READER "/usr/bin/mariadb-binlog"
 #define ERRANT_CLIENT "/usr/bin/mariadb"
 #define ERRANT_FILES 60 /* binary log files that errant transactions may span */
@@ -362,6 +364,43 @@ static int errant_execute(struct context *ctx, int script)
 }
 
 /*
+ * Returns -ESTALE if a foreign key may have passed an errant change on to other rows. The binary log
+ * does not contain those, so a flashback cannot restore them. The query opens all tables, which
+ * would log the truncation of MEMORY tables.
+ */
+static int errant_refuse_cascades(struct errant *e)
+{
+	struct context *ctx = e->ctx;
+	AUTO_ROWS struct rows keys = ROWS_INIT;
+	AUTO_BUF struct buf sql = BUF_INIT;
+	AUTO_CLOSE int fd = memfd_create("errant", MFD_CLOEXEC);
+	int r = fd < 0 ? errant_failed(ctx, "memfd_create", -errno) :
+			 context_execute(ctx, "SET sql_log_bin=0");
+
+	if (!r)
+		r = context_query(
+			ctx, &keys,
+			"SELECT DISTINCT BINARY CONCAT('### ', verb, ' `', REPLACE(unique_constraint_schema, '`', '``'), "
+			"'`.`', REPLACE(referenced_table_name, '`', '``'), '`') AS line "
+			"FROM information_schema.referential_constraints, (SELECT 'UPDATE' AS verb UNION SELECT 'DELETE FROM') AS verbs "
+			"WHERE IF(verb = 'UPDATE', update_rule, delete_rule) IN ('CASCADE', 'SET NULL')");
+	if (!r)
+		r = context_execute(ctx, "SET sql_log_bin=1");
+	if (!r && rows_count(&keys))
+		r = errant_read(e, "--verbose", fd);
+	if (!r && (lseek(fd, 0, SEEK_SET) < 0 || file_read_open(fd, ERRANT_SQL_MAX, &sql)))
+		r = errant_refuse(ctx, "they are too large to be checked against foreign keys");
+	for (size_t i = 0; !r && i < rows_count(&keys); i++) {
+		const char *line = rows_text(&keys, i, "line");
+
+		if (memmem(sql.data, sql.length, line, strlen(line)))
+			r = errant_refuse(ctx,
+					  "a foreign key may have cascaded them to other rows");
+	}
+	return r;
+}
+
+/*
  * Undoes the errant row changes. The data is tainted meanwhile: a flashback is not logged, so an
  * interrupted one can be neither resumed nor repeated. The script stays in memory, because it is not
  * encrypted.
@@ -423,30 +462,38 @@ static const char *errant_obstacle(const struct relay *tail, const char *image)
 }
 
 /*
- * Saves errant data changes and, if possible, undoes them. That can take any time, so it is left to
- * the watcher's repair, which a monitor starts after -ESTALE. Without a watcher, a start does it.
+ * Saving and undoing data changes can take any time, so it is left to the watcher's repair, which a
+ * monitor starts after -ESTALE. Without a watcher, a start does it.
  */
+static int errant_save_running(struct errant *e)
+{
+	struct context *ctx = e->ctx;
+	const bool monitor = context_is_action(ctx, "monitor");
+
+	if (!monitor && (context_is_repairing(ctx->call) || !watcher_client_is_installed()))
+		return errant_save(e);
+	return fault_set(ctx->fault, FAULT_GENERIC, monitor ? -ESTALE : -EAGAIN,
+			 "errant transactions have changed data on this replica: %s to %s",
+			 e->tail.from, e->tail.to);
+}
+
+/* Saves errant data changes and, if possible, undoes them. */
 static int errant_remove(struct errant *e)
 {
 	struct context *ctx = e->ctx;
 	const struct relay *tail = &e->tail;
-	const bool monitor = context_is_action(ctx, "monitor");
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_obstacle(tail, rows_text(&rows, 0, "image"));
 
 	if (r || (!obstacle && tail->maintenance == tail->count))
 		return r;
-	if (monitor || (!context_is_repairing(ctx->call) && watcher_client_is_installed()))
-		return fault_set(ctx->fault, FAULT_GENERIC, monitor ? -ESTALE : -EAGAIN,
-				 "errant transactions have changed data on this replica: %s to %s",
-				 tail->from, tail->to);
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
-	r = errant_save(e);
-	if (r)
-		return r;
-	return obstacle ? errant_refuse(ctx, obstacle) : errant_undo(e);
+	r = errant_save_running(e);
+	if (!r)
+		r = obstacle ? errant_refuse(ctx, obstacle) : errant_refuse_cascades(e);
+	return r ? r : errant_undo(e);
 }
 
 /* Finds the errant transactions of the running server. */
@@ -464,7 +511,7 @@ int errant_export(struct context *ctx, const struct view *primary)
 	AUTO_ERRANT struct errant e = {.ctx = ctx, .dir = -1};
 	const int r = errant_find(&e, primary);
 
-	return r || e.tail.maintenance == e.tail.count ? r : errant_save(&e);
+	return r || e.tail.maintenance == e.tail.count ? r : errant_save_running(&e);
 }
 
 static int errant_rollback_mariadb(struct errant *e, const struct view *primary)
