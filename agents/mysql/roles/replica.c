@@ -315,6 +315,34 @@ int replica_record_unlogged(struct context *ctx)
 	return context_taint(ctx, true);
 }
 
+/* Applies everything in log order, until replica_stop_applier(). Replication must be stopped. */
+static int replica_use_one_applier(struct context *ctx)
+{
+	AUTO_ROWS struct rows rows = ROWS_INIT;
+	const int r =
+		context_query(ctx, &rows, "SELECT @@global.slave_parallel_threads AS appliers");
+
+	if (!r && !replica_is_replaying(ctx))
+		replica_keep_setting(ctx, REPLICA_APPLIERS, rows_number(&rows, 0, "appliers", 0));
+	return r ? r : context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
+}
+
+int replica_keep_order(struct context *ctx, const struct gtid_set *position)
+{
+	const uint32_t other = 3 - (uint32_t)config_dual_primary_number(ctx->config, ctx->self);
+
+	if (!context_is_dual_primary(ctx) || position->flavour != GTID_MARIADB)
+		return 0;
+	for (size_t i = 0; i < position->count; i++) {
+		const struct gtid_range *last = &position->ranges[i];
+
+		if (last->domain != other &&
+		    last->to > gtid_last(&ctx->view.executed, last->domain).to)
+			return replica_use_one_applier(ctx);
+	}
+	return 0;
+}
+
 /*
  * After a restart only the relay log files show what was received. The server applies them from
  * there, without a purge, and with one applier: MariaDB 10.11 crashes when parallel appliers begin
@@ -323,10 +351,9 @@ int replica_record_unlogged(struct context *ctx)
 static int replica_replay(struct context *ctx)
 {
 	AUTO_RELAY struct relay relay = {.count = 0};
-	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_set logs;
-	int r = replica_find_logs(ctx, &rows, &logs);
+	int r = context_find_logs(ctx, LOGFILE_RELAY, &logs);
 
 	if (r || !logs.index)
 		return r;
@@ -336,10 +363,8 @@ static int replica_replay(struct context *ctx)
 	sql_quote(&file, basename(relay.file));
 	log_line(&ctx->call->log, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.file,
 		 relay.position);
-	if (replica_kept_setting(ctx, REPLICA_APPLIERS) < 0)
-		replica_keep_setting(ctx, REPLICA_APPLIERS, rows_number(&rows, 0, "appliers", 0));
 	replica_keep_target(ctx, &relay.received);
-	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
+	r = replica_use_one_applier(ctx);
 	if (!r)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "
@@ -610,10 +635,12 @@ int replica_fetch(struct context *ctx, const struct config_node *voter,
 	int r = source_acknowledge(ctx, true);
 
 	if (!r)
+		r = replica_keep_order(ctx, position);
+	if (!r)
 		r = replica_attach(ctx, voter, context_is_dual_primary(ctx) ? position : NULL);
 	if (!r)
 		r = replica_wait(ctx, position, true);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+		r = replica_stop_applier(ctx);
 	return r ? r : context_observe(ctx);
 }

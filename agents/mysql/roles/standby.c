@@ -449,6 +449,8 @@ static int follow_configure(struct context *ctx, const struct config_node *prima
 		r = follow_await_admission(ctx, &theirs);
 	if (!r)
 		r = follow_verify_history(ctx, &theirs);
+	if (!r)
+		r = replica_keep_order(ctx, &theirs.executed);
 	/* Left enabled, semi-synchronous commits would block the applier. */
 	if (!r)
 		r = primary_set_semisync(ctx, false);
