@@ -43,7 +43,7 @@ static void rotate(struct log *log)
 	log->file = memfd_create("log", MFD_CLOEXEC);
 	assert_true(dprintf(log->index, "/proc/self/fd/%d\n", log->file) > 0);
 	assert_int_equal(write(log->file, "\376bin", 4), 4);
-	add_event(log, 15, 1, &(uint8_t){log->checksums}, 1);
+	add_event(log, 15, 1, log->checksums ? "\1" : "", 1);
 }
 
 static void open_log(struct log *log, enum logfile_kind kind)
@@ -74,7 +74,9 @@ static void add_rows(const struct log *log, uint8_t server, uint8_t columns, con
 
 static void start(const struct log *log, uint8_t server, uint8_t sequence)
 {
-	add_event(log, BINLOG_MARIADB_GTID, server, (uint8_t[13]){sequence, [8] = server}, 13);
+	const uint8_t body[13] = {sequence, [8] = server};
+
+	add_event(log, BINLOG_MARIADB_GTID, server, body, sizeof(body));
 }
 
 static void update(const struct log *log, uint8_t server, uint8_t sequence, const char *rows)
