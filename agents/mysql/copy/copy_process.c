@@ -299,9 +299,7 @@ int worker_finish(struct worker *worker, struct fault *fault)
 
 	attr_close(&worker->stream);
 	worker->stream = -1;
-	do
-		ended = waitpid(worker->pid, &status, 0);
-	while (ended < 0 && errno == EINTR);
+	ended = (pid_t)TEMP_FAILURE_RETRY(waitpid(worker->pid, &status, 0));
 	worker->pid = 0;
 	if (ended > 0 && WIFEXITED(status) && !WEXITSTATUS(status))
 		return 0;

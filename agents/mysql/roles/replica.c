@@ -6,13 +6,11 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/roles/dual_primary.h"
-#include "mysql/roles/proof.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/server/binlog.h"
 #include "mysql/server/log_tail.h"

@@ -53,6 +53,7 @@ int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, 
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "cannot read log index %s: %s",
 				 set->index, strerror(-r));
+	list->count = 0;
 	list->names = calloc(list->text.length + 1, sizeof(*list->names));
 	if (!list->names)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
@@ -225,9 +226,9 @@ static int binlog_reader_describe(struct binlog_reader *reader, int64_t size,
 	const struct rows *rows = &reader->listed;
 	const int r = reader->row < rows_count(rows) ? 0 : binlog_reader_list(reader, size);
 	const size_t row = reader->row++;
-	const char *type = rows_get(rows, row, "Event_type"), *info = rows_get(rows, row, "Info");
+	const char *type = rows_get(rows, row, "Event_type");
 
-	*event = (struct binlog_event){.position = reader->position, .info = ""};
+	event->info = "";
 	if (r == -E2BIG) { /* only the text of a statement can be that long */
 		rows_release(&reader->listed);
 		event->type = BINLOG_QUERY;
@@ -238,7 +239,7 @@ static int binlog_reader_describe(struct binlog_reader *reader, int64_t size,
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (!strcmp(type, types[i].name))
 			event->type = types[i].type;
-	event->info = info ? info : "";
+	event->info = rows_text(rows, row, "Info");
 	return 0;
 }
 
@@ -251,6 +252,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 
 	if (size <= 0)
 		return (int)size;
+	*ret_event = (struct binlog_event){.position = reader->position};
 	length = MIN((size_t)size - BINLOG_HEADER, BINLOG_BODY_MAX);
 	r = reader->encrypted ?
 		    binlog_reader_describe(reader, size, ret_event) :

@@ -312,14 +312,11 @@ int mysql_tail_find(int fd, const struct gtid_set *known, bool mixed, struct mys
 	struct tail_group group = {.errant = false};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
-	int r;
+	int r = 0;
 
 	*ret_tail = (struct mysql_tail){.mixed = mixed};
-	while ((r = binlog_reader_next(&reader, &event)) > 0) {
+	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
 		r = tail_read(ret_tail, &group, &event, known);
-		if (r)
-			break;
-	}
 	ret_tail->end = reader.size;
 	tail_end_group(ret_tail, &group, true);
 	return r;

@@ -560,12 +560,8 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 static bool process_wait(int fd, int milliseconds)
 {
 	struct pollfd polled = {.fd = fd, .events = POLLIN};
-	int r;
 
-	do
-		r = poll(&polled, 1, milliseconds);
-	while (r < 0 && errno == EINTR);
-	return r > 0;
+	return TEMP_FAILURE_RETRY(poll(&polled, 1, milliseconds)) > 0;
 }
 
 /* Removes the socket and PID file that a killed server left, unless another server uses them. */
