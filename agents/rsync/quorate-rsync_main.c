@@ -126,27 +126,30 @@ static void cli_progress(const char *socket)
 		      named, expected);
 }
 
-/* On a terminal a child sends the request and waits, while this process shows the progress. */
-static int cli_watch(const struct command_line *line, const struct local_daemon *daemon)
+/* Sends the command's name as a request. On a terminal a child waits for the result, and this process shows the progress. */
+static int cli_request(const struct command_line *line)
 {
 	const char *request = line->command->name;
 	struct pollfd child = {.events = POLLIN};
 	bool shown = false;
-	int status = 0;
+	struct local_daemon daemon;
+	int status = lookup_one(line, line->operands[0], &daemon);
 	pid_t pid;
 
+	if (status)
+		return status;
 	(void)fflush(stdout);
 	pid = isatty(STDERR_FILENO) ? fork() : -1;
 	if (pid < 0)
-		return query_print(line, daemon, request, CLI_SYNC_MS);
+		return query_print(line, &daemon, request, CLI_SYNC_MS);
 	if (!pid) {
-		status = query_print(line, daemon, request, CLI_SYNC_MS);
+		status = query_print(line, &daemon, request, CLI_SYNC_MS);
 		(void)fflush(stdout);
 		_exit(status);
 	}
 	child.fd = (int)syscall(SYS_pidfd_open, pid, 0);
 	while (child.fd >= 0 && poll(&child, 1, CLI_PROGRESS_MS) == 0) {
-		cli_progress(daemon->keeper.socket);
+		cli_progress(daemon.keeper.socket);
 		shown = true;
 	}
 	if (child.fd >= 0)
@@ -156,15 +159,6 @@ static int cli_watch(const struct command_line *line, const struct local_daemon 
 	if (waitpid(pid, &status, 0) < 0 || !WIFEXITED(status))
 		return COMMAND_FAILED;
 	return WEXITSTATUS(status);
-}
-
-/* Sends the command's name as a request and waits for the result, with a progress bar on a terminal. */
-static int cli_request(const struct command_line *line)
-{
-	struct local_daemon daemon;
-	const int status = lookup_one(line, line->operands[0], &daemon);
-
-	return status ? status : cli_watch(line, &daemon);
 }
 
 /* Conflicts and trash -------------------------------------------------------------------------- */
@@ -335,10 +329,11 @@ static bool cli_is_time(const char *text)
 	       (!*time || (digits && digits <= 6 && !(digits % 2) && !time[digits + 1]));
 }
 
-/* Restores the saved files named by `conflict`, or lists all conflicts if it is NULL. */
-static int cli_conflicts(const struct command_line *line, const char *resource,
-			 const char *conflict)
+/* Runs "restore CONFLICT [RESOURCE]" or "conflicts [RESOURCE]". */
+static int cli_conflicts(const struct command_line *line)
 {
+	const bool restores = !strcmp(line->command->name, "restore");
+	const char *conflict = restores ? line->operands[0] : NULL;
 	AUTO_FREE char *name = conflict ? strdup(conflict) : NULL;
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
@@ -359,7 +354,7 @@ static int cli_conflicts(const struct command_line *line, const char *resource,
 		name[strlen(name) - 1] = '\0';
 	if (name && !strncmp(name, "./", 2))
 		v.name += 2;
-	r = lookup_one(line, resource, &daemon);
+	r = lookup_one(line, line->operands[restores], &daemon);
 	if (r)
 		return r;
 	r = record_load(&record, daemon.base);
@@ -372,16 +367,6 @@ static int cli_conflicts(const struct command_line *line, const char *resource,
 	changes_clear(&v.seen);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;
-}
-
-static int cli_list_conflicts(const struct command_line *line)
-{
-	return cli_conflicts(line, line->operands[0], NULL);
-}
-
-static int cli_restore(const struct command_line *line)
-{
-	return cli_conflicts(line, line->operands[1], line->operands[0]);
 }
 
 /* The commands --------------------------------------------------------------------------------- */
@@ -421,7 +406,7 @@ static const struct command restore_command = {
 		"CONFLICT is a name that 'conflicts' lists, or a directory above it.\n"
 		"With --since it is an original path, or . for all; the oldest version is restored.",
 	.options = restore_options,
-	.run = cli_restore,
+	.run = cli_conflicts,
 };
 
 static const struct command *const commands[] = {
@@ -438,7 +423,7 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("rollback", cli_request,
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 request_options),
-	RESOURCE_COMMAND("conflicts", cli_list_conflicts,
+	RESOURCE_COMMAND("conflicts", cli_conflicts,
 			 "list the local files that were saved as conflicts", restore_options + 1),
 	&restore_command,
 	&renewal_command,

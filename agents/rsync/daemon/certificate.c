@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/attr.h"
 #include "base/openssl.h"
 #include "rsync/state/message.h"
 
@@ -19,22 +18,19 @@ static bool certificate_is_name(const char *name)
 	return *name && *name != '-' && !name[strspn(name, plain)];
 }
 
-static void certificate_close(FILE **file)
-{
-	if (*file)
-		(void)fclose(*file);
-}
-
 uint32_t certificate_read(const char *path, const char *name, const struct inet *address)
 {
 	struct openssl_crypto crypto;
-	CLEANUP(certificate_close) FILE *file = fopen(path, "re");
+	FILE *file = fopen(path, "re");
 	char text[INET_TEXT_MAX];
 	X509 *certificate = NULL;
 	uint32_t flags = 0;
 
-	if (file && !openssl_load_crypto(NULL, &crypto))
+	if (!file)
+		return 0;
+	if (!openssl_load_crypto(NULL, &crypto))
 		certificate = crypto.PEM_read_X509(file, NULL, NULL, NULL);
+	(void)fclose(file);
 	if (!certificate)
 		return 0;
 	if (certificate_is_name(name) && crypto.X509_check_host(certificate, name, 0, 0, NULL) == 1)

@@ -465,13 +465,9 @@ int module_start(const struct setting *setting, const struct inet *address,
 	return r;
 }
 
-static void module_drop_child(int status, bool late, void *data)
-{
-}
-
 void module_end_left(struct loop *loop)
 {
-	static const struct child_ops ops = {.done = module_drop_child};
+	static const struct child_ops ops; /* none is called before the kill */
 	struct child *left = NULL;
 
 	if (!child_adopt(loop, &ops, NULL, &left))

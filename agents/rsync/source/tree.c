@@ -15,13 +15,6 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/walk.h"
 
-static void tree_leave(struct tree *tree)
-{
-	const int top = TAKE_FD(tree->top);
-
-	attr_close(&top);
-}
-
 /* Opens the watched directory. Returns false if its path now leads elsewhere. */
 static bool tree_enter(struct tree *tree)
 {
@@ -56,7 +49,8 @@ int tree_open(const char *directory, const struct filter *filter, bool fanotify,
 	r = buf_error(&tree->directory);
 	if (!r)
 		r = tree->ops->open(tree, fault);
-	tree_leave(tree);
+	attr_close(&tree->top);
+	tree->top = -1;
 	if (!r)
 		*ret_tree = TAKE(tree);
 	return r;
@@ -64,19 +58,18 @@ int tree_open(const char *directory, const struct filter *filter, bool fanotify,
 
 void tree_close(struct tree **tree)
 {
-	struct tree *t = *tree;
+	struct tree *t = TAKE(*tree);
 
 	if (!t)
 		return;
 	if (t->kind)
 		t->ops->close(t);
 	free(t->kind);
-	tree_leave(t);
+	attr_close(&t->top);
 	attr_close(&t->fd);
 	path_times_release(&t->top_entries.names);
 	buf_release(&t->directory);
 	free(t);
-	*tree = NULL;
 }
 
 int tree_fd(const struct tree *tree)
@@ -96,7 +89,8 @@ int tree_step(struct tree *tree, struct changes *changes)
 		tree_rest(tree);
 		tree->facts.scanning = false;
 	}
-	tree_leave(tree);
+	attr_close(&tree->top);
+	tree->top = -1;
 	return r;
 }
 

@@ -198,12 +198,11 @@ static int filter_lines(struct filter *filter, const char *path, const char *tex
 	return r;
 }
 
-int filter_read(const struct rsync_config *config, struct filter *ret_filter, struct fault *fault)
+int filter_read(const struct rsync_config *config, struct filter *filter, struct fault *fault)
 {
-	AUTO_FILTER struct filter filter = FILTER_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char reason[FILE_REASON_MAX];
-	int r = filter_add_words(&filter, "/" CONFIG_OWN_DIRECTORY, fault);
+	int r = filter_add_words(filter, "/" CONFIG_OWN_DIRECTORY, fault);
 
 	if (!r && config->filter_file) {
 		r = file_read_text(config->filter_file, FILTER_FILE_MAX, &text);
@@ -211,15 +210,9 @@ int filter_read(const struct rsync_config *config, struct filter *ret_filter, st
 			return fault_set(fault, FAULT_ARGS, r, "filter_file: %s: %s",
 					 config->filter_file,
 					 file_reason(r, FILTER_FILE_MAX, reason));
-		r = filter_lines(&filter, config->filter_file, text.data, fault);
+		r = filter_lines(filter, config->filter_file, text.data, fault);
 	}
-	if (!r)
-		r = filter_add_words(&filter, config->exclude, fault);
-	if (r)
-		return r;
-	*ret_filter = filter;
-	filter = FILTER_INIT;
-	return 0;
+	return r ? r : filter_add_words(filter, config->exclude, fault);
 }
 
 void filter_release(struct filter *filter)

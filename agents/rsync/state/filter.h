@@ -33,9 +33,10 @@ struct filter {
 
 /*
  * Reads the parameters exclude (blank-separated patterns) and filter_file (lines "- PATTERN" or "+ PATTERN",
- * and '#' comments). Returns 0, or -errno with the fault set.
+ * and '#' comments) into an empty filter. Returns 0, or -errno with the fault set.
+ * The caller releases the filter in either case.
  */
-int filter_read(const struct rsync_config *config, struct filter *ret_filter, struct fault *fault);
+int filter_read(const struct rsync_config *config, struct filter *filter, struct fault *fault);
 int filter_add_words(struct filter *filter, const char *text,
 		     struct fault *fault); /* as in exclude */
 void filter_release(struct filter *filter);

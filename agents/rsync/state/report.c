@@ -210,21 +210,14 @@ void report_release(struct report *report)
 
 #define OUTCOME_FIRST_MS 1000
 #define OUTCOME_LAST_MS 30000 /* longest retry delay, so that replication resumes within a minute */
-
-/* The exit codes of rsync(1) that identify a cause. */
-enum {
-	RSYNC_AUTH = 5, /* "error starting client-server protocol" */
-	RSYNC_SOCKET = 10,
-	RSYNC_STREAM = 12,
-	RSYNC_PARTIAL = 23,
-	RSYNC_VANISHED = 24,
-	RSYNC_MAX_DELETE = 25,
-	RSYNC_TIMEOUT = 30,
-	RSYNC_CONNECT_TIMEOUT = 35,
-};
+#define RSYNC_VANISHED 24
 
 enum outcome outcome_of(int status, bool stopped, bool partial, bool full)
 {
+	static const enum outcome causes[] = {
+		[5] = OUTCOME_AUTH,	[10] = OUTCOME_NETWORK, [12] = OUTCOME_NETWORK,
+		[23] = OUTCOME_PARTIAL, [25] = OUTCOME_LIMIT,	[30] = OUTCOME_NETWORK,
+		[35] = OUTCOME_NETWORK};
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
 	/* A file that has vanished is not an error: the source announces its deletion separately. */
@@ -234,21 +227,7 @@ enum outcome outcome_of(int status, bool stopped, bool partial, bool full)
 		return OUTCOME_STOPPED;
 	if (full)
 		return OUTCOME_SPACE;
-	switch (code) {
-	case RSYNC_PARTIAL:
-		return OUTCOME_PARTIAL;
-	case RSYNC_SOCKET:
-	case RSYNC_STREAM:
-	case RSYNC_TIMEOUT:
-	case RSYNC_CONNECT_TIMEOUT:
-		return OUTCOME_NETWORK;
-	case RSYNC_AUTH:
-		return OUTCOME_AUTH;
-	case RSYNC_MAX_DELETE:
-		return OUTCOME_LIMIT;
-	default:
-		return OUTCOME_BROKEN;
-	}
+	return (size_t)code < ARRAY_SIZE(causes) && causes[code] ? causes[code] : OUTCOME_BROKEN;
 }
 
 bool outcome_is_usable(enum outcome outcome)

@@ -61,22 +61,19 @@ static int hook_entry(const char **text, struct buf *entry)
 	return buf_error(entry);
 }
 
-int hook_list_read(const char *text, struct hook_list *ret_list, struct fault *fault)
+int hook_list_read(const char *text, struct hook_list *list, struct fault *fault)
 {
-	AUTO_HOOK_LIST struct hook_list list = HOOK_LIST_INIT;
 	AUTO_BUF struct buf entry = BUF_INIT;
 	int r = 0;
 
 	while (!r && text && *text) {
 		r = hook_entry(&text, &entry);
 		if (!r && entry.data[strspn(entry.data, " \t\r")])
-			r = hook_add(&list, entry.data, entry.length, fault);
+			r = hook_add(list, entry.data, entry.length, fault);
 	}
 	if (r)
-		return r;
-	*ret_list = list;
-	list = HOOK_LIST_INIT;
-	return 0;
+		hook_list_release(list);
+	return r;
 }
 
 void hook_list_release(struct hook_list *list)

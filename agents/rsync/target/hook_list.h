@@ -26,8 +26,8 @@ struct hook_list {
 
 #define HOOK_LIST_INIT ((struct hook_list){.items = NULL})
 
-/* Parses the text; NULL gives an empty list. Returns 0, -EINVAL with the fault set, or -ENOMEM. */
-int hook_list_read(const char *text, struct hook_list *ret_list, struct fault *fault);
+/* Parses the text (may be NULL) into an empty list. Returns 0, -EINVAL with the fault set, or -ENOMEM. */
+int hook_list_read(const char *text, struct hook_list *list, struct fault *fault);
 void hook_list_release(struct hook_list *list);
 
 #define AUTO_HOOK_LIST CLEANUP(hook_list_release)
