@@ -433,8 +433,8 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 	const struct fault refusal = *ctx->fault;
 
 	if (r == -EACCES)
-		return fault_set(ctx->fault, FAULT_GENERIC, r, "%s%s%s", refusal.reason,
-				 warning ? ": " : "", warning ? warning : "");
+		(void)fault_set(ctx->fault, FAULT_GENERIC, r, "%s%s%s", refusal.reason,
+				warning ? ": " : "", warning ? warning : "");
 	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
 }
 

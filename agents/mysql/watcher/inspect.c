@@ -181,7 +181,7 @@ static int inspect_for_health(struct server_job *job)
 static int inspect_conflicts(struct context *ctx, struct conflicts *search)
 {
 	const struct deadline limit = deadline_within(&ctx->deadline, INSPECT_CONFLICTS_MS);
-	struct logfile_set relay, binary;
+	struct logfile_set relay, binary = {.index = NULL};
 	uint64_t sequence;
 	int r;
 
