@@ -30,8 +30,9 @@ do_split_primaries()
 		add rule inet admin in ip saddr 192.0.2.${primary#n} tcp sport 3306 drop" &&
 		await 30 status_reports_problem && await_commits 20 || return
 	first=$(acked)
-	await_commits 50 || return
-	(($(moves "$first") == 0)) || violation "both primaries acknowledged commits without replication"
+	await 60 fails one_writer && await_commits 50 || return
+	# The second primary commits until it is excluded, because the first still acknowledges.
+	(($(moves "$first") <= 1)) || violation "both primaries acknowledged commits without replication"
 	unblock "$replica"
 }
 
