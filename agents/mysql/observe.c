@@ -155,6 +155,11 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		o->error = context_open(ctx, call, config);
 		if (!o->error)
 			o->error = observe_server(o);
+		/* A KILL by the administrator or a concurrent refresh is no failure of the server. */
+		if (o->error == -ECONNRESET) {
+			*ctx->fault = FAULT_INIT;
+			o->error = observe_server(o);
+		}
 	}
 	if (!o->server || o->error) {
 		observe_silence(o);
