@@ -85,6 +85,32 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 	return 0;
 }
 
+/*
+ * Refuses to move clients from one of two database primaries to the other. No promotion would make
+ * that one apply their last commits first, which could then overwrite later ones.
+ */
+static int move_check_primaries(const struct move *move, const struct cib_resource *database,
+				struct fault *fault)
+{
+	const struct cib *cib = &move->start->cib;
+
+	if (!cib_is(database, "ocf:quorate:mysql") || !database->promotable ||
+	    placement_count(&move->start->state, database->id) < 2)
+		return 0;
+	XML_EACH(c, cib_section(cib, "constraints"), "rsc_colocation") {
+		const char *id = xml_get(c, "rsc"), *with = xml_get(c, "with-rsc");
+
+		if (id && with && xml_get(c, "with-rsc-role") &&
+		    !strcmp(cib_outermost(cib, id), move->resource) &&
+		    !strcmp(cib_outermost(cib, with), cib_outermost(cib, database->id)))
+			return fault_set(
+				fault, FAULT_ARGS, -EINVAL,
+				"%s has two primaries, and the other may not have applied the latest commits; put this resource's node in standby instead",
+				database->id);
+	}
+	return 0;
+}
+
 int move_resolve(struct move *move, const char *id, struct fault *fault)
 {
 	const struct cib *cib = &move->start->cib;
@@ -101,6 +127,8 @@ int move_resolve(struct move *move, const char *id, struct fault *fault)
 	for (size_t i = 0; !r && i < cib->count; i++)
 		if (cib_is_within(cib->resources[i].node, move->resource))
 			r = move_check_primitive(move, &cib->resources[i], fault);
+		else
+			r = move_check_primaries(move, &cib->resources[i], fault);
 	if (!r && !move->from)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "it is not %s on any node; run quorate why",
