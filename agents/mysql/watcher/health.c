@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/owned_dir.h"
@@ -31,6 +32,7 @@
 
 #define HEALTH_FILE "quorate.write-test"
 #define HEALTH_FILE_BYTES 65536
+#define HEALTH_RECOVERY_BYTES (8ULL << 20) /* InnoDB extends a table by 4 MiB */
 
 #define CHECK_FAILED 1
 #define CHECK_UNKNOWN (-1)
@@ -406,11 +408,21 @@ static bool health_gives_way(const struct watcher *w)
 	return health_has_failed(w) && peer_reports_epoch(&w->reports) <= w->health.epoch;
 }
 
+/* A killed server frees enough of a full disk for the test write, but not for its recovery. */
+static bool health_has_room(const struct watcher *w)
+{
+	struct statvfs disk;
+
+	return statvfs(w->config->datadir, &disk) < 0 || !disk.f_blocks ||
+	       disk.f_bavail * (unsigned long long)disk.f_frsize >= HEALTH_RECOVERY_BYTES;
+}
+
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */
 static void health_restart_server(struct watcher *w)
 {
 	health_start_storage_test(w);
-	if (!w->server.pid && !health_gives_way(w) && !health_check_result(&w->health.storage))
+	if (!w->server.pid && !health_gives_way(w) && !health_check_result(&w->health.storage) &&
+	    health_has_room(w))
 		w->health.restart_wanted =
 			server_job_recover(w, HEALTH_JOB_MS, server_job_recovered) != 0;
 }
