@@ -50,7 +50,7 @@ struct context {
 #define RECORD_FAIL_COUNT "fail_count"	 /* its value before the watcher reported a failure */
 #define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
 #define RECORD_PROBLEM "problem"	 /* why the last repair failed */
-#define RECORD_SILENT "silent_since"	 /* since when the replica has not answered (a timer) */
+#define RECORD_SILENT "silent_since"	 /* since when the server has not answered (a timer) */
 #define RECORD_STARTING "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP "catch_up" /* the position that the applier must reach before a promotion */
 #define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */

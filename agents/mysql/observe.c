@@ -45,19 +45,22 @@ static enum observe_trigger observe_trigger(const struct call *call)
 
 /*
  * Returns how long to wait for the server. Actions other than monitor use a quarter of their time,
- * and keep the rest to deal with a hung server.
+ * and keep the rest to deal with a hung server. Clients wait for a primary that is known to be silent,
+ * so its demotion gives it little more than retire_timeout.
  */
 static long long observe_timeout(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
+	const bool silent = record_get(&ctx->call->record, RECORD_SILENT);
 
 	if (o->trigger == TRIGGER_ACTION)
-		return deadline_left(&ctx->deadline) / 4;
+		return silent && context_is_action(ctx, "demote") ?
+			       OBSERVE_SILENT_MS :
+			       deadline_left(&ctx->deadline) / 4;
 	if (o->trigger != TRIGGER_REFRESH &&
 	    !(context_is_clustered(ctx) && context_has_role(ctx, "standby")))
 		return deadline_left(&ctx->deadline);
-	return record_get(&ctx->call->record, RECORD_SILENT) ? OBSERVE_SILENT_MS :
-							       OBSERVE_REPLICA_MS;
+	return silent ? OBSERVE_SILENT_MS : OBSERVE_REPLICA_MS;
 }
 
 /*
