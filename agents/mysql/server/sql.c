@@ -198,6 +198,10 @@ static int sql_failed(struct sql *sql, struct fault *fault)
 	case SQL_ACCESS_DENIED:
 	case 1698: /* ER_ACCESS_DENIED_NO_PASSWORD_ERROR */
 	case 1524: /* ER_PLUGIN_IS_NOT_LOADED: MySQL picks a random plugin for an unknown user */
+	case 1820: /* ER_MUST_CHANGE_PASSWORD */
+	case 1862: /* ER_MUST_CHANGE_PASSWORD_LOGIN */
+	case 3118: /* ER_ACCOUNT_HAS_BEEN_LOCKED, MySQL */
+	case 4151: /* the same, MariaDB */
 		return fault_set(fault, FAULT_ARGS, -EACCES, "%s", message);
 	case 5010: /* CR_PLUGIN_NOT_ALLOWED */
 		return fault_set(
@@ -294,7 +298,10 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 		return fault_set(
 			fault, FAULT_GENERIC, -EPERM,
 			"the server does not offer TLS, so its certificate cannot be verified");
-	r = sql_ask(sql, deadline, fault, NULL, "SET SESSION sql_mode=''");
+	/* The application's global defaults must not change what a statement means or returns. */
+	r = sql_ask(
+		sql, deadline, fault, NULL,
+		"SET SESSION sql_mode='', autocommit=1, sql_big_selects=1, sql_select_limit=18446744073709551615");
 	if (!r)
 		*ret_sql = TAKE(sql);
 	return r;
