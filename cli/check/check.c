@@ -14,6 +14,7 @@
 #include "cli/check/rules.h"
 #include "cli/cluster/live.h"
 #include "cli/cluster/program.h"
+#include "cli/cluster/saved.h"
 #include "cli/completion.h"
 #include "cli/host/host.h"
 #include "cli/outcome.h"
@@ -139,6 +140,8 @@ static int check_read(struct check *check, struct findings *findings, struct fau
 		r = check_read_host(check, fault);
 	if (r || check->facts)
 		return r;
+	if (check->cib)
+		saved_adapt(&check->input.cib, &check->input.deadline);
 	agent_catalog_read(&check->input.catalog, &check->input.cib, &check->input.deadline);
 	return rules_consult_pacemaker(&check->input);
 }
@@ -146,7 +149,7 @@ static int check_read(struct check *check, struct findings *findings, struct fau
 static int check_print(const struct check *check, const struct findings *findings)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = findings->error;
+	int r = findings_error(findings);
 
 	if (!r && check->facts)
 		r = record_print(&check->input.host, &text);
@@ -179,7 +182,7 @@ static int check_run(const struct command_line *line)
 
 	if (check_options(&check, line))
 		return OUTCOME_USAGE;
-	findings.crm = check.tool ? !strcmp(check.tool, "crm") : findings_prefer_crm();
+	findings.crm = findings_prefer_crm(check.tool);
 	r = check_read(&check, &findings, &fault);
 	if (r)
 		return check_refuse(fault.kind ? fault.reason : strerror(-r));

@@ -148,7 +148,31 @@ static size_t constraint_find_orders(const struct check_input *input, struct ord
 	return count;
 }
 
-static void constraint_report_order(const struct new_order *order, struct findings *findings)
+static void constraint_suggest_order(const struct cib *cib, const struct new_order *order,
+				     struct findings *findings)
+{
+	AUTO_BUF struct buf id = BUF_INIT;
+
+	if (!findings->crm) {
+		findings_add_fix(findings,
+				 order->optional ?
+					 "pcs constraint order %s %s then %s %s kind=Optional" :
+					 "pcs constraint order %s %s then %s %s",
+				 order->first_action, order->first, order->then_action,
+				 order->then);
+		return;
+	}
+	buf_addf(&id, "%s-before-%s", order->first, order->then);
+	cib_make_id_unique(cib, &id);
+	findings_add_fix(
+		findings,
+		"cibadmin --create --scope constraints --xml-text '<rsc_order id=\"%s\" kind=\"%s\" first=\"%s\" first-action=\"%s\" then=\"%s\" then-action=\"%s\"/>'",
+		id.data, order->optional ? "Optional" : "Mandatory", order->first,
+		order->first_action, order->then, order->then_action);
+}
+
+static void constraint_report_order(const struct cib *cib, const struct new_order *order,
+				    struct findings *findings)
 {
 	findings->rule = order->replaces ? "order-before-promotion" : "colocation-without-order";
 	if (order->replaces)
@@ -161,23 +185,16 @@ static void constraint_report_order(const struct new_order *order, struct findin
 			findings,
 			"%s is colocated with %s, but no ordering constraint starts it after %s",
 			order->then, order->first, order->first);
-	if (order->verdict == NEW_ORDER_UNTESTED) {
-		findings_more(findings, " (no fix is suggested because it could not be simulated)");
-	} else if (order->replaces) {
+	if (order->verdict == NEW_ORDER_UNTESTED)
+		findings_more(findings,
+			      " (the fix could not be simulated; test it with crm_simulate first)");
+	if (order->replaces)
 		findings_add_fix(
 			findings,
 			"cibadmin --modify --scope constraints --xml-text '<rsc_order id=\"%s\" first-action=\"promote\" then-action=\"start\"/>'",
 			xml_get_or(order->replaces, "id", ""));
-	} else {
-		findings_pcs(findings,
-			     order->optional ?
-				     "pcs constraint order %s %s then %s %s kind=Optional" :
-				     "pcs constraint order %s %s then %s %s",
-			     order->first_action, order->first, order->then_action, order->then);
-		findings_crm(findings, "crm configure order %s-before-%s %s: %s:%s %s:%s",
-			     order->first, order->then, order->optional ? "Optional" : "Mandatory",
-			     order->first, order->first_action, order->then, order->then_action);
-	}
+	else
+		constraint_suggest_order(cib, order, findings);
 }
 
 static void constraint_unordered(const struct check_input *input, struct findings *findings)
@@ -199,7 +216,7 @@ static void constraint_unordered(const struct check_input *input, struct finding
 	/* An order that would block resources contradicts one that Pacemaker applies implicitly. */
 	for (size_t i = 0; i < count; i++)
 		if (orders[i].verdict != NEW_ORDER_BLOCKS)
-			constraint_report_order(&orders[i], findings);
+			constraint_report_order(&input->cib, &orders[i], findings);
 }
 
 static const xmlNode *constraint_clone(const struct cib *cib, const char *id)
@@ -226,10 +243,8 @@ static void constraint_not_interleaved(const struct check_input *input, struct f
 			findings,
 			"%s is ordered after %s but is not interleaved: when a node rejoins, it restarts on the other nodes",
 			xml_get(then, "id"), xml_get(first, "id"));
-		findings_add_fix(
-			findings,
-			"crm_resource --resource %s --meta --set-parameter interleave --parameter-value true",
-			xml_get(then, "id"));
+		fixes_add_setting(findings_remedy(findings), then, "meta_attributes", "interleave",
+				  "true");
 	}
 }
 

@@ -11,8 +11,10 @@
 #include "base/shell.h"
 #include "cli/cluster/program.h"
 
-bool findings_prefer_crm(void)
+bool findings_prefer_crm(const char *tool)
 {
+	if (tool)
+		return !strcmp(tool, "crm");
 	return program_find("pcs", NULL, 0) && !program_find("crm", NULL, 0);
 }
 
@@ -48,7 +50,7 @@ void findings_add(struct findings *findings, const char *format, ...)
 		return;
 	}
 	findings->items = items;
-	items[findings->count++] = (struct finding){findings->rule, BUF_INIT, BUF_INIT, BUF_INIT};
+	items[findings->count++] = (struct finding){findings->rule, BUF_INIT, FIXES_INIT, BUF_INIT};
 	buf_adds(&items[findings->count - 1].resource,
 		 findings->resource ? findings->resource : "");
 	va_start(arguments, format);
@@ -67,38 +69,27 @@ void findings_more(struct findings *findings, const char *format, ...)
 	va_end(arguments);
 }
 
-static bool findings_has_line(const char *lines, const char *line, size_t length)
+struct fixes *findings_remedy(struct findings *findings)
 {
-	for (const char *end; *lines; lines = end + (*end == '\n')) {
-		end = strchrnul(lines, '\n');
-		if ((size_t)(end - lines) == length && !strncmp(lines, line, length))
-			return true;
-	}
-	return false;
+	return findings->error ? &findings->lost : &findings->items[findings->count - 1].remedy;
 }
 
-void findings_add_commands(struct findings *findings, const struct buf *commands)
-{
-	struct finding *last = findings_last(findings);
-
-	if (!last)
-		return;
-	for (const char *line = commands->data, *end; *line; line = end + (*end == '\n')) {
-		end = strchrnul(line, '\n');
-		if (findings_has_line(last->remedy.data, line, (size_t)(end - line)))
-			continue;
-		buf_adds(&last->remedy, last->remedy.length ? "\n" : "");
-		buf_add(&last->remedy, line, (size_t)(end - line));
-	}
-	findings->error = buf_error(commands);
-}
-
-static void findings_command(struct findings *findings, const char *format, va_list arguments)
+static void findings_command(struct findings *findings, enum fix_kind kind, const char *format,
+			     va_list arguments)
 {
 	AUTO_BUF struct buf command = BUF_INIT;
 
 	shell_vformat(&command, format, arguments);
-	findings_add_commands(findings, &command);
+	fixes_add_command(findings_remedy(findings), kind, &command);
+}
+
+void findings_suggest(struct findings *findings, enum fix_kind kind, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	findings_command(findings, kind, format, arguments);
+	va_end(arguments);
 }
 
 void findings_add_fix(struct findings *findings, const char *format, ...)
@@ -106,7 +97,7 @@ void findings_add_fix(struct findings *findings, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	findings_command(findings, format, arguments);
+	findings_command(findings, FIX_OTHER, format, arguments);
 	va_end(arguments);
 }
 
@@ -116,7 +107,7 @@ void findings_pcs(struct findings *findings, const char *format, ...)
 
 	va_start(arguments, format);
 	if (!findings->crm)
-		findings_command(findings, format, arguments);
+		findings_command(findings, FIX_OTHER, format, arguments);
 	va_end(arguments);
 }
 
@@ -126,48 +117,31 @@ void findings_crm(struct findings *findings, const char *format, ...)
 
 	va_start(arguments, format);
 	if (findings->crm)
-		findings_command(findings, format, arguments);
+		findings_command(findings, FIX_OTHER, format, arguments);
 	va_end(arguments);
-}
-
-void findings_deletion_fix(const xmlNode *element, struct buf *command)
-{
-	const xmlNode *owner = xml_is(element, "nvpair") ? element->parent->parent : NULL;
-	const char *name = xml_get_or(element, "name", "");
-
-	if (cib_is_resource(owner))
-		shell_format(command, "crm_resource --resource %s --meta --delete-parameter %s",
-			     xml_get_or(owner, "id", ""), name);
-	else if (xml_is(owner, "crm_config"))
-		shell_format(command, "crm_attribute --type crm_config --name %s --delete", name);
-	else
-		shell_format(command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
-			     (const char *)element->name, xml_get_or(element, "id", ""));
 }
 
 void findings_suggest_deletion(struct findings *findings, const xmlNode *element)
 {
-	AUTO_BUF struct buf command = BUF_INIT;
-
-	findings_deletion_fix(element, &command);
-	findings_add_commands(findings, &command);
+	fixes_add_deletion(findings_remedy(findings), element);
 }
 
-void findings_node_attribute_fix(const struct cib *cib, const char *node, const char *name,
-				 struct buf *command)
+int findings_error(const struct findings *findings)
 {
-	shell_format(command, "crm_attribute --node %s --name %s --delete", node, name);
-	if (xml_enclosing(cib_node_flag(cib, node, name), "transient_attributes"))
-		buf_adds(command, " --lifetime reboot");
+	for (size_t i = 0; i < findings->count; i++)
+		if (findings->items[i].remedy.error)
+			return findings->items[i].remedy.error;
+	return findings->error;
 }
 
 void findings_release(struct findings *findings)
 {
 	for (size_t i = 0; i < findings->count; i++) {
 		buf_release(&findings->items[i].text);
-		buf_release(&findings->items[i].remedy);
+		fixes_release(&findings->items[i].remedy);
 		buf_release(&findings->items[i].resource);
 	}
+	fixes_release(&findings->lost);
 	free(findings->items);
 	findings->items = NULL;
 	findings->count = 0;

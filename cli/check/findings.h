@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Problems in a cluster: one message each, and the commands that fix it.
- *
- * A remedy is shell text with one command per line. Words in capitals are placeholders. Remedies use
- * Pacemaker's own tools where possible, and otherwise pcs or crm.
  */
 #pragma once
 
@@ -12,11 +9,12 @@
 
 #include "base/attr.h"
 #include "base/buf.h"
-#include "cli/cluster/cib.h"
+#include "cli/check/fixes.h"
 
 struct finding {
 	const char *rule; /* a stable name such as "fencing-off" */
-	struct buf text, remedy;
+	struct buf text;
+	struct fixes remedy;
 	struct buf resource; /* empty unless the finding explains one resource */
 };
 
@@ -24,38 +22,41 @@ struct findings {
 	struct finding *items; /* owned */
 	size_t count;
 	const char *rule, *resource; /* stored in the findings added next; resource may be NULL */
+	const char *not_examined;    /* the limits of the examination, or NULL */
 	bool crm;		     /* suggest crm commands instead of pcs commands */
 	int error;		     /* -ENOMEM if findings are missing */
+	struct fixes lost;	     /* receives the commands of missing findings */
 };
 
 #define FINDINGS_INIT ((struct findings){.items = NULL})
 
-/* Returns whether crm is installed and pcs is not. */
-bool findings_prefer_crm(void);
+/* Returns whether the tool is "crm" or, if it is NULL, whether crm is installed and pcs is not. */
+bool findings_prefer_crm(const char *tool);
 
 void findings_add(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* Appends to the text of the last finding. */
 void findings_more(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Appends commands that shell_format() has built to the last finding's remedy, without duplicates. */
-void findings_add_commands(struct findings *findings, const struct buf *commands);
-
 /*
- * These append one command, quoted by shell_format(), to the last finding's remedy. findings_pcs()
- * and findings_crm() do so only if the user's tool is pcs or crm, respectively.
+ * These add one command, quoted by shell_format(), to the last finding's remedy. Its kind is FIX_OTHER
+ * unless it is given. findings_pcs() and findings_crm() do so only if the user's tool is pcs or crm,
+ * respectively.
  */
+void findings_suggest(struct findings *findings, enum fix_kind kind, const char *format, ...)
+	PRINTF_LIKE(3, 4);
 void findings_add_fix(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 void findings_pcs(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 void findings_crm(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Build a command that deletes a constraint or an option, or one that clears a node attribute. */
-void findings_deletion_fix(const xmlNode *element, struct buf *command);
-void findings_node_attribute_fix(const struct cib *cib, const char *node, const char *name,
-				 struct buf *command);
+/* Returns the last finding's remedy, for the functions of fixes.h. */
+struct fixes *findings_remedy(struct findings *findings);
 
-/* Appends findings_deletion_fix() to the remedy of the last finding. */
+/* Adds the deletion of a constraint or an <nvpair> to the last finding's remedy. */
 void findings_suggest_deletion(struct findings *findings, const xmlNode *element);
+
+/* Returns 0, or -errno if a finding or a command is missing. */
+int findings_error(const struct findings *findings);
 
 void findings_release(struct findings *findings);
 

@@ -13,7 +13,7 @@ static void leftover_option(const struct check_input *input, const char *name, c
 	if (!cib_true(cib_option(&input->cib, name), false))
 		return;
 	findings_add(findings, "%s is enabled: %s", name, effect);
-	findings_add_fix(findings, "crm_attribute --name %s --update false", name);
+	fixes_add_update(findings_remedy(findings), cib_option_pair(&input->cib, name), "false");
 }
 
 static void leftover_maintenance(const struct check_input *input, struct findings *findings)
@@ -44,11 +44,14 @@ static bool leftover_is_permanent(const struct cib *cib, const xmlNode *node, co
 static void leftover_report_mode(const struct cib *cib, const char *node, const char *mode,
 				 struct findings *findings)
 {
-	AUTO_BUF struct buf fix = BUF_INIT;
+	const xmlNode *entry = leftover_node(cib, node);
 
 	findings_add(findings, "node %s is in %s: resources cannot fail over to it", node, mode);
-	findings_node_attribute_fix(cib, node, mode, &fix);
-	findings_add_commands(findings, &fix);
+	/* The mode may be set both until the next reboot and permanently. */
+	findings_suggest_deletion(findings, cib_node_flag(cib, node, mode));
+	if (leftover_is_permanent(cib, entry, mode))
+		findings_suggest_deletion(findings,
+					  cib_pair(cib, entry, "instance_attributes", mode));
 }
 
 /* crm_mon shows the mode only for nodes that have joined; the configuration covers the others. */
@@ -72,7 +75,7 @@ static void leftover_mode(const struct check_input *input, const char *mode,
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",
 			     name);
-		findings_add_fix(findings, "crm_resource --cleanup --node %s", name);
+		findings_suggest(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
 	}
 }
 
@@ -126,7 +129,7 @@ static void leftover_moves(const struct check_input *input, struct findings *fin
 			ban ? "%s is banned from %s by an earlier move or ban" :
 			      "%s is pinned to %s by an earlier move, and returns there after each failover",
 			resource, xml_get_or(location, "node", "a node"));
-		findings_add_fix(findings, "crm_resource --clear --resource %s", resource);
+		findings_suggest_deletion(findings, location);
 	}
 }
 

@@ -97,8 +97,8 @@ static long cold_start_blocked(const struct cib *cib, const struct new_order *or
 	cold_start_print(cib, orders, count, &text);
 	if (schedule_run(&text, deadline, NULL, &schedule))
 		return -1;
-	XML_EACH(action, schedule.actions, "rsc_action")
-		blocked += state_flag(action, "blocked");
+	for (size_t i = 0; i < schedule.actions.count; i++)
+		blocked += state_flag(schedule.actions.elements[i], "blocked");
 	return blocked + (long)schedule.stuck_count;
 }
 

@@ -3,12 +3,13 @@
  * Checks that resources are monitored, and that timeouts meet their agents' recommendations.
  */
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/shell.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/duration.h"
+#include "text/json.h"
 
 #define OPERATION_TIMEOUT "20s" /* Pacemaker's default */
 
@@ -18,6 +19,7 @@ struct operations {
 	const struct cib_resource *resource;
 	const xmlNode *metadata; /* may be NULL */
 	struct findings *findings;
+	json_t *intervals; /* the intervals of its monitors, configured or suggested */
 };
 
 /* Returns "Promoted" for an operation of that role, otherwise NULL. */
@@ -55,29 +57,102 @@ static const xmlNode *operation_monitor(const struct operations *of, const char 
 	return NULL;
 }
 
+/* Pacemaker identifies an operation by its name and interval. Returns whether this one was still unused. */
+static bool operation_take_interval(const struct operations *of, long long interval)
+{
+	char key[24];
+
+	(void)snprintf(key, sizeof(key), "%lld", interval);
+	if (json_object_get(of->intervals, key))
+		return false;
+	(void)json_object_set_new(of->intervals, key, json_true());
+	return true;
+}
+
+/* Appends the first interval, from the wanted one up, that no monitor of the resource uses. */
+static void operation_free_interval(const struct operations *of, long long wanted, struct buf *text)
+{
+	long long seconds = wanted > 1000 ? wanted / 1000 : 1;
+
+	while (!operation_take_interval(of, seconds * 1000))
+		seconds++;
+	buf_addf(text, "%llds", seconds);
+}
+
+/* Unlike `pcs resource update`, this keeps the operation's other attributes, such as on-fail. */
+static void operation_suggest_change(const struct operations *of, const xmlNode *op,
+				     const char *name, const char *value)
+{
+	findings_add_fix(
+		of->findings,
+		"cibadmin --modify --scope resources --xml-text '<op id=\"%s\" %s=\"%s\"/>'",
+		xml_get_or(op, "id", ""), name, value);
+}
+
+/* Schemas before 3.7 call the role Master. */
+static const char *operation_promoted_name(const struct cib *cib)
+{
+	const char *schema = xml_get_or(xmlDocGetRootElement(cib->document), "validate-with", "");
+
+	return strstr(schema, "pacemaker-") && strverscmp(schema, "pacemaker-3.7") < 0 ? "Master" :
+											 "Promoted";
+}
+
+/* Returns whether `pcs resource op add` accepts a further operation of that name and role. */
+static bool operation_suits_pcs(const struct operations *of, const char *name, const char *role)
+{
+	CIB_EACH_OPERATION(op, of->cib, of->resource)
+		if (xml_has(op, "name", name) && !operation_role(op) == !role)
+			return false;
+	/* pcs 0.11 deprecates its resource commands for fence devices. */
+	return strcmp(of->resource->class, "stonith") != 0 &&
+	       !xml_get(xml_first(of->resource->node, "operations"), "id-ref");
+}
+
+static void operation_suggest_new(const struct operations *of, const char *name, const char *role,
+				  const char *interval, const char *timeout)
+{
+	const xmlNode *list = cib_resolve(of->cib, xml_first(of->resource->node, "operations"));
+	const xmlNode *owner = list ? list->parent : of->resource->node;
+	AUTO_BUF struct buf id = BUF_INIT, op = BUF_INIT;
+
+	if (!of->findings->crm && operation_suits_pcs(of, name, role)) {
+		findings_add_fix(
+			of->findings,
+			role ? "pcs resource op add %s %s interval=%s timeout=%s role=Promoted" :
+			       "pcs resource op add %s %s interval=%s timeout=%s",
+			of->resource->id, name, interval, timeout);
+		return;
+	}
+	buf_addf(&id, "%s-%s-%s", xml_get_or(owner, "id", ""), name, interval);
+	cib_make_id_unique(of->cib, &id);
+	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"", id.data, name,
+		 interval, timeout);
+	if (role)
+		buf_addf(&op, " role=\"%s\"", operation_promoted_name(of->cib));
+	findings_add_fix(
+		of->findings,
+		"cibadmin --modify --scope resources --xml-text '<%s id=\"%s\"><operations><op %s/></operations></%s>'",
+		(const char *)owner->name, xml_get_or(owner, "id", ""), op.data,
+		(const char *)owner->name);
+}
+
 static void operation_add_monitor(const struct operations *of, const char *role)
 {
 	const xmlNode *recommended = agent_metadata_action(of->metadata, "monitor", role);
-	const char *interval = xml_get_or(recommended, "interval", role ? "11s" : "10s");
-	const char *timeout = xml_get_or(recommended, "timeout", OPERATION_TIMEOUT);
-	const char *id = of->resource->id;
-	const bool device = !strcmp(of->resource->class, "stonith");
+	const char *wanted = xml_get_or(recommended, "interval", role ? "11s" : "10s");
 	const xmlNode *disabled = operation_monitor(of, role, false);
+	AUTO_BUF struct buf interval = BUF_INIT;
 
-	if (device)
-		interval = "60s";
-	findings_pcs(of->findings,
-		     role ? "pcs %s update %s op monitor interval=%s timeout=%s role=Promoted" :
-			    "pcs %s update %s op monitor interval=%s timeout=%s",
-		     device ? "stonith" : "resource", id, interval, timeout);
-	if (disabled)
-		findings_crm(of->findings, "crm configure set %s.monitor.%s.enabled true", id,
-			     xml_get(disabled, "interval"));
-	else
-		findings_crm(of->findings,
-			     role ? "crm configure monitor %s:Promoted %s:%s" :
-				    "crm configure monitor %s %s:%s",
-			     id, interval, timeout);
+	if (disabled) {
+		operation_suggest_change(of, disabled, "enabled", "true");
+		return;
+	}
+	operation_free_interval(
+		of, duration_parse(strcmp(of->resource->class, "stonith") ? wanted : "60s"),
+		&interval);
+	operation_suggest_new(of, "monitor", role, interval.data,
+			      xml_get_or(recommended, "timeout", OPERATION_TIMEOUT));
 }
 
 static void operation_no_monitor(const struct operations *of)
@@ -100,26 +175,34 @@ static void operation_no_promoted_monitor(const struct operations *of)
 	operation_add_monitor(of, "Promoted");
 }
 
-/* Pacemaker identifies an operation by its name and interval. */
-static void operation_twice(const struct operations *of)
+/* One pass makes all suggestions about intervals, so that they do not collide with each other. */
+static void operation_check_monitors(const struct operations *resource)
 {
-	CIB_EACH_OPERATION(op, of->cib, of->resource) {
-		for (const xmlNode *other = xml_next(op, "op"); other;
-		     other = xml_next(other, "op")) {
-			const long long interval = duration_parse(xml_get(op, "interval"));
+	AUTO_JSON json_t *intervals = json_object(), *seen = json_object();
+	struct operations of = *resource, earlier = *resource;
 
-			if (!operation_recurs(op) || !operation_recurs(other) || interval < 0 ||
-			    duration_parse(xml_get(other, "interval")) != interval)
-				continue;
-			findings_add(
-				of->findings,
-				"two monitors of %s have the interval %s: Pacemaker runs only one",
-				of->resource->id, xml_get(op, "interval"));
-			findings_add_fix(
-				of->findings,
-				"cibadmin --modify --scope resources --xml-text '<op id=\"%s\" interval=\"%lldms\"/>'",
-				xml_get_or(other, "id", ""), interval + 1000);
-		}
+	of.intervals = intervals;
+	earlier.intervals = seen;
+	CIB_EACH_OPERATION(op, of.cib, of.resource)
+		if (operation_recurs(op))
+			(void)operation_take_interval(&of, duration_parse(xml_get(op, "interval")));
+	of.findings->rule = "monitor-missing";
+	operation_no_monitor(&of);
+	of.findings->rule = "promoted-monitor-missing";
+	operation_no_promoted_monitor(&of);
+	of.findings->rule = "monitor-interval-twice";
+	CIB_EACH_OPERATION(op, of.cib, of.resource) {
+		const long long interval = duration_parse(xml_get(op, "interval"));
+		AUTO_BUF struct buf unused = BUF_INIT;
+
+		if (!operation_recurs(op) || interval < 0 ||
+		    operation_take_interval(&earlier, interval))
+			continue;
+		findings_add(of.findings,
+			     "two monitors of %s have the interval %s: Pacemaker runs only one",
+			     of.resource->id, xml_get(op, "interval"));
+		operation_free_interval(&of, interval, &unused);
+		operation_suggest_change(&of, op, "interval", unused.data);
 	}
 }
 
@@ -190,75 +273,50 @@ static bool operation_matters(const struct operations *of, const xmlNode *recomm
 	       cib_true(cib_meta(of->cib, of->resource, "notify"), false);
 }
 
-/*
- * Adds one operation with its recommended timeout to the fix: as arguments of `pcs resource update`
- * in `pcs`, and as an <op> element for cibadmin in `crm`.
- */
-static void operation_add_fix(const struct operations *of, const xmlNode *recommended,
-			      struct buf *pcs, struct buf *crm)
-{
-	const xmlNode *op = operation_like(of, recommended);
-	const char *name = xml_get_or(recommended, "name", "");
-	const char *interval = xml_get_or(op ? op : recommended, "interval", "0s");
-	const char *role = operation_role(recommended);
-	const char *timeout = xml_get_or(recommended, "timeout", "");
-
-	if (!pcs->length)
-		shell_format(pcs, "pcs resource update %s", of->resource->id);
-	shell_format(pcs, " op %s interval=%s timeout=%s", name, interval, timeout);
-	buf_adds(pcs, role ? " role=Promoted" : "");
-	buf_adds(crm, "<op id=\"");
-	if (op)
-		buf_adds(crm, xml_get_or(op, "id", ""));
-	else
-		buf_addf(crm, "%s-%s-%s", of->resource->id, name, interval);
-	buf_addf(crm, "\" name=\"%s\" interval=\"%s\" timeout=\"%s\"/>", name, interval, timeout);
-}
-
 static void operation_short(const struct operations *of)
 {
-	AUTO_BUF struct buf pcs = BUF_INIT, crm = BUF_INIT;
-	const char *id = of->resource->id;
+	size_t count = 0;
 
 	XML_EACH(recommended, xml_first(of->metadata, "actions"), "action") {
 		const xmlNode *op = operation_like(of, recommended);
 		const char *timeout = operation_timeout(of->cib, op);
 		const char *wanted = xml_get_or(recommended, "timeout", "");
-		const bool recurs = !strcmp(xml_get_or(recommended, "name", ""), "monitor");
+		const char *name = xml_get_or(recommended, "name", "");
+		const bool recurs = !strcmp(name, "monitor");
 
 		if (!operation_matters(of, recommended) || (recurs && !op) || !timeout ||
 		    duration_parse(timeout) < 0 ||
 		    duration_parse(timeout) >= duration_parse(wanted))
 			continue;
-		if (!pcs.length)
+		if (!count)
 			findings_add(of->findings,
-				     "%s has shorter timeouts than its agent recommends:", id);
-		findings_more(of->findings, "%s %s%s %s instead of %s", pcs.length ? "," : "",
-			      xml_get(recommended, "name"),
+				     "%s has shorter timeouts than its agent recommends:",
+				     of->resource->id);
+		findings_more(of->findings, "%s %s%s %s instead of %s", count++ ? "," : "", name,
 			      operation_role(recommended) ? " (Promoted)" : "", timeout, wanted);
-		operation_add_fix(of, recommended, &pcs, &crm);
+		if (op)
+			operation_suggest_change(of, op, "timeout", wanted);
+		else
+			operation_suggest_new(of, name, NULL, "0s", wanted);
 	}
-	if (!pcs.length)
-		return;
-	if (!of->findings->crm)
-		findings_add_commands(of->findings, &pcs);
-	findings_crm(
-		of->findings,
-		"cibadmin --modify --allow-create --scope resources --xml-text '<primitive id=\"%s\"><operations>%s</operations></primitive>'",
-		id, crm.data);
 }
 
 static void operation_no_notify(const struct operations *of)
 {
 	const char *clone = xml_get(of->resource->clone, "id");
+	const xmlNode *pair =
+		cib_inherited(of->cib, of->resource->node, "meta_attributes", "notify");
 
 	if (!clone || !agent_metadata_action(of->metadata, "notify", NULL) ||
-	    cib_true(cib_meta(of->cib, of->resource, "notify"), false))
+	    cib_true(xml_get(pair, "value"), false))
 		return;
 	findings_add(of->findings,
 		     "%s does not set notify=true, although its agent uses notifications", clone);
-	findings_pcs(of->findings, "pcs resource meta %s notify=true", clone);
-	findings_crm(of->findings, "crm resource meta %s set notify true", clone);
+	if (xml_enclosing(pair, "resources"))
+		fixes_add_update(findings_remedy(of->findings), pair, "true");
+	else
+		fixes_add_setting(findings_remedy(of->findings), of->resource->clone,
+				  "meta_attributes", "notify", "true");
 }
 
 static void operations_each(const struct check_input *input, struct findings *findings,
@@ -277,19 +335,9 @@ static void operations_each(const struct check_input *input, struct findings *fi
 	}
 }
 
-static void operations_unwatched(const struct check_input *input, struct findings *findings)
+static void operations_monitors(const struct check_input *input, struct findings *findings)
 {
-	operations_each(input, findings, operation_no_monitor);
-}
-
-static void operations_promoted(const struct check_input *input, struct findings *findings)
-{
-	operations_each(input, findings, operation_no_promoted_monitor);
-}
-
-static void operations_twice(const struct check_input *input, struct findings *findings)
-{
-	operations_each(input, findings, operation_twice);
+	operations_each(input, findings, operation_check_monitors);
 }
 
 static void operations_short(const struct check_input *input, struct findings *findings)
@@ -303,9 +351,7 @@ static void operations_notify(const struct check_input *input, struct findings *
 }
 
 const struct rule operation_rules[] = {
-	{"monitor-missing", operations_unwatched},
-	{"promoted-monitor-missing", operations_promoted},
-	{"monitor-interval-twice", operations_twice},
+	{"monitor-missing", operations_monitors},
 	{"timeout-short", operations_short},
 	{"notify-missing", operations_notify},
 	{.name = NULL},

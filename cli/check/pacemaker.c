@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/program.h"
+#include "cli/cluster/saved.h"
 
 /*
  * Selects the contents of the CIB's status section. They are omitted so that crm_verify reports
@@ -39,13 +40,28 @@ static void pacemaker_verify(struct check_input *input)
 int rules_consult_pacemaker(struct check_input *input)
 {
 	input->verify_messages = BUF_INIT;
-	(void)state_read(&input->cib, &input->deadline, &input->pacemaker_fault, &input->state);
-	pacemaker_verify(input);
+	if (input->cib.support == CIB_NO_TOOLS)
+		(void)saved_state(&input->cib, &input->pacemaker_fault, &input->state);
+	else
+		(void)state_read(&input->cib, &input->deadline, &input->pacemaker_fault,
+				 &input->state);
+	/* An older crm_verify would report valid new syntax as errors. */
+	if (input->cib.support == CIB_SUPPORTED)
+		pacemaker_verify(input);
 	return links_read(&input->cib, &input->links);
 }
 
 static void pacemaker_unavailable(const struct check_input *input, struct findings *findings)
 {
+	static const char *const not_examined[] = {
+		[CIB_SUPPORTED] = NULL,
+		[CIB_NEWER] =
+			"The installed Pacemaker does not support this CIB's schema or feature set. Not examined: validation by crm_verify, and settings that only a newer Pacemaker knows.",
+		[CIB_NO_TOOLS] =
+			"Pacemaker's tools are not installed or cannot read this CIB. Not examined: validation by crm_verify, rules in location constraints, and the timeouts and parameters of agents whose metadata is unavailable.",
+	};
+
+	findings->not_examined = not_examined[input->cib.support];
 	if (!input->pacemaker_fault.kind)
 		return;
 	findings_add(

@@ -3,6 +3,7 @@
  * Checks resource parameters against their agents' metadata, and against each other.
  */
 
+#include <errno.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 #include "text/json.h"
 
 #define PARAMETER_RSYNC_PORT 1873 /* its agent's default */
+#define PARAMETER_PORTS 65536
 
 static const xmlNode *parameter_row(const xmlNode *metadata, const char *name)
 {
@@ -26,6 +28,13 @@ static const xmlNode *parameter_row(const xmlNode *metadata, const char *name)
 static bool parameter_is_trace(const char *name)
 {
 	return !strncmp(name, "trace_", strlen("trace_"));
+}
+
+static void parameter_suggest(struct findings *findings, const struct cib_resource *resource,
+			      const char *name, const char *value)
+{
+	fixes_add_setting(findings_remedy(findings), resource->node, "instance_attributes", name,
+			  value);
 }
 
 static void parameter_unknown(const struct check_input *input, struct findings *findings)
@@ -45,9 +54,7 @@ static void parameter_unknown(const struct check_input *input, struct findings *
 					findings,
 					"%s sets parameter %s, which its agent does not define: it has no effect",
 					resource->id, name);
-				findings_add_fix(findings,
-						 "crm_resource --resource %s --delete-parameter %s",
-						 resource->id, name);
+				findings_suggest_deletion(findings, pair);
 			}
 		}
 	}
@@ -67,10 +74,7 @@ static void parameter_missing(const struct check_input *input, struct findings *
 				continue;
 			findings_add(findings, "%s lacks required parameter %s and cannot start",
 				     resource->id, name);
-			findings_add_fix(
-				findings,
-				"crm_resource --resource %s --set-parameter %s --parameter-value VALUE",
-				resource->id, name);
+			parameter_suggest(findings, resource, name, "VALUE");
 		}
 	}
 }
@@ -134,10 +138,7 @@ static void parameter_check_unique(const struct check_input *input,
 			continue;
 		findings_add(findings, "%s and %s both set %s=%s, which must be unique", owner,
 			     resource->id, name, cib_parameter(&input->cib, resource, name));
-		findings_add_fix(
-			findings,
-			"crm_resource --resource %s --set-parameter %s --parameter-value VALUE",
-			resource->id, name);
+		parameter_suggest(findings, resource, name, "VALUE");
 	}
 }
 
@@ -158,43 +159,40 @@ static long long parameter_rsync_port(const struct cib *cib, const struct cib_re
 
 	if (!cib_is(resource, "ocf:quorate:rsync") || (transport && !strcmp(transport, "ssh")))
 		return 0;
-	if (text && *text && num_parse(text, 1, 65535, &port))
+	if (text && *text && num_parse(text, 1, PARAMETER_PORTS - 1, &port))
 		return 0;
 	return port;
-}
-
-/* Returns the index of the first of count resources that uses the port, or count. */
-static size_t parameter_at_port(const struct cib *cib, long long port, size_t count)
-{
-	size_t i = 0;
-
-	while (i < count && parameter_rsync_port(cib, &cib->resources[i]) != port)
-		i++;
-	return i;
 }
 
 static void parameter_rsync_ports(const struct check_input *input, struct findings *findings)
 {
 	const struct cib *cib = &input->cib;
+	/* by port: the first resource that uses it, or to which it has been suggested */
+	AUTO_FREE const char **users = calloc(PARAMETER_PORTS, sizeof(const char *));
 
+	if (!users) {
+		findings->error = -ENOMEM;
+		return;
+	}
+	for (size_t i = cib->count; i--;)
+		users[parameter_rsync_port(cib, &cib->resources[i])] = cib->resources[i].id;
 	for (size_t i = 0; i < cib->count; i++) {
 		const struct cib_resource *resource = &cib->resources[i];
 		const long long port = parameter_rsync_port(cib, resource);
-		const size_t other = port ? parameter_at_port(cib, port, i) : i;
-		long long free = port + 1;
+		long long unused = port;
+		char text[24];
 
-		if (other == i)
+		if (!port || users[port] == resource->id)
 			continue;
-		while (parameter_at_port(cib, free, cib->count) < cib->count)
-			free++;
+		while (users[unused])
+			unused = unused + 1 < PARAMETER_PORTS ? unused + 1 : PARAMETER_RSYNC_PORT;
+		users[unused] = resource->id;
 		findings_add(
 			findings,
 			"rsync resources %s and %s both use port %lld: only one of them can be promoted on a node",
-			cib->resources[other].id, resource->id, port);
-		findings_add_fix(
-			findings,
-			"crm_resource --resource %s --set-parameter port --parameter-value %lld",
-			resource->id, free);
+			users[port], resource->id, port);
+		(void)snprintf(text, sizeof(text), "%lld", unused);
+		parameter_suggest(findings, resource, "port", text);
 	}
 }
 
@@ -246,10 +244,7 @@ static void parameter_rsync_check_nested(const struct cib *cib, const struct cib
 			cib->resources[i].id, outer->id);
 		buf_addf(&value, "%s%s%s/", exclude ? exclude : "", exclude ? " " : "",
 			 path + length);
-		findings_add_fix(
-			findings,
-			"crm_resource --resource %s --set-parameter exclude --parameter-value %s",
-			outer->id, value.data);
+		parameter_suggest(findings, outer, "exclude", value.data);
 	}
 }
 
@@ -308,10 +303,7 @@ static void parameter_compare_databases(const struct cib *cib, const struct cib_
 			continue;
 		findings_add(findings, "databases %s and %s both use %s=%s: %s", first->id,
 			     second->id, own[i].name, value, own[i].effect);
-		findings_add_fix(
-			findings,
-			"crm_resource --resource %s --set-parameter %s --parameter-value VALUE",
-			second->id, own[i].name);
+		parameter_suggest(findings, second, own[i].name, "VALUE");
 	}
 }
 
@@ -321,8 +313,11 @@ static void parameter_databases(const struct check_input *input, struct findings
 
 	for (size_t i = 0; i < cib->count; i++) {
 		const struct cib_resource *second = &cib->resources[i];
+		const size_t before = findings->count;
 
-		for (size_t k = 0; k < i && cib_is(second, "ocf:quorate:mysql"); k++)
+		/* One conflict is enough to report, however many databases share the value. */
+		for (size_t k = 0;
+		     k < i && findings->count == before && cib_is(second, "ocf:quorate:mysql"); k++)
 			if (cib_is(&cib->resources[k], "ocf:quorate:mysql") &&
 			    parameter_share_node(cib_parameter(cib, &cib->resources[k],
 							       "node_list"),

@@ -31,13 +31,19 @@ static size_t quorum_nodes(const struct check_input *input)
  */
 static void quorum_set(struct findings *findings, const char *option, int value)
 {
-	findings_pcs(findings,
-		     "sed -i -e '/^[[:space:]]*%s:/d' -e '/^quorum/a %s: %d' " QUORUM_FILE
-		     " && pcs cluster sync corosync && pcs cluster reload corosync",
-		     option, option, value);
-	findings_crm(findings,
-		     "crm corosync set quorum.%s %d && crm corosync push && crm corosync reload",
-		     option, value);
+	const enum fix_kind kind = value && !strcmp(option, "two_node") ? FIX_QUORUM : FIX_OTHER;
+
+	if (findings->crm)
+		findings_suggest(
+			findings, kind,
+			"crm corosync set quorum.%s %d && crm corosync push && crm corosync reload",
+			option, value);
+	else
+		findings_suggest(
+			findings, kind,
+			"sed -i -e '/^[[:space:]]*%s:/d' -e '/^quorum/a %s: %d' " QUORUM_FILE
+			" && pcs cluster sync corosync && pcs cluster reload corosync",
+			option, option, value);
 }
 
 static void quorum_two_of_many(const struct check_input *input, struct findings *findings)
@@ -117,9 +123,9 @@ static void quorum_votes(const struct check_input *input, struct findings *findi
 
 static void quorum_ignored(const struct check_input *input, struct findings *findings)
 {
-	const char *policy = cib_option(&input->cib, "no-quorum-policy");
+	const xmlNode *policy = cib_option_pair(&input->cib, "no-quorum-policy");
 
-	if (!policy || strcmp(policy, "ignore"))
+	if (!xml_has(policy, "value", "ignore"))
 		return;
 	findings_add(
 		findings,
@@ -127,7 +133,7 @@ static void quorum_ignored(const struct check_input *input, struct findings *fin
 		quorum_has(input, "quorum.two_node") ?
 			"; with two_node, the surviving node keeps quorum anyway" :
 			"");
-	findings_add_fix(findings, "crm_attribute --name no-quorum-policy --update stop");
+	fixes_add_update(findings_remedy(findings), policy, "stop");
 }
 
 static void quorum_slow(const struct check_input *input, struct findings *findings)

@@ -36,75 +36,74 @@ static void report_failover(const struct findings *findings, const struct record
 		 findings->crm ? RING_USUAL_CRM : RING_USUAL_PCS);
 }
 
-static void report_lines(const char *lines, struct buf *text)
-{
-	while (*lines) {
-		const size_t length = strcspn(lines, "\n");
-
-		buf_adds(text, "    ");
-		buf_add(text, lines, length);
-		buf_adds(text, "\n");
-		lines += length + (lines[length] == '\n');
-	}
-}
-
 void report_findings(const struct findings *findings, struct buf *text)
 {
 	for (size_t i = 0; i < findings->count; i++) {
 		const struct finding *finding = &findings->items[i];
 
 		buf_addf(text, "%s: %s\n", finding->rule, finding->text.data);
-		report_lines(finding->remedy.data, text);
+		for (size_t k = 0; k < finding->remedy.count; k++) {
+			buf_adds(text, "    ");
+			fix_print(&finding->remedy.items[k], text);
+			buf_adds(text, "\n");
+		}
 		buf_adds(text, "\n");
 	}
 }
 
-void report_total(size_t count, struct buf *text)
+void report_total(size_t count, const char *not_examined, struct buf *text)
 {
-	buf_addf(text, count ? "%zu finding%s.\n" : "Nothing is wrong.\n", count,
-		 count == 1 ? "" : "s");
+	if (count || not_examined)
+		buf_addf(text, "%zu finding%s.\n", count, count == 1 ? "" : "s");
+	else
+		buf_adds(text, "Nothing is wrong.\n");
+	if (not_examined)
+		buf_addf(text, "%s\n", not_examined);
 }
 
 void report_text(const struct findings *findings, const struct record *corosync, struct buf *text)
 {
 	report_findings(findings, text);
-	report_total(findings->count, text);
+	report_total(findings->count, findings->not_examined, text);
 	report_failover(findings, corosync, text);
 }
 
-static json_t *report_remedy(const char *lines)
+static json_t *report_finding(const struct finding *finding)
 {
-	AUTO_FREE char *copy = strdup(lines);
-	char *rest = copy, *line;
-	json_t *array = json_array();
+	const char *resource = finding->resource.length ? finding->resource.data : NULL;
+	json_t *remedy = json_array(), *warnings = json_array();
 
-	while (copy && *lines && (line = strsep(&rest, "\n")))
-		(void)json_array_append_new(array, json_line(line));
-	return array;
+	for (size_t i = 0; i < finding->remedy.count; i++) {
+		const struct fix *fix = &finding->remedy.items[i];
+		AUTO_BUF struct buf line = BUF_INIT;
+
+		fix_print(fix, &line);
+		(void)json_array_append_new(remedy, json_line(line.data));
+		if (fix_warning(fix))
+			(void)json_array_append_new(warnings, json_pack("{s:o, s:s}", "command",
+									json_line(line.data),
+									"text", fix_warning(fix)));
+	}
+	return json_pack("{s:s, s:o*, s:o, s:o, s:o}", "rule", finding->rule, "resource",
+			 json_line(resource), "text", json_line(finding->text.data), "remedy",
+			 remedy, "warnings", warnings);
 }
 
 json_t *report_list(const struct findings *findings)
 {
 	AUTO_JSON json_t *list = json_array();
 
-	for (size_t i = 0; i < findings->count; i++) {
-		const struct finding *finding = &findings->items[i];
-		const char *resource = finding->resource.length ? finding->resource.data : NULL;
-
-		if (json_array_append_new(list,
-					  json_pack("{s:s, s:o*, s:o, s:o}", "rule", finding->rule,
-						    "resource", json_line(resource), "text",
-						    json_line(finding->text.data), "remedy",
-						    report_remedy(finding->remedy.data))))
+	for (size_t i = 0; i < findings->count; i++)
+		if (json_array_append_new(list, report_finding(&findings->items[i])))
 			return NULL;
-	}
 	return json_incref(list);
 }
 
 int report_json(const struct findings *findings, const struct record *corosync, struct buf *text)
 {
 	const struct ring ring = ring_in_force(corosync);
-	AUTO_JSON json_t *report = json_pack("{s:o}", "findings", report_list(findings));
+	AUTO_JSON json_t *report = json_pack("{s:o, s:s*}", "findings", report_list(findings),
+					     "not_examined", findings->not_examined);
 	AUTO_FREE char *printed = NULL;
 
 	if (ring_nodes(corosync))

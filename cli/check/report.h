@@ -11,9 +11,9 @@
 struct findings;
 struct record;
 
-/* Append each finding with its remedy, and the closing line with their number. */
+/* Append each finding with its remedy, and the closing lines. not_examined may be NULL. */
 void report_findings(const struct findings *findings, struct buf *text);
-void report_total(size_t count, struct buf *text);
+void report_total(size_t count, const char *not_examined, struct buf *text);
 
 /* Returns a new array of the findings, or NULL if memory runs out. */
 json_t *report_list(const struct findings *findings);

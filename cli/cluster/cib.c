@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/buf.h"
 #include "base/fault.h"
 #include "base/hash.h"
 
@@ -38,6 +39,17 @@ const xmlNode *cib_resolve(const struct cib *cib, const xmlNode *node)
 	const char *id = xml_get(node, "id-ref");
 
 	return id ? cib_element(cib, id) : node;
+}
+
+bool cib_is_referenced(const xmlNode *node)
+{
+	return node->_private != NULL;
+}
+
+void cib_make_id_unique(const struct cib *cib, struct buf *id)
+{
+	while (cib_element(cib, id->data) && !buf_error(id))
+		buf_adds(id, "-1");
 }
 
 long cib_score(const char *text)
@@ -336,6 +348,13 @@ static int cib_index(struct cib *cib)
 			continue;
 		hash_index_add(&cib->by_id, hash_text(xml_get(node, "id")), cib->element_count);
 		cib->elements[cib->element_count++] = node;
+	}
+	XML_ALL(node, cib->configuration) {
+		const xmlNode *target =
+			cib_element(cib, xml_get_or(node, "id-ref", xml_get(node, "reference")));
+
+		if (target)
+			((xmlNode *)target)->_private = cib->document;
 	}
 	return 0;
 }

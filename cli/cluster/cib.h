@@ -25,6 +25,13 @@ struct cib_resource {
 	bool promotable;
 };
 
+/* How well the installed Pacemaker understands a CIB; see saved_adapt(). */
+enum cib_support {
+	CIB_SUPPORTED,
+	CIB_NEWER,    /* its tools read the CIB, but only without validation */
+	CIB_NO_TOOLS, /* its tools are missing, or cannot read the CIB */
+};
+
 struct cib {
 	xmlDoc *document;
 	const xmlNode *configuration, *status; /* status may be NULL */
@@ -33,6 +40,7 @@ struct cib {
 	const xmlNode **elements; /* all elements that define an id; owned */
 	size_t element_count;
 	struct hash_index by_id, by_resource;
+	enum cib_support support;
 };
 
 #define CIB_INIT ((struct cib){.document = NULL})
@@ -97,6 +105,12 @@ const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resour
 
 /* Returns the target of the element's id-ref, or the element itself if it is not a reference. */
 const xmlNode *cib_resolve(const struct cib *cib, const xmlNode *node);
+
+/* Returns whether another element refers to this one, with id-ref or in an ACL. */
+bool cib_is_referenced(const xmlNode *node);
+
+/* Appends to a proposed id until no element has it. */
+void cib_make_id_unique(const struct cib *cib, struct buf *id);
 
 /* Return the configuration element, or the primitive, with that id (which may be NULL), or NULL. */
 const xmlNode *cib_element(const struct cib *cib, const char *id);

@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/line.h"
+#include "cli/cluster/limits.h"
 #include "cli/cluster/program.h"
 #include "cli/cluster/ring.h"
 
@@ -28,10 +29,11 @@ static int live_query(const char *file, const struct deadline *deadline, struct 
 	return program_run(&call, deadline, fault, text);
 }
 
-/* cibadmin decompresses files such as the scheduler's saved inputs. */
+/* The scheduler's saved inputs are compressed. cibadmin reads them only if it knows their schema. */
 static int live_read_file(const char *file, const struct deadline *deadline, struct fault *fault,
 			  struct buf *text)
 {
+	const char *const bzip2[] = {"bzip2", "--decompress", "--stdout", "--", file, NULL};
 	int r = file_read(file, LIVE_CIB_MAX, text);
 	char reason[FILE_REASON_MAX];
 
@@ -39,6 +41,9 @@ static int live_read_file(const char *file, const struct deadline *deadline, str
 		return fault_set(fault, FAULT_ARGS, r, "cannot read %s: %s", file,
 				 file_reason(r, LIVE_CIB_MAX, reason));
 	if (text->data[strspn(text->data, " \t\r\n\xef\xbb\xbf")] == '<')
+		return 0;
+	buf_clear(text);
+	if (!program_read(bzip2, deadline, NULL, text))
 		return 0;
 	buf_clear(text);
 	return live_query(file, deadline, fault, text);
@@ -55,7 +60,8 @@ int live_cib(const char *file, const struct deadline *deadline, struct fault *fa
 	if (r)
 		return r;
 	*ret_time = file && !stat(file, &st) ? (long long)st.st_mtime : (long long)time(NULL);
-	return cib_parse(text.data, text.length, fault, ret_cib);
+	r = cib_parse(text.data, text.length, fault, ret_cib);
+	return r ? r : limits_check(ret_cib, fault);
 }
 
 int live_corosync_file(const char *file, struct fault *fault, struct record *settings)

@@ -126,6 +126,7 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 {
 	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf output = BUF_INIT, graph = BUF_INIT;
+	const xmlNode *root;
 	int r = schedule_simulate(cib, deadline, fault, &output, &graph);
 
 	if (!r)
@@ -136,9 +137,11 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 			      &schedule.graph);
 	if (r)
 		return r;
-	schedule.actions = xml_first(xmlDocGetRootElement(schedule.document), "actions");
-	schedule.scores = xml_first(xmlDocGetRootElement(schedule.document), "allocations");
-	if (schedule_find_stuck(&schedule))
+	root = xmlDocGetRootElement(schedule.document);
+	if (xml_index_open(xml_first(root, "actions"), "rsc_action", "resource",
+			   &schedule.actions) ||
+	    xml_index_open(xml_first(root, "allocations"), "node_weight", "id", &schedule.scores) ||
+	    schedule_find_stuck(&schedule))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	*ret_schedule = schedule;
 	schedule = SCHEDULE_INIT;
@@ -148,25 +151,19 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 void schedule_release(struct schedule *schedule)
 {
 	free(schedule->stuck);
+	xml_index_release(&schedule->actions);
+	xml_index_release(&schedule->scores);
 	xml_release(&schedule->document);
 	xml_release(&schedule->graph);
 	*schedule = SCHEDULE_INIT;
 }
 
-const xmlNode *schedule_next(const struct schedule *schedule, const char *resource,
-			     const xmlNode *after)
-{
-	const xmlNode *action = after ? xml_next(after, NULL) : xml_first(schedule->actions, NULL);
-
-	while (action && !state_is_instance(xml_get_or(action, "resource", ""), resource))
-		action = xml_next(action, NULL);
-	return action;
-}
-
 const xmlNode *schedule_activation(const struct schedule *schedule, const char *resource,
 				   bool promoted)
 {
-	for (const xmlNode *action = NULL; (action = schedule_next(schedule, resource, action));) {
+	const xmlNode *action;
+
+	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));) {
 		const char *role = xml_get_or(action, "next-role", xml_get(action, "role"));
 
 		if (!state_flag(action, "blocked") && !xml_has(action, "action", "stop") &&
@@ -178,10 +175,11 @@ const xmlNode *schedule_activation(const struct schedule *schedule, const char *
 
 const xmlNode *schedule_blocked(const struct schedule *schedule, const char *resource)
 {
-	const xmlNode *action = schedule_next(schedule, resource, NULL);
+	const xmlNode *action;
 
-	while (action && !state_flag(action, "blocked"))
-		action = schedule_next(schedule, resource, action);
+	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));)
+		if (state_flag(action, "blocked"))
+			break;
 	return action;
 }
 
@@ -202,13 +200,13 @@ bool schedule_is_stuck(const struct schedule *schedule, const char *resource)
 long schedule_score(const struct schedule *schedule, const char *resource, const char *node)
 {
 	long best = -CIB_INFINITY;
+	const xmlNode *weight;
 
-	XML_EACH(weight, schedule->scores, "node_weight") {
+	for (size_t at = 0; (weight = xml_index_next(&schedule->scores, resource, &at));) {
 		const char *stage = xml_get_or(weight, "function", "");
 
 		/* Groups and clones also print their members' scores before colocations apply. */
-		if (state_is_instance(xml_get_or(weight, "id", ""), resource) &&
-		    xml_has(weight, "node", node) &&
+		if (xml_has(weight, "node", node) &&
 		    (strstr(stage, "primitive") || strstr(stage, "native")) &&
 		    cib_score(xml_get(weight, "score")) > best)
 			best = cib_score(xml_get(weight, "score"));

@@ -14,7 +14,7 @@ struct deadline;
 
 struct schedule {
 	xmlDoc *document, *graph;
-	const xmlNode *actions, *scores; /* may be NULL */
+	struct xml_index actions, scores; /* <rsc_action> and <node_weight> */
 	const char **stuck; /* resources whose start or promotion can never run; owned */
 	size_t stuck_count;
 };
@@ -27,10 +27,6 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 void schedule_release(struct schedule *schedule);
 
 #define AUTO_SCHEDULE CLEANUP(schedule_release)
-
-/* Returns the resource's first <rsc_action> after the given one (NULL: from the start), or NULL. */
-const xmlNode *schedule_next(const struct schedule *schedule, const char *resource,
-			     const xmlNode *after);
 
 /* Returns an action that is not blocked and leaves the resource running, or promoted; or NULL. */
 const xmlNode *schedule_activation(const struct schedule *schedule, const char *resource,

@@ -4,12 +4,14 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <libxml/parser.h>
 
 #include "base/buf.h"
 #include "base/fault.h"
+#include "base/hash.h"
 
 int xml_parse(const char *what, const char *text, size_t length, struct fault *fault,
 	      xmlDoc **ret_document)
@@ -109,6 +111,57 @@ const xmlNode *xml_enclosing(const xmlNode *node, const char *name)
 	while (node && !xml_is(node, name))
 		node = node->parent;
 	return node;
+}
+
+static uint64_t xml_index_hash(const char *resource)
+{
+	return hash_more(HASH_INIT, resource, strcspn(resource, ":"));
+}
+
+int xml_index_open(const xmlNode *top, const char *name, const char *attribute,
+		   struct xml_index *ret_index)
+{
+	struct xml_index index = {.attribute = attribute};
+	size_t count = 0;
+
+	XML_ALL(element, top)
+		count += xml_is(element, name);
+	index.elements = calloc(count + 1, sizeof(const xmlNode *));
+	if (!index.elements)
+		return -ENOMEM;
+	XML_ALL(element, top)
+		if (xml_is(element, name))
+			index.elements[index.count++] = element;
+	hash_index_open(&index.by_name, count);
+	while (count--)
+		hash_index_add(&index.by_name,
+			       xml_index_hash(xml_get_or(index.elements[count], attribute, "")),
+			       count);
+	*ret_index = index;
+	return 0;
+}
+
+void xml_index_release(struct xml_index *index)
+{
+	free(index->elements);
+	hash_index_release(&index->by_name);
+	*index = (struct xml_index){.elements = NULL};
+}
+
+const xmlNode *xml_index_next(const struct xml_index *index, const char *resource, size_t *position)
+{
+	const size_t length = strlen(resource);
+
+	for (size_t i = *position ? hash_index_next(&index->by_name, *position - 1) :
+				    hash_index_first(&index->by_name, xml_index_hash(resource));
+	     i < index->count; i = hash_index_next(&index->by_name, i)) {
+		const char *id = xml_get_or(index->elements[i], index->attribute, "");
+
+		*position = i + 1;
+		if (!strncmp(id, resource, length) && (!id[length] || id[length] == ':'))
+			return index->elements[i];
+	}
+	return NULL;
 }
 
 void xml_escape(struct buf *text, const char *value)

@@ -10,6 +10,7 @@
 #include <libxml/tree.h>
 
 #include "base/attr.h"
+#include "base/hash_index.h"
 
 struct buf;
 struct fault;
@@ -55,6 +56,23 @@ const xmlNode *xml_walk(const xmlNode *top, const xmlNode *node);
 
 /* Returns the node itself or its nearest ancestor with that name, or NULL. */
 const xmlNode *xml_enclosing(const xmlNode *node, const char *name);
+
+/* Finds elements by an attribute that names a resource. An instance number ("db:1") is ignored. */
+struct xml_index {
+	const char *attribute;
+	const xmlNode **elements; /* owned */
+	size_t count;
+	struct hash_index by_name;
+};
+
+/* Indexes the descendants of top, which may be NULL, that have that name. Returns 0 or -ENOMEM. */
+int xml_index_open(const xmlNode *top, const char *name, const char *attribute,
+		   struct xml_index *ret_index);
+void xml_index_release(struct xml_index *index);
+
+/* Returns the resource's next element in document order, or NULL. *position starts as 0. */
+const xmlNode *xml_index_next(const struct xml_index *index, const char *resource,
+			      size_t *position);
 
 /* Appends a value, escaped for an attribute in double quotes. */
 void xml_escape(struct buf *text, const char *value);

@@ -10,8 +10,8 @@
 static void cause_suggest_fencing(const struct diagnosis *diagnosis, const char *node)
 {
 	findings_add_fix(diagnosis->findings, "stonith_admin --history %s", node);
-	findings_add_fix(
-		diagnosis->findings,
+	findings_suggest(
+		diagnosis->findings, FIX_FENCING,
 		"stonith_admin --confirm %s   # only if you are certain that it is powered off",
 		node);
 }
@@ -103,7 +103,7 @@ static bool cause_failed_instance(const struct diagnosis *diagnosis)
 		else if (action)
 			findings_more(diagnosis->findings, "; Pacemaker is recovering it on %s",
 				      schedule_node(action));
-		findings_add_fix(diagnosis->findings,
+		findings_suggest(diagnosis->findings, FIX_CLEANUP,
 				 "crm_resource --cleanup --resource %s   # after fixing the cause",
 				 diagnosis->id);
 		return true;

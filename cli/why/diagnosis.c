@@ -6,15 +6,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
 #include "base/fault.h"
+#include "cli/cluster/saved.h"
 
 int evidence_read(struct evidence *evidence, struct fault *fault)
 {
 	const struct cib *cib = evidence->cib;
-	int r = state_read(cib, evidence->deadline, fault, &evidence->state);
+	const bool tools = cib->support != CIB_NO_TOOLS;
+	int r = tools ? state_read(cib, evidence->deadline, fault, &evidence->state) :
+			saved_state(cib, fault, &evidence->state);
 
-	if (!r && !evidence->schedule.document) {
+	if (!r && tools && !evidence->schedule.document) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		xml_print(xmlDocGetRootElement(cib->document), NULL, NULL, &text);
@@ -24,14 +26,19 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 		return r;
 	evidence->memo = calloc(evidence->state.count + 1, sizeof(*evidence->memo));
 	evidence->unlimited = calloc(1, sizeof(*evidence->unlimited));
-	if (!evidence->memo || !evidence->unlimited || links_read(cib, &evidence->links))
+	if (!evidence->memo || !evidence->unlimited || links_read(cib, &evidence->links) ||
+	    xml_index_open(state_section(&evidence->state, "bans"), "ban", "resource",
+			   &evidence->bans) ||
+	    xml_index_open(state_section(&evidence->state, "node_history"), "resource_history",
+			   "id", &evidence->fail_counts) ||
+	    xml_index_open(cib->status, "lrm_resource", "id", &evidence->histories))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	/* crm_mon does not mark a bundle as promotable. */
+	/* crm_mon does not mark a bundle as promotable, and saved_state() marks nothing. */
 	for (size_t i = 0; i < evidence->state.count; i++) {
 		const struct cib_resource *primitive =
 			cib_find(cib, evidence->state.resources[i].id);
 
-		if (primitive && xml_is(primitive->node->parent, "bundle"))
+		if (primitive && (!tools || xml_is(primitive->node->parent, "bundle")))
 			evidence->state.resources[i].promotable = primitive->promotable;
 	}
 	return 0;
@@ -42,6 +49,9 @@ void evidence_release(struct evidence *evidence)
 	state_release(&evidence->state);
 	schedule_release(&evidence->schedule);
 	links_release(&evidence->links);
+	xml_index_release(&evidence->bans);
+	xml_index_release(&evidence->fail_counts);
+	xml_index_release(&evidence->histories);
 	if (evidence->unlimited)
 		schedule_release(evidence->unlimited);
 	free(evidence->unlimited);
@@ -76,20 +86,6 @@ const char *diagnosis_goal(const struct diagnosis *diagnosis)
 	return diagnosis->promotion ? "be promoted" : "start";
 }
 
-bool diagnosis_own_cause(const struct diagnosis *diagnosis)
-{
-	static const struct cause *const tables[] = {action_causes, cluster_causes, resource_causes,
-						     node_causes};
-
-	for (size_t i = 0; i < ARRAY_SIZE(tables); i++)
-		for (const struct cause *cause = tables[i]; cause->rule; cause++) {
-			diagnosis->findings->rule = cause->rule;
-			if (cause->explains(diagnosis))
-				return true;
-		}
-	return false;
-}
-
 void cause_add_degraded(const struct diagnosis *diagnosis, struct buf *reasons)
 {
 	const size_t length = strlen(diagnosis->id);
@@ -116,7 +112,6 @@ void cause_add_degraded(const struct diagnosis *diagnosis, struct buf *reasons)
 void cause_suggest_status(const struct diagnosis *diagnosis, const char *otherwise)
 {
 	const char *agent = diagnosis->resource->instances->agent;
-	AUTO_BUF struct buf command = BUF_INIT;
 
 	if (!strcmp(agent, "ocf:quorate:ipvs")) {
 		findings_add_fix(diagnosis->findings, "quorate-ipvs -r %s status", diagnosis->id);
@@ -124,33 +119,9 @@ void cause_suggest_status(const struct diagnosis *diagnosis, const char *otherwi
 		findings_add_fix(diagnosis->findings, "quorate-%s status %s",
 				 agent + strlen("ocf:quorate:"), diagnosis->id);
 	} else {
+		AUTO_BUF struct buf command = BUF_INIT;
+
 		buf_adds(&command, otherwise);
-		findings_add_commands(diagnosis->findings, &command);
+		fixes_add_command(findings_remedy(diagnosis->findings), FIX_OTHER, &command);
 	}
-}
-
-void diagnosis_explain(const struct diagnosis *diagnosis)
-{
-	const xmlNode *blocked = schedule_blocked(&diagnosis->evidence->schedule, diagnosis->id);
-	struct findings *findings = diagnosis->findings;
-
-	if (diagnosis_own_cause(diagnosis) || cause_dependency(diagnosis) ||
-	    cause_simulated(diagnosis) || cause_unclean_node(diagnosis))
-		return;
-	if (xml_get(blocked, "reason")) {
-		findings->rule = "blocked";
-		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->id, diagnosis_goal(diagnosis),
-			     xml_get_or(blocked, "action", ""), schedule_node(blocked),
-			     xml_get(blocked, "reason"));
-	} else {
-		findings->rule = "unexplained";
-		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->id,
-			     diagnosis->promotion ? "promoted" : "running",
-			     deadline_passed(diagnosis->evidence->deadline) ?
-				     " within the time limit" :
-				     "");
-	}
-	findings_add_fix(findings, "crm_simulate --live-check --show-scores");
-	cause_add_excluded_nodes(diagnosis);
 }

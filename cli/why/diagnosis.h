@@ -18,9 +18,11 @@ struct evidence {
 	struct cluster_state state;
 	struct schedule schedule;
 	struct links links;
-	const struct deadline *deadline; /* for further simulations */
-	struct schedule *unlimited;	 /* the last simulation that ignored utilization; owned */
-	struct dependency_memo *memo;	 /* by resource of the state; owned */
+	struct xml_index bans, fail_counts; /* crm_mon's <ban> and <resource_history> */
+	struct xml_index histories;	    /* the CIB's <lrm_resource> */
+	const struct deadline *deadline;    /* for further simulations */
+	struct schedule *unlimited;   /* the last simulation that ignored utilization; owned */
+	struct dependency_memo *memo; /* by resource of the state; owned */
 };
 
 /*
@@ -64,8 +66,8 @@ struct cause {
 	bool (*explains)(const struct diagnosis *diagnosis);
 };
 
-/* Causes in the scheduled actions, the cluster, the resource's options, and the nodes. */
-extern const struct cause action_causes[], cluster_causes[], resource_causes[], node_causes[];
+/* Causes in the scheduled actions, and in the nodes. */
+extern const struct cause action_causes[], node_causes[];
 
 struct diagnosis diagnosis_of(const struct evidence *evidence,
 			      const struct state_resource *resource, struct findings *findings);
@@ -73,11 +75,8 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 /* Returns "start" or "be promoted". */
 const char *diagnosis_goal(const struct diagnosis *diagnosis);
 
-/* Adds exactly one finding: the first cause that applies, or that none can be determined. */
-void diagnosis_explain(const struct diagnosis *diagnosis);
-
 /*
- * Tries the causes that need neither other resources nor further simulations: the four tables of
+ * Tries the causes that need neither other resources nor further simulations: the tables of
  * struct cause. Returns whether one applies.
  */
 bool diagnosis_own_cause(const struct diagnosis *diagnosis);

@@ -8,8 +8,7 @@
 #include "base/fault.h"
 #include "cli/daemon/daemon_health.h"
 #include "cli/daemon/daemon_status.h"
-#include "cli/why/diagnosis.h"
-#include "cli/why/verify.h"
+#include "cli/why/causes.h"
 #include "text/json.h"
 
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */
@@ -25,12 +24,14 @@ static const xmlNode *explain_last_stop(const struct diagnosis *diagnosis)
 	if (schedule_activation(schedule, diagnosis->id, promotable))
 		return NULL;
 	STATE_EACH(instance, diagnosis->resource) {
+		size_t at = 0;
+
 		if (promotable ? !instance->promoted : !instance->running)
 			continue;
-		stop = schedule_next(schedule, diagnosis->id, NULL);
-		while (stop &&
-		       strcmp(xml_get_or(stop, "source", schedule_node(stop)), instance->node) != 0)
-			stop = schedule_next(schedule, diagnosis->id, stop);
+		do
+			stop = xml_index_next(&schedule->actions, diagnosis->id, &at);
+		while (stop && strcmp(xml_get_or(stop, "source", schedule_node(stop)),
+				      instance->node) != 0);
 		if (!stop || state_flag(stop, "blocked"))
 			return NULL;
 	}
@@ -94,7 +95,7 @@ static void explain_inactive(const struct diagnosis *inactive, struct explanatio
 
 	diagnosis.settings = &settings;
 	diagnosis_explain(&diagnosis);
-	if (!settings.count)
+	if (!settings.count || diagnosis.evidence->cib->support == CIB_NO_TOOLS)
 		return;
 	if (explanation->verified++ < EXPLAIN_VERIFIED_MAX)
 		verify_fix(&diagnosis);
@@ -189,6 +190,13 @@ static size_t explain_unlisted(const struct evidence *evidence, const char *name
 int explain(const struct cib *cib, const char *name, struct daemon_reports *daemons,
 	    const struct deadline *deadline, struct fault *fault, struct explanation *explanation)
 {
+	static const char *const not_examined[] = {
+		[CIB_SUPPORTED] = NULL,
+		[CIB_NEWER] =
+			"The installed Pacemaker does not support this CIB's schema or feature set, and may decide differently than the cluster. Not examined: settings that only a newer Pacemaker knows.",
+		[CIB_NO_TOOLS] =
+			"Pacemaker's tools are not installed or cannot read this CIB, so only its settings and recorded results were used. Not examined: pending actions, rules, scores, anti-colocation, tickets, utilization, stopped clone instances, and whether a fix is sufficient.",
+	};
 	CLEANUP(evidence_release) struct evidence evidence = {.cib = cib, .deadline = deadline};
 	struct findings *findings = &explanation->findings;
 	const int r = evidence_read(&evidence, fault);
@@ -198,6 +206,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 		fault_prefix(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
+	findings->not_examined = not_examined[cib->support];
 	for (size_t i = 0; i < evidence.state.count; i++) {
 		const struct diagnosis diagnosis =
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
@@ -214,8 +223,8 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 	findings->resource = explanation->stopping.resource = NULL;
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	if (findings->error || explanation->stopping.error || explanation->instances.error ||
-	    buf_error(&explanation->active))
+	if (findings_error(findings) || findings_error(&explanation->stopping) ||
+	    findings_error(&explanation->instances) || buf_error(&explanation->active))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	return 0;
 }

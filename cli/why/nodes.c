@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "base/shell.h"
 #include "cli/why/diagnosis.h"
 
 /* After OCF exit codes 2 to 5 Pacemaker does not retry on the same node, and after 6 on any node. */
@@ -19,14 +18,15 @@ enum {
 struct exclusion {
 	const char *node;
 	const char *rule; /* NULL, or a more specific rule than no-node */
-	struct buf reason, fix;
+	struct buf reason;
+	struct fixes fix;
 	const xmlNode *setting; /* the CIB element that the fix removes, or NULL */
 };
 
 static void exclusion_release(struct exclusion *exclusion)
 {
 	buf_release(&exclusion->reason);
-	buf_release(&exclusion->fix);
+	fixes_release(&exclusion->fix);
 }
 
 static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *node,
@@ -38,19 +38,21 @@ static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *
 		return false;
 	if (state_flag(node, "standby_onfail")) {
 		buf_adds(&exclusion->reason, "in standby after a failure (on-fail=standby)");
-		shell_format(&exclusion->fix, "crm_resource --cleanup --node %s", name);
+		fixes_add(&exclusion->fix, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
 	} else if (!strcmp(status, "standby") || !strcmp(status, "maintenance")) {
 		buf_addf(&exclusion->reason, "in %s", status);
-		findings_node_attribute_fix(diagnosis->evidence->cib, name, status,
-					    &exclusion->fix);
 		exclusion->setting = cib_node_flag(diagnosis->evidence->cib, name, status);
+		fixes_add_deletion(&exclusion->fix, exclusion->setting);
 	} else if (!strcmp(status, "offline") && xml_has(node, "type", "member")) {
 		buf_adds(&exclusion->reason, status);
-		shell_format(&exclusion->fix, "%s cluster start %s",
-			     diagnosis->findings->crm ? "crm" : "pcs", name);
+		fixes_add(&exclusion->fix, FIX_TEMPORARY, "%s cluster start %s",
+			  diagnosis->findings->crm ? "crm" : "pcs", name);
 	} else {
 		buf_adds(&exclusion->reason,
 			 !strcmp(status, "shutdown") ? "shutting down" : status);
+		if (state_flag(node, "unclean"))
+			fixes_add(&exclusion->fix, FIX_TEMPORARY, "stonith_admin --history %s",
+				  name);
 	}
 	return true;
 }
@@ -72,25 +74,21 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 		value = state_attribute(&diagnosis->evidence->state, exclusion->node, name);
 		buf_addf(&exclusion->reason, " (node attribute %s is %s)", name,
 			 value ? value : "not set");
-		shell_format(&exclusion->fix, "attrd_updater --query --all --name %s", name);
+		fixes_add(&exclusion->fix, FIX_OTHER, "attrd_updater --query --all --name %s",
+			  name);
 		return;
 	}
 	exclusion->setting = location;
-	if (!strncmp(id, "cli-ban-", strlen("cli-ban-")))
-		shell_format(&exclusion->fix, "crm_resource --clear --resource %s",
-			     xml_get_or(location, "rsc", diagnosis->id));
-	else if (location)
-		findings_deletion_fix(location, &exclusion->fix);
+	fixes_add_deletion(&exclusion->fix, location);
 }
 
-static bool excluded_by_ban(const struct diagnosis *diagnosis, struct exclusion *exclusion)
+static bool excluded_by_ban_of(const struct diagnosis *diagnosis, const char *resource,
+			       struct exclusion *exclusion)
 {
-	XML_EACH(ban, state_section(&diagnosis->evidence->state, "bans"), "ban") {
-		const char *resource = xml_get_or(ban, "resource", "");
+	const xmlNode *ban;
 
+	for (size_t at = 0; (ban = xml_index_next(&diagnosis->evidence->bans, resource, &at));) {
 		if (!xml_has(ban, "node", exclusion->node) ||
-		    (!state_is_instance(resource, diagnosis->id) &&
-		     !cib_is_within(diagnosis->element, resource)) ||
 		    (state_flag(ban, "promoted-only") && !diagnosis->promotion))
 			continue;
 		/* Other scores may outweigh a finite one. */
@@ -104,13 +102,25 @@ static bool excluded_by_ban(const struct diagnosis *diagnosis, struct exclusion 
 	return false;
 }
 
+static bool excluded_by_ban(const struct diagnosis *diagnosis, struct exclusion *exclusion)
+{
+	for (const xmlNode *up = diagnosis->element; cib_is_resource(up); up = up->parent)
+		if (excluded_by_ban_of(diagnosis, xml_get_or(up, "id", ""), exclusion))
+			return true;
+	/* The resources that a bundle creates have no element of their own. */
+	return xml_is(diagnosis->element, "bundle") &&
+	       excluded_by_ban_of(diagnosis, diagnosis->id, exclusion);
+}
+
 static const xmlNode *exclusion_history(const struct diagnosis *diagnosis, const char *node)
 {
-	XML_EACH(history, state_node_entry(&diagnosis->evidence->state, "node_history", node),
-		 "resource_history")
-		if (state_is_instance(xml_get_or(history, "id", ""), diagnosis->id))
-			return history;
-	return NULL;
+	const xmlNode *history;
+
+	for (size_t at = 0;
+	     (history = xml_index_next(&diagnosis->evidence->fail_counts, diagnosis->id, &at));)
+		if (xml_has(history->parent, "name", node))
+			break;
+	return history;
 }
 
 static bool excluded_by_failure(const struct diagnosis *diagnosis, struct exclusion *exclusion)
@@ -138,9 +148,8 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis, struct exclus
 		state_failure_reason(failure, &exclusion->reason);
 		buf_adds(&exclusion->reason, ")");
 	}
-	shell_format(&exclusion->fix,
-		     "crm_resource --cleanup --resource %s   # after fixing the cause",
-		     diagnosis->id);
+	fixes_add(&exclusion->fix, FIX_CLEANUP,
+		  "crm_resource --cleanup --resource %s   # after fixing the cause", diagnosis->id);
 	return true;
 }
 
@@ -173,16 +182,12 @@ void cause_probe_reason(const xmlNode *probe, struct buf *reason)
 
 static bool excluded_by_probe(const struct diagnosis *diagnosis, struct exclusion *exclusion)
 {
-	static const char *const path[] = {"lrm", "lrm_resources", NULL};
-	const xmlNode *probe = NULL;
+	const xmlNode *probe = NULL, *history;
 
-	XML_EACH(node, diagnosis->evidence->cib->status, "node_state")
-		XML_EACH(history,
-			 xml_has(node, "uname", exclusion->node) ? xml_below(node, path) : NULL,
-			 "lrm_resource")
-			if (!probe &&
-			    state_is_instance(xml_get_or(history, "id", ""), diagnosis->id))
-				probe = cause_rejected_probe(history);
+	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->histories,
+								diagnosis->id, &at));)
+		if (xml_has(xml_enclosing(history, "node_state"), "uname", exclusion->node))
+			probe = cause_rejected_probe(history);
 	if (!probe ||
 	    schedule_score(&diagnosis->evidence->schedule, diagnosis->id, exclusion->node) >= 0)
 		return false;
@@ -190,9 +195,8 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct exclusio
 	buf_adds(&exclusion->reason, "probe failed (");
 	cause_probe_reason(probe, &exclusion->reason);
 	buf_adds(&exclusion->reason, ")");
-	shell_format(&exclusion->fix,
-		     "crm_resource --refresh --resource %s   # after fixing the cause",
-		     diagnosis->id);
+	fixes_add(&exclusion->fix, FIX_CLEANUP,
+		  "crm_resource --refresh --resource %s   # after fixing the cause", diagnosis->id);
 	return true;
 }
 
@@ -217,24 +221,24 @@ static bool exclusion_is_candidate(const struct diagnosis *diagnosis, const xmlN
 struct exclusions {
 	size_t candidates, excluded;
 	const char *rule;
-	struct buf reasons, fixes;
+	struct buf reasons;
+	struct fixes fixes;
 	struct settings settings;
 };
 
 static void exclusions_release(struct exclusions *all)
 {
 	buf_release(&all->reasons);
-	buf_release(&all->fixes);
+	fixes_release(&all->fixes);
 }
 
 static struct exclusions exclusions_find(const struct diagnosis *diagnosis)
 {
-	struct exclusions all = {.rule = "no-node", .reasons = BUF_INIT, .fixes = BUF_INIT};
+	struct exclusions all = {.rule = "no-node", .reasons = BUF_INIT};
 
 	XML_EACH(node, state_section(&diagnosis->evidence->state, "nodes"), "node") {
 		CLEANUP(exclusion_release)
-		struct exclusion one = {xml_get_or(node, "name", ""), NULL, BUF_INIT, BUF_INIT,
-					NULL};
+		struct exclusion one = {.node = xml_get_or(node, "name", ""), .reason = BUF_INIT};
 
 		if (!exclusion_is_candidate(diagnosis, node))
 			continue;
@@ -247,8 +251,7 @@ static struct exclusions exclusions_find(const struct diagnosis *diagnosis)
 		buf_addf(&all.reasons, "%s %s: %s", all.excluded++ ? ";" : "", one.node,
 			 one.reason.data);
 		settings_add(&all.settings, one.setting);
-		if (one.fix.length)
-			buf_addf(&all.fixes, "%s\n", one.fix.data);
+		fixes_merge(&all.fixes, &one.fix);
 	}
 	return all;
 }
@@ -260,7 +263,7 @@ void cause_add_excluded_nodes(const struct diagnosis *diagnosis)
 	if (!all.excluded)
 		return;
 	findings_more(diagnosis->findings, ". Excluded nodes:%s", all.reasons.data);
-	findings_add_commands(diagnosis->findings, &all.fixes);
+	fixes_merge(findings_remedy(diagnosis->findings), &all.fixes);
 }
 
 /* Returns whether the node has no instance for a known reason, which it stores in the exclusion. */
@@ -268,12 +271,12 @@ static bool excluded_instance(const struct diagnosis *diagnosis, const xmlNode *
 			      struct exclusion *exclusion)
 {
 	const struct schedule *schedule = &diagnosis->evidence->schedule;
+	const xmlNode *action;
 
 	STATE_EACH(instance, diagnosis->resource)
 		if (instance->node && !strcmp(instance->node, exclusion->node))
 			return false;
-	for (const xmlNode *action = NULL;
-	     (action = schedule_next(schedule, diagnosis->id, action));)
+	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->id, &at));)
 		if (!strcmp(schedule_node(action), exclusion->node) &&
 		    !state_flag(action, "blocked")) {
 			buf_adds(&exclusion->reason, "it is scheduled to start");
@@ -299,8 +302,7 @@ void cause_stopped_instances(const struct diagnosis *diagnosis, const char *repo
 	XML_EACH(node, stopped ? state_section(&diagnosis->evidence->state, "nodes") : NULL,
 		 "node") {
 		CLEANUP(exclusion_release)
-		struct exclusion one = {xml_get_or(node, "name", ""), NULL, BUF_INIT, BUF_INIT,
-					NULL};
+		struct exclusion one = {.node = xml_get_or(node, "name", ""), .reason = BUF_INIT};
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (!exclusion_is_candidate(diagnosis, node) ||
@@ -314,7 +316,7 @@ void cause_stopped_instances(const struct diagnosis *diagnosis, const char *repo
 			diagnosis->findings->rule = one.rule;
 			findings_add(diagnosis->findings, "%s is stopped on%s", diagnosis->id,
 				     text.data);
-			findings_add_commands(diagnosis->findings, &one.fix);
+			fixes_merge(findings_remedy(diagnosis->findings), &one.fix);
 		} else if (diagnosis->resource->running) {
 			buf_addf(notes, "%s is stopped on%s.\n", diagnosis->id, text.data);
 		}
@@ -337,7 +339,7 @@ static bool cause_no_node(const struct diagnosis *diagnosis)
 	diagnosis->findings->rule = all.rule;
 	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->id,
 		     diagnosis_goal(diagnosis), all.reasons.data);
-	findings_add_commands(diagnosis->findings, &all.fixes);
+	fixes_merge(findings_remedy(diagnosis->findings), &all.fixes);
 	if (diagnosis->settings)
 		*diagnosis->settings = all.settings;
 	return true;
@@ -358,7 +360,7 @@ static bool cause_not_configured(const struct diagnosis *diagnosis)
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
 			diagnosis->id, diagnosis_goal(diagnosis), name, reason.data);
-		findings_add_fix(diagnosis->findings,
+		findings_suggest(diagnosis->findings, FIX_CLEANUP,
 				 "crm_resource --cleanup --resource %s   # after fixing the cause",
 				 diagnosis->id);
 		return true;

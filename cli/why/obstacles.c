@@ -6,16 +6,18 @@
 #include <string.h>
 
 #include "base/deadline.h"
+#include "base/hash.h"
 #include "cli/why/scope.h"
 
-/* Candidates of a lower rank are preferred as the explanation. */
+/*
+ * Candidates of a lower rank are preferred as the explanation. Up to FIX_OTHER, the rank is the kind of
+ * the fix. Among the protections that remain, the one nearest to the resource explains it best.
+ */
 enum rank {
-	RANK_OWN_CONSTRAINT,
-	RANK_FAILURE,
-	RANK_OPTION,
+	RANK_OWN_CONSTRAINT = FIX_OTHER + 1,
+	RANK_LIMIT,
 	RANK_OTHER_CONSTRAINT,
 	RANK_LOCATION,
-	RANK_NODE,
 	RANK_NONE,
 };
 
@@ -24,6 +26,7 @@ struct trial {
 	struct scope scope;
 	const xmlNode **candidates; /* owned */
 	size_t count;
+	struct hash_index by_address; /* over the candidates */
 	size_t omitted; /* this many leading candidates are omitted, in addition to those found */
 	struct obstacles found;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
@@ -41,42 +44,52 @@ static bool trial_names_resource(const struct trial *trial, const xmlNode *const
 			     xml_get_or(constraint, "rsc", xml_get_or(constraint, "then", "")));
 }
 
-static enum rank trial_rank_pair(const xmlNode *pair)
+static int trial_rank_pair(const xmlNode *pair)
 {
-	static const char *const options[] = {
-		"placement-strategy", "symmetric-cluster", "node-health-strategy",
-		"shutdown-lock",      "clone-max",	   "clone-node-max",
-		"clone-min",	      "promoted-max",	   "promoted-node-max",
-		"master-max",	      "master-node-max",   "target-role",
-		"is-managed",	      "maintenance",	   "standby",
-		"container",
-	};
 	const char *name = xml_get_or(pair, "name", "");
+	const enum fix_kind kind = fix_kind_of(pair);
 
 	if (!strncmp(name, "fail-count-", strlen("fail-count-")))
-		return RANK_FAILURE;
-	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
-		if (!strcmp(name, options[i]))
-			return xml_enclosing(pair, "node") || xml_enclosing(pair, "node_state") ?
-				       RANK_NODE :
-				       RANK_OPTION;
-	return RANK_NONE;
+		return FIX_CLEANUP;
+	if (!strcmp(name, "placement-strategy") || !strcmp(name, "symmetric-cluster") ||
+	    !strcmp(name, "node-health-strategy"))
+		return FIX_OTHER;
+	return kind == FIX_TEMPORARY ? FIX_TEMPORARY : kind == FIX_LIMIT ? RANK_LIMIT : RANK_NONE;
 }
 
-static enum rank trial_rank(const struct trial *trial, const xmlNode *element)
+/* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
+static bool trial_records_failure(const struct trial *trial, const xmlNode *history)
 {
-	const char *node = xml_get(xml_enclosing(element, "node_state"), "uname");
+	const struct cluster_state *state = &trial->diagnosis->evidence->state;
+	const char *node = xml_get(xml_enclosing(history, "node_state"), "uname");
+	const char *id = xml_get_or(history, "id", "");
 
+	if (!node || (!cause_rejected_probe(history) && !state_failure(state, id, node)))
+		return false;
+	STATE_EACH(instance, state_resource(state, id))
+		if (instance->running && !strcmp(instance->node, node))
+			return false;
+	return true;
+}
+
+static int trial_rank(const struct trial *trial, const xmlNode *element)
+{
 	if (xml_is(element, "rsc_location"))
-		return RANK_LOCATION;
+		return fix_kind_of(element) <= FIX_OTHER ? (int)fix_kind_of(element) :
+							   RANK_LOCATION;
 	if (xml_is(element->parent, "constraints"))
 		return trial_names_resource(trial, element) ? RANK_OWN_CONSTRAINT :
 							      RANK_OTHER_CONSTRAINT;
-	if (xml_is(element, "lrm_resource") && node &&
-	    (cause_rejected_probe(element) || state_failure(&trial->diagnosis->evidence->state,
-							    xml_get_or(element, "id", ""), node)))
-		return RANK_FAILURE;
+	if (xml_is(element, "lrm_resource") && trial_records_failure(trial, element))
+		return FIX_CLEANUP;
 	return xml_is(element, "nvpair") ? trial_rank_pair(element) : RANK_NONE;
+}
+
+static uint64_t trial_hash(const xmlNode *element)
+{
+	const uintptr_t address = (uintptr_t)element;
+
+	return hash_more(HASH_INIT, &address, sizeof(address));
 }
 
 static bool trial_is_in_scope(const struct trial *trial, const xmlNode *element)
@@ -95,14 +108,14 @@ static bool trial_collect(struct trial *trial)
 
 	for (int pass = 0; pass < 2; pass++) {
 		XML_ALL(element, root) {
-			const enum rank rank = trial_rank(trial, element);
+			const int rank = trial_rank(trial, element);
 
 			if (rank == RANK_NONE || !trial_is_in_scope(trial, element))
 				continue;
 			if (pass)
 				trial->candidates[next[rank]++] = element;
 			else
-				for (int later = (int)rank + 1; later <= RANK_NONE; later++)
+				for (int later = rank + 1; later <= RANK_NONE; later++)
 					next[later]++;
 		}
 		if (!pass)
@@ -111,19 +124,25 @@ static bool trial_collect(struct trial *trial)
 			return false;
 	}
 	trial->count = next[RANK_NONE];
+	hash_index_open(&trial->by_address, trial->count);
+	for (size_t i = 0; i < trial->count; i++)
+		hash_index_add(&trial->by_address, trial_hash(trial->candidates[i]), i);
 	return true;
 }
 
 static bool trial_omits(const xmlNode *element, const void *context)
 {
 	const struct trial *trial = context;
+	/* A reference must go together with its target. */
+	const xmlNode *target = cib_resolve(trial->diagnosis->evidence->cib, element);
 
 	for (size_t i = 0; i < trial->found.count; i++)
-		if (element == trial->found.items[i])
+		if (target == trial->found.items[i])
 			return true;
-	for (size_t i = 0; i < trial->omitted; i++)
-		if (element == trial->candidates[i])
-			return true;
+	for (size_t i = hash_index_first(&trial->by_address, trial_hash(target)); i < trial->count;
+	     i = hash_index_next(&trial->by_address, i))
+		if (target == trial->candidates[i])
+			return i < trial->omitted;
 	return scope_excludes(&trial->scope, element);
 }
 
@@ -202,6 +221,7 @@ static size_t trial_shortest(struct trial *trial, size_t limit)
 static void trial_release(struct trial *trial)
 {
 	scope_release(&trial->scope);
+	hash_index_release(&trial->by_address);
 	free(trial->candidates);
 }
 
@@ -214,7 +234,8 @@ bool obstacles_find(const struct diagnosis *diagnosis, struct obstacles *ret_obs
 		.looping = schedule_is_stuck(&diagnosis->evidence->schedule, diagnosis->id),
 	};
 
-	if (scope_find(cib, diagnosis->element, &trial.scope))
+	if (cib->support == CIB_NO_TOOLS || deadline_passed(diagnosis->evidence->deadline) ||
+	    scope_find(cib, diagnosis->element, &trial.scope))
 		return false;
 	if (trial_lacks_capacity(&trial)) {
 		*ret_obstacles = trial.found;

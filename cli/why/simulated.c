@@ -3,20 +3,21 @@
  * Describes the obstacles that simulation has found, and suggests how to remove each.
  */
 
+#include <stdlib.h>
 #include <string.h>
 
-#include "base/shell.h"
 #include "cli/why/obstacles.h"
 
 struct description {
 	const char *rule;
-	struct buf text, fix;
+	struct buf text;
+	struct fixes fix;
 };
 
 static void description_release(struct description *description)
 {
 	buf_release(&description->text);
-	buf_release(&description->fix);
+	fixes_release(&description->fix);
 }
 
 static void describe_link(const struct diagnosis *diagnosis, const xmlNode *constraint,
@@ -45,7 +46,7 @@ static void describe_link(const struct diagnosis *diagnosis, const xmlNode *cons
 	} else {
 		buf_adds(&to->text, " cannot be satisfied");
 	}
-	findings_deletion_fix(constraint, &to->fix);
+	fixes_add_deletion(&to->fix, constraint);
 }
 
 static void describe_ticket(const xmlNode *constraint, struct description *to)
@@ -56,7 +57,7 @@ static void describe_ticket(const xmlNode *constraint, struct description *to)
 	buf_addf(&to->text,
 		 "constraint %s requires ticket %s, which is not granted or is in standby",
 		 xml_get_or(constraint, "id", ""), ticket);
-	shell_format(&to->fix, "crm_ticket --info --ticket %s", ticket);
+	fixes_add(&to->fix, FIX_OTHER, "crm_ticket --info --ticket %s", ticket);
 }
 
 /* The element is a resource's operation history on one node, or its fail count there. */
@@ -82,8 +83,9 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 		cause_probe_reason(probe, &reason);
 		buf_addf(&to->text, " (probe: %s)", reason.data);
 	}
-	shell_format(&to->fix, "crm_resource --%s --resource %s   # after fixing the cause",
-		     probe ? "refresh" : "cleanup", id.data);
+	fixes_add(&to->fix, FIX_CLEANUP,
+		  "crm_resource --%s --resource %s   # after fixing the cause",
+		  probe ? "refresh" : "cleanup", id.data);
 }
 
 static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pair,
@@ -96,32 +98,32 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 	to->rule = "no-node";
 	if (node) {
 		buf_addf(&to->text, "%s is in %s", node, name);
-		findings_node_attribute_fix(diagnosis->evidence->cib, node, name, &to->fix);
+		fixes_add_deletion(&to->fix, pair);
 	} else if (!strcmp(name, "placement-strategy")) {
 		to->rule = "utilization";
 		buf_addf(&to->text,
 			 "no eligible node has enough free capacity (placement-strategy is %s)",
 			 value);
-		buf_adds(&to->fix, "crm_simulate --live-check --show-utilization");
+		fixes_add(&to->fix, FIX_OTHER, "crm_simulate --live-check --show-utilization");
 	} else if (!strcmp(name, "symmetric-cluster")) {
 		buf_addf(
 			&to->text,
 			"symmetric-cluster is %s, and no location constraint allows an available node",
 			value);
-		shell_format(&to->fix,
-			     diagnosis->findings->crm ? "crm configure location NAME %s 0: NODE" :
-							"pcs constraint location %s prefers NODE=0",
-			     cib_outermost(diagnosis->evidence->cib,
-					   xml_get_or(diagnosis->element, "id", "")));
+		fixes_add(&to->fix, FIX_OTHER,
+			  diagnosis->findings->crm ? "crm configure location NAME %s 0: NODE" :
+						     "pcs constraint location %s prefers NODE=0",
+			  cib_outermost(diagnosis->evidence->cib,
+					xml_get_or(diagnosis->element, "id", "")));
 	} else if (!strcmp(name, "node-health-strategy")) {
 		buf_addf(&to->text, "the eligible nodes are unhealthy (node-health-strategy is %s)",
 			 value);
-		buf_adds(&to->fix,
-			 "cibadmin --query --xpath '//nvpair[starts-with(@name, \"#health\")]'");
+		fixes_add(&to->fix, FIX_OTHER,
+			  "cibadmin --query --xpath '//nvpair[starts-with(@name, \"#health\")]'");
 	} else {
 		to->rule = "option";
 		buf_addf(&to->text, "%s is %s in %s", name, value, cib_owner(pair));
-		findings_deletion_fix(pair, &to->fix);
+		fixes_add_deletion(&to->fix, pair);
 	}
 }
 
@@ -132,9 +134,13 @@ static void describe(const struct diagnosis *diagnosis, const xmlNode *element,
 		describe_ticket(element, to);
 	} else if (xml_is(element, "rsc_location")) {
 		to->rule = "no-node";
-		buf_addf(&to->text, "location constraint %s excludes a required node",
-			 xml_get_or(element, "id", ""));
-		findings_deletion_fix(element, &to->fix);
+		buf_addf(
+			&to->text,
+			cib_score(xml_get(element, "score")) > 0 ?
+				"location constraint %s keeps another resource on a required node" :
+				"location constraint %s excludes a required node",
+			xml_get_or(element, "id", ""));
+		fixes_add_deletion(&to->fix, element);
 	} else if (xml_is(element->parent, "constraints")) {
 		describe_link(diagnosis, element, to);
 	} else if (xml_is(element, "lrm_resource") ||
@@ -146,6 +152,27 @@ static void describe(const struct diagnosis *diagnosis, const xmlNode *element,
 	}
 }
 
+/* An obstacle on one node usually matters only because a colocation rules out the other nodes. */
+static void describe_colocations(const struct diagnosis *diagnosis)
+{
+	size_t count = 0;
+
+	for (const xmlNode *up = diagnosis->element; cib_is_resource(up); up = up->parent) {
+		const struct resource_link *link = NULL;
+
+		while ((link = links_next(&diagnosis->evidence->links, xml_get_or(up, "id", ""),
+					  link)))
+			if (xml_is(link->source, "rsc_colocation") &&
+			    labs(link->score) == CIB_INFINITY && count++ < OBSTACLES_MAX)
+				findings_more(diagnosis->findings, "%s constraint %s %s %s",
+					      count > 1 ? "," : ", and",
+					      xml_get_or(link->source, "id", ""),
+					      link->score < 0 ? "keeps it apart from" :
+								"colocates it with",
+					      link->primary);
+	}
+}
+
 bool cause_simulated(const struct diagnosis *diagnosis)
 {
 	AUTO_BUF struct buf described = BUF_INIT;
@@ -154,7 +181,7 @@ bool cause_simulated(const struct diagnosis *diagnosis)
 	if (!obstacles_find(diagnosis, &obstacles))
 		return false;
 	for (size_t i = obstacles.count; i--;) {
-		CLEANUP(description_release) struct description one = {NULL, BUF_INIT, BUF_INIT};
+		CLEANUP(description_release) struct description one = {.text = BUF_INIT};
 
 		describe(diagnosis, obstacles.items[i], &one);
 		if (strstr(described.data, one.text.data))
@@ -166,9 +193,12 @@ bool cause_simulated(const struct diagnosis *diagnosis)
 		}
 		findings_more(diagnosis->findings, "%s %s", described.length ? ";" : ":",
 			      one.text.data);
-		findings_add_commands(diagnosis->findings, &one.fix);
+		fixes_merge(findings_remedy(diagnosis->findings), &one.fix);
 		buf_adds(&described, one.text.data);
 	}
+	if (!strcmp(diagnosis->findings->rule, "failed") ||
+	    !strcmp(diagnosis->findings->rule, "no-node"))
+		describe_colocations(diagnosis);
 	cause_add_excluded_nodes(diagnosis);
 	return true;
 }

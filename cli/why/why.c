@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "cli/check/report.h"
 #include "cli/cluster/live.h"
+#include "cli/cluster/saved.h"
 #include "cli/completion.h"
 #include "cli/daemon/daemon_health.h"
 #include "cli/outcome.h"
@@ -25,10 +26,12 @@ static int why_print(const struct command_line *line, const struct explanation *
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command_flag(line, "json")) {
-		AUTO_JSON json_t *json = json_pack("{s:o, s:o, s:o}", "findings",
+		AUTO_JSON json_t *json = json_pack("{s:o, s:o, s:o, s:s*}", "findings",
 						   report_list(&explanation->findings), "stopping",
 						   report_list(&explanation->stopping), "instances",
-						   report_list(&explanation->instances));
+						   report_list(&explanation->instances),
+						   "not_examined",
+						   explanation->findings.not_examined);
 
 		return command_print_json(line, json, JSON_INDENT(2));
 	}
@@ -37,7 +40,7 @@ static int why_print(const struct command_line *line, const struct explanation *
 	report_findings(&explanation->findings, &text);
 	report_findings(&explanation->stopping, &text);
 	report_findings(&explanation->instances, &text);
-	report_total(why_count(explanation), &text);
+	report_total(why_count(explanation), explanation->findings.not_examined, &text);
 	return command_print(line, &text);
 }
 
@@ -50,11 +53,13 @@ static int why_run(const struct command_line *line)
 	const char *file = command_value(line, "cib");
 	struct fault fault = FAULT_INIT;
 	long long now;
+	int r = live_cib(file, &deadline, &fault, &cib, &now);
 
-	explanation.findings.crm = findings_prefer_crm();
-	if (live_cib(file, &deadline, &fault, &cib, &now) ||
-	    explain(&cib, line->operands[0], file ? NULL : &daemons, &deadline, &fault,
-		    &explanation)) {
+	if (!r && file)
+		saved_adapt(&cib, &deadline);
+	explanation.findings.crm = findings_prefer_crm(command_value(line, "tool"));
+	if (r || explain(&cib, line->operands[0], file ? NULL : &daemons, &deadline, &fault,
+			 &explanation)) {
 		(void)command_fail(line, "%s", fault.reason);
 		return OUTCOME_UNREADABLE;
 	}
@@ -68,9 +73,9 @@ const struct command why_command = {
 	.operands = "[RESOURCE]",
 	.max = 1,
 	.summary = "explain why a resource is not running or not promoted",
-	.options = COMMAND_OPTIONS(COMMAND_JSON,
-				   {"cib", "FILE", "read a saved CIB instead of the cluster",
-				    command_files, 0}),
+	.options = COMMAND_OPTIONS(
+		COMMAND_JSON, {"tool", "pcs|crm", "suggest commands for this tool", NULL, 0},
+		{"cib", "FILE", "read a saved CIB instead of the cluster", command_files, 0}),
 	.complete = completion_resources,
 	.run = why_run,
 };

@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "base/file.h"
+#include "cli/check/fixes.h"
 
 static void planted_file(const char *name, struct buf *text)
 {
@@ -40,6 +41,17 @@ void planted_read(const char *name, const struct planted *planted, struct buf *t
 	planted_file(name, text);
 	for (size_t i = 0; planted && i < planted->changes; i++)
 		planted_change(text, planted->from[i].data, planted->to[i].data);
+}
+
+void planted_expect_remedy(const struct planted *planted, const struct fixes *remedy)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	for (size_t i = 0; i < remedy->count; i++) {
+		buf_adds(&text, i ? "\n" : "");
+		fix_print(&remedy->items[i], &text);
+	}
+	assert_string_equal(text.data, planted->remedy.data);
 }
 
 static void planted_init(struct planted *planted)

@@ -9,6 +9,8 @@
 
 #include "base/buf.h"
 
+struct fixes;
+
 #define PLANTED_CHANGES 6
 
 struct planted {
@@ -20,6 +22,9 @@ struct planted {
 
 /* Calls judge for each block of the file. Returns the number of blocks. */
 size_t planted_each(const char *name, void (*judge)(const struct planted *planted));
+
+/* Fails the test unless the commands, with their warnings, are the expected ones. */
+void planted_expect_remedy(const struct planted *planted, const struct fixes *remedy);
 
 /*
  * Reads the file and applies the changes of planted (may be NULL). Fails the test if they do not

@@ -95,7 +95,7 @@ static void expect(const struct planted *mistake)
 			 findings.count ? findings.items[findings.count - 1].text.data : "none");
 	assert_string_equal(findings.items[0].rule, mistake->rule);
 	assert_string_equal(findings.items[0].text.data, mistake->text.data);
-	assert_string_equal(findings.items[0].remedy.data, mistake->remedy.data);
+	planted_expect_remedy(mistake, &findings.items[0].remedy);
 }
 
 static void test_mistakes(void **state)

@@ -84,7 +84,7 @@ static void expect(const struct planted *planted)
 	expect_text(findings->items[0].text.data, planted->text.data);
 	assert_string_equal(findings->items[0].rule, planted->rule);
 	assert_string_equal(findings->items[0].resource.data, planted->subject);
-	assert_string_equal(findings->items[0].remedy.data, planted->remedy.data);
+	planted_expect_remedy(planted, &findings->items[0].remedy);
 }
 
 static void test_causes(void **state)
@@ -109,7 +109,7 @@ static void expect_of_instances(const struct planted *planted)
 	for (size_t i = 0; i < findings->count; i++) {
 		buf_addf(&text, "%s%s", i ? "\n" : "", findings->items[i].text.data);
 		assert_string_equal(findings->items[i].rule, planted->rule);
-		assert_string_equal(findings->items[i].remedy.data, planted->remedy.data);
+		planted_expect_remedy(planted, &findings->items[i].remedy);
 	}
 	assert_string_equal(text.data, planted->text.data);
 }
@@ -142,7 +142,7 @@ static void expect_of_daemon(const struct planted *planted)
 	}
 	assert_string_equal(findings->items[0].text.data, planted->text.data);
 	assert_string_equal(findings->items[0].rule, planted->rule);
-	assert_string_equal(findings->items[0].remedy.data, planted->remedy.data);
+	planted_expect_remedy(planted, &findings->items[0].remedy);
 }
 
 static void test_daemons(void **state)

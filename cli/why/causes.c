@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cli/why/verify.h"
+#include "cli/why/causes.h"
 
 #include <errno.h>
 
+#include "base/deadline.h"
 #include "base/fault.h"
 #include "cli/why/scope.h"
 
@@ -17,16 +18,45 @@ struct outcome {
 };
 
 struct omission {
+	const struct cib *cib;
 	const struct settings *settings;
 	struct scope scope;
 };
+
+void diagnosis_explain(const struct diagnosis *diagnosis)
+{
+	const xmlNode *blocked = schedule_blocked(&diagnosis->evidence->schedule, diagnosis->id);
+	struct findings *findings = diagnosis->findings;
+
+	if (diagnosis_own_cause(diagnosis) || cause_dependency(diagnosis) ||
+	    cause_simulated(diagnosis) || cause_unclean_node(diagnosis))
+		return;
+	if (xml_get(blocked, "reason")) {
+		findings->rule = "blocked";
+		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
+			     diagnosis->id, diagnosis_goal(diagnosis),
+			     xml_get_or(blocked, "action", ""), schedule_node(blocked),
+			     xml_get(blocked, "reason"));
+	} else {
+		findings->rule = "unexplained";
+		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->id,
+			     diagnosis->promotion ? "promoted" : "running",
+			     diagnosis->evidence->cib->support == CIB_NO_TOOLS ?
+				     " without Pacemaker's scheduler" :
+			     deadline_passed(diagnosis->evidence->deadline) ?
+				     " within the time limit" :
+				     "");
+	}
+	findings_add_fix(findings, "crm_simulate --live-check --show-scores");
+	cause_add_excluded_nodes(diagnosis);
+}
 
 static bool verify_omits(const xmlNode *element, const void *context)
 {
 	const struct omission *omission = context;
 
 	for (size_t i = 0; i < omission->settings->count; i++)
-		if (element == omission->settings->items[i])
+		if (cib_resolve(omission->cib, element) == omission->settings->items[i])
 			return true;
 	return scope_excludes(&omission->scope, element);
 }
@@ -45,7 +75,7 @@ static bool verify_needs_capacity(const struct scope *scope)
 static void verify_print(const struct diagnosis *diagnosis, struct buf *text)
 {
 	const struct cib *cib = diagnosis->evidence->cib;
-	struct omission omission = {.settings = diagnosis->settings};
+	struct omission omission = {.cib = cib, .settings = diagnosis->settings};
 
 	/* Without a scope, everything is printed. */
 	if (!scope_find(cib, diagnosis->element, &omission.scope) &&
@@ -99,7 +129,7 @@ static struct diagnosis verify_add_cause(const char *id, struct outcome *outcome
 		findings->error = next.error;
 	} else {
 		findings_more(findings, ". After that is fixed, %s", next.items->text.data);
-		findings_add_commands(findings, &next.items->remedy);
+		fixes_merge(findings_remedy(findings), &next.items->remedy);
 	}
 	return diagnosis;
 }

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Simulates a fix that removes settings such as target-role or standby. Several causes may coincide, and the
- * first one hides the others.
+ * The causes of an inactive resource, in order. Several may coincide, and the first one hides the others
+ * until its fix is simulated.
  */
 #pragma once
 
 #include "cli/why/diagnosis.h"
+
+/* Adds exactly one finding: the first cause that applies, or that none can be determined. */
+void diagnosis_explain(const struct diagnosis *diagnosis);
 
 /*
  * Runs the scheduler without diagnosis->settings. As long as the resource stays inactive, it appends the next

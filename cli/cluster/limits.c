@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/cluster/limits.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/fault.h"
+
+/* docs/command.md and quorate(8) state these numbers. */
+#define LIMIT_NODES 1000
+#define LIMIT_INSTANCES 6000
+#define LIMIT_CLONE 1000
+#define LIMIT_PLACEMENTS 500000
+#define LIMIT_RELATIONS 50000
+#define LIMIT_RESULTS 200000
+#define LIMIT_ELEMENTS 200000
+
+/* The address, the container, the connection and the primitive of one replica. */
+#define LIMIT_REPLICA_PARTS 4
+
+struct size {
+	const struct cib *cib;
+	long long *members; /* by cib_position(): the resources that a tag or template stands for */
+	long long elements, nodes, instances, largest, relations, results;
+};
+
+static long long size_max(long long a, long long b)
+{
+	return a > b ? a : b;
+}
+
+static long long size_count(const xmlNode *parent, const char *name)
+{
+	long long count = 0;
+
+	XML_EACH(child, parent, name)
+		count++;
+	return count;
+}
+
+static long long size_replicas(const xmlNode *bundle)
+{
+	long long replicas = 1;
+
+	XML_EACH(container, bundle, NULL)
+		replicas = size_max(
+			replicas, cib_score(xml_get_or(container, "replicas",
+						       xml_get_or(container, "promoted-max",
+								  xml_get(container, "masters")))));
+	return replicas;
+}
+
+/* A rule may select any of a clone's values, so the highest one counts. */
+static long long size_copies(const struct size *size, const xmlNode *clone)
+{
+	const xmlNode *pair = cib_inherited(size->cib, clone, "meta_attributes", "clone-max");
+	long long copies = pair ? cib_score(xml_get(pair, "value")) : size->nodes;
+
+	XML_EACH(set, clone, "meta_attributes")
+		XML_EACH(other, cib_resolve(size->cib, set), "nvpair")
+			if (xml_has(other, "name", "clone-max"))
+				copies = size_max(copies, cib_score(xml_get(other, "value")));
+	return size_max(copies, 1);
+}
+
+static void size_add_resources(struct size *size)
+{
+	XML_EACH(top, cib_section(size->cib, "resources"), NULL) {
+		long long primitives = xml_is(top, "primitive");
+
+		XML_ALL(element, top)
+			primitives += xml_is(element, "primitive");
+		if (xml_is(top, "bundle"))
+			primitives = size_replicas(top) * LIMIT_REPLICA_PARTS;
+		else if (xml_is(top, "clone") || xml_is(top, "master"))
+			primitives *= size_copies(size, top);
+		size->instances += primitives;
+		size->largest = size_max(size->largest,
+					 xml_is(top, "bundle") ? size_replicas(top) : primitives);
+	}
+}
+
+/* Pacemaker also creates an instance for each deleted resource that is left in a node's history. */
+static void size_add_history(struct size *size)
+{
+	long long most = 0;
+
+	XML_EACH(node, size->cib->status, "node_state") {
+		long long resources = 0;
+
+		XML_ALL(element, node) {
+			resources += xml_is(element, "lrm_resource");
+			size->results += xml_is(element, "lrm_rsc_op") || xml_is(element, "nvpair");
+		}
+		most = size_max(most, resources);
+	}
+	size->instances = size_max(size->instances, most);
+}
+
+static long long size_members(const struct size *size, const char *id)
+{
+	return size_max(size->members[cib_position(size->cib, id)], 1);
+}
+
+/* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
+static long long size_relations(const struct size *size, const xmlNode *constraint)
+{
+	long long previous = 0,
+		  pairs = xml_get(constraint, "rsc-pattern") ?
+				  size->instances :
+				  size_members(size, xml_get_or(constraint, "rsc",
+								xml_get(constraint, "then"))) *
+					  size_members(size,
+						       xml_get_or(constraint, "with-rsc",
+								  xml_get(constraint, "first")));
+
+	XML_EACH(reference, constraint, "resource_set") {
+		const xmlNode *set = cib_resolve(size->cib, reference);
+		long long members = 0;
+
+		XML_EACH(member, set, "resource_ref")
+			members += size_members(size, xml_get(member, "id"));
+		pairs += members * size_max(previous, 1);
+		/* These relate every member to every other one. */
+		if (xml_has(constraint, "kind", "Serialize") ||
+		    (xml_is(constraint, "rsc_colocation") &&
+		     cib_score(xml_get_or(set, "score", xml_get(constraint, "score"))) < 0))
+			pairs += members * members / 2;
+		previous = members;
+		if (members > LIMIT_RELATIONS || pairs > LIMIT_RELATIONS)
+			return LIMIT_RELATIONS + 1;
+	}
+	return pairs;
+}
+
+static void size_measure(struct size *size)
+{
+	const struct cib *cib = size->cib;
+	long long remote = 0;
+
+	XML_ALL(element, cib->configuration) {
+		size->elements++;
+		if (xml_is(element, "obj_ref"))
+			size->members[cib_position(cib, xml_get(element->parent, "id"))]++;
+		if (xml_get(element, "template"))
+			size->members[cib_position(cib, xml_get(element, "template"))]++;
+		remote += xml_is(element, "bundle") ?
+				  size_replicas(element) :
+				  (xml_is(element, "primitive") &&
+				   xml_has(element, "type", "remote")) ||
+					  xml_has(element, "name", "remote-node");
+	}
+	size->members[cib->element_count] = 0;
+	XML_EACH(node, cib_section(cib, "nodes"), "node")
+		size->nodes += !xml_has(node, "type", "remote");
+	size->nodes = size_max(size_max(size->nodes + remote,
+					size_count(cib_section(cib, "nodes"), "node")),
+			       size_count(cib->status, "node_state"));
+	size_add_resources(size);
+	size_add_history(size);
+	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
+		if (size->relations <= LIMIT_RELATIONS)
+			size->relations += size_relations(size, constraint);
+}
+
+static int size_check(const struct size *size, struct fault *fault)
+{
+	const struct {
+		long long count, limit;
+		const char *what;
+	} limits[] = {
+		{size->nodes, LIMIT_NODES, "nodes"},
+		{size->instances, LIMIT_INSTANCES, "resource instances"},
+		{size->largest, LIMIT_CLONE, "instances in one group, clone or bundle"},
+		{size->instances > LIMIT_INSTANCES ? 0 : size->instances * size->nodes,
+		 LIMIT_PLACEMENTS, "combinations of an instance and a node"},
+		{size->relations, LIMIT_RELATIONS,
+		 "constraints, with sets, tags and patterns expanded"},
+		{size->results, LIMIT_RESULTS, "operation results and node attributes"},
+		{size->elements, LIMIT_ELEMENTS, "configuration elements"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(limits); i++)
+		if (limits[i].count > limits[i].limit)
+			return fault_set(fault, FAULT_ARGS, -E2BIG,
+					 "the CIB is too large: it exceeds the limit of %lld %s",
+					 limits[i].limit, limits[i].what);
+	return 0;
+}
+
+int limits_check(const struct cib *cib, struct fault *fault)
+{
+	AUTO_FREE long long *members = calloc(cib->element_count + 1, sizeof(*members));
+	struct size size = {.cib = cib, .members = members};
+
+	if (!members)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	size_measure(&size);
+	return size_check(&size, fault);
+}

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The size of the largest cluster that quorate examines. The time that Pacemaker's tools need grows with the
+ * square of most of these numbers, and a few bytes such as clone-max=1000000 can make them enormous.
+ */
+#pragma once
+
+#include "cli/cluster/cib.h"
+
+/* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
+int limits_check(const struct cib *cib, struct fault *fault);

@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/cluster/saved.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/fault.h"
+#include "cli/cluster/program.h"
+#include "cli/cluster/schedule.h"
+
+enum {
+	EXIT_NOT_RUNNING = 7,
+	EXIT_PROMOTED = 8,
+	EXIT_DEGRADED = 190,
+	EXIT_DEGRADED_PROMOTED = 191,
+};
+
+/* These do nothing if the element, or the attribute's value, is NULL. */
+static void saved_set(const xmlNode *element, const char *name, const char *value)
+{
+	if (element && value)
+		(void)xmlSetProp((xmlNode *)element, (const xmlChar *)name, (const xmlChar *)value);
+}
+
+static const xmlNode *saved_add(const xmlNode *parent, const char *element, const char *name,
+				const char *value)
+{
+	const xmlNode *child =
+		parent ? xmlNewChild((xmlNode *)parent, NULL, (const xmlChar *)element, NULL) :
+			 NULL;
+
+	saved_set(child, name, value);
+	return child;
+}
+
+static void saved_set_flag(const xmlNode *element, const char *name, bool value)
+{
+	saved_set(element, name, value ? "true" : "false");
+}
+
+/* Pacemaker 2.1.7 replaced these flags with the time since when they are true, or 0. */
+static void saved_adapt_flag(const xmlNode *node, const char *name, const char *yes, const char *no)
+{
+	const char *value = xml_get_or(node, name, "");
+
+	if (isdigit((unsigned char)*value))
+		saved_set(node, name, cib_score(value) ? yes : no);
+}
+
+/* Pacemaker 3.0.2 renamed the options stonith-* to fencing-*. */
+static void saved_adapt_option(const struct cib *cib, const char *name, const char *old_name)
+{
+	const xmlNode *pair = cib_option_pair(cib, name), *old = cib_option_pair(cib, old_name);
+	AUTO_BUF struct buf id = BUF_INIT;
+
+	if (!pair)
+		return;
+	if (!old) {
+		buf_adds(&id, old_name);
+		cib_make_id_unique(cib, &id);
+		old = saved_add(pair->parent, "nvpair", "id", id.data);
+		saved_set(old, "name", old_name);
+	}
+	saved_set(old, "value", xml_get(pair, "value"));
+}
+
+/* Tries the version on an empty CIB, so that an error in the configuration is not mistaken for new syntax. */
+static bool saved_version_is_supported(const xmlNode *root, const struct deadline *deadline)
+{
+	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	buf_adds(&text, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with=\"");
+	xml_escape(&text, xml_get_or(root, "validate-with", "none"));
+	buf_adds(&text, "\" crm_feature_set=\"");
+	xml_escape(&text, xml_get_or(root, "crm_feature_set", "3.0.14"));
+	buf_adds(
+		&text,
+		"\"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>");
+	return !schedule_run(&text, deadline, NULL, &schedule);
+}
+
+void saved_adapt(struct cib *cib, const struct deadline *deadline)
+{
+	xmlNode *root = xmlDocGetRootElement(cib->document);
+	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
+
+	XML_EACH(node, cib->status, "node_state") {
+		saved_adapt_flag(node, "in_ccm", "true", "false");
+		saved_adapt_flag(node, "crmd", "online", "offline");
+	}
+	saved_adapt_option(cib, "fencing-enabled", "stonith-enabled");
+	saved_adapt_option(cib, "fencing-watchdog-timeout", "stonith-watchdog-timeout");
+	cib->support = CIB_NO_TOOLS;
+	if (program_find("crm_mon", NULL, 0) || program_find("crm_simulate", NULL, 0) ||
+	    program_find("crm_verify", NULL, 0))
+		return;
+	if (saved_version_is_supported(root, deadline)) {
+		cib->support = CIB_SUPPORTED;
+		return;
+	}
+	saved_set(root, "validate-with", "none");
+	(void)xmlUnsetProp(root, (const xmlChar *)"crm_feature_set");
+	if (saved_version_is_supported(root, deadline) && !state_read(cib, deadline, NULL, &state))
+		cib->support = CIB_NEWER;
+}
+
+/* The sections of the document that saved_state() builds in the format of crm_mon. */
+struct transcript {
+	const struct cib *cib;
+	const xmlNode *nodes, *resources, *attributes, *histories, *failures;
+	bool fencing;
+};
+
+static const xmlNode *saved_add_instance(const struct transcript *to,
+					 const struct cib_resource *resource)
+{
+	const xmlNode *instance = saved_add(to->resources, "resource", "id", resource->id);
+	AUTO_BUF struct buf agent = BUF_INIT;
+
+	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
+		 *resource->provider ? ":" : "", resource->type);
+	saved_set(instance, "resource_agent", agent.data);
+	saved_set_flag(instance, "managed", !cib_unmanaged(to->cib, resource->node));
+	return instance;
+}
+
+/* Returns the primitive whose id is at the start of the text, as in "db:1" or "db#start_0"; or NULL. */
+static const struct cib_resource *saved_resource(const struct cib *cib, const char *text)
+{
+	AUTO_FREE char *id = strndup(text, strcspn(text, ":#"));
+
+	return cib_find(cib, id);
+}
+
+static long saved_number(const xmlNode *element, const char *name)
+{
+	return strtol(xml_get_or(element, name, "0"), NULL, 10);
+}
+
+static bool saved_has_failed(const xmlNode *operation)
+{
+	const long code = saved_number(operation, "rc-code");
+
+	if (code == EXIT_NOT_RUNNING)
+		return !xml_has(operation, "operation", "monitor") ||
+		       saved_number(operation, "interval");
+	return code && code != EXIT_PROMOTED && code != EXIT_DEGRADED &&
+	       code != EXIT_DEGRADED_PROMOTED;
+}
+
+static void saved_add_failure(const struct transcript *to, const char *id, const char *node,
+			      const xmlNode *operation)
+{
+	const xmlNode *failure = saved_add(to->failures, "failure", "node", node);
+	const char *task = xml_get_or(operation, "operation", "");
+	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
+
+	buf_addf(&key, "%s_%s_0", id, task);
+	buf_addf(&result, "exit code %ld", saved_number(operation, "rc-code"));
+	saved_set(failure, "op_key", key.data);
+	saved_set(failure, "task", task);
+	saved_set(failure, "exitcode", xml_get(operation, "rc-code"));
+	saved_set(failure, "exitstatus", result.data);
+	saved_set(failure, "exitreason", xml_get(operation, "exit-reason"));
+}
+
+static void saved_add_history(const struct transcript *to, const char *node, const xmlNode *history)
+{
+	const struct cib_resource *resource =
+		saved_resource(to->cib, xml_get_or(history, "id", ""));
+	const xmlNode *last = NULL, *instance;
+	long code;
+
+	/* An operation in progress has the call-id -1. A failure shares its call-id with an earlier success. */
+	XML_EACH(operation, resource ? history : NULL, "lrm_rsc_op") {
+		const long later =
+			saved_number(operation, "call-id") - saved_number(last, "call-id");
+
+		if (saved_number(operation, "call-id") < 0)
+			continue;
+		if (saved_has_failed(operation))
+			saved_add_failure(to, resource->id, node, operation);
+		if (!last || later > 0 ||
+		    (!later && saved_number(operation, "last-rc-change") >=
+				       saved_number(last, "last-rc-change")))
+			last = operation;
+	}
+	code = saved_number(last, "rc-code");
+	if (!last || (!saved_has_failed(last) &&
+		      (code == EXIT_NOT_RUNNING || xml_has(last, "operation", "stop") ||
+		       xml_has(last, "operation", "migrate_to"))))
+		return;
+	instance = saved_add_instance(to, resource);
+	saved_set(instance, "role",
+		  code == EXIT_PROMOTED || code == EXIT_DEGRADED_PROMOTED ||
+				  xml_has(last, "operation", "promote") ?
+			  "Promoted" :
+			  "Started");
+	saved_set_flag(instance, "failed", saved_has_failed(last));
+	(void)saved_add(instance, "node", "name", node);
+}
+
+static void saved_add_attributes(const struct transcript *to, const char *node,
+				 const xmlNode *state)
+{
+	const xmlNode *attributes = saved_add(to->attributes, "node", "name", node);
+	const xmlNode *histories = saved_add(to->histories, "node", "name", node);
+
+	XML_ALL(pair, xml_first(state, "transient_attributes")) {
+		const char *name = xml_get_or(pair, "name", "");
+		const struct cib_resource *failed =
+			strncmp(name, "fail-count-", strlen("fail-count-")) ?
+				NULL :
+				saved_resource(to->cib, name + strlen("fail-count-"));
+		const xmlNode *history =
+			failed ? saved_add(histories, "resource_history", "id", failed->id) : NULL;
+		const char *threshold = failed ? cib_meta(to->cib, failed, "migration-threshold") :
+						 NULL;
+
+		saved_set(saved_add(attributes, "attribute", "name", name), "value",
+			  xml_get(pair, "value"));
+		saved_set(history, "fail-count", xml_get(pair, "value"));
+		saved_set(history, "migration-threshold", threshold ? threshold : "INFINITY");
+	}
+}
+
+/* state is the node's <node_state>, or NULL. */
+static void saved_add_node(const struct transcript *to, const char *name, const xmlNode *state)
+{
+	static const char *const path[] = {"lrm", "lrm_resources", NULL};
+	const xmlNode *node = saved_add(to->nodes, "node", "name", name);
+	const bool remote = cib_true(xml_get(state, "remote_node"), false);
+	const bool online = cib_true(xml_get(state, "in_ccm"), remote) &&
+			    (remote || xml_has(state, "crmd", "online"));
+	const bool unclean = !online && to->fencing && xml_has(state, "expected", "member");
+
+	saved_set(node, "type", remote ? "remote" : "member");
+	saved_set_flag(node, "online", online);
+	saved_set_flag(node, "unclean", unclean);
+	saved_set_flag(node, "standby", cib_node_flag(to->cib, name, "standby"));
+	saved_set_flag(node, "maintenance", cib_node_flag(to->cib, name, "maintenance"));
+	saved_add_attributes(to, name, state);
+	XML_EACH(history, online || unclean ? xml_below(state, path) : NULL, "lrm_resource")
+		saved_add_history(to, name, history);
+}
+
+static void saved_add_configuration(const struct transcript *to, const xmlNode *root)
+{
+	const struct cib *cib = to->cib;
+	const xmlNode *summary = saved_add(root, "summary", NULL, NULL);
+	const xmlNode *options = saved_add(summary, "cluster_options", "no-quorum-policy",
+					   cib_option(cib, "no-quorum-policy"));
+	const xmlNode *bans = saved_add(root, "bans", NULL, NULL);
+
+	saved_set_flag(options, "stonith-enabled", to->fencing);
+	saved_set_flag(options, "maintenance-mode",
+		       cib_true(cib_option(cib, "maintenance-mode"), false));
+	saved_set_flag(options, "stop-all-resources",
+		       cib_true(cib_option(cib, "stop-all-resources"), false));
+	for (size_t i = 0; i < cib->count; i++)
+		(void)saved_add_instance(to, &cib->resources[i]);
+	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
+		const xmlNode *ban = cib_score(xml_get(location, "score")) == -CIB_INFINITY ?
+					     saved_add(bans, "ban", "id", xml_get(location, "id")) :
+					     NULL;
+
+		saved_set(ban, "resource", xml_get(location, "rsc"));
+		saved_set(ban, "node", xml_get(location, "node"));
+		saved_set(ban, "weight", "-INFINITY");
+		saved_set_flag(ban, "promoted-only", cib_is_promoted(xml_get(location, "role")));
+	}
+}
+
+int saved_state(const struct cib *cib, struct fault *fault, struct cluster_state *ret_state)
+{
+	static const char empty[] =
+		"<pacemaker-result><nodes/><resources/><node_attributes/><node_history/><failures/></pacemaker-result>";
+	AUTO_XML xmlDoc *document = NULL;
+	AUTO_BUF struct buf text = BUF_INIT;
+	const int r = xml_parse("the state", empty, strlen(empty), fault, &document);
+	const xmlNode *root = xmlDocGetRootElement(document);
+	const struct transcript to = {
+		.cib = cib,
+		.nodes = xml_first(root, "nodes"),
+		.resources = xml_first(root, "resources"),
+		.attributes = xml_first(root, "node_attributes"),
+		.histories = xml_first(root, "node_history"),
+		.failures = xml_first(root, "failures"),
+		.fencing = cib_true(cib_fencing_option(cib, "enabled"), true),
+	};
+	const struct cluster_state listed = {.root = root};
+
+	if (r)
+		return r;
+	saved_add_configuration(&to, root);
+	XML_EACH(state, cib->status, "node_state")
+		saved_add_node(&to, xml_get_or(state, "uname", ""), state);
+	XML_EACH(node, cib_section(cib, "nodes"), "node")
+		if (!state_node(&listed, xml_get_or(node, "uname", "")))
+			saved_add_node(&to, xml_get_or(node, "uname", ""), NULL);
+	xml_print(root, NULL, NULL, &text);
+	if (buf_error(&text))
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	return state_parse(text.data, text.length, fault, ret_state);
+}
