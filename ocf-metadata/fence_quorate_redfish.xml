@@ -8,7 +8,8 @@ The parameters are those of fence_redfish, so a configuration can be migrated
 by changing the agent's name. This agent logs in with a session and closes it,
 limits each request to shell_timeout, refuses to choose among several systems,
 and checks which reset types the system supports. plug is ignored unless
-port_as_ip is set.</longdesc>
+port_as_ip is set, so a device with ip must name its one node in
+pcmk_host_list.</longdesc>
   <vendor-url>https://www.dmtf.org/standards/redfish</vendor-url>
   <parameters>
     <parameter name="action" unique="0" required="0" obsoletes="option">
@@ -57,7 +58,7 @@ port_as_ip is set.</longdesc>
     <parameter name="power_timeout" unique="0" required="0">
       <getopt mixed="--power-timeout=[seconds]"/>
       <content type="second" default="50"/>
-      <shortdesc lang="en">Time limit for on, off or the off of a reboot. The default applies only outside Pacemaker. Under Pacemaker, pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit the action; if you set power_timeout, keep it below them.</shortdesc>
+      <shortdesc lang="en">Time limit for on, off or the off of a reboot. The default applies only outside Pacemaker. Under Pacemaker, pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit the action; if you set power_timeout, keep it below them. 0 means no limit.</shortdesc>
     </parameter>
     <parameter name="power_wait" unique="0" required="0">
       <getopt mixed="--power-wait=[seconds]"/>

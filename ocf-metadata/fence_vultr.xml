@@ -6,7 +6,8 @@ and reports success only after the API shows it as off.
 The plug is a server's ID or name. A name that two servers share is refused.
 Requests that fail temporarily are retried until the timeout. A node whose own
 server is being stopped does not fence another one. monitor fails if a node of
-pcmk_host_map or pcmk_host_list cannot be found.
+pcmk_host_map or pcmk_host_list cannot be found. A server that also stands for
+another node is refused.
 
 The addresses of all nodes must be in the API key's access list.</longdesc>
   <vendor-url>https://www.vultr.com</vendor-url>
@@ -57,7 +58,7 @@ The addresses of all nodes must be in the API key's access list.</longdesc>
     <parameter name="power_timeout" unique="0" required="0">
       <getopt mixed="--power-timeout=[seconds]"/>
       <content type="second" default="50"/>
-      <shortdesc lang="en">Time limit for on, off or the off of a reboot. The default applies only outside Pacemaker. Under Pacemaker, pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit the action; if you set power_timeout, keep it below them.</shortdesc>
+      <shortdesc lang="en">Time limit for on, off or the off of a reboot. The default applies only outside Pacemaker. Under Pacemaker, pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit the action; if you set power_timeout, keep it below them. 0 means no limit.</shortdesc>
     </parameter>
     <parameter name="power_wait" unique="0" required="0">
       <getopt mixed="--power-wait=[seconds]"/>

@@ -3,10 +3,13 @@
  * Checks that every node can be fenced.
  */
 
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "cli/check/rules.h"
+#include "ocf/fence_map.h"
 
 static bool fencing_is_device(const struct cib_resource *resource)
 {
@@ -228,6 +231,119 @@ static void fencing_uncovered(const struct check_input *input, struct findings *
 	}
 }
 
+/* Reads the devices' nodes and plugs as the fence agents do. */
+static void fencing_read_map(const struct cib *cib, struct findings *findings,
+			     struct fence_map *map)
+{
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	if (!fencing_any(cib))
+		return;
+	xml_print(cib->configuration, NULL, NULL, &xml);
+	if (buf_error(&xml) || fence_map_scan(map, xml.data))
+		findings->error = -ENOMEM;
+}
+
+static void fencing_misread(const struct check_input *input, struct findings *findings)
+{
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+
+	fencing_read_map(&input->cib, findings, &map);
+	for (size_t i = 0; i < map.device_count; i++) {
+		const struct fence_device *device = &map.devices[i];
+
+		if (!device->error.kind)
+			continue;
+		findings_add(findings, "fence device %s: %s", device->id.data,
+			     device->error.reason);
+		findings_add_fix(
+			findings,
+			"crm_resource --resource %s --set-parameter pcmk_host_map --parameter-value MAP",
+			device->id.data);
+	}
+}
+
+/* Returns whether the device is the BMC of one machine, whose agent ignores the plug. */
+static bool fencing_ignores_plug(const struct fence_device *device)
+{
+	static const char *const agents[] = {"fence_quorate_redfish",
+					     "fence_redfish",
+					     "fence_ipmilan",
+					     "fence_ipmilanplus",
+					     "fence_idrac",
+					     "fence_imm",
+					     "fence_ilo",
+					     "fence_ilo2",
+					     "fence_ilo3",
+					     "fence_ilo4",
+					     "fence_ilo5"};
+	const char *argument = fence_device_argument(device);
+	bool known = false;
+
+	for (size_t i = 0; i < ARRAY_SIZE(agents); i++)
+		known = known || !strcmp(device->type.data, agents[i]);
+	return known && !cib_true(fence_device_get(device, "port_as_ip"), false) &&
+	       (fence_device_get(device, "ip") || fence_device_get(device, "ipaddr")) &&
+	       (!argument || !strcmp(argument, "port") || !strcmp(argument, "plug"));
+}
+
+/* Returns whether two lists of plugs, such as "3,4" and "4", overlap. */
+static bool fencing_share_plug(const char *plugs, const char *others)
+{
+	for (const char *a = plugs; *(a += strspn(a, ",")); a += strcspn(a, ","))
+		for (const char *b = others; *(b += strspn(b, ",")); b += strcspn(b, ","))
+			if (strcspn(a, ",") == strcspn(b, ",") && !strncmp(a, b, strcspn(a, ",")))
+				return true;
+	return false;
+}
+
+/* Returns an earlier claim for another node that switches the same machine, or NULL. */
+static const struct fence_claim *fencing_rival(const struct fence_map *map,
+					       const struct fence_claim *claim)
+{
+	const bool fixed = fencing_ignores_plug(claim->device);
+
+	for (const struct fence_claim *other = map->claims; other < claim; other++)
+		if (other->active && other->device->scope == claim->device->scope &&
+		    strcasecmp(other->node, claim->node) != 0 &&
+		    (fixed || fencing_share_plug(other->plug, claim->plug)))
+			return other;
+	return NULL;
+}
+
+static void fencing_shared(const struct check_input *input, struct findings *findings)
+{
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	const struct fence_device *reported = NULL;
+
+	fencing_read_map(&input->cib, findings, &map);
+	for (size_t i = 0; i < map.claim_count; i++) {
+		const struct fence_claim *claim = &map.claims[i];
+		const struct fence_device *device = claim->device;
+		const struct fence_claim *other =
+			claim->active && device != reported ? fencing_rival(&map, claim) : NULL;
+
+		if (!other)
+			continue;
+		reported = device;
+		findings_add(findings, "fence device %s powers off the same machine for %s as ",
+			     device->id.data, claim->node);
+		if (other->device != device)
+			findings_more(findings, "%s does ", other->device->id.data);
+		findings_more(findings,
+			      "for %s: one of them would count as fenced while it is running",
+			      other->node);
+		if (fencing_ignores_plug(device))
+			findings_more(
+				findings,
+				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip");
+		else
+			findings_more(findings, "; correct plug or pcmk_host_map");
+		findings_pcs(findings, "pcs stonith update %s PARAMETERS", device->id.data);
+		findings_crm(findings, "crm configure edit %s", device->id.data);
+	}
+}
+
 static void fencing_ignored(const struct check_input *input, struct findings *findings)
 {
 	for (size_t i = 0; i < input->cib.count; i++) {
@@ -253,5 +369,6 @@ const struct rule fencing_rules[] = {
 	{"fence-device-failed", fencing_failed},     {"fence-device-disabled", fencing_disabled},
 	{"fence-device-banned", fencing_banned},     {"fence-level-invalid", fencing_levels},
 	{"watchdog-missing", fencing_no_watchdog},   {"node-without-fencing", fencing_uncovered},
-	{"stop-failure-ignored", fencing_ignored},   {.name = NULL},
+	{"stop-failure-ignored", fencing_ignored},   {"fence-host-map-invalid", fencing_misread},
+	{"fence-machine-shared", fencing_shared},    {.name = NULL},
 };

@@ -490,6 +490,7 @@ const struct cloud_provider cloud_azure = {
 			.change_gap_ms = 15000,
 			.scope = CLOUD_SCOPE_GROUP,
 			.home = {.path = COMPUTE_FACT("resourceGroupName")},
+			.home_project = {.path = COMPUTE_FACT("subscriptionId")},
 			.search = azure_search,
 			.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
 			.needs = "project group",

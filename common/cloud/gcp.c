@@ -267,6 +267,7 @@ const struct cloud_provider cloud_gcp = {
 			.stopping_values = stopping,
 			.scope = CLOUD_SCOPE_ZONE,
 			.home = {.path = GCP_INSTANCE "/zone", .after = "/zones/"},
+			.home_project = {.path = "/computeMetadata/v1/project/project-id"},
 			.search = gcp_search,
 			.needs = "project zone",
 		},

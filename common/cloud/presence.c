@@ -34,21 +34,53 @@ static int presence_open(const struct cloud *cloud, const char *location,
 	return cloud_open(other, cloud->provider, config, cloud->deadline, fault);
 }
 
-int presence_own_id(struct cloud *cloud, struct fault *fault, char id[VARIABLE_MAX])
+/* Returns whether a metadata value is known, and differs from the parameter. */
+static bool presence_differs(const char *own, const char *configured)
 {
+	return *own && configured && strcasecmp(own, configured) != 0;
+}
+
+/* Reads the location and the project, without which a name does not identify a server. */
+static int presence_read_place(struct cloud *cloud, struct fault *fault, struct presence_self *self)
+{
+	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_config *c = cloud->config;
+	/* Google Cloud also accepts a project's number, which cannot be compared with its ID. */
+	const bool numbered = c->project && !c->project[strspn(c->project, "0123456789")];
+	int r = metadata_ask(cloud, &api->home, fault, self->home);
+
+	if ((!r || r == -ENOENT) && !numbered)
+		r = metadata_ask(cloud, &api->home_project, fault, self->project);
+	self->foreign = presence_differs(self->project, c->project);
+	self->elsewhere =
+		self->foreign ||
+		presence_differs(self->home, api->scope == CLOUD_SCOPE_ZONE ? c->zone : c->group);
+	return r == -ENOENT ? 0 : r;
+}
+
+int presence_read_self(struct cloud *cloud, struct fault *fault, struct presence_self *ret_self)
+{
+	struct presence_self self = {.elsewhere = false};
 	int r;
 
 	cloud->metadata_ms = METADATA_BRIEFLY;
-	r = metadata_ask(cloud, &cloud->provider->metadata.server, fault, id);
-	if (!r && (!*id || !power_is_id(cloud, id)))
+	r = metadata_ask(cloud, &cloud->provider->metadata.server, fault, self.id);
+	if (!r && (!*self.id || !power_is_id(cloud, self.id)))
 		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
 			      "the metadata service returned an invalid server ID");
-	if (r)
-		*id = '\0';
+	if (!r && cloud->provider->power.id == CLOUD_ID_NAME)
+		r = presence_read_place(cloud, fault, &self);
+	if (!r)
+		*ret_self = self;
 	return r;
 }
 
-int presence_own_state(struct cloud *cloud, const char *id, struct fault *fault,
+bool presence_is_self(const struct presence_self *self, const char *server)
+{
+	return !self->elsewhere && !strcasecmp(self->id, server);
+}
+
+int presence_own_state(struct cloud *cloud, const struct presence_self *self, struct fault *fault,
 		       enum power_state *ret_state)
 {
 	char target[VARIABLE_MAX], home[VARIABLE_MAX];
@@ -56,15 +88,20 @@ int presence_own_state(struct cloud *cloud, const char *id, struct fault *fault,
 	struct cloud_config config;
 	int r;
 
-	memcpy(target, cloud->variables.server, sizeof(target));
-	(void)variables_set(cloud->variables.server, id);
-	r = power_status(cloud, fault, ret_state);
-	memcpy(cloud->variables.server, target, sizeof(target));
-	if ((r && r != -EACCES) || (!r && *ret_state != POWER_ABSENT) ||
-	    metadata_ask(cloud, &cloud->provider->power.home, NULL, home))
-		return r;
-	r = presence_open(cloud, home, &config, &other, fault);
-	(void)variables_set(other.variables.server, id);
+	memcpy(home, self->home, sizeof(home));
+	if (!self->elsewhere) {
+		memcpy(target, cloud->variables.server, sizeof(target));
+		(void)variables_set(cloud->variables.server, self->id);
+		r = power_status(cloud, fault, ret_state);
+		memcpy(cloud->variables.server, target, sizeof(target));
+		if ((r && r != -EACCES) || (!r && *ret_state != POWER_ABSENT) || *home ||
+		    metadata_ask(cloud, &cloud->provider->power.home, NULL, home))
+			return r;
+	}
+	r = presence_open(cloud, *home ? home : NULL, &config, &other, fault);
+	(void)variables_set(other.variables.server, self->id);
+	if (self->foreign)
+		(void)variables_set(other.variables.project, self->project);
 	return r ? r : power_status(&other, fault, ret_state);
 }
 
@@ -126,26 +163,27 @@ static int presence_scan_all(struct cloud *cloud, struct presence_match match, s
 	return r;
 }
 
-static int presence_check_account(struct cloud *cloud, const char *own_id, struct fault *fault)
+static int presence_check_account(struct cloud *cloud, const struct presence_self *self,
+				  struct fault *fault)
 {
-	enum power_state state = POWER_ON;
-	int r = *own_id ? presence_own_state(cloud, own_id, fault, &state) : 0;
+	enum power_state state = self->foreign ? POWER_ABSENT : POWER_ON;
+	int r = *self->id && !self->foreign ? presence_own_state(cloud, self, fault, &state) : 0;
 
 	if (!r && state == POWER_ABSENT)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"this node's own server (%.60s) is not found in the account either; check the credentials and the project",
-			own_id);
+			self->id);
 	return r;
 }
 
-int presence_confirm_absent(struct cloud *cloud, const char *plug, const char *own_id,
+int presence_confirm_absent(struct cloud *cloud, const char *plug, const struct presence_self *self,
 			    struct fault *fault)
 {
 	const struct cloud_power_api *api = &cloud->provider->power;
 	const struct presence_match match = {.plug = plug};
 	struct variables *v = &cloud->variables;
-	int r = presence_check_account(cloud, own_id, fault);
+	int r = presence_check_account(cloud, self, fault);
 
 	*v->found = '\0';
 	(void)variables_set(v->name, plug);

@@ -10,22 +10,34 @@
 struct cloud;
 struct fault;
 
+/* The server on which the agent runs. */
+struct presence_self {
+	char id[VARIABLE_MAX]; /* "" if unknown */
+	/* The rest is read only if the provider's IDs are names. */
+	char home[VARIABLE_MAX], project[VARIABLE_MAX];
+	bool foreign;	/* it is in another project than the configured one */
+	bool elsewhere; /* it is in another project, zone or resource group */
+};
+
 /*
- * Reads this instance's server ID from the metadata service. Returns 0, or -errno if that fails,
+ * Reads this instance's identity from the metadata service. Returns 0, or -errno if that fails,
  * for example because this node does not run at this provider.
  */
-int presence_own_id(struct cloud *cloud, struct fault *fault, char id[VARIABLE_MAX]);
+int presence_read_self(struct cloud *cloud, struct fault *fault, struct presence_self *ret_self);
 
-/* Reads the state of this instance, even outside the configured zone, region or group. Returns 0 or -errno. */
-int presence_own_state(struct cloud *cloud, const char *id, struct fault *fault,
+/* Returns whether a server of the configured location is this instance. */
+bool presence_is_self(const struct presence_self *self, const char *server);
+
+/* Reads the state of this instance, even outside the configured location. Returns 0 or -errno. */
+int presence_own_state(struct cloud *cloud, const struct presence_self *self, struct fault *fault,
 		       enum power_state *ret_state);
 
 /*
- * Searches every location for a server that power_select() did not find, ignoring case. own_id may be "".
+ * Searches every location for a server that power_select() did not find, ignoring case.
  * Returns 0 if there is none; -EEXIST if there is one; -errno if the search is incomplete, or if the
  * credentials do not show this instance and so may belong to another account.
  */
-int presence_confirm_absent(struct cloud *cloud, const char *plug, const char *own_id,
+int presence_confirm_absent(struct cloud *cloud, const char *plug, const struct presence_self *self,
 			    struct fault *fault);
 
 /*

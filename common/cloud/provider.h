@@ -100,7 +100,8 @@ struct cloud_power_api {
 
 	/* For searching other locations (cloud/presence.h). Not needed if the provider's lists are global. */
 	enum cloud_scope scope;
-	struct cloud_fact home; /* this instance's zone, region or group */
+	struct cloud_fact home;		/* this instance's zone, region or group */
+	struct cloud_fact home_project; /* its project, if the IDs are names */
 	int (*locations)(struct cloud *cloud, struct fault *fault,
 			 struct buf *names); /* one per line */
 	/* Replaces locations(): sets {found} to the location of the server {name}, if it exists. */

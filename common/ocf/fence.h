@@ -21,6 +21,7 @@
 
 struct agent;
 struct buf;
+struct fence_map;
 
 #define FENCE_OVERRUN_MS 10000 /* time allowed after the deadline for power-on and logout */
 
@@ -61,10 +62,11 @@ struct fence {
 	struct log log;
 	struct fault fault;
 	void *session;	      /* private to the agent, between open and close */
-	const char *mapped;   /* for monitor: the plugs of each node, one node per line; or NULL */
 	long long poll_least; /* minimum ms between status requests, to respect an API quota */
 	bool ambiguous;	      /* set by ask() if another power operation may still be pending */
 	unsigned int failures_to_log; /* see fence_trace_request() */
+	const struct fence_map *map;  /* the cluster's devices and their nodes, or NULL */
+	const char *node;	      /* the node that the plugs must belong to, or NULL */
 };
 
 /* The result of a power request. */
@@ -109,6 +111,18 @@ struct fence_ops {
 
 	/* Appends a stable ID of the machine, for ocf/fence_pending.h. May be NULL. */
 	void (*identify)(struct fence *fence, const char *plug, struct buf *identity);
+
+	/*
+	 * Returns whether two different texts name one machine; false if that is unknown. The status
+	 * of `plug` has been read. May be NULL.
+	 */
+	bool (*same)(struct fence *fence, const char *plug, const char *other);
+
+	/*
+	 * Returns 1 if the agent runs on the plug's machine, 0 if it does not, or -ENODATA. The status
+	 * of `plug` has been read. May be NULL.
+	 */
+	int (*is_local)(struct fence *fence, const char *plug);
 
 	/* Searches all zones for an unknown plug. Returns 0 if none has it. May be NULL. */
 	int (*confirm_absent)(struct fence *fence, const char *plug);

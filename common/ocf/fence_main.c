@@ -14,7 +14,6 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-#include "base/buf.h"
 #include "base/version.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"
@@ -138,15 +137,18 @@ static bool main_is_given(const struct fence_input *input, const char *name)
 
 /*
  * Returns whether the agent leaves the timeout to Pacemaker. Under Pacemaker that is the default,
- * because the agent is not told Pacemaker's timeout. Setting power_timeout, or
- * disable_timeout=false, restores the agent's own limit.
+ * because the agent is not told Pacemaker's timeout. disable_timeout=false restores the agent's
+ * own limits, and power_timeout that of the power actions. As in the stock agents, 0 is no limit.
  */
 static bool main_is_unlimited(const struct fence *fence, const struct fence_input *input)
 {
-	if (fence_config(fence)->disable_timeout)
+	const bool switches = main_switches(fence->action);
+
+	if (fence_config(fence)->disable_timeout ||
+	    (switches && !fence_config(fence)->power_timeout))
 		return true;
 	return main_under_pacemaker() && !main_is_given(input, "disable_timeout") &&
-	       !main_is_given(input, "power_timeout");
+	       !(switches && main_is_given(input, "power_timeout"));
 }
 
 static long long main_time(const struct fence *fence, const struct fence_input *input)
@@ -156,7 +158,7 @@ static long long main_time(const struct fence *fence, const struct fence_input *
 	if (main_is_unlimited(fence, input))
 		return MAIN_DISABLED_MS;
 	if (main_switches(fence->action))
-		return c->power_timeout;
+		return c->power_wait + c->power_timeout;
 	return c->login_timeout + c->shell_timeout > MAIN_POLL_MS ?
 		       c->login_timeout + c->shell_timeout :
 		       MAIN_POLL_MS;
@@ -209,17 +211,17 @@ static int main_check_names(struct fence *fence, const struct fence_input *input
 	return 0;
 }
 
-static bool main_checks_nodes(const struct fence *fence)
+/* Returns the node that the action takes down, or NULL. */
+static const char *main_target(const struct fence *fence, const struct fence_input *input)
 {
-	const struct fence_ops *ops = fence->agent->fence;
-
-	return !strcmp(fence->action, "monitor") && !fence_config(fence)->plug &&
-	       (ops->uses_plug ? ops->uses_plug(fence) : ops->needs_plug);
+	if (!main_switches(fence->action) || !strcmp(fence->action, "on"))
+		return NULL;
+	return main_is_given(input, "nodename") ? fence_input_get("nodename", input) : NULL;
 }
 
 static int main_run(struct fence *fence, const struct fence_input *input)
 {
-	AUTO_BUF struct buf mapped = BUF_INIT;
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	int r = main_check_names(fence, input);
 
 	if (r)
@@ -237,11 +239,12 @@ static int main_run(struct fence *fence, const struct fence_input *input)
 		return FENCE_FAILED;
 	fence->deadline = deadline_in(main_time(fence, input));
 	fence->failures_to_log = main_is_unlimited(fence, input) ? MAIN_FAILURES_LOGGED : 0;
-	if (main_checks_nodes(fence))
-		fence_map_load(fence, input, main_under_pacemaker(), &mapped);
-	fence->mapped = mapped.length ? mapped.data : NULL;
+	fence->node = main_target(fence, input);
+	if (fence->node || !strcmp(fence->action, "monitor"))
+		fence_map_load(&map, fence, input, main_under_pacemaker());
+	fence->map = &map;
 	r = fence_run(fence);
-	fence->mapped = NULL;
+	fence->map = NULL;
 	if (fflush(stdout))
 		return FENCE_FAILED;
 	return r;

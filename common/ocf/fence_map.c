@@ -2,11 +2,15 @@
 
 #include "ocf/fence_map.h"
 
+#include <errno.h>
+#include <regex.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/wait.h>
 
-#include "base/buf.h"
+#include "base/hash.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"
@@ -15,171 +19,554 @@
 #define MAP_CIBADMIN "/usr/sbin/cibadmin"
 #define MAP_QUERY_MS 5000
 #define MAP_NO_MATCH 105 /* cibadmin's exit code: no such object */
-#define MAP_SEPARATORS "; \t\n"
+#define MAP_SEPARATORS "; \t"
+#define MAP_PLAIN_SINCE "3.0.2" /* this Pacemaker splits at the first colon, and has no escapes */
+#define MAP_XPATH                                                                                  \
+	"//crm_config//nvpair[@name='dc-version'] | //nodes/node | //fencing-level | "             \
+	"//rsc_location[@node][@rsc=//resources//primitive[@class='stonith']/@id] | "              \
+	"//resources//primitive[@type='remote' or @class='stonith' and @type='%s']"
 
-/* Returns the length of the text before the first separator that no backslash escapes. */
-static size_t map_span(const char *text, const char *separators)
+/* Iterates over a sequence of NUL-terminated strings, or over every `step`-th of them. */
+#define MAP_EACH(item, list, step)                                                                 \
+	for (const char *(item) = (list)->data; (item) < (list)->data + (list)->length;            \
+	     (item) = map_skip(item, step))
+
+/* The parts of the CIB that are needed only to derive the claims. */
+struct map_cluster {
+	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
+	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
+	bool plain;	   /* see MAP_PLAIN_SINCE */
+};
+
+static const char *map_skip(const char *item, int count)
 {
-	size_t n = 0;
-
-	while (text[n] && !strchr(separators, text[n]))
-		n += text[n] == '\\' && text[n + 1] ? 2 : 1;
-	return n;
+	while (count--)
+		item += strlen(item) + 1;
+	return item;
 }
 
-/*
- * Parses the "NODE:PLUGS" or "NODE=PLUGS" entries of pcmk_host_map. Appends each PLUGS as a line to
- * `plugs`, and each NODE, enclosed in line feeds, to `nodes`.
- */
-static void map_parse_entries(const char *map, struct buf *nodes, struct buf *plugs)
+/* Returns whether a list that is separated by commas or spaces contains the word. */
+static bool map_lists(const char *list, const char *word)
 {
-	while (*(map += strspn(map, MAP_SEPARATORS))) {
-		const size_t length = map_span(map, MAP_SEPARATORS), name = map_span(map, ":=");
+	while (*(list += strspn(list, ", "))) {
+		const size_t length = strcspn(list, ", ");
 
-		if (name + 1 < length) {
-			buf_addf(nodes, "\n%.*s\n", (int)name, map);
-			for (size_t i = name + 1; i < length; i++) {
-				i += map[i] == '\\' && i + 1 < length;
-				buf_add(plugs, map[i] == '\n' ? " " : map + i, 1);
-			}
-			buf_adds(plugs, "\n");
-		}
-		map += length;
-	}
-}
-
-void fence_map_parse(const char *map, const char *list, struct buf *plugs)
-{
-	AUTO_BUF struct buf nodes = BUF_INIT;
-	AUTO_BUF struct buf node = BUF_INIT;
-
-	map_parse_entries(map ? map : "", &nodes, plugs);
-	while (list && *(list += strspn(list, "," MAP_SEPARATORS))) {
-		const int length = (int)strcspn(list, "," MAP_SEPARATORS);
-
-		buf_clear(&node);
-		buf_addf(&node, "\n%.*s\n", length, list);
-		if (!strcasestr(nodes.data, node.data))
-			buf_addf(plugs, "%.*s\n", length, list);
+		if (length == strlen(word) && !strncmp(list, word, length))
+			return true;
 		list += length;
 	}
+	return false;
 }
 
-/*
- * Appends the value of an XML attribute of the element that starts at `tag`. `attribute` is the
- * text that precedes the value, such as ` name="`.
- */
-static void map_attribute(const char *tag, const char *attribute, struct buf *value)
+const char *fence_device_get(const struct fence_device *device, const char *name)
 {
-	static const char *const entities[][2] = {
-		{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"},
-	};
-	const char *at = memmem(tag, 1 + strcspn(tag + 1, "<"), attribute, strlen(attribute));
+	const struct fence_input params = {device->params.data, device->params.length, 0};
+	const char *value = fence_input_get(name, &params);
 
-	for (at = at ? at + strlen(attribute) : ""; *at && *at != '"';) {
-		size_t i = 0;
-
-		while (i < ARRAY_SIZE(entities) &&
-		       strncmp(at, entities[i][0], strlen(entities[i][0])) != 0)
-			i++;
-		buf_add(value, i < ARRAY_SIZE(entities) ? entities[i][1] : at, 1);
-		at += i < ARRAY_SIZE(entities) ? strlen(entities[i][0]) : 1;
-	}
+	return value && *value ? value : NULL;
 }
 
-/* Collects the instance attributes of the primitive whose XML extends from `at` to `end`. */
-static void map_read_device(const char *at, const char *end, struct fence_input *device)
+const char *fence_device_argument(const struct fence_device *device)
 {
-	bool inside = false;
+	const char *argument = fence_device_get(device, "pcmk_host_argument");
 
-	for (; (at = strchr(at, '<')) && at < end; at++) {
-		AUTO_BUF struct buf name = BUF_INIT;
-		AUTO_BUF struct buf value = BUF_INIT;
-
-		if (!strncmp(at, "<operations", 11)) {
-			const char *after = strstr(at, "</operations>");
-
-			at = after && after < end ? after : at;
-		}
-		if (strncmp(at, "<nvpair ", 8) != 0) {
-			inside = !strncmp(at, "<instance_attributes", 20) ||
-				 (inside && at[1] != '/');
-			continue;
-		}
-		map_attribute(at, " name=\"", &name);
-		map_attribute(at, " value=\"", &value);
-		if (inside)
-			(void)fence_input_add(device, name.data, value.data, value.length);
-		explicit_bzero(value.data, value.length);
-	}
+	if (!argument)
+		argument = "port";
+	return !strcasecmp(argument, "none") || fence_device_get(device, argument) ? NULL :
+										     argument;
 }
 
 /* Returns whether Pacemaker passes this parameter to the fence agent unchanged. */
 static bool map_is_passed(const char *name)
 {
-	return strncmp(name, "pcmk_", 5) != 0 && strcmp(name, "action") != 0 &&
-	       strcmp(name, "provides") != 0 && strcmp(name, "stonith_timeout") != 0;
+	return strncmp(name, "pcmk_", 5) != 0 &&
+	       !map_lists("action provides stonith_timeout nodename nodeid", name);
+}
+
+/* Appends a parameter. The sum of hashes makes the scope independent of the parameters' order. */
+static void map_add_param(struct fence_device *device, const char *name, const char *value)
+{
+	const size_t start = device->params.length;
+
+	for (const char *c = name; *c; c++)
+		buf_add(&device->params, *c == '-' ? "_" : c, 1);
+	buf_addf(&device->params, "%c%s%c", '\0', value, '\0');
+	if (buf_error(&device->params))
+		return;
+	name = device->params.data + start;
+	if (*value && map_is_passed(name) && !map_lists("plug port delay", name))
+		device->scope += hash_more(hash_text(name), value, strlen(value));
+}
+
+static struct fence_device *map_add_device(struct fence_map *map)
+{
+	if (map->device_count == FENCE_MAP_DEVICES_MAX)
+		return NULL;
+	map->devices[map->device_count] =
+		(struct fence_device){.id = BUF_INIT, .type = BUF_INIT, .params = BUF_INIT};
+	return &map->devices[map->device_count++];
+}
+
+static bool map_is_short_name(const char *name, const char *qualified)
+{
+	return !strncasecmp(name, qualified, strlen(name)) && qualified[strlen(name)] == '.';
+}
+
+const char *fence_map_node(const struct fence_map *map, const char *name)
+{
+	const char *similar = NULL;
+	size_t count = 0;
+
+	MAP_EACH(node, &map->nodes, 1)
+	{
+		if (!strcasecmp(node, name))
+			return node;
+		if (map_is_short_name(node, name) || map_is_short_name(name, node)) {
+			similar = node;
+			count++;
+		}
+	}
+	return count == 1 ? similar : NULL;
+}
+
+static bool map_is_node(const struct fence_map *map, const char *name)
+{
+	const char *node = fence_map_node(map, name);
+
+	return node && !strcasecmp(node, name);
+}
+
+/* Returns the plug that the agent uses if the node's name or mapping is `mapped`. */
+static const char *map_plug(const struct fence_device *device, const char *mapped)
+{
+	const char *argument = fence_device_argument(device);
+	const char *plug = fence_device_get(device, "plug");
+	const char *port = fence_device_get(device, "port");
+
+	if (plug)
+		return plug;
+	if (argument && map_lists("plug port", argument))
+		return mapped;
+	return port ? port : "";
+}
+
+/* Adds a claim. Without `mapped`, the node's name is its plug, and an existing claim is kept. */
+static int map_claim(struct fence_map *map, const struct fence_device *device, const char *node,
+		     const char *mapped, bool listed)
+{
+	struct fence_claim *claim = NULL;
+
+	for (size_t i = map->claim_count; !claim && i && map->claims[i - 1].device == device; i--)
+		if (!strcasecmp(map->claims[i - 1].node, node))
+			claim = &map->claims[i - 1];
+	if (claim ? !mapped : map->claim_count == FENCE_MAP_CLAIMS_MAX)
+		return 0;
+	if (!claim) {
+		claim = &map->claims[map->claim_count++];
+		*claim = (struct fence_claim){device, strdup(node), NULL, listed, false};
+	}
+	free(claim->plug);
+	claim->plug = strdup(map_plug(device, mapped ? mapped : node));
+	return claim->node && claim->plug ? 0 : -ENOMEM;
+}
+
+/* Returns the length of the text before the first separator that is not escaped. */
+static size_t map_span(const char *text, const char *separators, bool plain)
+{
+	size_t n = 0;
+
+	while (text[n] && !strchr(separators, text[n]))
+		n += !plain && text[n] == '\\' && text[n + 1] ? 2 : 1;
+	return n;
 }
 
 /*
- * Returns whether every parameter in `some` has the same value in `all`, ignoring those that
- * Pacemaker does not pass on. "lrm://", the placeholder for a cibsecret value, matches any value.
+ * Splits "NODE:PLUGS" or "NODE=PLUGS" in place. Returns PLUGS; or NULL if Pacemaker ignores the
+ * entry, or misreads it, which sets the error.
  */
-static bool map_contains(const struct fence_input *all, const struct fence_input *some)
+static char *map_split_entry(char *entry, bool plain, struct fault *error)
 {
-	for (size_t at = 0; at < some->used;) {
-		const char *name = some->pairs + at, *value = name + strlen(name) + 1;
-		const char *other = fence_input_get(name, all);
+	char *colon = entry + map_span(entry, ":=", plain), *plugs, *to;
+	const char *problem = NULL;
+
+	if (!*colon)
+		return NULL;
+	plugs = colon + (plain ? 1 : strspn(colon, ":="));
+	if (colon == entry || !*plugs)
+		problem = "it must be NODE:PLUG, without spaces";
+	else if (memchr(entry, '\n', (size_t)(colon - entry)))
+		problem = "a line break does not separate entries";
+	else if (!plain && plugs[map_span(plugs, ":=", false)])
+		problem =
+			"separate entries with ';', and put a backslash before each ':' or '=' in a plug";
+	if (problem) {
+		(void)fault_set(error, FAULT_CONFIGURED, 0,
+				"Pacemaker misreads '%.80s' in pcmk_host_map: %s", entry, problem);
+		return NULL;
+	}
+	*colon = '\0';
+	to = plugs;
+	for (const char *c = plugs; *c; c++)
+		if (*c != '\n' && (plain || *c != '\\'))
+			*to++ = *c;
+	*to = '\0';
+	return plugs;
+}
+
+static int map_claim_mapped(struct fence_map *map, struct fence_device *device, const char *text,
+			    bool plain)
+{
+	int r = 0;
+
+	while (!r && text && *(text += strspn(text, MAP_SEPARATORS))) {
+		const size_t length = map_span(text, MAP_SEPARATORS, plain);
+		AUTO_FREE char *entry = strndup(text, length);
+		const char *plugs = entry ? map_split_entry(entry, plain, &device->error) : NULL;
+
+		r = !entry ? -ENOMEM : plugs ? map_claim(map, device, entry, plugs, true) : 0;
+		text += length;
+	}
+	return r;
+}
+
+/* Adds the claims of one device. Without a static list, it may be used for every node. */
+static int map_claim_all(struct fence_map *map, struct fence_device *device, bool plain)
+{
+	const char *mapping = fence_device_get(device, "pcmk_host_map");
+	const char *list = fence_device_get(device, "pcmk_host_list");
+	const char *method = fence_device_get(device, "pcmk_host_check");
+	const bool is_static = method ? !strcasecmp(method, "static-list") : mapping || list;
+	int r = map_claim_mapped(map, device, mapping, plain);
+
+	while (!r && list && *(list += strspn(list, ",\n" MAP_SEPARATORS))) {
+		AUTO_FREE char *node = strndup(list, strcspn(list, ",\n" MAP_SEPARATORS));
+
+		r = node ? map_claim(map, device, node, NULL, true) : -ENOMEM;
+		list += strcspn(list, ",\n" MAP_SEPARATORS);
+	}
+	MAP_EACH(node, &map->nodes, 1)
+	if (!r && !is_static)
+		r = map_claim(map, device, node, NULL, false);
+	return r ? r : buf_error(&device->params);
+}
+
+static bool map_matches(const char *pattern, const char *node)
+{
+	regex_t compiled;
+	bool matches;
+
+	if (regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB))
+		return false;
+	matches = !regexec(&compiled, node, 0, NULL, 0);
+	regfree(&compiled);
+	return matches;
+}
+
+/*
+ * A node with fencing levels is fenced only by their devices. A level that selects nodes by an
+ * attribute is assumed to assign its devices correctly, unless they list their nodes themselves.
+ */
+static bool map_levels_allow(const struct map_cluster *cluster, const struct fence_claim *claim)
+{
+	bool restricted = false;
+
+	MAP_EACH(target, &cluster->levels, 3)
+	{
+		const char *pattern = map_skip(target, 1);
+		const bool used = map_lists(map_skip(target, 2), claim->device->id.data);
+
+		if (!*target && !*pattern) {
+			restricted = restricted || (used && !claim->listed);
+		} else if (*target ? !strcasecmp(target, claim->node) :
+				     map_matches(pattern, claim->node)) {
+			if (used)
+				return true;
+			restricted = true;
+		}
+	}
+	return !restricted;
+}
+
+/* Returns whether a node other than the target may use the device. */
+static bool map_bans_allow(const struct fence_map *map, const struct map_cluster *cluster,
+			   const struct fence_claim *claim)
+{
+	size_t others = 0;
+
+	MAP_EACH(node, &map->nodes, 1)
+	{
+		bool banned = false;
+
+		if (!strcasecmp(node, claim->node))
+			continue;
+		MAP_EACH(ban, &cluster->bans, 2)
+		banned = banned || (!strcmp(ban, claim->device->id.data) &&
+				    !strcasecmp(map_skip(ban, 1), node));
+		if (!banned)
+			return true;
+		others++;
+	}
+	return !others;
+}
+
+/* Appends the character of the entity at `at`, or else that byte. Returns the length consumed. */
+static size_t map_decode(const char *at, struct buf *value)
+{
+	static const char *const entities[][2] = {
+		{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"},
+	};
+	char *end = NULL;
+	const long code = !strncmp(at, "&#", 2) ?
+				  strtol(at + 2 + (at[2] == 'x'), &end, at[2] == 'x' ? 16 : 10) :
+				  0;
+
+	if (code > 0 && code < 128 && *end == ';') {
+		buf_addf(value, "%c", (int)code);
+		return (size_t)(end + 1 - at);
+	}
+	for (size_t i = 0; *at == '&' && i < ARRAY_SIZE(entities); i++)
+		if (!strncmp(at, entities[i][0], strlen(entities[i][0]))) {
+			buf_adds(value, entities[i][1]);
+			return strlen(entities[i][0]);
+		}
+	buf_add(value, at, 1);
+	return 1;
+}
+
+/* Appends an attribute of the element that starts at `tag`, or "" if it is unset, and a NUL. */
+static void map_attribute(const char *tag, const char *name, struct buf *value)
+{
+	char prefix[32];
+	const size_t length = (size_t)snprintf(prefix, sizeof(prefix), " %s=\"", name);
+	const char *at = memmem(tag, 1 + strcspn(tag + 1, "<"), prefix, length);
+
+	for (at = at ? at + length : ""; *at && *at != '"';)
+		at += map_decode(at, value);
+	buf_add(value, "", 1);
+}
+
+static bool map_has(const char *tag, const char *name, const char *wanted)
+{
+	AUTO_BUF struct buf value = BUF_INIT;
+
+	map_attribute(tag, name, &value);
+	return !strcasecmp(value.data, wanted);
+}
+
+static bool map_is_element(const char *tag, const char *name)
+{
+	return !strncmp(tag + 1, name, strlen(name)) && strchr(" />", tag[1 + strlen(name)]);
+}
+
+static void map_release_device(struct fence_device *device)
+{
+	explicit_bzero(device->params.data, device->params.length);
+	buf_release(&device->params);
+	buf_release(&device->id);
+	buf_release(&device->type);
+}
+
+/* Reads the primitive that starts at `at`. Returns false if it is disabled. */
+static bool map_read_device(const char *at, struct fence_device *device)
+{
+	bool in_params = false, in_operation = false, enabled = true;
+
+	map_attribute(at, "id", &device->id);
+	map_attribute(at, "type", &device->type);
+	device->scope = hash_text(device->type.data);
+	while ((at = strchr(at + 1, '<')) && !map_is_element(at, "/primitive") &&
+	       !map_is_element(at, "primitive")) {
+		AUTO_BUF struct buf pair = BUF_INIT;
+
+		if (map_is_element(at, "op") || map_is_element(at, "/operations"))
+			in_operation = at[1] != '/';
+		else if (map_is_element(at, "instance_attributes"))
+			in_params = true;
+		else if (map_is_element(at, "meta_attributes") || map_is_element(at, "utilization"))
+			in_params = false;
+		if (in_operation || !map_is_element(at, "nvpair"))
+			continue;
+		map_attribute(at, "name", &pair);
+		map_attribute(at, "value", &pair);
+		if (in_params && !buf_error(&pair))
+			map_add_param(device, pair.data, map_skip(pair.data, 1));
+		else if (!strcmp(pair.data, "target-role"))
+			enabled = !map_has(at, "value", "Stopped");
+		explicit_bzero(pair.data, pair.length);
+	}
+	return enabled;
+}
+
+static void map_read_node(struct fence_map *map, const char *tag, const char *attribute)
+{
+	AUTO_BUF struct buf name = BUF_INIT;
+
+	map_attribute(tag, attribute, &name);
+	if (*name.data && !map_is_node(map, name.data))
+		buf_add(&map->nodes, name.data, name.length);
+}
+
+static void map_read_element(struct fence_map *map, struct map_cluster *cluster, const char *tag)
+{
+	const bool primitive = map_is_element(tag, "primitive");
+
+	if (primitive && map_has(tag, "class", "stonith")) {
+		struct fence_device *device = map_add_device(map);
+
+		if (device && !map_read_device(tag, device))
+			map_release_device(&map->devices[--map->device_count]);
+	} else if (primitive && map_has(tag, "type", "remote")) {
+		map_read_node(map, tag, "id");
+	} else if (map_is_element(tag, "node") && !map_has(tag, "type", "remote")) {
+		/* A remote node counts by its resource. A guest node needs no device. */
+		map_read_node(map, tag, "uname");
+	} else if (map_is_element(tag, "fencing-level")) {
+		map_attribute(tag, "target", &cluster->levels);
+		map_attribute(tag, "target-pattern", &cluster->levels);
+		map_attribute(tag, "devices", &cluster->levels);
+	} else if (map_is_element(tag, "rsc_location") && map_has(tag, "score", "-INFINITY")) {
+		map_attribute(tag, "rsc", &cluster->bans);
+		map_attribute(tag, "node", &cluster->bans);
+	} else if (map_is_element(tag, "nvpair") && map_has(tag, "name", "dc-version")) {
+		AUTO_BUF struct buf version = BUF_INIT;
+
+		map_attribute(tag, "value", &version);
+		cluster->plain = strverscmp(version.data, MAP_PLAIN_SINCE) >= 0;
+	}
+}
+
+static int map_reserve(struct fence_map *map)
+{
+	map->devices = calloc(FENCE_MAP_DEVICES_MAX, sizeof(*map->devices));
+	map->claims = calloc(FENCE_MAP_CLAIMS_MAX, sizeof(*map->claims));
+	return map->devices && map->claims ? 0 : -ENOMEM;
+}
+
+int fence_map_scan(struct fence_map *map, const char *xml)
+{
+	struct map_cluster cluster = {.levels = BUF_INIT, .bans = BUF_INIT};
+	int r = map_reserve(map);
+
+	for (; !r && (xml = strchr(xml, '<')); xml++)
+		map_read_element(map, &cluster, xml);
+	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans))
+		r = -ENOMEM;
+	for (size_t i = 0; !r && i < map->device_count; i++)
+		r = map_claim_all(map, &map->devices[i], cluster.plain);
+	for (size_t i = 0; !r && i < map->claim_count; i++) {
+		struct fence_claim *claim = &map->claims[i];
+
+		claim->active = map_is_node(map, claim->node) &&
+				map_levels_allow(&cluster, claim) &&
+				map_bans_allow(map, &cluster, claim);
+	}
+	buf_release(&cluster.levels);
+	buf_release(&cluster.bans);
+	if (r)
+		fence_map_release(map);
+	return r;
+}
+
+/* "lrm://", the placeholder for a cibsecret value, matches any value. */
+static bool map_is_own(const struct fence_device *device, const struct fence_input *input)
+{
+	const struct buf given = input->used ? (struct buf){input->pairs, input->used, 0, 0} :
+					       BUF_INIT;
+	const char *argument = fence_device_argument(device);
+
+	MAP_EACH(name, &device->params, 2)
+	{
+		const char *value = map_skip(name, 1), *passed = fence_input_get(name, input);
 
 		if (map_is_passed(name) && *value &&
-		    (!other || (strcmp(other, value) != 0 && strcmp(other, "lrm://") != 0 &&
-				strcmp(value, "lrm://") != 0)))
+		    (!passed || (strcmp(value, passed) != 0 && strcmp(value, "lrm://") != 0)))
 			return false;
-		at = (size_t)(value + strlen(value) + 1 - some->pairs);
 	}
+	MAP_EACH(name, &given, 2)
+	if (map_is_passed(name) && *map_skip(name, 1) && !fence_device_get(device, name) &&
+	    (!argument || strcmp(name, argument) != 0))
+		return false;
 	return true;
 }
 
-static void map_parse_input(const struct fence_input *input, struct buf *plugs)
+void fence_map_select(struct fence_map *map, const struct fence_input *input)
 {
-	fence_map_parse(fence_input_get("pcmk_host_map", input),
-			fence_input_get("pcmk_host_list", input), plugs);
+	for (size_t i = 0; i < map->device_count; i++)
+		map->devices[i].own = map_is_own(&map->devices[i], input);
 }
 
-void fence_map_scan(const char *xml, const struct fence_input *input, struct buf *plugs)
+/* Without a CIB, each name is a node, unless it differs from an earlier one only by a domain. */
+static int map_read_input(struct fence_map *map, const struct fence_input *input)
 {
-	const char *end;
+	const struct buf given = {.data = input->pairs, .length = input->used};
+	const bool has_target = fence_input_get("nodename", input);
+	int r = map_reserve(map);
+	struct fence_device *device = r ? NULL : map_add_device(map);
 
-	for (; (xml = strstr(xml, "<primitive ")) && (end = strstr(xml, "</primitive>"));
-	     xml = end) {
-		AUTO_FENCE_INPUT struct fence_input device = FENCE_INPUT_INIT;
+	if (!device)
+		return -ENOMEM;
+	device->own = true;
+	MAP_EACH(name, &given, 2)
+	if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
+		map_add_param(device, name, map_skip(name, 1));
+	r = map_claim_all(map, device, false);
+	for (size_t i = 0; !r && i < map->claim_count; i++) {
+		struct fence_claim *claim = &map->claims[i];
 
-		map_read_device(xml, end, &device);
-		if (map_contains(input, &device) && map_contains(&device, input))
-			map_parse_input(&device, plugs);
+		claim->active = !fence_map_node(map, claim->node);
+		if (claim->active)
+			buf_add(&map->nodes, claim->node, strlen(claim->node) + 1);
 	}
+	return r;
 }
 
-void fence_map_load(struct fence *fence, const struct fence_input *input, bool use_cib,
-		    struct buf *plugs)
+static int map_read_cib(struct fence_map *map, struct fence *fence, const struct fence_input *input)
 {
 	const struct deadline deadline = deadline_within(&fence->deadline, MAP_QUERY_MS);
 	AUTO_BUF struct buf xml = BUF_INIT;
-	char xpath[160];
+	char xpath[sizeof(MAP_XPATH) + 64];
 	const char *const argv[] = {MAP_CIBADMIN, "--query", "--xpath", xpath, NULL};
-	int status = 0;
+	int status = 0, r;
 
-	map_parse_input(input, plugs);
-	if (plugs->length || !use_cib)
-		return;
-	(void)snprintf(xpath, sizeof(xpath), "//resources//primitive[@class='stonith'][@type='%s']",
-		       fence->agent->name);
-	if (spawn_run(argv, &deadline, &xml, &status) || !WIFEXITED(status) ||
-	    (WEXITSTATUS(status) && WEXITSTATUS(status) != MAP_NO_MATCH))
-		log_quiet_line(
-			&fence->log, LOG_WARNING,
-			"cannot query the CIB with cibadmin: the monitor did not verify that the device knows the nodes in pcmk_host_map and pcmk_host_list");
-	else
-		fence_map_scan(xml.data, input, plugs);
+	(void)snprintf(xpath, sizeof(xpath), MAP_XPATH, fence->agent->name);
+	r = spawn_run(argv, &deadline, &xml, &status);
+	if (!r &&
+	    (!WIFEXITED(status) || (WEXITSTATUS(status) && WEXITSTATUS(status) != MAP_NO_MATCH)))
+		r = -EIO;
+	if (!r)
+		r = fence_map_scan(map, xml.data);
+	fence_map_select(map, input);
 	explicit_bzero(xml.data, xml.length);
+	return r;
+}
+
+void fence_map_load(struct fence_map *map, struct fence *fence, const struct fence_input *input,
+		    bool use_cib)
+{
+	int r = 0;
+
+	if (fence_input_get("pcmk_host_map", input) || fence_input_get("pcmk_host_list", input))
+		r = map_read_input(map, input);
+	else if (use_cib)
+		r = map_read_cib(map, fence, input);
+	if (!r)
+		return;
+	fence_map_release(map);
+	log_quiet_line(
+		&fence->log, LOG_WARNING,
+		"cannot query the CIB with cibadmin: the nodes in pcmk_host_map and pcmk_host_list were not verified");
+}
+
+void fence_map_release(struct fence_map *map)
+{
+	for (size_t i = 0; i < map->claim_count; i++) {
+		free(map->claims[i].node);
+		free(map->claims[i].plug);
+	}
+	for (size_t i = 0; i < map->device_count; i++)
+		map_release_device(&map->devices[i]);
+	free(map->claims);
+	free(map->devices);
+	buf_release(&map->nodes);
+	*map = FENCE_MAP_INIT;
 }

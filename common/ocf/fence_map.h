@@ -1,34 +1,84 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The nodes that a fence device is configured for: its pcmk_host_map and pcmk_host_list.
+ * Which nodes Pacemaker would fence with which device, and the plug that it would pass for each.
+ * The fence agents and `quorate check` both use this reading of the CIB.
  *
- * Pacemaker passes neither to the agent, nor the device's name. The device is therefore found in
- * the CIB, as the stonith resource that uses this agent and whose other parameters equal the
- * agent's input.
+ * Pacemaker passes an agent neither pcmk_host_map, pcmk_host_list nor the device's name. An agent
+ * therefore finds its own device as the one whose other parameters equal its input. Templates,
+ * references to other attribute sets and rules are not evaluated.
  *
- * All functions append one line per node, containing the value that the agent would receive as its
- * `plug` parameter.
+ * Source: Pacemaker's daemons/fenced/fenced_commands.c (build_port_aliases, target_list_type) and
+ * lib/fencing/st_actions.c (make_args).
  */
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 
-struct buf;
+#include "base/attr.h"
+#include "base/buf.h"
+#include "base/fault.h"
+
 struct fence;
 struct fence_input;
 
-/* Parses pcmk_host_map and pcmk_host_list, either of which may be NULL. Does no I/O. */
-void fence_map_parse(const char *map, const char *list, struct buf *plugs);
+#define FENCE_MAP_DEVICES_MAX 1024 /* further devices and claims are ignored */
+#define FENCE_MAP_CLAIMS_MAX 4096
+
+/* A fence device that is not disabled. */
+struct fence_device {
+	struct buf id, type;
+	struct buf params;  /* a sequence of NAME NUL VALUE NUL */
+	uint64_t scope;	    /* devices with the same scope interpret a plug in the same way */
+	bool own;	    /* its parameters are the agent's input */
+	struct fault error; /* why Pacemaker misreads its pcmk_host_map */
+};
+
+/* A node that a device offers to fence. */
+struct fence_claim {
+	const struct fence_device *device;
+	char *node;
+	char *plug;  /* "" if the agent receives none */
+	bool listed; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
+	/* The node exists, and neither fencing levels nor bans keep the device from fencing it. */
+	bool active;
+};
+
+struct fence_map {
+	struct fence_device *devices; /* owned */
+	struct fence_claim *claims;   /* owned */
+	size_t device_count, claim_count;
+	struct buf nodes; /* a sequence of NAME NUL */
+};
+
+#define FENCE_MAP_INIT ((struct fence_map){.nodes = BUF_INIT})
+
+/* Reads a CIB, or the elements that cibadmin has selected from it. Returns 0 or -ENOMEM. No I/O. */
+int fence_map_scan(struct fence_map *map, const char *xml);
+
+/* Marks the devices whose parameters equal the agent's input as its own. */
+void fence_map_select(struct fence_map *map, const struct fence_input *input);
 
 /*
- * Finds the stonith resources in cibadmin's output whose parameters equal the agent's input, and
- * parses their pcmk_host_map and pcmk_host_list. Does no I/O.
+ * Takes the agent's own device from its input, if that contains pcmk_host_map or pcmk_host_list.
+ * Otherwise, if `use_cib` is set, queries the CIB. A failure is logged, and leaves the map empty.
  */
-void fence_map_scan(const char *xml, const struct fence_input *input, struct buf *plugs);
+void fence_map_load(struct fence_map *map, struct fence *fence, const struct fence_input *input,
+		    bool use_cib);
+
+/* Returns the node with this name; else the only one that differs by a domain; else NULL. */
+const char *fence_map_node(const struct fence_map *map, const char *name);
+
+/* Returns the value of a parameter, or NULL if it is unset or empty. */
+const char *fence_device_get(const struct fence_device *device, const char *name);
 
 /*
- * Takes pcmk_host_map and pcmk_host_list from the agent's input. If they are not there and
- * `use_cib` is set, queries the CIB for them. A failed query is logged.
+ * Returns the parameter in which Pacemaker passes the target's plug, or NULL if it passes none
+ * because pcmk_host_argument is "none" or the device sets that parameter itself.
  */
-void fence_map_load(struct fence *fence, const struct fence_input *input, bool use_cib,
-		    struct buf *plugs);
+const char *fence_device_argument(const struct fence_device *device);
+
+void fence_map_release(struct fence_map *map);
+
+#define AUTO_FENCE_MAP CLEANUP(fence_map_release)

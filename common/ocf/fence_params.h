@@ -70,7 +70,8 @@
 			      "time limit for on, off or the off of a reboot",                     \
 			      "The default applies only outside Pacemaker. Under Pacemaker, "      \
 			      "pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit "  \
-			      "the action; if you set power_timeout, keep it below them."),        \
+			      "the action; if you set power_timeout, keep it below them. 0 means " \
+			      "no limit."),                                                        \
 		FENCE_SECONDS("power_wait", power_wait, "0",                                       \
 			      "delay between a power request and the first poll",                  \
 			      "For devices that update their status slowly."),                     \

@@ -8,10 +8,11 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/buf.h"
 #include "base/line.h"
 #include "ocf/agent.h"
+#include "ocf/fence_map.h"
 #include "ocf/fence_pending.h"
+#include "ocf/fence_target.h"
 
 #define RUN_PLUGS_MAX 32
 #define RUN_PLUG_NAME_MAX 128
@@ -47,6 +48,7 @@ enum run_goal {
 struct run_plug {
 	char name[RUN_PLUG_NAME_MAX];
 	bool reached, missing;
+	bool verified;		  /* see ocf/fence_target.h */
 	bool requested;		  /* a request was attempted */
 	bool confirmed;		  /* an off request was sent although the machine was off */
 	enum fence_answer answer; /* answer to the last request */
@@ -121,6 +123,7 @@ static int run_parse_plugs(struct run *run, const char *text)
 				&run->fence->fault, FAULT_ARGS, -EINVAL,
 				"plug lists too many machines, or one of its names is too long");
 		if (length) {
+			*plug = (struct run_plug){.verified = false};
 			(void)snprintf(plug->name, RUN_PLUG_NAME_MAX, "%.*s", (int)length, text);
 			run->count++;
 		}
@@ -131,6 +134,7 @@ static int run_parse_plugs(struct run *run, const char *text)
 	if (run_ops(run)->needs_plug)
 		return fault_set(&run->fence->fault, FAULT_ARGS, -EINVAL,
 				 "plug must be given: the name or ID of the machine to fence");
+	run->plugs[0] = (struct run_plug){.verified = false};
 	run->count = 1;
 	return 0;
 }
@@ -157,8 +161,11 @@ static int run_read_state(struct run *run, struct run_plug *plug, enum fence_sta
 	struct fence *fence = run->fence;
 	int r = run_ops(run)->status(fence, plug->name, ret_state);
 
+	if (!r && fence->node && !plug->verified)
+		r = fence_target_verify(fence, plug->name, run->count == 1);
 	if (r)
 		return r;
+	plug->verified = true;
 	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
 		    run_word(*ret_state));
 	if (*ret_state == FENCE_ON)
@@ -428,11 +435,21 @@ static int run_switch(struct run *run, enum run_goal goal)
 	return r;
 }
 
+/* Verifies the target of a request that is sent without polling its state first. */
+static int run_verify(struct run *run, struct run_plug *plug)
+{
+	enum fence_state state;
+
+	return run->fence->node ? run_read_state(run, plug, &state) : 0;
+}
+
 static int run_cycle(struct run *run)
 {
 	for (size_t i = 0; i < run->count; i++) {
-		int r = run_ops(run)->cycle(run->fence, run->plugs[i].name);
+		int r = run_verify(run, &run->plugs[i]);
 
+		if (!r)
+			r = run_ops(run)->cycle(run->fence, run->plugs[i].name);
 		if (r)
 			return r;
 	}
@@ -514,35 +531,68 @@ static int run_find_plugs(struct run *run, const char *text)
 }
 
 /*
- * Looks up the machine of every node that this device is configured to fence, to detect a wrong
- * name before fencing is needed.
+ * Looks up and verifies the machine of one node. Without a static list, Pacemaker uses a device
+ * whose plug selects the machine only for the nodes that it can find.
  */
+static int run_monitor_claim(struct run *run, const struct fence_claim *claim)
+{
+	struct fence *fence = run->fence;
+	const bool selects = fence_target_uses_plug(fence);
+	const bool optional = !claim->listed && selects && !fence_config(fence)->plug;
+	int r;
+
+	if (selects && !*claim->plug)
+		return fault_set(
+			&fence->fault, FAULT_CONFIGURED, -EINVAL,
+			"cannot fence %.60s: Pacemaker would pass no plug; remove pcmk_host_argument",
+			claim->node);
+	if (optional && !run_ops(run)->list)
+		return 0;
+	fence->node = claim->active ? claim->node : NULL;
+	r = run_find_plugs(run, claim->plug);
+	fence->node = NULL;
+	if (!r || !optional || !run->plugs[0].missing)
+		return r;
+	fence->fault = FAULT_INIT;
+	return 0;
+}
+
+/* Detects a node that the device cannot fence, or only by hitting another, before that is needed. */
 static int run_monitor(struct run *run)
 {
-	const char *line = run->fence->mapped, *plug = fence_config(run->fence)->plug;
+	struct fence *fence = run->fence;
+	const struct fence_map *map = fence->map;
+	bool queried = false;
 	int r = 0;
 
-	if (plug)
-		return run_find_plugs(run, plug);
-	if (!line)
-		return run_ops(run)->check(run->fence);
-	while (!r && *line) {
-		AUTO_BUF struct buf node = BUF_INIT;
+	for (size_t i = 0; map && i < map->device_count; i++)
+		if (map->devices[i].own && map->devices[i].error.kind) {
+			fence->fault = map->devices[i].error;
+			return -EINVAL;
+		}
+	for (size_t i = 0; !r && map && i < map->claim_count; i++) {
+		const struct fence_claim *claim = &map->claims[i];
 
-		buf_add(&node, line, strcspn(line, "\n"));
-		line += strcspn(line, "\n");
-		line += strspn(line, "\n");
-		r = run_find_plugs(run, node.data);
+		if (!claim->device->own || (!claim->listed && !claim->active))
+			continue;
+		r = run_monitor_claim(run, claim);
+		queried = queried || run->count;
 	}
-	return r;
+	if (r || queried)
+		return r;
+	return fence_config(fence)->plug ? run_find_plugs(run, fence_config(fence)->plug) :
+					   run_ops(run)->check(fence);
 }
 
 static int run_diag(struct run *run)
 {
 	int r = run_read_plugs(run);
 
-	for (size_t i = 0; !r && i < run->count; i++)
-		r = run_ops(run)->diag(run->fence, run->plugs[i].name);
+	for (size_t i = 0; !r && i < run->count; i++) {
+		r = run_verify(run, &run->plugs[i]);
+		if (!r)
+			r = run_ops(run)->diag(run->fence, run->plugs[i].name);
+	}
 	return r;
 }
 

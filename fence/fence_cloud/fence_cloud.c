@@ -25,7 +25,8 @@
 #include "ocf/call.h"
 
 #define SESSION_PLUGS_MAX 32
-#define SESSION_SELF_MS 5000 /* time limit for reading the state of this node's server */
+#define SESSION_SELF_MS 5000	/* time limit for reading the state of this node's server */
+#define SESSION_ALIASES_MS 5000 /* time limit for resolving the names of the other nodes */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define SESSION_DOUBT_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
@@ -51,9 +52,10 @@ struct session {
 	struct http_options http;
 	struct session_plug plugs[SESSION_PLUGS_MAX];
 	size_t count;
-	char login[512];	 /* path of the cached login */
-	bool knows_self;	 /* the metadata service was queried */
-	char self[VARIABLE_MAX]; /* this node's server; "": unknown */
+	char login[512]; /* path of the cached login */
+	bool knows_self; /* the metadata service was queried */
+	struct presence_self self;
+	struct deadline aliases; /* end of the SESSION_ALIASES_MS; 0 if they have not started */
 	struct deadline doubt;	 /* end of the SESSION_DOUBT_MS delay; 0 if it has not started */
 };
 
@@ -185,15 +187,15 @@ static int session_status(struct fence *fence, const char *name, enum fence_stat
 	return r;
 }
 
-static const char *session_self(struct fence *fence)
+static const struct presence_self *session_self(struct fence *fence)
 {
 	struct session *session = fence->session;
 	struct fault fault = FAULT_INIT;
 
-	if (!session->knows_self && presence_own_id(&session->cloud, &fault, session->self))
+	if (!session->knows_self && presence_read_self(&session->cloud, &fault, &session->self))
 		fence_trace(fence, "this node's own server is unknown: %s", fault.reason);
 	session->knows_self = true;
-	return session->self;
+	return &session->self;
 }
 
 /*
@@ -205,13 +207,13 @@ static bool session_may_fence(struct fence *fence)
 {
 	struct session *session = fence->session;
 	struct cloud *cloud = &session->cloud;
-	const char *self = session_self(fence);
+	const struct presence_self *self = session_self(fence);
 	const struct deadline moment = deadline_within(&fence->deadline, SESSION_SELF_MS);
 	struct fault fault = FAULT_INIT;
 	enum power_state state = POWER_ABSENT;
 	int r;
 
-	if (!*self || !strcasecmp(self, cloud->variables.server))
+	if (!*self->id || presence_is_self(self, cloud->variables.server))
 		return true;
 	cloud->deadline = &moment;
 	r = presence_own_state(cloud, self, &fault, &state);
@@ -230,7 +232,7 @@ static bool session_may_fence(struct fence *fence)
 	(void)fault_set(
 		&fence->fault, FAULT_GENERIC, 0,
 		"not fencing another node while this node's own server (%.60s) may be stopping",
-		self);
+		self->id);
 	return false;
 }
 
@@ -308,6 +310,41 @@ static void session_identify(struct fence *fence, const char *name, struct buf *
 		identity->data[i] = (char)tolower((unsigned char)identity->data[i]);
 }
 
+/* Sends a request only if the other plug is a name that may stand for the plug's server. */
+static bool session_same(struct fence *fence, const char *name, const char *other)
+{
+	struct session *session = fence->session;
+	struct cloud *cloud = &session->cloud;
+	const struct session_plug *plug = session_find(session, name);
+	const struct session_plug *known = session_find(session, other);
+	enum power_state state = POWER_ABSENT;
+	struct fault ignored = FAULT_INIT;
+	bool same;
+
+	if (!plug)
+		return false;
+	if (known || power_is_id(cloud, other))
+		return !strcasecmp(plug->server, known ? known->server : other);
+	if (!power_is_id(cloud, name) && strcasecmp(name, other) != 0)
+		return false;
+	if (!session->aliases.at)
+		session->aliases = deadline_within(&fence->deadline, SESSION_ALIASES_MS);
+	cloud->deadline = &session->aliases;
+	same = !power_select(cloud, other, &ignored, &state) && state != POWER_ABSENT &&
+	       !strcasecmp(plug->server, cloud->variables.server);
+	cloud->deadline = &fence->deadline;
+	return same;
+}
+
+static int session_is_local(struct fence *fence, const char *name)
+{
+	const struct session_plug *plug = session_find(fence->session, name);
+
+	if (!plug || !*session_self(fence)->id)
+		return -ENODATA;
+	return presence_is_self(session_self(fence), plug->server);
+}
+
 static int session_confirm_absent(struct fence *fence, const char *name)
 {
 	struct session *session = fence->session;
@@ -365,6 +402,8 @@ static const struct fence_ops fence_cloud_ops = {
 	.ask = session_ask,
 	.progress = session_progress,
 	.identify = session_identify,
+	.same = session_same,
+	.is_local = session_is_local,
 	.confirm_absent = session_confirm_absent,
 	.cycle = session_cycle,
 	.list = session_list,

@@ -19,7 +19,7 @@ struct fence_cloud_config;
 	"The plug is a server's ID or name. A name that two servers share is refused. Requests "   \
 	"that fail temporarily are retried until the timeout. A node whose own server is being "   \
 	"stopped does not fence another one. monitor fails if a node of pcmk_host_map or "         \
-	"pcmk_host_list cannot be found."
+	"pcmk_host_list cannot be found. A server that also stands for another node is refused."
 
 /* Implements agent.variant. */
 bool names_variant(size_t n, struct agent_variant *ret_variant);

@@ -3,44 +3,93 @@
 #include "fence_quorate_redfish/bmc.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <time.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/num.h"
 #include "fence_quorate_redfish/connection.h"
 #include "http/http.h"
 #include "text/json.h"
 
 #define BMC_AGAIN_MS 1000
 
+/* Splits "HOST", "HOST:PORT", "[IPV6]", "[IPV6]:PORT" or "IPV6". Returns false if it is invalid. */
+static bool bmc_split(const struct bmc_config *config, char host[CONNECTION_BASE_MAX],
+		      int *ret_port)
+{
+	const char *text = config->host, *colon = strchr(text, ':');
+	const bool bracket = *text == '[', bare = colon && strchr(colon + 1, ':');
+	const size_t length = strcspn(text + bracket, bracket ? "]" : bare ? "" : ":");
+	const char *rest = text + bracket + length;
+	long long port = config->port;
+
+	if (strpbrk(text, "/?#@\\ \t") || (bracket && *rest++ != ']') ||
+	    (*rest && (*rest != ':' || num_parse(rest + 1, 1, 65535, &port))))
+		return false;
+	(void)snprintf(host, CONNECTION_BASE_MAX, "%.*s", (int)length, text + bracket);
+	*ret_port = (int)port;
+	return true;
+}
+
 int bmc_open(struct bmc *bmc, const struct bmc_config *config, const struct deadline *deadline,
 	     struct fault *fault)
 {
-	const char *colon = strchr(config->host, ':');
-	const bool bare = colon && strchr(colon + 1, ':') && *config->host != '[';
-	int length;
+	char host[CONNECTION_BASE_MAX];
+	bool six;
+	int port;
 
 	*bmc = (struct bmc){.config = config,
 			    .connection = {.user = config->user,
 					   .password = config->password,
 					   .deadline = deadline}};
-	if (strcspn(config->host, "/?#@ \t") != strlen(config->host))
+	if (!bmc_split(config, host, &port))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "ip: '%.60s' is not a valid host",
 				 config->host);
-	if (colon && !bare &&
-	    *config->host != '[') /* accept "host:port" from older configurations */
-		length = snprintf(bmc->connection.base, sizeof(bmc->connection.base), "https://%s",
-				  config->host);
-	else
-		length = snprintf(bmc->connection.base, sizeof(bmc->connection.base),
-				  "https://%s%s%s:%d", bare ? "[" : "", config->host,
-				  bare ? "]" : "", config->port);
-	if (length >= (int)sizeof(bmc->connection.base))
+	six = strchr(host, ':');
+	if (snprintf(bmc->connection.base, sizeof(bmc->connection.base), "https://%s%s%s:%d",
+		     six ? "[" : "", host, six ? "]" : "",
+		     port) >= (int)sizeof(bmc->connection.base))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "ip is too long");
 	return http_open(config->http, fault, &bmc->connection.http);
+}
+
+static bool bmc_share_address(const char *one, const char *other, int flags)
+{
+	const struct addrinfo hints = {.ai_flags = flags, .ai_socktype = SOCK_STREAM};
+	struct addrinfo *ours = NULL, *theirs = NULL;
+	bool shared = false;
+
+	if (getaddrinfo(one, NULL, &hints, &ours))
+		return false;
+	if (!getaddrinfo(other, NULL, &hints, &theirs)) {
+		for (const struct addrinfo *a = ours; a; a = a->ai_next)
+			for (const struct addrinfo *b = theirs; b; b = b->ai_next)
+				shared = shared || (a->ai_addrlen == b->ai_addrlen &&
+						    !memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen));
+		freeaddrinfo(theirs);
+	}
+	freeaddrinfo(ours);
+	return shared;
+}
+
+bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *known)
+{
+	const struct bmc_config config = {.host = host, .port = bmc->config->port};
+	const bool resolve = known && known->ready && !strcasecmp(known->uuid, bmc->uuid);
+	char one[CONNECTION_BASE_MAX], other[CONNECTION_BASE_MAX];
+	int port, other_port;
+
+	if (!bmc_split(bmc->config, one, &port) || !bmc_split(&config, other, &other_port) ||
+	    port != other_port)
+		return false;
+	return !strcasecmp(one, other) ||
+	       bmc_share_address(one, other, resolve ? 0 : AI_NUMERICHOST);
 }
 
 void bmc_close(struct bmc *bmc)
@@ -216,6 +265,8 @@ static int bmc_keep_action(struct bmc *bmc, const json_t *system, struct fault *
 
 	if (*bmc->target)
 		return 0;
+	if (!json_text_at(system, "UUID", bmc->uuid, sizeof(bmc->uuid)))
+		bmc->uuid[0] = '\0';
 	if (!target || connection_uri(&bmc->connection, target, bmc->target)) {
 		bmc->target[0] = '\0';
 		return 0;
@@ -321,12 +372,9 @@ static int bmc_judge(struct bmc *bmc, const struct http_answer *answer, struct f
 	}
 }
 
-int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
+int bmc_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
+		   char type[BMC_WORD_MAX])
 {
-	AUTO_HTTP_ANSWER struct http_answer answer = HTTP_ANSWER_INIT;
-	char type[BMC_WORD_MAX], body[64];
-	int r;
-
 	if (!*bmc->target)
 		return fault_set(
 			fault, FAULT_GENERIC, -ENOTSUP,
@@ -335,6 +383,17 @@ int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 				 "the system does not support the reset type %s, only:%.120s",
 				 types, bmc->types);
+	return 0;
+}
+
+int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
+{
+	AUTO_HTTP_ANSWER struct http_answer answer = HTTP_ANSWER_INIT;
+	char type[BMC_WORD_MAX], body[64];
+	int r = bmc_reset_type(bmc, types, fault, type);
+
+	if (r)
+		return r;
 	if (!deadline_passed(&bmc->retry_at)) {
 		*fault = bmc->refusal;
 		return BMC_BUSY;

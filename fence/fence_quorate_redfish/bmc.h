@@ -48,6 +48,7 @@ struct bmc {
 	struct fault refusal;	  /* the response that set retry_at */
 	struct logout session;
 	char system[CONNECTION_URI_MAX];
+	char uuid[40];			 /* of the system; "" if unknown */
 	char target[CONNECTION_URI_MAX]; /* URI of the reset action */
 	char types[BMC_TYPES_MAX];	 /* supported reset types, " On ForceOff "; "" if unknown */
 };
@@ -62,6 +63,20 @@ void bmc_close(struct bmc *bmc);
  * -EACCES; or -errno.
  */
 int bmc_power(struct bmc *bmc, struct fault *fault, char word[BMC_WORD_MAX]);
+
+/*
+ * Returns whether `host` is another spelling of this BMC's address. `known` is that host's BMC, or
+ * NULL. Names are resolved only if both have reported the same UUID, which alone proves nothing:
+ * some boards share a placeholder.
+ */
+bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *known);
+
+/*
+ * Chooses the first supported reset type of a list such as "On ForceOn". Call bmc_power() first.
+ * Returns 0 or -ENOTSUP.
+ */
+int bmc_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
+		   char type[BMC_WORD_MAX]);
 
 enum bmc_outcome {
 	BMC_BUSY = 1,	/* refused for now; nothing was done */

@@ -65,6 +65,14 @@ static void session_close(struct fence *fence)
 	connection_defer_signals(false);
 }
 
+static struct bmc *session_find(struct session *session, const char *host)
+{
+	for (size_t i = 0; i < session->count; i++)
+		if (!strcmp(session->configs[i].host, host))
+			return &session->bmcs[i];
+	return NULL;
+}
+
 static int session_bmc(struct fence *fence, const char *plug, struct bmc **ret_bmc)
 {
 	const struct redfish_config *c = fence->config;
@@ -72,11 +80,9 @@ static int session_bmc(struct fence *fence, const char *plug, struct bmc **ret_b
 	struct session *session = fence->session;
 	struct bmc_config *config;
 
-	for (size_t i = 0; i < session->count; i++)
-		if (!strcmp(session->configs[i].host, host)) {
-			*ret_bmc = &session->bmcs[i];
-			return 0;
-		}
+	*ret_bmc = session_find(session, host);
+	if (*ret_bmc)
+		return 0;
 	if (!*host)
 		return fault_set(&fence->fault, FAULT_ARGS, -EINVAL,
 				 "plug must be given: the address of the BMC");
@@ -99,12 +105,15 @@ static int session_bmc(struct fence *fence, const char *plug, struct bmc **ret_b
 
 static int session_status(struct fence *fence, const char *plug, enum fence_state *ret_state)
 {
-	char word[BMC_WORD_MAX] = "";
+	char word[BMC_WORD_MAX] = "", type[BMC_WORD_MAX];
 	struct bmc *bmc = NULL;
 	int r = session_bmc(fence, plug, &bmc);
 
 	if (!r)
 		r = bmc_power(bmc, &fence->fault, word);
+	/* A system that is off may list only the types that power it on. */
+	if (!r && !strcmp(fence->action, "monitor") && !strcmp(word, "On"))
+		r = bmc_reset_type(bmc, "ForceOff", &fence->fault, type);
 	if (r)
 		return r;
 	/*
@@ -171,7 +180,15 @@ static void session_identify(struct fence *fence, const char *plug, struct buf *
 		buf_addf(identity, "%s%s", bmc->connection.base, bmc->system);
 }
 
+static bool session_same(struct fence *fence, const char *plug, const char *other)
+{
+	const struct bmc *bmc = session_find(fence->session, plug);
+
+	return bmc && bmc_is_same(bmc, other, session_find(fence->session, other));
+}
+
 static const struct fence_ops redfish_ops = {
+	.same = session_same,
 	.uses_plug = session_uses_plug,
 	.identify = session_identify,
 	.open = session_open,
@@ -190,7 +207,8 @@ const struct agent agent = {
 		"The parameters are those of fence_redfish, so a configuration can be migrated by "
 		"changing the agent's name. This agent logs in with a session and closes it, limits "
 		"each request to shell_timeout, refuses to choose among several systems, and checks "
-		"which reset types the system supports. plug is ignored unless port_as_ip is set.",
+		"which reset types the system supports. plug is ignored unless port_as_ip is set, so "
+		"a device with ip must name its one node in pcmk_host_list.",
 	.url = "https://www.dmtf.org/standards/redfish",
 	.example = "ip=192.0.2.10 username=fence password_file=/etc/quorate/bmc.password",
 	.params = redfish_params,

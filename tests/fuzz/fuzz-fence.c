@@ -121,15 +121,19 @@ static void fuzz_uri(const char *text)
 
 static void fuzz_map(const char *text, bool is_xml)
 {
-	const struct fence_input input = FENCE_INPUT_INIT;
-	AUTO_BUF struct buf plugs = BUF_INIT;
+	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	const size_t length = strlen(text);
+	struct fence fence = {.agent = NULL};
 
-	if (is_xml)
-		fence_map_scan(text, &input, &plugs);
-	else
-		fence_map_parse(text, text + strlen(text) / 2, &plugs);
-	if (plugs.length && plugs.data[plugs.length - 1] != '\n')
-		abort();
+	if (is_xml && !fence_map_scan(&map, text))
+		fence_map_select(&map, &input);
+	if (!is_xml && !fence_input_add(&input, "pcmk_host_map", text, length) &&
+	    !fence_input_add(&input, "pcmk_host_list", text, length / 2))
+		fence_map_load(&map, &fence, &input, false);
+	for (size_t i = 0; i < map.claim_count; i++)
+		if (!*map.claims[i].node || (map.claims[i].active && !map.nodes.length))
+			abort();
 }
 
 static void fuzz_profile(const char *text)

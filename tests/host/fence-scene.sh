@@ -12,6 +12,7 @@ work=$(mktemp -d)
 state=$work/state
 scratch=$work/scratch
 mkdir "$scratch" "$work/keys"
+wrapper=() # a command that runs the agent
 export QUORATE_RUNDIR=$work/run
 . "$TOP/tests/lab/cloud/emulator.sh"
 
@@ -84,7 +85,7 @@ fence() {
 		device_of "$name"
 		printf '%s\n' "$@"
 	} >"$work/$name.in"
-	"$(agent_of "$name")" <"$work/$name.in" >"$work/$name.out" 2>"$work/$name.err" || status=$?
+	"${wrapper[@]}" "$(agent_of "$name")" <"$work/$name.in" >"$work/$name.out" 2>"$work/$name.err" || status=$?
 	printf '%s %s\n' "$status" "$(((${EPOCHREALTIME/./} - began) / 1000))" >"$work/$name.got"
 }
 

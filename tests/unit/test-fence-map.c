@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* The nodes of a fence device, from its parameters and from the CIB. */
+/* The nodes of a fence device and their plugs, as Pacemaker derives them from the CIB. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,63 +13,126 @@
 #include "ocf/fence_input.h"
 #include "ocf/fence_map.h"
 
-static void parses(const char *map, const char *list, const char *wanted)
-{
-	AUTO_BUF struct buf plugs = BUF_INIT;
-
-	fence_map_parse(map, list, &plugs);
-	assert_string_equal(plugs.data, wanted);
-}
-
-static void test_parameters(void **state)
-{
-	parses(NULL, NULL, "");
-	parses("n1:web-1;n2=p3,p4 n3:7;", NULL, "web-1\np3,p4\n7\n");
-	parses("n1:web\\ 1;n2:192.0.2.1\\:443", NULL, "web 1\n192.0.2.1:443\n");
-	parses("n1;n2:;n3:c", NULL, "c\n");
-	parses(NULL, "n1, n2;n3", "n1\nn2\nn3\n");
-	parses("N1:a", "n1 n10", "a\nn10\n");
-}
-
 #define PAIR(name, value) "<nvpair id=\"i\" name=\"" name "\" value=\"" value "\"/>\n"
-#define DEVICE(pairs)                                                                              \
-	"<primitive id=\"d\" class=\"stonith\">\n<meta_attributes id=\"m\">" PAIR(                 \
-		"priority",                                                                        \
-		"1") "</meta_attributes>"                                                          \
-		     "<instance_attributes id=\"a\">\n" pairs "</instance_attributes>\n"           \
-		     "<operations><op id=\"o\"><instance_attributes id=\"b\">" PAIR(               \
-			     "x", "1") "</instance_attributes></op></operations></primitive>\n"
+#define MAP(value) PAIR("pcmk_host_map", value)
+#define LIST(value) PAIR("pcmk_host_list", value)
+#define NODES "<node id=\"1\" uname=\"n1\"/><node id=\"2\" uname=\"n2\"/>"
+#define LEVEL(target, devices) "<fencing-level id=\"l\" " target " devices=\"" devices "\"/>"
 
-static void scans(const char *given, const char *wanted)
+static void add_device(struct buf *xml, const char *pairs, const char *meta)
 {
-	static const char xml[] = "<xpath-query>" DEVICE(PAIR("zone", "a")
-								 PAIR("pcmk_host_map", "n1:one"))
-		DEVICE(PAIR("zone", "a") PAIR("project", "x&amp;y") PAIR("pcmk_host_list", "n2"))
-			DEVICE(PAIR("zone", "b") PAIR("token", "lrm://")
-				       PAIR("pcmk_delay_base", "5")
-					       PAIR("pcmk_host_list", "n3")) "</xpath-query>";
-	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
-	AUTO_BUF struct buf plugs = BUF_INIT;
-
-	assert_int_equal(fence_input_parse(&input, given, strlen(given)), 0);
-	fence_map_scan(xml, &input, &plugs);
-	assert_string_equal(plugs.data, wanted);
+	buf_addf(xml, "<primitive id=\"d\" class=\"stonith\" type=\"t\">\n");
+	buf_addf(xml, "<meta_attributes id=\"m\">%s</meta_attributes>", meta);
+	buf_addf(xml, "<instance_attributes id=\"a\">\n%s</instance_attributes>\n", pairs);
+	buf_adds(xml, "<operations><op id=\"o\"><instance_attributes id=\"b\">" PAIR("x", "1"));
+	buf_adds(xml, "</instance_attributes></op></operations></primitive>\n");
 }
 
-static void test_cib(void **state)
+/* Compares the own claims: NODE>PLUG, in brackets if inactive, and "!" for a misread map. */
+static void has_claims(const char *xml, const char *given, const char *wanted)
 {
-	scans("action=monitor\nzone=a\n", "one\n");
-	scans("action=monitor\nzone=a\nproject=x&y\n", "n2\n");
-	scans("action=monitor\nzone=b\ntoken=secret\n", "n3\n");
-	scans("action=monitor\nzone=b\n", "");
-	scans("action=monitor\nzone=c\n", "");
+	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	assert_int_equal(fence_map_scan(&map, xml), 0);
+	if (given) {
+		assert_int_equal(fence_input_parse(&input, given, strlen(given)), 0);
+		fence_map_select(&map, &input);
+	}
+	for (size_t i = 0; i < map.claim_count; i++)
+		if (!given || map.claims[i].device->own)
+			buf_addf(&text, map.claims[i].active ? "%s>%s|" : "[%s>%s]",
+				 map.claims[i].node, map.claims[i].plug);
+	if (map.device_count && map.devices[0].error.kind)
+		buf_adds(&text, "!");
+	assert_string_equal(text.data, wanted);
+}
+
+static void claims(const char *pairs, const char *cluster, const char *wanted)
+{
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	add_device(&xml, pairs, "");
+	buf_addf(&xml, NODES "%s", cluster);
+	has_claims(xml.data, NULL, wanted);
+}
+
+static void test_syntax(void **state)
+{
+	claims(MAP("n1:web-1;n2=p3,p4 n3:7;"), "", "n1>web-1|n2>p3,p4|[n3>7]");
+	claims(MAP("n1:a;N1:b;n2"), "", "n1>b|");
+	claims(MAP("n1:a&#10;  n2:b&amp;c"), "", "n1>a|n2>b&c|");
+	claims(MAP("n1:a;&#10;n2:b"), "", "n1>a|!");
+	claims(MAP("n1: a;n2:b"), "", "n2>b|!");
+	claims(LIST("n1, n2;n3"), "", "n1>n1|n2>n2|[n3>n3]");
+	claims(MAP("N1:a") LIST("n1 n2"), "", "N1>a|n2>n2|");
+}
+
+static void test_colons_and_escapes(void **state)
+{
+	static const char *const escaping[] = {"", PAIR("dc-version", "2.1.10-1"),
+					       PAIR("dc-version", "3.0.1-3.0.1")};
+	static const char plain[] = PAIR("dc-version", "3.0.2-1");
+
+	for (size_t i = 0; i < ARRAY_SIZE(escaping); i++) {
+		claims(MAP("n1:web\\ 1;n2:192.0.2.1\\:443"), escaping[i],
+		       "n1>web 1|n2>192.0.2.1:443|");
+		claims(MAP("n1:a;n2:192.0.2.1:443"), escaping[i], "n1>a|!");
+		claims(MAP("n1=2001:db8::1"), escaping[i], "!");
+		claims(MAP("n1:a,n2:b"), escaping[i], "!");
+		claims(MAP("n1:a=b"), escaping[i], "!");
+	}
+	claims(MAP("n1=2001:db8::1;n2:192.0.2.1:443"), plain, "n1>2001:db8::1|n2>192.0.2.1:443|");
+	claims(MAP("n1:192.0.2.1\\:443"), plain, "n1>192.0.2.1\\:443|");
+}
+
+static void test_plug(void **state)
+{
+	claims(MAP("n1:a") PAIR("plug", "x"), "", "n1>x|");
+	claims(MAP("n1:a") PAIR("port", "x"), "", "n1>x|");
+	claims(MAP("n1:a") PAIR("port", "x") PAIR("pcmk_host_argument", "plug"), "", "n1>a|");
+	claims(MAP("n1:a") PAIR("pcmk_host_argument", "none"), "", "n1>|");
+	claims(MAP("n1:a") PAIR("pcmk_host_argument", "nodename"), "", "n1>|");
+}
+
+static void test_without_list(void **state)
+{
+	claims("", "", "n1>n1|n2>n2|");
+	claims(LIST("n1") PAIR("pcmk_host_check", "none"), "", "n1>n1|n2>n2|");
+	claims("",
+	       "<primitive id=\"r\" class=\"ocf\" type=\"remote\"/><node uname=\"g\" type=\"remote\"/>",
+	       "n1>n1|n2>n2|r>r|");
+	claims("", LEVEL("target=\"n1\"", "e,d") LEVEL("target=\"n2\"", "dd"), "n1>n1|[n2>n2]");
+	claims("", LEVEL("target-pattern=\"^n[2-9]\"", "e"), "n1>n1|[n2>n2]");
+	claims("", LEVEL("target-attribute=\"rack\"", "d"), "[n1>n1][n2>n2]");
+	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-INFINITY\"/>", "n1>n1|[n2>n2]");
+	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-5\"/>", "n1>n1|n2>n2|");
+}
+
+static void test_own_device(void **state)
+{
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	buf_adds(&xml, NODES);
+	add_device(&xml, PAIR("zone", "a") MAP("n1:one"), PAIR("priority", "1"));
+	add_device(&xml, PAIR("zone", "a") MAP("n2:old"), PAIR("target-role", "Stopped"));
+	add_device(&xml, PAIR("zone", "a") PAIR("project", "x&amp;y") LIST("n2"), "");
+	add_device(&xml, PAIR("zone", "b") PAIR("token", "lrm://") LIST("n1"), "");
+	has_claims(xml.data, "action=monitor\nzone=a\n", "n1>one|");
+	has_claims(xml.data, "action=off\nzone=a\nport=one\nnodename=n1\nnodeid=1\n", "n1>one|");
+	has_claims(xml.data, "action=monitor\nzone=a\nproject=x&y\n", "n2>n2|");
+	has_claims(xml.data, "action=monitor\nzone=b\ntoken=secret\n", "n1>n1|");
+	has_claims(xml.data, "action=monitor\nzone=b\n", "");
+	has_claims(xml.data, "action=monitor\nzone=c\n", "");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_parameters),
-		cmocka_unit_test(test_cib),
+		cmocka_unit_test(test_syntax),	   cmocka_unit_test(test_colons_and_escapes),
+		cmocka_unit_test(test_plug),	   cmocka_unit_test(test_without_list),
+		cmocka_unit_test(test_own_device),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,8 @@
 
 #include "ocf/agent.h"
 #include "ocf/fence.h"
+#include "ocf/fence_input.h"
+#include "ocf/fence_map.h"
 
 #define DEVICE_PLUGS 2
 
@@ -289,6 +291,21 @@ static void test_missing(void **state)
 	assert_int_equal(act("off", "c", 100), FENCE_FAILED);
 }
 
+static int act_mapped(const char *action, const char *node, const char *plug, const char *host_map)
+{
+	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	int code;
+
+	assert_int_equal(fence_input_add(&input, "pcmk_host_map", host_map, strlen(host_map)), 0);
+	fence_map_load(&map, &device.fence, &input, false);
+	device.fence.map = &map;
+	device.fence.node = node;
+	code = act(action, plug, 60000);
+	device.fence.map = NULL;
+	return code;
+}
+
 static void test_monitor(void **state)
 {
 	assert_int_equal(act("monitor", NULL, 100), FENCE_DONE);
@@ -298,10 +315,26 @@ static void test_monitor(void **state)
 	assert_int_equal(act("monitor", "c", 100), FENCE_FAILED);
 	assert_int_equal(device.checks, 1);
 	device.config.missing_as_off = true;
-	device.fence.mapped = "a\na,b\n";
-	assert_int_equal(act("monitor", NULL, 100), FENCE_DONE);
-	device.fence.mapped = "a\nb,c\n";
-	assert_int_equal(act("monitor", NULL, 100), FENCE_FAILED);
+	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:b"), FENCE_DONE);
+	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:b,c"), FENCE_FAILED);
+}
+
+static void test_shared_machine(void **state)
+{
+	static const char *const actions[] = {"off", "reboot"};
+
+	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:a,b"), FENCE_FAILED);
+	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
+		assert_int_equal(act_mapped(actions[i], "x", "a", "x:a;y:a,b"), FENCE_FAILED);
+	device.config.method = FENCE_CYCLE;
+	device.ops.cycle = device_cycle;
+	assert_int_equal(act_mapped("reboot", "x", "a", "x:a;y:a"), FENCE_FAILED);
+	device.plugs[0].state = FENCE_OFF;
+	assert_int_equal(act_mapped("off", "x", "a", "x:a;y:a"), FENCE_FAILED);
+	device.config.missing_as_off = true;
+	assert_int_equal(act_mapped("off", "x", "c", "x:c;y:c"), FENCE_FAILED);
+	assert_int_equal(device.plugs[0].asked, 0);
+	assert_int_equal(act_mapped("off", "z", "b", "x:a;y:a;z:b;z.example:b"), FENCE_DONE);
 }
 
 static enum fence_progress abort_first(struct fence *fence, const char *name)
@@ -373,6 +406,7 @@ int main(void)
 		cmocka_unit_test_setup(test_status, setup),
 		cmocka_unit_test_setup(test_missing, setup),
 		cmocka_unit_test_setup(test_monitor, setup),
+		cmocka_unit_test_setup(test_shared_machine, setup),
 		cmocka_unit_test_setup(test_list, setup),
 		cmocka_unit_test_setup(test_plugs, setup),
 		cmocka_unit_test_setup(test_names, setup),

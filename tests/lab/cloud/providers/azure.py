@@ -315,7 +315,9 @@ class Azure(Provider):
         if request.path == "/metadata/instance/compute/name":
             return text_answer(200, server.name)
         if request.path == "/metadata/instance/compute/resourceGroupName":
-            return text_answer(200, "lab-group")
+            return text_answer(200, self.settings.get("home", "lab-group"))
+        if request.path == "/metadata/instance/compute/subscriptionId":
+            return text_answer(200, "lab-project")
         if request.path != "/metadata/identity/oauth2/token" or "api-version" not in request.query:
             return text_answer(404, json.dumps({"error": "Not found"}))
         if request.query.get("resource") != self.audience:

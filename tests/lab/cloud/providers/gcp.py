@@ -475,7 +475,7 @@ class Gcp(Provider):
         if path == "service-accounts/default/token":
             return self.grant(flavor)
         values = {"name": server.name, "id": str(880000 + server.number),
-                  "zone": f"projects/112233/zones/{self.zone}",
+                  "zone": f"projects/112233/zones/{self.settings.get('home', self.zone)}",
                   "hostname": f"{server.name}.c.{self.project}.internal",
                   "network-interfaces/0/network": "projects/112233/networks/other",
                   "network-interfaces/0/mac": DECOY_MAC}
