@@ -51,6 +51,21 @@ struct rsync_config {
 	long long lag_degraded, lag_fail;
 };
 
+struct config_file {
+	const char *name; /* of the parameter */
+	const char *path; /* NULL if it is not set */
+};
+
+/* An initializer for an array of the files that ssh or openssl reads. */
+#define CONFIG_TRANSPORT_FILES(c)                                                                  \
+	{                                                                                          \
+		{"ssh_key_file", (c)->ssh_key_file}, {"tls_key_file", (c)->tls_key_file},          \
+			{"tls_certificate_file", (c)->tls_certificate_file},                       \
+		{                                                                                  \
+			"tls_ca_file", (c)->tls_ca_file                                            \
+		}                                                                                  \
+	}
+
 /*
  * The agent's private directory (mode 0700) inside the replicated directory. It is never
  * replicated, and contains the generation token (rsync/state/guard.h), rsync's temporary and

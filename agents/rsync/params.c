@@ -391,12 +391,7 @@ static int config_check_words(const struct rsync_config *c, struct fault *fault)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				    "0123456789/._+-";
-	const struct {
-		const char *name, *path;
-	} files[] = {{"ssh_key_file", c->ssh_key_file},
-		     {"tls_certificate_file", c->tls_certificate_file},
-		     {"tls_key_file", c->tls_key_file},
-		     {"tls_ca_file", c->tls_ca_file}};
+	const struct config_file files[] = CONFIG_TRANSPORT_FILES(c);
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		if (files[i].path && files[i].path[strspn(files[i].path, plain)])

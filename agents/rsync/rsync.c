@@ -287,12 +287,7 @@ static int rsync_need(struct call *call, const char *program, const char *packag
 /* Checks the files that openssl or ssh will read. */
 static int rsync_check_files(struct call *call, const struct rsync_config *c)
 {
-	const struct {
-		const char *name, *path;
-	} files[] = {{"ssh_key_file", c->ssh_key_file},
-		     {"tls_key_file", c->tls_key_file},
-		     {"tls_certificate_file", c->tls_certificate_file},
-		     {"tls_ca_file", c->tls_ca_file}};
+	const struct config_file files[] = CONFIG_TRANSPORT_FILES(c);
 	int r = 0;
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(files); i++) {
