@@ -12,6 +12,7 @@
 #include "mysql/roles/primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
+#include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/roles/standby.h"
@@ -274,6 +275,8 @@ static int act(struct observation *o, const struct decision *decision)
 		return ctx->fault->kind ?
 			       -EIO :
 			       fault_set(ctx->fault, FAULT_GENERIC, -EIO, "%s", decision->reason);
+	case ACTION_SUSPEND:
+		return recovery_suspend(ctx);
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx,
 					 o->trigger != TRIGGER_MONITOR ||

@@ -333,6 +333,10 @@ int check_host(struct call *call, const void *config)
 		r = check_host_datadir(call, c);
 	if (!r)
 		r = directories_check(c, user, &call->fault);
+	if (r == -EROFS && call->promotable && !strcmp(call->action, "start")) {
+		call->fault = FAULT_INIT; /* the instance waits for its storage */
+		r = 0;
+	}
 	return r ? r : check_host_settings(call, c);
 }
 

@@ -85,7 +85,9 @@ static enum role_state decide_without_answer(const struct observation *o, struct
 		return ROLE_ABSENT;			       /* starting or shutting down */
 	if (o->error == -EUSERS && decide_recorded(o, "role")) /* overloaded, not down */
 		return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_LAGGING;
-	return o->within_timeout ? ROLE_LAGGING : ROLE_BROKEN;
+	if (!o->within_timeout)
+		return ROLE_BROKEN;
+	return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_LAGGING;
 }
 
 /* Detects failures that apply to both roles and that only a restart fixes. */
@@ -551,6 +553,38 @@ static struct decision decide_next(const struct observation *o, const struct rol
 	return o->ctx.view.read_only ? decide_for_replica(o) : decide_for_primary(o, health->state);
 }
 
+/*
+ * A restart cannot fix the storage, and a failed start would ban the node. So whatever needs a restart
+ * after a storage fault is no failure. A primary gives up its role through its score, and a replica is
+ * stopped until the storage works.
+ */
+static struct decision decide_on_failed_storage(const struct observation *o, struct decision usual,
+						struct fault *problem)
+{
+	const struct view *v = &o->ctx.view;
+	const bool promoted = context_has_role(&o->ctx, "active");
+	const bool answers = o->server && !o->error;
+	const bool repairing = context_is_repairing(o->ctx.call);
+	const bool needs_restart = usual.state == ROLE_ABSENT || usual.state == ROLE_BROKEN ||
+				   usual.action == ACTION_FAIL ||
+				   (answers && !v->applying && v->sql_error && !v->errant);
+	struct decision decision = NOTHING;
+
+	if (answers ? promoted || !v->read_only || !needs_restart :
+		      !needs_restart && !promoted && o->storage == STORAGE_RETURNED)
+		return usual;
+	if (needs_restart || o->storage != STORAGE_RETURNED)
+		(void)REPORT(problem, "%s",
+			     promoted ? primary_problem_text(PROBLEM_STORAGE) :
+					"the storage hangs, fails or is full");
+	if (needs_restart && !promoted && !repairing && o->trigger == TRIGGER_MONITOR &&
+	    !decide_has_done(o, ACTION_SUSPEND))
+		decision = DO(SUSPEND, "the storage has failed");
+	decision.state = promoted ? ROLE_DEGRADED : ROLE_LAGGING;
+	decision.warning_only = true;
+	return decision;
+}
+
 struct decision decide(const struct observation *o, struct fault *problem)
 {
 	struct role_decision health = {.state = ROLE_BROKEN};
@@ -560,7 +594,7 @@ struct decision decide(const struct observation *o, struct fault *problem)
 		(void)REPORT(problem, "the replica is being repaired; see the log of this node");
 		health = (struct role_decision){.state = ROLE_LAGGING, .warning_only = true};
 		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->done)
-			decision = DO(REPAIR, "the repair was interrupted");
+			decision = DO(REPAIR, "the repair was postponed or interrupted");
 	} else if (!o->server || o->error) {
 		health.state = decide_without_answer(o, problem);
 		health.warning_only = true;
@@ -575,7 +609,7 @@ struct decision decide(const struct observation *o, struct fault *problem)
 	}
 	decision.state = health.state;
 	decision.warning_only = health.warning_only;
-	return decision;
+	return o->storage ? decide_on_failed_storage(o, decision, problem) : decision;
 }
 
 /* The score and the readers -------------------------------------------------------------------- */
@@ -585,10 +619,12 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	const struct context *ctx = &o->ctx;
 	const struct view *v = &ctx->view;
 
-	if (v->step_down)
+	if (v->step_down || (o->storage && (!o->server || o->error) && !o->within_timeout))
 		return SCORE_UNELECTABLE;
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
+	if (o->storage >= STORAGE_FAILS) /* a promotion would fail */
+		return SCORE_UNELECTABLE;
 	if (!o->server || o->error)
 		return SCORE_LAST_RESORT;
 	if (o->verdict != DATA_VERIFIED || (ctx->ledger.epoch && !decide_is_in_sync(ctx)) ||
@@ -613,8 +649,11 @@ enum decide_readers decide_readers(const struct observation *o, enum role_state 
 	const struct context *ctx = &o->ctx;
 	const struct view *v = &ctx->view;
 
+	if (o->error == -ETIMEDOUT && state == ROLE_DEGRADED)
+		return READERS_GRACE;
 	/* One of two primaries can lag behind the other. */
-	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !decide_is_promoting(o))
+	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !decide_is_promoting(o) &&
+	    o->server && o->error != -ECONNREFUSED)
 		return decide_lags(ctx) || (v->has_source && v->blocked) ? READERS_GRACE :
 									   READERS_YES;
 	if (o->error == -EUSERS)

@@ -46,6 +46,7 @@ enum decide_action {
 	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_run() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
+	ACTION_SUSPEND, /* see recovery_suspend() */
 	ACTION_MAINTAIN_PRIMARY,
 	ACTION_UPDATE_SYNC_SET,
 	ACTION_FINISH_PROMOTION,

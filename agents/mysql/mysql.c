@@ -58,11 +58,10 @@ static int mysql_join(struct observation *o, int (*prepare)(struct context *))
 	return act_run(o);
 }
 
-static int mysql_stand_by(struct call *call, const void *config)
+static int mysql_become_replica(struct observation *o, struct call *call,
+				const struct mysql_config *c)
 {
-	AUTO_OBSERVATION struct observation o = {.trigger = TRIGGER_START};
-	struct context *ctx = &o.ctx;
-	const struct mysql_config *c = config;
+	struct context *ctx = &o->ctx;
 	const pid_t server = process_find(c);
 	int r = mysql_begin(ctx, call, c, c->retire_timeout);
 	const bool demote = context_is_action(ctx, "demote");
@@ -72,9 +71,10 @@ static int mysql_stand_by(struct call *call, const void *config)
 		return 0;
 	context_set_flag(ctx, RECORD_FENCED, false);
 	context_set_flag(ctx, RECORD_PROMOTING, false);
+	context_set_flag(ctx, RECORD_SILENT, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
 	if (!server && !r && !(demote && context_has_role(ctx, "active")))
-		r = mysql_join(&o, standby_start);
+		r = mysql_join(o, standby_start);
 	if (!r)
 		mysql_start_watcher(ctx);
 	if (!r && standby_waits_for_copy(ctx))
@@ -99,7 +99,24 @@ static int mysql_stand_by(struct call *call, const void *config)
 	}
 	if (r || !start || !ctx->sql || !context_is_clustered(ctx) || standby_waits_for_copy(ctx))
 		return r;
-	return mysql_join(&o, standby_adopt_running);
+	return mysql_join(o, standby_adopt_running);
+}
+
+/* A start or a demotion does not fail because of the storage; see decide_on_failed_storage(). */
+static int mysql_stand_by(struct call *call, const void *config)
+{
+	AUTO_OBSERVATION struct observation o = {.trigger = TRIGGER_START};
+	const int r = mysql_become_replica(&o, call, config);
+	const struct fault cause = call->fault;
+
+	if (!context_is_clustered(&o.ctx) ||
+	    (!r && (!context_is_action(&o.ctx, "demote") || process_find(config))))
+		return r;
+	if (r) /* a new watcher then looks for the logs without a server */
+		call_keep(call, RECORD_REPAIR, "failed");
+	(void)watcher_client_ensure(call);
+	call->fault = cause;
+	return watcher_client_storage(call) ? recovery_suspend(&o.ctx) : r;
 }
 
 static int mysql_activate(struct call *call, const void *config)

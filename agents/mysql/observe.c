@@ -118,7 +118,17 @@ static bool observe_startup(struct call *call, pid_t server)
 	return true;
 }
 
-/* Finds out whether a server that does not answer has a reason. */
+static enum storage_state observe_storage(const struct observation *o)
+{
+	return o->trigger != TRIGGER_ACTION && record_get(&o->ctx.call->record, "role") ?
+		       watcher_client_storage(o->ctx.call) :
+		       STORAGE_OK;
+}
+
+/*
+ * Finds out whether a server that does not answer has a reason. A primary's silence is not added up:
+ * under overload it may miss every short wait, and still answer a monitor.
+ */
 static void observe_silence(struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
@@ -129,13 +139,19 @@ static void observe_silence(struct observation *o)
 				(o->trigger == TRIGGER_ACTION || observe_startup(call, o->server));
 	else if (!o->server || o->error == -ECONNREFUSED)
 		o->recovering = watcher_client_confirms(call, WATCHER_IS_RECOVERING);
-	if (o->error != -ETIMEDOUT || o->trigger == TRIGGER_ACTION ||
-	    !context_has_role(ctx, "standby") || deadline_passed(&ctx->deadline))
+	if (o->error != -EUSERS)
+		o->storage = observe_storage(o);
+	if (o->error != -ETIMEDOUT || o->trigger == TRIGGER_ACTION || !context_is_clustered(ctx))
 		return;
-	if (watcher_client_confirms(call, WATCHER_SHARES_FAULT)) /* a restart would not help */
+	if (o->storage == STORAGE_WAIT)
 		timer_restart(call, RECORD_SILENT, true);
-	o->within_timeout = timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
-			    deadline_left(&ctx->deadline);
+	if (context_has_role(ctx, "standby"))
+		o->within_timeout = !deadline_passed(&ctx->deadline) &&
+				    timer_elapsed(call, RECORD_SILENT) + OBSERVE_SILENT_MS <
+					    deadline_left(&ctx->deadline);
+	else if (context_has_role(ctx, "active") && o->storage != STORAGE_FAILS)
+		o->within_timeout = o->storage == STORAGE_WAIT ||
+				    deadline_left(&ctx->deadline) > OBSERVE_SILENT_MS;
 }
 
 int observe_instance(struct call *call, const void *config, void *observation)
@@ -151,6 +167,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	if (context_is_repairing(call)) {
 		o->server = 0;
 		o->recovering = watcher_client_confirms(call, WATCHER_IS_RECOVERING);
+		o->storage = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
 	if (o->server) {
@@ -166,13 +183,15 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	}
 	if (!o->server || o->error) {
 		observe_silence(o);
-		return 0;
+		return o->storage && !o->server ? context_open(ctx, call, config) : 0;
 	}
 	o->reload = o->watched && call->config && ctx->view.peers_hash != config_peers_hash(config);
 	o->no_primary = ctx->view.no_primary;
 	o->copy_complete = record_get(&call->record, RECORD_RESYNC) && staging_is_complete(config);
 	o->ours = process_is_ours(o->server);
-	o->disk_full = directories_disk_is_full(config);
+	o->disk_full = directories_disk_is_full(ctx->config->datadir, 0);
+	if (o->disk_full || ctx->view.sql_error || record_get(&call->record, RECORD_REPAIR))
+		o->storage = observe_storage(o);
 	o->stalled = primary_stalled_for(ctx) >= OBSERVE_STALLED_MS;
 	o->verdict = proof_verdict(ctx);
 	o->may_vote = proof_may_vote(ctx);

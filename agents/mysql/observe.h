@@ -11,6 +11,7 @@
 #include "mysql/context.h"
 #include "mysql/ledger/election.h"
 #include "mysql/ledger/sync_plan.h"
+#include "mysql/watcher_client.h"
 
 /* The action name of a monitor that the watcher runs between Pacemaker's (watcher/refresh.c). */
 #define OBSERVE_REFRESH "refresh"
@@ -55,9 +56,10 @@ struct observation {
 	 */
 	bool reload;
 	bool disk_full;
-	bool copy_complete; /* the requested full copy can be installed */
-	bool table_failed;  /* test_table cannot be read; the fault is set */
-	bool stalled;	    /* commits have been waiting for a replica since an earlier monitor */
+	enum storage_state storage; /* only examined by a monitor that has found a problem */
+	bool copy_complete;	    /* the requested full copy can be installed */
+	bool table_failed;	    /* test_table cannot be read; the fault is set */
+	bool stalled; /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict verdict;
 	bool may_vote;
 	char alert[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */

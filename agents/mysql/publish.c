@@ -86,7 +86,8 @@ static void publish_steady_reason(struct call *call)
  */
 static bool publish_may_refresh(const struct observation *o, enum role_state state)
 {
-	if (o->ctx.call->lock < 0 && !o->within_timeout)
+	if (o->ctx.call->lock < 0 && !o->within_timeout &&
+	    (!o->storage || (o->server && !o->error)))
 		return false;
 	return context_has_role(
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");

@@ -3,6 +3,7 @@
 #include "mysql/watcher_client.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -18,6 +19,8 @@
 #define WATCHER_CLIENT_PROGRAM "quorate-mysql"
 #define WATCHER_CLIENT_PING_MS 1000
 #define WATCHER_CLIENT_COUNT_MS 3000
+#define WATCHER_CLIENT_STORAGE_MS 3000 /* longer than a test may take */
+#define WATCHER_CLIENT_POLL_MS 5
 #define WATCHER_CLIENT_SLOW_MS 2000 /* if it waits for other nodes or starts a process */
 #define WATCHER_CLIENT_MARGIN_MS 20 /* reserved for the reply to arrive */
 
@@ -104,6 +107,19 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 bool watcher_client_confirms(const struct call *call, const char *question)
 {
 	return !watcher_client_request(call, &call->deadline, question);
+}
+
+enum storage_state watcher_client_storage(const struct call *call)
+{
+	const struct deadline wait = deadline_within(&call->deadline, WATCHER_CLIENT_STORAGE_MS);
+	AUTO_BUF struct buf answer = BUF_INIT;
+	int r;
+
+	while ((r = watcher_client_query(call, WATCHER_STORAGE, wait, &answer, NULL)) ==
+		       -EINPROGRESS &&
+	       !deadline_passed(&wait))
+		(void)poll(NULL, 0, WATCHER_CLIENT_POLL_MS);
+	return r ? STORAGE_OK : (enum storage_state)strtol(answer.data, NULL, 10);
 }
 
 int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,

@@ -46,8 +46,19 @@ bool watcher_client_confirms(const struct call *call, const char *question);
 #define WATCHER_IS_RECOVERING "recovering" /* it restarts or repairs the server, or stops writes */
 #define WATCHER_IS_UNHEALTHY                                                                       \
 	"unhealthy" /* this is or just was a failing primary with a successor */
-#define WATCHER_SHARES_FAULT "shared fault" /* the primary is in doubt, and this storage fails */
 #define WATCHER_IS_QUORATE "quorum"
+
+/* The result of the watcher's write tests. The numbers are sent to the agent. */
+enum storage_state {
+	STORAGE_OK,
+	STORAGE_RETURNED, /* it works, but has failed so recently that the server may still suffer */
+	STORAGE_FAILS,	  /* it hangs, fails or is full */
+	STORAGE_WAIT, /* likewise, but a running server stays: no other node could replace it yet */
+};
+
+/* Waits briefly for a test, unless there is a recent result. Returns STORAGE_OK without one. */
+enum storage_state watcher_client_storage(const struct call *call);
+#define WATCHER_STORAGE "storage"
 
 /*
  * Turns semi-synchronous replication off over the watcher's connection, when no new one can be opened.

@@ -28,6 +28,8 @@ enum {
 	NO_RESYNC = 1 << 9,
 	NO_ANSWER = 1 << 10,
 	BACKLOG = 1 << 11,
+	STORAGE_BAD = 1 << 12,
+	STORAGE_BACK = 1 << 13,
 };
 
 struct row {
@@ -82,6 +84,9 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 				  .trigger = row->trigger,
 				  .server = 1,
 				  .error = facts & NO_ANSWER ? -ECONNREFUSED : 0,
+				  .storage = facts & STORAGE_BAD  ? STORAGE_FAILS :
+					     facts & STORAGE_BACK ? STORAGE_RETURNED :
+								    STORAGE_OK,
 				  .ours = true,
 				  .watched = !(facts & UNWATCHED),
 				  .may_vote = true};
@@ -233,6 +238,22 @@ static const struct row catch_ups[] = {
 	 {ACTION_FINISH_START, ACTION_READ_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, FOLLOW_OK,
 	 RECORD_STARTING},
 };
+
+static const struct row storage_faults[] = {
+	{"crashed replica", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_LAGGING, .actions = {ACTION_SUSPEND}},
+	{"crashed replica", TRIGGER_REFRESH, NO_ANSWER | STORAGE_BAD, ROLE_LAGGING, .actions = {ACTION_NONE}},
+	{"crashed before the space returned", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_LAGGING,
+	 .actions = {ACTION_SUSPEND}},
+	{"crashed primary", TRIGGER_MONITOR, PRIMARY | NO_ANSWER | STORAGE_BAD, ROLE_DEGRADED,
+	 .actions = {ACTION_NONE}},
+	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_LAGGING, .actions = {ACTION_SUSPEND}},
+	{"working replica", TRIGGER_MONITOR, STORAGE_BAD, ROLE_STANDBY, .actions = {ACTION_NONE}},
+	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_BROKEN,
+	 .actions = {ACTION_STOP_WRITES, ACTION_READ_STATE, ACTION_ALLOW_CANDIDACY}},
+	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_LAGGING, {ACTION_NONE}, .flag = RECORD_REPAIR},
+	{"suspended, and the space is back", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_LAGGING,
+	 {ACTION_REPAIR}, .flag = RECORD_REPAIR},
+};
 /* clang-format on */
 
 static void test_monitor_repairs(void **state)
@@ -258,6 +279,34 @@ static void test_notifications(void **state)
 static void test_long_work_is_left_running(void **state)
 {
 	CHECK_ROWS(catch_ups);
+}
+
+static void test_storage_fault_is_no_failure(void **state)
+{
+	CHECK_ROWS(storage_faults);
+}
+
+/* Overload can delay both the server's answer and a test write. */
+static void test_silent_primary_keeps_its_role_until_the_timeout(void **state)
+{
+	AUTO_OBSERVATION struct observation o = {.server = 0};
+	struct fault problem = FAULT_INIT;
+	struct mysql_config config;
+	struct call call;
+
+	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
+	o.error = -ETIMEDOUT;
+	o.within_timeout = true;
+	for (o.storage = STORAGE_OK; o.storage <= STORAGE_RETURNED; o.storage++) {
+		assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
+		assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_PRIMARY);
+	}
+	o.within_timeout = false;
+	assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
+	assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_UNELECTABLE);
+	o.storage = STORAGE_OK;
+	assert_int_equal(decide(&o, &problem).state, ROLE_BROKEN);
+	record_release(&call.record);
 }
 
 static void test_one_of_two_primaries_can_lag(void **state)
@@ -289,6 +338,8 @@ int main(void)
 		cmocka_unit_test(test_start_follows_or_prepares_an_election),
 		cmocka_unit_test(test_notifications),
 		cmocka_unit_test(test_long_work_is_left_running),
+		cmocka_unit_test(test_storage_fault_is_no_failure),
+		cmocka_unit_test(test_silent_primary_keeps_its_role_until_the_timeout),
 		cmocka_unit_test(test_one_of_two_primaries_can_lag),
 	};
 

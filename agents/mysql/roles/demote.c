@@ -164,10 +164,11 @@ int demote_server(struct context *ctx)
 {
 	const struct deadline whole = ctx->deadline;
 	const pid_t server = process_find(ctx->config);
+	const bool unhealthy = watcher_client_confirms(ctx->call, WATCHER_IS_UNHEALTHY);
 	int r;
 
 	ctx->deadline = deadline_within(&whole, ctx->config->retire_timeout);
-	if (watcher_client_confirms(ctx->call, WATCHER_IS_UNHEALTHY)) {
+	if (unhealthy) {
 		context_set_flag(ctx, RECORD_UNELECTABLE, true);
 		ctx->deadline = deadline_within(&ctx->deadline, DEMOTE_UNHEALTHY_MS);
 	}
@@ -177,6 +178,9 @@ int demote_server(struct context *ctx)
 		return 0;
 	log_line(&ctx->call->log, LOG_WARNING,
 		 "killing the server because graceful demotion failed: %s", ctx->fault->reason);
+	*ctx->fault = FAULT_INIT;
+	if (unhealthy)
+		return recovery_suspend(ctx);
 	sql_close(&ctx->sql);
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)

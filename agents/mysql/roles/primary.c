@@ -252,8 +252,9 @@ static int primary_observe_cluster(struct context *ctx, struct sync_facts *facts
 }
 
 /*
- * Treats a node as stopped if it waits for a full copy, or was removed from node_list and has no
- * watcher. Such a node cannot vote, and would block every election if it stayed in `acks`.
+ * Treats a node as stopped if it waits for a full copy or for its storage, or was removed from
+ * node_list and has no watcher. Such a node cannot vote, and would block every election if it stayed
+ * in `acks`.
  */
 static void primary_observe_watchers(struct context *ctx, struct sync_facts *facts)
 {
@@ -269,7 +270,8 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 		return; /* the local watcher did not answer, so nothing is known about the others */
 	for (size_t i = 0; i < count; i++) {
 		node_names_remove(&unlisted, reports[i].vote.node);
-		if (reports[i].copying)
+		if (reports[i].copying || (reports[i].state == STATE_DOWN &&
+					   reports[i].health.problem == PROBLEM_STORAGE))
 			(void)node_names_add(&facts->stopped, reports[i].vote.node);
 		peer_report_release(&reports[i]);
 	}

@@ -127,8 +127,9 @@ void proof_advance(const struct context *ctx)
 {
 	const struct view *v = &ctx->view;
 
-	if (v->read_only ? v->receiving :
-			   context_is_primary(ctx) && !directories_disk_is_full(ctx->config))
+	if (v->read_only ?
+		    v->receiving :
+		    context_is_primary(ctx) && !directories_disk_is_full(ctx->config->datadir, 0))
 		proof_raise(ctx, false, v->read_only ? &v->received : &v->executed,
 			    v->durable ? &v->executed : NULL);
 }

@@ -13,6 +13,7 @@
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/standby.h"
+#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
@@ -214,11 +215,23 @@ static int recovery_spawn(struct context *ctx, struct process_plan *plan)
 	return r;
 }
 
+/* A recovery that runs out of space crashes, and could be mistaken for one that cannot cut off commits. */
+static int recovery_check_space(struct context *ctx)
+{
+	if (!context_is_clustered(ctx) ||
+	    !directories_disk_is_full(ctx->config->datadir, DIRECTORIES_START_BYTES))
+		return 0;
+	return fault_set(ctx->fault, FAULT_GENERIC, -ENOSPC,
+			 "cannot start the server: the disk of %s is full", ctx->config->datadir);
+}
+
 int recovery_start_server(struct context *ctx)
 {
 	struct process_plan plan = {.replicates = context_replicates(ctx)};
-	int r = recovery_await_detachment(ctx);
+	int r = recovery_check_space(ctx);
 
+	if (!r)
+		r = recovery_await_detachment(ctx);
 	if (r)
 		return r;
 	plan.role = recovery_choose_role(ctx);
@@ -230,7 +243,7 @@ int recovery_start_server(struct context *ctx)
 	if (plan.role == PROCESS_AS_REPLICA)
 		recovery_mark_partial(ctx, true);
 	r = recovery_spawn(ctx, &plan);
-	if (r != -ECHILD || plan.role != PROCESS_AS_REPLICA)
+	if (r != -ECHILD || plan.role != PROCESS_AS_REPLICA || recovery_check_space(ctx))
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
@@ -256,17 +269,15 @@ int recovery_restart_primary(struct context *ctx)
 
 bool recovery_defer(struct context *ctx, bool starts)
 {
-	/* A start on failed storage would fail, and ban the node until a cleanup. */
-	const bool unfit = process_is_stuck(ctx->config) ||
-			   watcher_client_confirms(ctx->call, WATCHER_IS_UNHEALTHY);
+	const bool stuck = process_is_stuck(ctx->config);
 	bool deferred;
 
-	if (!unfit && (!recovery_was_primary(ctx) || recovery_is_replaced(ctx) ||
+	if (!stuck && (!recovery_was_primary(ctx) || recovery_is_replaced(ctx) ||
 		       recovery_choose_dialect(ctx))) {
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
-	deferred = (unfit || recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
+	deferred = (stuck || recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
 		   (!starts || !watcher_client_ensure(ctx->call)) &&
 		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER);
 	*ctx->fault = FAULT_INIT;
@@ -276,6 +287,22 @@ bool recovery_defer(struct context *ctx, bool starts)
 	log_line(&ctx->call->log, LOG_INFO,
 		 "deferring the server start until another node has been elected");
 	return true;
+}
+
+int recovery_suspend(struct context *ctx)
+{
+	int r;
+
+	context_log_fault(ctx, LOG_WARNING);
+	log_line(&ctx->call->log, LOG_WARNING,
+		 "the server stays down until this node can serve again");
+	sql_close(&ctx->sql);
+	r = process_stop(ctx->config, true, &ctx->call->deadline, ctx->fault);
+	if (r)
+		return r;
+	context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	context_set_flag(ctx, RECORD_STARTING, false);
+	return call_keep(ctx->call, RECORD_REPAIR, "yes");
 }
 
 bool recovery_is_for_start(struct context *ctx)

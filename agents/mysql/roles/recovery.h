@@ -26,6 +26,12 @@ struct context;
 bool recovery_defer(struct context *ctx, bool starts);
 
 /*
+ * Kills the server, and leaves its start to a repair (see repair_run()). A monitor requests that when
+ * the storage works, and a primary that has stepped down has a successor. Returns 0 or -errno.
+ */
+int recovery_suspend(struct context *ctx);
+
+/*
  * Returns whether a primary that demote killed stays down until the next start. MySQL's crash
  * recovery would commit unacknowledged transactions, so they must be truncated first.
  */

@@ -157,11 +157,12 @@ int directories_check(const struct mysql_config *config, const struct passwd *us
 	return 0;
 }
 
-bool directories_disk_is_full(const struct mysql_config *config)
+bool directories_disk_is_full(const char *directory, unsigned long long bytes)
 {
 	struct statvfs disk;
 
-	return !statvfs(config->datadir, &disk) && disk.f_blocks && !disk.f_bavail;
+	return !statvfs(directory, &disk) && disk.f_blocks &&
+	       disk.f_bavail * (unsigned long long)disk.f_frsize <= bytes;
 }
 
 /* The error log -------------------------------------------------------------------------------- */

@@ -27,8 +27,11 @@ void files_read_tail(int fd, off_t begin, char *text, size_t size);
 int directories_check(const struct mysql_config *config, const struct passwd *user,
 		      struct fault *fault);
 
-/* Returns whether the file system of the data directory has no space left for the server. */
-bool directories_disk_is_full(const struct mysql_config *config);
+/* Returns whether at most `bytes` are left for the server on the directory's file system. */
+bool directories_disk_is_full(const char *directory, unsigned long long bytes);
+
+/* A stopped server frees some space, but needs more to start: 12 MiB for ibtmp1 alone. */
+#define DIRECTORIES_START_BYTES (32ULL << 20)
 
 /* Derives the file name as the server does: ".err" is appended if there is no extension. */
 void error_log_name(const char *option, char path[PATH_MAX]);

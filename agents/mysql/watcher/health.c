@@ -11,11 +11,13 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/num.h"
 #include "base/owned_dir.h"
 #include "host/privileges.h"
+#include "mysql/server/files.h"
+#include "mysql/server/process.h"
 #include "mysql/server/sql.h"
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
@@ -29,10 +31,11 @@
 #define HEALTH_JOB_MS 3600000
 /* How long a primary that has stepped down waits for its successor. */
 #define HEALTH_SUCCESSION_MS 60000
+/* How long a storage fault explains a server's failure. MariaDB retries a write only every 60 s. */
+#define HEALTH_AFTERMATH_MS 90000
 
 #define HEALTH_FILE "quorate.write-test"
 #define HEALTH_FILE_BYTES 65536
-#define HEALTH_RECOVERY_BYTES (8ULL << 20) /* InnoDB extends a table by 4 MiB */
 
 #define CHECK_FAILED 1
 #define CHECK_UNKNOWN (-1)
@@ -224,8 +227,8 @@ static int health_write_file(const char *directory)
 	AUTO_CLOSE int dir = -1, file = -1;
 	int r = owned_dir_open(directory, &dir);
 
-	if (r)
-		return r;
+	if (r || directories_disk_is_full(directory, DIRECTORIES_START_BYTES))
+		return r ? r : -ENOSPC;
 	(void)unlinkat(dir, HEALTH_FILE, 0);
 	r = owned_dir_create(dir, HEALTH_FILE, &file);
 	if (r)
@@ -258,11 +261,47 @@ int health_test_storage(const struct command_line *line)
 	return !r || r == -EACCES || r == -ENOENT ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
+static bool health_storage_fails(const struct health *h)
+{
+	const int result = health_check_result(&h->storage);
+
+	return result == CHECK_PENDING || result == CHECK_FAILED;
+}
+
+static bool health_storage_is_untested(const struct health *h)
+{
+	return h->storage.running && health_check_result(&h->storage) == CHECK_UNKNOWN;
+}
+
+static bool health_storage_has_failed(const struct health *h)
+{
+	return health_storage_fails(h) ||
+	       (h->storage_failed_at && watcher_now() - h->storage_failed_at < HEALTH_AFTERMATH_MS);
+}
+
+/* An action that has killed the server may have restarted it during the test, or asked for that. */
+static void health_review_storage(struct watcher *w)
+{
+	struct health *h = &w->health;
+
+	if (health_storage_fails(h))
+		h->storage_failed_at = watcher_now();
+	if (!h->crashed || health_storage_is_untested(h))
+		return;
+	h->crashed = false;
+	if (health_storage_has_failed(h))
+		log_line(&w->log, LOG_WARNING,
+			 "the server has died, and the storage hangs, fails or is full");
+	else if (!w->change && !process_find(w->config))
+		refresh_report_failure(w, "the server has died");
+}
+
 static void health_storage_tested(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
 	health_check_end(&w->health.storage, status != 0);
+	health_review_storage(w);
 }
 
 /*
@@ -282,11 +321,15 @@ static void health_start_storage_test(struct watcher *w)
 		health_check_begin(&w->health.storage, watcher_spawn(w, plan, &child, NULL));
 }
 
-static bool health_storage_fails(const struct health *h)
+void health_server_died(struct watcher *w)
 {
-	const int result = health_check_result(&h->storage);
+	struct health_check *test = &w->health.storage;
 
-	return result == CHECK_PENDING || result == CHECK_FAILED;
+	if (!test->running) /* the last result is from before the crash */
+		test->started = test->ended = 0;
+	w->health.crashed = true;
+	health_start_storage_test(w);
+	health_review_storage(w);
 }
 
 /* The decision --------------------------------------------------------------------------------- */
@@ -325,7 +368,7 @@ void health_describe(const struct watcher *w, struct peer_health *report)
 
 	if (health_is_primary(w))
 		report->problem = h->decision.problem;
-	else if (h->restart_wanted && health_storage_fails(h))
+	else if (s->result == -ESRCH && health_storage_fails(h))
 		report->problem = PROBLEM_STORAGE;
 	for (size_t i = 0; i < h->nodes.count; i++) {
 		const char *node = h->nodes.nodes[i].name;
@@ -359,8 +402,7 @@ static struct health_facts health_facts(const struct watcher *w)
 			 probe == CHECK_UNKNOWN ? PROBE_NONE :
 						  (enum probe_outcome)probe,
 		.storage_failed = health_storage_fails(h),
-		.storage_untested = health_check_result(&h->storage) == CHECK_UNKNOWN &&
-				    h->storage.running,
+		.storage_untested = health_storage_is_untested(h),
 		.has_committed = !h->untried,
 		.has_clients = h->first_client >= 0 &&
 			       w->server.found.last_client > h->first_client,
@@ -398,41 +440,30 @@ bool health_has_failed(const struct watcher *w)
 	return w->health.failed_at && watcher_now() - w->health.failed_at < HEALTH_SUCCESSION_MS;
 }
 
-bool health_shares_fault(const struct watcher *w)
-{
-	return health_is_in_doubt(w) && health_storage_fails(&w->health);
-}
-
-static bool health_gives_way(const struct watcher *w)
+/* A server that starts before the election could win it, or vote with commits that no node can fetch. */
+bool health_gives_way(const struct watcher *w)
 {
 	return health_has_failed(w) && peer_reports_epoch(&w->reports) <= w->health.epoch;
 }
 
-/* A killed server frees enough of a full disk for the test write, but not for its recovery. */
-static bool health_has_room(const struct watcher *w)
+enum storage_state health_storage(const struct watcher *w)
 {
-	struct statvfs disk;
+	const struct health *h = &w->health;
 
-	return statvfs(w->config->datadir, &disk) < 0 || !disk.f_blocks ||
-	       disk.f_bavail * (unsigned long long)disk.f_frsize >= HEALTH_RECOVERY_BYTES;
+	if (!health_storage_fails(h))
+		return health_storage_has_failed(h) ? STORAGE_RETURNED : STORAGE_OK;
+	return (watcher_is_writable(w) ? h->decision.step_down : !health_is_in_doubt(w)) ?
+		       STORAGE_FAILS :
+		       STORAGE_WAIT;
 }
 
-/* A server that starts before the election could win it, or vote with commits that no node can fetch. */
-static void health_restart_server(struct watcher *w)
+void health_answer_storage(struct watcher *w, struct server_request *request)
 {
+	char text[24];
+
 	health_start_storage_test(w);
-	if (!w->server.pid && !health_gives_way(w) && !health_check_result(&w->health.storage) &&
-	    health_has_room(w))
-		w->health.restart_wanted =
-			server_job_recover(w, HEALTH_JOB_MS, server_job_recovered) != 0;
-}
-
-int health_recover(struct watcher *w)
-{
-	w->health.restart_wanted |= health_has_failed(w);
-	return w->health.restart_wanted ?
-		       0 :
-		       server_job_recover(w, HEALTH_JOB_MS, server_job_recovered);
+	server_answer(request, health_storage_is_untested(&w->health) ? -EINPROGRESS : 0,
+		      num_text(health_storage(w), text));
 }
 
 void health_tick(struct watcher *w)
@@ -449,8 +480,9 @@ void health_tick(struct watcher *w)
 		h->committed_at = watcher_now();
 		h->untried |= w->server.seen;
 	}
-	if (h->restart_wanted)
-		health_restart_server(w);
+	if (watcher_is_silent(w) || (w->server.result && health_storage_has_failed(h)))
+		health_start_storage_test(w);
+	health_review_storage(w);
 }
 
 void health_annotate(struct watcher *w, struct view *view)

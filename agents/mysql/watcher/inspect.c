@@ -13,6 +13,7 @@
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
 #include "mysql/server/process.h"
+#include "mysql/server/settings.h"
 #include "mysql/watcher/private.h"
 
 #define INSPECT_CONFLICTS_MS 200 /* for reading logs, in one poll */
@@ -145,33 +146,37 @@ static int skips_check(struct skips *skips, struct context *ctx, pid_t server)
 
 /* The queries ---------------------------------------------------------------------------------- */
 
-/* Reads what watcher/health.c needs to know beyond the server's status. */
-static int inspect_for_health(struct server_job *job)
+static int inspect_last_client(struct server_job *job)
 {
-	struct context *ctx = &job->ctx;
-	struct poll_findings *found = &job->found;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = 0;
 
 	if (job->options.last_client)
 		r = context_query(
-			ctx, &rows,
+			&job->ctx, &rows,
 			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
 			"WHERE host LIKE '%%:%%' AND host NOT RLIKE '^(127[.]|::1:|localhost:)'");
-	found->last_client = rows_number(&rows, 0, "id", -1);
-	if (r || found->prefixes_of == job->server)
-		return r;
-	r = context_query(ctx, &rows,
-			  "SELECT CONCAT_WS('\\n', @@log_bin_basename, @@relay_log_basename, "
-			  "CONCAT(NULLIF(@@innodb_log_group_home_dir, ''), '/'), "
-			  "CONCAT(NULLIF(@@innodb_undo_directory, ''), '/'), "
-			  "CONCAT(NULLIF(@@innodb_data_home_dir, ''), '/')) AS paths");
-	if (r || !rows_get(&rows, 0, "paths"))
-		return r;
-	(void)snprintf(found->log_prefixes, sizeof(found->log_prefixes), "%s",
-		       rows_get(&rows, 0, "paths"));
-	found->prefixes_of = job->server;
-	return 0;
+	job->found.last_client = rows_number(&rows, 0, "id", -1);
+	return r;
+}
+
+/* Reads the options, because a server that cannot start on its storage cannot be queried. */
+static void inspect_locate_logs(struct server_job *job)
+{
+	static const char *const names[] = {"log_bin", "relay_log", "innodb_log_group_home_dir",
+					    "innodb_undo_directory", "innodb_data_home_dir"};
+	AUTO_ROWS struct rows options = ROWS_INIT;
+	AUTO_BUF struct buf paths = BUF_INIT;
+
+	if (settings_read(&options, job->ctx.config, &job->ctx.deadline, &(struct fault){0}))
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		const char *path = settings_get(&options, names[i]);
+
+		buf_addf(&paths, "%s%s\n", path ? path : "",
+			 path && *path && strstr(names[i], "_dir") ? "/" : "");
+	}
+	(void)snprintf(job->found.log_prefixes, sizeof(job->found.log_prefixes), "%s", paths.data);
 }
 
 /*
@@ -276,7 +281,10 @@ int inspect_server(struct server_job *job)
 	if (!r)
 		r = inspect_status(job);
 	if (!r)
-		r = inspect_for_health(job);
+		r = inspect_last_client(job);
+	if (!*job->found.log_prefixes &&
+	    (job->server || record_get(&job->call.record, RECORD_REPAIR)))
+		inspect_locate_logs(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);

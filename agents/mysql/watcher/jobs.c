@@ -28,6 +28,11 @@ bool watcher_is_writable(const struct watcher *w)
 	return w->server.pid && w->server.seen && !w->server.view.read_only;
 }
 
+bool watcher_is_silent(const struct watcher *w)
+{
+	return w->server.pid && watcher_now() - w->server.answered_at > POLL_MS;
+}
+
 void watcher_defer(struct watcher *w, unsigned tasks)
 {
 	w->deferred |= tasks;

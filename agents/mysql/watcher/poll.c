@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 
@@ -105,8 +106,8 @@ static void poll_server_died(int fd, short events, void *data)
 	poll_broadcast(w, NULL);
 	if (w->fence.killed)
 		write_fence_restart(w);
-	else if (!w->health.restart_wanted)
-		refresh_report_failure(w, "the server has died");
+	else
+		health_server_died(w);
 	poll_start(w, POLL_MS);
 }
 
@@ -147,12 +148,15 @@ static void poll_take_results(struct watcher *w, struct server_job *job)
 
 	(void)snprintf(s->promotion, sizeof(s->promotion), "%s", promotion ? promotion : "");
 	s->result = job->result;
+	if (job->result != -ETIMEDOUT)
+		s->answered_at = watcher_now();
 	s->fault = job->call.fault;
 	s->state = ctx->state;
 	s->ledger = ctx->ledger;
 	s->found.headroom = job->found.headroom;
 	s->found.skips = job->found.skips;
 	s->found.conflicts = job->found.conflicts;
+	memcpy(s->found.log_prefixes, job->found.log_prefixes, sizeof(s->found.log_prefixes));
 	if (ctx->sql) {
 		sql_close(&s->sql);
 		s->sql = TAKE(ctx->sql);
@@ -243,7 +247,7 @@ static void poll_done(struct watcher *w, struct server_job *job)
 	for (size_t i = 0; i < job->options.question_count; i++)
 		poll_broadcast(w, &job->options.questions[i]);
 	copy_jobs_check_password(&w->copies, job->ctx.password);
-	if (q->ticked && w->server.pid && !w->change)
+	if (q->ticked && (w->server.pid || health_storage(w)) && !w->change)
 		refresh_tick(w);
 	q->ticked = false;
 	if (q->again || q->request_count)
@@ -267,6 +271,30 @@ void poll_start(struct watcher *w, long long milliseconds)
 	q->served = q->request_count;
 	if (server_job_start(w, &plan, milliseconds, &q->job))
 		log_line(&w->log, LOG_ERR, "cannot start a thread to query the server");
+}
+
+/*
+ * A monitor may keep one poll waiting for its whole timeout. The status must show the silence sooner,
+ * and Pacemaker cannot demote a primary on failed storage before that monitor has ended.
+ */
+void poll_tick(struct watcher *w)
+{
+	struct poll_queue *q = &w->polls;
+
+	q->ticked = true;
+	if (!q->job) {
+		poll_start(w, POLL_MS);
+		return;
+	}
+	if (!watcher_is_silent(w))
+		return;
+	if (!w->change)
+		refresh_tick(w);
+	if (health_storage(w) < STORAGE_FAILS)
+		return;
+	for (size_t i = 0; i < q->request_count; i++)
+		server_answer(q->requests[i].request, -ETIMEDOUT, "");
+	q->request_count = q->served = 0;
 }
 
 void poll_request(struct watcher *w, struct server_request *request, long long milliseconds)

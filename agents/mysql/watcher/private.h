@@ -19,6 +19,7 @@
 #include "mysql/server/conflicts.h"
 #include "mysql/watcher/rules.h"
 #include "mysql/watcher/status.h"
+#include "mysql/watcher_client.h"
 
 struct blocking_job;
 struct watcher;
@@ -55,7 +56,6 @@ struct poll_findings {
 	long long errant;
 	char files[WATERMARK_FILES_MAX]; /* watermark_identify() */
 	long long last_client;		 /* highest ID of a remote session; -1 unless requested */
-	pid_t prefixes_of;		 /* the server that `log_prefixes` describes */
 	char log_prefixes[2048];	 /* one path per line, of files that a commit may write */
 	long long backlog;		 /* replica_backlog() */
 	long long longest_write;	 /* only queried to answer a question */
@@ -83,8 +83,9 @@ struct local_server {
 	struct sql *sql; /* cached between jobs */
 	pid_t pid;	 /* 0: no server */
 	int pidfd;
-	double died; /* when the server last exited, in seconds since 1970; 0: never */
-	int result;  /* of the last poll */
+	double died;	       /* when the server last exited, in seconds since 1970; 0: never */
+	int result;	       /* of the last poll */
+	long long answered_at; /* when a poll last ended without a timeout */
 	struct fault fault;
 	struct node_state state;
 	struct ledger ledger;			   /* this node's copy of the replication state */
@@ -139,7 +140,8 @@ struct health {
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
 	long long failed_at, epoch;
-	bool restart_wanted; /* start the server after a successor's election, if the storage works */
+	long long storage_failed_at; /* 0: never */
+	bool crashed;		     /* the server has died, and the storage test is pending */
 };
 
 struct refresh {
@@ -224,6 +226,9 @@ long long watcher_now(void);
 
 /* Returns whether the server accepts writes. */
 bool watcher_is_writable(const struct watcher *w);
+
+/* Returns whether the server is running, but has not answered for longer than a poll waits. */
+bool watcher_is_silent(const struct watcher *w);
 
 enum watcher_task {
 	TASK_FENCE = 1,	 /* write_fence_step() */
@@ -348,14 +353,19 @@ void health_investigate(struct watcher *w);
 /* Looks for commits between w->server.view and the next status of the same server. */
 void health_polled(struct watcher *w, const struct view *next);
 
-/* Starts the stopped server; after a failure, only when that is safe. Returns 0 or -errno. */
-int health_recover(struct watcher *w);
+/* Reports the server's death to Pacemaker, unless a test of the storage explains it. */
+void health_server_died(struct watcher *w);
 
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
 bool health_has_failed(const struct watcher *w);
 
-/* Returns whether the primary is in doubt, and the storage of this node fails too. */
-bool health_shares_fault(const struct watcher *w);
+/* Returns whether that is so, and the successor has not been elected yet. */
+bool health_gives_way(const struct watcher *w);
+
+enum storage_state health_storage(const struct watcher *w);
+
+/* Answers with that state, or with -EINPROGRESS while a test determines it. */
+void health_answer_storage(struct watcher *w, struct server_request *request);
 
 /* Add the results to this node's report, and to the status for the agent. */
 void health_describe(const struct watcher *w, struct peer_health *report);
@@ -370,6 +380,9 @@ int inspect_server(struct server_job *job);
 
 /* Starts a poll that carries out w->polls.next, or queues one if a poll is running. */
 void poll_start(struct watcher *w, long long milliseconds);
+
+/* Called every second. Starts a poll, or deals with one that the server does not answer. */
+void poll_tick(struct watcher *w);
 
 /* Answers the agent's monitor with a status of the server that is read after the request. */
 void poll_request(struct watcher *w, struct server_request *request, long long milliseconds);

@@ -15,6 +15,7 @@
 #include "mysql/watcher_client.h"
 
 #define REQUESTS_REPORTS_MS 1000 /* timeout for the other nodes' reports */
+#define REQUESTS_RECOVERY_MS 3600000
 
 static void requests_reply(struct server_request *request, const struct buf *text)
 {
@@ -179,7 +180,8 @@ static void requests_release(struct watcher *w, struct server_request *request)
 static void requests_handle(struct server_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
-	const bool recovering = w->change || w->health.restart_wanted || w->copies.repair.child;
+	const bool recovering = w->change || w->copies.repair.child ||
+				(!w->server.seen && health_gives_way(w));
 
 	if (!strncmp(line, "look ", 5))
 		requests_poll(w, request, line + 5);
@@ -194,13 +196,15 @@ static void requests_handle(struct server_request *request, const char *line, vo
 	else if (!strcmp(line, "repair"))
 		server_answer(request, copy_jobs_repair(w), "");
 	else if (!strcmp(line, WATCHER_RECOVER))
-		server_answer(request, health_recover(w), "");
+		server_answer(request,
+			      server_job_recover(w, REQUESTS_RECOVERY_MS, server_job_recovered),
+			      "");
 	else if (!strcmp(line, WATCHER_IS_RECOVERING))
 		server_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, WATCHER_IS_UNHEALTHY))
 		server_answer(request, health_has_failed(w) ? 0 : -ENOENT, "");
-	else if (!strcmp(line, WATCHER_SHARES_FAULT))
-		server_answer(request, health_shares_fault(w) ? 0 : -ENOENT, "");
+	else if (!strcmp(line, WATCHER_STORAGE))
+		health_answer_storage(w, request);
 	else if (!strcmp(line, "votes"))
 		requests_wait(w, (struct round_request){request, .answer = ANSWER_VOTES});
 	else if (!strcmp(line, "status"))

@@ -31,11 +31,9 @@ static void watcher_ticked(void *data)
 	struct watcher *w = data;
 
 	(void)loop_timer_set(&w->tick, WATCHER_TICK_MS);
-	w->polls.ticked = true;
 	write_fence_step(w);
 	health_tick(w);
-	if (!w->polls.job)
-		poll_start(w, POLL_MS);
+	poll_tick(w);
 }
 
 static void watcher_woken(void *data)
