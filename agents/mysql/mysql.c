@@ -24,6 +24,7 @@
 #include "ocf/call.h"
 
 #define MYSQL_STOP_STEP_MS 3000 /* timeout of each step before the server's shutdown */
+#define MYSQL_HUNG_MS 1000	/* for a silent primary that has stepped down */
 #define MYSQL_START_APPLY_MS 5000
 #define MYSQL_PROMOTE_APPLY_MS 30000
 
@@ -63,7 +64,9 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 {
 	struct context *ctx = &o->ctx;
 	const pid_t server = process_find(c);
-	int r = mysql_begin(ctx, call, c, c->retire_timeout);
+	const bool hung = record_get(&call->record, RECORD_SILENT) &&
+			  watcher_client_confirms(call, WATCHER_IS_UNHEALTHY);
+	int r = mysql_begin(ctx, call, c, hung ? MYSQL_HUNG_MS : c->retire_timeout);
 	const bool demote = context_is_action(ctx, "demote");
 	const bool start = context_is_action(ctx, "start");
 

@@ -43,15 +43,14 @@ static uint64_t refresh_hash(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
 	const struct view *v = &s->view;
-	const long long own[] = {s->pid,	   watcher_is_silent(w) ? -ETIMEDOUT : s->result,
-				 s->found.verdict, s->ledger.epoch,
-				 v->read_only,	   v->receiving,
-				 v->applying,	   v->blocked,
-				 v->saturated,	   v->semi_writer,
-				 v->semi_clients,  v->event_changes,
-				 v->problem,	   v->hold,
-				 v->step_down,	   v->outdated,
-				 s->stalled,	   s->found.caught_up};
+	const int result = watcher_is_silent(w) ? -ETIMEDOUT : s->result;
+	const bool step_down = v->step_down || w->health.decision.step_down;
+	const long long own[] = {s->pid,	  result,	   s->found.verdict,
+				 s->ledger.epoch, v->read_only,	   v->receiving,
+				 v->applying,	  v->blocked,	   v->saturated,
+				 v->semi_writer,  v->semi_clients, v->event_changes,
+				 v->problem,	  v->hold,	   step_down,
+				 v->outdated,	  s->stalled,	   s->found.caught_up};
 	uint64_t hash = hash_more(hash_text(v->copy), own, sizeof(own));
 
 	for (size_t i = 0; i < w->reports.count; i++) {
