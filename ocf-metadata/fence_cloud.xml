@@ -157,7 +157,7 @@ another node is refused.</longdesc>
     <parameter name="profile" unique="0" required="0">
       <getopt mixed="--profile=[profile]"/>
       <content type="string"/>
-      <shortdesc lang="en">AWS profile. The section to use if token_file contains several. The default is [default], or else the first one.</shortdesc>
+      <shortdesc lang="en">AWS profile, or cloud in clouds.yaml. The section to use if token_file contains several. At AWS the default is [default], or else the first one.</shortdesc>
     </parameter>
     <parameter name="zone" unique="0" required="0">
       <getopt mixed="-z, --zone=[zone]"/>
@@ -193,6 +193,11 @@ another node is refused.</longdesc>
       <getopt mixed="--proxy=[proxy]"/>
       <content type="string"/>
       <shortdesc lang="en">Proxy for the API. A URL such as http://proxy.example.com:3128. The default is https_proxy from the environment. The metadata service is always queried directly.</shortdesc>
+    </parameter>
+    <parameter name="proxy_password_file" unique="0" required="0">
+      <getopt mixed="--proxy-password-file=[path]"/>
+      <content type="string"/>
+      <shortdesc lang="en">File with the proxy's password. A regular file owned by root, mode 0600, with the password on its first line. Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.</shortdesc>
     </parameter>
     <parameter name="metadata_host" unique="0" required="0">
       <getopt mixed="--metadata-host=[metadata_host]"/>

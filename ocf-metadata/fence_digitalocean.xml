@@ -145,6 +145,11 @@ The token needs the scopes droplet:read, droplet:update and actions:read.</longd
       <content type="string"/>
       <shortdesc lang="en">Proxy for the API. A URL such as http://proxy.example.com:3128. The default is https_proxy from the environment. The metadata service is always queried directly.</shortdesc>
     </parameter>
+    <parameter name="proxy_password_file" unique="0" required="0">
+      <getopt mixed="--proxy-password-file=[path]"/>
+      <content type="string"/>
+      <shortdesc lang="en">File with the proxy's password. A regular file owned by root, mode 0600, with the password on its first line. Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.</shortdesc>
+    </parameter>
     <parameter name="metadata_host" unique="0" required="0">
       <getopt mixed="--metadata-host=[metadata_host]"/>
       <content type="string"/>

@@ -126,7 +126,7 @@ list-status reports no states.</longdesc>
     <parameter name="token_file" unique="0" required="0">
       <getopt mixed="--token-file=[path]"/>
       <content type="string"/>
-      <shortdesc lang="en">File with the credentials. A regular file owned by root, mode 0600, with the lines AZURE_TENANT_ID=..., AZURE_CLIENT_ID=... and AZURE_CLIENT_SECRET=... of a service principal. Without a file, the instance's managed identity is used.</shortdesc>
+      <shortdesc lang="en">File with the credentials. A regular file owned by root, mode 0600, with the lines AZURE_TENANT_ID=..., AZURE_CLIENT_ID=... and AZURE_CLIENT_SECRET=... of a service principal. Without a file, the instance's managed identity is used; a file with only AZURE_CLIENT_ID=... selects one of several.</shortdesc>
     </parameter>
     <parameter name="token" unique="0" required="0">
       <getopt mixed="--token=[token]"/>
@@ -157,6 +157,11 @@ list-status reports no states.</longdesc>
       <getopt mixed="--proxy=[proxy]"/>
       <content type="string"/>
       <shortdesc lang="en">Proxy for the API. A URL such as http://proxy.example.com:3128. The default is https_proxy from the environment. The metadata service is always queried directly.</shortdesc>
+    </parameter>
+    <parameter name="proxy_password_file" unique="0" required="0">
+      <getopt mixed="--proxy-password-file=[path]"/>
+      <content type="string"/>
+      <shortdesc lang="en">File with the proxy's password. A regular file owned by root, mode 0600, with the password on its first line. Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.</shortdesc>
     </parameter>
     <parameter name="metadata_host" unique="0" required="0">
       <getopt mixed="--metadata-host=[metadata_host]"/>

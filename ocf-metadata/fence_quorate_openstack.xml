@@ -125,7 +125,7 @@ service and overrides OS_AUTH_URL.</longdesc>
     <parameter name="token_file" unique="0" required="0">
       <getopt mixed="--token-file=[path]"/>
       <content type="string"/>
-      <shortdesc lang="en">File with the credentials. A regular file owned by root, mode 0600, in openrc format: OS_AUTH_URL, and either OS_APPLICATION_CREDENTIAL_ID with OS_APPLICATION_CREDENTIAL_SECRET, or a user, password and project.</shortdesc>
+      <shortdesc lang="en">File with the credentials. A regular file owned by root, mode 0600, in openrc or clouds.yaml format: OS_AUTH_URL, and either OS_APPLICATION_CREDENTIAL_ID with OS_APPLICATION_CREDENTIAL_SECRET, or a user, password and project.</shortdesc>
     </parameter>
     <parameter name="token" unique="0" required="0">
       <getopt mixed="--token=[token]"/>
@@ -136,6 +136,11 @@ service and overrides OS_AUTH_URL.</longdesc>
       <getopt mixed="-r, --region=[region]"/>
       <content type="string"/>
       <shortdesc lang="en">Region of the servers. The region's name in the provider's API.</shortdesc>
+    </parameter>
+    <parameter name="profile" unique="0" required="0">
+      <getopt mixed="--profile=[profile]"/>
+      <content type="string"/>
+      <shortdesc lang="en">AWS profile, or cloud in clouds.yaml. The section to use if token_file contains several. At AWS the default is [default], or else the first one.</shortdesc>
     </parameter>
     <parameter name="api_url" unique="0" required="0">
       <getopt mixed="--api-url=[api_url]"/>
@@ -151,6 +156,11 @@ service and overrides OS_AUTH_URL.</longdesc>
       <getopt mixed="--proxy=[proxy]"/>
       <content type="string"/>
       <shortdesc lang="en">Proxy for the API. A URL such as http://proxy.example.com:3128. The default is https_proxy from the environment. The metadata service is always queried directly.</shortdesc>
+    </parameter>
+    <parameter name="proxy_password_file" unique="0" required="0">
+      <getopt mixed="--proxy-password-file=[path]"/>
+      <content type="string"/>
+      <shortdesc lang="en">File with the proxy's password. A regular file owned by root, mode 0600, with the password on its first line. Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.</shortdesc>
     </parameter>
     <parameter name="metadata_host" unique="0" required="0">
       <getopt mixed="--metadata-host=[metadata_host]"/>

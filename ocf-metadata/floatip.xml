@@ -161,10 +161,18 @@ the environment. The metadata service is always queried directly.</longdesc>
       <shortdesc lang="en">proxy for the API</shortdesc>
       <content type="string"/>
     </parameter>
+    <parameter name="proxy_password_file" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">A regular file owned by root, mode 0600, with the password on its first line.
+Put the user name into the proxy's URL: http://USER@proxy.example.com:3128. An
+absolute path. The file must be a regular file of at most 64 KiB, owned and
+readable only by root.</longdesc>
+      <shortdesc lang="en">file with the proxy's password</shortdesc>
+      <content type="string"/>
+    </parameter>
     <parameter name="profile" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">The section to use if token_file contains several. The default is [default],
-or else the first one.</longdesc>
-      <shortdesc lang="en">AWS profile</shortdesc>
+      <longdesc lang="en">The section to use if token_file contains several. At AWS the default is
+[default], or else the first one.</longdesc>
+      <shortdesc lang="en">AWS profile, or cloud in clouds.yaml</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="metadata_host" unique="0" required="0" reloadable="0">

@@ -28,7 +28,7 @@ struct floatip_config {
 	const char *vpc_network, *alias_range_name;
 	const char *token_file, *token;
 	const char *server, *nic, *private_ip, *zone, *region, *project, *group;
-	const char *api_url, *ca_file, *metadata_host, *proxy, *profile;
+	const char *api_url, *ca_file, *metadata_host, *proxy, *proxy_password_file, *profile;
 	long long api_interval; /* milliseconds between API queries in monitors */
 	long long api_grace;	/* milliseconds for which an API outage is tolerated */
 	int stop;		/* enum floatip_stop */

@@ -189,12 +189,20 @@ const struct param floatip_params[] = {
 			"environment. The metadata service is always queried directly.",
 	},
 	{
+		.name = "proxy_password_file",
+		IN(PARAM_SECRET_FILE, proxy_password_file),
+		.reloadable = true,
+		.brief = "file with the proxy's password",
+		.text = "A regular file owned by root, mode 0600, with the password on its first line. "
+			"Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.",
+	},
+	{
 		.name = "profile",
 		IN(PARAM_STRING, profile),
 		.reloadable = true,
-		.brief = "AWS profile",
-		.text = "The section to use if token_file contains several. The default is [default], "
-			"or else the first one.",
+		.brief = "AWS profile, or cloud in clouds.yaml",
+		.text = "The section to use if token_file contains several. At AWS the default is "
+			"[default], or else the first one.",
 	},
 	{
 		.name = "metadata_host",
@@ -318,6 +326,7 @@ struct cloud_config floatip_cloud(const struct floatip_config *config)
 		.api_url = config->api_url,
 		.ca_file = config->ca_file,
 		.proxy = config->proxy,
+		.proxy_password_file = config->proxy_password_file,
 		.profile = config->profile,
 		.metadata_host = config->metadata_host,
 		.server = config->server,

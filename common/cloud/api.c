@@ -101,8 +101,9 @@ static int api_prepare(struct cloud *cloud, struct fault *fault)
 
 		if (cloud->config->http)
 			options = *cloud->config->http;
-		options.ca_file = cloud->config->ca_file;
+		options.ca_file = cloud->ca_file;
 		options.proxy = cloud->config->proxy;
+		options.proxy_password_file = cloud->config->proxy_password_file;
 		r = http_open(&options, fault, &cloud->http);
 		if (r)
 			return r;

@@ -93,10 +93,10 @@ static int auth_prepare_keys(struct cloud *cloud, struct fault *fault)
 	return 0;
 }
 
-static int auth_ask_identity(struct cloud *cloud, struct fault *fault)
+int auth_ask_identity(struct cloud *cloud, const struct cloud_fact *fact, struct fault *fault)
 {
 	AUTO_JSON json_t *answer = NULL;
-	int r = metadata_ask_json(cloud, &cloud->provider->metadata.identity, fault, &answer);
+	int r = metadata_ask_json(cloud, fact, fault, &answer);
 
 	return r ? auth_unanswered(r, fault) :
 		   auth_keep(answer, "access_token", fault, &cloud->session);
@@ -112,7 +112,9 @@ static int auth_prepare_identity(struct cloud *cloud, struct fault *fault)
 		r = cloud->provider->login(cloud, fault);
 	if (r != LOGIN_NONE)
 		return r;
-	return secret_token(&cloud->secret) ? 0 : auth_ask_identity(cloud, fault);
+	return secret_token(&cloud->secret) ?
+		       0 :
+		       auth_ask_identity(cloud, &cloud->provider->metadata.identity, fault);
 }
 
 /*

@@ -9,11 +9,15 @@
 #include "base/buf.h"
 
 struct cloud;
+struct cloud_fact;
 struct fault;
 struct http_request;
 
 /* Obtains the credentials (a token, a key pair or a login) unless they are present. Returns 0 or -errno. */
 int auth_prepare(struct cloud *cloud, struct fault *fault);
+
+/* Obtains the access token of an identity from the metadata service. Returns 0 or -errno. */
+int auth_ask_identity(struct cloud *cloud, const struct cloud_fact *fact, struct fault *fault);
 
 /*
  * Discards a login that the API has rejected. Returns true if the caller should log in again, which

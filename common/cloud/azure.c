@@ -19,6 +19,7 @@
 #include "base/fault.h"
 #include "base/percent.h"
 #include "cloud/api.h"
+#include "cloud/auth.h"
 #include "cloud/cloud.h"
 #include "cloud/oauth.h"
 #include "cloud/page.h"
@@ -27,6 +28,7 @@
 
 #define API "https://management.azure.com"
 #define COMPUTE_FACT(name) "/metadata/instance/compute/" name "?api-version=2021-02-01&format=text"
+#define IDENTITY "/metadata/identity/oauth2/token?api-version=2018-02-01&resource={audience}%2F"
 #define ALL_MACHINES "/subscriptions/{project}/providers/Microsoft.Compute/virtualMachines?" VERSION
 #define PAGES_MAX 1000
 #define MACHINES                                                                                   \
@@ -65,23 +67,62 @@ static const char *azure_authority(const struct cloud *cloud)
 }
 
 /*
- * Logs in as a service principal with the AZURE_* variables in token_file, which Azure's own tools
- * also use. Returns LOGIN_NONE if the file has none of them, and thus holds an access token.
+ * Reads a setting from token_file: a line with the variable that Azure's tools use, or a member of
+ * the JSON that `az ad sp create-for-rbac` prints, without or with --json-auth.
  */
+static bool azure_setting(const struct cloud *cloud, const char *variable, const char *member,
+			  const char *sdk_member, struct secret *ret_value)
+{
+	AUTO_JSON json_t *json = NULL;
+	const char *text = cloud->secret.text;
+
+	if (json_read(text, strlen(text), NULL, &json))
+		return !secret_value(&cloud->secret, variable, ret_value) && *ret_value->text;
+	text = json_string_value(json_object_get(json, member));
+	if (!text)
+		text = json_string_value(json_object_get(json, sdk_member));
+	return text && !secret_copy(text, NULL, ret_value);
+}
+
+/* A client ID without a secret selects one of the machine's user-assigned managed identities. */
+static int azure_login_managed(struct cloud *cloud, const char *client, struct fault *fault)
+{
+	static const struct cloud_fact chosen = {.path = IDENTITY "&client_id={client}",
+						 .late = true};
+	int r = variables_set(cloud->variables.client, client);
+
+	if (r)
+		return fault_set(fault, FAULT_ARGS, -EINVAL,
+				 "token_file: AZURE_CLIENT_ID is too long");
+	r = auth_ask_identity(cloud, &chosen, fault);
+	if (r)
+		fault_prefix(
+			fault,
+			"AZURE_CLIENT_ID without AZURE_CLIENT_SECRET selects a managed identity: ");
+	return r;
+}
+
+/* Returns LOGIN_NONE if token_file names no identity, and thus holds an access token. */
 static int azure_login(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_SECRET struct secret tenant = SECRET_INIT, client = SECRET_INIT, secret = SECRET_INIT;
 	AUTO_SECRET struct secret authority = SECRET_INIT;
 	AUTO_BUF struct buf url = BUF_INIT;
 	AUTO_BUF struct buf form = BUF_INIT;
-	const bool has_tenant = !secret_value(&cloud->secret, "AZURE_TENANT_ID", &tenant);
-	const bool has_client = !secret_value(&cloud->secret, "AZURE_CLIENT_ID", &client);
-	const bool has_secret = !secret_value(&cloud->secret, "AZURE_CLIENT_SECRET", &secret);
-	const bool elsewhere = !secret_value(&cloud->secret, "AZURE_AUTHORITY_HOST", &authority);
+	const bool has_tenant =
+		azure_setting(cloud, "AZURE_TENANT_ID", "tenant", "tenantId", &tenant);
+	const bool has_client =
+		azure_setting(cloud, "AZURE_CLIENT_ID", "appId", "clientId", &client);
+	const bool has_secret =
+		azure_setting(cloud, "AZURE_CLIENT_SECRET", "password", "clientSecret", &secret);
+	const bool elsewhere = azure_setting(cloud, "AZURE_AUTHORITY_HOST", NULL,
+					     "activeDirectoryEndpointUrl", &authority);
 
 	if (!has_tenant && !has_client && !has_secret)
 		return LOGIN_NONE;
-	if (!has_tenant || !has_client || !has_secret)
+	if (has_client && !has_secret)
+		return azure_login_managed(cloud, client.text, fault);
+	if (!has_tenant || !has_client)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must contain AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET");
@@ -429,10 +470,7 @@ const struct cloud_provider cloud_azure = {
 			.host = "169.254.169.254",
 			.header = "Metadata: true",
 			.server = {.path = COMPUTE_FACT("name")},
-			.identity =
-				{.path = "/metadata/identity/oauth2/token?api-version=2018-02-01"
-					 "&resource={audience}%2F",
-				 .late = true},
+			.identity = {.path = IDENTITY, .late = true},
 		},
 	.address =
 		{
@@ -507,7 +545,8 @@ const struct cloud_provider cloud_azure = {
 			.credentials =
 				"A regular file owned by root, mode 0600, with the lines AZURE_TENANT_ID=..., "
 				"AZURE_CLIENT_ID=... and AZURE_CLIENT_SECRET=... of a service principal. "
-				"Without a file, the instance's managed identity is used.",
+				"Without a file, the instance's managed identity is used; a file with only "
+				"AZURE_CLIENT_ID=... selects one of several.",
 		},
 	.operation_header = "Azure-AsyncOperation",
 	.action_state = "status",

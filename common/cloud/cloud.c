@@ -6,9 +6,11 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "cloud/openrc.h"
 #include "cloud/provider.h"
 #include "http/http.h"
 #include "text/json.h"
@@ -76,6 +78,18 @@ static void cloud_set_audience(struct cloud *cloud)
 		audience[--length] = '\0';
 }
 
+/* OS_CACERT may name a file on the machine for which the settings were written. */
+static int cloud_read_openrc(struct cloud *cloud, struct fault *fault)
+{
+	const int r =
+		openrc_parse(cloud->secret.text, cloud->config->profile, fault, &cloud->openrc);
+	const char *ca_file = openrc_get(cloud->openrc, "OS_CACERT");
+
+	if (!cloud->ca_file && ca_file && *ca_file == '/' && !access(ca_file, R_OK))
+		cloud->ca_file = ca_file;
+	return r;
+}
+
 int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	       const struct cloud_config *config, const struct deadline *deadline,
 	       struct fault *fault)
@@ -85,6 +99,7 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	*cloud = (struct cloud){.provider = provider,
 				.address = cloud_address_api(provider, config->mode),
 				.config = config,
+				.ca_file = config->ca_file,
 				.deadline = deadline};
 	if (config->token_file)
 		r = secret_read(config->token_file, fault, &cloud->secret);
@@ -92,6 +107,8 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 		r = secret_copy(config->token, fault, &cloud->secret);
 	if (r)
 		fault_prefix(fault, "token_file: ");
+	if (!r && provider->auth == CLOUD_KEYSTONE && cloud->secret.text)
+		r = cloud_read_openrc(cloud, fault);
 	if (r)
 		return r;
 	if (variables_set(cloud->variables.zone, config->zone ? config->zone : "") ||
@@ -114,6 +131,7 @@ void cloud_close(struct cloud *cloud)
 	secret_wipe(&cloud->key);
 	secret_wipe(&cloud->key_id);
 	secret_wipe(&cloud->metadata_token);
+	json_decref(TAKE(cloud->openrc));
 	free(cloud->services);
 	free(cloud->regions);
 	cloud->services = cloud->regions = NULL;

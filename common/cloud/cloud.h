@@ -23,11 +23,12 @@ struct http_options;
 
 /* The parameters common to all cloud agents. Strings are borrowed, and NULL if unset. */
 struct cloud_config {
-	const char *token_file;	   /* contains a token, or the provider's credentials format */
-	const char *token;	   /* alternative to token_file, for use with cibsecret */
-	const char *api_url;	   /* overrides the provider's base URL */
-	const char *profile;	   /* the section of an AWS credentials file */
-	const char *proxy;	   /* for the API; never for the metadata service */
+	const char *token_file; /* contains a token, or the provider's credentials format */
+	const char *token;	/* alternative to token_file, for use with cibsecret */
+	const char *api_url;	/* overrides the provider's base URL */
+	const char *profile;	/* the section of an AWS credentials file or clouds.yaml */
+	const char *proxy;	/* for the API; never for the metadata service */
+	const char *proxy_password_file;
 	const char *ca_file;	   /* replaces the host's CA certificates */
 	const char *metadata_host; /* overrides the provider's default */
 	const char *server, *nic;  /* this server's IDs; override the metadata service */
@@ -60,6 +61,8 @@ struct cloud {
 	char places[VARIABLE_MAX]; /* the route table IDs, if cloud_address_api.several is set */
 	struct http *http;	   /* opened with the first request to the API */
 	struct secret secret;
+	json_t *openrc;		   /* OpenStack: the settings in `secret`; owned */
+	const char *ca_file;	   /* the configured one, or that of the openrc settings */
 	struct secret session;	   /* a login's token, or AWS's session token */
 	struct secret key, key_id; /* AWS */
 	char *services;		   /* base URLs by service name, NAME=URL lines; owned */

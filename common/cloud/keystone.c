@@ -9,62 +9,90 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "cloud/cloud.h"
+#include "cloud/openrc.h"
 #include "cloud/session.h"
 #include "http/http.h"
 #include "text/json.h"
 
 #define KEYSTONE_TOKEN_MAX 16384 /* header size in bytes; a Fernet token takes about 200 */
 
-/* Returns a credential, or NULL if it is missing or empty: openrc files unset values that way. */
-static json_t *keystone_string(const struct cloud *cloud, const char *name)
+/* Returns the setting `name`, or else `other`, as a new JSON string; or NULL. */
+static json_t *keystone_string(const struct cloud *cloud, const char *name, const char *other)
 {
-	AUTO_SECRET struct secret value = SECRET_INIT;
+	const char *value = openrc_get(cloud->openrc, name);
 
-	return secret_value(&cloud->secret, name, &value) || !*value.text ? NULL :
-									    json_string(value.text);
+	return json_string(value || !other ? value : openrc_get(cloud->openrc, other));
+}
+
+/* Returns a reference to a domain, by ID or by name. */
+static json_t *keystone_domain(const struct cloud *cloud, const char *id, const char *name)
+{
+	const char *const settings[][2] = {
+		{id, "id"},
+		{name, "name"},
+		{"OS_DEFAULT_DOMAIN_ID", "id"},
+		{"OS_DEFAULT_DOMAIN", "id"},
+		{"OS_DEFAULT_DOMAIN_NAME", "name"},
+		{"OS_DOMAIN_ID", "id"},
+		{"OS_DOMAIN_NAME", "name"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
+		const char *value = openrc_get(cloud->openrc, settings[i][0]);
+
+		if (value)
+			return json_pack("{s:s}", settings[i][1], value);
+	}
+	return json_pack("{s:s}", "name", "Default");
+}
+
+/* Returns a reference to the project: its ID, or its name and domain. "Tenant" is the old term. */
+static json_t *keystone_project(const struct cloud *cloud)
+{
+	const bool named = openrc_get(cloud->openrc, "OS_PROJECT_NAME");
+	json_t *id = keystone_string(cloud, "OS_PROJECT_ID", named ? NULL : "OS_TENANT_ID");
+
+	if (id)
+		return json_pack("{s:o}", "id", id);
+	return json_pack("{s:o,s:o}", "name",
+			 keystone_string(cloud, "OS_PROJECT_NAME", "OS_TENANT_NAME"), "domain",
+			 keystone_domain(cloud, "OS_PROJECT_DOMAIN_ID", "OS_PROJECT_DOMAIN_NAME"));
+}
+
+/* Returns a reference to the user: its name and domain, or its ID. */
+static json_t *keystone_user(const struct cloud *cloud)
+{
+	json_t *name = keystone_string(cloud, "OS_USERNAME", NULL);
+
+	if (!name)
+		return json_pack("{s:o}", "id", keystone_string(cloud, "OS_USER_ID", NULL));
+	return json_pack("{s:o,s:o}", "name", name, "domain",
+			 keystone_domain(cloud, "OS_USER_DOMAIN_ID", "OS_USER_DOMAIN_NAME"));
 }
 
 static json_t *keystone_application(const struct cloud *cloud)
 {
-	json_t *id = keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_ID");
-	json_t *secret = keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_SECRET");
+	json_t *id = keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_ID", NULL);
+	json_t *secret = keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_SECRET", NULL);
+	json_t *credential =
+		id ? json_pack("{s:o,s:o}", "id", id, "secret", secret) :
+		     json_pack("{s:o,s:o,s:o}", "name",
+			       keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_NAME", NULL),
+			       "user", keystone_user(cloud), "secret", secret);
 
-	return json_pack("{s:{s:{s:[s],s:{s:o,s:o}}}}", "auth", "identity", "methods",
-			 "application_credential", "application_credential", "id", id, "secret",
-			 secret);
-}
-
-/* Returns a reference to a domain, by ID or by name. */
-static json_t *keystone_domain(const struct cloud *cloud, const char *id_name, const char *name)
-{
-	json_t *value = keystone_string(cloud, id_name);
-
-	if (value)
-		return json_pack("{s:o}", "id", value);
-	value = keystone_string(cloud, name);
-	return json_pack("{s:o}", "name", value ? value : json_string("Default"));
-}
-
-/* Returns a reference to the project: its ID, or its name and domain. */
-static json_t *keystone_project(const struct cloud *cloud)
-{
-	json_t *id = keystone_string(cloud, "OS_PROJECT_ID");
-
-	if (id)
-		return json_pack("{s:o}", "id", id);
-	return json_pack("{s:o,s:o}", "name", keystone_string(cloud, "OS_PROJECT_NAME"), "domain",
-			 keystone_domain(cloud, "OS_PROJECT_DOMAIN_ID", "OS_PROJECT_DOMAIN_NAME"));
+	return json_pack("{s:{s:{s:[s],s:o}}}", "auth", "identity", "methods",
+			 "application_credential", "application_credential", credential);
 }
 
 static json_t *keystone_password(const struct cloud *cloud)
 {
-	json_t *user = keystone_string(cloud, "OS_USERNAME");
-	json_t *password = keystone_string(cloud, "OS_PASSWORD");
-	json_t *domain = keystone_domain(cloud, "OS_USER_DOMAIN_ID", "OS_USER_DOMAIN_NAME");
+	AUTO_JSON json_t *user = keystone_user(cloud);
 
-	return json_pack("{s:{s:{s:[s],s:{s:{s:o,s:o,s:o}}},s:{s:o}}}", "auth", "identity",
-			 "methods", "password", "password", "user", "name", user, "password",
-			 password, "domain", domain, "scope", "project", keystone_project(cloud));
+	if (json_object_set_new(user, "password", keystone_string(cloud, "OS_PASSWORD", NULL)))
+		return NULL;
+	return json_pack("{s:{s:{s:[s],s:{s:O}},s:{s:o}}}", "auth", "identity", "methods",
+			 "password", "password", "user", user, "scope", "project",
+			 keystone_project(cloud));
 }
 
 static void keystone_add_region(struct buf *regions, const char *id)
@@ -80,15 +108,14 @@ static void keystone_add_region(struct buf *regions, const char *id)
 /* Stores the region's public endpoints as TYPE=URL lines. */
 static int keystone_keep_catalogue(struct cloud *cloud, const json_t *answer)
 {
-	AUTO_SECRET struct secret region = SECRET_INIT;
 	AUTO_BUF struct buf services = BUF_INIT;
 	AUTO_BUF struct buf regions = BUF_INIT;
 	const json_t *catalog = json_at(answer, "token.catalog");
 	char type[64], interface[32], id[128], url[512];
 	const char *wanted = cloud->config->region;
 
-	if (!wanted && !secret_value(&cloud->secret, "OS_REGION_NAME", &region) && *region.text)
-		wanted = region.text;
+	if (!wanted)
+		wanted = openrc_get(cloud->openrc, "OS_REGION_NAME");
 	for (size_t i = 0; i < json_array_size(catalog); i++) {
 		const json_t *service = json_array_get(catalog, i);
 		const json_t *endpoints = json_object_get(service, "endpoints");
@@ -163,17 +190,14 @@ static int keystone_keep(struct cloud *cloud, const struct http_answer *answer, 
 	return r;
 }
 
-/* Detects an unedited openrc file from the dashboard, which prompts for the password. */
+/* Detects an unedited file from the dashboard, which prompts for the password or omits it. */
 static int keystone_check_password(const struct cloud *cloud, struct fault *fault)
 {
-	AUTO_SECRET struct secret password = SECRET_INIT;
-
-	if (secret_value(&cloud->secret, "OS_PASSWORD", &password) ||
-	    strcmp(password.text, "$OS_PASSWORD_INPUT") != 0)
+	if (!openrc_get(cloud->openrc, "OS_USERNAME") || openrc_get(cloud->openrc, "OS_PASSWORD"))
 		return 0;
 	return fault_set(
 		fault, FAULT_ARGS, -EINVAL,
-		"token_file: OS_PASSWORD must be the password itself, not $OS_PASSWORD_INPUT");
+		"token_file: OS_PASSWORD must be the password itself, not $OS_PASSWORD_INPUT; in clouds.yaml, add password");
 }
 
 static void keystone_cut(struct buf *url, const char *ending)
@@ -189,26 +213,27 @@ static void keystone_cut(struct buf *url, const char *ending)
 int keystone_login(struct cloud *cloud, struct fault *fault)
 {
 	static const char *const headers[] = {"Content-Type: application/json", NULL};
-	AUTO_SECRET struct secret auth_url = SECRET_INIT;
-	AUTO_SECRET struct secret application = SECRET_INIT;
+	const char *auth_url = openrc_get(cloud->openrc, "OS_AUTH_URL");
 	AUTO_HTTP_ANSWER struct http_answer answer = HTTP_ANSWER_INIT;
 	AUTO_BUF struct buf url = BUF_INIT;
 	AUTO_JSON json_t *body = NULL;
 	AUTO_FREE char *text = NULL;
 	struct http_request request = {.method = "POST", .headers = headers};
-	bool known = !secret_value(&cloud->secret, "OS_APPLICATION_CREDENTIAL_ID", &application);
-	int r = secret_value(&cloud->secret, "OS_AUTH_URL", &auth_url);
+	int r;
 
-	if (!known && keystone_check_password(cloud, fault))
+	body = keystone_application(cloud);
+	if (!body && keystone_check_password(cloud, fault))
 		return -EINVAL;
-	body = known ? keystone_application(cloud) : keystone_password(cloud);
+	if (!body)
+		body = keystone_password(cloud);
 	text = body ? json_dumps(body, JSON_COMPACT) : NULL;
-	if ((r && !cloud->config->api_url) || !text)
+	if ((!auth_url && !cloud->config->api_url) || !text)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
-			"token_file must be an openrc file with OS_AUTH_URL and an application credential or a user");
-	buf_adds(&url, cloud->config->api_url ? cloud->config->api_url : auth_url.text);
+			"token_file must be an openrc file or clouds.yaml with OS_AUTH_URL and an application credential or a user");
+	buf_adds(&url, cloud->config->api_url ? cloud->config->api_url : auth_url);
 	keystone_cut(&url, "/");
+	keystone_cut(&url, "/v2.0");
 	if (url.length < 3 || strcmp(url.data + url.length - 3, "/v3"))
 		buf_adds(&url, "/v3");
 	buf_adds(&url, "/auth/tokens");

@@ -121,10 +121,10 @@ const struct cloud_provider cloud_openstack = {
 				"pcmk_reboot_timeout to at least 120 s. api_url is the URL of the identity "
 				"service and overrides OS_AUTH_URL.",
 			.credentials =
-				"A regular file owned by root, mode 0600, in openrc format: "
+				"A regular file owned by root, mode 0600, in openrc or clouds.yaml format: "
 				"OS_AUTH_URL, and either OS_APPLICATION_CREDENTIAL_ID with "
 				"OS_APPLICATION_CREDENTIAL_SECRET, or a user, password and project.",
-			.takes = "region",
+			.takes = "region profile",
 		},
 	.poll_ms = 1000,
 	.error_code = "NeutronError.type",

@@ -29,6 +29,8 @@ static void session_origin(const struct cloud *cloud, char origin[17])
 
 	hash = session_hash(hash, cloud->config->api_url);
 	hash = session_hash(hash, cloud->config->region);
+	if (cloud->config->profile)
+		hash = session_hash(hash, cloud->config->profile);
 	(void)snprintf(origin, 17, "%016" PRIx64, hash);
 }
 

@@ -28,6 +28,7 @@ static const struct variable variable_table[] = {
 	VARIABLE(found),     VARIABLE(slot),	    VARIABLE(network_project),
 	VARIABLE(domain),    VARIABLE(audience),    VARIABLE(detail),
 	VARIABLE(owner_nic), VARIABLE(action_zone), VARIABLE(operation),
+	VARIABLE(client),
 };
 
 static const struct variable *variable_find(const char *name, size_t length)

@@ -25,6 +25,7 @@ struct variables {
 	char subnet[VARIABLE_MAX];   /* subnet of {nic} */
 	char domain[VARIABLE_MAX];   /* domain of the API in {region} */
 	char audience[VARIABLE_MAX]; /* the API that a token is requested for */
+	char client[VARIABLE_MAX];   /* the managed identity that a token is requested for */
 	/*
 	 * A provider-specific property that an assignment depends on, such as the address's region
 	 * or network tier.

@@ -14,6 +14,7 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "base/library.h"
+#include "http/proxy.h"
 
 #define HTTP_SONAME "libcurl.so.4"
 #define HTTP_CA_DIRECTORY "/etc/ssl/certs"
@@ -33,6 +34,7 @@ struct http {
 	} curl;
 	CURL *easy;
 	struct http_options options;
+	struct proxy proxy;
 	char error[CURL_ERROR_SIZE];
 };
 
@@ -60,7 +62,10 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
 
 	if (!http)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	r = http_load(http, fault);
+	http->proxy = PROXY_INIT;
+	r = proxy_read(&http->proxy, options->proxy, options->proxy_password_file, fault);
+	if (!r)
+		r = http_load(http, fault);
 	if (r)
 		return r;
 	http->options = *options;
@@ -75,6 +80,8 @@ void http_close(struct http **http)
 {
 	if (*http && (*http)->easy)
 		(*http)->curl.cleanup((*http)->easy);
+	if (*http)
+		proxy_release(&(*http)->proxy);
 	free(*http);
 	*http = NULL;
 }
@@ -181,8 +188,12 @@ static void http_prepare(struct http *http, const struct http_request *request, 
 	(void)set(easy, CURLOPT_CAPATH, o->ca_file ? NULL : HTTP_CA_DIRECTORY);
 	if (strncmp(request->url, "https://", 8) != 0) /* a proxy would see the credentials */
 		(void)set(easy, CURLOPT_PROXY, "");
-	else if (o->proxy)
-		(void)set(easy, CURLOPT_PROXY, o->proxy);
+	else
+		(void)set(easy, CURLOPT_PROXY, http->proxy.url.data);
+	if (http->proxy.user.length) {
+		(void)set(easy, CURLOPT_PROXYUSERNAME, http->proxy.user.data);
+		(void)set(easy, CURLOPT_PROXYPASSWORD, http->proxy.password.text);
+	}
 	if (o->interface)
 		(void)set(easy, CURLOPT_INTERFACE, o->interface);
 	if (request->body || (strcmp(request->method, "GET") && strcmp(request->method, "DELETE")))
@@ -203,6 +214,9 @@ static int http_fault(struct http *http, const struct http_request *request, CUR
 	const int r = http_error(code);
 	char too_large[64];
 
+	/* A malformed proxy URL, such as one without its "@HOST", may still contain the password. */
+	if (strstr(http->error, "Unsupported proxy"))
+		(void)snprintf(http->error, sizeof(http->error), "the proxy's URL is malformed");
 	(void)snprintf(too_large, sizeof(too_large), "the response is larger than %u MiB",
 		       HTTP_BODY_MAX >> 20);
 	return fault_set(fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r, "%s %.*s: %s",

@@ -25,9 +25,10 @@ struct http_options {
 	const char *ca_file;   /* PEM file that replaces the host's CA directory; or NULL */
 	const char *interface; /* local interface or address; or NULL */
 	const char *proxy;     /* URL; if NULL, $https_proxy applies */
-	bool insecure;	       /* skip TLS verification, for self-signed fence devices */
-	int connect_ms;	       /* connection timeout; 0: HTTP_CONNECT_MS */
-	int request_ms;	       /* timeout of one request; 0: HTTP_REQUEST_MS */
+	const char *proxy_password_file; /* or NULL */
+	bool insecure;			 /* skip TLS verification, for self-signed fence devices */
+	int connect_ms;			 /* connection timeout; 0: HTTP_CONNECT_MS */
+	int request_ms;			 /* timeout of one request; 0: HTTP_REQUEST_MS */
 
 	/*
 	 * Receives one line per request, without headers, bodies or queries. `failed` is set if

@@ -50,6 +50,7 @@ static void names_fill_params(const struct cloud_provider *provider, struct para
 	rows = names_add(rows, "api_url");
 	rows = names_add(rows, "ca_file");
 	rows = names_add(rows, "proxy");
+	rows = names_add(rows, "proxy_password_file");
 	rows = names_add(rows, "metadata_host");
 	*rows = (struct param){.name = NULL};
 }

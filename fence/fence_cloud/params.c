@@ -44,9 +44,9 @@ const struct param fence_cloud_params[] = {
 	{
 		.name = "profile",
 		IN(PARAM_STRING, cloud.profile),
-		.brief = "AWS profile",
-		.text = "The section to use if token_file contains several. The default is [default], "
-			"or else the first one.",
+		.brief = "AWS profile, or cloud in clouds.yaml",
+		.text = "The section to use if token_file contains several. At AWS the default is "
+			"[default], or else the first one.",
 	},
 	{
 		.name = "zone",
@@ -90,9 +90,17 @@ const struct param fence_cloud_params[] = {
 	{
 		.name = "proxy",
 		IN(PARAM_STRING, cloud.proxy),
+		.secret = true,
 		.brief = "proxy for the API",
 		.text = "A URL such as http://proxy.example.com:3128. The default is https_proxy from the "
 			"environment. The metadata service is always queried directly.",
+	},
+	{
+		.name = "proxy_password_file",
+		IN(PARAM_SECRET_FILE, cloud.proxy_password_file),
+		.brief = "file with the proxy's password",
+		.text = "A regular file owned by root, mode 0600, with the password on its first line. "
+			"Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.",
 	},
 	{
 		.name = "metadata_host",

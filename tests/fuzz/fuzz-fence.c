@@ -10,6 +10,8 @@
  * 	5	the output of cibadmin
  * 	6	an AWS credentials file
  * 	7	the headers and the body of a BMC's login response
+ * 	8	an openrc file or clouds.yaml
+ * 	9	a proxy's URL
  */
 
 #include <stdint.h>
@@ -19,10 +21,12 @@
 
 #include "base/attr.h"
 #include "base/fault.h"
+#include "cloud/openrc.h"
 #include "cloud/profile.h"
 #include "fence_quorate_redfish/connection.h"
 #include "fence_quorate_redfish/logout.h"
 #include "http/http.h"
+#include "http/proxy.h"
 #include "ocf/agent.h"
 #include "ocf/fence_input.h"
 #include "ocf/fence_map.h"
@@ -159,6 +163,24 @@ static void fuzz_login(const char *text)
 		abort();
 }
 
+static void fuzz_openrc(const char *text)
+{
+	json_t *settings = NULL;
+
+	if (!openrc_parse(text, NULL, NULL, &settings) && !json_is_object(settings))
+		abort();
+	json_decref(settings);
+}
+
+static void fuzz_proxy(const char *text)
+{
+	struct proxy proxy = PROXY_INIT;
+
+	if (!proxy_read(&proxy, text, NULL, NULL) && strchr(proxy.url.data, '@'))
+		abort();
+	proxy_release(&proxy);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = NULL;
@@ -192,6 +214,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		break;
 	case 7:
 		fuzz_login(text);
+		break;
+	case 8:
+		fuzz_openrc(text);
+		break;
+	case 9:
+		fuzz_proxy(text);
 		break;
 	default:
 		break;

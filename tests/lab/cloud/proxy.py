@@ -1,10 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: BSD-3-Clause
 """
-proxy.py PORT: an HTTP proxy on the loopback interface. It prints the method and target of each request, and
-opens CONNECT tunnels only to 127.0.0.1.
+proxy.py PORT [USER:PASSWORD]: an HTTP proxy on the loopback interface. It prints the method and target of each request, and
+opens CONNECT tunnels only to 127.0.0.1, and only with that login if one is given.
 """
 
+import base64
 import select
 import socket
 import socketserver
@@ -23,9 +24,12 @@ def relay(one: socket.socket, other: socket.socket) -> None:
 class Handler(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         method, target, _ = self.rfile.readline().decode().split(" ")
-        while self.rfile.readline().strip():
-            pass
+        headers = list(iter(lambda: self.rfile.readline().strip(), b""))
         print(f"{method} {target}", flush=True)
+        if any(b"Proxy-Authorization: Basic " + base64.b64encode(login.encode()) not in headers
+               for login in sys.argv[2:]):
+            self.wfile.write(b"HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n")
+            return
         host, _, port = target.rpartition(":")
         if method != "CONNECT" or host != "127.0.0.1":
             self.wfile.write(b"HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n")

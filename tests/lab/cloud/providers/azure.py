@@ -322,6 +322,9 @@ class Azure(Provider):
             return text_answer(404, json.dumps({"error": "Not found"}))
         if request.query.get("resource") != self.audience:
             return text_answer(400, json.dumps({"error": "invalid_resource"}))
+        # With several user-assigned identities, the request must select one.
+        if request.query.get("client_id") != self.settings.get("identity"):
+            return text_answer(400, json.dumps({"error": "invalid_request"}))
         return self.grant("3599")
 
     def expire(self):

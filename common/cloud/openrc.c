@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cloud/openrc.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/buf.h"
+#include "base/fault.h"
+#include "text/json.h"
+
+#define OPENRC_BLANKS " \t"
+#define OPENRC_NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
+#define OPENRC_NAME_MAX 64
+#define OPENRC_VALUE_MAX 4096 /* a longer value is not expanded further */
+
+const char *openrc_get(const json_t *settings, const char *name)
+{
+	const char *value = json_string_value(json_object_get(settings, name));
+
+	return value && *value ? value : NULL;
+}
+
+static void openrc_set(json_t *settings, const char *prefix, const char *name, struct buf *value)
+{
+	char key[OPENRC_NAME_MAX];
+
+	(void)snprintf(key, sizeof(key), "%s%.*s", prefix, (int)strspn(name, OPENRC_NAME), name);
+	for (char *c = key; *c; c++)
+		*c = (char)toupper((unsigned char)*c);
+	(void)json_object_set_new(settings, key, json_string(value->data));
+	explicit_bzero(value->data, value->length);
+}
+
+/* Appends the value of the variable that follows a "$". Returns the rest, or NULL if it has none. */
+static const char *openrc_expand(const json_t *settings, const char *at, struct buf *value)
+{
+	const bool braced = *at == '{';
+	const size_t length = strspn(at + braced, OPENRC_NAME);
+	const char *rest = at + braced + length, *end = strchr(rest, '}'), *known;
+	const size_t sign = !strncmp(rest, ":-", 2) || !strncmp(rest, ":=", 2) ? 2 : *rest == '-';
+	char name[OPENRC_NAME_MAX];
+
+	(void)snprintf(name, sizeof(name), "%.*s", (int)length, at + braced);
+	known = value->length < OPENRC_VALUE_MAX ? openrc_get(settings, name) : NULL;
+	if (braced ? !end || (!sign && (end != rest || !known)) : !known)
+		return NULL;
+	if (known) {
+		buf_adds(value, known);
+		return braced ? end + 1 : rest;
+	}
+	for (rest += sign; rest < end; rest++)
+		if (*rest != '"' && *rest != '\'')
+			buf_add(value, rest, 1);
+	return end + 1;
+}
+
+/* Appends the value of one shell word. Returns false unless only a comment or a command follows. */
+static bool openrc_word(const json_t *settings, const char *at, struct buf *value)
+{
+	const bool quoted = *at == '"' || *at == '\'';
+	char quote = '\0';
+
+	while (*at && (quote || !strchr(quoted ? OPENRC_BLANKS ";" : OPENRC_BLANKS, *at))) {
+		const char *rest =
+			*at == '$' && quote != '\'' ? openrc_expand(settings, at + 1, value) : NULL;
+
+		if (rest) {
+			at = rest;
+		} else if (quoted && (quote ? *at == quote : *at == '"' || *at == '\'')) {
+			quote = quote ? '\0' : *at;
+			at++;
+		} else {
+			at += *at == '\\' && quote != '\'' && at[1] &&
+			      (quote ? strchr("$`\"\\", at[1]) != NULL :
+				       !isalnum((unsigned char)at[1]));
+			buf_add(value, at++, 1);
+		}
+	}
+	at += strspn(at, OPENRC_BLANKS);
+	return !quote && (!*at || *at == '#' || *at == ';');
+}
+
+/* Returns whether the value is only a reference to a variable that the script prompts for. */
+static bool openrc_is_prompted(const char *value)
+{
+	return !strncmp(value, "$OS_", 4) || !strncmp(value, "${OS_", 5);
+}
+
+static void openrc_assign(json_t *settings, const char *line)
+{
+	AUTO_BUF struct buf value = BUF_INIT;
+	const char *name = line + strspn(line, OPENRC_BLANKS), *text;
+	size_t length;
+
+	if (!strncmp(name, "export", 6) && isblank((unsigned char)name[6]))
+		name += 6 + strspn(name + 6, OPENRC_BLANKS);
+	text = name + strspn(name, OPENRC_NAME);
+	text += strspn(text, OPENRC_BLANKS);
+	if (*text++ != '=')
+		return;
+	text += strspn(text, OPENRC_BLANKS);
+	if (!openrc_word(settings, text, &value)) {
+		explicit_bzero(value.data, value.length);
+		buf_clear(&value);
+		for (length = strlen(text); isblank((unsigned char)text[length - 1]);)
+			length--;
+		if (length > 1 && strchr("\"'", *text) && text[length - 1] == *text)
+			buf_add(&value, text + 1, length - 2);
+		else
+			buf_add(&value, text, length);
+	}
+	if (!openrc_is_prompted(value.data))
+		openrc_set(settings, "", name, &value);
+}
+
+/* Appends a YAML scalar that fits on its line: plain, or in single or double quotes. */
+static void openrc_scalar(const char *at, struct buf *value)
+{
+	const char quote = *at == '"' || *at == '\'' ? *at++ : '\0';
+	const char *comment = strstr(at, " #");
+	size_t length = comment ? (size_t)(comment - at) : strlen(at);
+
+	if (!quote) {
+		while (length && isblank((unsigned char)at[length - 1]))
+			length--;
+		buf_add(value, at, *at == '#' ? 0 : length);
+		return;
+	}
+	for (; *at && (*at != quote || (quote == '\'' && at[1] == quote)); at++) {
+		at += *at == (quote == '"' ? '\\' : '\'') && at[1];
+		buf_add(value, at, 1);
+	}
+}
+
+/* The position in clouds.yaml. */
+struct openrc_yaml {
+	const char *wanted;
+	bool inside;	    /* below "clouds:" */
+	size_t indentation; /* of the clouds' names */
+	bool selected;	    /* the current cloud */
+	unsigned int found;
+};
+
+/* The keys of a cloud, at any depth, are the openrc names in lower case and without "OS_". */
+static void openrc_yaml_line(json_t *settings, struct openrc_yaml *yaml, const char *line)
+{
+	AUTO_BUF struct buf value = BUF_INIT;
+	const size_t indentation = strspn(line, OPENRC_BLANKS);
+	const char *key = line + indentation, *colon = strchr(key, ':');
+
+	if (!colon || *key == '#' || *key == '-')
+		return;
+	if (!indentation)
+		yaml->inside = !strncmp(key, "clouds:", 7);
+	if (!indentation || !yaml->inside)
+		return;
+	if (!yaml->indentation || indentation <= yaml->indentation) {
+		AUTO_FREE char *name = strndup(key, (size_t)(colon - key));
+
+		openrc_scalar(name ? name : "", &value);
+		yaml->indentation = indentation;
+		yaml->selected = !yaml->wanted || !strcmp(value.data, yaml->wanted);
+		yaml->found += yaml->selected;
+	} else if (yaml->selected) {
+		openrc_scalar(colon + 1 + strspn(colon + 1, OPENRC_BLANKS), &value);
+		openrc_set(settings, "OS_", key, &value);
+	}
+}
+
+int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_t **ret_settings)
+{
+	const bool is_yaml = !strncmp(text, "clouds:", 7) || strstr(text, "\nclouds:");
+	struct openrc_yaml yaml = {.wanted = cloud};
+	AUTO_JSON json_t *settings = json_object();
+
+	while (settings && *(text += strspn(text, "\r\n"))) {
+		const size_t length = strcspn(text, "\r\n");
+		AUTO_FREE char *line = strndup(text, length);
+
+		if (!line)
+			break;
+		if (is_yaml)
+			openrc_yaml_line(settings, &yaml, line);
+		else
+			openrc_assign(settings, line);
+		explicit_bzero(line, length);
+		text += length;
+	}
+	if (!settings || *text)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	if (is_yaml && yaml.found > 1)
+		return fault_set(fault, FAULT_ARGS, -EINVAL,
+				 "token_file lists several clouds: select one with profile");
+	if (is_yaml && cloud && !yaml.found)
+		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file lists no cloud '%.60s'",
+				 cloud);
+	*ret_settings = TAKE(settings);
+	return 0;
+}
