@@ -101,18 +101,22 @@ static int metadata_fetch_once(struct cloud *cloud, const struct cloud_fact *fac
 	return r == -ENOENT && fact->late ? -EAGAIN : r;
 }
 
-/* Retries temporary failures for cloud->metadata_ms, and gives a slow service more time on each try. */
+/*
+ * Retries temporary failures for cloud->metadata_ms. An action that cannot do without the response waits
+ * for a slow service until its deadline.
+ */
 static int metadata_fetch(struct cloud *cloud, const struct cloud_fact *fact, struct fault *fault,
 			  struct buf *body)
 {
 	const struct deadline until = deadline_in(cloud->metadata_ms);
+	const int most_ms = cloud->metadata_ms > METADATA_BRIEFLY ? INT_MAX :
+								    2 * cloud->metadata_ms;
 
 	if (!fact->path || !metadata_host(cloud))
 		return -ENOENT;
 	for (unsigned int tries = 0;; tries++) {
 		const int wait = METADATA_AGAIN_MS << (tries < 4 ? tries : 4);
-		int r = metadata_fetch_once(
-			cloud, fact, PLAIN_HTTP_MOST_MS << (tries < 3 ? tries : 3), fault, body);
+		int r = metadata_fetch_once(cloud, fact, most_ms, fault, body);
 
 		if (!r && tries && fault)
 			*fault = FAULT_INIT;

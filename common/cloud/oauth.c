@@ -57,8 +57,11 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 {
 	static const char *const headers[] = {"Content-Type: application/x-www-form-urlencoded",
 					      "Accept: application/json", NULL};
-	const struct http_request request = {
-		.method = "POST", .url = url, .headers = headers, .body = form->data};
+	const struct http_request request = {.method = "POST",
+					     .url = url,
+					     .headers = headers,
+					     .body = form->data,
+					     .body_varies = true};
 	AUTO_HTTP_ANSWER struct http_answer answer = HTTP_ANSWER_INIT;
 	AUTO_JSON json_t *json = NULL;
 	int r = buf_error(form);

@@ -7,11 +7,13 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <time.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/hash.h"
 #include "base/num.h"
 #include "base/library.h"
 #include "http/proxy.h"
@@ -19,23 +21,46 @@
 #define HTTP_SONAME "libcurl.so.4"
 #define HTTP_CA_DIRECTORY "/etc/ssl/certs"
 #define HTTP_HEADERS_MAX 65536 /* bytes */
+#define HTTP_TRANSFERS_MAX 12
+
+/* One copy of a request. */
+struct http_transfer {
+	CURL *easy;   /* NULL: this slot is free */
+	uint64_t key; /* the same for all copies of a request */
+	bool changes;
+	bool answered; /* another copy was answered; this one is only left to finish */
+	bool done;
+	CURLcode code;		  /* the result, once it is done */
+	long long since;	  /* deadline_now() when it was started */
+	struct deadline deadline; /* of the call that started it */
+	struct curl_slist *headers;
+	struct buf body;
+	struct http_answer answer;
+	char error[CURL_ERROR_SIZE];
+};
 
 struct http {
 	struct {
 		__typeof__(curl_easy_init) *init;
 		__typeof__(curl_easy_cleanup) *cleanup;
-		__typeof__(curl_easy_reset) *reset;
 		__typeof__(curl_easy_setopt) *set;
-		__typeof__(curl_easy_perform) *perform;
 		__typeof__(curl_easy_getinfo) *get;
 		__typeof__(curl_easy_strerror) *words;
 		__typeof__(curl_slist_append) *append;
 		__typeof__(curl_slist_free_all) *free_list;
+		__typeof__(curl_multi_init) *multi_init;
+		__typeof__(curl_multi_cleanup) *multi_cleanup;
+		__typeof__(curl_multi_add_handle) *add;
+		__typeof__(curl_multi_remove_handle) *remove;
+		__typeof__(curl_multi_perform) *perform;
+		__typeof__(curl_multi_poll) *poll;
+		__typeof__(curl_multi_info_read) *next_message;
 	} curl;
-	CURL *easy;
+	CURLM *multi;
 	struct http_options options;
 	struct proxy proxy;
-	char error[CURL_ERROR_SIZE];
+	struct http_transfer transfers[HTTP_TRANSFERS_MAX];
+	long long latency; /* see http_latency() */
 };
 
 static int http_load(struct http *http, struct fault *fault)
@@ -43,13 +68,18 @@ static int http_load(struct http *http, struct fault *fault)
 	const struct library_symbol symbols[] = {
 		{"curl_easy_init", (void **)&http->curl.init},
 		{"curl_easy_cleanup", (void **)&http->curl.cleanup},
-		{"curl_easy_reset", (void **)&http->curl.reset},
 		{"curl_easy_setopt", (void **)&http->curl.set},
-		{"curl_easy_perform", (void **)&http->curl.perform},
 		{"curl_easy_getinfo", (void **)&http->curl.get},
 		{"curl_easy_strerror", (void **)&http->curl.words},
 		{"curl_slist_append", (void **)&http->curl.append},
 		{"curl_slist_free_all", (void **)&http->curl.free_list},
+		{"curl_multi_init", (void **)&http->curl.multi_init},
+		{"curl_multi_cleanup", (void **)&http->curl.multi_cleanup},
+		{"curl_multi_add_handle", (void **)&http->curl.add},
+		{"curl_multi_remove_handle", (void **)&http->curl.remove},
+		{"curl_multi_perform", (void **)&http->curl.perform},
+		{"curl_multi_poll", (void **)&http->curl.poll},
+		{"curl_multi_info_read", (void **)&http->curl.next_message},
 	};
 
 	return library_load(HTTP_SONAME, symbols, ARRAY_SIZE(symbols), fault);
@@ -69,17 +99,34 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
 	if (r)
 		return r;
 	http->options = *options;
-	http->easy = http->curl.init();
-	if (!http->easy)
+	http->multi = http->curl.multi_init();
+	if (!http->multi)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot initialize libcurl");
 	*ret_http = TAKE(http);
 	return 0;
 }
 
+/* Frees a transfer's slot. Its connection is closed unless the response is complete. */
+static void http_drop(struct http *http, struct http_transfer *t)
+{
+	if (!t->easy)
+		return;
+	(void)http->curl.remove(http->multi, t->easy);
+	http->curl.cleanup(t->easy);
+	http->curl.free_list(t->headers);
+	explicit_bzero(t->body.data, t->body.length);
+	buf_release(&t->body);
+	http_answer_release(&t->answer);
+	*t = (struct http_transfer){.easy = NULL};
+}
+
 void http_close(struct http **http)
 {
-	if (*http && (*http)->easy)
-		(*http)->curl.cleanup((*http)->easy);
+	if (*http && (*http)->multi) {
+		for (size_t i = 0; i < HTTP_TRANSFERS_MAX; i++)
+			http_drop(*http, &(*http)->transfers[i]);
+		(void)(*http)->curl.multi_cleanup((*http)->multi);
+	}
 	if (*http)
 		proxy_release(&(*http)->proxy);
 	free(*http);
@@ -159,28 +206,29 @@ static curl_socket_t http_socket(void *data, curlsocktype purpose, struct curl_s
 	return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-static void http_prepare(struct http *http, const struct http_request *request, long milliseconds,
-			 struct http_answer *answer)
+static void http_prepare(struct http *http, const struct http_request *request,
+			 struct http_transfer *t)
 {
 	const struct http_options *o = &http->options;
-	const long connect = o->connect_ms ? o->connect_ms : HTTP_CONNECT_MS;
 	__typeof__(curl_easy_setopt) *set = http->curl.set;
-	CURL *easy = http->easy;
+	CURL *easy = t->easy;
 
-	http->curl.reset(easy);
-	http->error[0] = '\0';
 	(void)set(easy, CURLOPT_URL, request->url);
-	(void)set(easy, CURLOPT_ERRORBUFFER, http->error);
+	(void)set(easy, CURLOPT_ERRORBUFFER, t->error);
+	(void)set(easy, CURLOPT_HTTPHEADER, t->headers);
 	(void)set(easy, CURLOPT_NOSIGNAL, 1L);
 	(void)set(easy, CURLOPT_OPENSOCKETFUNCTION, http_socket);
 	(void)set(easy, CURLOPT_PROTOCOLS_STR, "https,http");
 	(void)set(easy, CURLOPT_FOLLOWLOCATION, 0L);
-	(void)set(easy, CURLOPT_TIMEOUT_MS, milliseconds);
-	(void)set(easy, CURLOPT_CONNECTTIMEOUT_MS, milliseconds < connect ? milliseconds : connect);
+	/* HTTP/2 would send the next copy of a request over the same dead connection. */
+	(void)set(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+#if LIBCURL_VERSION_NUM >= 0x075700
+	(void)set(easy, CURLOPT_QUICK_EXIT, 1L); /* http_drop() must not wait for a name server */
+#endif
 	(void)set(easy, CURLOPT_WRITEFUNCTION, http_take_body);
-	(void)set(easy, CURLOPT_WRITEDATA, answer);
+	(void)set(easy, CURLOPT_WRITEDATA, &t->answer);
 	(void)set(easy, CURLOPT_HEADERFUNCTION, http_take_header);
-	(void)set(easy, CURLOPT_HEADERDATA, answer);
+	(void)set(easy, CURLOPT_HEADERDATA, &t->answer);
 	(void)set(easy, CURLOPT_USERAGENT, "quorate");
 	(void)set(easy, CURLOPT_SSL_VERIFYPEER, o->insecure ? 0L : 1L);
 	(void)set(easy, CURLOPT_SSL_VERIFYHOST, o->insecure ? 0L : 2L);
@@ -197,7 +245,7 @@ static void http_prepare(struct http *http, const struct http_request *request, 
 	if (o->interface)
 		(void)set(easy, CURLOPT_INTERFACE, o->interface);
 	if (request->body || (strcmp(request->method, "GET") && strcmp(request->method, "DELETE")))
-		(void)set(easy, CURLOPT_POSTFIELDS, request->body ? request->body : "");
+		(void)set(easy, CURLOPT_POSTFIELDS, t->body.data);
 	(void)set(easy, CURLOPT_CUSTOMREQUEST, request->method);
 	if (request->user)
 		(void)set(easy, CURLOPT_USERNAME, request->user);
@@ -209,20 +257,20 @@ static void http_prepare(struct http *http, const struct http_request *request, 
 
 /* Sets the fault from libcurl's error. Omits the URL's query, which might contain a secret. */
 static int http_fault(struct http *http, const struct http_request *request, CURLcode code,
-		      struct fault *fault)
+		      const char *error, struct fault *fault)
 {
 	const int r = http_error(code);
 	char too_large[64];
 
 	/* A malformed proxy URL, such as one without its "@HOST", may still contain the password. */
-	if (strstr(http->error, "Unsupported proxy"))
-		(void)snprintf(http->error, sizeof(http->error), "the proxy's URL is malformed");
+	if (strstr(error, "Unsupported proxy"))
+		error = "the proxy's URL is malformed";
 	(void)snprintf(too_large, sizeof(too_large), "the response is larger than %u MiB",
 		       HTTP_BODY_MAX >> 20);
 	return fault_set(fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r, "%s %.*s: %s",
 			 request->method, (int)strcspn(request->url, "?"), request->url,
 			 r == -EMSGSIZE ? too_large :
-			 *http->error	? http->error :
+			 *error		? error :
 					  http->curl.words(code));
 }
 
@@ -241,34 +289,190 @@ static void http_tell(const struct http *http, const struct http_request *reques
 			    http->options.trace_data);
 }
 
+static uint64_t http_hash(uint64_t hash, const char *text)
+{
+	return text ? hash_more(hash, text, strlen(text) + 1) : hash;
+}
+
+static uint64_t http_key(const struct http_request *request)
+{
+	uint64_t hash = http_hash(http_hash(HASH_INIT, request->method), request->url);
+
+	for (const char *const *h = request->headers; h && *h; h++)
+		hash = http_hash(hash, *h);
+	return http_hash(hash, request->body_varies ? NULL : request->body);
+}
+
+static bool http_is_copy(const struct http_transfer *t, uint64_t key)
+{
+	return t->easy && t->key == key && !t->answered;
+}
+
+/*
+ * Drops the transfers that must not complete any more: reads whose caller has given up, since their
+ * response would be stale, and changes that this request supersedes. Returns whether a copy of the
+ * request remains.
+ */
+static bool http_prune(struct http *http, const struct http_request *request, uint64_t key,
+		       const struct deadline *deadline)
+{
+	bool repeated = false;
+
+	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
+	     t++) {
+		if (t->changes ? request->changes && t->key != key : t->deadline.at != deadline->at)
+			http_drop(http, t);
+		repeated = repeated || http_is_copy(t, key);
+	}
+	return repeated;
+}
+
+/* Starts a copy of the request. If no slot is free, the newest transfer gives way. Returns it, or NULL. */
+static struct http_transfer *http_start(struct http *http, const struct http_request *request,
+					const struct deadline *deadline, bool repeated)
+{
+	struct http_transfer *t = http->transfers;
+
+	for (size_t i = 1; i < HTTP_TRANSFERS_MAX && t->easy; i++)
+		if (!http->transfers[i].easy || http->transfers[i].since > t->since)
+			t = &http->transfers[i];
+	http_drop(http, t);
+	*t = (struct http_transfer){.easy = http->curl.init(),
+				    .key = http_key(request),
+				    .changes = request->changes,
+				    .since = deadline_now(),
+				    .deadline = *deadline,
+				    .body = BUF_INIT,
+				    .answer = HTTP_ANSWER_INIT};
+	if (!t->easy)
+		return NULL;
+	t->headers = http_headers(http, request);
+	buf_adds(&t->body, request->body ? request->body : "");
+	http_prepare(http, request, t);
+	(void)http->curl.set(t->easy, CURLOPT_FRESH_CONNECT, (long)repeated);
+	if (!buf_error(&t->body) && http->curl.add(http->multi, t->easy) == CURLM_OK)
+		return t;
+	http_drop(http, t);
+	return NULL;
+}
+
+/*
+ * Advances all transfers without blocking. Returns a copy of the request that has a response, or else
+ * `own` if that has failed, or else NULL. Other transfers that have ended are dropped.
+ */
+static struct http_transfer *http_advance(struct http *http, uint64_t key,
+					  struct http_transfer *own)
+{
+	const CURLMsg *message;
+	int count;
+
+	(void)http->curl.perform(http->multi, &count);
+	while ((message = http->curl.next_message(http->multi, &count)))
+		for (struct http_transfer *t = http->transfers;
+		     t < http->transfers + HTTP_TRANSFERS_MAX; t++)
+			if (t->easy == message->easy_handle) {
+				t->done = true;
+				t->code = message->data.result;
+			}
+	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
+	     t++) {
+		if (t->done && t->code == CURLE_OK && http_is_copy(t, key))
+			return t;
+		if (t->done && t != own)
+			http_drop(http, t);
+	}
+	return own && own->done ? own : NULL;
+}
+
+/* Returns the time until which to wait for a transfer. It is later once the server is connected. */
+static struct deadline http_timeout(const struct http *http, const struct http_transfer *t,
+				    bool repeated)
+{
+	const struct http_options *o = &http->options;
+	long long most = o->request_ms ? o->request_ms : HTTP_REQUEST_MS;
+	curl_off_t connected = 0;
+
+	(void)http->curl.get(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected);
+	if (!connected)
+		most = MIN(most, o->connect_ms ? o->connect_ms : HTTP_CONNECT_MS);
+	most = MAX(most, http->latency * 3 / 2) * (repeated ? 2 : 1);
+	return (struct deadline){.at = MIN(t->since + most * 1000000, t->deadline.at)};
+}
+
+/* Waits for a result as http_advance() defines it. Returns NULL after the timeout. */
+static struct http_transfer *http_wait(struct http *http, struct http_transfer *own, bool repeated)
+{
+	for (;;) {
+		struct http_transfer *ended = http_advance(http, own->key, own);
+		const struct deadline until = http_timeout(http, own, repeated);
+
+		if (ended || deadline_passed(&until))
+			return ended;
+		(void)http->curl.poll(http->multi, NULL, 0, deadline_left(&until), NULL);
+	}
+}
+
+/*
+ * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
+ * server may abandon its work when the client disconnects.
+ */
+static void http_accept(struct http *http, struct http_transfer *ended,
+			struct http_answer *ret_answer)
+{
+	const uint64_t key = ended->key;
+
+	http->latency = (deadline_now() - ended->since) / 1000000;
+	*ret_answer = ended->answer;
+	ended->answer = HTTP_ANSWER_INIT;
+	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
+	     t++) {
+		if (!http_is_copy(t, key))
+			continue;
+		t->answered = true;
+		if (t->done || !t->changes)
+			http_drop(http, t);
+	}
+}
+
 int http_run(struct http *http, const struct http_request *request, const struct deadline *deadline,
 	     struct fault *fault, struct http_answer *ret_answer)
 {
-	long most = http->options.request_ms ? http->options.request_ms : HTTP_REQUEST_MS;
-	AUTO_HTTP_ANSWER struct http_answer answer = HTTP_ANSWER_INIT;
+	const uint64_t key = http_key(request);
+	const bool repeated = http_prune(http, request, key, deadline);
 	const long long since = deadline_now();
-	struct curl_slist *headers;
-	CURLcode code;
+	struct http_transfer *t;
+	int r = 0;
 
-	if (deadline_left(deadline) < most)
-		most = deadline_left(deadline);
-	if (!most)
+	if (deadline_passed(deadline))
 		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 				 "%s %.*s: no time left to send the request", request->method,
 				 (int)strcspn(request->url, "?"), request->url);
-	http_prepare(http, request, most, &answer);
-	headers = http_headers(http, request);
-	(void)http->curl.set(http->easy, CURLOPT_HTTPHEADER, headers);
-	code = http->curl.perform(http->easy);
-	http->curl.free_list(headers);
-	(void)http->curl.get(http->easy, CURLINFO_RESPONSE_CODE, &answer.status);
-	http_tell(http, request, answer.status, code == CURLE_OK ? "" : http->curl.words(code),
-		  since);
-	if (code != CURLE_OK)
-		return http_fault(http, request, code, fault);
-	*ret_answer = answer;
-	answer = HTTP_ANSWER_INIT;
-	return 0;
+	t = repeated ? http_advance(http, key, NULL) : NULL;
+	if (!t) {
+		t = http_start(http, request, deadline, repeated);
+		if (!t)
+			return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+		t = http_wait(http, t, repeated);
+	}
+	if (!t) {
+		http_tell(http, request, 0, "no response yet", since);
+		return http_fault(http, request, CURLE_OPERATION_TIMEDOUT,
+				  "timed out waiting for a response", fault);
+	}
+	(void)http->curl.get(t->easy, CURLINFO_RESPONSE_CODE, &t->answer.status);
+	http_tell(http, request, t->answer.status, t->code ? http->curl.words(t->code) : "",
+		  t->since);
+	if (t->code)
+		r = http_fault(http, request, t->code, t->error, fault);
+	else
+		http_accept(http, t, ret_answer);
+	http_drop(http, t);
+	return r;
+}
+
+long long http_latency(const struct http *http)
+{
+	return http ? http->latency : 0;
 }
 
 void http_answer_release(struct http_answer *answer)

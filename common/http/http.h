@@ -7,6 +7,11 @@
  * the host's hashed CA directory, because parsing a bundle file takes 50 ms. Redirects are not
  * followed, only HTTPS requests use a proxy, and nothing waits past the deadline. Any HTTP status
  * counts as a response; only a request without a response is an error.
+ *
+ * A slow server cannot be told from a dead connection, so a request that times out is not cancelled.
+ * It stays open, and when the caller repeats it, the first response to any of the copies counts. A
+ * slow server thus costs only its own response time, and a dead connection only one timeout. The
+ * timeouts also grow with the server's last response time, so that it is not sent needless copies.
  */
 #pragma once
 
@@ -45,6 +50,9 @@ struct http_request {
 	const char *body;	     /* or NULL */
 	const char *user, *password; /* basic authentication or AWS key pair, or NULL */
 	const char *sigv4;	     /* "aws:amz:REGION:SERVICE": sign with user and password */
+	/* The request changes something. It stays open until a different change is sent. */
+	bool changes;
+	bool body_varies; /* a repetition may have another body, such as a newly signed login */
 };
 
 struct http_answer {
@@ -61,13 +69,18 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
 void http_close(struct http **http);
 
 /*
- * Sends the request. Returns 0 with the response, or -errno with a fault that contains no secret:
+ * Sends the request once. Returns 0 with the response to it, or to an earlier copy that timed out; a
+ * read accepts only copies that were sent under the same deadline. Otherwise returns -errno with a
+ * fault that contains no secret:
  * -ETIMEDOUT, -ECONNREFUSED (connection or TLS handshake failed), -EHOSTUNREACH (name not
  * resolved), -EPROTO (bad certificate), -EMSGSIZE, -ECONNRESET (connection lost) or -EIO.
  */
 int http_run(struct http *http, const struct http_request *request, const struct deadline *deadline,
 	     struct fault *fault, struct http_answer *ret_answer);
 void http_answer_release(struct http_answer *answer);
+
+/* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */
+long long http_latency(const struct http *http);
 
 /*
  * Copies a header's value; name is case-insensitive. Returns text, or NULL if absent or too long.

@@ -15,6 +15,19 @@
 #include "base/num.h"
 
 #define PLAIN_HTTP_PORT 80
+#define PLAIN_HTTP_COPIES_MAX 8
+
+/* The connections on which one request is sent. Each waits for POLLOUT, and then for POLLIN. */
+struct plain_http_copies {
+	struct pollfd polled[PLAIN_HTTP_COPIES_MAX];
+	size_t count;
+};
+
+static void plain_http_close(struct plain_http_copies *copies)
+{
+	for (size_t i = 0; i < copies->count; i++)
+		attr_close(&copies->polled[i].fd);
+}
 
 /* Parses "192.0.2.1", "192.0.2.1:8080" or "[2001:db8::1]:8080". */
 static int plain_http_resolve(const char *host, struct sockaddr_storage *ret_name,
@@ -64,28 +77,20 @@ static int plain_http_wait(int fd, short events, const struct deadline *deadline
 	return r ? 0 : -ETIMEDOUT;
 }
 
-static int plain_http_connect(const char *host, const struct deadline *deadline, int *ret_fd)
+/* Starts another connection, without waiting for it. */
+static int plain_http_connect(const char *host, struct plain_http_copies *copies)
 {
 	struct sockaddr_storage name;
-	socklen_t length, size = sizeof(int);
+	socklen_t length;
 	AUTO_CLOSE int fd = -1;
-	int error = 0, r = plain_http_resolve(host, &name, &length);
+	const int r = plain_http_resolve(host, &name, &length);
 
 	if (r)
 		return r;
 	fd = socket(name.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (fd < 0)
+	if (fd < 0 || (connect(fd, (struct sockaddr *)&name, length) < 0 && errno != EINPROGRESS))
 		return -errno;
-	if (connect(fd, (struct sockaddr *)&name, length) < 0) {
-		if (errno != EINPROGRESS)
-			return -errno;
-		r = plain_http_wait(fd, POLLOUT, deadline);
-		if (r)
-			return r;
-		if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0 || error)
-			return error ? -error : -errno;
-	}
-	*ret_fd = TAKE_FD(fd);
+	copies->polled[copies->count++] = (struct pollfd){.fd = TAKE_FD(fd), .events = POLLOUT};
 	return 0;
 }
 
@@ -145,6 +150,39 @@ static int plain_http_receive(int fd, const struct deadline *deadline, struct bu
 	}
 }
 
+/* Sends the request on each connection that is ready for it, and reads the first response that arrives. */
+static int plain_http_exchange(const struct plain_http_request *request,
+			       const struct deadline *deadline, struct buf *answer)
+{
+	CLEANUP(plain_http_close) struct plain_http_copies copies = {.count = 0};
+	struct deadline next = {.at = 0};
+	int r = 0;
+
+	while (!r && !deadline_passed(deadline)) {
+		if (deadline_passed(&next)) {
+			next = copies.count + 1 < PLAIN_HTTP_COPIES_MAX ?
+				       deadline_within(deadline,
+						       PLAIN_HTTP_MOST_MS << copies.count) :
+				       *deadline;
+			r = plain_http_connect(request->host, &copies);
+		}
+		if (!r && poll(copies.polled, copies.count, deadline_left(&next)) < 0 &&
+		    errno != EINTR)
+			r = -errno;
+		for (struct pollfd *p = copies.polled; !r && p < copies.polled + copies.count;
+		     p++) {
+			if (!p->revents)
+				continue;
+			if (p->events == POLLIN)
+				return plain_http_receive(p->fd, deadline, answer);
+			r = plain_http_send(p->fd, request,
+					    deadline); /* also reports a failed connect */
+			*p = (struct pollfd){.fd = p->fd, .events = POLLIN};
+		}
+	}
+	return r ? r : -ETIMEDOUT;
+}
+
 int plain_http_read(const char *bytes, size_t length, int *ret_status, size_t *ret_body)
 {
 	const char *end = memmem(bytes, length, "\r\n\r\n", 4);
@@ -171,14 +209,9 @@ int plain_http_run(const struct plain_http_request *request, const struct deadli
 	struct deadline most =
 		deadline_within(deadline, request->most_ms ? request->most_ms : PLAIN_HTTP_MOST_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
-	AUTO_CLOSE int fd = -1;
 	size_t begin = 0;
-	int r = plain_http_connect(request->host, &most, &fd);
+	int r = plain_http_exchange(request, &most, &answer);
 
-	if (!r)
-		r = plain_http_send(fd, request, &most);
-	if (!r)
-		r = plain_http_receive(fd, &most, &answer);
 	if (!r)
 		r = plain_http_read(answer.data, answer.length, ret_status, &begin);
 	if (r)

@@ -22,7 +22,8 @@ struct plain_http_request {
 };
 
 /*
- * Sends the request. Returns 0 with the status and the body appended, or -errno with the fault set,
+ * Sends the request. While there is no response, it is sent again on a new connection after 1, 3, 7 ...
+ * seconds, and the first response on any of them counts. Returns 0 with the status and the body appended, or -errno with the fault set,
  * such as -ETIMEDOUT, -ECONNREFUSED, -EBADMSG (not HTTP) or -EMSGSIZE.
  */
 int plain_http_run(const struct plain_http_request *request, const struct deadline *deadline,
