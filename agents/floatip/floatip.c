@@ -13,6 +13,7 @@
 #include "cloud/address.h"
 #include "cloud/cloud.h"
 #include "cloud/metadata.h"
+#include "cloud/release.h"
 #include "cloud/session.h"
 #include "floatip/config.h"
 #include "floatip/local_address.h"
@@ -246,6 +247,17 @@ static bool floatip_is_unassigned(const struct call *call, const struct floatip_
 	       config != call->started; /* the instance was started with another address */
 }
 
+/*
+ * Returns whether the marker of floatip/unassigned.h may stand in for the API outside stop and demote: in
+ * the rollback of a start or promote, and in a monitor of the stopped resource.
+ */
+static bool floatip_is_known_absent(const struct call *call, const struct floatip_config *config)
+{
+	return (floatip_is_action(call, "start", "promote") ||
+		(!strcmp(call->action, "monitor") && !record_get(&call->record, "role"))) &&
+	       unassigned_is_set(call, config);
+}
+
 static enum address_metadata floatip_ask_metadata(struct floatip *f)
 {
 	const int usual = f->cloud.metadata_ms;
@@ -266,15 +278,16 @@ static enum address_metadata floatip_ask_metadata(struct floatip *f)
  * A failed stop or demote gets the node fenced. For these actions it therefore returns
  * FLOATIP_NOT_HERE instead of an error if the address cannot be on this server: the account has no
  * such address, this node has not moved it here, or no start can have succeeded with these
- * parameters.
+ * parameters. The same applies if floatip_is_known_absent().
  */
 static int floatip_read_owner(struct floatip *f, struct call *call,
 			      const struct floatip_config *config, int opened, bool expect_ours,
 			      enum address_owner *ret_owner)
 {
 	const bool stopping = floatip_is_action(call, "stop", "demote");
+	const bool stopped = floatip_is_known_absent(call, config);
 	const struct deadline whole = f->deadline;
-	bool unassigned = stopping && floatip_is_unassigned(call, config);
+	bool unassigned = stopped || (stopping && floatip_is_unassigned(call, config));
 	int r = opened;
 
 	if (unassigned) {
@@ -288,7 +301,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 		r = expect_ours ? address_confirm(&f->cloud, &call->fault, ret_owner) :
 				  address_show(&f->cloud, &call->fault, ret_owner);
 	f->deadline = whole;
-	if (!r || !stopping)
+	if (!r || !(stopping || stopped))
 		return r;
 	if (floatip_is_deleted(call, r)) {
 		unassigned_clear(call, config);
@@ -301,7 +314,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 		return r;
 	log_line(
 		&call->log, LOG_WARNING,
-		"nothing to release, since the address was not moved here; cannot confirm that with the provider's API: %s",
+		"the address was released, or was not moved here; cannot confirm that with the provider's API: %s",
 		call->fault.reason);
 	call->fault = FAULT_INIT;
 	return FLOATIP_NOT_HERE;
@@ -380,11 +393,6 @@ static int floatip_check_cloud(struct call *call, const struct floatip_config *c
 		if (r && view.api == HEALTH_API_FAILED)
 			return floatip_cannot_tell(call);
 	} else {
-		/*
-		 * Wait for the API for at most half of the monitor's timeout; the next monitor will try
-		 * again.
-		 */
-		f.deadline = deadline_within(&f.deadline, deadline_left(&f.deadline) / 2);
 		view.metadata = floatip_ask_metadata(&f);
 		if (health_needs_api(&view, config->api_interval))
 			floatip_ask(&f, call, config, 0, &view);
@@ -416,6 +424,23 @@ static bool floatip_has_let_go(const struct call *call, const struct floatip_con
 		(role ? !strcmp(role, "standby") : !(floatip_interface(config) && there)));
 }
 
+/*
+ * Returns whether the state needs no API query, because another step of this action makes one. A slow
+ * API leaves no time to read the owner twice.
+ */
+static bool floatip_is_read_elsewhere(const struct call *call, const struct floatip_config *config)
+{
+	struct health_view view = {.last_ours = false};
+
+	if (call->view == config) /* floatip_release() has succeeded */
+		return true;
+	floatip_recall(call, config, &view);
+	if (!strcmp(call->action, "demote")) /* floatip_halt() follows */
+		return view.last_ours && record_get(&call->record, "role");
+	/* floatip_activate() follows, or floatip_halt() has just rolled it back */
+	return floatip_is_action(call, "start", "promote") && !view.last_ours;
+}
+
 static void floatip_end_session(const struct call *call)
 {
 	struct floatip f = {.cloud = {.config = &f.config}};
@@ -438,6 +463,8 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	has_let_go = floatip_has_let_go(call, c, there);
 	if (has_let_go)
 		*ret_state = interface && there ? ROLE_BROKEN : ROLE_ABSENT;
+	else if (floatip_is_read_elsewhere(call, c))
+		*ret_state = ROLE_ABSENT;
 	else
 		r = floatip_check_cloud(call, c, ret_state);
 	if (!r && *ret_state == ROLE_ABSENT && !strcmp(call->action, "stop"))
@@ -469,7 +496,9 @@ static int floatip_activate(struct call *call, const void *config)
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
 	const bool unassigned = !floatip_leaves(c) && floatip_is_unassigned(call, c);
-	char ip[INET_TEXT_MAX];
+	const char *known = floatip_known(call, c, FLOATIP_LAST);
+	AUTO_FREE char *before = known ? strdup(known) : NULL;
+	char ip[INET_TEXT_MAX], key[FLOATIP_KEY_MAX];
 	int r = local_address_check(call, c);
 
 	if (!r)
@@ -479,8 +508,10 @@ static int floatip_activate(struct call *call, const void *config)
 	if (!r) {
 		floatip_keep(call, c, "asked");
 		r = address_take(&f.cloud, &call->fault);
-		if (r && unassigned && !f.cloud.assigned)
+		if (r && unassigned && !f.cloud.assigned) {
+			call_keep(call, floatip_key(c, FLOATIP_LAST, key), before);
 			unassigned_set(call, c);
+		}
 	}
 	if (!r)
 		r = local_address_add(call, c);
@@ -489,6 +520,33 @@ static int floatip_activate(struct call *call, const void *config)
 	floatip_keep(call, c, "ours");
 	log_line(&call->log, LOG_INFO, "%s is assigned to this server (%s) now",
 		 inet_host_text(&c->ip, ip), f.cloud.variables.server);
+	return 0;
+}
+
+static void floatip_release_view(void *view)
+{
+	(void)view; /* the configuration is borrowed */
+}
+
+/* Releases the address and records that. `ours` is set if the last read has shown it here. */
+static int floatip_release(struct floatip *f, struct call *call,
+			   const struct floatip_config *config, bool ours)
+{
+	const int r = release_run(&f->cloud, ours, &call->fault);
+
+	if (r < 0)
+		return r;
+	floatip_keep(call, config, "other");
+	if (r == RELEASE_UNCONFIRMED) {
+		log_line(
+			&call->log, LOG_WARNING,
+			"released %s, which may have been this node's route to the provider's API; cannot confirm that with the API: %s",
+			f->cloud.variables.ip, call->fault.reason);
+		unassigned_set(call, config);
+	}
+	call->fault = FAULT_INIT;
+	call->view = (void *)config;
+	call->release_view = floatip_release_view;
 	return 0;
 }
 
@@ -510,10 +568,10 @@ static int floatip_halt(struct call *call, const void *config)
 	if (owner == ADDRESS_OURS || !floatip_is_unassigned(call, c)) {
 		if (floatip_is_unassigned(call, c))
 			floatip_keep(call, c, "ours");
-		r = address_release(&f.cloud, &call->fault);
-	}
-	if (!r)
+		r = floatip_release(&f, call, c, owner == ADDRESS_OURS);
+	} else {
 		floatip_keep(call, c, "other");
+	}
 	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
 	if (!r && !strcmp(call->action, "start"))
 		unassigned_set(call, c);
@@ -540,11 +598,10 @@ static int floatip_stand_by(struct call *call, const void *config)
 		r = address_show(&f.cloud, &call->fault, &owner);
 	if (!r && owner == ADDRESS_OURS && !floatip_leaves(c)) {
 		floatip_keep(call, c, "ours");
-		r = address_release(&f.cloud, &call->fault);
+		return floatip_release(&f, call, c, true);
 	}
 	if (!r)
-		floatip_keep(call, c,
-			     owner == ADDRESS_OURS && floatip_leaves(c) ? "ours" : "other");
+		floatip_keep(call, c, owner == ADDRESS_OURS ? "ours" : "other");
 	return r;
 }
 

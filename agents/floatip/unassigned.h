@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * A marker file recording that a failed start did not move the address here.
+ * A marker file recording that a failed start did not move the address here, or that a release has
+ * left the node without a route to the API.
  *
  * Pacemaker stops a resource after a failed start, and fences the node if that fails too. The cause
  * of the first failure, such as wrong credentials, usually also keeps stop from querying the API.

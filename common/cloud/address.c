@@ -179,7 +179,7 @@ static void address_assess(struct cloud *cloud, const json_t *answer, enum addre
  * `shown` is false, the response does not list the address, which means that no server has it.
  */
 static int address_read(struct cloud *cloud, const json_t *answer, bool shown, struct fault *fault,
-			enum address_owner *ret_owner, bool *ret_locked)
+			enum address_owner *ret_owner)
 {
 	const struct cloud_address_api *api = cloud->address;
 	struct variables *v = &cloud->variables;
@@ -187,7 +187,7 @@ static int address_read(struct cloud *cloud, const json_t *answer, bool shown, s
 	const char *owner = shown ? cloud_text_at(cloud, answer, api->owner, text) : NULL, *after;
 	int r;
 
-	*ret_locked = address_reads(cloud, answer, api->locked, "true");
+	cloud->locked = address_reads(cloud, answer, api->locked, "true");
 	cloud->traffic = CLOUD_ARRIVES;
 	cloud->listed = shown;
 	if (!cloud_text_at(cloud, answer, api->detach_id, v->action))
@@ -244,7 +244,7 @@ static int address_check_moves(const struct cloud *cloud, const json_t *answer, 
  * the address.
  */
 static int address_read_owner(struct cloud *cloud, struct fault *fault,
-			      enum address_owner *ret_owner, bool *ret_locked)
+			      enum address_owner *ret_owner)
 {
 	const struct cloud_address_api *api = cloud->address;
 
@@ -260,9 +260,9 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 		if (r)
 			return r;
 		if (address_is_shown(cloud, answer))
-			return address_read(cloud, answer, true, fault, ret_owner, ret_locked);
+			return address_read(cloud, answer, true, fault, ret_owner);
 		if (api->absent_is_free && json_at(answer, api->lists))
-			return address_read(cloud, answer, false, fault, ret_owner, ret_locked);
+			return address_read(cloud, answer, false, fault, ret_owner);
 		lacking += api->lists && json_at(answer, api->lists) != NULL;
 		if (lacking > ADDRESS_REREADS)
 			return address_missing(cloud, fault);
@@ -276,12 +276,11 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 int address_show(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner)
 {
 	const char *places = cloud->places;
-	bool locked;
 	int r;
 
 	do {
 		(void)address_turn(cloud, &places);
-		r = address_read_owner(cloud, fault, ret_owner, &locked);
+		r = address_read_owner(cloud, fault, ret_owner);
 	} while (!r && *ret_owner == ADDRESS_OURS && cloud->traffic == CLOUD_ARRIVES && *places);
 	return r;
 }
@@ -291,7 +290,8 @@ int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner
 	for (int looks = 0;; looks++) {
 		int r = address_show(cloud, fault, ret_owner);
 
-		if (r || *ret_owner == ADDRESS_OURS || looks == ADDRESS_REREADS)
+		if (r || *ret_owner == ADDRESS_OURS || looks == ADDRESS_REREADS ||
+		    deadline_left(cloud->deadline) < 3 * cloud->latency)
 			return r;
 		r = cloud_pause(cloud, cloud->provider->poll_ms, fault);
 		if (r)
@@ -301,11 +301,24 @@ int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner
 
 /* The state of an assign or unassign request that may have to be repeated. */
 struct address_asking {
-	long long at; /* deadline_now() when it was last sent; 0: send it now */
+	long long at; /* deadline_now() when it was last sent or accepted; 0: send it now */
 	unsigned int refusals;
 	bool aborted; /* the last request was accepted, but its operation failed */
 	struct fault said;
 };
+
+/* Records the result of an unassign request in cloud->release. */
+static void address_note_release(struct cloud *cloud, int result)
+{
+	struct cloud_release *release = &cloud->release;
+
+	release->ineffective = release->ineffective || release->accepted;
+	if (result && result != API_UNSURE)
+		return;
+	release->sent = true;
+	release->accepted = release->accepted || !result;
+	release->heard_at = cloud->heard_at;
+}
 
 /*
  * Sends an assign or unassign request and waits for the provider's operation; the caller reads the
@@ -322,6 +335,8 @@ static int address_change(struct cloud *cloud, const struct cloud_request *reque
 	asking->said = *fault;
 	if (!r || r == API_UNSURE)
 		cloud->assigned = cloud->assigned || request != &api->unassign;
+	if (request == &api->unassign)
+		address_note_release(cloud, r);
 	if (r == API_ABSENT)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "%s: cannot find the floating address, or this node's server %s",
@@ -332,10 +347,13 @@ static int address_change(struct cloud *cloud, const struct cloud_request *reque
 	}
 	if (r)
 		return r < 0 ? r : 0;
+	asking->at = deadline_now();
 	r = api_await(cloud, &api->poll, answer, fault);
 	asking->aborted = r == API_ABORTED;
-	if (asking->aborted)
+	if (asking->aborted) {
 		asking->said = *fault;
+		cloud->release.ineffective = true;
+	}
 	return r < 0 ? r : 0;
 }
 
@@ -465,10 +483,10 @@ static int address_seek(struct cloud *cloud, struct fault *fault, enum address_o
  * address's traffic reach this server.
  */
 static int address_survey(struct cloud *cloud, bool first, const struct address_asking *assign,
-			  struct fault *fault, enum address_owner *owner, bool *ret_locked)
+			  struct fault *fault, enum address_owner *owner)
 {
 	const struct cloud_address_api *api = cloud->address;
-	int r = address_read_owner(cloud, fault, owner, ret_locked);
+	int r = address_read_owner(cloud, fault, owner);
 
 	if (!r && *owner == ADDRESS_OURS)
 		cloud->assigned = true;
@@ -492,11 +510,11 @@ static int address_take_one(struct cloud *cloud, struct fault *fault)
 {
 	enum address_owner owner = ADDRESS_OTHER;
 	struct address_asking assign = {.at = 0}, unassign = {.at = 0}, *asking;
-	bool locked = false, detach, leaving, wait;
+	bool detach, leaving, wait;
 
 	for (unsigned int looks = 0;; looks++) {
 		struct fault said = FAULT_INIT;
-		int r = address_survey(cloud, !looks, &assign, fault, &owner, &locked);
+		int r = address_survey(cloud, !looks, &assign, fault, &owner);
 
 		/*
 		 * An unassign that was based on a stale response may still remove the address from this
@@ -508,7 +526,7 @@ static int address_take_one(struct cloud *cloud, struct fault *fault)
 		detach = owner == ADDRESS_OTHER && cloud->address->move == CLOUD_MOVE_DETACH_FIRST;
 		asking = detach ? &unassign : &assign;
 		wait = owner == ADDRESS_OURS && cloud->traffic != CLOUD_BROKEN;
-		if (wait || !address_is_due(asking, locked))
+		if (wait || !address_is_due(asking, cloud->locked))
 			r = cloud_pause(cloud, cloud_poll_ms(cloud, looks), &said);
 		else
 			r = address_change(
@@ -533,12 +551,11 @@ static int address_check_places(struct cloud *cloud, struct fault *fault)
 {
 	const char *places = cloud->places;
 	enum address_owner owner;
-	bool locked;
 	int r = 0;
 
 	(void)address_turn(cloud, &places);
 	while (!r && address_turn(cloud, &places)) {
-		r = address_read_owner(cloud, fault, &owner, &locked);
+		r = address_read_owner(cloud, fault, &owner);
 		if (!r && cloud->traffic == CLOUD_BLOCKED)
 			r = fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
 				      cloud->obstruction.reason);
@@ -567,23 +584,23 @@ bool address_can_release(const struct cloud_address_api *api)
 	return api->unassign.method || api->change;
 }
 
-int address_release(struct cloud *cloud, struct fault *fault)
+static int address_unassign(struct cloud *cloud, bool just_read, struct fault *fault)
 {
 	enum address_owner owner = ADDRESS_OURS;
 	struct address_asking asking = {.at = 0};
-	bool locked = false, sent = false;
+	bool sent = false;
 	int refused = 0;
 
 	for (unsigned int looks = 0;; looks++) {
 		struct fault said = FAULT_INIT;
-		int r = address_read_owner(cloud, fault, &owner, &locked);
+		int r = just_read && !looks ? 0 : address_read_owner(cloud, fault, &owner);
 
 		if (!r && owner == ADDRESS_FREE && asking.aborted && cloud->address->optimistic) {
 			owner = ADDRESS_OURS;
 			r = variables_set(cloud->variables.owner, cloud->variables.nic);
 		}
 		/* While the address is locked, the operation in progress may be assigning it to this server. */
-		if (r || (owner != ADDRESS_OURS && !locked))
+		if (r || (owner != ADDRESS_OURS && !cloud->locked))
 			return r;
 		/*
 		 * Report a refused unassign request only now that the owner has been read again,
@@ -594,7 +611,7 @@ int address_release(struct cloud *cloud, struct fault *fault)
 			*fault = asking.said;
 			return refused;
 		}
-		if (address_is_due(&asking, locked)) {
+		if (address_is_due(&asking, cloud->locked)) {
 			r = refused =
 				address_change(cloud, &cloud->address->unassign, &asking, &said);
 			sent |= !r && asking.at;
@@ -611,7 +628,23 @@ int address_release(struct cloud *cloud, struct fault *fault)
 	}
 }
 
+int address_release(struct cloud *cloud, struct fault *fault)
+{
+	return address_unassign(cloud, false, fault);
+}
+
+int address_release_ours(struct cloud *cloud, struct fault *fault)
+{
+	return address_unassign(cloud, true, fault);
+}
+
 enum address_metadata address_ask_metadata(struct cloud *cloud, struct fault *fault)
+{
+	return address_ask_fact(cloud, &cloud->address->holds, fault);
+}
+
+enum address_metadata address_ask_fact(struct cloud *cloud, const struct cloud_fact *fact,
+				       struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address;
 	const struct cloud_metadata *m = &cloud->provider->metadata;
@@ -620,14 +653,14 @@ enum address_metadata address_ask_metadata(struct cloud *cloud, struct fault *fa
 	const char *missing;
 	int r;
 
-	if (!api->holds.path)
+	if (!fact->path)
 		return ADDRESS_UNKNOWN;
 	if (cloud->config->mac && !*cloud->variables.mac)
 		(void)variables_set(cloud->variables.mac, cloud->config->mac);
 	if (m->mac.path && !*cloud->variables.mac &&
 	    metadata_ask(cloud, &m->mac, fault, cloud->variables.mac))
 		return ADDRESS_UNKNOWN;
-	r = metadata_ask(cloud, &api->holds, fault, value);
+	r = metadata_ask(cloud, fact, fault, value);
 	if (r)
 		return r == -ENOENT ? ADDRESS_NOT_HELD : ADDRESS_UNKNOWN;
 	if (api->holds_value && (variables_fill(&cloud->variables, api->holds_value,

@@ -13,6 +13,7 @@
 
 struct cloud;
 struct cloud_address_api;
+struct cloud_fact;
 struct fault;
 struct inet;
 
@@ -42,7 +43,7 @@ int address_show(struct cloud *cloud, struct fault *fault, enum address_owner *r
 
 /*
  * Like address_show(), for an address that should be assigned here. Responses can be stale, so another owner
- * is accepted only after three reads, one poll interval apart.
+ * is accepted only after three reads, one poll interval apart, or fewer if a slow API leaves no time for them.
  */
 int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);
 
@@ -58,6 +59,9 @@ int address_take(struct cloud *cloud, struct fault *fault);
  */
 int address_release(struct cloud *cloud, struct fault *fault);
 
+/* Like address_release(), right after a read that has shown the address here. */
+int address_release_ours(struct cloud *cloud, struct fault *fault);
+
 /* Returns whether the API can unassign the address without assigning it to another server. */
 bool address_can_release(const struct cloud_address_api *api);
 
@@ -69,3 +73,7 @@ enum address_metadata {
 
 /* Queries only the metadata service, without libcurl. Each request takes at most one second. */
 enum address_metadata address_ask_metadata(struct cloud *cloud, struct fault *fault);
+
+/* Like address_ask_metadata(), with this query instead of the table's `holds`. */
+enum address_metadata address_ask_fact(struct cloud *cloud, const struct cloud_fact *fact,
+				       struct fault *fault);

@@ -119,6 +119,11 @@ struct cloud_address_api {
 	struct cloud_fact holds;
 	const char *holds_value;  /* expected result of `holds` ("{ip}"); NULL accepts any value */
 	struct cloud_fact active; /* optional second metadata query, which must return "true" */
-	const char *interface;	  /* default host interface for the address, or NULL */
-	const char *needs;	  /* required parameters, such as "zone region", or NULL */
+	/*
+	 * Replaces `holds` if the metadata service lists only some addresses. It is used only to see
+	 * an address disappear (cloud/release.h).
+	 */
+	struct cloud_fact held;
+	const char *interface; /* default host interface for the address, or NULL */
+	const char *needs;     /* required parameters, such as "zone region", or NULL */
 };

@@ -111,6 +111,13 @@ static int api_prepare(struct cloud *cloud, struct fault *fault)
 	return auth_prepare(cloud, fault);
 }
 
+/* Returns whether the request changes something. If its response is lost, it must not simply be repeated. */
+static bool api_changes(const struct cloud_request *request)
+{
+	return strcmp(request->method, "GET") &&
+	       !(request->body && strstr(request->body, "Action=Describe"));
+}
+
 static int api_send(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
 		    struct http_answer *answer)
 {
@@ -121,7 +128,8 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 	AUTO_BUF struct buf own = BUF_INIT;
 	AUTO_BUF struct buf signature = BUF_INIT;
 	const char *headers[5] = {"Accept: application/json", NULL}, *missing;
-	struct http_request http = {.method = request->method, .headers = headers};
+	struct http_request http = {
+		.method = request->method, .headers = headers, .changes = api_changes(request)};
 	int count = 1, r = api_build(cloud, request, &url, &body, fault);
 
 	if (r)
@@ -140,6 +148,7 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 	http.body = request->body ? body.data : NULL;
 	cloud->requests++;
 	r = http_run(cloud->http, &http, cloud->deadline, fault, answer);
+	cloud->latency = http_latency(cloud->http);
 	explicit_bzero(header.data, header.length);
 	return r;
 }
@@ -161,13 +170,6 @@ static bool api_is_ok(const struct cloud_request *request, long status)
 		if (request->ok[i] && request->ok[i] == status)
 			return true;
 	return false;
-}
-
-/* Returns whether the request changes something. If its response is lost, it must not simply be repeated. */
-static bool api_changes(const struct cloud_request *request)
-{
-	return strcmp(request->method, "GET") &&
-	       !(request->body && strstr(request->body, "Action=Describe"));
 }
 
 /* The outcome of one attempt: a result for the caller, or the delay before the next attempt. */
@@ -261,6 +263,7 @@ static struct api_try api_attempt(struct cloud *cloud, const struct cloud_reques
 	if (!r) {
 		r = api_parse(&answer, fault, &json);
 		if (!r) {
+			cloud->heard_at = deadline_now();
 			if (ret_answer)
 				*ret_answer = TAKE(json);
 			return (struct api_try){.result = 0};
@@ -273,7 +276,8 @@ static struct api_try api_attempt(struct cloud *cloud, const struct cloud_reques
 		return (struct api_try){.result = API_UNSURE};
 	if (r == -EMSGSIZE && tries) /* an oversized response will not shrink on a third try */
 		return (struct api_try){.result = r};
-	return (struct api_try){.again = true, .wait = api_backoff(tries)};
+	/* After a timeout the request is still open, and its response may arrive at any moment. */
+	return (struct api_try){.again = true, .wait = r == -ETIMEDOUT ? 0 : api_backoff(tries)};
 }
 
 int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
@@ -291,7 +295,8 @@ int api_run(struct cloud *cloud, const struct cloud_request *request, struct fau
 				*fault = FAULT_INIT;
 			return try.result;
 		}
-		if (cloud_pause(cloud, try.wait, fault))
+		if ((cloud->gives_up && cloud->gives_up(cloud)) ||
+		    cloud_pause(cloud, try.wait, fault))
 			return -ETIMEDOUT;
 	}
 }

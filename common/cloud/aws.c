@@ -53,6 +53,7 @@ static const struct cloud_error errors[] = {
 static const char *const on[] = {"running", NULL};
 static const char *const stopping[] = {"stopping", "shutting-down", NULL};
 static const char *const off[] = {"stopped", "terminated", NULL};
+static const char *const paused[] = {"Client.UserInitiatedHibernate", NULL};
 
 /*
  * Returns the API's domain for a region. Each AWS partition has its own domain, except that
@@ -193,6 +194,13 @@ const struct cloud_provider cloud_aws = {
 			.off_state = "StopInstancesResponse.instancesSet.item[0].currentState.name",
 			.on_values = on,
 			.off_values = off,
+			.paused_values = paused,
+			.saved = INSTANCE ".stateReason.code",
+			.list_saved = "stateReason.code",
+			/* Only a start discards the memory image of a hibernated instance. */
+			.unpause = {"POST", .path = "/",
+				    .body = AWS("StartInstances") "&InstanceId.1={server}",
+				    .ok = {200}},
 			.stopping_values = stopping,
 			.scope = CLOUD_SCOPE_REGION,
 			.home = {.path = "/latest/meta-data/placement/region"},

@@ -11,6 +11,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <jansson.h>
 #include <string.h>
 #include <strings.h>
@@ -30,6 +31,7 @@
 #define COMPUTE_FACT(name) "/metadata/instance/compute/" name "?api-version=2021-02-01&format=text"
 #define IDENTITY "/metadata/identity/oauth2/token?api-version=2018-02-01&resource={audience}%2F"
 #define ALL_MACHINES "/subscriptions/{project}/providers/Microsoft.Compute/virtualMachines?" VERSION
+#define READ_MACHINES "Microsoft.Compute/virtualMachines/read"
 #define PAGES_MAX 1000
 #define MACHINES                                                                                   \
 	"/subscriptions/{project}/resourceGroups/{group}/providers/Microsoft.Compute/"             \
@@ -54,6 +56,7 @@ static const char *const failed[] = {"Failed", "Canceled", NULL};
 static const char *const on[] = {"PowerState/running", NULL};
 static const char *const stopping[] = {"PowerState/stopping", "PowerState/deallocating", NULL};
 static const char *const off[] = {"PowerState/stopped", "PowerState/deallocated", NULL};
+static const char *const paused[] = {"HibernationState/Hibernated", NULL};
 
 static const char *azure_authority(const struct cloud *cloud)
 {
@@ -181,6 +184,38 @@ static int azure_search(struct cloud *cloud, struct fault *fault)
 	return r < 0 ? r :
 		       fault_set(fault, FAULT_GENERIC, -E2BIG,
 				 "Azure: the list of machines has too many pages");
+}
+
+static bool azure_covers_read(const json_t *patterns)
+{
+	for (size_t i = 0; i < json_array_size(patterns); i++) {
+		const char *pattern = json_string_value(json_array_get(patterns, i));
+
+		if (pattern && !fnmatch(pattern, READ_MACHINES, FNM_CASEFOLD))
+			return true;
+	}
+	return false;
+}
+
+/* The subscription's list silently omits the resource groups that the identity may not read. */
+static int azure_check_access(struct cloud *cloud, struct fault *fault)
+{
+	static const struct cloud_request request = {
+		"GET",
+		.path = "/subscriptions/{project}/providers/Microsoft.Authorization/permissions?api-version=2022-04-01",
+		.ok = {200, 404}};
+	AUTO_JSON json_t *answer = NULL;
+	const int r = api_run(cloud, &request, fault, &answer);
+	const json_t *roles = json_at(answer, "value");
+
+	if (r != -EACCES && (r || !roles)) /* an API without this request shows no restriction */
+		return r;
+	for (size_t i = 0; i < json_array_size(roles); i++)
+		if (azure_covers_read(json_at(json_array_get(roles, i), "actions")) &&
+		    !azure_covers_read(json_at(json_array_get(roles, i), "notActions")))
+			return 0;
+	return fault_set(fault, FAULT_PERM, -EACCES,
+			 "Azure: the identity needs " READ_MACHINES " in the whole subscription");
 }
 
 /* Returns the part of an ID after the prefix, ignoring case, or the whole ID if it is outside the prefix. */
@@ -496,6 +531,8 @@ const struct cloud_provider cloud_azure = {
 			.detail = "location",
 			.optimistic = true,
 			.owner_is = "{nic}",
+			.held = {.path = "/metadata/loadbalancer?api-version=2020-10-01",
+				 .at = "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
 			.move = CLOUD_MOVE_DETACH_FIRST,
 			.needs = "project group",
 		},
@@ -521,6 +558,10 @@ const struct cloud_provider cloud_azure = {
 			.state = "statuses[code=PowerState/*].code",
 			.on_values = on,
 			.off_values = off,
+			.paused_values = paused,
+			.saved = "statuses[code=HibernationState/*].code",
+			.unpause = {"POST", .path = MACHINES "/{server}/deallocate?" VERSION,
+				    .ok = {200, 202}},
 			.stopping_values = stopping,
 			.busy = "statuses[code=ProvisioningState/updating].code",
 			/* Per machine, Azure refills 12 reads and 4 changes a minute. */
@@ -530,6 +571,7 @@ const struct cloud_provider cloud_azure = {
 			.home = {.path = COMPUTE_FACT("resourceGroupName")},
 			.home_project = {.path = COMPUTE_FACT("subscriptionId")},
 			.search = azure_search,
+			.check_access = azure_check_access,
 			.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
 			.needs = "project group",
 		},

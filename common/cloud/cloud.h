@@ -52,6 +52,16 @@ enum cloud_traffic {
 	CLOUD_BLOCKED, /* traffic does not arrive, and assigning again cannot fix that */
 };
 
+/* What address_release() has achieved so far. */
+struct cloud_release {
+	bool sent;	    /* the provider may have received an unassign request */
+	bool accepted;	    /* it has accepted one */
+	long long heard_at; /* cloud->heard_at right after the last one */
+	bool ineffective;   /* an accepted request has failed, or had to be repeated */
+	bool was_listed;    /* before, the metadata service listed the address */
+	bool evident;	    /* release_is_evident() has returned true */
+};
+
 struct cloud {
 	const struct cloud_provider *provider;
 	const struct cloud_address_api *address; /* the provider's table for the configured mode */
@@ -76,6 +86,12 @@ struct cloud {
 	bool assigned; /* the provider may have accepted a request to assign the address here */
 	bool renewed;  /* a rejected login has already been discarded once */
 	unsigned int requests; /* number of API requests sent */
+	long long latency;     /* how many milliseconds the API's last response took */
+	long long heard_at;    /* deadline_now() of the API's last successful response */
+	bool locked;	       /* the last read showed an operation on the address */
+	struct cloud_release release;
+	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
+	bool (*gives_up)(struct cloud *cloud);
 };
 
 /* Returns the provider's table for this kind of address, or NULL. */

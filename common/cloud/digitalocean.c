@@ -98,6 +98,7 @@ const struct cloud_provider cloud_digitalocean = {
 			.list_name = "name",
 			.list_state = "status",
 			.list_first = "1",
+			.list_total = "meta.total",
 			.list_next = "links.pages.next",
 			.check = {"GET", .path = "/v2/droplets?per_page=1", .ok = {200}},
 			.status = {"GET", .path = "/v2/droplets/{server}", .ok = {200}},

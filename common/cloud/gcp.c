@@ -45,6 +45,7 @@ static const char *const on[] = {"RUNNING", NULL};
 static const char *const stopping[] = {"PENDING_STOP", "STOPPING", "SUSPENDING", "DEPROVISIONING",
 				       NULL};
 static const char *const off[] = {"TERMINATED", "STOPPED", NULL};
+static const char *const paused[] = {"SUSPENDED", NULL};
 
 /* Sets {slot} to the interface with the configured MAC address, or to the first one. */
 static int gcp_find_slot(struct cloud *cloud, struct fault *fault)
@@ -143,11 +144,12 @@ static int gcp_search(struct cloud *cloud, struct fault *fault)
 {
 	const char *name = cloud->variables.name;
 	AUTO_JSON json_t *all = NULL;
-	const int r = gcp_list(cloud,
-			       GCP_PROJECT
-			       "/aggregated/instances?fields=kind,nextPageToken,unreachables,"
-			       "items/*/instances(name,id,selfLink)",
-			       fault, &all);
+	const int r = gcp_list(
+		cloud,
+		GCP_PROJECT "/aggregated/instances?fields=kind,nextPageToken,unreachables,warning,"
+			    "items/*/warning,"
+			    "items/*/instances(name,id,selfLink)",
+		fault, &all);
 	const json_t *items = json_at(all, "items");
 
 	for (size_t i = 0; i < json_array_size(items); i++) {
@@ -157,11 +159,7 @@ static int gcp_search(struct cloud *cloud, struct fault *fault)
 		if (!strcasecmp(gcp_text(one, "name"), name) || !strcmp(gcp_text(one, "id"), name))
 			return variables_set(cloud->variables.found, zone ? zone : "another zone");
 	}
-	if (*gcp_text(all, "unreachable"))
-		return fault_set(fault, FAULT_GENERIC, -EIO,
-				 "Google Compute Engine reports that %.80s is unreachable",
-				 gcp_text(all, "unreachable"));
-	return r;
+	return r ? r : gcp_check_complete(all, fault);
 }
 
 const struct cloud_provider cloud_gcp = {
@@ -264,6 +262,7 @@ const struct cloud_provider cloud_gcp = {
 			.off_repeats = true,
 			.on_values = on,
 			.off_values = off,
+			.paused_values = paused,
 			.stopping_values = stopping,
 			.scope = CLOUD_SCOPE_ZONE,
 			.home = {.path = GCP_INSTANCE "/zone", .after = "/zones/"},

@@ -26,3 +26,6 @@ const char *gcp_text(const json_t *json, const char *path);
 
 extern const struct cloud_address_api gcp_private_address;
 extern const struct cloud_address_api gcp_route;
+
+/* Returns 0, or -EIO with the fault set if the API has reported a result of gcp_list() as incomplete. */
+int gcp_check_complete(const json_t *list, struct fault *fault);

@@ -45,6 +45,14 @@ int gcp_get(struct cloud *cloud, const char *path, struct fault *fault, json_t *
 	}
 }
 
+/* Returns whether a list, or a zone's part of one, has a warning that it is incomplete. */
+static bool gcp_is_partial(const json_t *list)
+{
+	const char *code = gcp_text(list, "warning.code");
+
+	return !strcmp(code, "UNREACHABLE") || !strcmp(code, "PARTIAL_SUCCESS");
+}
+
 /*
  * Appends a page's items to `all`. In an aggregated list, "items" is an object with one member per
  * zone, each with an array of instances.
@@ -60,9 +68,11 @@ static int gcp_merge(json_t *all, json_t *page)
 	{
 		if (json_is_array(json_object_get(zone, "instances")))
 			r = r ? r : json_array_extend(items, json_object_get(zone, "instances"));
-		if (!strcmp(gcp_text(zone, "warning.code"), "UNREACHABLE"))
+		if (gcp_is_partial(zone))
 			r = r ? r : json_object_set_new(all, "unreachable", json_string(name));
 	}
+	if (!r && gcp_is_partial(page))
+		r = json_object_set_new(all, "unreachable", json_string("a part of the project"));
 	if (!r && *gcp_text(page, "unreachables[0]"))
 		r = json_object_set_new(all, "unreachable",
 					json_string(gcp_text(page, "unreachables[0]")));
@@ -96,7 +106,18 @@ int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, json_t 
 			 "Google Compute Engine: the list has too many pages");
 }
 
+int gcp_check_complete(const json_t *list, struct fault *fault)
+{
+	if (!*gcp_text(list, "unreachable"))
+		return 0;
+	return fault_set(fault, FAULT_GENERIC, -EIO,
+			 "Google Compute Engine reports that %.80s is unreachable",
+			 gcp_text(list, "unreachable"));
+}
+
 int gcp_fetch(struct cloud *cloud, struct fault *fault, json_t **ret_answer)
 {
-	return gcp_list(cloud, cloud->address->show.path, fault, ret_answer);
+	const int r = gcp_list(cloud, cloud->address->show.path, fault, ret_answer);
+
+	return r || json_at(*ret_answer, "items[0]") ? r : gcp_check_complete(*ret_answer, fault);
 }

@@ -72,6 +72,7 @@ const struct cloud_provider cloud_hetzner = {
 			.list_name = "name",
 			.list_state = "status",
 			.list_first = "1",
+			.list_total = "meta.pagination.total_entries",
 			.list_next = "meta.pagination.next_page",
 			.check = {"GET", .path = "/servers?per_page=1", .ok = {200}},
 			.status = {"GET", .path = "/servers/{server}", .ok = {200}},

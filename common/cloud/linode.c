@@ -4,7 +4,12 @@
  * request: the one that detaches a reserved address permanently deletes any other kind of address.
  */
 
+#include <errno.h>
+
+#include "base/fault.h"
+#include "cloud/api.h"
 #include "cloud/provider.h"
+#include "text/json.h"
 
 static const struct cloud_error errors[] = {
 	{401, NULL, CLOUD_AUTH}, {403, NULL, CLOUD_AUTH},
@@ -17,6 +22,21 @@ static const char *const on[] = {"running", NULL};
 static const char *const stopping[] = {"shutting_down", "rebooting", "deleting", NULL};
 static const char *const off[] = {
 	"offline", NULL}; /* "stopped" is not off: the server restarts after maintenance */
+
+/* Lists show a restricted user only the Linodes that were granted. Other users have no grants. */
+static int linode_check_access(struct cloud *cloud, struct fault *fault)
+{
+	static const struct cloud_request request = {"GET", .path = "/profile/grants",
+						     .ok = {200, 204, 404}};
+	AUTO_JSON json_t *grants = NULL;
+	const int r = api_run(cloud, &request, fault, &grants);
+
+	if (r || !(json_at(grants, "global") || json_at(grants, "linode")))
+		return r;
+	return fault_set(
+		fault, FAULT_PERM, -EACCES,
+		"Linode: the token belongs to a restricted user, who may not see all servers");
+}
 
 const struct cloud_provider cloud_linode = {
 	.name = "linode",
@@ -60,6 +80,8 @@ const struct cloud_provider cloud_linode = {
 			.list_name = "label",
 			.list_state = "status",
 			.list_first = "1",
+			.list_total = "results",
+			.check_access = linode_check_access,
 			.check = {"GET", .path = "/linode/instances?page_size=25", .ok = {200}},
 			.status = {"GET", .path = "/linode/instances/{server}", .ok = {200}},
 			.on = {"POST", .path = "/linode/instances/{server}/boot", .ok = {200}},

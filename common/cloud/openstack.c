@@ -12,16 +12,20 @@
 #include "cloud/provider.h"
 
 static const struct cloud_error errors[] = {
-	{401, NULL, CLOUD_AUTH},   {403, NULL, CLOUD_AUTH},   {404, NULL, CLOUD_GONE},
-	{409, NULL, CLOUD_LOCKED}, {412, NULL, CLOUD_LOCKED}, {413, NULL, CLOUD_RATE},
-	{429, NULL, CLOUD_RATE},   {400, NULL, CLOUD_CONFIG}, {0, NULL, CLOUD_RETRY},
+	{401, NULL, CLOUD_AUTH},   {403, NULL, CLOUD_AUTH},
+	{404, NULL, CLOUD_GONE},   {409, NULL, CLOUD_LOCKED},
+	{412, NULL, CLOUD_LOCKED}, {413, NULL, CLOUD_RATE},
+	{429, NULL, CLOUD_RATE},   {400, NULL, CLOUD_CONFIG},
+	{406, NULL, CLOUD_CONFIG}, /* the microversion is not supported */
+	{0, NULL, CLOUD_RETRY},
 };
 
 static const char *const on[] = {"ACTIVE", NULL};
 static const char *const stopping[] = {"powering-off",	      "deleting", "shelving",
 				       "suspending",	      "pausing",  "rebooting_hard",
 				       "reboot_started_hard", NULL};
-static const char *const off[] = {"SHUTOFF", NULL};
+static const char *const off[] = {"SHUTOFF", "SHELVED", "SHELVED_OFFLOADED", NULL};
+static const char *const paused[] = {"PAUSED", "SUSPENDED", NULL};
 
 /*
  * Lists the regions that have a compute service. The request is sent only to trigger a login, whose
@@ -78,6 +82,7 @@ const struct cloud_provider cloud_openstack = {
 			.shown = "floatingip.floating_ip_address",
 			.owner = "floatingip.port_id",
 			.owner_is = "{nic}",
+			.held = {.path = "/latest/meta-data/public-ipv4", .line = "{ip}"},
 		},
 	.power =
 		{
@@ -88,6 +93,9 @@ const struct cloud_provider cloud_openstack = {
 				 .ok = {200}},
 			.more = {"GET", .service = "compute",
 				 .path = "/servers/detail?limit=500&marker={page}", .ok = {200}},
+			/* Only without filters, limit and marker does Nova list the servers of a down cell. */
+			.list_all = {"GET", .service = "compute", .path = "/servers/detail",
+				     .ok = {200}, .header = "OpenStack-API-Version: compute 2.69"},
 			.list_items = "servers",
 			.list_next = "servers_links[rel=next].href",
 			.list_id = "id",
@@ -101,11 +109,14 @@ const struct cloud_provider cloud_openstack = {
 			       .body = "{\"os-start\":null}", .ok = {202}},
 			.off = {"POST", .service = "compute", .path = "/servers/{server}/action",
 				.body = "{\"os-stop\":null}", .ok = {202}},
-			.reset = {"POST", .service = "compute", .path = "/servers/{server}/action",
-				  .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok = {202}},
+			/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
+			.unpause = {"POST", .service = "compute",
+				    .path = "/servers/{server}/action",
+				    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok = {202}},
 			.state = "server.status",
 			.on_values = on,
 			.off_values = off,
+			.paused_values = paused,
 			.stopping_values = stopping,
 			.busy = "server.OS-EXT-STS:task_state",
 			.list_busy = "OS-EXT-STS:task_state",

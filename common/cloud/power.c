@@ -3,12 +3,14 @@
 #include "cloud/power.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/num.h"
 #include "cloud/api.h"
 #include "cloud/cloud.h"
 #include "cloud/page.h"
@@ -16,9 +18,19 @@
 #include "text/json.h"
 
 #define POWER_PAGES_MAX 1000
-#define POWER_PEEK_MS 2000 /* limit for the optional poll of an operation */
+#define POWER_PEEK_MS                                                                              \
+	2000 /* limit for the optional poll of an operation, beyond the API's response time */
 
-typedef void (*power_take)(const char *id, const char *name, enum power_state state, void *data);
+/* State for iterating over a paged list of servers. */
+struct power_walk {
+	const struct cloud_request *request;
+	power_take take;
+	void *data;
+	const char *missing;	  /* the plug whose absence the list must prove, or NULL */
+	char first[VARIABLE_MAX]; /* ID of the page's first server */
+	long long seen, total;	  /* servers so far, and on all pages according to the API */
+	bool unidentified;	  /* an item could be the missing server */
+};
 
 static bool power_is_among(const char *const *words, const char *word)
 {
@@ -29,13 +41,18 @@ static bool power_is_among(const char *const *words, const char *word)
 }
 
 static enum power_state power_of(const struct cloud *cloud, const json_t *server, const char *word,
-				 const char *busy_path)
+				 bool listed)
 {
 	const struct cloud_power_api *api = &cloud->provider->power;
-	char text[VARIABLE_MAX];
-	const char *task = cloud_text_at(cloud, server, busy_path, text);
+	char text[VARIABLE_MAX], reason[VARIABLE_MAX];
+	const char *task = cloud_text_at(cloud, server, listed ? api->list_busy : api->busy, text);
+	const char *saved =
+		cloud_text_at(cloud, server, listed ? api->list_saved : api->saved, reason);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
+	if (power_is_among(api->paused_values, word) ||
+	    (power_is_among(api->off_values, word) && power_is_among(api->paused_values, saved)))
+		return busy ? POWER_CHANGING : POWER_PAUSED;
 	if (power_is_among(api->off_values, word))
 		return busy ? POWER_OFF_BUSY : POWER_OFF;
 	if (power_is_among(api->stopping_values, word) ||
@@ -69,8 +86,7 @@ bool power_is_id(const struct cloud *cloud, const char *plug)
  * Calls `take` for each server on a page, and returns the number of items. "[*]" in the provider's
  * list_items path matches every element of an array.
  */
-static size_t power_items(struct cloud *cloud, const json_t *answer, power_take take, void *data,
-			  char first[VARIABLE_MAX])
+static size_t power_items(struct cloud *cloud, const json_t *answer, struct power_walk *walk)
 {
 	const struct cloud_power_api *api = &cloud->provider->power;
 	const char *star = strstr(api->list_items, "[*]");
@@ -91,27 +107,24 @@ static size_t power_items(struct cloud *cloud, const json_t *answer, power_take 
 			const json_t *item = json_array_get(items, i);
 			const char *called = cloud_text_at(cloud, item, api->list_name, name);
 
-			if (!cloud_text_at(cloud, item, api->list_id, id) || !*id)
+			if (!cloud_text_at(cloud, item, api->list_id, id) || !*id) {
+				walk->unidentified = true;
 				continue;
+			}
+			if (!called && walk->request == &api->list_all &&
+			    !power_is_id(cloud, walk->missing))
+				walk->unidentified = true;
 			if (!count)
-				(void)snprintf(first, VARIABLE_MAX, "%s", id);
-			take(id, called && *called ? called : id,
-			     power_of(cloud, item,
-				      cloud_text_at(cloud, item, api->list_state, word),
-				      api->list_busy),
-			     data);
+				(void)snprintf(walk->first, VARIABLE_MAX, "%s", id);
+			walk->take(id, called && *called ? called : id,
+				   power_of(cloud, item,
+					    cloud_text_at(cloud, item, api->list_state, word),
+					    true),
+				   walk->data);
 		}
 	}
 	return count;
 }
-
-/* State for iterating over a paged list of servers. */
-struct power_walk {
-	const struct cloud_request *request;
-	power_take take;
-	void *data;
-	char first[VARIABLE_MAX]; /* ID of the page's first server */
-};
 
 static bool power_has_pages(const struct cloud_request *request)
 {
@@ -126,7 +139,7 @@ static int power_turn(struct cloud *cloud, struct power_walk *walk, const json_t
 	const struct cloud_power_api *api = &cloud->provider->power;
 	char next[24];
 
-	if (walk->request == &api->list && api->more.method)
+	if (walk->request != &api->find && api->more.method)
 		walk->request = &api->more;
 	if (!power_has_pages(walk->request))
 		return 0;
@@ -167,18 +180,22 @@ static int power_page(struct cloud *cloud, struct power_walk *walk, int page, st
 {
 	const struct cloud_power_api *api = &cloud->provider->power;
 	AUTO_JSON json_t *answer = NULL;
-	char before[VARIABLE_MAX];
+	char before[VARIABLE_MAX], total[VARIABLE_MAX];
 	size_t items;
 	int r = power_fetch(cloud, walk->request, fault, &answer);
 
-	if (r == API_ABSENT && page && !api->list_next) { /* past the last page */
+	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
+	if (r == API_ABSENT && page && !api->list_next && (!walk->missing || api->list_total)) {
 		*fault = FAULT_INIT;
 		return 0;
 	}
 	if (r)
 		return r < 0 ? r : -EIO;
 	(void)snprintf(before, sizeof(before), "%s", walk->first);
-	items = power_items(cloud, answer, walk->take, walk->data, walk->first);
+	items = power_items(cloud, answer, walk);
+	walk->seen += (long long)items;
+	if (!page && cloud_text_at(cloud, answer, api->list_total, total))
+		(void)num_parse(total, 0, LLONG_MAX, &walk->total);
 	if (items && !strcmp(before, walk->first))
 		return fault_set(
 			fault, FAULT_GENERIC, -ELOOP,
@@ -187,40 +204,64 @@ static int power_page(struct cloud *cloud, struct power_walk *walk, int page, st
 	return power_turn(cloud, walk, answer, items, fault);
 }
 
-static int power_walk_kind(struct cloud *cloud, const struct cloud_request *request,
-			   power_take take, void *data, struct fault *fault)
+/* Fails if a list that must prove a server's absence is incomplete. */
+static int power_check_complete(const struct cloud *cloud, const struct power_walk *walk,
+				struct fault *fault)
+{
+	if (walk->missing && walk->unidentified)
+		return fault_set(
+			fault, FAULT_GENERIC, -EIO,
+			"%s lists a server without identifying it; a part of the cloud may be unreachable",
+			cloud->provider->title);
+	if (walk->missing && walk->seen < walk->total)
+		return fault_set(fault, FAULT_GENERIC, -EIO, "%s lists only %lld of %lld servers",
+				 cloud->provider->title, walk->seen, walk->total);
+	return 0;
+}
+
+static int power_walk_kind(struct cloud *cloud, struct power_walk walk, struct fault *fault)
 {
 	const char *first = cloud->provider->power.list_first;
-	struct power_walk walk = {.request = request, .take = take, .data = data};
 
 	(void)variables_set_page(&cloud->variables, first ? first : "");
 	for (int page = 0; page < POWER_PAGES_MAX; page++) {
 		int r = power_page(cloud, &walk, page, fault);
 
 		if (r <= 0)
-			return r;
+			return r ? r : power_check_complete(cloud, &walk, fault);
 	}
 	return fault_set(fault, FAULT_GENERIC, -E2BIG, "%s: the list of servers has too many pages",
 			 cloud->provider->title);
 }
 
 /* Calls `take` for each server that the request lists, across all server kinds and pages. */
-static int power_walk(struct cloud *cloud, const struct cloud_request *request, power_take take,
-		      void *data, struct fault *fault)
+static int power_walk(struct cloud *cloud, const struct power_walk *walk, struct fault *fault)
 {
 	const char *const *kind = cloud->provider->power.kinds;
 	int r;
 
 	do {
 		(void)variables_set(cloud->variables.kind, kind ? *kind : "");
-		r = power_walk_kind(cloud, request, take, data, fault);
+		r = power_walk_kind(cloud, *walk, fault);
 	} while (!r && kind && *++kind);
 	return r;
 }
 
 int power_list(struct cloud *cloud, struct fault *fault, power_take take, void *data)
 {
-	return power_walk(cloud, &cloud->provider->power.list, take, data, fault);
+	const struct power_walk walk = {&cloud->provider->power.list, .take = take, .data = data};
+
+	return power_walk(cloud, &walk, fault);
+}
+
+int power_list_all(struct cloud *cloud, const char *plug, struct fault *fault, power_take take,
+		   void *data)
+{
+	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct power_walk walk = {api->list_all.method ? &api->list_all : &api->list,
+					.take = take, .data = data, .missing = plug};
+
+	return power_walk(cloud, &walk, fault);
 }
 
 int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
@@ -242,7 +283,7 @@ int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret
 		}
 		word = cloud_text_at(cloud, answer, api->state, text);
 		if (word && *word) {
-			*ret_state = power_of(cloud, answer, word, api->busy);
+			*ret_state = power_of(cloud, answer, word, false);
 			return 0;
 		}
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response contains no power state",
@@ -289,7 +330,9 @@ static int power_find(struct cloud *cloud, bool by_id, struct fault *fault,
 	const struct cloud_power_api *api = &cloud->provider->power;
 	struct power_match match = {
 		.name = cloud->variables.name, .by_id = by_id, .any_case = api->any_case};
-	int r = power_walk(cloud, by_id ? &api->list : &api->find, power_compare, &match, fault);
+	const struct power_walk walk = {by_id ? &api->list : &api->find, .take = power_compare,
+					.data = &match};
+	int r = power_walk(cloud, &walk, fault);
 
 	if (r)
 		return r;
@@ -326,7 +369,8 @@ enum api_progress power_progress(struct cloud *cloud, const struct power_action 
 				 struct fault *fault)
 {
 	const struct deadline *whole = cloud->deadline;
-	const struct deadline moment = deadline_within(whole, POWER_PEEK_MS);
+	const struct deadline moment =
+		deadline_within(whole, POWER_PEEK_MS + cloud->latency * 3 / 2);
 	struct variables *v = &cloud->variables;
 	enum api_progress progress = API_UNCLEAR;
 	AUTO_JSON json_t *answer = NULL;
@@ -358,6 +402,21 @@ int power_ask(struct cloud *cloud, enum power_state wanted, struct power_action 
 	return r == API_ABSENT ? API_UNSURE : r;
 }
 
+int power_unpause(struct cloud *cloud, struct fault *fault)
+{
+	const struct cloud_request *request = &cloud->provider->power.unpause;
+	int r;
+
+	if (!request->method)
+		return 0;
+	r = api_run(cloud, request, fault, NULL);
+	if (r)
+		return r < 0 ? r : API_BUSY;
+	return fault_set(fault, FAULT_GENERIC, API_BUSY,
+			 "%s: the server is paused or hibernated, and must leave that state first",
+			 cloud->provider->title);
+}
+
 int power_cycle(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_power_api *api = &cloud->provider->power;
@@ -372,7 +431,8 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 		r = power_status(cloud, fault, &state);
 		if (r)
 			return r;
-		if (state == POWER_OFF || state == POWER_OFF_BUSY || state == POWER_ABSENT)
+		if (state == POWER_OFF || state == POWER_OFF_BUSY || state == POWER_PAUSED ||
+		    state == POWER_ABSENT)
 			return -ENOTSUP;
 		r = api_run(cloud, &api->reset, fault, &answer);
 		if (!r)

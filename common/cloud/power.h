@@ -21,6 +21,7 @@ enum power_state {
 	POWER_ON_BUSY,	/* on, but an operation is in progress, which may be a power-off */
 	POWER_OFF_BUSY, /* off, but an operation is in progress, which may be a power-on */
 	POWER_ABSENT,	/* the account is readable and has no such server */
+	POWER_PAUSED,	/* paused, suspended or hibernated: it would resume with its memory */
 };
 
 /* The provider's operation for an accepted request. */
@@ -48,6 +49,12 @@ int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret
 int power_ask(struct cloud *cloud, enum power_state wanted, struct power_action *ret_action,
 	      struct fault *fault);
 
+/*
+ * Prepares a paused server for a power-off. Returns 0 if the provider needs no preparation; API_BUSY
+ * with the fault set if it was requested; or -errno.
+ */
+int power_unpause(struct cloud *cloud, struct fault *fault);
+
 /* Polls the operation briefly. The fault is set only for API_FAILED. */
 enum api_progress power_progress(struct cloud *cloud, const struct power_action *action,
 				 struct fault *fault);
@@ -61,7 +68,11 @@ int power_cycle(struct cloud *cloud, struct fault *fault);
 /* Verifies the credentials with one request. Returns 0 or -errno. */
 int power_check(struct cloud *cloud, struct fault *fault);
 
+typedef void (*power_take)(const char *id, const char *name, enum power_state state, void *data);
+
 /* Calls `take` for every server of the account. */
-int power_list(struct cloud *cloud, struct fault *fault,
-	       void (*take)(const char *id, const char *name, enum power_state state, void *data),
-	       void *data);
+int power_list(struct cloud *cloud, struct fault *fault, power_take take, void *data);
+
+/* Like power_list(), to prove that the server `plug` does not exist: fails if the list may lack it. */
+int power_list_all(struct cloud *cloud, const char *plug, struct fault *fault, power_take take,
+		   void *data);

@@ -107,7 +107,7 @@ int presence_own_state(struct cloud *cloud, const struct presence_self *self, st
 
 struct presence_match {
 	const char *plug;
-	const char *except; /* a server's ID, or NULL */
+	const char *except; /* a server's ID; NULL if the search must prove that there is none */
 	bool found;
 };
 
@@ -132,8 +132,11 @@ static int presence_scan(struct cloud *cloud, struct presence_match match, const
 	struct cloud_config config;
 	int r = location ? presence_open(cloud, location, &config, &other, fault) : 0;
 
-	if (!r)
+	if (!r && match.except)
 		r = power_list(location ? &other : cloud, fault, presence_compare, &match);
+	else if (!r)
+		r = power_list_all(location ? &other : cloud, match.plug, fault, presence_compare,
+				   &match);
 	if (r && location)
 		fault_prefix(fault, "%.40s: ", location);
 	if (match.found)
@@ -196,6 +199,8 @@ int presence_confirm_absent(struct cloud *cloud, const char *plug, const struct 
 			fault, FAULT_ARGS, -EEXIST,
 			"missing_as_off does not apply: '%.60s' exists in %.80s; correct the device's parameters",
 			plug, v->found);
+	if (!r && api->check_access)
+		r = api->check_access(cloud, fault);
 	if (r)
 		fault_prefix(fault, "cannot confirm that '%.60s' does not exist: ", plug);
 	return r > 0 ? -EIO : r;

@@ -94,6 +94,14 @@ struct cloud_power_api {
 	 */
 	const char *busy, *list_busy;
 	/*
+	 * States in which the server does not run, but keeps its memory. They are compared with the
+	 * state and, for a server that is off, with the reason at `saved` or `list_saved`. May be NULL.
+	 */
+	const char *const *paused_values;
+	const char *saved, *list_saved;
+	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
+	struct cloud_request unpause;
+	/*
 	 * shortest intervals between reads and between changes under a per-server rate limit, or 0
 	 */
 	int read_gap_ms, change_gap_ms;
@@ -106,6 +114,15 @@ struct cloud_power_api {
 			 struct buf *names); /* one per line */
 	/* Replaces locations(): sets {found} to the location of the server {name}, if it exists. */
 	int (*search)(struct cloud *cloud, struct fault *fault);
+	/* path of the number of servers on all pages of a list, or NULL */
+	const char *list_total;
+	/*
+	 * Replaces `list` if that omits the servers that the API cannot reach. This request lists them
+	 * without a name.
+	 */
+	struct cloud_request list_all;
+	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */
+	int (*check_access)(struct cloud *cloud, struct fault *fault);
 	const char *needs; /* required parameters, such as "project zone", or NULL */
 };
 

@@ -65,6 +65,7 @@ const struct cloud_provider cloud_vultr = {
 			.list_id = "id",
 			.list_name = "label",
 			.list_state = "power_status",
+			.list_total = "meta.total",
 			.list_next = "meta.links.next",
 			.check = {"GET", .path = "/v2/instances?per_page=1", .ok = {200}},
 			.status = {"GET", .path = "/v2/instances/{server}", .ok = {200}},

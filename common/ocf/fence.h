@@ -36,6 +36,7 @@ enum fence_state {
 	FENCE_OFF,
 	FENCE_CHANGING, /* neither on nor off */
 	FENCE_ABSENT,	/* the device answered, and does not know this plug */
+	FENCE_PAUSED, /* not running, but it would resume with its memory; status reports it as on */
 };
 
 enum fence_method {

@@ -25,7 +25,10 @@
 #define RUN_PROGRESS_MS 500LL /* first interval between progress queries */
 /* The interval between progress queries doubles up to this limit. */
 #define RUN_PROGRESS_MOST_MS 5000LL
-/* Timeout of the power-off request that is sent to a machine that is already off. */
+/*
+ * Timeout of the power-off request that is sent to a machine that is already off, beyond the
+ * device's response time.
+ */
 #define RUN_CANCEL_MS 3000
 /*
  * How long a machine must keep reporting "off" if the answer to a power-off request suggests that
@@ -33,7 +36,7 @@
  */
 #define RUN_WATCH_MS 10000
 #define RUN_ON_LEAST_MS 5000 /* minimum time for a reboot's power-on, even past the deadline */
-#define RUN_ON_MOST_MS 10000 /* maximum time for a reboot's power-on */
+#define RUN_ON_MOST_MS 10000 /* its maximum time, unless the device is slower */
 
 enum run_goal {
 	RUN_ON,
@@ -69,6 +72,7 @@ struct run {
 	struct run_plug plugs[RUN_PLUGS_MAX];
 	size_t count;
 	struct fault said; /* the device's last reason for not accepting a change */
+	long long latency; /* how many milliseconds the last status query took */
 };
 
 static const struct fence_ops *run_ops(const struct run *run)
@@ -96,6 +100,8 @@ static const char *run_word(enum fence_state state)
 		return "off";
 	case FENCE_CHANGING:
 		return "neither on nor off";
+	case FENCE_PAUSED:
+		return "paused";
 	case FENCE_ABSENT:
 		break;
 	}
@@ -159,8 +165,10 @@ static int run_not_found(struct run *run, const struct run_plug *plug)
 static int run_read_state(struct run *run, struct run_plug *plug, enum fence_state *ret_state)
 {
 	struct fence *fence = run->fence;
+	const long long since = deadline_now();
 	int r = run_ops(run)->status(fence, plug->name, ret_state);
 
+	run->latency = (deadline_now() - since) / 1000000;
 	if (!r && fence->node && !plug->verified)
 		r = fence_target_verify(fence, plug->name, run->count == 1);
 	if (r)
@@ -307,7 +315,7 @@ static bool run_stays_off(struct run *run, struct run_plug *plug)
 	}
 	if (plug->requested && plug->answer != FENCE_BUSY)
 		return true;
-	fence->deadline = deadline_within(&whole, RUN_CANCEL_MS);
+	fence->deadline = deadline_within(&whole, RUN_CANCEL_MS + 3 * run->latency);
 	plug->confirmed = true;
 	fence->ambiguous = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
@@ -330,8 +338,10 @@ static enum fence_state run_wanted(enum run_goal goal)
  */
 static int run_step(struct run *run, struct run_plug *plug, enum run_goal goal)
 {
-	enum fence_state state;
-	int r = run_read_state(run, plug, &state);
+	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
+	const bool known = goal == RUN_REBOOT_ON && !plug->requested;
+	enum fence_state state = FENCE_OFF;
+	int r = known ? 0 : run_read_state(run, plug, &state);
 
 	if (r)
 		return r;
@@ -416,6 +426,9 @@ static int run_reach(struct run *run, enum run_goal goal)
 			return run_too_late(run, run_wanted(goal));
 		if (left <= 0)
 			return left;
+		/* a poll that cannot finish would only delay recovery */
+		if (goal == RUN_REBOOT_ON && deadline_left(&run->fence->deadline) < run->latency)
+			return run_too_late(run, FENCE_ON);
 		/* poll again immediately: recovery waits for this action */
 		if (goal == RUN_REBOOT_ON && !looks)
 			continue;
@@ -465,7 +478,8 @@ static void run_on_again(struct run *run)
 	struct fence *fence = run->fence;
 	const struct deadline least = deadline_in(RUN_ON_LEAST_MS);
 
-	fence->deadline = deadline_within(&fence->deadline, RUN_ON_MOST_MS);
+	fence->deadline =
+		deadline_within(&fence->deadline, MAX(RUN_ON_MOST_MS, run->latency * 3 / 2));
 	if (fence->deadline.at < least.at)
 		fence->deadline = least;
 	if (run_reach(run, RUN_REBOOT_ON)) {
@@ -511,7 +525,7 @@ static int run_status(struct run *run)
 			r = fault_set(&run->fence->fault, FAULT_GENERIC, -EBUSY, "%.60s is %s",
 				      *run->plugs[i].name ? run->plugs[i].name : "the machine",
 				      run_word(state));
-		if (!r && state == FENCE_ON)
+		if (!r && state != FENCE_OFF)
 			all = FENCE_ON;
 	}
 	if (r)
@@ -610,9 +624,9 @@ static void run_print(const char *plug, const char *alias, enum fence_state stat
 	(void)printf("%s%s%s", left, part, right);
 	if (!strcmp(run->fence->action, "list-status"))
 		(void)printf("%s%s", part,
-			     state == FENCE_ON	? "on" :
-			     state == FENCE_OFF ? "off" :
-						  "unknown");
+			     state == FENCE_ON || state == FENCE_PAUSED ? "on" :
+			     state == FENCE_OFF				? "off" :
+									  "unknown");
 	(void)printf("\n");
 }
 

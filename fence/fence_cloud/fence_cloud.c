@@ -25,7 +25,7 @@
 #include "ocf/call.h"
 
 #define SESSION_PLUGS_MAX 32
-#define SESSION_SELF_MS 5000	/* time limit for reading the state of this node's server */
+#define SESSION_SELF_MS 5000 /* for reading this node's own state, beyond the API's response time */
 #define SESSION_ALIASES_MS 5000 /* time limit for resolving the names of the other nodes */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define SESSION_DOUBT_MS 10000
@@ -40,6 +40,7 @@ struct session_plug {
 	struct power_action action;
 	enum fence_state asked; /* the power state that was last requested */
 	bool done;		/* the operation has completed */
+	bool paused;		/* as of the last read */
 	bool accepted;		/* an earlier request for the same state was accepted */
 	unsigned int reads;
 	unsigned int refusals; /* consecutive busy responses */
@@ -122,6 +123,8 @@ static enum fence_state session_state(enum power_state state)
 	case POWER_STOPPING:
 	case POWER_OFF_BUSY:
 		return FENCE_CHANGING;
+	case POWER_PAUSED:
+		return FENCE_PAUSED;
 	case POWER_ABSENT:
 		break;
 	}
@@ -178,6 +181,8 @@ static int session_status(struct fence *fence, const char *name, enum fence_stat
 		session_remember(session, name);
 	else if (!r && state != POWER_ABSENT)
 		(void)variables_set(plug->server, session->cloud.variables.server);
+	if (session_find(session, name))
+		session_find(session, name)->paused = state == POWER_PAUSED;
 	if (state == POWER_OFF_BUSY && plug && plug->asked == FENCE_OFF && plug->done)
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
 	else if (state == POWER_OFF && plug && plug->asked == FENCE_OFF && plug->refusals &&
@@ -208,7 +213,8 @@ static bool session_may_fence(struct fence *fence)
 	struct session *session = fence->session;
 	struct cloud *cloud = &session->cloud;
 	const struct presence_self *self = session_self(fence);
-	const struct deadline moment = deadline_within(&fence->deadline, SESSION_SELF_MS);
+	const struct deadline moment =
+		deadline_within(&fence->deadline, SESSION_SELF_MS + cloud->latency * 3 / 2);
 	struct fault fault = FAULT_INIT;
 	enum power_state state = POWER_ABSENT;
 	int r;
@@ -263,6 +269,10 @@ static int session_ask(struct fence *fence, const char *name, enum fence_state w
 	plug->done = false;
 	(void)variables_set(session->cloud.variables.server, plug->server);
 	if (wanted == FENCE_ON || session_may_fence(fence))
+		r = wanted == FENCE_OFF && plug->paused ?
+			    power_unpause(&session->cloud, &fence->fault) :
+			    0;
+	if (!r)
 		r = power_ask(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
 			      &plug->action, &fence->fault);
 	plug->accepted = plug->accepted || !r;

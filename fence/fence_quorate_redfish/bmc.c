@@ -143,8 +143,10 @@ static int bmc_post_login(struct bmc *bmc, const char *sessions, struct fault *f
 		r = connection_send(&bmc->connection, "POST", sessions, text, fault, ret_answer);
 		if (!r || r == -EPROTO || r == -EINTR)
 			break;
-		r = connection_pause(&bmc->connection,
-				     (long long)BMC_AGAIN_MS << (tries < 3 ? tries : 3), fault);
+		r = connection_pause(
+			&bmc->connection,
+			r == -ETIMEDOUT ? 0 : (long long)BMC_AGAIN_MS << (tries < 3 ? tries : 3),
+			fault);
 		if (r)
 			break;
 	}
@@ -163,14 +165,14 @@ static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 	r = bmc_post_login(bmc, sessions, fault, &answer);
 	if (r)
 		return r;
-	if (answer.status == 401)
+	if (answer.status == 401 && !connection_is_not_ready(&answer))
 		return fault_set(fault, FAULT_PERM, -EACCES,
 				 "the BMC refuses username and password (HTTP 401)%s%s",
 				 doubt ? ": " : "", doubt ? doubt : "");
 	if (answer.status == 200 || answer.status == 201)
 		return bmc_keep_session(bmc, &answer, sessions, fault);
 	bmc->connection.basic = true;
-	bmc->login_postponed = answer.status == 409 || answer.status == 429 ||
+	bmc->login_postponed = answer.status == 409 || connection_is_not_ready(&answer) ||
 			       (answer.status >= 500 && answer.status != 501);
 	return 0;
 }
@@ -342,10 +344,11 @@ static void bmc_postpone(struct bmc *bmc, const struct http_answer *answer,
 
 static int bmc_judge(struct bmc *bmc, const struct http_answer *answer, struct fault *fault)
 {
-	const long status = answer->status;
+	const long status =
+		answer->status >= 400 && connection_is_not_ready(answer) ? 503 : answer->status;
 
 	bmc->accepted = bmc->accepted || (status >= 200 && status < 300);
-	bmc->overloaded = !bmc->accepted && (status == 429 || status == 503);
+	bmc->overloaded = !bmc->accepted && status == 503;
 	bmc->queued = status == 202;
 	if (status >= 200 && status < 300)
 		return 0;
@@ -359,7 +362,6 @@ static int bmc_judge(struct bmc *bmc, const struct http_answer *answer, struct f
 	case 403:
 		return -EACCES;
 	case 409:
-	case 429:
 	case 503:
 		bmc_postpone(bmc, answer, fault);
 		return BMC_BUSY;

@@ -39,7 +39,7 @@ struct bmc {
 	bool login_postponed; /* basic authentication is used only because the login failed temporarily */
 	bool queued;	      /* the last reset was accepted as a task */
 	/*
-	 * The last reset was refused with HTTP 429 or 503, and none was accepted before. HTTP 409
+	 * The last reset was refused as not ready, and none was accepted before. HTTP 409
 	 * does not count, because it may mean "already off".
 	 */
 	bool overloaded;

@@ -93,8 +93,11 @@ static int connection_once(struct connection *connection, const char *method, co
 {
 	char url[CONNECTION_BASE_MAX + CONNECTION_URI_MAX], header[1100];
 	const char *headers[5] = {"Accept: application/json", "OData-Version: 4.0", NULL};
-	struct http_request request = {
-		.method = method, .url = url, .headers = headers, .body = body};
+	struct http_request request = {.method = method,
+				       .url = url,
+				       .headers = headers,
+				       .body = body,
+				       .changes = strcmp(method, "GET") != 0};
 	int count = 2, r = connection_check_signals(connection, fault);
 
 	if (r)
@@ -141,6 +144,49 @@ int connection_send(struct connection *connection, const char *method, const cha
 	return r;
 }
 
+/* Returns whether a message ID, "REGISTRY.VERSION.KEY", or a message's text says to retry later. */
+static bool connection_says_later(const json_t *id, const json_t *text)
+{
+	static const char *const keys[] = {
+		/* DMTF's Base registry */
+		"ServiceTemporarilyUnavailable",
+		"ServiceShuttingDown",
+		"ServiceInUnknownState",
+		"ResourceInUse",
+		"ResourceInStandby",
+		/* HPE iLO */
+		"ResourceNotReadyRetry",
+		/* Dell iDRAC */
+		"SWC0700",
+		"SYS518",
+		"RAC0508",
+	};
+	const char *dot = json_is_string(id) ? strrchr(json_string_value(id), '.') : NULL;
+
+	for (size_t i = 0; json_is_string(id) && i < ARRAY_SIZE(keys); i++)
+		if (!strcmp(dot ? dot + 1 : json_string_value(id), keys[i]))
+			return true;
+	return json_is_string(text) && strcasestr(json_string_value(text), "not ready");
+}
+
+bool connection_is_not_ready(const struct http_answer *answer)
+{
+	AUTO_JSON json_t *json = NULL;
+	const json_t *error, *messages;
+
+	if (answer->status == 429 || answer->status == 503)
+		return true;
+	if (json_read(answer->body.data, answer->body.length, NULL, &json))
+		return false;
+	error = json_object_get(json, "error");
+	messages = json_object_get(error, "@Message.ExtendedInfo");
+	for (size_t i = 0; i < json_array_size(messages); i++)
+		if (connection_says_later(json_at(json_array_get(messages, i), "MessageId"),
+					  json_at(json_array_get(messages, i), "Message")))
+			return true;
+	return connection_says_later(json_at(error, "code"), json_at(error, "message"));
+}
+
 void connection_refused(const struct http_answer *answer, struct fault *fault)
 {
 	AUTO_JSON json_t *json = NULL;
@@ -152,6 +198,10 @@ void connection_refused(const struct http_answer *answer, struct fault *fault)
 			json_array_get(json_object_get(error, "@Message.ExtendedInfo"), 0),
 			"Message");
 
+		if (!said) /* iLO sends only the ID */
+			said = json_at(
+				json_array_get(json_object_get(error, "@Message.ExtendedInfo"), 0),
+				"MessageId");
 		if (!said)
 			said = json_object_get(error, "message");
 		if (json_is_string(said))
@@ -165,9 +215,14 @@ void connection_refused(const struct http_answer *answer, struct fault *fault)
 static long long connection_again(struct connection *connection, const struct http_answer *answer,
 				  struct fault *fault)
 {
-	long seconds = http_retry_after(answer, time(NULL));
+	const long seconds = http_retry_after(answer, time(NULL));
+	const long long wait = seconds > 0 && seconds < CONNECTION_RATE_MOST_S ?
+				       seconds * 1000LL :
+				       CONNECTION_AGAIN_MS;
 
 	connection_refused(answer, fault);
+	if (connection_is_not_ready(answer))
+		return wait;
 	switch (answer->status) {
 	case 401:
 		fault->kind = FAULT_PERM;
@@ -180,10 +235,12 @@ static long long connection_again(struct connection *connection, const struct ht
 	default:
 		break;
 	}
-	if (answer->status != 429 && answer->status != 409 && answer->status < 500)
-		return -EIO;
-	return seconds > 0 && seconds < CONNECTION_RATE_MOST_S ? seconds * 1000LL :
-								 CONNECTION_AGAIN_MS;
+	/* iLO reports a state that will pass as InvalidOperationForSystemState. */
+	return answer->status == 408 || answer->status == 409 || answer->status >= 500 ||
+			       seconds >= 0 ||
+			       strstr(answer->body.data, "InvalidOperationForSystemState") ?
+		       wait :
+		       -EIO;
 }
 
 int connection_get(struct connection *connection, const char *uri, struct fault *fault,
@@ -196,7 +253,10 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
 
 		if (r == -EPROTO || r == -EINVAL || r == -ENOMEM || r == -EINTR)
 			return r;
-		if (!r && answer.status == 200) {
+		if (r ==
+		    -ETIMEDOUT) /* the request is still open, and may be answered at any moment */
+			wait = 0;
+		if (!r && answer.status == 200 && !connection_is_not_ready(&answer)) {
 			r = json_read(answer.body.data, answer.body.length, fault, ret_json);
 			if (!r) {
 				if (fault)

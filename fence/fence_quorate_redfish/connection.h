@@ -52,6 +52,12 @@ int connection_send(struct connection *connection, const char *method, const cha
 int connection_get(struct connection *connection, const char *uri, struct fault *fault,
 		   json_t **ret_json);
 
+/*
+ * Returns whether an error response says that the BMC is not ready: by its status, or by one of the
+ * messages that BMCs send with other statuses, mostly 400.
+ */
+bool connection_is_not_ready(const struct http_answer *answer);
+
 /* Sets the fault from an error response, including the service's extended error message. */
 void connection_refused(const struct http_answer *answer, struct fault *fault);
 

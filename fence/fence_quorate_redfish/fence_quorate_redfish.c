@@ -122,9 +122,10 @@ static int session_status(struct fence *fence, const char *plug, enum fence_stat
 	 */
 	if (bmc->overloaded && !strcmp(fence->action, "off") && !strcmp(word, "Off"))
 		*word = '\0';
-	*ret_state = !strcmp(word, "On")  ? FENCE_ON :
-		     !strcmp(word, "Off") ? FENCE_OFF :
-					    FENCE_CHANGING;
+	*ret_state = !strcmp(word, "On")     ? FENCE_ON :
+		     !strcmp(word, "Off")    ? FENCE_OFF :
+		     !strcmp(word, "Paused") ? FENCE_PAUSED :
+					       FENCE_CHANGING;
 	return 0;
 }
 
@@ -205,8 +206,8 @@ const struct agent agent = {
 	.text = "Powers a machine off through its baseboard management controller (BMC), and reports "
 		"success only after the BMC shows the state Off. PoweringOff does not count.\n\n"
 		"The parameters are those of fence_redfish, so a configuration can be migrated by "
-		"changing the agent's name. This agent logs in with a session and closes it, limits "
-		"each request to shell_timeout, refuses to choose among several systems, and checks "
+		"changing the agent's name. This agent logs in with a session and closes it, repeats "
+		"a request after shell_timeout, refuses to choose among several systems, and checks "
 		"which reset types the system supports. plug is ignored unless port_as_ip is set, so "
 		"a device with ip must name its one node in pcmk_host_list.",
 	.url = "https://www.dmtf.org/standards/redfish",

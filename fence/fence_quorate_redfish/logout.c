@@ -19,6 +19,7 @@
 #include "text/json.h"
 
 #define LOGOUT_MS 5000
+#define LOGOUT_SEND_MS 1000
 #define LOGOUT_AGAIN_MS 300
 #define LOGOUT_TRIES 3
 
@@ -99,9 +100,11 @@ static bool logout_send(const struct connection *connection, const char *uri,
 
 void logout_run(struct logout *logout, struct connection *connection)
 {
-	const struct deadline deadline = deadline_in(LOGOUT_MS);
+	/* A slow BMC gets the request, but the result of the action does not wait for its response. */
+	const bool slow = http_latency(connection->http) > LOGOUT_MS;
+	const struct deadline deadline = deadline_in(slow ? LOGOUT_SEND_MS : LOGOUT_MS);
 	const bool closed = !*logout->uri ||
-			    logout_send(connection, logout->uri, &deadline, LOGOUT_TRIES);
+			    logout_send(connection, logout->uri, &deadline, LOGOUT_TRIES) || slow;
 
 	if (*logout->path && closed)
 		(void)unlink(logout->path);
