@@ -241,6 +241,9 @@ class Emulator:
         prefix = f"/{name}{provider.base if provider.mount is None else provider.mount}"
         if (request.path + "/").startswith(prefix + "/"):
             provider.classify(request.below(prefix))
+        route = self.faults.take("route", provider.name, request.kind, request.path)
+        if route and provider.name in route.cut_off:
+            return Answer(200), route
         fault = self.faults.take("wire", provider.name, request.kind, request.path)
         if not request.legal:
             self.violation(provider.name, f"{request.method} {request.target}: not a legal URI")
@@ -249,6 +252,9 @@ class Emulator:
             answer = Answer(200)
         else:
             answer = provider.answer(request)
+        if route and request.kind == "unassign":
+            route.cut_off.add(provider.name)
+            fault = route if route.argument == "lost" else fault
         self.records.request(provider.name, request, answer.status if answer.status else 0,
                              (time.monotonic() - started) * 1000, fault)
         return answer, fault
@@ -343,8 +349,8 @@ class Emulator:
 
     def do_power(self, server, power=None, provider=None):
         thing = self.chosen(provider).servers[server]
-        if power not in (None, "on", "off"):
-            return {"error": "power is on or off"}
+        if power not in (None, "on", "off", "paused"):
+            return {"error": "power is on, off or paused"}
         if power:
             thing.former = thing.power = power
         return thing.power

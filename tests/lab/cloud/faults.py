@@ -8,6 +8,7 @@ Each fault acts at one stage:
     act       changes an action's outcome       hold      delays an action
     late      fails an action after its effect  guest     delays an action that needs the guest
     view      changes what a read returns       metadata  affects the metadata service
+    route     cuts the client off from the API
 
 It applies to some kinds of requests:
 
@@ -45,6 +46,9 @@ KINDS = {
     "auth": Kind("refuse", API, "the credentials are not accepted"),
     "forbidden": Kind("refuse", API, "the credentials lack a permission"),
     "not-found": Kind("refuse", API, "the resource does not exist"),
+    "not-ready": Kind("refuse", API, "a BMC answers STATUS:MESSAGE-ID", "400:IDRAC.1.6.SWC0700"),
+    "only-route": Kind("route", API, "no response after an unassign request, which is 'answered' or 'lost'",
+                       "answered"),
     "hang": Kind("wire", API, "takes the request and never answers"),
     "close": Kind("wire", API, "takes the request and closes the connection"),
     "cut": Kind("wire", API, "closes the connection in the middle of the body", applied=True),
@@ -65,6 +69,8 @@ KINDS = {
     "unknown-status": Kind("view", ("poll", "status", "list"), "reports the undocumented status WORD",
                            "wobbling"),
     "lost-action": Kind("view", ("poll",), "no such action, although the change happened"),
+    "partial": Kind("view", ("find", "list"), "lists omit SERVER, with the provider's sign of that, if any", "n2"),
+    "restricted": Kind("view", API, "the credentials may not see SERVER", "n2"),
     "page-loop": Kind("view", ("find", "list"), "the next page is this page"),
     "metadata-dead": Kind("metadata", ("metadata",), "the metadata service never answers"),
     "metadata-wrong": Kind("metadata", ("metadata",), "the metadata service describes another server"),
@@ -88,6 +94,7 @@ class Fault:
         self.path = path
         self.applied = kind.applied if applied is None else applied
         self.hits = 0
+        self.cut_off = set()  # for only-route: the providers that no longer respond
 
     @property
     def number(self):

@@ -203,6 +203,11 @@ class Provider:
         fault = self.faults.take("view", self.name, request.kind, request.path, "unknown-status")
         return str(fault.argument) if fault else None
 
+    def hidden(self, request, fault="partial"):
+        """Returns the name of the server that this fault hides, or None."""
+        found = self.faults.take("view", self.name, request.kind, request.path, fault)
+        return found.argument if found else None
+
     def owner(self, address, request):
         request.stale_owner = request.stale_owner or self.faults.take(
             "view", self.name, request.kind, request.path, "stale-owner")
@@ -223,6 +228,8 @@ class Provider:
     def page(self, request, items, number, size):
         """Returns the page's items, and the number of the next page or None. Pages are numbered from 1."""
         size = max(1, min(size, self.page_size))
+        hidden = self.hidden(request)
+        items = [item for item in items if not isinstance(item, Server) or item.name != hidden]
         if self.faults.take("view", self.name, request.kind, request.path, "page-loop"):
             return items[:size], number
         start = (number - 1) * size

@@ -191,7 +191,7 @@ class Listener:
 
     def spoil(self, connection, request, answer, fault):
         name = fault.name
-        if name in ("hang", "metadata-dead"):
+        if name in ("hang", "metadata-dead", "only-route"):
             self.hang(connection, fault)
             return False
         if name == "close":

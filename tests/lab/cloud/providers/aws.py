@@ -42,7 +42,7 @@ class Aws(Provider):
     json_bodies = False
     retry_after = False
     power_words = {"on": "running", "off": "stopped", "starting": "pending",
-                   "stopping": "stopping", "resetting": "running"}
+                   "stopping": "stopping", "resetting": "running", "paused": "stopped"}
     refusals = {
         "unauthorized": (401, "AuthFailure",
                          "AWS was not able to validate the provided access credentials"),
@@ -337,6 +337,7 @@ class Aws(Provider):
         return {"instanceId": server.id, "privateIpAddress": server.ip,
                 **{"ipAddress": ip for ip in held},
                 "instanceState": {"code": CODES.get(state, 48), "name": state},
+                **({"stateReason": {"code": "Client.UserInitiatedHibernate"}} if server.power == "paused" else {}),
                 "tagSet": [element("item", {"key": "Name", "value": server.name})],
                 "productCodes": [element("item", {"productCodeId": "x" * 50000})] *
                 (int(self.settings.get("instance-bytes", 0)) // 50000),
@@ -385,7 +386,7 @@ class Aws(Provider):
                     or verb == "on" and server.power == "stopping":
                 raise Refusal("locked", f"The instance '{server.id}' is not in a state from which "
                               f"it can be {'stopped' if verb == 'off' else 'started'}.")
-            if not server.busy:
+            if not server.busy and (verb, server.power) != ("off", "paused"):
                 self.change(request, verb, server, polite=form.get("SkipOsShutdown") != "true")
             after = {"off": "stopping", "on": "pending", "reset": "running"}[verb]
             changes.append(element("item", {

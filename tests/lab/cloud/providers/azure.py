@@ -8,8 +8,8 @@ instance metadata service's reference (managed identity); and the samples of
 learn.microsoft.com/rest/api/virtualnetwork (public-ip-addresses; network-interfaces: an update takes the whole
 interface, and If-Match).
 
-Undocumented, and therefore assumed: the order of the statuses, and the message for a machine that is being
-changed.
+Undocumented, and therefore assumed: the order of the statuses, the message for a machine that is being
+changed, and that deallocate is the only request that stops a hibernated machine.
 
 Settings: own=NAMES (machines with their own public address, joined by +), capitals=1 (a public address names its
 owner in upper case), second-nic=primary (the second interface is also the primary one), server-region=NAME (the
@@ -36,7 +36,7 @@ class Azure(Provider):
     name = "azure"
     region = "westeurope"
     power_words = {"on": "running", "off": "stopped", "starting": "starting",
-                   "stopping": "stopping", "resetting": "running"}
+                   "stopping": "stopping", "resetting": "running", "paused": "deallocated"}
     action_words = {"running": "InProgress", "done": "Succeeded", "failed": "Failed"}
     refusals = {
         "etag": (412, "PreconditionFailed", "The resource has changed."),
@@ -138,7 +138,13 @@ class Azure(Provider):
         groups = {"lab-group": self.account.servers.values(), "far-group": self.elsewhere}
         return self.listed(request, [
             {"name": s.name, "id": f"{MACHINES.format(project=project, group=group)}/{s.name}"}
-            for group, servers in groups.items() for s in servers])
+            for group, servers in groups.items() for s in servers if s.name != self.hidden(request, "restricted")])
+
+    @route("other", "GET", "/subscriptions/{project}/providers/Microsoft.Authorization/permissions", ("api-version",))
+    def list_permissions(self, request: Request, project: str) -> Answer:
+        self.inside(request, project, "lab-group")
+        actions = ["Microsoft.Network/*"] + ["Microsoft.Compute/*/read"] * (not self.hidden(request, "restricted"))
+        return json_answer(200, {"value": [{"actions": actions, "notActions": []}]})
 
     @route("status", "GET", MACHINES + "/{name}/instanceView", ("api-version",))
     def view(self, request, project, group, name):
@@ -147,7 +153,8 @@ class Azure(Provider):
         return json_answer(200, {"computerName": name, "osName": "debian", "statuses": [
             {"code": "ProvisioningState/succeeded", "level": "Info",
              "displayStatus": "Provisioning succeeded", "time": "2025-05-05T15:45:57.1+00:00"},
-            {"code": f"PowerState/{word}", "level": "Info", "displayStatus": f"VM {word}"}]})
+            {"code": f"PowerState/{word}", "level": "Info", "displayStatus": f"VM {word}"},
+            *[{"code": "HibernationState/Hibernated"}] * (self.machine(name).power == "paused")]})
 
     def turn(self, request, name, verb, polite=False):
         action = self.change(request, verb, self.machine(name), polite=polite)
@@ -156,7 +163,14 @@ class Azure(Provider):
     @route("off", "POST", MACHINES + "/{name}/powerOff", ("api-version", "skipShutdown"))
     def power_off(self, request, project, group, name):
         self.inside(request, project, group)
+        if self.machine(name).power == "paused":
+            raise Refusal("locked", "The operation is not allowed on a deallocated VM.")
         return self.turn(request, name, "off", request.query.get("skipShutdown") != "true")
+
+    @route("off", "POST", MACHINES + "/{name}/deallocate", ("api-version",))
+    def deallocate(self, request, project, group, name):
+        self.inside(request, project, group)
+        return self.turn(request, name, "off")
 
     @route("on", "POST", MACHINES + "/{name}/start", ("api-version",))
     def start(self, request, project, group, name):
@@ -318,6 +332,9 @@ class Azure(Provider):
             return text_answer(200, self.settings.get("home", "lab-group"))
         if request.path == "/metadata/instance/compute/subscriptionId":
             return text_answer(200, "lab-project")
+        if request.path == "/metadata/loadbalancer" and self.account.owned_by(server):
+            return json_answer(200, {"loadbalancer": {"publicIpAddresses": [
+                {"frontendIpAddress": a.ip, "privateIpAddress": server.ip} for a in self.account.owned_by(server)]}})
         if request.path != "/metadata/identity/oauth2/token" or "api-version" not in request.query:
             return text_answer(404, json.dumps({"error": "Not found"}))
         if request.query.get("resource") != self.audience:

@@ -58,7 +58,7 @@ class Gcp(Provider):
     region = "us-east1"
     page_most = 500
     power_words = {"on": "RUNNING", "off": "TERMINATED", "starting": "STAGING",
-                   "stopping": "STOPPING", "resetting": "RUNNING"}
+                   "stopping": "STOPPING", "resetting": "RUNNING", "paused": "SUSPENDED"}
     action_words = {"running": "RUNNING", "done": "DONE", "failed": "DONE"}
     refusals = {
         "unauthorized": (401, "authError", "Invalid Credentials"),
@@ -265,7 +265,9 @@ class Gcp(Provider):
         value = {"kind": "compute#instanceAggregatedList", "items": {
             "zones/us-east1-a": {"warning": {"code": "NO_RESULTS_ON_PAGE"}},
             f"zones/{self.zone}": {"instances": [self.instance(s, request) for s in servers]}}}
-        if number == 1 and self.elsewhere:
+        if self.hidden(request) in [s.name for s in self.elsewhere]:
+            value["items"]["zones/us-east1-c"] = {"warning": {"code": "UNREACHABLE"}}
+        elif number == 1 and self.elsewhere:
             value["items"] = {"zones/us-east1-c": {"instances": [self.far_instance(s) for s in self.elsewhere]},
                               **value["items"]}
         if following:
@@ -503,8 +505,14 @@ def masked(value, mask):
         for key in value if name == "*" else {name} & set(value):
             rest = masked(value[key], inner or "*") if isinstance(value[key], (dict, list)) \
                 else value[key]
-            kept[key] = {**kept.get(key, {}), **rest} if isinstance(rest, dict) else rest
+            kept[key] = merged(kept.get(key), rest)
     return kept
+
+
+def merged(first, second):
+    if not isinstance(first, dict) or not isinstance(second, dict):
+        return second
+    return {**first, **{key: merged(first.get(key), value) for key, value in second.items()}}
 
 
 def decoded(text):

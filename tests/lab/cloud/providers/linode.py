@@ -14,7 +14,7 @@ import json
 import secrets
 
 from answers import text_answer
-from provider import Provider, Refusal, json_answer, route
+from provider import Answer, Provider, Refusal, json_answer, route
 
 
 class Linode(Provider):
@@ -67,7 +67,7 @@ class Linode(Provider):
         number, size = self.number(request, "page", 1), self.number(request, "page_size", 100)
         if not 25 <= size <= self.page_most:
             return self.error(400, "page_size", "Must be 25-500")
-        items = list(self.account.servers.values())
+        items = [s for s in self.account.servers.values() if s.name != self.hidden(request, "restricted")]
         try:
             wanted = json.loads(request.headers.get("x-filter", "{}"))
         except ValueError as error:
@@ -82,6 +82,13 @@ class Linode(Provider):
             pages += number
         return json_answer(200, {"data": [self.instance(s, request) for s in shown],
                                  "page": number, "pages": pages, "results": len(items)})
+
+    @route("other", "GET", "/profile/grants")
+    def grants(self, request):
+        hidden = self.hidden(request, "restricted")
+        return json_answer(200, {"global": {"add_linodes": False}, "linode": [
+            {"id": s.id, "label": s.name, "permissions": "read_write"}
+            for s in self.account.servers.values() if s.name != hidden]}) if hidden else Answer(204)
 
     @route("status", "GET", "/linode/instances/{ident}")
     def show_instance(self, request, ident):

@@ -4,7 +4,8 @@
 Sources: the API references and samples of openstack/keystone (api-ref/source/v3, samples
 auth-application-credential-id-request, auth-password-*), openstack/neutron-lib (api-ref/source/v2/floatingips.inc
 and samples, exceptions/l3.py, api/faults.py), openstack/neutron (services/revisions: 412) and openstack/nova
-(api-ref/source/servers*.inc, doc/api_samples/servers, doc/source/user/metadata.rst). The message of the 409 for a
+(api-ref/source/servers*.inc, doc/api_samples/servers, doc/source/user/metadata.rst,
+api-guide/source/down_cells.rst, the states that nova/compute/api.py allows for each action). The message of the 409 for a
 machine in the wrong state comes from php-opencloud 261.
 
 The database changes immediately. The data plane follows later, as the status field shows.
@@ -25,6 +26,7 @@ FIP_FILTERS = ("floating_ip_address", "port_id", "status", "id", "limit", "marke
 SERVER_FILTERS = ("name", "status", "limit", "marker", "all_tenants", "sort_key", "sort_dir")
 HTTP_TITLES = {401: "unauthorized", 403: "forbidden", 404: "itemNotFound",
                409: "conflictingRequest", 400: "badRequest", 429: "overLimit", 413: "overLimit"}
+VM_STATES = {"on": "active", "off": "stopped", "paused": "paused"}
 TASKS = {"off": "powering-off", "on": "powering-on", "reset": "reboot_started_hard"}
 
 
@@ -34,7 +36,7 @@ class Openstack(Provider):
     mount = ""
     region = "RegionOne"
     power_words = {"on": "ACTIVE", "off": "SHUTOFF", "starting": "SHUTOFF",
-                   "stopping": "ACTIVE", "resetting": "HARD_REBOOT"}
+                   "stopping": "ACTIVE", "resetting": "HARD_REBOOT", "paused": "PAUSED"}
     refusals = {
         "unauthorized": (401, "", "The request you have made requires authentication."),
         "forbidden": (403, "PolicyNotAuthorized", "rule is disallowed by policy"),
@@ -248,6 +250,10 @@ class Openstack(Provider):
             items = items[ids.index(marker) + 1:]
         shown, following = self.page(request, items, 1, self.number(request, "limit", 1000))
         value = {"servers": [shape(s, request) for s in shown]}
+        down = self.account.servers.get(self.hidden(request))
+        version = request.headers.get("openstack-api-version", "compute 2.1")
+        if down and not request.query and int(version.rpartition(".")[2]) >= 69:
+            value["servers"].append({"id": down.id, "status": "UNKNOWN", "links": []})
         if following:
             query = "&".join([f"{name}={text}" for name, text in request.query.items()
                               if name != "marker"] + [f"marker={shown[-1].id}"])
@@ -286,13 +292,13 @@ class Openstack(Provider):
             raise Refusal("invalid", "There is no such action")
         verb = self.power_kind(request)
         word = {"off": "stop", "on": "start", "reset": "reboot"}[verb]
-        wanted = {"off": ("on",), "on": ("off",), "reset": ("on", "off")}[verb]
+        wanted = {"off": ("on",), "on": ("off",), "reset": ("on", "off", "paused")}[verb]
         if server.busy:
             raise Refusal("state", f"Cannot '{word}' instance {ident} while it is in task_state "
                           f"{TASKS[server.busy.verb]}")
         if server.power not in wanted:
             raise Refusal("state", f"Cannot '{word}' instance {ident} while it is in vm_state "
-                          f"{'stopped' if server.power == 'off' else 'active'}")
+                          f"{VM_STATES[server.power]}")
         self.change(request, verb, server)
         return Answer(202)
 
@@ -310,6 +316,8 @@ class Openstack(Provider):
                 "networks": [{"id": "network0", "link": name, "type": "ipv4_dhcp",
                               "network_id": "02dd8479-ef26-4398-a102-d19d0a7b3a1f"}],
                 "services": []})
+        if request.path == "/latest/meta-data/public-ipv4":
+            return text_answer(200, "".join(a.ip for a in self.account.owned_by(server)[:1]))
         return text_answer(404, "404 Not Found\n")
 
     def expire(self):

@@ -3,7 +3,8 @@
 
 Sources: DMTF's mockup public-rackmount1 (DMTF/Redfish-Mockup-Server: ServiceRoot, Systems, ComputerSystem,
 SessionService) and DSP0266 (sessions: POST returns X-Auth-Token and Location, DELETE ends one; errors:
-@Message.ExtendedInfo; actions: target, @Redfish.AllowableValues or @Redfish.ActionInfo).
+@Message.ExtendedInfo; actions: target, @Redfish.AllowableValues or @Redfish.ActionInfo). The messages of a
+BMC that is not ready come from HPE's iLO 5 message registries, openstack/sushy and quadsproject/badfish 129.
 
 Settings:
 
@@ -34,7 +35,7 @@ ALLOWABLE = "On,ForceOff,GracefulShutdown,GracefulRestart,ForceRestart,Nmi,Force
 class Redfish(Provider):
     name = "redfish"
     power_words = {"on": "On", "off": "Off", "starting": "PoweringOn",
-                   "stopping": "PoweringOff", "resetting": "PoweringOn"}
+                   "stopping": "PoweringOff", "resetting": "PoweringOn", "paused": "Paused"}
     refusals = {
         "unauthorized": (401, "NoValidSession", "There is no valid session established."),
         "forbidden": (403, "InsufficientPrivilege", "There are insufficient privileges."),
@@ -68,6 +69,14 @@ class Redfish(Provider):
         return json_answer(status, {"error": {"code": f"Base.1.15.0.{code}", "message": words,
                                               "@Message.ExtendedInfo": [message]}},
                            [("Retry-After", "1")] if status == 503 else ())
+
+    def refuse_by(self, fault, request):
+        if fault.name != "not-ready":
+            return super().refuse_by(fault, request)
+        status, _, ident = fault.argument.partition(":")
+        return json_answer(int(status), {"error": {
+            "code": "Base.1.0.GeneralError", "message": "See ExtendedInfo for more information.",
+            "@Message.ExtendedInfo": [{"MessageId": ident}]}})
 
     def signs(self, request):
         return [("OData-Version", "4.0"), ("Cache-Control", "no-cache")]

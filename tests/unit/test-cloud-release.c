@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* Which evidence shows that an address is released when the API no longer responds. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "base/deadline.h"
+#include "cloud/cloud.h"
+#include "cloud/release.h"
+
+#define MINUTE 60000000000LL
+
+/* Returns a cloud whose API accepted the release a minute ago, and has not responded since. */
+static struct cloud accepted(void)
+{
+	const long long then = deadline_now() - MINUTE;
+
+	return (struct cloud){.heard_at = then,
+			      .release = {.sent = true, .accepted = true, .heard_at = then}};
+}
+
+static void test_accepted_request(void **state)
+{
+	struct cloud cloud = accepted();
+
+	assert_true(release_is_evident(&cloud, ADDRESS_UNKNOWN, false));
+	assert_false(release_is_evident(&cloud, ADDRESS_HELD, true));
+	cloud.release.ineffective = true;
+	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
+}
+
+/* An API that is only slow is waited for. If it has responded since, it has not confirmed the release. */
+static void test_slow_api(void **state)
+{
+	struct cloud cloud = accepted();
+
+	cloud.latency = 600000;
+	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, false));
+	assert_true(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
+	cloud.heard_at++;
+	cloud.release.was_listed = true;
+	assert_false(release_is_evident(&cloud, ADDRESS_NOT_HELD, true));
+	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
+}
+
+static void test_lost_response(void **state)
+{
+	struct cloud cloud = {.release = {.sent = true, .was_listed = true}};
+
+	assert_true(release_is_evident(&cloud, ADDRESS_NOT_HELD, false));
+	assert_false(release_is_evident(&cloud, ADDRESS_HELD, true));
+	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
+	cloud.release = (struct cloud_release){.sent = true};
+	assert_false(release_is_evident(&cloud, ADDRESS_NOT_HELD, true));
+	cloud.release = (struct cloud_release){.was_listed = true};
+	assert_false(release_is_evident(&cloud, ADDRESS_NOT_HELD, true));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_accepted_request),
+		cmocka_unit_test(test_slow_api),
+		cmocka_unit_test(test_lost_response),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
