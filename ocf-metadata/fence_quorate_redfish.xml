@@ -6,9 +6,9 @@ count.
 
 The parameters are those of fence_redfish, so a configuration can be migrated
 by changing the agent's name. This agent logs in with a session and closes it,
-limits each request to shell_timeout, refuses to choose among several systems,
-and checks which reset types the system supports. plug is ignored unless
-port_as_ip is set, so a device with ip must name its one node in
+repeats a request after shell_timeout, refuses to choose among several
+systems, and checks which reset types the system supports. plug is ignored
+unless port_as_ip is set, so a device with ip must name its one node in
 pcmk_host_list.</longdesc>
   <vendor-url>https://www.dmtf.org/standards/redfish</vendor-url>
   <parameters>
@@ -68,12 +68,12 @@ pcmk_host_list.</longdesc>
     <parameter name="login_timeout" unique="0" required="0">
       <getopt mixed="--login-timeout=[seconds]"/>
       <content type="second" default="5"/>
-      <shortdesc lang="en">Connection timeout. A connection that times out is retried.</shortdesc>
+      <shortdesc lang="en">Connection timeout. After this time another connection is tried as well.</shortdesc>
     </parameter>
     <parameter name="shell_timeout" unique="0" required="0">
       <getopt mixed="--shell-timeout=[seconds]"/>
       <content type="second" default="10"/>
-      <shortdesc lang="en">Timeout of one request. A request that times out is retried.</shortdesc>
+      <shortdesc lang="en">Time until a request is repeated. The first request stays open, and the first response counts, so a slower device still works.</shortdesc>
     </parameter>
     <parameter name="stonith_status_sleep" unique="0" required="0">
       <getopt mixed="--stonith-status-sleep=[seconds]"/>

@@ -68,12 +68,12 @@ The plug is a server's UUID or host name.</longdesc>
     <parameter name="login_timeout" unique="0" required="0">
       <getopt mixed="--login-timeout=[seconds]"/>
       <content type="second" default="5"/>
-      <shortdesc lang="en">Connection timeout. A connection that times out is retried.</shortdesc>
+      <shortdesc lang="en">Connection timeout. After this time another connection is tried as well.</shortdesc>
     </parameter>
     <parameter name="shell_timeout" unique="0" required="0">
       <getopt mixed="--shell-timeout=[seconds]"/>
       <content type="second" default="5"/>
-      <shortdesc lang="en">Timeout of one request. A request that times out is retried.</shortdesc>
+      <shortdesc lang="en">Time until a request is repeated. The first request stays open, and the first response counts, so a slower device still works.</shortdesc>
     </parameter>
     <parameter name="stonith_status_sleep" unique="0" required="0">
       <getopt mixed="--stonith-status-sleep=[seconds]"/>

@@ -42,67 +42,70 @@
 		.name = (row), .type = (kind), .standing = PARAM_IGNORED, .instead = (why)         \
 	}
 
-#define FENCE_PARAMS(power_timeout_, login_timeout_, shell_timeout_)                               \
-	FENCE_WORD("action", 'o', action, "reboot", "fencing action",                              \
-		   "on, off, reboot, status, monitor, list, list-status, validate-all or "         \
-		   "metadata, if the agent supports it."),                                         \
-		FENCE_ALIAS("option", "action"),                                                   \
-		FENCE_WORD("plug", 'n', plug, NULL, "machine to fence",                            \
-			   "The name or ID by which the device knows the node. Several plugs, "    \
-			   "separated by plug_separator, form one node: all must switch."),        \
-		FENCE_ALIAS("port", "plug"),                                                       \
-		FENCE_WORD("plug_separator", '\0', plug_separator, ",", "separator between plugs", \
-			   "The character that separates several values in plug."),                \
-		FENCE_WORD("separator", 'C', separator, ",", "column separator of list",           \
-			   "The character between the columns of list and list-status."),          \
-		{.name = "method",                                                                 \
-		 FENCE_IN(PARAM_CHOICE, method),                                                   \
-		 .letter = 'm',                                                                    \
-		 .fallback = "onoff",                                                              \
-		 .choices = (const char *const[]){"onoff", "cycle", NULL},                         \
-		 .brief = "reboot method",                                                         \
-		 .text = "onoff powers off, verifies that, and powers on. cycle uses the "         \
-			 "device's reset if its completion can be verified, otherwise onoff."},    \
-		FENCE_SECONDS("delay", delay, "0", "delay before off and reboot",                  \
-			      "Not counted in power_timeout. Pacemaker's pcmk_delay_base has "     \
-			      "the same effect."),                                                 \
-		FENCE_SECONDS("power_timeout", power_timeout, power_timeout_,                      \
-			      "time limit for on, off or the off of a reboot",                     \
-			      "The default applies only outside Pacemaker. Under Pacemaker, "      \
-			      "pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit "  \
-			      "the action; if you set power_timeout, keep it below them. 0 means " \
-			      "no limit."),                                                        \
-		FENCE_SECONDS("power_wait", power_wait, "0",                                       \
-			      "delay between a power request and the first poll",                  \
-			      "For devices that update their status slowly."),                     \
-		FENCE_SECONDS("login_timeout", login_timeout, login_timeout_,                      \
-			      "connection timeout", "A connection that times out is retried."),    \
-		FENCE_SECONDS("shell_timeout", shell_timeout, shell_timeout_,                      \
-			      "timeout of one request", "A request that times out is retried."),   \
-		FENCE_SECONDS("stonith_status_sleep", status_sleep, "1",                           \
-			      "interval between status polls",                                     \
-			      "The first polls are more frequent. A provider's quota may "         \
-			      "lengthen the interval."),                                           \
-		FENCE_FLAG("disable_timeout", '\0', disable_timeout,                               \
-			   "leave the timeout to Pacemaker",                                       \
-			   "Ignore power_timeout and wait for up to an hour. This is the default " \
-			   "under Pacemaker unless power_timeout is set."),                        \
-		FENCE_WITHOUT_EFFECT("retry_on", PARAM_INTEGER,                                    \
-				     "on is retried until the timeout"),                           \
-		FENCE_FLAG("verbose", 'v', verbose, "log each request to stderr",                  \
-			   "Method, URL and result, without secrets."),                            \
-		{.name = "verbose_level",                                                          \
-		 FENCE_IN(PARAM_INTEGER, verbose_level),                                           \
-		 .max = 100,                                                                       \
-		 .brief = "the same as verbose for any value above 0",                             \
-		 .text = "Accepted for compatibility with other fence agents."},                   \
-		FENCE_FLAG("quiet", 'q', quiet, "no errors on stderr",                             \
-			   "Errors are still logged."),                                            \
-		{.name = "debug_file",                                                             \
-		 FENCE_IN(PARAM_PATH, debug_file),                                                 \
-		 .letter = 'D',                                                                    \
-		 .brief = "append each request to this file",                                      \
-		 .text = "The output of verbose, with timestamps."},                               \
+#define FENCE_PARAMS(power_timeout_, login_timeout_, shell_timeout_)                                                     \
+	FENCE_WORD("action", 'o', action, "reboot", "fencing action",                                                    \
+		   "on, off, reboot, status, monitor, list, list-status, validate-all or "                               \
+		   "metadata, if the agent supports it."),                                                               \
+		FENCE_ALIAS("option", "action"),                                                                         \
+		FENCE_WORD("plug", 'n', plug, NULL, "machine to fence",                                                  \
+			   "The name or ID by which the device knows the node. Several plugs, "                          \
+			   "separated by plug_separator, form one node: all must switch."),                              \
+		FENCE_ALIAS("port", "plug"),                                                                             \
+		FENCE_WORD("plug_separator", '\0', plug_separator, ",", "separator between plugs",                       \
+			   "The character that separates several values in plug."),                                      \
+		FENCE_WORD("separator", 'C', separator, ",", "column separator of list",                                 \
+			   "The character between the columns of list and list-status."),                                \
+		{.name = "method",                                                                                       \
+		 FENCE_IN(PARAM_CHOICE, method),                                                                         \
+		 .letter = 'm',                                                                                          \
+		 .fallback = "onoff",                                                                                    \
+		 .choices = (const char *const[]){"onoff", "cycle", NULL},                                               \
+		 .brief = "reboot method",                                                                               \
+		 .text = "onoff powers off, verifies that, and powers on. cycle uses the "                               \
+			 "device's reset if its completion can be verified, otherwise onoff."},                          \
+		FENCE_SECONDS("delay", delay, "0", "delay before off and reboot",                                        \
+			      "Not counted in power_timeout. Pacemaker's pcmk_delay_base has "                           \
+			      "the same effect."),                                                                       \
+		FENCE_SECONDS("power_timeout", power_timeout, power_timeout_,                                            \
+			      "time limit for on, off or the off of a reboot",                                           \
+			      "The default applies only outside Pacemaker. Under Pacemaker, "                            \
+			      "pcmk_off_timeout and pcmk_reboot_timeout (60 s by default) limit "                        \
+			      "the action; if you set power_timeout, keep it below them. 0 means "                       \
+			      "no limit."),                                                                              \
+		FENCE_SECONDS("power_wait", power_wait, "0",                                                             \
+			      "delay between a power request and the first poll",                                        \
+			      "For devices that update their status slowly."),                                           \
+		FENCE_SECONDS("login_timeout", login_timeout, login_timeout_,                                            \
+			      "connection timeout",                                                                      \
+			      "After this time another connection is tried as well."),                                   \
+		FENCE_SECONDS(                                                                                           \
+			"shell_timeout", shell_timeout, shell_timeout_,                                                  \
+			"time until a request is repeated",                                                              \
+			"The first request stays open, and the first response counts, so a slower device still works."), \
+		FENCE_SECONDS("stonith_status_sleep", status_sleep, "1",                                                 \
+			      "interval between status polls",                                                           \
+			      "The first polls are more frequent. A provider's quota may "                               \
+			      "lengthen the interval."),                                                                 \
+		FENCE_FLAG("disable_timeout", '\0', disable_timeout,                                                     \
+			   "leave the timeout to Pacemaker",                                                             \
+			   "Ignore power_timeout and wait for up to an hour. This is the default "                       \
+			   "under Pacemaker unless power_timeout is set."),                                              \
+		FENCE_WITHOUT_EFFECT("retry_on", PARAM_INTEGER,                                                          \
+				     "on is retried until the timeout"),                                                 \
+		FENCE_FLAG("verbose", 'v', verbose, "log each request to stderr",                                        \
+			   "Method, URL and result, without secrets."),                                                  \
+		{.name = "verbose_level",                                                                                \
+		 FENCE_IN(PARAM_INTEGER, verbose_level),                                                                 \
+		 .max = 100,                                                                                             \
+		 .brief = "the same as verbose for any value above 0",                                                   \
+		 .text = "Accepted for compatibility with other fence agents."},                                         \
+		FENCE_FLAG("quiet", 'q', quiet, "no errors on stderr",                                                   \
+			   "Errors are still logged."),                                                                  \
+		{.name = "debug_file",                                                                                   \
+		 FENCE_IN(PARAM_PATH, debug_file),                                                                       \
+		 .letter = 'D',                                                                                          \
+		 .brief = "append each request to this file",                                                            \
+		 .text = "The output of verbose, with timestamps."},                                                     \
 		FENCE_ALIAS("debug", "debug_file")
 
 #define FENCE_MISSING_AS_OFF                                                                       \

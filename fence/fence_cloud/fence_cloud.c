@@ -26,7 +26,7 @@
 
 #define SESSION_PLUGS_MAX 32
 #define SESSION_SELF_MS 5000 /* for reading this node's own state, beyond the API's response time */
-#define SESSION_ALIASES_MS 5000 /* time limit for resolving the names of the other nodes */
+#define SESSION_ALIASES_MS 5000 /* the same for resolving the names of the other nodes */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define SESSION_DOUBT_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
@@ -338,7 +338,8 @@ static bool session_same(struct fence *fence, const char *name, const char *othe
 	if (!power_is_id(cloud, name) && strcasecmp(name, other) != 0)
 		return false;
 	if (!session->aliases.at)
-		session->aliases = deadline_within(&fence->deadline, SESSION_ALIASES_MS);
+		session->aliases = deadline_within(&fence->deadline,
+						   SESSION_ALIASES_MS + cloud->latency * 3 / 2);
 	cloud->deadline = &session->aliases;
 	same = !power_select(cloud, other, &ignored, &state) && state != POWER_ABSENT &&
 	       !strcasecmp(plug->server, cloud->variables.server);
