@@ -92,6 +92,18 @@ int node_attribute_set(const char *name, const char *value, const struct deadlin
 	return node_attribute_run(argv, 0, deadline, fault, &output);
 }
 
+int node_attribute_set_private(const char *name, const char *value, const struct deadline *deadline)
+{
+	char kept[FAULT_REASON_MAX];
+	const char *const argv[] = {
+		NODE_ATTRIBUTE_PROGRAM, "--private", "-n", name, "-U", kept, NULL};
+	AUTO_BUF struct buf output = BUF_INIT;
+
+	(void)LINE_JOIN(kept, value);
+	node_attribute_sanitize(kept);
+	return node_attribute_run(argv, 0, deadline, NULL, &output);
+}
+
 /* The output has the form name="NAME" host="NODE" value="VALUE". */
 int node_attribute_get(const char *name, const struct deadline *deadline, struct fault *fault,
 		       struct buf *value)

@@ -43,6 +43,10 @@ bool node_attribute_next(char **output, const char **ret_node, const char **ret_
 int node_attribute_set(const char *name, const char *value, const struct deadline *deadline,
 		       struct fault *fault);
 
+/* The same for an attribute that stays out of the CIB, and therefore does not disturb a transition. */
+int node_attribute_set_private(const char *name, const char *value,
+			       const struct deadline *deadline);
+
 /* Appends this node's value, or nothing if it is unset. Returns 0, or -errno with the fault set. */
 int node_attribute_get(const char *name, const struct deadline *deadline, struct fault *fault,
 		       struct buf *value);

@@ -68,6 +68,9 @@ struct fence {
 	unsigned int failures_to_log; /* see fence_trace_request() */
 	const struct fence_map *map;  /* the cluster's devices and their nodes, or NULL */
 	const char *node;	      /* the node that the plugs must belong to, or NULL */
+	/* The target for fence_report(): "*" for no particular node, NULL to report nothing. */
+	const char *reported_node;
+	struct deadline report_after; /* a request that fails later is reported, once */
 };
 
 /* The result of a power request. */
@@ -161,3 +164,9 @@ void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE
  * because an agent that Pacemaker kills cannot report its last error.
  */
 void fence_trace_request(const char *line, bool failed, void *data);
+
+/*
+ * Makes an error known on all nodes, for `quorate status`, `why` and `timeline`. Pacemaker's fencing history
+ * omits an agent's output, and only the node that ran the agent logs it.
+ */
+void fence_report(const struct fence *fence, const char *error);

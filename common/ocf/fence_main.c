@@ -28,6 +28,7 @@
 #define MAIN_DISABLED_MS 3600000
 #define MAIN_ALARM_AFTER_MS (FENCE_OVERRUN_MS + 2000)
 #define MAIN_FAILURES_LOGGED 10
+#define MAIN_REPORT_AFTER_MS 3000 /* earlier failures of single requests are often transient */
 
 /*
  * The rendered metadata for all names of the program, embedded byte for byte
@@ -261,6 +262,18 @@ static void main_tell(struct fence *fence, bool quiet, int code)
 		(void)fprintf(stderr, "%s\n", fence->fault.reason);
 	log_quiet_line(&fence->log, code == FENCE_FAILED ? LOG_ERR : LOG_WARNING, "%s",
 		       fence->fault.reason);
+	if (code == FENCE_FAILED)
+		fence_report(fence, fence->fault.reason);
+}
+
+/* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
+static const char *main_reported_node(const char *action, const struct fence_input *input)
+{
+	if (!main_under_pacemaker())
+		return NULL;
+	if (!strcmp(action, "off") || !strcmp(action, "reboot"))
+		return fence_input_get("nodename", input);
+	return !strcmp(action, "list") || !strcmp(action, "status") ? "*" : NULL;
 }
 
 static int main_read_input(struct fence *fence, int argc, char **argv, struct fence_input *input)
@@ -296,6 +309,8 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_metadata(fence.agent->name);
+		fence.reported_node = main_reported_node(fence.action, &input);
+		fence.report_after = deadline_in(MAIN_REPORT_AFTER_MS);
 		code = main_run(&fence, &input);
 	}
 	quiet = fence.config && fence_config(&fence)->quiet;

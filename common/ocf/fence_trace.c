@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include <fcntl.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <time.h>
@@ -51,5 +52,9 @@ void fence_trace_request(const char *line, bool failed, void *data)
 	if (failed && fence->failures_to_log) {
 		fence->failures_to_log--;
 		log_quiet_line(&fence->log, LOG_WARNING, "%s", line);
+	}
+	if (failed && deadline_passed(&fence->report_after)) {
+		fence->report_after = deadline_in(LLONG_MAX);
+		fence_report(fence, line);
 	}
 }
