@@ -51,6 +51,13 @@ const char *state_node_status(const xmlNode *node)
 										   "online";
 }
 
+bool state_node_is_present(const struct cluster_state *state, const char *name)
+{
+	const xmlNode *node = state_node(state, name);
+
+	return state_flag(node, "online") && !state_flag(node, "unclean");
+}
+
 bool state_has_fencing(const struct cluster_state *state)
 {
 	return state_flag(state->options, "stonith-enabled") ||
@@ -226,11 +233,8 @@ static struct state_instance state_instance(const struct cluster_state *state,
 		.promotable = state_flag(xml_enclosing(element, "clone"), "multi_state"),
 	};
 
-	XML_EACH(on, element, "node") {
-		const xmlNode *node = state_node(state, xml_get_or(on, "name", ""));
-
-		instance.running |= state_flag(node, "online") && !state_flag(node, "unclean");
-	}
+	XML_EACH(on, element, "node")
+		instance.running |= state_node_is_present(state, xml_get_or(on, "name", ""));
 	instance.running &= !instance.failed && state_role_is_active(instance.role);
 	instance.promoted = instance.running && cib_is_promoted(instance.role);
 	/* crm_mon does not mark a bundle as promotable. */

@@ -89,6 +89,9 @@ const xmlNode *state_node(const struct cluster_state *state, const char *name);
  */
 const char *state_node_status(const xmlNode *node);
 
+/* Returns whether the node is online and clean. What is recorded about any other node is out of date. */
+bool state_node_is_present(const struct cluster_state *state, const char *name);
+
 bool state_has_fencing(const struct cluster_state *state);
 
 /* Returns whether a boolean attribute of crm_mon's is true. */

@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "cli/cluster/live.h"
 #include "cli/cluster/program.h"
+#include "cli/fencing/fencing.h"
 #include "cli/metrics/samples.h"
 #include "text/json.h"
 
@@ -43,6 +44,21 @@ static void metrics_report(struct metrics *m, const char *source, const char *re
 				   fault->kind ? fault->reason : strerror(-result));
 }
 
+static void metrics_collect_fencing(struct metrics *m)
+{
+	const struct deadline deadline = deadline_in(METRICS_SOURCE_MS);
+	const char *error = xml_get(state_section(&m->state, "fence_history"), "status");
+	AUTO_JSON json_t *failures = fencing_read(&m->state, &deadline);
+	struct fault fault = FAULT_INIT;
+	int r = failures ? 0 : -ENOMEM;
+
+	if (error)
+		r = fault_set(&fault, FAULT_GENERIC, -EIO, "%s", error);
+	metrics_report(m, "fencing", "", r, &fault);
+	if (!r)
+		samples_fencing(&m->out, &m->state, failures);
+}
+
 static void metrics_collect_cluster(struct metrics *m)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_MS);
@@ -56,6 +72,7 @@ static void metrics_collect_cluster(struct metrics *m)
 	}
 	live_node(&deadline, m->node);
 	samples_cluster(&m->out, &m->state);
+	metrics_collect_fencing(m);
 }
 
 /*
@@ -123,10 +140,11 @@ static void metrics_collect_agent(struct metrics *m, enum daemon_agent agent)
 	for (size_t i = 0; i < m->state.instance_count; i++) {
 		const struct state_instance *instance = &m->state.instances[i];
 
-		if (instance->node && !strcmp(instance->node, m->node) &&
-		    daemon_agent_of(instance->agent) == agent &&
-		    !metrics_is_listed(&daemons, instance->id))
-			metrics_collect_daemon(m, agent, instance->id);
+		XML_EACH(node, instance->element, "node")
+			if (xml_has(node, "name", m->node) &&
+			    daemon_agent_of(instance->agent) == agent &&
+			    !metrics_is_listed(&daemons, instance->id))
+				metrics_collect_daemon(m, agent, instance->id);
 	}
 }
 
@@ -181,6 +199,9 @@ static int metrics_run(const struct command_line *line)
 	if (!path)
 		return command_print(line, &text);
 	r = metrics_write(path, &text);
+	/* The collector would keep serving the previous values, for example while the disk is full. */
+	if (r && r != -EINVAL)
+		(void)unlink(path);
 	return r ? command_fail(line, "cannot write %s: %s", path,
 				r == -EINVAL ? "not a regular file" : strerror(-r)) :
 		   COMMAND_OK;

@@ -3,6 +3,7 @@
 # Example Prometheus alert rules for the metrics of `quorate metrics`.
 # Every node reports Pacemaker's state, so the rules for it aggregate over "instance". They keep all other
 # target labels: give the nodes of each cluster a common label, such as "cluster".
+# They ignore a node whose file is out of date, because its old values would hide what the others report.
 groups:
   - name: quorate
     rules:
@@ -30,19 +31,41 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no quorum"
       - alert: QuorateNodeDown
-        expr: max without (instance) (quorate_node_status{status=~"offline|unclean|pending"})
+        expr: >
+          max without (instance) (quorate_node_status{status=~"offline|unclean|pending"}
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120)
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} is {{ $labels.status }}"
+      - alert: QuorateFencingFailed
+        expr: >
+          max without (instance) (quorate_fencing_failed
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Fencing of {{ $labels.node }} has failed, so its resources are not recovered; run quorate why"
+      - alert: QuorateFenceDeviceError
+        expr: >
+          max without (instance) (quorate_fencing_error
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.device }} cannot fence {{ $labels.node }}: {{ $labels.error }}"
       - alert: QuorateResourceDown
-        expr: max without (instance) (quorate_resource_serving) < max without (instance) (quorate_resource_enabled)
+        expr: >
+          max without (instance) (quorate_resource_serving
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120)
+          < max without (instance) (quorate_resource_enabled
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120)
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.resource }} is stopped or not promoted; run quorate why"
       - alert: QuorateResourceDegraded
-        expr: max without (instance) (quorate_resource_degraded) == 1
+        expr: >
+          max without (instance) (quorate_resource_degraded
+            unless on (instance) time() - quorate_metrics_timestamp_seconds > 120) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/line.h"
+#include "cli/fencing/fencing.h"
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
 struct samples {
@@ -14,30 +15,35 @@ struct samples {
 	const json_t *status;
 };
 
+/* A lost node keeps its last results and attributes until it is fenced, so they are not reported. */
 static void samples_instance(struct exposition *out, const struct cluster_state *state,
-			     const char *resource, const struct state_instance *instance)
+			     const struct state_instance *instance, const char *node)
 {
-	const char *const *labels = LABELS("resource", instance->id, "node", instance->node);
+	const char *const *labels = LABELS("resource", instance->id, "node", node);
+	const bool present = state_node_is_present(state, node);
 	char degraded[300];
 
-	(void)LINE_JOIN(degraded, resource, "-degraded");
+	(void)LINE_JOIN(degraded, state_resource(state, instance->id)->id, "-degraded");
 	exposition_add(out,
 		       METRIC("resource_role",
 			      "The role of a resource on a node, according to Pacemaker."),
-		       LABELS("resource", instance->id, "node", instance->node, "role",
-			      instance->running || instance->failed ? instance->role : "Unknown"),
+		       LABELS("resource", instance->id, "node", node, "role",
+			      present && (instance->running || instance->failed) ? instance->role :
+										   "Unknown"),
 		       1);
-	exposition_add(out,
-		       METRIC("resource_failed", "Whether the resource has failed on the node."),
-		       labels, instance->failed);
 	exposition_add(out,
 		       METRIC("resource_managed",
 			      "Whether Pacemaker manages the resource on the node."),
 		       labels, instance->managed);
+	if (!present)
+		return;
+	exposition_add(out,
+		       METRIC("resource_failed", "Whether the resource has failed on the node."),
+		       labels, instance->failed);
 	exposition_add(out,
 		       METRIC("resource_degraded",
 			      "Whether the node attribute RESOURCE-degraded is set."),
-		       labels, !!state_attribute(state, instance->node, degraded));
+		       labels, !!state_attribute(state, node, degraded));
 }
 
 static void samples_resource(struct exposition *out, const struct cluster_state *state,
@@ -50,8 +56,8 @@ static void samples_resource(struct exposition *out, const struct cluster_state 
 		enabled |= !instance->orphaned &&
 			   strcasecmp(xml_get_or(instance->element, "target_role", ""),
 				      "Stopped") != 0;
-		if (instance->node)
-			samples_instance(out, state, resource->id, instance);
+		XML_EACH(node, instance->element, "node")
+			samples_instance(out, state, instance, xml_get_or(node, "name", ""));
 	}
 	exposition_add(out,
 		       METRIC("resource_enabled", "Whether the resource is configured to run."),
@@ -67,6 +73,9 @@ void samples_cluster(struct exposition *out, const struct cluster_state *state)
 {
 	exposition_add(out, METRIC("cluster_quorate", "Whether this node's partition has quorum."),
 		       NULL, state->quorum);
+	/* Only the DC updates the status of nodes and resources. */
+	if (!state->dc)
+		return;
 	XML_EACH(node, state_section(state, "nodes"), "node")
 		exposition_add(out, METRIC("node_status", "The status of a cluster node."),
 			       LABELS("node", xml_get_or(node, "name", ""), "status",
@@ -74,6 +83,34 @@ void samples_cluster(struct exposition *out, const struct cluster_state *state)
 			       1);
 	for (size_t i = 0; i < state->count; i++)
 		samples_resource(out, state, &state->resources[i]);
+}
+
+void samples_fencing(struct exposition *out, const struct cluster_state *state,
+		     const json_t *failures)
+{
+	XML_EACH(node, state_section(state, "nodes"), "node") {
+		const char *name = xml_get_or(node, "name", "");
+		const json_t *failure = fencing_find(failures, name, false);
+		const bool blocking = daemon_status_flag(failure, "blocking");
+		const json_t *errors = blocking ? json_object_get(failure, "errors") : NULL;
+
+		exposition_add(
+			out,
+			METRIC("fencing_failed",
+			       "Whether the node is unclean and the last attempt to fence it failed."),
+			LABELS("node", name), blocking);
+		for (size_t i = 0; i < json_array_size(errors); i++) {
+			const json_t *error = json_array_get(errors, i);
+
+			exposition_add(
+				out,
+				METRIC("fencing_error",
+				       "The last error of a device that failed to fence the node."),
+				LABELS("node", name, "device", daemon_status_text(error, "device"),
+				       "error", daemon_status_text(error, "error")),
+				1);
+		}
+	}
 }
 
 static void samples_add(const struct samples *s, const struct metric *metric, double value)
@@ -91,14 +128,25 @@ static void samples_copy(const struct samples *s, const struct metric *metric, c
 		samples_add(s, metric, json_is_true(value) ? 1 : json_number_value(value));
 }
 
+/* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
+static bool samples_primary_is_stale(const struct samples *s)
+{
+	return daemon_status_flag(daemon_status_primary(s->agent, s->status), "stale");
+}
+
+static bool samples_is_in_sync(const struct samples *s, const json_t *node)
+{
+	return !samples_primary_is_stale(s) &&
+	       !daemon_status_replica_problem(s->agent, s->status, node);
+}
+
 static double samples_count_in_sync(const struct samples *s)
 {
 	const json_t *nodes = json_object_get(s->status, "nodes");
 	size_t count = 0;
 
 	for (size_t i = 0; i < json_array_size(nodes); i++)
-		count += !daemon_status_replica_problem(s->agent, s->status,
-							json_array_get(nodes, i));
+		count += samples_is_in_sync(s, json_array_get(nodes, i));
 	return (double)count;
 }
 
@@ -118,11 +166,12 @@ static void samples_mysql_server(const struct samples *s, const json_t *own)
 		samples_add(s,
 			    METRIC("mysql_in_sync",
 				   "Whether this replica is replicating and in the in-sync set."),
-			    !daemon_status_replica_problem(s->agent, s->status, own));
-		samples_copy(s,
-			     METRIC("mysql_replication_lag_seconds",
-				    "Replication lag of this replica."),
-			     own, "lag");
+			    samples_is_in_sync(s, own));
+		if (!samples_primary_is_stale(s))
+			samples_copy(s,
+				     METRIC("mysql_replication_lag_seconds",
+					    "Replication lag of this replica."),
+				     own, "lag");
 	}
 	samples_copy(s,
 		     METRIC("mysql_transactions_total",
@@ -138,7 +187,7 @@ static void samples_mysql(const struct samples *s, const json_t *own)
 {
 	const json_t *copy = json_object_get(s->status, "copy_progress");
 	const char *role = daemon_status_text(own, "role");
-	const bool up = own && strcmp(role, "down") != 0 &&
+	const bool up = own && strcmp(role, "down") != 0 && !daemon_status_flag(own, "stale") &&
 			!*daemon_status_text(s->status, "error");
 
 	samples_add(s, METRIC("mysql_server_up", "Whether the local database server responds."),
@@ -179,6 +228,8 @@ static void samples_rsync(const struct samples *s, const json_t *own)
 	const json_t *pass = json_object_get(s->status, "pass");
 	const bool source = !strcmp(daemon_status_text(s->status, "role"), "source");
 
+	if (daemon_status_flag(own, "stale"))
+		own = NULL;
 	samples_add(s,
 		    METRIC("rsync_source",
 			   "Whether this node is the source and accepts connections."),
@@ -204,8 +255,8 @@ static void samples_rsync(const struct samples *s, const json_t *own)
 	samples_add(s,
 		    METRIC("rsync_in_sync",
 			   "Whether this target follows the source and has a complete copy."),
-		    !daemon_status_replica_problem(s->agent, s->status, own));
-	if (daemon_status_role(s->status, "source"))
+		    samples_is_in_sync(s, own));
+	if (daemon_status_role(s->status, "source") && !samples_primary_is_stale(s))
 		samples_copy(s,
 			     METRIC("rsync_replication_lag_seconds",
 				    "Time since this target last matched the source."),

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/fencing/fencing.h"
 #include "cli/status/summary.h"
 #include "text/json.h"
 
@@ -20,11 +21,12 @@ static void notice(struct notices *notices, const char *subject, bool well, cons
 
 static void notice(struct notices *notices, const char *subject, bool well, const char *format, ...)
 {
-	char text[512];
+	AUTO_FREE char *text = NULL;
 	va_list arguments;
 
 	va_start(arguments, format);
-	(void)vsnprintf(text, sizeof(text), format, arguments);
+	if (vasprintf(&text, format, arguments) < 0)
+		text = NULL;
 	va_end(arguments);
 	notices->well &= well;
 	(void)json_array_append_new(notices->list,
@@ -55,28 +57,26 @@ static void notices_of_cluster(const struct cluster_state *state, struct notices
 			       xml_get_or(ban, "node", ""));
 }
 
-/*
- * A failed fencing attempt stays in the history, so it does not count as a current problem. If it
- * still matters, its target is listed as unclean.
- */
-static void notices_of_fencing(const struct cluster_state *state, struct notices *notices)
+/* A failure stays in the history, so it counts as a current problem only while its target is unclean. */
+static void notices_of_fencing(const struct status_input *input, struct notices *notices)
 {
-	const xmlNode *history = state_section(state, "fence_history");
+	const xmlNode *history = state_section(input->state, "fence_history");
 
 	if (xml_get(history, "status"))
 		notice(notices, "fencing", false, "cannot read the fencing history: %s",
 		       xml_get(history, "status"));
-	XML_EACH(event, history, "fence_event") {
-		const char *target = xml_get_or(event, "target", "");
-		const char *action = xml_get_or(event, "action", "");
+	for (size_t i = 0; i < json_array_size(input->fencing); i++) {
+		const json_t *failure = json_array_get(input->fencing, i);
+		AUTO_BUF struct buf text = BUF_INIT;
 
-		if (xml_has(event, "status", "pending"))
-			notice(notices, target, false, "fencing (%s) is pending", action);
-		else if (xml_has(event, "status", "failed"))
-			notice(notices, target, true, "fencing (%s) failed at %s: %s", action,
-			       xml_get_or(event, "completed", "an unknown time"),
-			       xml_get_or(event, "exit-reason", "no reason given"));
+		fencing_describe(failure, &text);
+		notice(notices, json_string_value(json_object_get(failure, "node")),
+		       !json_is_true(json_object_get(failure, "blocking")), "%s", text.data);
 	}
+	XML_EACH(event, history, "fence_event")
+		if (xml_has(event, "status", "pending"))
+			notice(notices, xml_get_or(event, "target", ""), false,
+			       "fencing (%s) is pending", xml_get_or(event, "action", ""));
 }
 
 static void notices_of_nodes(const struct cluster_state *state, struct notices *notices)
@@ -100,12 +100,12 @@ static void notices_of_nodes(const struct cluster_state *state, struct notices *
 				       xml_get(attribute, "expected"));
 }
 
-bool summary_add_notices(const struct cluster_state *state, json_t *summary)
+bool summary_add_notices(const struct status_input *input, json_t *summary)
 {
 	struct notices notices = {json_array(), true};
 
-	notices_of_cluster(state, &notices);
-	notices_of_fencing(state, &notices);
-	notices_of_nodes(state, &notices);
+	notices_of_cluster(input->state, &notices);
+	notices_of_fencing(input, &notices);
+	notices_of_nodes(input->state, &notices);
 	return !json_object_set_new(summary, "notices", notices.list) && notices.well;
 }

@@ -47,14 +47,19 @@ static void entry_condition(struct entry *entry, bool well, const char *format, 
 	(void)json_array_append_new(entry->conditions, text);
 }
 
-/* Returns the nodes on which the entry is recorded in that role (NULL: any). */
-static json_t *entry_nodes(const struct entry *entry, const char *role)
+static bool entry_is_unpromoted(const char *role)
+{
+	return !strcmp(role, "Unpromoted") || !strcmp(role, "Slave");
+}
+
+/* Returns the nodes on which the entry is active in a role that passes the test (NULL: any). */
+static json_t *entry_nodes(const struct entry *entry, bool (*test)(const char *role))
 {
 	json_t *list = json_array();
 
 	STATE_EACH(instance, entry->resource)
 		if (!strcmp(instance->id, entry->id) && state_flag(instance->element, "active") &&
-		    (!role || !strcmp(instance->role, role)))
+		    (!test || test(instance->role)))
 			XML_EACH(node, instance->element, "node")
 				(void)json_array_append_new(list,
 							    json_string(xml_get(node, "name")));
@@ -70,7 +75,7 @@ static bool entry_is_promotable(const struct entry *entry)
 static json_t *entry_node(const struct entry *entry)
 {
 	AUTO_JSON json_t *nodes =
-		entry_nodes(entry, entry_is_promotable(entry) ? "Promoted" : NULL);
+		entry_nodes(entry, entry_is_promotable(entry) ? cib_is_promoted : NULL);
 	json_t *first = json_array_get(nodes, 0);
 
 	return first ? json_incref(first) : json_null();
@@ -93,8 +98,10 @@ static json_t *entry_attribute(const struct entry *entry, const char *node, cons
 
 	buf_addf(&name, "%s%s", entry->id, suffix);
 	value = state_attribute(entry->input->state, node, name.data);
-	return value && !num_parse(value, 0, LLONG_MAX, &number) ? json_integer(number) :
-								   json_null();
+	if (!value || !state_node_is_present(entry->input->state, node) ||
+	    num_parse(value, 0, LLONG_MAX, &number))
+		return json_null();
+	return json_integer(number);
 }
 
 static json_t *entry_address(struct entry *entry)
@@ -138,7 +145,7 @@ static json_t *entry_balancer(struct entry *entry)
 	for (size_t i = 0; i < json_array_size(services); i++)
 		(void)json_array_append_new(list, entry_service(json_array_get(services, i)));
 	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", entry_node(entry),
-			 "standbys", entry_nodes(entry, "Unpromoted"), "services", list);
+			 "standbys", entry_nodes(entry, entry_is_unpromoted), "services", list);
 }
 
 /*
@@ -185,7 +192,7 @@ static json_t *entry_omissions(const struct entry *entry)
 
 static json_t *entry_directory(struct entry *entry)
 {
-	AUTO_JSON json_t *nodes = entry_nodes(entry, "Unpromoted");
+	AUTO_JSON json_t *nodes = entry_nodes(entry, entry_is_unpromoted);
 	json_t *copies = json_array();
 
 	for (size_t i = 0; i < json_array_size(nodes); i++)
@@ -204,6 +211,8 @@ static json_t *entry_replica(const struct entry *entry, const char *name)
 {
 	const json_t *report = daemon_status_node(entry->daemon, name);
 
+	if (daemon_status_flag(report, "stale"))
+		report = NULL;
 	return json_pack("{s:s, s:O?, s:O?}", "node", name, "lag", json_object_get(report, "lag"),
 			 "in_sync", json_object_get(report, "in_sync"));
 }
@@ -211,7 +220,7 @@ static json_t *entry_replica(const struct entry *entry, const char *name)
 static json_t *entry_database(struct entry *entry)
 {
 	const char *copy = daemon_status_text(entry->daemon, "copy");
-	AUTO_JSON json_t *nodes = entry_nodes(entry, "Unpromoted");
+	AUTO_JSON json_t *nodes = entry_nodes(entry, entry_is_unpromoted);
 	json_t *replicas = json_array();
 
 	for (size_t i = 0; i < json_array_size(nodes); i++)
@@ -253,15 +262,18 @@ static const struct {
 static void entry_check_instance(struct entry *entry, const struct state_instance *instance)
 {
 	const xmlNode *element = instance->element;
-	const char *node = instance->node ? instance->node : "no node";
+	AUTO_BUF struct buf nodes = BUF_INIT;
+	const char *node;
 
 	XML_EACH(on, element, "node") {
 		const char *name = xml_get_or(on, "name", "");
 		const xmlNode *host = state_node(entry->input->state, name);
 
-		if (state_flag(host, "unclean") || !state_flag(host, "online"))
+		buf_addf(&nodes, "%s%s", nodes.length ? " " : "", name);
+		if (!state_node_is_present(entry->input->state, name))
 			entry_condition(entry, false, "%s is %s", name, state_node_status(host));
 	}
+	node = nodes.length ? nodes.data : "no node";
 	if (instance->failed)
 		entry_condition(entry, false, "failed on %s", node);
 	if (state_flag(element, "failure_ignored"))
@@ -345,6 +357,9 @@ static bool summary_add_entry(const struct status_input *input, const struct sta
 		kind++;
 	item = entry_kinds[kind].make(&entry);
 	r = json_object_set_new(item, "nodes", entry_nodes(&entry, NULL));
+	r |= json_object_set_new(
+		item, "promoted",
+		entry_is_promotable(&entry) ? entry_nodes(&entry, cib_is_promoted) : json_null());
 	r |= json_object_set_new(item, "disabled", json_boolean(disabled));
 	r |= json_object_set_new(item, "conditions", entry.conditions);
 	r |= json_object_set_new(item, "well", json_boolean(entry.well));
@@ -373,7 +388,9 @@ bool summary_add_resources(const struct status_input *input, json_t *summary)
 	devices = json_incref(json_object_get(summary, "devices"));
 	(void)json_object_del(summary, "devices");
 	(void)json_object_set_new(summary, "fencing",
-				  json_pack("{s:b, s:o}", "enabled", state_has_fencing(state),
-					    "devices", devices));
+				  json_pack("{s:b, s:o, s:o}", "enabled", state_has_fencing(state),
+					    "devices", devices, "failures",
+					    input->fencing ? json_incref(input->fencing) :
+							     json_array()));
 	return well;
 }

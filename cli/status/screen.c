@@ -59,15 +59,59 @@ static const char *screen_get(const json_t *item, const char *name)
 	return value ? value : "";
 }
 
-static const char *screen_node(const json_t *item)
+/* Returns whether an array contains the node's name, or an object about that node. */
+static bool screen_lists_node(const json_t *list, const json_t *node)
 {
-	const char *node = screen_get(item, "node");
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *item = json_array_get(list, i);
 
-	if (*node)
-		return node;
-	if (json_is_true(json_object_get(item, "disabled")))
-		return "disabled";
-	return json_array_size(json_object_get(item, "nodes")) ? "no primary" : "stopped";
+		if (json_equal(json_is_object(item) ? json_object_get(item, "node") : item, node))
+			return true;
+	}
+	return false;
+}
+
+static void screen_names(const json_t *names, struct buf *text)
+{
+	for (size_t i = 0; i < json_array_size(names); i++)
+		buf_addf(text, "%s%s", i ? " " : "", json_string_value(json_array_get(names, i)));
+}
+
+/* Returns the nodes on which the item is promoted or, if it is not promotable, active. */
+static const json_t *screen_serving(const json_t *item)
+{
+	const json_t *promoted = json_object_get(item, "promoted");
+
+	return json_is_array(promoted) ? promoted : json_object_get(item, "nodes");
+}
+
+/* Prints some of the item's nodes, or why there is none. */
+static void screen_place(const json_t *item, const json_t *nodes, struct buf *text)
+{
+	if (json_array_size(nodes))
+		screen_names(nodes, text);
+	else if (json_is_true(json_object_get(item, "disabled")))
+		buf_adds(text, "disabled");
+	else
+		buf_adds(text, json_array_size(json_object_get(item, "nodes")) ? "no primary" :
+										 "stopped");
+}
+
+/* Prints the active nodes that neither serve nor appear in the list of copies, which may be NULL. */
+static void screen_standbys(const json_t *item, const json_t *copies, struct buf *text)
+{
+	const json_t *nodes = json_object_get(item, "nodes");
+	const char *before = "; unpromoted on";
+
+	for (size_t i = 0; i < json_array_size(nodes); i++) {
+		const json_t *node = json_array_get(nodes, i);
+
+		if (screen_lists_node(screen_serving(item), node) ||
+		    screen_lists_node(copies, node))
+			continue;
+		buf_addf(text, "%s %s", before, json_string_value(node));
+		before = "";
+	}
 }
 
 /* Prints an item's row, followed by its conditions. */
@@ -98,25 +142,27 @@ static void screen_nodes(struct screen *screen, const json_t *summary)
 	}
 }
 
-static void screen_active_nodes(const json_t *item, struct buf *text)
+static void screen_promoted(const json_t *item, struct buf *text)
 {
-	const json_t *nodes = json_object_get(item, "nodes");
+	const json_t *promoted = json_object_get(item, "promoted");
 
-	for (size_t i = 0; i < json_array_size(nodes); i++)
-		buf_addf(text, "%s ", json_string_value(json_array_get(nodes, i)));
-	if (!json_array_size(nodes))
-		buf_addf(text, "%s ", screen_node(item));
+	buf_adds(text, json_array_size(promoted) ? "; promoted on " : "");
+	screen_names(promoted, text);
 }
 
 static void screen_other(const json_t *item, struct buf *text)
 {
-	screen_active_nodes(item, text);
-	buf_adds(text, screen_get(item, "agent"));
+	screen_place(item, json_object_get(item, "nodes"), text);
+	buf_addf(text, " %s", screen_get(item, "agent"));
+	screen_promoted(item, text);
 }
 
 static void screen_address(const json_t *item, struct buf *text)
 {
-	buf_addf(text, "%s %s", screen_node(item), screen_get(item, "ip"));
+	screen_place(item, screen_serving(item), text);
+	buf_addf(text, " %s", screen_get(item, "ip"));
+	screen_promoted(item, text);
+	screen_standbys(item, NULL, text);
 }
 
 static void screen_service(const json_t *service, struct buf *text)
@@ -138,9 +184,11 @@ static void screen_balancer(const json_t *item, struct buf *text)
 {
 	const json_t *services = json_object_get(item, "services");
 
-	buf_adds(text, screen_node(item));
+	screen_place(item, screen_serving(item), text);
 	for (size_t i = 0; i < json_array_size(services); i++)
 		screen_service(json_array_get(services, i), text);
+	screen_promoted(item, text);
+	screen_standbys(item, NULL, text);
 }
 
 static void screen_copies(const json_t *copies, struct buf *text)
@@ -168,8 +216,10 @@ static void screen_directory(const json_t *item, struct buf *text)
 {
 	const json_t *omitted = json_object_get(item, "omitted");
 
-	buf_addf(text, "%s %s", screen_node(item), screen_get(item, "directory"));
+	screen_place(item, screen_serving(item), text);
+	buf_addf(text, " %s", screen_get(item, "directory"));
 	screen_copies(json_object_get(item, "copies"), text);
+	screen_standbys(item, json_object_get(item, "copies"), text);
 	for (size_t i = 0; i < json_array_size(omitted); i++)
 		buf_addf(text, "; not replicated on %s: %s",
 			 screen_get(json_array_get(omitted, i), "node"),
@@ -178,8 +228,10 @@ static void screen_directory(const json_t *item, struct buf *text)
 
 static void screen_database(const json_t *item, struct buf *text)
 {
-	buf_addf(text, "%s%s", *screen_get(item, "node") ? "primary " : "", screen_node(item));
+	buf_adds(text, *screen_get(item, "node") ? "primary " : "");
+	screen_place(item, screen_serving(item), text);
 	screen_copies(json_object_get(item, "replicas"), text);
+	screen_standbys(item, json_object_get(item, "replicas"), text);
 }
 
 static void screen_failure(const json_t *item, struct buf *text)

@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "cli/cluster/live.h"
 #include "cli/daemon/daemon_health.h"
+#include "cli/fencing/fencing.h"
 #include "cli/outcome.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
@@ -32,18 +33,23 @@ static int status_read(json_t **ret_summary, struct fault *fault)
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_DAEMON_REPORTS struct daemon_reports daemons = DAEMON_REPORTS_INIT;
+	AUTO_JSON json_t *fencing = NULL;
 	long long now;
-	int r = state_read(NULL, &deadline, fault, &state);
+	int r = live_cib(NULL, &deadline, fault, &cib, &now);
 
 	if (!r)
-		r = live_cib(NULL, &deadline, fault, &cib, &now);
+		r = state_read(NULL, &deadline, fault, &state);
 	if (r) {
 		fault_prefix(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
+	fencing = fencing_read(&state, &deadline);
+	if (!fencing)
+		return -ENOMEM;
 	for (size_t i = 0; i < state.count; i++)
 		daemon_reports_add(&daemons, &state.resources[i], &deadline);
-	*ret_summary = summary_make(&(const struct status_input){&state, &cib, daemons.by_id});
+	*ret_summary =
+		summary_make(&(const struct status_input){&state, &cib, daemons.by_id, fencing});
 	return *ret_summary ? 0 : -ENOMEM;
 }
 

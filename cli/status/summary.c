@@ -123,7 +123,7 @@ json_t *summary_make(const struct status_input *input)
 	well &= summary_nodes(state, summary);
 	well &= summary_add_resources(input, summary);
 	well &= summary_failures(state, summary);
-	well &= summary_add_notices(state, summary);
+	well &= summary_add_notices(input, summary);
 	(void)json_object_set_new(summary, "well", json_boolean(well));
 	return summary;
 }

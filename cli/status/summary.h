@@ -6,7 +6,7 @@
  *	well       true if nothing is wrong
  *	quorum     boolean; dc: a node or null; time: crm_mon's timestamp
  *	nodes      name, state (see state_node_status()), conditions, well
- *	fencing    enabled, devices: resource, agent, node
+ *	fencing    enabled, devices: resource, agent, node; failures: see fencing/fencing.h
  *	addresses  resource, ip, node
  *	balancers  resource, node, standbys, services: service, alive, count, dead: server, reason
  *	trees      resource, directory, node (the source), copies: node, lag, pending, in_sync
@@ -15,7 +15,8 @@
  *	failures   resource, node, task, reason, degraded, well
  *	notices    subject, text, well
  *
- * Each resource also has disabled, nodes, conditions (abnormal states, as text) and well. A missing node
+ * Each resource also has disabled, nodes (all on which it is active), promoted (those on which it is
+ * promoted; null unless it is promotable), conditions (abnormal states, as text) and well. A missing node
  * and an unknown lag or in_sync are null. Lag is in seconds.
  */
 #pragma once
@@ -28,6 +29,7 @@ struct status_input {
 	const struct cluster_state *state;
 	const struct cib *cib;
 	const json_t *daemons; /* by_id of struct daemon_reports */
+	json_t *fencing;       /* the result of fencing_read(), or NULL */
 };
 
 /* Returns a new reference, or NULL if memory runs out. */
@@ -35,4 +37,4 @@ json_t *summary_make(const struct status_input *input);
 
 /* Add the lists of resources, and the notices. They return false if something is wrong. */
 bool summary_add_resources(const struct status_input *input, json_t *summary);
-bool summary_add_notices(const struct cluster_state *state, json_t *summary);
+bool summary_add_notices(const struct status_input *input, json_t *summary);

@@ -10,6 +10,7 @@ static const struct {
 } document_kinds[] = {
 	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL},
 	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason"},
+	[EVENT_FENCE_ERROR] = {"fence-device-failed", "node", "reason"},
 	[EVENT_FENCE_FAILED] = {"fencing-failed", "node", "reason"},
 	[EVENT_FENCED] = {"fenced", "node", "by"},
 	[EVENT_START_FAILED] = {"start-failed", "resource", "node"},
@@ -28,6 +29,10 @@ static json_t *document_step(const struct event *step, long long start)
 			  json_line(step->subject));
 
 	if (detail && json_object_set_new(json, detail, json_line(step->detail)))
+		return NULL;
+	if (step->kind == EVENT_FENCE_ERROR &&
+	    (json_object_set_new(json, "device", json_line(event_device(step))) ||
+	     json_object_set_new(json, "by", json_line(step->source.node))))
 		return NULL;
 	return TAKE(json);
 }

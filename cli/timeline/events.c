@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "base/line.h"
+#include "cli/timeline/fence_output.h"
 
 /* Log messages about a node. Each has the form `before` NODE `after`. */
 static const struct {
@@ -208,13 +209,30 @@ static void events_append(struct events *events, struct event *event)
 	event->at = timestamp_instant(&event->stamp);
 	line_clean(event->subject);
 	line_clean(event->detail);
+	line_clean(event->source.device);
+	line_clean(event->source.node);
+	line_clean(event->source.agent);
 	events->items = items;
 	items[events->count++] = *event;
 }
 
+const char *event_device(const struct event *error)
+{
+	return *error->source.device ? error->source.device : error->source.agent;
+}
+
+bool event_is_same_device(const struct event *one, const struct event *other)
+{
+	const struct event_source *a = &one->source, *b = &other->source;
+
+	return !strcmp(a->node, b->node) &&
+	       (*a->device && *b->device ? !strcmp(a->device, b->device) :
+					   !strcmp(a->agent, b->agent));
+}
+
 void events_read(struct events *events, const char *line, long long written)
 {
-	struct event event = {.kind = EVENT_IDLE};
+	struct event event = {.kind = EVENT_IDLE}, error;
 
 	if (!strstr(line, " pacemaker-") && !strstr(line, " pacemakerd"))
 		return;
@@ -225,11 +243,19 @@ void events_read(struct events *events, const char *line, long long written)
 		events->first = event.stamp;
 	if (!events->lines++ || event.stamp.clock > events->last.clock)
 		events->last = event.stamp;
+	if (fence_output_read(&events->outputs, line, &event)) {
+		if (event.kind == EVENT_FENCE_ERROR)
+			events_append(events, &event);
+		return;
+	}
 	if (events_result(line, &event) || events_fencing(line, &event) ||
 	    events_node(line, &event) || events_shutdown_attribute(line, &event) ||
 	    events_request(line, &event) || events_fail_count(line, &event) ||
 	    events_local(line, &event))
 		events_append(events, &event);
+	while (event.kind == EVENT_FENCE_FAILED && strcasestr(event.detail, "no fence device") &&
+	       fence_output_take(&events->outputs, &event, &error))
+		events_append(events, &error);
 }
 
 static int events_compare(const void *a, const void *b)

@@ -4,12 +4,14 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/attr.h"
 #include "cli/timeline/timestamp.h"
 
 #define EVENT_NAME_MAX 128
+#define EVENT_DETAIL_MAX 384
 
 /* Events with equal timestamps are sorted in this order. */
 enum event_kind {
@@ -18,6 +20,7 @@ enum event_kind {
 	EVENT_LOST,	    /* the node left the cluster membership */
 	EVENT_NO_QUORUM,    /* the node lost quorum */
 	EVENT_UNCLEAN,	    /* the scheduler decided to fence it; detail: the reason */
+	EVENT_FENCE_ERROR,  /* one device failed to fence it; detail: the agent's error */
 	EVENT_FENCE_FAILED, /* detail: the error */
 	EVENT_FENCED,	    /* detail: the node that fenced it */
 	EVENT_JOINED,
@@ -34,12 +37,33 @@ enum event_kind {
 	EVENT_IDLE,	  /* the controller completed a transition and has no further work */
 };
 
+/* The fence agent that reported an error. Unknown members are empty. */
+struct event_source {
+	char device[EVENT_NAME_MAX], node[EVENT_NAME_MAX], agent[64], pid[12];
+};
+
 struct event {
 	long long at; /* milliseconds since the epoch */
 	struct timestamp stamp;
 	enum event_kind kind;
-	char subject[EVENT_NAME_MAX], detail[EVENT_NAME_MAX];
+	char subject[EVENT_NAME_MAX], detail[EVENT_DETAIL_MAX];
+	struct event_source source; /* only for EVENT_FENCE_ERROR */
 };
+
+/* The errors of the latest fence agents, until their results are logged; see fence_output.h. */
+struct fence_outputs {
+	struct fence_output {
+		struct event error;
+		bool marked, taken;
+	} items[8];
+	size_t next;
+};
+
+/* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */
+const char *event_device(const struct event *error);
+
+/* Returns whether two errors come from the same device on the same node, as far as that is known. */
+bool event_is_same_device(const struct event *one, const struct event *other);
 
 struct events {
 	struct event *items; /* owned */
@@ -47,6 +71,7 @@ struct events {
 	size_t lines; /* Pacemaker messages with a timestamp, events or not */
 	/* timestamps of the earliest and the latest Pacemaker message */
 	struct timestamp first, last;
+	struct fence_outputs outputs;
 	int error; /* 0 or -ENOMEM */
 };
 

@@ -18,6 +18,9 @@
 #define FAILOVER_QUIET_MS 30000
 /* A resource failure this soon after the loss or the fencing precedes the recovery instead of ending it. */
 #define FAILOVER_REACTION_MS 5000
+/* Retries with ever new messages may add this many steps, which leaves room for the recovery. */
+#define FAILOVER_RETRIES_MAX 16
+#define FAILOVER_SAME_TEXT 60 /* characters; later ones often contain an ID of the request */
 
 enum presence {
 	PRESENCE_MEMBER,
@@ -73,9 +76,47 @@ static bool failover_has_recovered(const struct failover *failover)
 	return false;
 }
 
+/* A node attribute contains double quotes in place of single ones. */
+static bool failover_is_same_text(const char *one, const char *other)
+{
+	for (size_t i = 0; i < FAILOVER_SAME_TEXT && (one[i] || other[i]); i++)
+		if (one[i] != other[i] &&
+		    !(one[i] && other[i] && strchr("'\"", one[i]) && strchr("'\"", other[i])))
+			return false;
+	return true;
+}
+
+/*
+ * Returns whether the failover already contains this step. Fencing is retried and may fail for a new reason,
+ * which is a new step. One run of a fence agent is logged several times, and the last message is the best.
+ */
+static bool failover_merge(struct failover *failover, const struct event *event)
+{
+	const bool error = event->kind == EVENT_FENCE_ERROR;
+
+	for (struct event *step = failover->steps; step < failover->steps + failover->count;
+	     step++) {
+		if (step->kind != event->kind || strcmp(step->subject, event->subject) != 0 ||
+		    (error && !event_is_same_device(step, event)))
+			continue;
+		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
+		    failover->count >= FAILOVER_RETRIES_MAX)
+			return true;
+		if (!failover_is_same_text(step->detail, event->detail) &&
+		    (!*event->source.pid || strcmp(step->source.pid, event->source.pid) != 0))
+			continue;
+		if (error && !*step->source.device) {
+			step->source = event->source;
+			memcpy(step->detail, event->detail, sizeof(step->detail));
+		}
+		return true;
+	}
+	return false;
+}
+
 static void failover_add(struct failover *failover, const struct event *event)
 {
-	if (failover_has(failover, event->kind, event->subject))
+	if (failover_merge(failover, event))
 		return;
 	if (failover->count == FAILOVER_STEPS_MAX)
 		failover->truncated = true;
@@ -311,11 +352,28 @@ void failover_describe(const struct event *step, struct buf *text)
 	};
 	const bool detailed = step->kind != EVENT_NO_QUORUM && step->kind != EVENT_ANSWERED;
 
-	buf_addf(text, "%s%s%s", step->subject, phrases[step->kind], detailed ? step->detail : "");
+	if (step->kind == EVENT_FENCE_ERROR)
+		buf_addf(text, "%s on %s failed to fence %s: %s", event_device(step),
+			 step->source.node, step->subject, step->detail);
+	else
+		buf_addf(text, "%s%s%s", step->subject, phrases[step->kind],
+			 detailed ? step->detail : "");
+}
+
+/* Returns whether an agent has failed, and no step tells why. */
+static bool failover_lacks_error(const struct failover *failover)
+{
+	for (size_t i = 0; i < failover->count; i++)
+		if (failover->steps[i].kind == EVENT_FENCE_FAILED &&
+		    !strcasecmp(failover->steps[i].detail, "error"))
+			return !failover_has(failover, EVENT_FENCE_ERROR, failover->start.subject);
+	return false;
 }
 
 const char *failover_remark(const struct failover *failover)
 {
+	if (failover->unfenced && failover_lacks_error(failover))
+		return "These logs show no successful fencing. The node's resources are not recovered without it. For the device's error, add the log of the node that ran it.";
 	if (failover->unfenced)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";
 	if (failover->truncated)

@@ -21,6 +21,8 @@
 
 #define LOGS_LINE_MAX 4096 /* bytes; longer lines are read in pieces */
 #define LOGS_JOURNAL_MS 120000
+#define LOGS_RECENT_BYTES (8 << 20)
+#define LOGS_RECENT_MS 5000
 
 static const struct {
 	const char *magic, *format, *filter;
@@ -72,16 +74,20 @@ static int logs_read_lines(gzFile file, const char *name, long long written, str
 	return 0;
 }
 
-int logs_read_file(const char *path, struct events *events, struct fault *fault)
+/* Reads the last `tail` bytes of a plain file, or any file entirely if `tail` is 0. */
+static int logs_read_tail(const char *path, off_t tail, struct events *events, struct fault *fault)
 {
 	const bool input = !strcmp(path, "-");
 	const char *name = input ? "standard input" : path;
 	const int fd = input ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) :
 			       open(path, O_RDONLY | O_CLOEXEC);
 	struct stat status;
-	gzFile file = fd < 0 || fstat(fd, &status) ? NULL : gzdopen(fd, "r");
+	gzFile file = NULL;
 	int r;
 
+	if (fd >= 0 && !fstat(fd, &status) &&
+	    (!tail || status.st_size <= tail || lseek(fd, -tail, SEEK_END) >= 0))
+		file = gzdopen(fd, "r");
 	if (!file) {
 		r = fault_set(fault, FAULT_ARGS, -EIO, "cannot open %s: %s", name, strerror(errno));
 		if (fd >= 0)
@@ -94,19 +100,24 @@ int logs_read_file(const char *path, struct events *events, struct fault *fault)
 	return r;
 }
 
-int logs_read_journal(struct events *events, struct fault *fault)
+int logs_read_file(const char *path, struct events *events, struct fault *fault)
 {
-	static const char *const argv[] = {"journalctl",
-					   "--quiet",
-					   "--no-pager",
-					   "--unit=pacemaker.service",
-					   "--output=short-iso-precise",
-					   "--lines=100000",
-					   NULL};
-	const struct deadline deadline = deadline_in(LOGS_JOURNAL_MS);
+	return logs_read_tail(path, 0, events, fault);
+}
+
+static int logs_query_journal(const char *lines, const struct deadline *deadline,
+			      struct events *events, struct fault *fault)
+{
+	const char *const argv[] = {"journalctl",
+				    "--quiet",
+				    "--no-pager",
+				    "--unit=pacemaker.service",
+				    "--output=short-iso-precise",
+				    lines,
+				    NULL};
 	const long long now = (long long)time(NULL);
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = program_read(argv, &deadline, fault, &text);
+	const int r = program_read(argv, deadline, fault, &text);
 
 	if (r)
 		return r;
@@ -116,6 +127,24 @@ int logs_read_journal(struct events *events, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, events->error, "cannot read the journal: %s",
 				 strerror(-events->error));
 	return 0;
+}
+
+int logs_read_journal(struct events *events, struct fault *fault)
+{
+	const struct deadline deadline = deadline_in(LOGS_JOURNAL_MS);
+
+	return logs_query_journal("--lines=100000", &deadline, events, fault);
+}
+
+void logs_read_recent(const struct deadline *deadline, struct events *events)
+{
+	const struct deadline journal = deadline_within(deadline, LOGS_RECENT_MS);
+
+	(void)logs_read_tail(LOGS_PACEMAKER, LOGS_RECENT_BYTES, events, NULL);
+	for (size_t i = 0; i < events->count; i++)
+		if (events->items[i].kind == EVENT_FENCE_FAILED)
+			return;
+	(void)logs_query_journal("--lines=5000", &journal, events, NULL);
 }
 
 static long long logs_modified(const char *path)

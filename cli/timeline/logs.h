@@ -2,13 +2,16 @@
 /*
  * Reads Pacemaker's messages from log files, standard input and the journal.
  *
- * Each function returns 0, or -errno with the fault set. Input without Pacemaker messages is not an error
+ * Each function with a result returns 0, or -errno with the fault set. Input without Pacemaker messages is not an error
  * here; the caller checks events->lines.
  */
 #pragma once
 
 #include <stddef.h>
 
+#define LOGS_PACEMAKER "/var/log/pacemaker/pacemaker.log"
+
+struct deadline;
 struct events;
 struct fault;
 
@@ -24,3 +27,6 @@ int logs_read_journal(struct events *events, struct fault *fault);
  * nothing if no such file exists.
  */
 int logs_read_rotated(const char *path, size_t wanted, struct events *events, struct fault *fault);
+
+/* Reads the end of this node's log or, if that shows no failed fencing, of the journal. Ignores errors. */
+void logs_read_recent(const struct deadline *deadline, struct events *events);

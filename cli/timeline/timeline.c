@@ -16,7 +16,6 @@
 #include "cli/timeline/picture.h"
 #include "text/json.h"
 
-#define TIMELINE_LOG "/var/log/pacemaker/pacemaker.log"
 #define TIMELINE_MOST 5 /* failovers */
 
 static int timeline_read(const struct command_line *line, struct events *events,
@@ -36,7 +35,7 @@ static int timeline_read(const struct command_line *line, struct events *events,
 				*log);
 	}
 	if (!journal && !line->operand_count)
-		r = logs_read_rotated(TIMELINE_LOG, TIMELINE_MOST, events, fault);
+		r = logs_read_rotated(LOGS_PACEMAKER, TIMELINE_MOST, events, fault);
 	if (!r && (journal || (!line->operand_count && !events->lines &&
 			       !program_find("journalctl", NULL, 0))))
 		r = logs_read_journal(events, fault);
@@ -46,7 +45,7 @@ static int timeline_read(const struct command_line *line, struct events *events,
 			"cannot determine whether a node was lost: found no Pacemaker message with a recognizable timestamp in %s",
 			line->operand_count ? "the input" :
 			journal		    ? "the journal" :
-					      TIMELINE_LOG " or the journal");
+					      LOGS_PACEMAKER " or the journal");
 	return r;
 }
 
@@ -136,7 +135,7 @@ const struct command timeline_command = {
 	.summary = "show recent failovers and the duration of each step",
 	.details =
 		"A LOG is a Pacemaker or system log, optionally compressed with gzip; - is standard input.\n"
-		"The default is " TIMELINE_LOG " with its rotated copies, or else the journal.\n",
+		"The default is " LOGS_PACEMAKER " with its rotated copies, or else the journal.\n",
 	.options = COMMAND_OPTIONS(
 		COMMAND_JSON, {"journal", NULL, "read the systemd journal", NULL, 0},
 		{"svg", "FILE", "also draw the timeline into this file", command_files, 0}),

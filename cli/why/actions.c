@@ -7,15 +7,6 @@
 
 #include "cli/why/diagnosis.h"
 
-static void cause_suggest_fencing(const struct diagnosis *diagnosis, const char *node)
-{
-	findings_add_fix(diagnosis->findings, "stonith_admin --history %s", node);
-	findings_suggest(
-		diagnosis->findings, FIX_FENCING,
-		"stonith_admin --confirm %s   # only if you are certain that it is powered off",
-		node);
-}
-
 static bool cause_on_unclean_node(const struct diagnosis *diagnosis)
 {
 	STATE_EACH(instance, diagnosis->resource) {
@@ -28,7 +19,7 @@ static bool cause_on_unclean_node(const struct diagnosis *diagnosis)
 			diagnosis->findings,
 			"%s was active on %s, which is unclean: it cannot be recovered until %s is fenced",
 			diagnosis->id, instance->node, instance->node);
-		cause_suggest_fencing(diagnosis, instance->node);
+		cause_add_fencing(diagnosis->evidence, instance->node, diagnosis->findings);
 		return true;
 	}
 	return false;
@@ -46,7 +37,7 @@ bool cause_unclean_node(const struct diagnosis *diagnosis)
 			diagnosis->findings,
 			"%s cannot %s until %s is fenced: that node is unclean and may still be running it",
 			diagnosis->id, diagnosis_goal(diagnosis), name);
-		cause_suggest_fencing(diagnosis, name);
+		cause_add_fencing(diagnosis->evidence, name, diagnosis->findings);
 		return true;
 	}
 	return false;
@@ -140,6 +131,8 @@ static bool cause_starting(const struct diagnosis *diagnosis)
 							     ", once the cluster has elected a DC");
 	else
 		return false;
+	if (!pending)
+		cause_add_unfencing(diagnosis, schedule_node(action));
 	findings_add_fix(diagnosis->findings, "crm_resource --wait");
 	return true;
 }

@@ -7,6 +7,8 @@
  */
 #pragma once
 
+#include <jansson.h>
+
 #include "cli/check/findings.h"
 #include "cli/cluster/links.h"
 #include "cli/cluster/schedule.h"
@@ -23,6 +25,7 @@ struct evidence {
 	const struct deadline *deadline;    /* for further simulations */
 	struct schedule *unlimited;   /* the last simulation that ignored utilization; owned */
 	struct dependency_memo *memo; /* by resource of the state; owned */
+	const json_t *fencing;	      /* see fencing/fencing.h; NULL for a saved CIB */
 };
 
 /*
@@ -89,6 +92,11 @@ bool cause_simulated(const struct diagnosis *diagnosis);
 
 /* Applies if any cluster node is waiting to be fenced. */
 bool cause_unclean_node(const struct diagnosis *diagnosis);
+
+/* These add to the last finding why the node has not been fenced, or unfenced, and what to do about it. */
+void cause_add_fencing(const struct evidence *evidence, const char *node,
+		       struct findings *findings);
+void cause_add_unfencing(const struct diagnosis *diagnosis, const char *node);
 
 /* Applies if an instance has failed or is on an unclean node. */
 bool cause_lost_instance(const struct diagnosis *diagnosis);

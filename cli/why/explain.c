@@ -8,6 +8,7 @@
 #include "base/fault.h"
 #include "cli/daemon/daemon_health.h"
 #include "cli/daemon/daemon_status.h"
+#include "cli/fencing/fencing.h"
 #include "cli/why/causes.h"
 #include "text/json.h"
 
@@ -187,6 +188,46 @@ static size_t explain_unlisted(const struct evidence *evidence, const char *name
 	return count;
 }
 
+/* The fencing history is not part of the CIB. Returns NULL if it cannot be read. */
+static json_t *explain_read_fencing(const struct evidence *evidence)
+{
+	AUTO_CLUSTER_STATE struct cluster_state live = CLUSTER_STATE_INIT;
+
+	if (!state_has_fencing(&evidence->state) ||
+	    state_read(NULL, evidence->deadline, NULL, &live))
+		return NULL;
+	return fencing_read(&live, evidence->deadline);
+}
+
+static bool explain_mentions(const struct findings *findings, const char *text)
+{
+	for (size_t i = 0; i < findings->count; i++)
+		if (strstr(findings->items[i].text.data, text))
+			return true;
+	return false;
+}
+
+/* Failed fencing blocks the next recovery even if no resource waits for it yet. */
+static void explain_fencing(const struct evidence *evidence, struct explanation *explanation)
+{
+	for (size_t i = 0; i < json_array_size(evidence->fencing); i++) {
+		const json_t *failure = json_array_get(evidence->fencing, i);
+		const char *node = daemon_status_text(failure, "node");
+		AUTO_BUF struct buf text = BUF_INIT;
+
+		fencing_describe(failure, &text);
+		if (!daemon_status_flag(failure, "blocking") ||
+		    explain_mentions(&explanation->findings, text.data) ||
+		    explain_mentions(&explanation->instances, text.data))
+			continue;
+		explanation->findings.rule = "fencing-pending";
+		findings_add(&explanation->findings,
+			     "%s is unclean, and resources cannot be recovered until it is fenced",
+			     node);
+		cause_add_fencing(evidence, node, &explanation->findings);
+	}
+}
+
 int explain(const struct cib *cib, const char *name, struct daemon_reports *daemons,
 	    const struct deadline *deadline, struct fault *fault, struct explanation *explanation)
 {
@@ -200,6 +241,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 	CLEANUP(evidence_release) struct evidence evidence = {.cib = cib, .deadline = deadline};
 	struct findings *findings = &explanation->findings;
 	const int r = evidence_read(&evidence, fault);
+	AUTO_JSON json_t *fencing = !r && daemons ? explain_read_fencing(&evidence) : NULL;
 	size_t count = 0;
 
 	if (r) {
@@ -207,6 +249,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 		return r;
 	}
 	findings->not_examined = not_examined[cib->support];
+	evidence.fencing = fencing;
 	for (size_t i = 0; i < evidence.state.count; i++) {
 		const struct diagnosis diagnosis =
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
@@ -221,6 +264,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 	}
 	count += explain_unlisted(&evidence, name, findings);
 	findings->resource = explanation->stopping.resource = NULL;
+	explain_fencing(&evidence, explanation);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
 	if (findings_error(findings) || findings_error(&explanation->stopping) ||

@@ -18,22 +18,30 @@
 	"{'node':'a','role':'writer','in_sync':true,'waiting':3,'transactions':1234567890123}"
 #define SOURCE "{'node':'a','role':'source','generation':4,'whole':true}"
 
-/* The status uses apostrophes for quotes. Each expectation is a part of the output; "!" negates it. */
+/* Each expectation is a part of the output; "!" negates it. */
+static void expect_output(const struct exposition *out, const char *const expected[])
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	exposition_print(out, &text);
+	for (; *expected; expected++)
+		if (**expected == '!' ? !!strstr(text.data, *expected + 1) :
+					!strstr(text.data, *expected))
+			fail_msg("expected %s in:\n%s", *expected, text.data);
+}
+
+/* The status uses apostrophes for quotes. */
 static void expect(enum daemon_agent agent, const char *status, const char *const expected[])
 {
 	AUTO_EXPOSITION struct exposition out = {.families = NULL};
-	AUTO_BUF struct buf quoted = BUF_INIT, text = BUF_INIT;
+	AUTO_BUF struct buf quoted = BUF_INIT;
 	AUTO_JSON json_t *json = NULL;
 
 	for (const char *c = status; *c; c++)
 		buf_add(&quoted, *c == '\'' ? "\"" : c, 1);
 	assert_int_equal(json_read(quoted.data, quoted.length, NULL, &json), 0);
 	samples_daemon(&out, agent, "r", json);
-	exposition_print(&out, &text);
-	for (; *expected; expected++)
-		if (**expected == '!' ? !!strstr(text.data, *expected + 1) :
-					!strstr(text.data, *expected))
-			fail_msg("expected %s in:\n%s", *expected, text.data);
+	expect_output(&out, expected);
 }
 
 #define IS(name, value) "quorate_" name "{resource=\"r\"} " #value "\n"
@@ -106,13 +114,56 @@ static void test_ipvs(void **state)
 		      "server_drained{resource=\"r\",service=\"s\",server=\"out\",fallback=\"false\"} 1\n"));
 }
 
+static void test_stale_reports(void **state)
+{
+	expect(DAEMON_MYSQL,
+	       "{'node':'a','nodes':[{'node':'a','role':'writer','stale':true,'waiting':0}]}",
+	       LABELS(IS("mysql_server_up", 0), IS("mysql_primary", 0), "!waiting"));
+	expect(DAEMON_MYSQL,
+	       "{'node':'b','nodes':[{'node':'a','role':'writer','stale':true},"
+	       "{'node':'b','role':'following','in_sync':true,'lag':0}]}",
+	       LABELS(IS("mysql_in_sync", 0), IS("mysql_in_sync_replicas", 0), "!lag_seconds"));
+	expect(DAEMON_RSYNC,
+	       "{'node':'b','nodes':[{'node':'a','role':'source','generation':4,'stale':true},"
+	       "{'node':'b','role':'target','generation':4,'whole':true,'lag':0}]}",
+	       LABELS(IS("rsync_in_sync", 0), IS("rsync_in_sync_replicas", 0), "!lag_seconds"));
+}
+
+/* The resource is active on a and on b, which is lost and has left an attribute behind. */
+static void expect_cluster(const char *dc, const char *const expected[])
+{
+	AUTO_EXPOSITION struct exposition out = {.families = NULL};
+	AUTO_CLUSTER_STATE struct cluster_state cluster = CLUSTER_STATE_INIT;
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	buf_addf(
+		&xml,
+		"<r><summary><cluster_options/><current_dc %s/></summary>"
+		"<nodes><node name='a' online='true'/><node name='b' unclean='true'/></nodes>"
+		"<resources><resource id='r' role='Started'><node name='b'/><node name='a'/></resource></resources>"
+		"<node_attributes><node name='b'><attribute name='r-degraded' value='x'/></node></node_attributes></r>",
+		dc);
+	assert_int_equal(state_parse(xml.data, xml.length, NULL, &cluster), 0);
+	samples_cluster(&out, &cluster);
+	expect_output(&out, expected);
+}
+
+static void test_stale_cluster(void **state)
+{
+	expect_cluster("name='a'",
+		       LABELS("node=\"a\",role=\"Started\"} 1", "node=\"b\",role=\"Unknown\"} 1",
+			      "degraded{resource=\"r\",node=\"a\"} 0",
+			      "!degraded{resource=\"r\",node=\"b\"}",
+			      "!failed{resource=\"r\",node=\"b\"}"));
+	expect_cluster("", LABELS("cluster_quorate 0", "!node_status", "!resource_"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_format),
-		cmocka_unit_test(test_mysql),
-		cmocka_unit_test(test_rsync),
-		cmocka_unit_test(test_ipvs),
+		cmocka_unit_test(test_format),	      cmocka_unit_test(test_mysql),
+		cmocka_unit_test(test_rsync),	      cmocka_unit_test(test_ipvs),
+		cmocka_unit_test(test_stale_reports), cmocka_unit_test(test_stale_cluster),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

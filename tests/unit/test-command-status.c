@@ -14,6 +14,7 @@
 #include <cmocka.h>
 
 #include "base/fault.h"
+#include "cli/fencing/fencing.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "planted.h"
@@ -27,6 +28,7 @@ static json_t *summarize(const struct planted *planted)
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *json = NULL;
+	AUTO_JSON json_t *fencing = NULL;
 	json_t *summary;
 
 	planted_read("status.xml", of_daemon ? NULL : planted, &monitor);
@@ -35,7 +37,8 @@ static json_t *summarize(const struct planted *planted)
 	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
 	assert_int_equal(json_read(daemons.data, daemons.length, NULL, &json), 0);
-	summary = summary_make(&(const struct status_input){&state, &cib, json});
+	fencing = fencing_failures(&state, &EVENTS_INIT);
+	summary = summary_make(&(const struct status_input){&state, &cib, json, fencing});
 	assert_non_null(summary);
 	return summary;
 }

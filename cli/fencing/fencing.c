@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/fencing/fencing.h"
+
+#include <string.h>
+
+#include "cli/timeline/logs.h"
+#include "text/json.h"
+
+/* An error that was logged this long before the last failure belongs to an earlier incident. */
+#define FENCING_AGE_MS 3600000
+#define FENCING_ERRORS_MAX 8
+
+static const char *fencing_text(const json_t *object, const char *key)
+{
+	return json_string_value(json_object_get(object, key));
+}
+
+static bool fencing_is_unfencing(const xmlNode *attempt)
+{
+	return xml_has(attempt, "action", "on");
+}
+
+/* Returns milliseconds since the epoch, or 0 if the time is unknown. */
+static long long fencing_completed(const xmlNode *attempt)
+{
+	struct timestamp stamp;
+
+	return timestamp_parse(xml_get_or(attempt, "completed", ""), 0, &stamp) ?
+		       timestamp_instant(&stamp) :
+		       0;
+}
+
+/* crm_mon lists the latest attempt first, which decides between times within the same second. */
+static bool fencing_is_later(const xmlNode *attempt, const xmlNode *listed_before)
+{
+	return !listed_before || fencing_completed(attempt) > fencing_completed(listed_before);
+}
+
+/* Returns the last completed attempt of the same kind, and counts the failures since the last success. */
+static const xmlNode *fencing_last(const xmlNode *like, int *ret_failures)
+{
+	const char *target = xml_get_or(like, "target", "");
+	const xmlNode *last = NULL, *success = NULL;
+
+	*ret_failures = 0;
+	for (int pass = 0; pass < 2; pass++)
+		XML_EACH(attempt, like->parent, "fence_event") {
+			if (!xml_has(attempt, "target", target) ||
+			    fencing_is_unfencing(attempt) != fencing_is_unfencing(like) ||
+			    xml_has(attempt, "status", "pending"))
+				continue;
+			if (pass)
+				*ret_failures += xml_has(attempt, "status", "failed") &&
+						 fencing_is_later(attempt, success);
+			else if (xml_has(attempt, "status", "success") &&
+				 fencing_is_later(attempt, success))
+				success = attempt;
+			if (fencing_is_later(attempt, last))
+				last = attempt;
+		}
+	return last;
+}
+
+/* What the log says about the attempts to fence one node. */
+struct fencing_log {
+	const char *result; /* of the last attempt, or NULL */
+	struct event errors[FENCING_ERRORS_MAX];
+	size_t count;
+};
+
+static void fencing_log_error(struct fencing_log *log, const struct event *error)
+{
+	struct event merged = *error;
+	size_t i = 0;
+
+	while (i < log->count && !event_is_same_device(&log->errors[i], error))
+		i++;
+	if (i == FENCING_ERRORS_MAX)
+		return;
+	if (i < log->count && !*error->source.device)
+		merged.source = log->errors[i].source;
+	log->errors[i] = merged;
+	log->count += i == log->count;
+}
+
+static void fencing_log_read(struct fencing_log *log, const struct events *events, const char *node,
+			     long long since)
+{
+	for (size_t i = 0; i < events->count; i++) {
+		const struct event *event = &events->items[i];
+
+		if (event->at < since || strcmp(event->subject, node) != 0)
+			continue;
+		if (event->kind == EVENT_FENCED)
+			*log = (struct fencing_log){.result = NULL};
+		else if (event->kind == EVENT_FENCE_FAILED)
+			log->result = event->detail;
+		else if (event->kind == EVENT_FENCE_ERROR)
+			fencing_log_error(log, event);
+	}
+}
+
+static json_t *fencing_errors(const struct fencing_log *log)
+{
+	json_t *list = json_array();
+
+	for (const struct event *error = log->errors; error < log->errors + log->count; error++)
+		if (json_array_append_new(list, json_pack("{s:o, s:o, s:o}", "device",
+							  json_line(event_device(error)), "node",
+							  json_line(error->source.node), "error",
+							  json_line(error->detail))))
+			json_release(&list);
+	return list;
+}
+
+static json_t *fencing_failure(const struct cluster_state *state, const struct events *events,
+			       const xmlNode *last, int attempts)
+{
+	const char *node = xml_get_or(last, "target", "");
+	struct fencing_log log = {.result = NULL};
+	AUTO_BUF struct buf reason = BUF_INIT;
+
+	if (!fencing_is_unfencing(last))
+		fencing_log_read(&log, events, node, fencing_completed(last) - FENCING_AGE_MS);
+	state_unescape(xml_get_or(last, "exit-reason", ""), &reason);
+	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
+	if (log.result && strncasecmp(log.result, "error", strlen("error")) != 0 &&
+	    strstr(log.result, reason.data)) {
+		buf_clear(&reason);
+		buf_adds(&reason, log.result);
+	}
+	return json_pack("{s:s, s:s, s:i, s:s, s:o?, s:o, s:b}", "node", node, "action",
+			 xml_get_or(last, "action", ""), "attempts", attempts ? attempts : 1,
+			 "time", xml_get_or(last, "completed", "an unknown time"), "reason",
+			 reason.length ? json_line(reason.data) : NULL, "errors",
+			 fencing_errors(&log), "blocking",
+			 !fencing_is_unfencing(last) &&
+				 state_flag(state_node(state, node), "unclean"));
+}
+
+json_t *fencing_failures(const struct cluster_state *state, const struct events *events)
+{
+	json_t *list = json_array();
+
+	XML_EACH(attempt, state_section(state, "fence_history"), "fence_event") {
+		int attempts;
+
+		if (xml_has(attempt, "status", "failed") &&
+		    !fencing_find(list, xml_get_or(attempt, "target", ""),
+				  fencing_is_unfencing(attempt)) &&
+		    fencing_last(attempt, &attempts) == attempt &&
+		    json_array_append_new(list, fencing_failure(state, events, attempt, attempts)))
+			json_release(&list);
+	}
+	return list;
+}
+
+json_t *fencing_read(const struct cluster_state *state, const struct deadline *deadline)
+{
+	AUTO_EVENTS struct events events = EVENTS_INIT;
+	AUTO_JSON json_t *failures = fencing_failures(state, &events);
+
+	if (!json_array_size(failures))
+		return TAKE(failures);
+	logs_read_recent(deadline, &events);
+	events_sort(&events);
+	return fencing_failures(state, &events);
+}
+
+const json_t *fencing_find(const json_t *failures, const char *node, bool unfencing)
+{
+	for (size_t i = 0; i < json_array_size(failures); i++) {
+		const json_t *failure = json_array_get(failures, i);
+
+		if (!strcmp(fencing_text(failure, "node"), node) &&
+		    !strcmp(fencing_text(failure, "action"), "on") == unfencing)
+			return failure;
+	}
+	return NULL;
+}
+
+void fencing_describe(const json_t *failure, struct buf *text)
+{
+	const json_t *errors = json_object_get(failure, "errors");
+	const long long attempts = json_integer_value(json_object_get(failure, "attempts"));
+	const char *reason = fencing_text(failure, "reason");
+
+	buf_addf(text, "fencing (%s) failed", fencing_text(failure, "action"));
+	if (attempts > 1)
+		buf_addf(text, " %lld times, last", attempts);
+	buf_addf(text, " at %s%s%s", fencing_text(failure, "time"), reason ? ": " : "",
+		 reason ? reason : "");
+	for (size_t i = 0; i < json_array_size(errors); i++) {
+		const json_t *error = json_array_get(errors, i);
+
+		buf_addf(text, "; %s on %s: %s", fencing_text(error, "device"),
+			 fencing_text(error, "node"), fencing_text(error, "error"));
+	}
+	/* The history's "delegate" is no help: it can name a node that has no device. */
+	if (!json_array_size(errors) && !reason)
+		buf_adds(
+			text,
+			"; only the node that ran the device logs its error, see quorate timeline as root on each node");
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Failed fencing, as `status`, `why` and `metrics` report it.
+ *
+ * The fencing history, which all nodes share, tells whether fencing has failed. It lacks the fence agent's
+ * error, so that is taken from this node's log. A failure that a later success has superseded is omitted.
+ *
+ *	node      the target
+ *	action    "reboot", "off", or "on" for unfencing
+ *	attempts  failures since the last success
+ *	time      of the last failure, as Pacemaker prints it
+ *	reason    Pacemaker's explanation, or null
+ *	errors    the last error of each device: device (its id, or else its agent), node (that ran it), error
+ *	blocking  the node is unclean, so that recovery waits for its fencing
+ */
+#pragma once
+
+#include <jansson.h>
+
+#include "cli/cluster/state.h"
+#include "cli/timeline/events.h"
+
+/* Returns a new array of the objects above, or NULL without memory. The events must be sorted. */
+json_t *fencing_failures(const struct cluster_state *state, const struct events *events);
+
+/* The same for a state of the running cluster. Reads the log only if fencing has failed. */
+json_t *fencing_read(const struct cluster_state *state, const struct deadline *deadline);
+
+/* Returns the failure to fence (or to unfence) that node, or NULL. */
+const json_t *fencing_find(const json_t *failures, const char *node, bool unfencing);
+
+/* Appends a description such as "fencing (reboot) failed at TIME: power on n1: ERROR". */
+void fencing_describe(const json_t *failure, struct buf *text);
