@@ -8,6 +8,7 @@
 
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
+#include "text/json.h"
 
 enum account_mark {
 	ACCOUNT_NONE,
@@ -131,10 +132,9 @@ json_t *account_collect(struct plan *plan, const json_t *parent, const char *key
 	return all;
 }
 
-static const char *account_reason(struct plan *plan, const json_t *lines, const json_t *line)
+/* `last` is the last line of the block with the same keyword. */
+static const char *account_reason(struct plan *plan, const json_t *line, const json_t *last)
 {
-	const json_t *last = block_find(lines, block_word(line, 0), NULL);
-
 	if (!block_lines(line) && last != line && account_get(plan, last) == ACCOUNT_LINE)
 		return "a later line overrides it";
 	for (size_t i = 0; i < ARRAY_SIZE(account_reasons); i++)
@@ -145,12 +145,19 @@ static const char *account_reason(struct plan *plan, const json_t *lines, const 
 
 void account_sweep(struct plan *plan, const json_t *lines)
 {
+	AUTO_JSON json_t *last = json_object();
+
+	BLOCK_EACH(line, lines)
+		if (json_object_set(last, block_word(line, 0), (json_t *)line))
+			plan->error = -ENOMEM;
 	BLOCK_EACH(line, lines) {
 		const enum account_mark mark = account_get(plan, line);
 
 		if (mark == ACCOUNT_NONE)
 			account_report(plan, line, "%s is not carried over: %s",
-				       block_word(line, 0), account_reason(plan, lines, line));
+				       block_word(line, 0),
+				       account_reason(plan, line,
+						      json_object_get(last, block_word(line, 0))));
 		else if (mark == ACCOUNT_LINE)
 			account_sweep(plan, block_lines(line));
 	}

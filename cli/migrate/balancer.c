@@ -2,12 +2,14 @@
 
 #include "cli/migrate/balancer.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "base/inet.h"
 #include "cli/migrate/account.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
+#include "text/json.h"
 
 #define BALANCER_AGENT "ocf:quorate:ipvs"
 
@@ -36,16 +38,24 @@ const char *balancer_add(struct plan *plan, const char *path)
 	return balancer->id;
 }
 
-static bool balancer_has_line(const json_t *line, const char *message)
+/* Adds "FILE:LINE:" of the line and of all lines in its block to the set. */
+static void balancer_add_places(struct plan *plan, const json_t *line, json_t *places)
 {
 	const struct plan_place place = block_place(line);
-	const size_t length = strlen(place.file);
 
-	if (!strncmp(message, place.file, length) && message[length] == ':' &&
-	    strtol(message + length + 1, NULL, 10) == place.line)
-		return true;
+	if (json_object_set_new(places, plan_text(plan, "%s:%d:", place.file, place.line),
+				json_true()))
+		plan->error = -ENOMEM;
 	BLOCK_EACH(inner, block_lines(line))
-		if (balancer_has_line(inner, message))
+		balancer_add_places(plan, inner, places);
+}
+
+/* A file name may itself contain a colon. */
+static bool balancer_is_at(struct plan *plan, const json_t *places, const char *message)
+{
+	for (const char *end = strchr(message, ':'); end; end = strchr(end + 1, ':'))
+		if (json_object_get(places,
+				    plan_text(plan, "%.*s", (int)(end + 1 - message), message)))
 			return true;
 	return false;
 }
@@ -72,7 +82,7 @@ static void balancer_set_sync(struct plan *plan, const json_t *line, struct plan
 			block_word(line, 0));
 }
 
-static bool balancer_owns(const json_t *line)
+bool balancer_owns(const json_t *line)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(balancer_blocks); i++)
 		if (block_is(line, balancer_blocks[i]))
@@ -101,36 +111,33 @@ static void balancer_account(struct plan *plan, const json_t *lines, struct plan
 }
 
 /*
- * Returns whether a remark from the ipvs configuration parser should be shown. Remarks about blocks
- * such as vrrp_instance are dropped: they only say that the load balancer does not use them.
+ * Passes on the remarks of the ipvs configuration parser. Remarks about blocks such as vrrp_instance
+ * are dropped: they only say that the load balancer does not use them.
  */
-static bool balancer_is_concerned(const json_t *lines, const char *message)
+static void balancer_add_remarks(struct plan *plan, const json_t *lines, const json_t *remarks)
 {
+	AUTO_JSON json_t *foreign = json_object();
 	bool blocks = false, owned = false;
 
 	BLOCK_EACH(line, lines) {
-		if (block_lines(line) && !balancer_owns(line) && balancer_has_line(line, message))
-			return false;
+		if (block_lines(line) && !balancer_owns(line))
+			balancer_add_places(plan, line, foreign);
 		blocks = blocks || block_lines(line);
 		owned = owned || balancer_owns(line);
 	}
-	return owned || !blocks;
+	BLOCK_EACH(remark, owned || !blocks ? remarks : NULL)
+		if (!balancer_is_at(plan, foreign, json_string_value(remark)))
+			plan_remark(plan, NULL, "%s", json_string_value(remark));
 }
 
 void balancer_read(struct plan *plan, const json_t *file, const char *path)
 {
 	const json_t *services = json_object_get(file, "services");
-	const json_t *remarks = json_object_get(file, "remarks");
 	const json_t *problems = json_object_get(file, "problems");
 	const json_t *lines = json_object_get(file, "blocks");
 	const char *balancer;
 
-	for (size_t i = 0; i < json_array_size(remarks); i++) {
-		const char *remark = json_string_value(json_array_get(remarks, i));
-
-		if (balancer_is_concerned(lines, remark))
-			plan_remark(plan, NULL, "%s", remark);
-	}
+	balancer_add_remarks(plan, lines, json_object_get(file, "remarks"));
 	for (size_t i = 0; i < json_array_size(problems); i++)
 		plan_problem(plan, json_string_value(json_array_get(problems, i)));
 	if (json_array_size(problems) || !json_array_size(services))
@@ -141,23 +148,25 @@ void balancer_read(struct plan *plan, const json_t *file, const char *path)
 		plan_serve(plan, balancer, json_string_value(json_object_get(service, "address")));
 }
 
+static const struct plan_holder *balancer_holder(const struct plan *plan, const char *id)
+{
+	for (size_t i = 0; i < plan->holder_count; i++)
+		if (!strcmp(plan->holders[i].id, id))
+			return &plan->holders[i];
+	return NULL;
+}
+
 /*
  * Warns if the holder's addresses are now tied to the same node as another holder's. keepalived
  * balances on all nodes, so its VRRP instances could be active on different ones.
  */
 static void balancer_remark(struct plan *plan, const char *holder, const char *balancer)
 {
-	const struct plan_holder *first = NULL, *own = NULL;
+	const struct plan_holder *first = NULL, *own = balancer_holder(plan, holder);
 
-	for (size_t i = 0; i < plan->holder_count; i++)
-		if (!strcmp(plan->holders[i].id, holder))
-			own = &plan->holders[i];
 	for (size_t i = 0; i < plan->link_count && !first; i++)
-		for (size_t n = 0; n < plan->holder_count; n++)
-			if (plan->links[i].kind == PLAN_WITH &&
-			    !strcmp(plan->links[i].with, balancer) &&
-			    !strcmp(plan->links[i].holder, plan->holders[n].id))
-				first = &plan->holders[n];
+		if (plan->links[i].kind == PLAN_WITH && !strcmp(plan->links[i].with, balancer))
+			first = balancer_holder(plan, plan->links[i].holder);
 	if (first && own && first != own)
 		plan_remark(plan, &own->place,
 			    "%s now runs on the same node as %s, because only one node balances",
@@ -166,8 +175,9 @@ static void balancer_remark(struct plan *plan, const char *holder, const char *b
 
 static void balancer_link(struct plan *plan, const char *holder, const char *balancer)
 {
-	balancer_remark(plan, holder, balancer);
-	plan_link(plan, &(struct plan_link){.kind = PLAN_WITH, .holder = holder, .with = balancer});
+	if (plan_link(plan,
+		      &(struct plan_link){.kind = PLAN_WITH, .holder = holder, .with = balancer}))
+		balancer_remark(plan, holder, balancer);
 }
 
 /* A firewall mark may match any address, so all addresses follow the balancer. */

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <jansson.h>
+#include <stdbool.h>
 
 struct plan;
 
@@ -23,3 +24,6 @@ void balancer_read(struct plan *plan, const json_t *file, const char *path);
  * no resource holds. Call it after the last file.
  */
 void balancer_finish(struct plan *plan);
+
+/* Returns whether ocf:quorate:ipvs reads this top-level block of keepalived.conf. */
+bool balancer_owns(const json_t *line);

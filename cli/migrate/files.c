@@ -17,6 +17,10 @@
 #include "cli/migrate/vrrp.h"
 #include "text/json.h"
 
+/* Limits for one file. A load balancer's blocks do not count, because its parser has its own limits. */
+#define FILES_ENTRIES_MAX 2000 /* top-level lines, and lines within one top-level block */
+#define FILES_LINES_MAX 50000
+
 static bool files_is_number(const char *word)
 {
 	return !word[strspn(word, "0123456789")];
@@ -125,13 +129,64 @@ static void files_check_includes(struct plan *plan, const struct files_input *in
 	}
 }
 
-static int files_read_balancer(struct plan *plan, const struct files_input *input)
+static int files_refuse(const struct files_input *input, int limit, const char *what,
+			struct fault *fault)
+{
+	return fault_set(fault, FAULT_ARGS, -E2BIG,
+			 "%s: too large to convert: it contains more than %d %s", input->name,
+			 limit, what);
+}
+
+static size_t files_count_lines(const json_t *lines)
+{
+	size_t count = 0;
+
+	BLOCK_EACH(line, lines)
+		count += 1 + files_count_lines(block_lines(line));
+	return count;
+}
+
+static int files_check_blocks(const struct files_input *input, const json_t *lines,
+			      struct fault *fault)
+{
+	size_t entries = 0, total = 0;
+
+	BLOCK_EACH(line, lines) {
+		size_t inner;
+
+		if (balancer_owns(line))
+			continue;
+		inner = files_count_lines(block_lines(line));
+		total += 1 + inner;
+		if (++entries > FILES_ENTRIES_MAX)
+			return files_refuse(input, FILES_ENTRIES_MAX,
+					    "top-level blocks and settings", fault);
+		if (inner > FILES_ENTRIES_MAX)
+			return files_refuse(input, FILES_ENTRIES_MAX, "lines in one block", fault);
+	}
+	return total > FILES_LINES_MAX ? files_refuse(input, FILES_LINES_MAX, "lines", fault) : 0;
+}
+
+static int files_check_text(const struct files_input *input, struct fault *fault)
+{
+	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(input->text);
+
+	for (size_t count = 0; text_lines_next(&lines);)
+		if (++count > FILES_ENTRIES_MAX)
+			return files_refuse(input, FILES_ENTRIES_MAX, "lines", fault);
+	return 0;
+}
+
+static int files_read_balancer(struct plan *plan, const struct files_input *input,
+			       struct fault *fault)
 {
 	AUTO_JSON json_t *file = NULL;
 	const char *path = input->path;
-	const int r = file_blocks_parse(input->name, input->text, input->node, &file);
+	int r = file_blocks_parse(input->name, input->text, input->node, &file);
 	const bool keepalived = files_has_blocks(json_object_get(file, "blocks"));
 
+	if (!r && keepalived)
+		r = files_check_blocks(input, json_object_get(file, "blocks"), fault);
 	if (r)
 		return r;
 	if (input->node)
@@ -154,6 +209,8 @@ static int files_read_balancer(struct plan *plan, const struct files_input *inpu
 
 int files_read(struct plan *plan, const struct files_input *input, struct fault *fault)
 {
+	void (*reader)(struct plan * plan, const char *name, const char *text);
+
 	if (files_is_authkeys(input->text)) {
 		plan_remark(
 			plan, NULL,
@@ -162,17 +219,20 @@ int files_read(struct plan *plan, const struct files_input *input, struct fault 
 		return plan->error;
 	}
 	if (!files_is_ha_cf(input->text) && files_is_balancer(input->text))
-		return files_read_balancer(plan, input);
+		return files_read_balancer(plan, input, fault);
 	if (files_is_ha_cf(input->text) || files_is_named(input->name, "ha.cf"))
-		ha_cf_read(plan, input->name, input->text);
+		reader = ha_cf_read;
 	else if (haresources_matches(plan, input->text) ||
 		 files_is_named(input->name, "haresources"))
-		haresources_read(plan, input->name, input->text);
+		reader = haresources_read;
 	else
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"%s: unrecognized format; expected keepalived.conf, ldirectord.cf, haresources, ha.cf or a CIB",
 			input->name);
+	if (files_check_text(input, fault))
+		return -E2BIG;
+	reader(plan, input->name, input->text);
 	plan_unit(plan, "heartbeat");
 	return plan->error;
 }

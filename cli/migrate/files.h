@@ -16,7 +16,10 @@ struct files_input {
 	const char *node;
 };
 
-/* Returns 0, -ENOMEM, or -EINVAL with the fault set for an unknown format. Never prints authkeys. */
+/*
+ * Returns 0, plan->error, or with the fault set -EINVAL for an unknown format and -E2BIG for a file that
+ * exceeds a limit. Never prints authkeys.
+ */
 int files_read(struct plan *plan, const struct files_input *input, struct fault *fault);
 
 /* Completes the plan after the last file. */

@@ -3,6 +3,7 @@
  * Converts ha.cf: the nodes, the failure timeout, ping hosts and automatic failback.
  */
 
+#include <errno.h>
 #include <string.h>
 #include <strings.h>
 
@@ -83,9 +84,12 @@ static void ha_ping(const struct ha_line *line)
 		buf_adds(&hosts, hosts.length ? " " : "");
 		buf_adds(&hosts, line->words->words[i]);
 	}
-	buf_adds(&hosts, plan->pinged && hosts.length ? " " : "");
-	buf_adds(&hosts, plan->pinged ? plan->pinged : "");
-	plan->pinged = plan_text(plan, "%s", hosts.data);
+	buf_adds(&hosts, plan->pinged.length && hosts.length ? " " : "");
+	buf_adds(&hosts, plan->pinged.data);
+	buf_clear(&plan->pinged);
+	buf_adds(&plan->pinged, hosts.data);
+	if (buf_error(&hosts) || buf_error(&plan->pinged))
+		plan->error = -ENOMEM;
 	plan->ping_place =
 		(struct plan_place){plan_text(plan, "%s", line->place->file), line->place->line};
 }
@@ -185,15 +189,15 @@ void ha_cf_finish(struct plan *plan)
 
 	for (size_t i = 0; plan->stays && i < plan->holder_count; i++)
 		plan_stick(plan, plan->holders[i].id, PLAN_STAYS);
-	if (plan->pinged && !plan->ipfail)
+	if (plan->pinged.length && !plan->ipfail)
 		plan_remark(
 			plan, &plan->ping_place,
 			"the ping hosts are not carried over: they have no effect without ipfail");
-	if (!plan->ipfail || !plan->pinged)
+	if (!plan->ipfail || !plan->pinged.length)
 		return;
 	ping = plan_add(plan, plan_id(plan, "ping"), HA_PING_AGENT);
 	ping->form = PLAN_CLONE;
-	plan_set(plan, ping, "host_list", plan->pinged);
+	plan_set(plan, ping, "host_list", plan->pinged.data);
 	for (size_t i = 0; i < plan->holder_count; i++)
 		plan_link(plan, &(struct plan_link){.kind = PLAN_MOST,
 						    .holder = plan->holders[i].id,

@@ -20,6 +20,7 @@
 #include "cli/outcome.h"
 
 #define MIGRATE_TIME_MS 60000
+#define MIGRATE_FILES_MAX 64
 #define MIGRATE_FILE_MAX (1U << 20)
 #define MIGRATE_XML_MAX (64U << 20)
 
@@ -102,6 +103,9 @@ static int migrate_files(struct migration *m)
 	const char *node = NULL;
 	int r = 0;
 
+	if (m->line->operand_count > MIGRATE_FILES_MAX)
+		return fault_set(&m->fault, FAULT_ARGS, -E2BIG,
+				 "too large to convert: more than %d files", MIGRATE_FILES_MAX);
 	for (size_t i = 0; !r && i < m->line->argument_count; i++) {
 		const struct command_argument *argument = &m->line->arguments[i];
 
@@ -113,7 +117,7 @@ static int migrate_files(struct migration *m)
 	if (r)
 		return r;
 	files_finish(plan);
-	if (!plan->resource_count && !plan->node_count)
+	if (plan->error || (!plan->resource_count && !plan->node_count))
 		return plan->error;
 	for (size_t i = 0; crm && i < plan->resource_count; i++)
 		if (plan_find(plan, plan->resources[i].agent, NULL) == plan->resources[i].id)
@@ -170,6 +174,11 @@ static int migrate_run(const struct command_line *line)
 	r = plan_init(&m.plan);
 	if (!r)
 		r = cib || live ? migrate_cib(&m, cib) : migrate_files(&m);
+	if (m.plan.error == -E2BIG)
+		r = fault_set(
+			&m.fault, FAULT_ARGS, -E2BIG,
+			"too large to convert: the result would contain more than %d resources",
+			PLAN_RESOURCES_MAX);
 	if (r)
 		return migrate_refuse(m.fault.kind ? m.fault.reason : strerror(-r));
 	return migrate_print(&m);

@@ -17,8 +17,15 @@ int plan_init(struct plan *plan)
 	*plan = (struct plan){.texts = xmlDictCreate(),
 			      .files = json_array(),
 			      .marks = json_object(),
-			      .uses = json_object()};
-	return plan->texts && plan->files && plan->marks && plan->uses ? 0 : -ENOMEM;
+			      .uses = json_object(),
+			      .seen = json_object(),
+			      .names = json_object(),
+			      .owners = json_object(),
+			      .pinged = BUF_INIT};
+	return plan->texts && plan->files && plan->marks && plan->uses && plan->seen &&
+			       plan->names && plan->owners ?
+		       0 :
+		       -ENOMEM;
 }
 
 void plan_release(struct plan *plan)
@@ -28,11 +35,14 @@ void plan_release(struct plan *plan)
 	json_decref(plan->files);
 	json_decref(plan->marks);
 	json_decref(plan->uses);
+	json_decref(plan->seen);
+	json_decref(plan->names);
+	json_decref(plan->owners);
+	buf_release(&plan->pinged);
 	free(plan->resources);
 	free(plan->holders);
 	free(plan->links);
 	free(plan->services);
-	free(plan->names);
 	free(plan->units);
 	free(plan->nodes);
 	free(plan->remarks);
@@ -82,7 +92,9 @@ static bool plan_grow(struct plan *plan, void *items, size_t count, size_t size)
 	void *old, *grown;
 
 	memcpy(&old, items, sizeof(old));
-	grown = plan->error ? NULL : reallocarray(old, count + 1, size);
+	if (plan->error)
+		return false;
+	grown = reallocarray(old, count + 1, size);
 	if (!grown) {
 		plan->error = -ENOMEM;
 		return false;
@@ -91,12 +103,21 @@ static bool plan_grow(struct plan *plan, void *items, size_t count, size_t size)
 	return true;
 }
 
-static bool plan_has(const char *const *list, size_t count, const char *text)
+static void plan_store(struct plan *plan, json_t *object, const char *key, json_t *value)
 {
-	for (size_t i = 0; i < count; i++)
-		if (!strcmp(list[i], text))
-			return true;
-	return false;
+	if (json_object_set_new_nocheck(object, key, value))
+		plan->error = -ENOMEM;
+}
+
+/* Returns true the first time that it is called with this text for this list. */
+static bool plan_is_new(struct plan *plan, const char *list, const char *text)
+{
+	const char *key = plan_text(plan, "%s %s", list, text);
+
+	if (json_object_get(plan->seen, key))
+		return false;
+	plan_store(plan, plan->seen, key, json_true());
+	return true;
 }
 
 static void plan_list(struct plan *plan, const char ***list, size_t *count, const char *text)
@@ -116,7 +137,8 @@ static void plan_clean(char *id)
 const char *plan_id(struct plan *plan, const char *format, ...)
 {
 	AUTO_FREE char *wanted = NULL;
-	const char *id;
+	const char *base, *id;
+	json_int_t number;
 	va_list arguments;
 
 	va_start(arguments, format);
@@ -127,10 +149,13 @@ const char *plan_id(struct plan *plan, const char *format, ...)
 		return "";
 	}
 	plan_clean(wanted);
-	id = plan_text(plan, "%s%s", isalpha(*wanted) ? "" : "r", wanted);
-	for (int i = 2; plan_has(plan->names, plan->name_count, id) && !plan->error; i++)
-		id = plan_text(plan, "%s%s-%d", isalpha(*wanted) ? "" : "r", wanted, i);
-	plan_list(plan, &plan->names, &plan->name_count, id);
+	id = base = plan_text(plan, "%s%s", isalpha(*wanted) ? "" : "r", wanted);
+	number = json_integer_value(json_object_get(plan->names, base));
+	while (json_object_get(plan->names, id) && !plan->error)
+		id = plan_text(plan, "%s-%lld", base, (long long)++number);
+	plan_store(plan, plan->names, id, json_integer(1));
+	if (id != base)
+		plan_store(plan, plan->names, base, json_integer(number));
 	return id;
 }
 
@@ -138,6 +163,8 @@ struct plan_resource *plan_add(struct plan *plan, const char *id, const char *ag
 {
 	struct plan_resource *resource = &plan->spare;
 
+	if (plan->resource_count == PLAN_RESOURCES_MAX)
+		plan->error = -E2BIG;
 	if (plan_grow(plan, &plan->resources, plan->resource_count, sizeof(*plan->resources)))
 		resource = &plan->resources[plan->resource_count++];
 	*resource = (struct plan_resource){.id = id, .agent = plan_keep(plan, agent)};
@@ -213,13 +240,6 @@ static struct inet_list plan_addresses(const struct plan_resource *resource)
 	return list;
 }
 
-static bool plan_has_address(const struct plan_resource *resource, const struct inet *address)
-{
-	AUTO_INET_LIST struct inet_list list = plan_addresses(resource);
-
-	return inet_list_find(&list, address);
-}
-
 static const char *plan_interface(const struct plan_resource *resource)
 {
 	for (size_t i = 0; i < resource->count; i++)
@@ -260,16 +280,25 @@ void plan_check_addresses(struct plan *plan)
 	}
 }
 
-const char *plan_holder_with(const struct plan *plan, const char *address)
+const char *plan_holder_with(struct plan *plan, const char *address)
 {
+	char text[INET_TEXT_MAX];
+	const json_t *position;
 	struct inet inet;
 
+	for (; plan->indexed < plan->resource_count; plan->indexed++) {
+		AUTO_INET_LIST struct inet_list list =
+			plan_addresses(&plan->resources[plan->indexed]);
+
+		for (size_t n = 0; n < list.count; n++)
+			if (!json_object_get(plan->owners, inet_host_text(&list.items[n], text)))
+				plan_store(plan, plan->owners, text,
+					   json_integer((json_int_t)plan->indexed));
+	}
 	if (inet_parse(address, &inet))
 		return NULL;
-	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan_has_address(&plan->resources[i], &inet))
-			return plan_holder_of(&plan->resources[i]);
-	return NULL;
+	position = json_object_get(plan->owners, inet_host_text(&inet, text));
+	return position ? plan_holder_of(&plan->resources[json_integer_value(position)]) : NULL;
 }
 
 void plan_add_holder(struct plan *plan, const char *id, const char *name,
@@ -290,45 +319,40 @@ void plan_stick(struct plan *plan, const char *holder, int stickiness)
 			plan->holders[i].stickiness = stickiness;
 }
 
-void plan_link(struct plan *plan, const struct plan_link *link)
+bool plan_link(struct plan *plan, const struct plan_link *link)
 {
 	struct plan_link own = *link;
 
 	own.holder = plan_keep(plan, link->holder);
 	own.with = plan_keep(plan, link->with);
 	own.node = link->node ? plan_keep(plan, link->node) : NULL;
-	for (size_t i = 0; i < plan->link_count; i++) {
-		const struct plan_link *old = &plan->links[i];
-
-		if (old->kind == own.kind && old->holder == own.holder && old->with == own.with &&
-		    old->node == own.node && old->score == own.score && old->reverse == own.reverse)
-			return;
-	}
-	if (plan_grow(plan, &plan->links, plan->link_count, sizeof(*plan->links)))
-		plan->links[plan->link_count++] = own;
+	if (!plan_is_new(plan, "link",
+			 plan_text(plan, "%d %d %d %s %s %s", (int)own.kind, own.score, own.reverse,
+				   own.holder, own.with, own.node ? own.node : "")) ||
+	    !plan_grow(plan, &plan->links, plan->link_count, sizeof(*plan->links)))
+		return false;
+	plan->links[plan->link_count++] = own;
+	return true;
 }
 
 void plan_serve(struct plan *plan, const char *balancer, const char *address)
 {
 	const char *own = address ? plan_keep(plan, address) : NULL;
 
-	for (size_t i = 0; i < plan->service_count; i++)
-		if (plan->services[i].address == own &&
-		    !strcmp(plan->services[i].balancer, balancer))
-			return;
-	if (plan_grow(plan, &plan->services, plan->service_count, sizeof(*plan->services)))
+	if (plan_is_new(plan, "service", plan_text(plan, "%s %s", balancer, own ? own : "")) &&
+	    plan_grow(plan, &plan->services, plan->service_count, sizeof(*plan->services)))
 		plan->services[plan->service_count++] = (struct plan_service){balancer, own};
 }
 
 void plan_unit(struct plan *plan, const char *unit)
 {
-	if (!plan_has(plan->units, plan->unit_count, unit))
+	if (plan_is_new(plan, "unit", unit))
 		plan_list(plan, &plan->units, &plan->unit_count, unit);
 }
 
 void plan_node(struct plan *plan, const char *node)
 {
-	if (!plan_has(plan->nodes, plan->node_count, node))
+	if (plan_is_new(plan, "node", node))
 		plan_list(plan, &plan->nodes, &plan->node_count, node);
 }
 
@@ -349,16 +373,13 @@ bool plan_uses(const struct plan *plan, const char *id, const char *node)
 
 bool plan_repeats(struct plan *plan, char *const *words)
 {
-	/* the key will contain a space, so it cannot equal a resource id */
-	const char *key = "line";
+	AUTO_BUF struct buf line = BUF_INIT;
 
 	for (; *words; words++)
-		key = plan_join(plan, key, *words);
-	if (json_object_get(plan->uses, key))
-		return true;
-	if (json_object_set_new_nocheck(plan->uses, key, json_true()))
+		buf_addf(&line, " %s", *words);
+	if (buf_error(&line))
 		plan->error = -ENOMEM;
-	return false;
+	return !plan_is_new(plan, "line", line.data);
 }
 
 void plan_remark(struct plan *plan, const struct plan_place *place, const char *format, ...)
@@ -371,14 +392,15 @@ void plan_remark(struct plan *plan, const struct plan_place *place, const char *
 	va_end(arguments);
 	if (place)
 		text = plan_text(plan, "%s:%d: %s", place->file, place->line, text);
-	if (!plan_has(plan->remarks, plan->remark_count, text) &&
-	    !plan_has(plan->problems, plan->problem_count, text))
+	if (plan_is_new(plan, "message", text))
 		plan_list(plan, &plan->remarks, &plan->remark_count, text);
 }
 
 void plan_problem(struct plan *plan, const char *message)
 {
-	if (!plan_has(plan->problems, plan->problem_count, message))
+	/* A later remark with the same text is dropped, but an earlier one must not hide a problem. */
+	(void)plan_is_new(plan, "message", message);
+	if (plan_is_new(plan, "problem", message))
 		plan_list(plan, &plan->problems, &plan->problem_count, message);
 }
 

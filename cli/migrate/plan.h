@@ -3,7 +3,8 @@
  * The result of `quorate migrate`: resources and constraints, and remarks about what is not carried
  * over. The readers fill it and commands.h prints it.
  *
- * The plan owns all strings. A failed allocation sets plan->error; later additions do nothing.
+ * The plan owns all strings. A failed allocation, or more than PLAN_RESOURCES_MAX resources, sets
+ * plan->error; later additions do nothing.
  */
 #pragma once
 
@@ -15,6 +16,7 @@
 
 #include "base/buf.h"
 
+#define PLAN_RESOURCES_MAX 1000
 #define PLAN_VALUES_MAX 16
 #define PLAN_ANY (-1)	 /* stickiness: the cluster's default */
 #define PLAN_STAYS 10000 /* stickiness: above any sum of priority and weights, below a ban */
@@ -75,25 +77,28 @@ struct plan_service {
 
 struct plan {
 	xmlDict *texts;
-	json_t *files; /* parsed keepalived.conf files, each with a "node" member */
-	json_t *marks; /* which input lines were carried over or reported (account.h) */
-	json_t *uses;  /* data of plan_use() and plan_repeats() */
+	json_t *files;	/* parsed keepalived.conf files, each with a "node" member */
+	json_t *marks;	/* which input lines were carried over or reported (account.h) */
+	json_t *uses;	/* data of plan_use() */
+	json_t *seen;	/* the entries of the lists that omit duplicates */
+	json_t *names;	/* the ids in use, each with the last number that was appended to it */
+	json_t *owners; /* by IP address: the position of its resource; see plan_holder_with() */
+	size_t indexed; /* resources that `owners` covers */
 	struct plan_resource *resources;
 	struct plan_holder *holders;
 	struct plan_link *links;
 	struct plan_service *services;
-	const char **names;		  /* ids in use */
 	const char **units;		  /* systemd units that the cluster replaces */
 	const char **nodes;		  /* from ha.cf */
 	const char **remarks, **problems; /* messages; a problem makes the result incomplete */
-	size_t resource_count, holder_count, link_count, service_count, name_count, unit_count,
-		node_count, remark_count, problem_count;
+	size_t resource_count, holder_count, link_count, service_count, unit_count, node_count,
+		remark_count, problem_count;
 	int token;	    /* milliseconds, derived from deadtime in ha.cf, or 0 */
 	bool stays, ipfail; /* whether ha.cf turns auto_failback off; whether it runs ipfail */
-	const char *pinged; /* ping hosts of ha.cf, or NULL */
+	struct buf pinged;  /* ping hosts of ha.cf */
 	struct plan_place ping_place;
 	struct plan_resource spare;
-	int error; /* 0 or -ENOMEM */
+	int error; /* 0, -ENOMEM or -E2BIG */
 };
 
 int plan_init(struct plan *plan); /* returns 0 or -ENOMEM */
@@ -122,14 +127,17 @@ const char *plan_find(const struct plan *plan, const char *agent, const char *va
 struct plan_resource *plan_resource(const struct plan *plan, const char *id); /* or NULL */
 
 /* Returns the id of the group or primitive that manages this IP address, or NULL. */
-const char *plan_holder_with(const struct plan *plan, const char *address);
+const char *plan_holder_with(struct plan *plan, const char *address);
 const char *plan_holder_of(const struct plan_resource *resource);
 void plan_add_holder(struct plan *plan, const char *id, const char *name,
 		     const struct plan_place *place);
 void plan_stick(struct plan *plan, const char *holder, int stickiness); /* unless already set */
 
-/* These add a constraint, a virtual server, a systemd unit or a node. Duplicates are ignored. */
-void plan_link(struct plan *plan, const struct plan_link *link);
+/*
+ * These add a constraint, a virtual server, a systemd unit or a node. Duplicates are ignored;
+ * plan_link() returns false for one.
+ */
+bool plan_link(struct plan *plan, const struct plan_link *link);
 void plan_serve(struct plan *plan, const char *balancer, const char *address);
 void plan_unit(struct plan *plan, const char *unit);
 void plan_node(struct plan *plan, const char *node);

@@ -13,6 +13,7 @@
 #include "cli/migrate/plan.h"
 #include "cli/migrate/stock_agents.h"
 #include "cli/migrate/stock_change.h"
+#include "text/json.h"
 
 /*
  * The commands of the migration script, by step. Every converted resource adds commands to several
@@ -20,6 +21,7 @@
  */
 struct procedure {
 	struct buf prepare, validate, stop, verify, change, start;
+	json_t *referenced; /* see stock_referenced() */
 	bool crm;
 };
 
@@ -31,6 +33,7 @@ static void procedure_release(struct procedure *procedure)
 	buf_release(&procedure->verify);
 	buf_release(&procedure->change);
 	buf_release(&procedure->start);
+	json_release(&procedure->referenced);
 }
 
 #define STOCK_AGENT_MAX 64
@@ -58,22 +61,23 @@ void stock_load_agents(const struct cib *cib, const struct deadline *deadline,
 	}
 }
 
-/* Returns whether an id-ref anywhere in the configuration points into the resource's definition. */
-static bool stock_is_referenced(const struct cib *cib, const xmlNode *resource)
+/* Returns a new set of the primitives into whose definitions an id-ref points, or NULL without memory. */
+static json_t *stock_referenced(const struct cib *cib)
 {
-	const xmlNode *configuration = xml_enclosing(resource, "configuration");
+	AUTO_JSON json_t *ids = json_object();
 
-	XML_ALL(node, configuration) {
+	XML_ALL(node, cib->configuration) {
 		const xmlNode *target = cib_element(cib, xml_get(node, "id-ref"));
+		const char *id = target ? xml_get(xml_enclosing(target, "primitive"), "id") : NULL;
 
-		if (target && xml_enclosing(target, "primitive") == resource)
-			return true;
+		if (id && json_object_set_new(ids, id, json_true()))
+			return NULL;
 	}
-	return false;
+	return TAKE(ids);
 }
 
 static const char *stock_obstacle(const struct stock_change *change,
-				  const struct stock_agent *agent)
+				  const struct stock_agent *agent, const json_t *referenced)
 {
 	const struct cib_resource *resource = change->resource;
 
@@ -100,7 +104,7 @@ static const char *stock_obstacle(const struct stock_change *change,
 	}
 	if (xml_get(xml_first(resource->node, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->adjust && stock_is_referenced(change->cib, resource->node))
+	if (agent->adjust && json_object_get(referenced, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->obstacle(change);
 }
@@ -215,7 +219,7 @@ static void stock_restart(const struct stock_change *change, struct procedure *p
 static void stock_resource(struct stock_change *change, const struct stock_agent *agent,
 			   struct procedure *procedure)
 {
-	const char *obstacle = stock_obstacle(change, agent);
+	const char *obstacle = stock_obstacle(change, agent, procedure->referenced);
 
 	if (obstacle) {
 		plan_problem(change->plan, plan_text(change->plan, "%s: not converted: %s",
@@ -295,8 +299,9 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct agent_c
 		  bool crm, struct buf *text)
 {
 	CLEANUP(procedure_release)
-	struct procedure procedure = {BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT,
-				      BUF_INIT, BUF_INIT, crm};
+	struct procedure procedure = {
+		BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, stock_referenced(cib),
+		crm};
 	char name[STOCK_AGENT_MAX];
 
 	for (size_t i = 0; i < cib->count; i++) {
@@ -312,8 +317,9 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct agent_c
 			commands_metadata(catalog, stock_name(name, "quorate", agent->new_type));
 		stock_resource(&change, agent, &procedure);
 	}
-	if (plan->error || buf_error(&procedure.prepare) || buf_error(&procedure.verify) ||
-	    buf_error(&procedure.change) || buf_error(&procedure.start))
+	if (plan->error || !procedure.referenced || buf_error(&procedure.prepare) ||
+	    buf_error(&procedure.verify) || buf_error(&procedure.change) ||
+	    buf_error(&procedure.start))
 		return -ENOMEM;
 	if (procedure.change.length)
 		stock_print(&procedure, text);

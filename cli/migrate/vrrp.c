@@ -7,6 +7,7 @@
 
 #include "base/num.h"
 #include "cli/migrate/account.h"
+#include "cli/migrate/balancer.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp_address.h"
@@ -15,21 +16,71 @@
 #include "cli/migrate/vrrp_unit.h"
 #include "text/json.h"
 
-/*
- * Returns the vrrp_sync_group that lists the instance, or NULL. One line of a group's list may name
- * several instances.
- */
-static const json_t *vrrp_group_of(const json_t *lines, const json_t *instance)
+/* Appends a line to the list that the file's index holds for that kind of key. */
+static void vrrp_index_add(struct plan *plan, json_t *index, const char *kind, const char *name,
+			   const json_t *line)
 {
-	BLOCK_EACH(group, lines) {
-		if (!block_is(group, "vrrp_sync_group"))
-			continue;
-		BLOCK_EACH(line, block_lines(block_setting(group, "group")))
-			for (size_t i = 0; *block_word(line, i); i++)
-				if (!strcmp(block_word(line, i), block_word(instance, 1)))
-					return group;
+	const char *key = plan_text(plan, "%s %s", kind, name);
+
+	if ((!json_object_get(index, key) && json_object_set_new(index, key, json_array())) ||
+	    json_array_append(json_object_get(index, key), (json_t *)line))
+		plan->error = -ENOMEM;
+}
+
+static const json_t *vrrp_lookup(struct plan *plan, const json_t *index, const char *kind,
+				 const char *name)
+{
+	return json_object_get(index, plan_text(plan, "%s %s", kind, name));
+}
+
+/* One line of a group's list may name several instances. */
+static void vrrp_index_group(struct plan *plan, json_t *index, const json_t *group)
+{
+	BLOCK_EACH(line, block_lines(block_setting(group, "group")))
+		for (size_t i = 0; *block_word(line, i); i++)
+			vrrp_index_add(plan, index, "group", block_word(line, i), group);
+}
+
+/*
+ * Adds the member "index" to a file: its instances by "name" and by "address", the sync groups by
+ * the name of a member ("group"), and "all" top-level lines except those of the load balancer.
+ * keepalived uses the first definition of a name. A file that is included twice repeats them all.
+ */
+static void vrrp_index(struct plan *plan, json_t *file)
+{
+	json_t *index = json_object();
+
+	if (json_object_set_new(file, "index", index)) {
+		plan->error = -ENOMEM;
+		return;
 	}
-	return NULL;
+	BLOCK_EACH(line, json_object_get(file, "blocks")) {
+		const char *name = block_word(line, 1);
+		AUTO_JSON json_t *addresses = NULL;
+
+		if (!balancer_owns(line))
+			vrrp_index_add(plan, index, "all", "", line);
+		if (block_is(line, "vrrp_sync_group"))
+			vrrp_index_group(plan, index, line);
+		if (!block_is(line, "vrrp_instance"))
+			continue;
+		if (vrrp_lookup(plan, index, "name", name))
+			account_report(
+				plan, line,
+				"a second definition of vrrp_instance %s is not carried over: keepalived ignores it",
+				name);
+		vrrp_index_add(plan, index, "name", name, line);
+		addresses = vrrp_address_list(plan, line);
+		BLOCK_EACH(address, addresses)
+			vrrp_index_add(plan, index, "address", json_string_value(address), line);
+	}
+}
+
+/* Returns the first vrrp_sync_group that lists the instance, or NULL. */
+static const json_t *vrrp_group_of(struct plan *plan, const struct vrrp_side *side,
+				   const json_t *instance)
+{
+	return json_array_get(vrrp_lookup(plan, side->index, "group", block_word(instance, 1)), 0);
 }
 
 static bool vrrp_is_free(struct plan *plan, const json_t *line)
@@ -39,13 +90,17 @@ static bool vrrp_is_free(struct plan *plan, const json_t *line)
 
 /* Finds another node's definition of an instance: by a common address, or by name and router ID. */
 static const json_t *vrrp_counterpart(struct plan *plan, const json_t *instance,
-				      const json_t *lines)
+				      const struct vrrp_side *side)
 {
-	const json_t *named = block_find(lines, "vrrp_instance", block_word(instance, 1));
+	const json_t *named =
+		json_array_get(vrrp_lookup(plan, side->index, "name", block_word(instance, 1)), 0);
+	AUTO_JSON json_t *addresses = vrrp_address_list(plan, instance);
 
-	BLOCK_EACH(line, lines)
-		if (vrrp_is_free(plan, line) && vrrp_address_shared(instance, line))
-			return line;
+	BLOCK_EACH(address, addresses)
+		BLOCK_EACH(line,
+			   vrrp_lookup(plan, side->index, "address", json_string_value(address)))
+			if (vrrp_is_free(plan, line))
+				return line;
 	return vrrp_is_free(plan, named) &&
 			       !strcmp(block_word(block_setting(named, "virtual_router_id"), 1),
 				       block_word(block_setting(instance, "virtual_router_id"),
@@ -54,24 +109,34 @@ static const json_t *vrrp_counterpart(struct plan *plan, const json_t *instance,
 		       NULL;
 }
 
-static void vrrp_side_init(struct vrrp_side *side, const json_t *file)
+static void vrrp_side_init(struct plan *plan, struct vrrp_side *side, const json_t *file)
 {
+	const json_t *index = json_object_get(file, "index");
+
 	*side = (struct vrrp_side){.node = json_string_value(json_object_get(file, "node")),
-				   .lines = json_object_get(file, "blocks")};
+				   .lines = vrrp_lookup(plan, index, "all", ""),
+				   .index = index};
+}
+
+static bool vrrp_has_address(struct plan *plan, const json_t *instance)
+{
+	AUTO_JSON json_t *addresses = vrrp_address_list(plan, instance);
+
+	return json_array_size(addresses);
 }
 
 static void vrrp_first_side(struct vrrp_unit *unit, const json_t *file, const json_t *instance)
 {
 	struct vrrp_side *side = unit->sides;
 
-	vrrp_side_init(side, file);
-	side->group = vrrp_group_of(side->lines, instance);
+	vrrp_side_init(unit->plan, side, file);
+	side->group = vrrp_group_of(unit->plan, side, instance);
 	BLOCK_EACH(line, side->lines) {
-		if (!vrrp_is_free(unit->plan, line) || unit->member_count == VRRP_MEMBERS_MAX ||
-		    (line != instance &&
-		     (!side->group || vrrp_group_of(side->lines, line) != side->group)))
+		if ((line != instance &&
+		     (!side->group || vrrp_group_of(unit->plan, side, line) != side->group)) ||
+		    !vrrp_is_free(unit->plan, line) || unit->member_count == VRRP_MEMBERS_MAX)
 			continue;
-		if (!vrrp_address_shared(line, line)) {
+		if (!vrrp_has_address(unit->plan, line)) {
 			account_report(
 				unit->plan, line,
 				"vrrp_instance %s is not carried over: it has no valid virtual_ipaddress",
@@ -97,10 +162,10 @@ static void vrrp_other_side(struct vrrp_unit *unit, const json_t *file)
 	struct vrrp_side side;
 	bool found = false;
 
-	vrrp_side_init(&side, file);
+	vrrp_side_init(unit->plan, &side, file);
 	for (size_t i = 0; i < unit->member_count; i++) {
 		const json_t *first = unit->sides[0].members[i];
-		const json_t *line = vrrp_counterpart(unit->plan, first, side.lines);
+		const json_t *line = vrrp_counterpart(unit->plan, first, &side);
 		const struct plan_place place = block_place(first);
 
 		if (line && !vrrp_can_merge(unit, side.node)) {
@@ -112,7 +177,7 @@ static void vrrp_other_side(struct vrrp_unit *unit, const json_t *file)
 			account_carry(unit->plan, line);
 			side.members[i] = line;
 			if (unit->sides[0].group && !side.group)
-				side.group = vrrp_group_of(side.lines, line);
+				side.group = vrrp_group_of(unit->plan, &side, line);
 			found = true;
 		}
 	}
@@ -318,33 +383,13 @@ static void vrrp_convert_unit(struct plan *plan, const json_t *file, const json_
 	vrrp_notify_convert(unit);
 }
 
-/* keepalived uses the first definition of a name. A file that is included twice repeats them all. */
-static void vrrp_report_redefined(struct plan *plan, const json_t *lines)
-{
-	AUTO_JSON json_t *names = json_object();
-
-	BLOCK_EACH(line, lines) {
-		const char *name = block_word(line, 1);
-
-		if (!block_is(line, "vrrp_instance"))
-			continue;
-		if (json_object_get(names, name))
-			account_report(
-				plan, line,
-				"a second definition of vrrp_instance %s is not carried over: keepalived ignores it",
-				name);
-		else if (json_object_set_new(names, name, json_true()))
-			plan->error = -ENOMEM;
-	}
-}
-
 void vrrp_convert(struct plan *plan)
 {
-	BLOCK_EACH(file, plan->files)
-		vrrp_report_redefined(plan, json_object_get(file, "blocks"));
+	for (size_t i = 0; i < json_array_size(plan->files); i++)
+		vrrp_index(plan, json_array_get(plan->files, i));
 	BLOCK_EACH(file, plan->files)
 		BLOCK_EACH(line, json_object_get(file, "blocks"))
-			if (vrrp_is_free(plan, line))
+			if (!plan->error && vrrp_is_free(plan, line))
 				vrrp_convert_unit(plan, file, line);
 	vrrp_track_finish(plan);
 }

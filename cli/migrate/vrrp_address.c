@@ -70,28 +70,19 @@ static bool address_is_listed(const json_t *block)
 	return block_is(block, address_blocks[0]) || block_is(block, address_blocks[1]);
 }
 
-static bool address_is_in(const json_t *instance, const struct inet *wanted)
+json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
 {
+	json_t *list = json_array();
+	char text[INET_TEXT_MAX];
 	struct inet address;
 
 	BLOCK_EACH(block, block_lines(instance))
 		BLOCK_EACH(line, address_is_listed(block) ? block_lines(block) : NULL)
 			if (!inet_parse(block_word(line, 0), &address) &&
-			    inet_same(&address, wanted))
-				return true;
-	return false;
-}
-
-bool vrrp_address_shared(const json_t *instance, const json_t *other)
-{
-	struct inet address;
-
-	BLOCK_EACH(block, block_lines(instance))
-		BLOCK_EACH(line, address_is_listed(block) ? block_lines(block) : NULL)
-			if (!inet_parse(block_word(line, 0), &address) &&
-			    address_is_in(other, &address))
-				return true;
-	return false;
+			    json_array_append_new(list,
+						  json_string(inet_host_text(&address, text))))
+				plan->error = -ENOMEM;
+	return list;
 }
 
 static bool address_knows(const char *const known[], const char *word)
@@ -267,7 +258,7 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	AUTO_JSON json_t *lines = address_collect(plan, instance);
 	struct plan_resource *resource = &plan->spare;
 
-	while (json_array_size(lines)) {
+	while (json_array_size(lines) && !plan->error) {
 		resource = address_add_resource(plan, block_word(instance, 1), interface, lines);
 		if (!group && json_array_size(lines))
 			group = plan_id(plan, "%s", block_word(instance, 1));
@@ -279,12 +270,25 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	return plan_holder_of(resource);
 }
 
-static const json_t *address_find_equal(const json_t *lines, const json_t *wanted)
+static const char *address_key(struct plan *plan, const json_t *line)
 {
-	BLOCK_EACH(line, lines)
-		if (json_equal(json_object_get(line, "words"), json_object_get(wanted, "words")))
-			return line;
-	return NULL;
+	AUTO_FREE char *words = json_dumps(json_object_get(line, "words"), JSON_COMPACT);
+
+	if (!words)
+		plan->error = -ENOMEM;
+	return plan_text(plan, "%s", words ? words : "");
+}
+
+/* Returns a new object with the first line for each address_key(). */
+static json_t *address_index(struct plan *plan, const json_t *lines)
+{
+	json_t *index = json_object();
+
+	for (size_t i = json_array_size(lines); i--;)
+		if (json_object_set(index, address_key(plan, json_array_get(lines, i)),
+				    json_array_get(lines, i)))
+			plan->error = -ENOMEM;
+	return index;
 }
 
 void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_t *other,
@@ -295,9 +299,12 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 	for (size_t i = 0; i < ARRAY_SIZE(address_blocks); i++) {
 		AUTO_JSON json_t *ours = account_collect(plan, instance, address_blocks[i]);
 		AUTO_JSON json_t *theirs = account_collect(plan, other, address_blocks[i]);
+		AUTO_JSON json_t *our_index = address_index(plan, ours);
+		AUTO_JSON json_t *their_index = address_index(plan, theirs);
 
 		BLOCK_EACH(line, theirs) {
-			const json_t *original = address_find_equal(ours, line);
+			const json_t *original =
+				json_object_get(our_index, address_key(plan, line));
 
 			if (original)
 				account_repeat(plan, line, original);
@@ -311,7 +318,7 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 		BLOCK_EACH(line, ours) {
 			const struct plan_place place = block_place(line);
 
-			if (!address_find_equal(theirs, line))
+			if (!json_object_get(their_index, address_key(plan, line)))
 				plan_remark(plan, &place, "this line now also applies to node %s",
 					    node);
 		}

@@ -9,8 +9,8 @@
 
 struct plan;
 
-/* Returns whether two instances have a valid address in common. */
-bool vrrp_address_shared(const json_t *instance, const json_t *other);
+/* Returns a new array with the instance's valid addresses as text, without their prefix lengths. */
+json_t *vrrp_address_list(struct plan *plan, const json_t *instance);
 
 /*
  * Adds one resource for each combination of interface, label and broadcast address. The instance

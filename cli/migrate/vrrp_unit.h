@@ -22,8 +22,10 @@ struct vrrp_tracker {
 };
 
 struct vrrp_side {
-	const char *node;    /* NULL if the file was given without --node */
-	const json_t *lines; /* all lines of this node's file */
+	const char *node; /* NULL if the file was given without --node */
+	const json_t
+		*lines; /* the top-level lines of this node's file, except the load balancer's */
+	const json_t *index; /* of the file; private to vrrp.c */
 	const json_t *group; /* NULL without a sync group */
 	const json_t
 		/*

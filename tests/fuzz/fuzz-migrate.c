@@ -4,6 +4,7 @@
  * literal words.
  */
 
+#include <errno.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -68,6 +69,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			 &(struct files_input){"other", text.data + size / 2, "/etc/file", "n2"},
 			 NULL);
 	files_finish(&plan);
+	if (plan.error == -E2BIG)
+		return 0;
 	demand(!commands_print(&plan, &catalog, false, &commands));
 	demand_commands(commands.data);
 	return 0;
