@@ -3,12 +3,9 @@
 #include "cli/switchover/constraint.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <time.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -18,8 +15,6 @@
 #define CONSTRAINT_ID "quorate-switchover"
 #define CONSTRAINT_TIME_MS 30000
 #define CONSTRAINT_MARGIN_S 60 /* the DC evaluates the expiry with its own clock */
-#define CONSTRAINT_GUARD_ATTEMPTS 3
-#define CONSTRAINT_GUARD_PAUSE_MS 2000
 #define CONSTRAINT_DATE_MAX 32
 
 /* In this format, dates sort as strings. */
@@ -52,29 +47,29 @@ static void constraint_select(const char *id, const char *rule, struct buf *xpat
 int constraint_build(struct constraint *constraint, const struct move *move, struct fault *fault)
 {
 	const time_t now = time(NULL);
-	AUTO_BUF struct buf rule = BUF_INIT;
-	struct buf *xml = &constraint->xml;
+	struct buf *xml = &constraint->xml, *rule = &constraint->rule;
 	char end[CONSTRAINT_DATE_MAX];
 
 	constraint_release(constraint);
-	constraint_date(now + (time_t)(move->timeout / 1000) + CONSTRAINT_MARGIN_S, end);
+	constraint->expiry = now + (time_t)(move->timeout / 1000) + CONSTRAINT_MARGIN_S;
+	constraint_date(constraint->expiry, end);
 	buf_adds(&constraint->id, CONSTRAINT_ID);
-	buf_addf(&rule, "%s-%lld-%d", constraint->id.data, (long long)now, (int)getpid());
-	constraint_select(constraint->id.data, rule.data, &constraint->xpath);
+	buf_addf(rule, "%s-%lld-%d", constraint->id.data, (long long)now, (int)getpid());
+	constraint_select(constraint->id.data, rule->data, &constraint->xpath);
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
-		 constraint->id.data, move->resource, rule.data);
+		 constraint->id.data, move->resource, rule->data);
 	if (move->promotable)
 		buf_addf(xml, " role=\"%s\"", constraint_role(&move->start->cib));
 	buf_addf(
 		xml,
 		" boolean-op=\"and\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"",
-		rule.data);
+		rule->data);
 	xml_escape(xml, move->to);
 	buf_addf(
 		xml,
 		"\"/><date_expression id=\"%s-end\" operation=\"lt\" end=\"%s\"/></rule></rsc_location>",
-		rule.data, end);
-	if (buf_error(&constraint->id) || buf_error(&rule) || buf_error(&constraint->xpath) ||
+		rule->data, end);
+	if (buf_error(&constraint->id) || buf_error(rule) || buf_error(&constraint->xpath) ||
 	    buf_error(xml))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	return 0;
@@ -137,81 +132,50 @@ static int constraint_delete_expired(const struct cib *cib, struct fault *fault)
 	return r;
 }
 
-/*
- * Runs in the guard process, which deletes the constraint if the switchover command dies. The
- * command dismisses it by writing one byte to the pipe. The deletion is repeated, because a
- * cibadmin started by the dead command may still be creating the constraint.
- */
-static void constraint_guard(const struct constraint *constraint, int command)
-{
-	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	char byte;
-
-	(void)setsid();
-	for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
-		(void)dup2(null, fd);
-	if (read(command, &byte, 1) == 1)
-		return;
-	for (int attempt = 0; attempt < CONSTRAINT_GUARD_ATTEMPTS; attempt++) {
-		(void)poll(NULL, 0, attempt * CONSTRAINT_GUARD_PAUSE_MS);
-		(void)constraint_delete(constraint->xpath.data, NULL);
-	}
-}
-
-static int constraint_start_guard(struct constraint *constraint)
-{
-	AUTO_CLOSE int read_end = -1, write_end = -1;
-	int ends[2];
-	pid_t pid;
-
-	if (pipe2(ends, O_CLOEXEC) < 0)
-		return -errno;
-	read_end = ends[0];
-	write_end = ends[1];
-	pid = fork();
-	if (pid < 0)
-		return -errno;
-	if (!pid) {
-		(void)close(write_end);
-		constraint_guard(constraint, read_end);
-		_exit(0);
-	}
-	constraint->guard = pid;
-	constraint->guard_pipe = TAKE_FD(write_end);
-	return 0;
-}
-
-int constraint_create(struct constraint *constraint, const struct move *move, struct fault *fault)
+int constraint_create(const struct constraint *constraint, const struct move *move,
+		      struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(CONSTRAINT_TIME_MS);
 	const char *const argv[] = {"cibadmin",	  "--create",		"--scope", "constraints",
 				    "--xml-text", constraint->xml.data, NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
-	int r = constraint_start_guard(constraint);
+	int r = constraint_delete_expired(&move->start->cib, fault);
 
-	if (r)
-		return fault_set(
-			fault, FAULT_GENERIC, r,
-			"cannot start the process that removes the temporary constraint if this command is killed: %s",
-			strerror(-r));
-	r = constraint_delete_expired(&move->start->cib, fault);
 	if (!r)
 		r = program_read(argv, &deadline, fault, &output);
 	/* Another switchover may have started since the checks. */
-	if (r && !placement_read(NULL, &now) && constraint_check_others(&now.cib, fault))
+	if (r && !placement_read(NULL, &now) && !constraint_exists(constraint, &now.cib) &&
+	    constraint_check_others(&now.cib, fault))
 		return -EBUSY;
 	return r;
 }
 
-/* If the deletion fails, the guard process keeps running and tries again when the command exits. */
-int constraint_remove(struct constraint *constraint, struct fault *fault)
+bool constraint_exists(const struct constraint *constraint, const struct cib *cib)
 {
-	const int r = constraint_delete(constraint->xpath.data, fault);
+	return cib_element(cib, constraint->rule.data);
+}
 
-	if (!r && constraint->guard && write(constraint->guard_pipe, "", 1) == 1)
-		(void)waitpid(constraint->guard, NULL, 0);
-	return r;
+void constraint_renew(struct constraint *constraint)
+{
+	const struct deadline deadline = deadline_in(CONSTRAINT_TIME_MS);
+	const time_t expiry = time(NULL) + CONSTRAINT_MARGIN_S;
+	AUTO_BUF struct buf xml = BUF_INIT, output = BUF_INIT;
+	char end[CONSTRAINT_DATE_MAX];
+
+	if (expiry - constraint->expiry < CONSTRAINT_MARGIN_S / 2)
+		return;
+	constraint_date(expiry, end);
+	buf_addf(&xml, "<date_expression id=\"%s-end\" end=\"%s\"/>", constraint->rule.data, end);
+	if (!program_read((const char *const[]){"cibadmin", "--modify", "--scope", "constraints",
+						"--xml-text", xml.data, NULL},
+			  &deadline, NULL, &output))
+		constraint->expiry = expiry;
+}
+
+int constraint_remove(const struct constraint *constraint, struct fault *fault)
+{
+	return constraint_delete(constraint->xpath.data, fault);
 }
 
 void constraint_release(struct constraint *constraint)
@@ -219,6 +183,6 @@ void constraint_release(struct constraint *constraint)
 	buf_release(&constraint->id);
 	buf_release(&constraint->xml);
 	buf_release(&constraint->xpath);
-	attr_close(&constraint->guard_pipe);
+	buf_release(&constraint->rule);
 	*constraint = CONSTRAINT_INIT;
 }

@@ -3,24 +3,24 @@
  * The temporary location constraint that drives a switchover, quorate-switchover.
  *
  * It prefers the destination and bans no node, so Pacemaker can still recover the resource
- * anywhere. Three mechanisms end it: the command removes it; a guard process removes it if the
- * command is killed; and its rule expires if the node crashes. The fixed id makes concurrent
+ * anywhere. Three mechanisms end it: the command removes it; the guard (guard.h) removes it if the
+ * command cannot; and its rule expires if the node crashes. The fixed id makes concurrent
  * switchovers exclude each other.
  */
 #pragma once
 
-#include <sys/types.h>
+#include <time.h>
 
 #include "cli/switchover/move.h"
 
 struct constraint {
 	struct buf id, xml;
+	struct buf rule;  /* the id of its rule, which is unique to this process */
 	struct buf xpath; /* matches only the constraint that this process created */
-	pid_t guard;	  /* process that removes the constraint if this one dies; 0 if none */
-	int guard_pipe;
+	time_t expiry;
 };
 
-#define CONSTRAINT_INIT ((struct constraint){BUF_INIT, BUF_INIT, BUF_INIT, 0, -1})
+#define CONSTRAINT_INIT ((struct constraint){BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, 0})
 
 /* The functions that return an int return 0, or -errno with the fault set. */
 
@@ -31,11 +31,17 @@ int constraint_build(struct constraint *constraint, const struct move *move, str
 int constraint_check_others(const struct cib *cib, struct fault *fault);
 
 /*
- * Removes expired constraints of earlier switchovers and creates this one. Call constraint_remove() even if
- * this fails, since the request may have taken effect.
+ * Removes expired constraints of earlier switchovers and creates this one. After a failure other than
+ * -EBUSY, the request may have taken effect.
  */
-int constraint_create(struct constraint *constraint, const struct move *move, struct fault *fault);
-int constraint_remove(struct constraint *constraint, struct fault *fault);
+int constraint_create(const struct constraint *constraint, const struct move *move,
+		      struct fault *fault);
+bool constraint_exists(const struct constraint *constraint, const struct cib *cib);
+
+/* Postpones the expiry if it is near. After a failure the next call tries again. */
+void constraint_renew(struct constraint *constraint);
+
+int constraint_remove(const struct constraint *constraint, struct fault *fault);
 void constraint_release(struct constraint *constraint);
 
 #define AUTO_CONSTRAINT CLEANUP(constraint_release)

@@ -7,6 +7,9 @@
 
 #include "base/fault.h"
 
+/* Promotion scores can be low for a moment while roles change, so one simulation proves nothing. */
+#define MOVE_DOUBTS_MAX 3
+
 bool move_includes(const struct move *move, const struct cib_resource *primitive)
 {
 	return cib_is_within(primitive->node, move->resource) &&
@@ -35,6 +38,68 @@ const char *move_find_stopped(const struct move *move, const struct cluster_stat
 			return id;
 	}
 	return NULL;
+}
+
+/* Unlike placement_is_on(), this accepts a start or promotion that has not finished. */
+static bool move_is_assigned(const struct move *move, const struct cluster_state *state,
+			     const char *id)
+{
+	STATE_EACH(instance, state_resource(state, id))
+		if (instance->node && !instance->failed && !strcmp(instance->node, move->to) &&
+		    (!move->promotable || instance->promoted ||
+		     !strcmp(instance->role, "Promoting")))
+			return true;
+	return false;
+}
+
+bool move_is_committed(const struct move *move, const struct cluster_state *state)
+{
+	const struct cib *cib = &move->start->cib;
+	bool begun = false;
+
+	for (size_t i = 0; i < cib->count; i++) {
+		const struct cib_resource *primitive = &cib->resources[i];
+
+		if (primitive->promotable &&
+		    placement_count(state, primitive->id) <
+			    placement_count(&move->start->state, primitive->id))
+			return false;
+		begun |= move_includes(move, primitive) &&
+			 move_is_assigned(move, state, primitive->id);
+	}
+	return begun;
+}
+
+int move_predict(const struct move *move, const struct placement *now, const char *without,
+		 struct fault *fault)
+{
+	const struct placement_change change = {NULL, {without, NULL}};
+	const struct cib *cib = &move->start->cib;
+	AUTO_PLACEMENT struct placement next = PLACEMENT_INIT;
+	const int r = placement_simulate(now, &change, fault, &next);
+
+	if (r)
+		return r;
+	for (size_t i = 0; i < cib->count; i++)
+		if (move_includes(move, &cib->resources[i]) &&
+		    !move_is_assigned(move, &next.state, cib->resources[i].id))
+			return 0;
+	return 1;
+}
+
+int move_has_failed(const struct move *move, const struct placement *now, struct move_watch *watch,
+		    struct fault *fault)
+{
+	int r;
+
+	if (!deadline_passed(&watch->next))
+		return 0;
+	r = move_predict(move, now, NULL, fault);
+	if (r < 0)
+		return r;
+	watch->doubts = r ? 0 : watch->doubts + 1;
+	watch->next = deadline_in(MOVE_PREDICT_MS);
+	return watch->doubts >= MOVE_DOUBTS_MAX;
 }
 
 static int move_check_cluster(const struct cluster_state *state, struct fault *fault)

@@ -4,6 +4,7 @@
  */
 #pragma once
 
+#include "base/deadline.h"
 #include "cli/switchover/placement.h"
 
 struct move {
@@ -38,3 +39,31 @@ bool move_has_arrived(const struct move *move, const struct cluster_state *state
  * move, or NULL.
  */
 const char *move_find_stopped(const struct move *move, const struct cluster_state *state);
+
+/*
+ * Returns whether the resource has begun to start on the destination, and every promoted role, including its
+ * own, has been taken up again. A promotion that is still running does not count, since it changes scores.
+ */
+bool move_is_committed(const struct move *move, const struct cluster_state *state);
+
+/*
+ * Returns 1 if Pacemaker, without the constraint of that id (may be NULL), would place the resource on the
+ * destination; 0 if not; or -errno with the fault set.
+ */
+int move_predict(const struct move *move, const struct placement *now, const char *without,
+		 struct fault *fault);
+
+struct move_watch {
+	struct deadline next; /* simulation */
+	int doubts;	      /* consecutive simulations that rejected the destination */
+};
+
+#define MOVE_PREDICT_MS 3000
+#define MOVE_WATCH_INIT ((struct move_watch){deadline_in(MOVE_PREDICT_MS), 0})
+
+/*
+ * Call this repeatedly while the move is incomplete. Returns 1 once Pacemaker has kept rejecting the
+ * destination despite the constraint, otherwise 0, or -errno with the fault set.
+ */
+int move_has_failed(const struct move *move, const struct placement *now, struct move_watch *watch,
+		    struct fault *fault);

@@ -9,15 +9,13 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "cli/switchover/guard.h"
 
 #define PROGRESS_POLL_MS 250
-#define PROGRESS_PREDICT_MS 3000 /* between simulations while the move is incomplete */
-/*
- * Consecutive simulations that must reject the destination before the move is abandoned. Promotion
- * scores can be low for a moment while roles change.
- */
-#define PROGRESS_DOUBTS_MAX 3
 #define PROGRESS_VERIFY_MS 30000
+/* how long the command waits for the guard after a signal, and after a timeout or an error */
+#define PROGRESS_INTERRUPTED_MS 30000
+#define PROGRESS_ABANDONED_MS 10000
 
 struct progress {
 	const struct move *move;
@@ -92,10 +90,9 @@ static int progress_poll(struct progress *progress, const char *late, struct fau
 	int r;
 
 	if (number > 0)
-		return fault_set(
-			fault, FAULT_GENERIC, -EINTR,
-			"interrupted (%s); Pacemaker now decides the placement, see quorate status",
-			strsignal(number));
+		return fault_set(fault, FAULT_GENERIC, -EINTR,
+				 "interrupted (%s) after the move had begun; see quorate status",
+				 strsignal(number));
 	if (deadline_passed(&progress->deadline))
 		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 				 "timed out: %s; see quorate status", late);
@@ -107,17 +104,6 @@ static int progress_poll(struct progress *progress, const char *late, struct fau
 	progress->seen = now;
 	now = previous;
 	return 0;
-}
-
-/* Returns 1 if Pacemaker would place the resource on the destination now, 0 if not, or -errno. */
-static int progress_predict(const struct progress *progress, const char *without,
-			    struct fault *fault)
-{
-	const struct placement_change change = {NULL, {without, NULL}};
-	AUTO_PLACEMENT struct placement next = PLACEMENT_INIT;
-	const int r = placement_simulate(&progress->seen, &change, fault, &next);
-
-	return r ? r : move_has_arrived(progress->move, &next.state);
 }
 
 static int progress_give_up(const struct progress *progress, struct fault *fault)
@@ -148,24 +134,18 @@ static int progress_give_up(const struct progress *progress, struct fault *fault
 
 static int progress_await_arrival(struct progress *progress, struct fault *fault)
 {
-	struct deadline prediction = deadline_in(PROGRESS_PREDICT_MS);
+	struct move_watch watch = MOVE_WATCH_INIT;
+	int r = 0;
 
-	for (int doubts = 0; doubts < PROGRESS_DOUBTS_MAX;) {
-		int r = progress_poll(progress, "the move is not complete", fault);
-
+	while (!r) {
+		r = progress_poll(progress, "the move is not complete", fault);
 		if (r || move_has_arrived(progress->move, &progress->seen.state)) {
 			progress->report->duration = progress_elapsed(progress);
 			return r;
 		}
-		if (!deadline_passed(&prediction))
-			continue;
-		r = progress_predict(progress, NULL, fault);
-		if (r < 0)
-			return r;
-		doubts = r ? 0 : doubts + 1;
-		prediction = deadline_in(PROGRESS_PREDICT_MS);
+		r = move_has_failed(progress->move, &progress->seen, &watch, fault);
 	}
-	return progress_give_up(progress, fault);
+	return r < 0 ? r : progress_give_up(progress, fault);
 }
 
 /*
@@ -181,7 +161,8 @@ static int progress_await_stable(struct progress *progress, struct fault *fault)
 		int r = 0;
 
 		if (!stopped && move_has_arrived(progress->move, &progress->seen.state))
-			r = progress_predict(progress, progress->constraint->id.data, fault);
+			r = move_predict(progress->move, &progress->seen,
+					 progress->constraint->id.data, fault);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
@@ -217,19 +198,50 @@ static void progress_block_signals(struct progress *progress)
 	(void)sigprocmask(SIG_BLOCK, &blocked, NULL);
 }
 
+/* Leaves a move of unknown outcome to the guard. A short one still ends before the command does. */
+static void progress_hand_over(const struct progress *progress, struct guard *guard, int error)
+{
+	const struct deadline deadline =
+		deadline_in(error == -EINTR ? PROGRESS_INTERRUPTED_MS : PROGRESS_ABANDONED_MS);
+	const char *to = progress->move->to;
+
+	(void)fprintf(
+		stderr,
+		"Finishing the move to %s, so that no other node is chosen. Press Ctrl-C to stop waiting.\n",
+		to);
+	if (!guard_await(guard, &progress->interrupts, &deadline))
+		(void)fprintf(
+			stderr,
+			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",
+			to, progress->constraint->id.data);
+}
+
 static int progress_move(struct progress *progress, struct constraint *constraint,
 			 struct fault *fault)
 {
+	AUTO_GUARD struct guard guard = GUARD_INIT;
 	struct fault removal = FAULT_INIT;
-	int r = constraint_create(constraint, progress->move, fault), removed;
+	int r = guard_start(&guard, progress->move, constraint, fault), removed;
 
-	if (!r)
-		r = progress_await_arrival(progress, fault);
+	if (r)
+		return r;
+	r = constraint_create(constraint, progress->move, fault);
+	if (r == -EBUSY)
+		guard_dismiss(&guard);
+	if (r)
+		return r;
+	r = progress_await_arrival(progress, fault);
 	if (!r)
 		r = progress_await_stable(progress, fault);
-	removed = constraint_remove(constraint, &removal);
-	if (!removed)
+	if (r && r != -ECANCELED) {
+		progress_hand_over(progress, &guard, r);
 		return r;
+	}
+	removed = constraint_remove(constraint, &removal);
+	if (!removed) {
+		guard_dismiss(&guard);
+		return r;
+	}
 	if (r)
 		(void)fprintf(stderr, "%s\n", fault->reason);
 	return fault_set(fault, FAULT_GENERIC, removed,

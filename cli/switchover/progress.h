@@ -9,8 +9,8 @@
 
 /*
  * Creates the constraint, waits for the move, removes the constraint and verifies that the resource stays.
- * SIGINT, SIGTERM, SIGHUP and SIGQUIT end the wait; they remain blocked afterwards. Returns 0, or -errno with
- * the fault set.
+ * After SIGINT, SIGTERM, SIGHUP, SIGQUIT, a timeout or an error, the guard finishes the move. These signals
+ * remain blocked afterwards. Returns 0, or -errno with the fault set.
  */
 int progress_run(const struct move *move, struct constraint *constraint, struct report *report,
 		 struct fault *fault);

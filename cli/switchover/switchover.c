@@ -158,7 +158,7 @@ const struct command switchover_command = {
 	.max = 1,
 	.summary = "move a resource, or its promoted role, to another node",
 	.details =
-		"The destination is checked first. No constraint is left, even after an interruption.",
+		"The destination is checked first. A move that has begun is finished even after\nan interruption, and no constraint is left.",
 	.options = COMMAND_OPTIONS(
 		COMMAND_JSON,
 		{"to", "NODE", "the destination (default: the best suitable node)",
