@@ -6,23 +6,28 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
+vip=${address%/*}
+realservers=${servers//=/ masq }
 
 fence_device=
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
-	fence_device="primitive power stonith:${power[0]} params ${power[*]:1} op monitor interval=60s timeout=30s"
+# Diskless sbd needs no device, and another recipe may have created it.
+if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; then
+	parameters=("${power[@]:1}")
+	fence_device="primitive power stonith:${power[0]} ${parameters[*]:+params} ${parameters[*]@Q} op monitor interval=60s timeout=30s"
 fi
 
+# ${NAME@Q} quotes a value, so that crm takes it as it is.
 crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
 rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
-primitive balancer ocf:quorate:ipvs params vip=${address%/*} port=$port realservers="${servers//=/ masq }" \
+primitive balancer ocf:quorate:ipvs params vip=${vip@Q} port=${port@Q} realservers=${realservers@Q} \
 	balance=bytraffic check=http ip_forward=1 \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \
 	op monitor interval=10s timeout=20s op monitor interval=11s timeout=20s role=Promoted
 clone balancer-clone balancer meta promotable=true interleave=true
-primitive addresses ocf:quorate:vip params ip="$address $gateway" \
+primitive addresses ocf:quorate:vip params ip=${address@Q}" "${gateway@Q} \
 	op start timeout=20s op stop timeout=20s op monitor interval=1s timeout=20s meta priority=10
 colocation addresses-with-balancer inf: addresses balancer-clone:Promoted
 order balancer-before-addresses Mandatory: balancer-clone:promote addresses:start

@@ -8,17 +8,19 @@ cd "$(dirname "$0")"
 . ./settings
 
 fence_device=
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
-	fence_device="primitive power stonith:$fence params ${login[*]} pcmk_host_map=\"$servers\" \
+# Diskless sbd needs no device, and another recipe may have created it.
+if [[ $fence ]] && ! crm_resource --resource power --query-xml &>/dev/null; then
+	fence_device="primitive power stonith:$fence params ${login[*]@Q} pcmk_host_map=${servers@Q} \
 		op monitor interval=60s timeout=30s"
 fi
 
+# ${NAME@Q} quotes a value, so that crm takes it as it is.
 crm configure <<END
 property stonith-enabled=true priority-fencing-delay=10s
 $fence_device
-rsc_defaults resource-stickiness=$stickiness migration-threshold=3 failure-timeout=10min
+rsc_defaults resource-stickiness=${stickiness@Q} migration-threshold=3 failure-timeout=10min
 
-primitive address ocf:quorate:floatip params provider=$provider ${address[@]} ${login[@]} \
+primitive address ocf:quorate:floatip params provider=${provider@Q} ${address[*]@Q} ${login[*]@Q} \
 	op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=30s
 primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10

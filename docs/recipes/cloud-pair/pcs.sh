@@ -15,7 +15,8 @@ pcs cluster cib old.cib
 cp old.cib new.cib
 
 pcs -f new.cib property set stonith-enabled=true priority-fencing-delay=10s
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
+# Diskless sbd needs no device, and another recipe may have created it.
+if [[ $fence ]] && ! crm_resource --resource power --query-xml &>/dev/null; then
 	pcs -f new.cib stonith create power "$fence" "${login[@]}" pcmk_host_map="$servers" \
 		op monitor interval=60s timeout=30s
 fi

@@ -9,16 +9,19 @@ cd "$(dirname "$0")"
 join_conf="/usr/share/doc/quorate/examples/join-conf /etc/nginx/conf.d/site.conf"
 
 fence_device=
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
-	fence_device="primitive power stonith:${power[0]} params ${power[*]:1} op monitor interval=60s timeout=30s"
+# Diskless sbd needs no device, and another recipe may have created it.
+if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; then
+	parameters=("${power[@]:1}")
+	fence_device="primitive power stonith:${power[0]} ${parameters[*]:+params} ${parameters[*]@Q} op monitor interval=60s timeout=30s"
 fi
 
+# ${NAME@Q} quotes a value, so that crm takes it as it is.
 crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
 rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
-primitive site ocf:quorate:rsync params directory=$site secrets_file=$secrets_file \
+primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' \
 	op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s \
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
@@ -28,7 +31,7 @@ primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status1
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
 clone nginx-clone nginx meta interleave=true
 
-primitive address ocf:quorate:vip params ip=$address kill_connections=true \
+primitive address ocf:quorate:vip params ip=${address@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s meta priority=10
 colocation address-with-site inf: address site-clone:Promoted
 colocation address-with-nginx inf: address nginx-clone

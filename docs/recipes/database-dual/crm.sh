@@ -8,23 +8,26 @@ cd "$(dirname "$0")"
 . ./settings
 
 fence_device=
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
-	fence_device="primitive power stonith:${power[0]} params ${power[*]:1} op monitor interval=60s timeout=30s"
+# Diskless sbd needs no device, and another recipe may have created it.
+if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; then
+	parameters=("${power[@]:1}")
+	fence_device="primitive power stonith:${power[0]} ${parameters[*]:+params} ${parameters[*]@Q} op monitor interval=60s timeout=30s"
 fi
 
+# ${NAME@Q} quotes a value, so that crm takes it as it is.
 crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
 rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
-primitive db ocf:quorate:mysql params node_list="$servers" \
-	replication_user=$account replication_passwd_file=$password_file rejoin=auto resync=backup \
+primitive db ocf:quorate:mysql params node_list=${servers@Q} \
+	replication_user=${account@Q} replication_passwd_file=${password_file@Q} rejoin=auto resync=backup \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
 	op notify timeout=60s op monitor interval=10s timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
 clone db-clone db meta promotable=true promoted-max=2 clone-max=2 notify=true interleave=true
 
-primitive writer ocf:quorate:vip params ip=$writer kill_connections=true \
+primitive writer ocf:quorate:vip params ip=${writer@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s meta priority=10
 colocation writer-with-db inf: writer db-clone:Promoted
 order db-before-writer Optional: db-clone:promote writer:start

@@ -8,16 +8,19 @@ cd "$(dirname "$0")"
 . ./settings
 
 fence_device=
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
-	fence_device="primitive power stonith:${power[0]} params ${power[*]:1} op monitor interval=60s timeout=30s"
+# Diskless sbd needs no device, and another recipe may have created it.
+if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; then
+	parameters=("${power[@]:1}")
+	fence_device="primitive power stonith:${power[0]} ${parameters[*]:+params} ${parameters[*]@Q} op monitor interval=60s timeout=30s"
 fi
 
+# ${NAME@Q} quotes a value, so that crm takes it as it is.
 crm configure <<END
 property stonith-enabled=true priority-fencing-delay=5s
 $fence_device
-rsc_defaults resource-stickiness=$stickiness migration-threshold=3 failure-timeout=10min
+rsc_defaults resource-stickiness=${stickiness@Q} migration-threshold=3 failure-timeout=10min
 
-primitive addresses ocf:quorate:vip params ip="$outer $inner" kill_connections=true \
+primitive addresses ocf:quorate:vip params ip=${outer@Q}" "${inner@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=1s timeout=20s
 primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10

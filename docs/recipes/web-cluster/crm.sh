@@ -9,17 +9,20 @@ cd "$(dirname "$0")"
 join_conf="/usr/share/doc/quorate/examples/join-conf /etc/nginx/conf.d/site.conf"
 
 fence_device=
-if ! crm_resource --resource power --query-xml &>/dev/null; then # another recipe may have created it
-	fence_device="primitive power stonith:${power[0]} params ${power[*]:1} op monitor interval=60s timeout=30s"
+# Diskless sbd needs no device, and another recipe may have created it.
+if ((${#power[@]})) && ! crm_resource --resource power --query-xml &>/dev/null; then
+	parameters=("${power[@]:1}")
+	fence_device="primitive power stonith:${power[0]} ${parameters[*]:+params} ${parameters[*]@Q} op monitor interval=60s timeout=30s"
 fi
 
+# ${NAME@Q} quotes a value, so that crm takes it as it is.
 crm configure <<END
 property stonith-enabled=true load-threshold=0%
 $fence_device
 rsc_defaults resource-stickiness=100 migration-threshold=3 failure-timeout=10min
 
 # Content and web servers
-primitive site ocf:quorate:rsync params directory=$site secrets_file=$secrets_file \
+primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' \
 	op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s \
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
@@ -27,7 +30,7 @@ clone site-clone site meta promotable=true interleave=true
 primitive nginx ocf:heartbeat:nginx params status10url=http://localhost/ status10regex=. \
 	op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=10
 clone nginx-clone nginx meta interleave=true
-primitive address ocf:quorate:vip params ip=$address kill_connections=true \
+primitive address ocf:quorate:vip params ip=${address@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
 colocation address-with-site inf: address site-clone:Promoted
 colocation address-with-nginx inf: address nginx-clone
@@ -35,12 +38,12 @@ order site-before-address Mandatory: site-clone:promote address:start
 order nginx-before-address Mandatory: nginx-clone address
 
 # Load balancer
-primitive visitors ocf:quorate:vip params ip=$visitors lvs_support=true \
+primitive visitors ocf:quorate:vip params ip=${visitors@Q} lvs_support=true \
 	op start timeout=20s op stop timeout=20s op promote timeout=20s op demote timeout=20s \
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
 clone visitors-clone visitors meta promotable=true interleave=true
-primitive balancer ocf:quorate:ipvs params vip=$visitors port=80 check=http check_host=$host \
-	realservers="$web_servers" \
+primitive balancer ocf:quorate:ipvs params vip=${visitors@Q} port=80 check=http check_host=${host@Q} \
+	realservers=${web_servers@Q} \
 	op start timeout=60s op stop timeout=30s op monitor interval=10s timeout=20s
 colocation visitors-with-nginx inf: visitors-clone:Promoted nginx-clone
 colocation balancer-with-visitors inf: balancer visitors-clone:Promoted
@@ -48,13 +51,13 @@ order nginx-before-visitors Mandatory: nginx-clone visitors-clone:promote
 order visitors-before-balancer Mandatory: visitors-clone:promote balancer:start
 
 # Database
-primitive db ocf:quorate:mysql params node_list="$servers" \
-	replication_user=$account replication_passwd_file=$password_file rejoin=auto resync=backup \
+primitive db ocf:quorate:mysql params node_list=${servers@Q} \
+	replication_user=${account@Q} replication_passwd_file=${password_file@Q} rejoin=auto resync=backup \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
 	op notify timeout=60s op monitor interval=10s timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
 clone db-clone db meta promotable=true notify=true interleave=true
-primitive database ocf:quorate:vip params ip=$database kill_connections=true \
+primitive database ocf:quorate:vip params ip=${database@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
 colocation database-with-db inf: database db-clone:Promoted
 order db-before-database Mandatory: db-clone:promote database:start
