@@ -27,6 +27,7 @@
 #define SESSION_PLUGS_MAX 32
 #define SESSION_SELF_MS 5000 /* for reading this node's own state, beyond the API's response time */
 #define SESSION_ALIASES_MS 5000 /* the same for resolving the names of the other nodes */
+#define SESSION_REGIONS_MS 5000 /* for a monitor's search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define SESSION_DOUBT_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
@@ -57,6 +58,7 @@ struct session {
 	bool knows_self; /* the metadata service was queried */
 	struct presence_self self;
 	struct deadline aliases; /* end of the SESSION_ALIASES_MS; 0 if they have not started */
+	struct deadline regions; /* the same for SESSION_REGIONS_MS */
 	struct deadline doubt;	 /* end of the SESSION_DOUBT_MS delay; 0 if it has not started */
 };
 
@@ -159,6 +161,21 @@ static void session_pace(struct fence *fence, struct session_plug *plug)
 	fence->poll_least = gap < most ? gap : most;
 }
 
+/* monitor searches the other regions for all of its nodes within one time limit. */
+static int session_require_unique(struct fence *fence, const char *name)
+{
+	struct session *session = fence->session;
+	int r;
+
+	if (!session->regions.at)
+		session->regions = deadline_within(&fence->deadline, SESSION_REGIONS_MS);
+	if (!strcmp(fence->action, "monitor"))
+		session->cloud.deadline = &session->regions;
+	r = presence_require_unique(&session->cloud, name, &fence->fault);
+	session->cloud.deadline = &fence->deadline;
+	return r;
+}
+
 static int session_status(struct fence *fence, const char *name, enum fence_state *ret_state)
 {
 	struct session *session = fence->session;
@@ -173,10 +190,8 @@ static int session_status(struct fence *fence, const char *name, enum fence_stat
 	}
 	if (!r && state == POWER_ABSENT)
 		r = power_select(&session->cloud, name, &fence->fault, &state);
-	/* This search logs in to each region, which is too expensive for every monitor. */
-	if (!r && state != POWER_ABSENT && !plug && strcmp(fence->action, "monitor") &&
-	    strcmp(fence->action, "status"))
-		r = presence_require_unique(&session->cloud, name, &fence->fault);
+	if (!r && state != POWER_ABSENT && !plug && strcmp(fence->action, "status"))
+		r = session_require_unique(fence, name);
 	if (!r && state != POWER_ABSENT && !plug)
 		session_remember(session, name);
 	else if (!r && state != POWER_ABSENT)

@@ -58,6 +58,8 @@ class Openstack(Provider):
     def __init__(self, *args):
         super().__init__(*args)
         self.tokens = {}
+        for server in self.elsewhere:  # it may have the name of a server in this region
+            server.id = self.server_id(f"two/{server.name}", server.number)
         self.application = (self.settings.get("application-id", "lab-application"),
                             self.settings.get("application-secret", "lab-application-secret"))
         self.domain = self.settings.get("domain", "Default")
