@@ -278,9 +278,7 @@ static int act(struct observation *o, const struct decision *decision)
 	case ACTION_SUSPEND:
 		return recovery_suspend(ctx);
 	case ACTION_MAINTAIN_PRIMARY:
-		return primary_reconcile(ctx,
-					 o->trigger != TRIGGER_MONITOR ||
-						 record_get(&ctx->call->record, RECORD_PROBLEM));
+		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
 	case ACTION_UPDATE_SYNC_SET:
 		return primary_update_members(ctx, &o->members);
 	case ACTION_FINISH_PROMOTION:

@@ -587,7 +587,8 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	 */
 	if ((primary_track(ctx, &facts) || ctx->view.hold) && !reset)
 		return 0;
-	if (!thorough && !reset && !facts.stalled && primary_is_complete(ctx))
+	if (!thorough && !reset && !facts.stalled && primary_is_complete(ctx) &&
+	    !record_get(&ctx->call->record, RECORD_PROBLEM))
 		return 0;
 	r = primary_connect(ctx);
 	if (facts.stalled) {
