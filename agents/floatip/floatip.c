@@ -35,7 +35,7 @@
 #define FLOATIP_ID "ip_id"
 #define FLOATIP_KEY_MAX (INET_TEXT_MAX + 8)
 #define FLOATIP_MARGIN_MS 250	  /* reserved for the work after the last API request */
-#define FLOATIP_METADATA_MS 10000 /* how long a start retries the metadata service */
+#define FLOATIP_METADATA_MS 10000 /* how long errors of the metadata service are retried */
 /*
  * Time limit of the API query with which stop confirms that the address is elsewhere, if this node
  * never assigned the address to itself.
@@ -149,7 +149,7 @@ static int floatip_metadata_ms(const struct call *call)
 {
 	if (floatip_is_action(call, "stop", "demote"))
 		return METADATA_UNTIL_DEADLINE;
-	return floatip_is_action(call, "start", "promote") ? FLOATIP_METADATA_MS : METADATA_BRIEFLY;
+	return call->probe ? METADATA_BRIEFLY : FLOATIP_METADATA_MS;
 }
 
 static int floatip_begin(struct floatip *f, struct call *call, const struct floatip_config *config)

@@ -116,16 +116,19 @@ static int session_status(struct fence *fence, const char *plug, enum fence_stat
 		r = bmc_reset_type(bmc, "ForceOff", &fence->fault, type);
 	if (r)
 		return r;
+	if (!strcmp(word, "Paused")) {
+		*ret_state = FENCE_PAUSED;
+		return 0;
+	}
 	/*
 	 * Do not trust "Off" from a BMC that refused ForceOff as too busy: it may be powering the
 	 * system on.
 	 */
 	if (bmc->overloaded && !strcmp(fence->action, "off") && !strcmp(word, "Off"))
 		*word = '\0';
-	*ret_state = !strcmp(word, "On")     ? FENCE_ON :
-		     !strcmp(word, "Off")    ? FENCE_OFF :
-		     !strcmp(word, "Paused") ? FENCE_PAUSED :
-					       FENCE_CHANGING;
+	*ret_state = !strcmp(word, "On")  ? FENCE_ON :
+		     !strcmp(word, "Off") ? FENCE_OFF :
+					    FENCE_CHANGING;
 	return 0;
 }
 
