@@ -14,7 +14,7 @@
 
 int plan_init(struct plan *plan)
 {
-	*plan = (struct plan){.texts = xmlDictCreate(),
+	*plan = (struct plan){.texts = json_object(),
 			      .files = json_array(),
 			      .marks = json_object(),
 			      .uses = json_object(),
@@ -30,8 +30,7 @@ int plan_init(struct plan *plan)
 
 void plan_release(struct plan *plan)
 {
-	if (plan->texts)
-		xmlDictFree(plan->texts);
+	json_decref(plan->texts);
 	json_decref(plan->files);
 	json_decref(plan->marks);
 	json_decref(plan->uses);
@@ -52,11 +51,11 @@ void plan_release(struct plan *plan)
 
 static const char *plan_keep(struct plan *plan, const char *text)
 {
-	const xmlChar *kept = xmlDictLookup(plan->texts, (const xmlChar *)text, -1);
-
-	if (!kept)
-		plan->error = -ENOMEM;
-	return kept ? (const char *)kept : "";
+	if (json_object_get(plan->texts, text) ||
+	    !json_object_set_new_nocheck(plan->texts, text, json_true()))
+		return json_object_iter_key(json_object_iter_at(plan->texts, text));
+	plan->error = -ENOMEM;
+	return "";
 }
 
 const char *plan_format(struct plan *plan, const char *format, va_list arguments)

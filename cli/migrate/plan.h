@@ -12,8 +12,6 @@
 #include <stdarg.h>
 #include <stdbool.h>
 
-#include <libxml/tree.h>
-
 #include "base/buf.h"
 
 #define PLAN_RESOURCES_MAX 1000
@@ -76,7 +74,7 @@ struct plan_service {
 };
 
 struct plan {
-	xmlDict *texts;
+	json_t *texts;	/* its keys are the plan's strings */
 	json_t *files;	/* parsed keepalived.conf files, each with a "node" member */
 	json_t *marks;	/* which input lines were carried over or reported (account.h) */
 	json_t *uses;	/* data of plan_use() */

@@ -303,7 +303,14 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct agent_c
 		BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT, stock_referenced(cib),
 		crm};
 	char name[STOCK_AGENT_MAX];
+	size_t count = 0;
 
+	for (size_t i = 0; i < cib->count; i++)
+		count += stock_agent_of(&cib->resources[i]) != NULL;
+	if (count > PLAN_RESOURCES_MAX) {
+		plan->error = -E2BIG;
+		return plan->error;
+	}
 	for (size_t i = 0; i < cib->count; i++) {
 		const struct stock_agent *agent = stock_agent_of(&cib->resources[i]);
 		AUTO_STOCK_CHANGE struct stock_change change = {

@@ -12,6 +12,7 @@
 #include "base/buf.h"
 #include "balancer/memory.h"
 
+#define DEFINE_COUNT_MAX 4096	    /* names; each line searches them */
 #define DEFINE_USES_MAX 1000	    /* substitutions per line; stops recursive definitions */
 #define DEFINE_LINE_MAX (64U << 10) /* maximum length of an expanded line */
 
@@ -116,6 +117,8 @@ int ka_define_line(const struct reading *at, struct ka_definitions *definitions,
 	length = define_name_length(++line);
 	if (!length || line[length] != '=')
 		return 0;
+	if (definitions->count >= DEFINE_COUNT_MAX && !define_find(definitions, line, length))
+		return reading_fault(at, "there are more than %d definitions", DEFINE_COUNT_MAX);
 	r = define_put(at, definitions, line, length, &definition);
 	if (r)
 		return r;

@@ -108,8 +108,12 @@ int ld_value_boolean(const struct reading *at, const char *name, const char *tex
 
 int ld_value_port(const struct reading *at, const char *text, int protocol, uint16_t *ret_port)
 {
-	const struct servent *found = getservbyname(text, protocol == IPPROTO_UDP ? "udp" : "tcp");
+	const struct servent *found;
 
+	/* Each search reads /etc/services. */
+	if (!text[strspn(text, "0123456789")])
+		return reading_port(at, text, protocol, ret_port);
+	found = getservbyname(text, protocol == IPPROTO_UDP ? "udp" : "tcp");
 	if (!found)
 		found = getservbyname(text, NULL);
 	if (!found)
