@@ -3,6 +3,7 @@
 #include "cli/migrate/vrrp_track.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
