@@ -44,20 +44,30 @@ static const char *stock_name(char name[STOCK_AGENT_MAX], const char *provider, 
 	return name;
 }
 
+/* Each agent is tried once, even if it is not installed. */
+static void stock_load_agent(const char *provider, const char *type,
+			     const struct deadline *deadline, json_t *tried,
+			     struct agent_catalog *catalog)
+{
+	char name[STOCK_AGENT_MAX];
+
+	if (!json_object_get(tried, stock_name(name, provider, type)))
+		agent_catalog_load(catalog, name, deadline);
+	(void)json_object_set_new(tried, name, json_true());
+}
+
 void stock_load_agents(const struct cib *cib, const struct deadline *deadline,
 		       struct agent_catalog *catalog)
 {
-	char name[STOCK_AGENT_MAX];
+	AUTO_JSON json_t *tried = json_object();
 
 	for (size_t i = 0; i < cib->count; i++) {
 		const struct stock_agent *agent = stock_agent_of(&cib->resources[i]);
 
-		if (agent &&
-		    !commands_metadata(catalog, stock_name(name, "quorate", agent->new_type)))
-			agent_catalog_load(catalog, name, deadline);
-		if (agent && agent->adjust &&
-		    !commands_metadata(catalog, stock_name(name, "heartbeat", agent->old_type)))
-			agent_catalog_load(catalog, name, deadline);
+		if (agent)
+			stock_load_agent("quorate", agent->new_type, deadline, tried, catalog);
+		if (agent && agent->adjust)
+			stock_load_agent("heartbeat", agent->old_type, deadline, tried, catalog);
 	}
 }
 
