@@ -339,11 +339,3 @@ int check_host(struct call *call, const void *config)
 	}
 	return r ? r : check_host_settings(call, c);
 }
-
-bool check_host_runs_events(struct context *ctx)
-{
-	AUTO_ROWS struct rows options = ROWS_INIT;
-
-	return !settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault) &&
-	       settings_run_events(&options);
-}

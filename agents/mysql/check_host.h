@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct call;
 struct context;
 
@@ -21,6 +19,3 @@ int check_host(struct call *call, const void *config);
  * the plugins that promotion requires.
  */
 int check_host_started(struct context *ctx);
-
-/* Returns whether the option file or additional_parameters turns the event scheduler on. */
-bool check_host_runs_events(struct context *ctx);

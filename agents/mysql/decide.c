@@ -273,6 +273,8 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 			      *v->error ? ": " : "", v->error);
 	if (v->delayed)
 		return REPORT(fault, "a replication delay is set, which would hold up a failover");
+	if (view_may_reorder(v))
+		return REPORT(fault, "several GTID domains are being applied in parallel");
 	if (!decide_is_in_sync(ctx) || !v->semi_replica)
 		return REPORT(fault, "not in sync with primary %s", ctx->ledger.writer);
 	return false;
@@ -362,7 +364,7 @@ static bool decide_needs_follow(const struct observation *o)
 	const struct view *v = &ctx->view;
 
 	if (!follow_is_configured(ctx) || v->delayed || replica_is_catching_up(ctx) ||
-	    o->verdict != DATA_VERIFIED)
+	    view_may_reorder(v) || o->verdict != DATA_VERIFIED)
 		return true;
 	if (!v->receiving)
 		return !view_is_reconnecting(v);

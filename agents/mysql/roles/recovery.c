@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/owned_dir.h"
-#include "mysql/check_host.h"
 #include "mysql/context.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/promote.h"
@@ -15,6 +14,7 @@
 #include "mysql/roles/standby.h"
 #include "mysql/server/files.h"
 #include "mysql/server/process.h"
+#include "mysql/server/settings.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"
 
@@ -227,17 +227,20 @@ static int recovery_check_space(struct context *ctx)
 
 int recovery_start_server(struct context *ctx)
 {
-	struct process_plan plan = {.replicates = context_replicates(ctx)};
+	AUTO_ROWS struct rows options = ROWS_INIT;
+	struct process_plan plan = {.options = &options, .replicates = context_replicates(ctx)};
 	int r = recovery_check_space(ctx);
 
 	if (!r)
 		r = recovery_await_detachment(ctx);
 	if (r)
 		return r;
+	if (settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault))
+		context_log_fault(ctx, LOG_WARNING);
 	plan.role = recovery_choose_role(ctx);
 	/* A crashed primary's events are still enabled. */
 	plan.hold_events = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
-			   check_host_runs_events(ctx);
+			   settings_run_events(&options);
 	log_line(&ctx->call->log, LOG_INFO, "starting the server%s",
 		 plan.role == PROCESS_AS_REPLICA ? " as a replica" : "");
 	if (plan.role == PROCESS_AS_REPLICA)

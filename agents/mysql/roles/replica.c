@@ -313,32 +313,13 @@ int replica_record_unlogged(struct context *ctx)
 	return context_taint(ctx, true);
 }
 
-/* Applies everything in log order, until replica_stop_applier(). Replication must be stopped. */
-static int replica_use_one_applier(struct context *ctx)
-{
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r =
-		context_query(ctx, &rows, "SELECT @@global.slave_parallel_threads AS appliers");
-
-	if (!r && !replica_is_replaying(ctx))
-		replica_keep_setting(ctx, REPLICA_APPLIERS, rows_number(&rows, 0, "appliers", 0));
-	return r ? r : context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
-}
-
 int replica_keep_order(struct context *ctx, const struct gtid_set *position)
 {
-	const uint32_t other = 3 - (uint32_t)config_dual_primary_number(ctx->config, ctx->self);
-
-	if (!context_is_dual_primary(ctx) || position->flavour != GTID_MARIADB)
+	if (!ctx->view.unordered || position->count < 2)
 		return 0;
-	for (size_t i = 0; i < position->count; i++) {
-		const struct gtid_range *last = &position->ranges[i];
-
-		if (last->domain != other &&
-		    last->to > gtid_last(&ctx->view.executed, last->domain).to)
-			return replica_use_one_applier(ctx);
-	}
-	return 0;
+	log_line(&ctx->call->log, LOG_NOTICE,
+		 "setting slave_parallel_mode=minimal: the source has several GTID domains");
+	return context_execute(ctx, "SET GLOBAL slave_parallel_mode='minimal'");
 }
 
 /*
@@ -349,9 +330,10 @@ int replica_keep_order(struct context *ctx, const struct gtid_set *position)
 static int replica_replay(struct context *ctx)
 {
 	AUTO_RELAY struct relay relay = {.count = 0};
+	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_set logs;
-	int r = context_find_logs(ctx, LOGFILE_RELAY, &logs);
+	int r = replica_find_logs(ctx, &rows, &logs);
 
 	if (r || !logs.index)
 		return r;
@@ -362,7 +344,9 @@ static int replica_replay(struct context *ctx)
 	log_line(&ctx->call->log, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.file,
 		 relay.position);
 	replica_keep_target(ctx, &relay.received);
-	r = replica_use_one_applier(ctx);
+	if (!replica_is_replaying(ctx))
+		replica_keep_setting(ctx, REPLICA_APPLIERS, rows_number(&rows, 0, "appliers", 0));
+	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
 	if (!r)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "

@@ -98,8 +98,8 @@ long long replica_backlog(const struct context *ctx);
 bool replica_has_data_error(const struct view *view, enum data_verdict verdict);
 
 /*
- * MariaDB's parallel appliers do not keep the order between GTID domains. If one of two primaries needs
- * more than the other's domain to reach `position`, such as its own transactions after a crash, this
- * selects a single applier until replica_stop_applier(). Returns 0, or -errno with the fault set.
+ * MariaDB keeps the order between GTID domains only up to slave_parallel_mode=minimal, the agent's
+ * default. This overrides a higher mode if the source's `position` has several domains. Replication
+ * must be stopped. Returns 0, or -errno with the fault set.
  */
 int replica_keep_order(struct context *ctx, const struct gtid_set *position);

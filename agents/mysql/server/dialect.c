@@ -48,7 +48,9 @@ const struct dialect dialect_mariadb = {
 	.logins = DIALECT_PROOFS,
 	.positions =
 		"SELECT @@global.gtid_binlog_pos AS executed, @@global.gtid_slave_pos AS applied, "
-		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity",
+		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity, "
+		"@@global.slave_parallel_threads > 0 AND "
+		"@@global.slave_parallel_mode NOT IN ('none', 'minimal') AS unordered",
 	.events = "SELECT db, name, definer, status, character_set_client AS charset, "
 		  "collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
 	.channels = "SHOW SLAVE STATUS",

@@ -35,6 +35,7 @@
 #include "mysql/config.h"
 #include "mysql/server/dialect.h"
 #include "mysql/server/files.h"
+#include "mysql/server/settings.h"
 
 #define PROCESS_RESOURCE "QUORATE_RESOURCE"
 #define PROCESS_LINE_LIMIT 65536U
@@ -278,7 +279,7 @@ int process_ask_version(const struct mysql_config *config, const struct deadline
 /* Appends an argument and its NUL to a struct buf, which then is a vector as in argz(3). */
 #define process_add_argument(a, ...) (buf_addf(a, __VA_ARGS__), buf_add(a, "", 1))
 
-/* The agent's own options come last, and so override the others. */
+/* The options that the agent requires come last, and so override the others. */
 static int process_fill_arguments(struct buf *a, const struct mysql_config *c,
 				  const struct dialect *dialect, const struct process_plan *plan,
 				  const char *name)
@@ -293,10 +294,13 @@ static int process_fill_arguments(struct buf *a, const struct mysql_config *c,
 		return -ENOMEM;
 	process_add_argument(a, "%s", c->binary);
 	process_add_argument(a, "--defaults-file=%s", c->config);
-	if (maria) {
+	if (maria && !settings_get(plan->options, "slave_parallel_threads") &&
+	    !settings_get(plan->options, "slave_parallel_workers"))
 		process_add_argument(a, "--slave-parallel-threads=%d", PROCESS_APPLIERS);
+	if (maria && !settings_get(plan->options, "slave_parallel_mode"))
+		process_add_argument(a, "--slave-parallel-mode=minimal"); /* see replica_keep_order() */
+	if (maria)
 		process_add_argument(a, "--ignore-db-dirs=.quorate"); /* see copy/staging.h */
-	}
 	while ((piece = strsep(&rest, " \t\n")))
 		if (*piece)
 			process_add_argument(a, "%s", piece);

@@ -15,6 +15,7 @@ struct deadline;
 struct dialect;
 struct fault;
 struct mysql_config;
+struct rows;
 
 /*
  * Returns the PID of the data directory's server, or 0. Ignores a server started by another
@@ -60,6 +61,7 @@ enum process_role {
 };
 
 struct process_plan {
+	const struct rows *options; /* from settings_read(); they replace the agent's defaults */
 	enum process_role role;
 	bool hold_events; /* turns the event scheduler off */
 	bool replicates;  /* see context_replicates() */

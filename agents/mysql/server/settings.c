@@ -58,6 +58,11 @@ static bool setting_keeps(const char *value, const char *wanted)
 	return !number || number >= SETTING_DAY_S;
 }
 
+static bool setting_keeps_order(const char *value, const char *wanted)
+{
+	return setting_is(value, "minimal") || setting_is(value, "none");
+}
+
 static bool setting_reachable(const char *value, const char *wanted)
 {
 	return !value || (strncmp(value, "127.", 4) != 0 && strcmp(value, "::1") != 0 &&
@@ -111,6 +116,9 @@ static const struct setting_rule setting_rules[] = {
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
 	 .meets = setting_is_not, .wanted = "IDEMPOTENT", .mariadb = "STRICT", .mysql = "STRICT",
 	 .also = "replica_exec_mode"},
+	{"slave_parallel_mode",
+	 "a replica can diverge when a second GTID domain appears; set it to minimal",
+	 .meets = setting_keeps_order},
 	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
 	 .meets = setting_is, .wanted = "1", .of = SETTING_SERVER, .mariadb = "0", .mysql = "1"},
 	{"innodb_flush_log_at_trx_commit",

@@ -139,6 +139,7 @@ int view_read(struct view *view, const struct dialect *dialect, const struct row
 	view->read_only = rows_true(positions, 0, "read_only");
 	view->settled = rows_true(positions, 0, "settled");
 	view->durable = rows_true(positions, 0, "durable");
+	view->unordered = rows_true(positions, 0, "unordered");
 	view->max_connections = rows_number(positions, 0, "max_connections", 0);
 	view_read_channel(view, dialect, channels);
 	view_read_semi(view, status);
@@ -325,6 +326,11 @@ bool view_has_unlogged(const struct view *view)
 	       !strncmp(view->error, executed, sizeof(executed) - 1);
 }
 
+bool view_may_reorder(const struct view *view)
+{
+	return view->unordered && view->applying && view->received.count > 1;
+}
+
 bool view_is_reconnecting(const struct view *view)
 {
 	/* No error yet, too many connections, and network errors. */
@@ -375,6 +381,7 @@ static const struct {
 	VIEW_FIELD(VIEW_NUMBER, peers_hash),   VIEW_FIELD(VIEW_BOOL, filtered),
 	VIEW_FIELD(VIEW_BOOL, delayed),	       VIEW_FIELD(VIEW_NUMBER, problem),
 	VIEW_FIELD(VIEW_BOOL, hold),	       VIEW_FIELD(VIEW_BOOL, step_down),
+	VIEW_FIELD(VIEW_BOOL, unordered),
 };
 
 static void view_print_field(enum view_kind kind, const void *at, struct buf *text)

@@ -37,6 +37,7 @@ struct view {
 	bool receiving, connecting, applying;
 	bool filtered;		/* replication skips some transactions */
 	bool delayed;		/* a replication delay (MASTER_DELAY) is configured */
+	bool unordered;		/* MariaDB: the appliers keep the order only within a GTID domain */
 	bool semi_old;		/* MySQL: the plugins with the old names are loaded */
 	bool semi_writer;	/* commits require an acknowledgement */
 	bool semi_replica;	/* the receiver acknowledges */
@@ -125,6 +126,9 @@ int view_find_errant(const struct view *replica, const struct view *primary,
 
 /* Returns the number of executed transactions that originated on the MySQL server with that UUID. */
 long long view_count_from(const struct view *view, const char *identity);
+
+/* Returns whether the appliers are working on several GTID domains without a common order. */
+bool view_may_reorder(const struct view *view);
 
 /* Returns whether the receiver is reconnecting after an error that needs no change on this node. */
 bool view_is_reconnecting(const struct view *view);
