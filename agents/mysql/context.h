@@ -49,6 +49,7 @@ struct context {
 #define RECORD_REPAIR "repair"		 /* "yes" during repair_run(); "failed" after its failure */
 #define RECORD_FAIL_COUNT "fail_count"	 /* its value before the watcher reported a failure */
 #define RECORD_FENCED "fenced"		 /* the write fence has made the primary read-only */
+#define RECORD_CRASHED "crashed"	 /* see dual_primary_needs_other() */
 #define RECORD_PROBLEM "problem"	 /* why the last repair failed */
 #define RECORD_SILENT "silent_since"	 /* since when the server has not answered (a timer) */
 #define RECORD_STARTING "starting"	 /* a start has left the server in crash recovery */

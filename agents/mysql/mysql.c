@@ -13,6 +13,7 @@
 #include "mysql/observe.h"
 #include "mysql/publish.h"
 #include "mysql/roles/demote.h"
+#include "mysql/roles/dual_primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
@@ -165,7 +166,8 @@ static void mysql_leave_cluster(struct context *ctx, bool answers)
 {
 	ctx->deadline = deadline_in(mysql_stop_step(ctx->call));
 	if (answers && ctx->view.read_only && !replica_freeze(ctx)) {
-		proof_seal(ctx);
+		if (!dual_primary_needs_other(ctx)) /* the next start must know of the crash */
+			proof_seal(ctx);
 		if (demote_publish_position(ctx))
 			context_log_fault(ctx, LOG_INFO);
 	}

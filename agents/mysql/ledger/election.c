@@ -93,7 +93,7 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 	if (missing || !best)
 		return fault_set(
 			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
-			"cannot elect a primary: %s has not voted and may hold newer commits; start or repair it, or see quorate-mysql force-election",
+			ELECTION_NOT_VOTED,
 			missing ? missing : candidate);
 	for (size_t i = 0; i < count; i++) {
 		const enum gtid_order order =

@@ -25,6 +25,12 @@ const struct config_node *dual_primary_other(const struct context *ctx);
 /* Returns whether this primary replicates from a cluster member that accepts writes. */
 bool dual_primary_other_writes(struct context *ctx);
 
+/*
+ * Returns whether this node crashed as a primary, and the other is still in the in-sync set. The relay
+ * log is not synced to disk, so commits that this node acknowledged may exist only on the other. No I/O.
+ */
+bool dual_primary_needs_other(const struct context *ctx);
+
 /* Sets the GTID domain and auto-increment variables. Call before enabling writes. */
 int dual_primary_set_numbers(struct context *ctx);
 

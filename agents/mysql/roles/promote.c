@@ -289,15 +289,31 @@ bool votes_elect_another(struct context *ctx)
 }
 
 /*
+ * Returns -EAGAIN, with the fault set, if the other of two primaries may hold the only copy of commits
+ * that this election cannot fetch.
+ */
+static int promote_require_other(struct context *ctx, const struct votes *votes)
+{
+	const struct election_vote *theirs = &votes->list[1];
+
+	if (!dual_primary_needs_other(ctx) ||
+	    (votes->count > 1 &&
+	     (theirs->frozen || gtid_covers(&ctx->view.received, &theirs->received))))
+		return 0;
+	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, ELECTION_NOT_VOTED,
+			 dual_primary_other(ctx)->name);
+}
+
+/*
  * Returns whether this node is the one of two primaries to be promoted first; the other joins it
  * later. Drops the other node's position from the votes, because the two may differ until then.
  */
 static bool promote_is_first(struct context *ctx, struct votes *votes)
 {
-	if (votes->count < 2)
-		return true;
+	if (promote_require_other(ctx, votes))
+		return false;
 	gtid_release(&votes->list[1].received);
-	if (!dual_primary_is_second(ctx) || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
+	if (!dual_primary_is_second(ctx) || !votes->list[1].frozen || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
 		return true;
 	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s must be promoted first",
 			votes->list[1].node);
@@ -365,6 +381,8 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 	struct election_vote *own = &votes->list[0], *theirs = &votes->list[1];
 	int r = replica_drain(ctx);
 
+	if (!r)
+		r = promote_require_other(ctx, votes);
 	if (r || votes->count < 2 || !theirs->frozen)
 		return r;
 	if (!node_names_has(&ctx->ledger.sync, theirs->node))
@@ -543,6 +561,7 @@ int promote_server(struct context *ctx)
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_PROMOTING, false);
+	context_set_flag(ctx, RECORD_CRASHED, false);
 	context_set_flag(ctx, RECORD_FENCED, false);
 	context_set_flag(ctx, RECORD_UNELECTABLE, false);
 	context_set_flag(ctx, RECORD_PROBLEM, false);

@@ -8,6 +8,7 @@
 
 #include "base/owned_dir.h"
 #include "mysql/context.h"
+#include "mysql/roles/dual_primary.h"
 #include "mysql/roles/errant.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/proof.h"
@@ -270,6 +271,19 @@ int recovery_restart_primary(struct context *ctx)
 	return r || !recovery_was_primary(ctx) || ctx->view.has_source ? r : proof_publish(ctx);
 }
 
+/*
+ * Returns whether the other of two primaries has restarted too, which leaves its receiver stopped. It
+ * then needs this node's vote; see dual_primary_needs_other().
+ */
+static bool recovery_is_awaited(struct context *ctx)
+{
+	AUTO_VIEW struct view theirs = {.lag = 0};
+
+	return context_is_dual_primary(ctx) &&
+	       context_visit(ctx, dual_primary_other(ctx), &theirs) && !theirs.receiving &&
+	       !theirs.connecting;
+}
+
 bool recovery_defer(struct context *ctx, bool starts)
 {
 	const bool stuck = process_is_stuck(ctx->config);
@@ -280,7 +294,8 @@ bool recovery_defer(struct context *ctx, bool starts)
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
-	deferred = (stuck || recovery_is_followed(ctx) || votes_elect_another(ctx)) &&
+	deferred = (stuck || recovery_is_followed(ctx) ||
+		    (!recovery_is_awaited(ctx) && votes_elect_another(ctx))) &&
 		   (!starts || !watcher_client_ensure(ctx->call)) &&
 		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER);
 	*ctx->fault = FAULT_INIT;

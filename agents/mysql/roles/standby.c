@@ -180,6 +180,8 @@ int standby_start(struct context *ctx)
 		context_load_state(ctx);
 	if (r >= 0 && clustered)
 		r = standby_read_ledger(ctx);
+	if (!r && context_is_dual_primary(ctx)) /* a clean stop seals the watermark */
+		context_set_flag(ctx, RECORD_CRASHED, ctx->mark.position && *ctx->mark.files);
 	if (!r && clustered && recovery_defer(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
