@@ -233,7 +233,7 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 		return REPORT(fault, "the GTID positions of the server contradict each other");
 	if (decide_applier_failed(o) && !(o->watched && decide_may_repair(o)))
 		return REPORT(fault, "the applier has stopped: %s", v->error);
-	if (decide_lags(ctx) && ctx->config->evict_outdated_slaves)
+	if (decide_lags(ctx) && ctx->config->evict_outdated_slaves && !decide_is_promoting(o))
 		return REPORT(fault, "replication lag is %lld s, more than max_slave_lag", v->lag);
 	return false;
 }

@@ -43,7 +43,8 @@ static void options_are_understood_as_servers_do(void **state)
 	expect(&maria, GOOD "--skip-networking", "skip_networking is 1");
 	expect(&maria, GOOD "--init-slave=SET a = 1 --server-id=3\n", "init_slave is SET a = 1");
 	expect(&maria, GOOD "--slave-skip-errors=OFF", "");
-	expect(&maria, GOOD "--slave-parallel-mode=optimistic", "slave_parallel_mode is optimistic");
+	expect(&maria, GOOD "--slave-parallel-mode=optimistic",
+	       "slave_parallel_mode is optimistic");
 	expect(&maria, GOOD "--slave-parallel-mode=NONE", "");
 }
 

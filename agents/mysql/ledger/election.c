@@ -91,10 +91,8 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 	if (!missing)
 		missing = election_unconfirmed(ledger, votes, count, &absent);
 	if (missing || !best)
-		return fault_set(
-			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
-			ELECTION_NOT_VOTED,
-			missing ? missing : candidate);
+		return fault_set(fault, FAULT_GENERIC, ELECTION_INCOMPLETE, ELECTION_NOT_VOTED,
+				 missing ? missing : candidate);
 	for (size_t i = 0; i < count; i++) {
 		const enum gtid_order order =
 			election_counts(ledger, votes, i) ?

@@ -24,7 +24,8 @@
 
 struct fault;
 
-#define ELECTION_NOT_VOTED "cannot elect a primary: %s has not voted and may hold newer commits; start or repair it, or see quorate-mysql force-election"
+#define ELECTION_NOT_VOTED                                                                         \
+	"cannot elect a primary: %s has not voted and may hold newer commits; start or repair it, or see quorate-mysql force-election"
 
 struct election_vote {
 	char node[NODE_NAME_MAX];

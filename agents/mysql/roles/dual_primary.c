@@ -84,7 +84,8 @@ bool dual_primary_other_writes(struct context *ctx)
 bool dual_primary_needs_other(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && record_get(&ctx->call->record, RECORD_CRASHED) &&
-	       ctx->state.state == STATE_WRITER && ctx->ledger.sync.count > 1 && !ctx->ledger.forced;
+	       ctx->state.state == STATE_WRITER && ctx->ledger.sync.count > 1 &&
+	       !ctx->ledger.forced;
 }
 
 /* Returns whether Pacemaker promotes the other node in this transition, too. */

@@ -313,7 +313,8 @@ static bool promote_is_first(struct context *ctx, struct votes *votes)
 	if (promote_require_other(ctx, votes))
 		return false;
 	gtid_release(&votes->list[1].received);
-	if (!dual_primary_is_second(ctx) || !votes->list[1].frozen || !node_names_has(&ctx->ledger.sync, votes->list[1].node))
+	if (!dual_primary_is_second(ctx) || !votes->list[1].frozen ||
+	    !node_names_has(&ctx->ledger.sync, votes->list[1].node))
 		return true;
 	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s must be promoted first",
 			votes->list[1].node);
@@ -575,7 +576,8 @@ int promote_begin(struct context *ctx)
 
 	ctx->promoting = true;
 	/* A new election would stop the receiver in the middle of a transaction that it fetches. */
-	if (promote_is_pending(ctx) && ctx->view.receiving && ctx->view.applying)
+	if (promote_is_pending(ctx) && replica_is_catching_up(ctx) && ctx->view.receiving &&
+	    ctx->view.applying)
 		r = replica_catch_up(ctx);
 	if (!r)
 		r = promote_server(ctx);

@@ -535,8 +535,9 @@ static int follow_replicate(struct context *ctx, const struct config_node *prima
 		context_alert(
 			ctx,
 			"several GTID domains were applied in parallel, so this replica may differ from the primary: verify it, and set slave_parallel_mode=minimal");
-	if (!follow_is_configured(ctx) || v->delayed || !v->applying || v->io_error || view_may_reorder(v) ||
-	    v->semi_writer || replica_is_catching_up(ctx) || !follow_converges(ctx, &theirs)) {
+	if (!follow_is_configured(ctx) || v->delayed || !v->applying || v->io_error ||
+	    view_may_reorder(v) || v->semi_writer || replica_is_catching_up(ctx) ||
+	    !follow_converges(ctx, &theirs)) {
 		r = follow_configure(ctx, primary);
 		return r ? r : follow_start(ctx, ctx->dialect->start);
 	}

@@ -298,7 +298,8 @@ static int process_fill_arguments(struct buf *a, const struct mysql_config *c,
 	    !settings_get(plan->options, "slave_parallel_workers"))
 		process_add_argument(a, "--slave-parallel-threads=%d", PROCESS_APPLIERS);
 	if (maria && !settings_get(plan->options, "slave_parallel_mode"))
-		process_add_argument(a, "--slave-parallel-mode=minimal"); /* see replica_keep_order() */
+		process_add_argument(
+			a, "--slave-parallel-mode=minimal"); /* see replica_keep_order() */
 	if (maria)
 		process_add_argument(a, "--ignore-db-dirs=.quorate"); /* see copy/staging.h */
 	while ((piece = strsep(&rest, " \t\n")))
