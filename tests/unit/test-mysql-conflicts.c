@@ -142,12 +142,31 @@ static void test_ignores_different_row_images(void **state)
 	assert_int_equal(find(&p), 0);
 }
 
+static void test_reads_a_replaced_relay_log_from_its_start(void **state)
+{
+	struct pair p;
+
+	open_pair(&p);
+	update(&p.relay, 2, 1, "ab");
+	update(&p.binary, 2, 1, "ab");
+	assert_int_equal(find(&p), 0);
+	open_log(&p.relay, LOGFILE_RELAY);
+	assert_int_equal(find(&p), 0);
+	update(&p.relay, 2, 2, "bc");
+	update(&p.binary, 2, 2, "xc");
+	update(&p.relay, 2, 3, "cd");
+	update(&p.binary, 2, 3, "cd");
+	assert_int_equal(find(&p), 2);
+	assert_int_equal(find(&p), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reports_a_replaced_row_once),
 		cmocka_unit_test(test_ignores_the_division_into_events_and_files),
 		cmocka_unit_test(test_ignores_different_row_images),
+		cmocka_unit_test(test_reads_a_replaced_relay_log_from_its_start),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

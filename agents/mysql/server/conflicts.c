@@ -50,14 +50,16 @@ static void conflict_log_enter(struct conflict_log *log)
 	log->self = first.server;
 	identity =
 		hash_more(hash_text(log->reader.name) ^ st.st_ino, &first.time, sizeof(first.time));
-	if (identity == at->identity) {
+	if (identity == at->identity && at->offset) {
 		binlog_reader_skip_to(&log->reader, at->offset);
 		return;
 	}
-	if (log->index == 0 || strcmp(at->file, basename(log->files.names[log->index - 1])) != 0)
+	if (identity != at->identity &&
+	    (log->index == 0 || strcmp(at->file, basename(log->files.names[log->index - 1])) != 0))
 		at->transaction.source = 0; /* its remainder was in a file that is gone */
 	(void)snprintf(at->file, sizeof(at->file), "%s", basename(log->reader.name));
 	at->identity = identity;
+	at->offset = 0;
 	log->reader.position = first.position;
 }
 
