@@ -117,8 +117,7 @@ const char *fence_map_node(const struct fence_map *map, const char *name)
 	const char *similar = NULL;
 	size_t count = 0;
 
-	MAP_EACH(node, &map->nodes, 1)
-	{
+	MAP_EACH(node, &map->nodes, 1) {
 		if (!strcasecmp(node, name))
 			return node;
 		if (map_is_short_name(node, name) || map_is_short_name(name, node)) {
@@ -162,12 +161,16 @@ static int map_claim(struct fence_map *map, const struct fence_device *device, c
 	if (claim ? !mapped : map->claim_count == FENCE_MAP_CLAIMS_MAX)
 		return 0;
 	if (!claim) {
+		char *name = strdup(node);
+
+		if (!name)
+			return -ENOMEM;
 		claim = &map->claims[map->claim_count++];
-		*claim = (struct fence_claim){device, strdup(node), NULL, listed, false};
+		*claim = (struct fence_claim){.device = device, .node = name, .listed = listed};
 	}
 	free(claim->plug);
 	claim->plug = strdup(map_plug(device, mapped ? mapped : node));
-	return claim->node && claim->plug ? 0 : -ENOMEM;
+	return claim->plug ? 0 : -ENOMEM;
 }
 
 /* Returns the length of the text before the first separator that is not escaped. */
@@ -245,8 +248,8 @@ static int map_claim_all(struct fence_map *map, struct fence_device *device, boo
 		list += strcspn(list, ",\n" MAP_SEPARATORS);
 	}
 	MAP_EACH(node, &map->nodes, 1)
-	if (!r && !is_static)
-		r = map_claim(map, device, node, NULL, false);
+		if (!r && !is_static)
+			r = map_claim(map, device, node, NULL, false);
 	return r ? r : buf_error(&device->params);
 }
 
@@ -270,8 +273,7 @@ static bool map_levels_allow(const struct map_cluster *cluster, const struct fen
 {
 	bool restricted = false;
 
-	MAP_EACH(target, &cluster->levels, 3)
-	{
+	MAP_EACH(target, &cluster->levels, 3) {
 		const char *pattern = map_skip(target, 1);
 		const bool used = map_lists(map_skip(target, 2), claim->device->id.data);
 
@@ -293,15 +295,14 @@ static bool map_bans_allow(const struct fence_map *map, const struct map_cluster
 {
 	size_t others = 0;
 
-	MAP_EACH(node, &map->nodes, 1)
-	{
+	MAP_EACH(node, &map->nodes, 1) {
 		bool banned = false;
 
 		if (!strcasecmp(node, claim->node))
 			continue;
 		MAP_EACH(ban, &cluster->bans, 2)
-		banned = banned || (!strcmp(ban, claim->device->id.data) &&
-				    !strcasecmp(map_skip(ban, 1), node));
+			banned = banned || (!strcmp(ban, claim->device->id.data) &&
+					    !strcasecmp(map_skip(ban, 1), node));
 		if (!banned)
 			return true;
 		others++;
@@ -437,8 +438,9 @@ static void map_read_element(struct fence_map *map, struct map_cluster *cluster,
 
 static int map_reserve(struct fence_map *map)
 {
-	map->devices = calloc(FENCE_MAP_DEVICES_MAX, sizeof(*map->devices));
-	map->claims = calloc(FENCE_MAP_CLAIMS_MAX, sizeof(*map->claims));
+	*map = FENCE_MAP_INIT;
+	map->devices = reallocarray(NULL, FENCE_MAP_DEVICES_MAX, sizeof(*map->devices));
+	map->claims = reallocarray(NULL, FENCE_MAP_CLAIMS_MAX, sizeof(*map->claims));
 	return map->devices && map->claims ? 0 : -ENOMEM;
 }
 
@@ -474,8 +476,7 @@ static bool map_is_own(const struct fence_device *device, const struct fence_inp
 					       BUF_INIT;
 	const char *argument = fence_device_argument(device);
 
-	MAP_EACH(name, &device->params, 2)
-	{
+	MAP_EACH(name, &device->params, 2) {
 		const char *value = map_skip(name, 1), *passed = fence_input_get(name, input);
 
 		if (map_is_passed(name) && *value &&
@@ -483,9 +484,9 @@ static bool map_is_own(const struct fence_device *device, const struct fence_inp
 			return false;
 	}
 	MAP_EACH(name, &given, 2)
-	if (map_is_passed(name) && *map_skip(name, 1) && !fence_device_get(device, name) &&
-	    (!argument || strcmp(name, argument) != 0))
-		return false;
+		if (map_is_passed(name) && *map_skip(name, 1) && !fence_device_get(device, name) &&
+		    (!argument || strcmp(name, argument) != 0))
+			return false;
 	return true;
 }
 
@@ -507,8 +508,8 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 		return -ENOMEM;
 	device->own = true;
 	MAP_EACH(name, &given, 2)
-	if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
-		map_add_param(device, name, map_skip(name, 1));
+		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
+			map_add_param(device, name, map_skip(name, 1));
 	r = map_claim_all(map, device, false);
 	for (size_t i = 0; !r && i < map->claim_count; i++) {
 		struct fence_claim *claim = &map->claims[i];
