@@ -290,7 +290,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	bool unassigned = stopped || (stopping && floatip_is_unassigned(call, config));
 	int r = opened;
 
-	if (unassigned) {
+	if (unassigned && floatip_ask_metadata(f) != ADDRESS_HELD) {
 		const int third = deadline_left(&whole) / 3;
 
 		f->deadline = deadline_in(third < FLOATIP_CHECK_MS ? third : FLOATIP_CHECK_MS);
@@ -298,7 +298,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	if (!r)
 		r = floatip_meet(f, call, config);
 	if (!r)
-		r = expect_ours ? address_confirm(&f->cloud, &call->fault, ret_owner) :
+		r = expect_ours ? address_confirm(&f->cloud, stopping, &call->fault, ret_owner) :
 				  address_show(&f->cloud, &call->fault, ret_owner);
 	f->deadline = whole;
 	if (!r || !(stopping || stopped))

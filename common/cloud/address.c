@@ -285,13 +285,14 @@ int address_show(struct cloud *cloud, struct fault *fault, enum address_owner *r
 	return r;
 }
 
-int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner)
+int address_confirm(struct cloud *cloud, bool again, struct fault *fault,
+		    enum address_owner *ret_owner)
 {
 	for (int looks = 0;; looks++) {
 		int r = address_show(cloud, fault, ret_owner);
 
 		if (r || *ret_owner == ADDRESS_OURS || looks == ADDRESS_REREADS ||
-		    deadline_left(cloud->deadline) < 3 * cloud->latency)
+		    (again && deadline_left(cloud->deadline) < 3 * cloud->latency))
 			return r;
 		r = cloud_pause(cloud, cloud->provider->poll_ms, fault);
 		if (r)

@@ -43,9 +43,11 @@ int address_show(struct cloud *cloud, struct fault *fault, enum address_owner *r
 
 /*
  * Like address_show(), for an address that should be assigned here. Responses can be stale, so another owner
- * is accepted only after three reads, one poll interval apart, or fewer if a slow API leaves no time for them.
+ * is accepted only after three reads, one poll interval apart. A caller that will read the owner again
+ * sets `again`; fewer reads then suffice if a slow API would leave no time for that.
  */
-int address_confirm(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);
+int address_confirm(struct cloud *cloud, bool again, struct fault *fault,
+		    enum address_owner *ret_owner);
 
 /*
  * Moves the address to this server and waits until the provider reports that its traffic arrives.
