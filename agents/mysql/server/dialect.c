@@ -21,17 +21,10 @@ static const char *const dialect_mariadb_options[] = {
  * longer has the plugins with the old (master/slave) names.
  */
 static const char *const dialect_mysql_options[] = {
+	"--loose-rpl-semi-sync-master-enabled=0", /* must be first */
+	"--loose-rpl-semi-sync-source-enabled=0",
 	"--skip-replica-start",
 	"--super-read-only=1",
-	"--loose-rpl-semi-sync-source-enabled=0",
-	NULL,
-};
-
-static const char *const dialect_mysql_8_options[] = {
-	"--skip-replica-start",
-	"--super-read-only=1",
-	"--loose-rpl-semi-sync-source-enabled=0",
-	"--loose-rpl-semi-sync-master-enabled=0",
 	NULL,
 };
 
@@ -102,21 +95,21 @@ const struct dialect dialect_mariadb = {
 const struct dialect dialect_mysql = {
 	DIALECT_MYSQL,
 	.release = 9,
-	.options = dialect_mysql_options,
+	.options = dialect_mysql_options + 1,
 	.semi_master = "rpl_semi_sync_source",
 	.semi_slave = "rpl_semi_sync_replica",
 };
 
 const struct dialect dialect_mysql_8 = {
 	DIALECT_MYSQL,
-	.options = dialect_mysql_8_options,
+	.options = dialect_mysql_options,
 	.semi_master = "rpl_semi_sync_source",
 	.semi_slave = "rpl_semi_sync_replica",
 };
 
 const struct dialect dialect_mysql_plugins_of_old = {
 	DIALECT_MYSQL,
-	.options = dialect_mysql_8_options,
+	.options = dialect_mysql_options,
 	.semi_master = "rpl_semi_sync_master",
 	.semi_slave = "rpl_semi_sync_slave",
 };

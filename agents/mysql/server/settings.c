@@ -3,6 +3,7 @@
 #include "mysql/server/settings.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -17,30 +18,22 @@
 #define SETTING_DAY_S 86400
 #define SETTING_GTID_RELEASE 9 /* later MySQL 9 releases enable GTIDs by default */
 
-static bool setting_is_off(const char *value)
-{
-	return !*value || !strcasecmp(value, "0") || !strcasecmp(value, "off") ||
-	       !strcasecmp(value, "false") || !strcasecmp(value, "no");
-}
+#define SETTING_OFF "@(|0|off|false|no)"
 
-static bool setting_on(const char *value, const char *wanted)
+/* An unknown value meets any pattern. */
+static bool setting_is(const char *value, const char *wanted)
 {
-	return value && !setting_is_off(value);
+	return !value || !fnmatch(wanted, value, FNM_EXTMATCH | FNM_CASEFOLD);
 }
 
 static bool setting_off(const char *value, const char *wanted)
 {
-	return !value || setting_is_off(value);
+	return setting_is(value, SETTING_OFF);
 }
 
-static bool setting_is(const char *value, const char *wanted)
+static bool setting_on(const char *value, const char *wanted)
 {
-	return !value || !strcasecmp(value, wanted);
-}
-
-static bool setting_is_not(const char *value, const char *wanted)
-{
-	return !value || strcasecmp(value, wanted) != 0;
+	return !setting_is(value, SETTING_OFF);
 }
 
 static bool setting_exists(const char *value, const char *wanted)
@@ -58,17 +51,6 @@ static bool setting_keeps(const char *value, const char *wanted)
 	return !number || number >= SETTING_DAY_S;
 }
 
-static bool setting_keeps_order(const char *value, const char *wanted)
-{
-	return setting_is(value, "minimal") || setting_is(value, "none");
-}
-
-static bool setting_reachable(const char *value, const char *wanted)
-{
-	return !value || (strncmp(value, "127.", 4) != 0 && strcmp(value, "::1") != 0 &&
-			  strcasecmp(value, "localhost") != 0);
-}
-
 #define SETTING_FILTERED                                                                           \
 	"filtered or skipped transactions are lost when a replica is promoted; remove this option"
 
@@ -84,7 +66,8 @@ static const struct setting_rule setting_rules[] = {
 	 .meets = setting_off, .needed = true, .mariadb = "OFF", .mysql = "OFF"},
 	{"bind_address",
 	 "the other nodes cannot connect to this server; bind to its address in node_list",
-	 .meets = setting_reachable, .needed = true, .of = SETTING_REMOTE},
+	 .meets = setting_is, .wanted = "!(127.*|::1|localhost)", .needed = true,
+	 .of = SETTING_REMOTE},
 	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .meets = setting_is,
 	 .wanted = "ON", .needed = true, .of = SETTING_GTID, .mysql = "OFF"},
 	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
@@ -114,11 +97,11 @@ static const struct setting_rule setting_rules[] = {
 	{"slave_skip_errors", SETTING_FILTERED, .meets = setting_off, .needed = true,
 	 .mariadb = "OFF", .mysql = "OFF", .also = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
-	 .meets = setting_is_not, .wanted = "IDEMPOTENT", .mariadb = "STRICT", .mysql = "STRICT",
+	 .meets = setting_is, .wanted = "!(IDEMPOTENT)", .mariadb = "STRICT", .mysql = "STRICT",
 	 .also = "replica_exec_mode"},
 	{"slave_parallel_mode",
 	 "a replica can diverge when a second GTID domain appears; set it to minimal",
-	 .meets = setting_keeps_order},
+	 .meets = setting_is, .wanted = "@(minimal|none)"},
 	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
 	 .meets = setting_is, .wanted = "1", .of = SETTING_SERVER, .mariadb = "0", .mysql = "1"},
 	{"innodb_flush_log_at_trx_commit",
@@ -130,7 +113,7 @@ static const struct setting_rule setting_rules[] = {
 	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
 	 .meets = setting_is, .wanted = "ROW", .mariadb = "MIXED", .mysql = "ROW"},
 	{"binlog_row_image", "errant transactions cannot be rolled back; set it to FULL",
-	 .meets = setting_is_not, .wanted = "MINIMAL", .mariadb = "FULL", .mysql = "FULL"},
+	 .meets = setting_is, .wanted = "!(MINIMAL)", .mariadb = "FULL", .mysql = "FULL"},
 	{"binlog_expire_logs_seconds",
 	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)",
 	 .meets = setting_keeps, .mariadb = "0", .mysql = "2592000"},
@@ -144,13 +127,8 @@ static const struct setting_rule setting_rules[] = {
 	 "it runs at every start and bypasses read_only, so its writes become errant transactions",
 	 .meets = setting_off},
 	{"default_storage_engine",
-	 "tables of this engine can lose commits in a crash; set it to InnoDB",
-	 .meets = setting_is_not, .wanted = "MyISAM", .of = SETTING_SERVER, .mariadb = "InnoDB",
-	 .mysql = "InnoDB"},
-	{"default_storage_engine",
-	 "tables of this engine can lose commits in a crash; set it to InnoDB",
-	 .meets = setting_is_not, .wanted = "Aria", .of = SETTING_SERVER, .mariadb = "InnoDB",
-	 .mysql = "InnoDB"},
+	 "tables of this engine can lose commits in a crash; set it to InnoDB", .meets = setting_is,
+	 .wanted = "!(MyISAM|Aria)", .of = SETTING_SERVER, .mariadb = "InnoDB", .mysql = "InnoDB"},
 };
 
 /* Adds one option of the form "--name=value", "--name" or "--skip-name". */
@@ -294,7 +272,5 @@ const char *settings_get(const struct rows *settings, const char *name)
 
 bool settings_run_events(const struct rows *options)
 {
-	const char *value = settings_get(options, "event_scheduler");
-
-	return value && !setting_is_off(value) && strcasecmp(value, "DISABLED") != 0;
+	return !setting_is(settings_get(options, "event_scheduler"), "@(" SETTING_OFF "|DISABLED)");
 }

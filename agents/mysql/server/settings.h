@@ -36,7 +36,7 @@ struct setting_rule {
 	const char *mariadb, *mysql; /* its defaults; NULL: unknown */
 	/* Returns whether the rule is met; `value` is NULL if the variable does not exist. */
 	bool (*meets)(const char *value, const char *wanted);
-	const char *wanted;
+	const char *wanted; /* an extended pattern of fnmatch(3) */
 	enum {
 		SETTING_REPLICA, /* servers that replicate */
 		SETTING_SERVER,	 /* all servers */
