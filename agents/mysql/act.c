@@ -127,7 +127,6 @@ static int act_resume_primary(struct context *ctx)
 static bool act_candidate_needs_relay_log(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	bool needed = node_names_has(&o->candidates, ctx->self);
 
 	if (gtid_covers(&ctx->view.executed, &ctx->view.received))
@@ -137,7 +136,7 @@ static bool act_candidate_needs_relay_log(struct observation *o)
 
 		needed = !context_view_peer(ctx,
 					    config_find_node(&ctx->nodes, o->candidates.names[i]),
-					    &visit, &theirs) &&
+					    CONTEXT_PEER_MS, &theirs) &&
 			 !gtid_covers(&theirs.received, &ctx->view.received);
 	}
 	*ctx->fault = FAULT_INIT;

@@ -54,10 +54,10 @@ static int check_host_report(struct call *call, const struct rows *settings,
 static int check_host_server_id(struct context *ctx, const struct config_node *node,
 				const char *own)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 
-	if (context_ask_peer(ctx, node, &visit, "SELECT @@global.server_id AS number", &rows)) {
+	if (context_ask_peer(ctx, node, CONTEXT_PEER_MS, "SELECT @@global.server_id AS number",
+			     &rows)) {
 		fault_prefix(ctx->fault, "cannot verify that server_id is unique: ");
 		context_log_fault(ctx, LOG_INFO);
 		return 0;

@@ -438,16 +438,17 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
 }
 
-int context_view_peer(struct context *ctx, const struct config_node *node,
-		      const struct deadline *deadline, struct view *ret_view)
+int context_view_peer(struct context *ctx, const struct config_node *node, long long ms,
+		      struct view *ret_view)
 {
+	const struct deadline visit = deadline_within(&ctx->deadline, ms);
 	const struct dialect *dialect;
 	AUTO_SQL struct sql *sql = NULL;
-	int r = context_connect_peer(ctx, node, deadline, &dialect, &sql);
+	int r = context_connect_peer(ctx, node, &visit, &dialect, &sql);
 
 	*ret_view = (struct view){.lag = VIEW_LAG_UNKNOWN};
 	if (!r)
-		r = context_take_view(ctx, ret_view, dialect, sql, deadline);
+		r = context_take_view(ctx, ret_view, dialect, sql, &visit);
 	if (r)
 		fault_prefix(ctx->fault, "%s: ", node->name);
 	return r;
@@ -455,72 +456,51 @@ int context_view_peer(struct context *ctx, const struct config_node *node,
 
 bool context_visit(struct context *ctx, const struct config_node *node, struct view *ret_view)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	const bool answered = strcmp(node->name, ctx->self) != 0 &&
-			      !context_view_peer(ctx, node, &visit, ret_view);
+			      !context_view_peer(ctx, node, CONTEXT_PEER_MS, ret_view);
 
 	*ctx->fault = FAULT_INIT;
 	return answered;
 }
 
-int context_ask_peer(struct context *ctx, const struct config_node *node,
-		     const struct deadline *deadline, const char *statement, struct rows *rows)
+int context_ask_peer(struct context *ctx, const struct config_node *node, long long ms,
+		     const char *statement, struct rows *rows)
 {
+	const struct deadline visit = deadline_within(&ctx->deadline, ms);
 	const struct dialect *dialect;
 	AUTO_SQL struct sql *sql = NULL;
-	int r = context_connect_peer(ctx, node, deadline, &dialect, &sql);
+	int r = context_connect_peer(ctx, node, &visit, &dialect, &sql);
 
 	if (!r)
-		r = sql_ask(sql, deadline, ctx->fault, rows, "%s", statement);
+		r = sql_ask(sql, &visit, ctx->fault, rows, "%s", statement);
 	if (r)
 		fault_prefix(ctx->fault, "%s: ", node->name);
 	return r;
 }
 
-/*
- * Waits until the server has applied `position`. The wait inside the server ends shortly before the
- * deadline, so that a timeout does not close the connection.
- */
-static int context_wait(struct sql *sql, const struct dialect *dialect,
-			const struct gtid_set *position, const struct deadline *deadline,
-			struct fault *fault)
+/* The wait inside the server ends shortly before `ms`, so that a timeout does not close the connection. */
+int context_await(struct context *ctx, const struct config_node *node,
+		  const struct gtid_set *position, long long ms)
 {
-	AUTO_BUF struct buf text = BUF_INIT, quoted = BUF_INIT;
+	const struct deadline wait = deadline_within(&ctx->deadline, ms);
+	const int left = deadline_left(&wait) * 9 / 10;
+	AUTO_BUF struct buf text = BUF_INIT, query = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int left = deadline_left(deadline) * 9 / 10;
 	int r;
 
 	gtid_print(position, &text);
-	sql_quote(&quoted, text.data);
-	r = buf_error(&quoted);
+	buf_addf(&query, "SELECT %s(", ctx->dialect->wait);
+	sql_quote(&query, text.data);
+	buf_addf(&query, ", %d.%03d) AS late", left / 1000, left % 1000);
+	r = buf_error(&query);
 	if (!r)
-		r = sql_ask(sql, deadline, fault, &rows, "SELECT %s(%s, %d.%03d) AS late",
-			    dialect->wait, quoted.data, left / 1000, left % 1000);
+		r = node ? context_ask_peer(ctx, node, ms, query.data, &rows) :
+			   sql_ask(ctx->sql, &wait, ctx->fault, &rows, "%s", query.data);
 	if (r || !rows_number(&rows, 0, "late", -1))
 		return r;
-	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
-			 "timed out applying transactions up to %.120s", text.data);
-}
-
-int context_await_peer(struct context *ctx, const struct config_node *node,
-		       const struct gtid_set *position, const struct deadline *deadline)
-{
-	const struct dialect *dialect;
-	AUTO_SQL struct sql *sql = NULL;
-	int r = context_connect_peer(ctx, node, deadline, &dialect, &sql);
-
-	if (!r)
-		r = context_wait(sql, dialect, position, deadline, ctx->fault);
-	if (r)
-		fault_prefix(ctx->fault, "%s: ", node->name);
-	return r;
-}
-
-int context_await_own(struct context *ctx, const struct gtid_set *position, long long ms)
-{
-	const struct deadline wait = deadline_within(&ctx->deadline, ms);
-
-	return context_wait(ctx->sql, ctx->dialect, position, &wait, ctx->fault);
+	return fault_set(ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
+			 "%s%stimed out applying transactions up to %.120s", node ? node->name : "",
+			 node ? ": " : "", text.data);
 }
 
 /* Timers --------------------------------------------------------------------------------------- */

@@ -159,11 +159,11 @@ int context_write_ledger(struct context *ctx, const struct ledger *next);
 int context_save_state(struct context *ctx, enum server_state state);
 
 /*
- * Queries another node's server as the replication user. Returns 0 and a snapshot of its status
+ * Queries another node's server as the replication user, within `ms`. Returns 0 and a snapshot of its status
  * that the caller releases, or -errno with the fault set.
  */
-int context_view_peer(struct context *ctx, const struct config_node *node,
-		      const struct deadline *deadline, struct view *ret_view);
+int context_view_peer(struct context *ctx, const struct config_node *node, long long ms,
+		      struct view *ret_view);
 
 /*
  * Like context_view_peer() within CONTEXT_PEER_MS, where no answer is not an error. Clears the fault,
@@ -172,18 +172,15 @@ int context_view_peer(struct context *ctx, const struct config_node *node,
 bool context_visit(struct context *ctx, const struct config_node *node, struct view *ret_view);
 
 /* Runs a query on another node's server as the replication user. Returns 0 or -errno. */
-int context_ask_peer(struct context *ctx, const struct config_node *node,
-		     const struct deadline *deadline, const char *statement, struct rows *rows);
+int context_ask_peer(struct context *ctx, const struct config_node *node, long long ms,
+		     const char *statement, struct rows *rows);
 
 /*
- * Waits until another node's server has applied the position. Returns 0, -ETIMEDOUT after the
- * deadline, or -errno; the fault is set.
+ * Waits until the server of the node (NULL: the local one) has applied the position. Returns 0,
+ * -ETIMEDOUT after `ms` or the deadline, or -errno; the fault is set.
  */
-int context_await_peer(struct context *ctx, const struct config_node *node,
-		       const struct gtid_set *position, const struct deadline *deadline);
-
-/* Like context_await_peer(), for the local server and at most `ms`. */
-int context_await_own(struct context *ctx, const struct gtid_set *position, long long ms);
+int context_await(struct context *ctx, const struct config_node *node,
+		  const struct gtid_set *position, long long ms);
 
 /* Returns whether the server that `view` describes has `node` (may be NULL) as its source. */
 bool context_has_source(const struct view *view, const struct config_node *node);

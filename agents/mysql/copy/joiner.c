@@ -63,7 +63,7 @@ static int joiner_query_primary(struct joiner *c)
 	if (!primary)
 		return fault_set(ctx->fault, FAULT_GENERIC, -ENOENT,
 				 "cannot make a full copy: no other node is the primary");
-	r = context_view_peer(ctx, primary, &ctx->deadline, &c->primary);
+	r = context_view_peer(ctx, primary, JOINER_DONOR_MS, &c->primary);
 	if (r || !c->primary.read_only)
 		return r;
 	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
@@ -90,19 +90,18 @@ static int joiner_prepare(struct joiner *c, bool check)
 static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 {
 	struct context *ctx = &c->process->ctx;
-	const struct deadline wait = deadline_in(JOINER_DONOR_MS);
 	const struct view *v = &c->source;
 	int r;
 
 	view_release(&c->source);
-	r = context_view_peer(ctx, node, &ctx->deadline, &c->source);
+	r = context_view_peer(ctx, node, JOINER_DONOR_MS, &c->source);
 	if (r || node == context_other_primary(ctx))
 		return r;
 	if (v->receiving && v->applying) {
-		r = context_await_peer(ctx, node, &c->primary.executed, &wait);
+		r = context_await(ctx, node, &c->primary.executed, JOINER_DONOR_MS);
 		view_release(&c->source);
 		if (!r)
-			r = context_view_peer(ctx, node, &ctx->deadline, &c->source);
+			r = context_view_peer(ctx, node, JOINER_DONOR_MS, &c->source);
 	}
 	if (!r && (!v->receiving || !v->applying || v->conflict || v->errant || !v->settled ||
 		   !node_names_has(&ctx->ledger.sync, node->name)))

@@ -251,10 +251,9 @@ int bootstrap_refuse_empty(struct context *ctx, const char *primary)
  */
 static enum bootstrap_rank bootstrap_compare(struct context *ctx, const struct config_node *node)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	const bool empty = !ctx->view.executed.count;
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = context_view_peer(ctx, node, &visit, &theirs);
+	int r = context_view_peer(ctx, node, CONTEXT_PEER_MS, &theirs);
 
 	if (r && empty) {
 		const struct fault cause = *ctx->fault;

@@ -72,13 +72,12 @@ static int demote_refuse_writes(struct context *ctx, pid_t server)
 static bool demote_is_replicated(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
-		const struct deadline visit = deadline_within(&ctx->deadline, DEMOTE_PEER_MS);
 		const struct config_node *node = &ctx->nodes.nodes[i];
 		AUTO_VIEW struct view theirs = {.lag = 0};
 
 		if (strcmp(node->name, ctx->self) &&
 		    node_names_has(&ctx->ledger.acks, node->name) &&
-		    !context_view_peer(ctx, node, &visit, &theirs) &&
+		    !context_view_peer(ctx, node, DEMOTE_PEER_MS, &theirs) &&
 		    gtid_covers(&theirs.received, &ctx->view.executed))
 			return true;
 	}

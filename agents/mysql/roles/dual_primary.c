@@ -108,7 +108,7 @@ static bool dual_primary_may_join(const struct context *ctx)
 
 static int dual_primary_await(struct context *ctx, const struct gtid_set *position)
 {
-	const int r = context_await_own(ctx, position, ctx->apply_ms);
+	const int r = context_await(ctx, NULL, position, ctx->apply_ms);
 
 	if (r != -ETIMEDOUT)
 		return r;

@@ -112,14 +112,15 @@ static int primary_query(struct context *ctx, const struct config_node *node,
 			 const struct gtid_set *position, long long timeout_ms, struct view *theirs)
 {
 	const struct deadline wait = deadline_within(&ctx->deadline, timeout_ms);
-	const int r = context_view_peer(ctx, node, &wait, theirs);
+	const int r = context_view_peer(ctx, node, deadline_left(&wait), theirs);
 
 	while (!r &&
 	       (primary_has_client(ctx, theirs) && !primary_is_replicated(ctx, theirs, position))) {
 		struct view later = {.lag = 0};
 
 		(void)poll(NULL, 0, PRIMARY_POLL_MS);
-		if (deadline_passed(&wait) || context_view_peer(ctx, node, &wait, &later)) {
+		if (deadline_passed(&wait) ||
+		    context_view_peer(ctx, node, deadline_left(&wait), &later)) {
 			view_release(&later);
 			break;
 		}

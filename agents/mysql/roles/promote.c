@@ -125,11 +125,11 @@ static bool votes_is_frozen(const struct context *ctx, const struct votes *votes
  * the replication state's minimum position (`floor`) and this in-sync candidate both contain all
  * transactions of earlier epochs.
  */
-static int votes_view(struct context *ctx, const struct config_node *node,
-		      const struct deadline *deadline, struct view *ret_view)
+static int votes_view(struct context *ctx, const struct config_node *node, long long ms,
+		      struct view *ret_view)
 {
 	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
-	const int r = context_view_peer(ctx, node, deadline, ret_view);
+	const int r = context_view_peer(ctx, node, ms, ret_view);
 
 	if (r || ctx->dialect->gtid != GTID_MYSQL || !ctx->ledger.revision ||
 	    context_is_dual_primary(ctx) || !strcmp(node->name, ctx->ledger.writer))
@@ -149,10 +149,9 @@ static int votes_view(struct context *ctx, const struct config_node *node,
 static void votes_ask_server(struct context *ctx, const struct config_node *node,
 			     struct votes *votes)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	AUTO_VIEW struct view view = {.lag = 0};
 	const struct peer_report *report = votes_report(votes, node->name);
-	int r = votes_view(ctx, node, &visit, &view);
+	int r = votes_view(ctx, node, CONTEXT_PEER_MS, &view);
 	bool frozen;
 
 	if (r) {
@@ -437,7 +436,7 @@ static int promote_await_voter(struct context *ctx, const struct config_node *vo
 
 	for (;;) {
 		AUTO_VIEW struct view theirs = {.lag = 0};
-		int r = votes_view(ctx, voter, &ctx->deadline, &theirs);
+		int r = votes_view(ctx, voter, INT_MAX, &theirs);
 
 		if (!r && theirs.errant)
 			return fault_set(

@@ -133,7 +133,7 @@ static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
 		AUTO_VIEW struct view view = {.lag = 0};
 
 		*ctx->fault = FAULT_INIT;
-		r = context_view_peer(ctx, writer, &visit, &view);
+		r = context_view_peer(ctx, writer, deadline_left(&visit), &view);
 		if (!r)
 			return view.received.flavour == known->flavour ?
 				       gtid_unite(known, &view.received) :

@@ -490,7 +490,7 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 	int r = gtid_errant(wanted, &ctx->view.executed, &position);
 
 	while (!r) {
-		r = context_await_own(ctx, &position, REPLICA_WAIT_MS);
+		r = context_await(ctx, NULL, &position, REPLICA_WAIT_MS);
 		if (r != -ETIMEDOUT || deadline_passed(&ctx->deadline))
 			break;
 		*ctx->fault = FAULT_INIT;

@@ -244,8 +244,7 @@ static bool follow_holds_floor(const struct context *ctx, const struct view *the
 static int follow_view_primary(struct context *ctx, const struct config_node *primary,
 			       struct view *ret_view)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
-	const int r = context_view_peer(ctx, primary, &visit, ret_view);
+	const int r = context_view_peer(ctx, primary, CONTEXT_PEER_MS, ret_view);
 
 	if (r) {
 		fault_prefix(ctx->fault, "cannot connect to primary ");
@@ -264,10 +263,9 @@ static int follow_view_primary(struct context *ctx, const struct config_node *pr
 
 bool follow_primary_answers(struct context *ctx)
 {
-	const struct deadline visit = deadline_within(&ctx->deadline, CONTEXT_PEER_MS);
 	const struct config_node *primary = context_other_primary(ctx);
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	const int r = primary ? context_view_peer(ctx, primary, &visit, &theirs) : -ENOENT;
+	const int r = primary ? context_view_peer(ctx, primary, CONTEXT_PEER_MS, &theirs) : -ENOENT;
 
 	if (r) /* a server that refuses the login is running */
 		return r == -EACCES || r == -EPERM || r == -EUSERS;

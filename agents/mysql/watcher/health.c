@@ -190,7 +190,7 @@ static int health_log_in(struct server_job *job)
 	struct context *ctx = &job->ctx;
 
 	ctx->connect_ms = HEALTH_CONNECT_MS;
-	return context_ask_peer(ctx, &ctx->nodes.nodes[job->node], &ctx->deadline, "DO 0", NULL);
+	return context_ask_peer(ctx, &ctx->nodes.nodes[job->node], HEALTH_JOB_MS, "DO 0", NULL);
 }
 
 static void health_logged_in(struct watcher *w, struct server_job *job)
