@@ -88,6 +88,21 @@ void context_set_flag(struct context *ctx, const char *key, bool set)
 		call_keep(ctx->call, key, set ? "yes" : NULL);
 }
 
+long long context_kept_number(const struct call *call, const char *key)
+{
+	const char *text = record_get(&call->record, key);
+	long long number;
+
+	return text && !num_parse(text, 0, LLONG_MAX, &number) ? number : -1;
+}
+
+void context_keep_number(struct call *call, const char *key, long long number)
+{
+	char text[24];
+
+	call_keep(call, key, number < 0 ? NULL : num_text((uint64_t)number, text));
+}
+
 void context_allow_wait(struct context *ctx, long long ms)
 {
 	const long long share = deadline_left(&ctx->deadline) / 4;
@@ -505,27 +520,25 @@ int context_await(struct context *ctx, const struct config_node *node,
 
 /* Timers --------------------------------------------------------------------------------------- */
 
-static long long timer_now(void)
+long long timer_now(void)
 {
 	return deadline_now() / 1000000;
 }
 
 long long timer_elapsed(const struct call *call, const char *key)
 {
-	const char *text = record_get(&call->record, key);
-	long long since = 0;
+	const long long since = context_kept_number(call, key);
 
-	return text && !num_parse(text, 0, LLONG_MAX, &since) ? timer_now() - since : -1;
+	return since < 0 ? -1 : timer_now() - since;
 }
 
 long long timer_track(struct call *call, const char *key, bool holds)
 {
 	const long long elapsed = timer_elapsed(call, key);
-	char now[24];
 
 	if (holds == (elapsed >= 0))
 		return elapsed;
-	call_keep(call, key, holds ? num_text((unsigned long long)timer_now(), now) : NULL);
+	context_keep_number(call, key, holds ? timer_now() : -1);
 	return holds ? 0 : -1;
 }
 

@@ -82,6 +82,12 @@ bool context_is_repairing(const struct call *call);
 /* Sets or clears a flag in the resource's run record. */
 void context_set_flag(struct context *ctx, const char *key, bool set);
 
+/* Returns a number from the run record, or -1 if it is missing or invalid. */
+long long context_kept_number(const struct call *call, const char *key);
+
+/* Stores a number in the run record; a negative one removes the key. */
+void context_keep_number(struct call *call, const char *key, long long number);
+
 /* Lets each wait for the applier last `ms`, but at most a quarter of the remaining time. */
 void context_allow_wait(struct context *ctx, long long ms);
 
@@ -187,6 +193,9 @@ bool context_has_source(const struct view *view, const struct config_node *node)
 
 #define CONTEXT_PEER_MS 2000 /* timeout of one query to another node */
 #define AUTO_CONTEXT CLEANUP(context_close)
+
+/* Returns deadline_now() in milliseconds. */
+long long timer_now(void);
 
 /*
  * A timer measures across actions how long a condition has held; the run record keeps its start under

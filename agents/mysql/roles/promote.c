@@ -11,7 +11,6 @@
 #include <time.h>
 
 #include "base/deadline.h"
-#include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/copy/staging.h"
 #include "mysql/ledger/peer_report.h"
@@ -570,7 +569,6 @@ int promote_server(struct context *ctx)
 
 int promote_begin(struct context *ctx)
 {
-	char epoch[24];
 	int r = 0;
 
 	ctx->promoting = true;
@@ -586,15 +584,12 @@ int promote_begin(struct context *ctx)
 		log_line(&ctx->call->log, LOG_WARNING, "a monitor will complete the promotion: %s",
 			 ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
-	call_keep(ctx->call, RECORD_PROMOTING, num_text((uint64_t)ctx->ledger.epoch, epoch));
+	context_keep_number(ctx->call, RECORD_PROMOTING, ctx->ledger.epoch);
 	return 0;
 }
 
 bool promote_is_pending(const struct context *ctx)
 {
-	const char *text = record_get(&ctx->call->record, RECORD_PROMOTING);
-	long long epoch;
-
-	return text && context_has_role(ctx, "active") && ctx->view.read_only &&
-	       !num_parse(text, 0, LLONG_MAX, &epoch) && epoch == ctx->ledger.epoch;
+	return context_kept_number(ctx->call, RECORD_PROMOTING) == ctx->ledger.epoch &&
+	       context_has_role(ctx, "active") && ctx->view.read_only;
 }

@@ -4,11 +4,9 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <poll.h>
 #include <string.h>
 
-#include "base/num.h"
 #include "mysql/context.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/sessions.h"
@@ -224,13 +222,6 @@ int replica_freeze(struct context *ctx)
 	return r ? r : context_observe(ctx);
 }
 
-static void replica_keep_setting(struct context *ctx, const char *key, long long value)
-{
-	char text[24];
-
-	call_keep(ctx->call, key, num_text((uint64_t)value, text));
-}
-
 /* Records the position that the applier is working toward, so that later actions can resume waiting. */
 static void replica_keep_target(struct context *ctx, const struct gtid_set *position)
 {
@@ -238,15 +229,6 @@ static void replica_keep_target(struct context *ctx, const struct gtid_set *posi
 
 	if (text)
 		call_keep(ctx->call, RECORD_CATCH_UP, text);
-}
-
-/* Returns the original value of a server setting from the run record, or -1 if none is saved. */
-static long long replica_kept_setting(const struct context *ctx, const char *key)
-{
-	const char *text = record_get(&ctx->call->record, key);
-	long long value;
-
-	return text && !num_parse(text, 0, LLONG_MAX, &value) ? value : -1;
 }
 
 /* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
@@ -345,7 +327,8 @@ static int replica_replay(struct context *ctx)
 		 relay.position);
 	replica_keep_target(ctx, &relay.received);
 	if (!replica_is_replaying(ctx))
-		replica_keep_setting(ctx, REPLICA_APPLIERS, rows_number(&rows, 0, "appliers", 0));
+		context_keep_number(ctx->call, REPLICA_APPLIERS,
+				    rows_number(&rows, 0, "appliers", 0));
 	r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=0");
 	if (!r)
 		r = context_execute(ctx,
@@ -367,15 +350,16 @@ static int replica_relax(struct context *ctx)
 	int r = gtid_errant(&ctx->view.received, &ctx->view.executed, &backlog);
 
 	if (r || gtid_size(&backlog) < REPLICA_RELAX_FROM ||
-	    replica_kept_setting(ctx, REPLICA_FLUSH_LOG) >= 0)
+	    context_kept_number(ctx->call, REPLICA_FLUSH_LOG) >= 0)
 		return r;
 	r = context_query(ctx, &rows,
 			  "SELECT @@global.sync_binlog AS sync_binlog, "
 			  "@@global.innodb_flush_log_at_trx_commit AS flush_log");
 	if (r)
 		return r;
-	replica_keep_setting(ctx, REPLICA_SYNC_BINLOG, rows_number(&rows, 0, "sync_binlog", 1));
-	replica_keep_setting(ctx, REPLICA_FLUSH_LOG, rows_number(&rows, 0, "flush_log", 1));
+	context_keep_number(ctx->call, REPLICA_SYNC_BINLOG,
+			    rows_number(&rows, 0, "sync_binlog", 1));
+	context_keep_number(ctx->call, REPLICA_FLUSH_LOG, rows_number(&rows, 0, "flush_log", 1));
 	return context_execute(ctx,
 			       "SET GLOBAL sync_binlog=0, GLOBAL innodb_flush_log_at_trx_commit=2");
 }
@@ -386,8 +370,8 @@ static int replica_relax(struct context *ctx)
  */
 static int replica_restore_durability(struct context *ctx)
 {
-	const long long sync_binlog = replica_kept_setting(ctx, REPLICA_SYNC_BINLOG);
-	const long long flush_log = replica_kept_setting(ctx, REPLICA_FLUSH_LOG);
+	const long long sync_binlog = context_kept_number(ctx->call, REPLICA_SYNC_BINLOG);
+	const long long flush_log = context_kept_number(ctx->call, REPLICA_FLUSH_LOG);
 	int r;
 
 	if (sync_binlog < 0 || flush_log < 0)
@@ -408,7 +392,7 @@ static int replica_restore_durability(struct context *ctx)
 
 bool replica_is_replaying(const struct context *ctx)
 {
-	return replica_kept_setting(ctx, REPLICA_APPLIERS) >= 0;
+	return context_kept_number(ctx->call, REPLICA_APPLIERS) >= 0;
 }
 
 bool replica_is_catching_up(const struct context *ctx)
@@ -449,7 +433,7 @@ bool replica_has_data_error(const struct view *view, enum data_verdict verdict)
 
 int replica_stop_applier(struct context *ctx)
 {
-	const long long appliers = replica_kept_setting(ctx, REPLICA_APPLIERS);
+	const long long appliers = context_kept_number(ctx->call, REPLICA_APPLIERS);
 	int r = context_execute(ctx, "%s", ctx->dialect->stop_all);
 
 	if (!r)

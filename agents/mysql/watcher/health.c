@@ -43,25 +43,25 @@
 
 static bool health_check_is_due(const struct health_check *check)
 {
-	return !check->running && watcher_now() - check->started >= HEALTH_REPEAT_MS;
+	return !check->running && timer_now() - check->started >= HEALTH_REPEAT_MS;
 }
 
 static void health_check_begin(struct health_check *check, int error)
 {
 	check->running = !error;
-	check->started = watcher_now();
+	check->started = timer_now();
 }
 
 static void health_check_end(struct health_check *check, int result)
 {
 	*check = (struct health_check){
-		.started = check->started, .ended = watcher_now(), .result = result};
+		.started = check->started, .ended = timer_now(), .result = result};
 }
 
 /* Returns the last result, CHECK_PENDING or CHECK_UNKNOWN. */
 static int health_check_result(const struct health_check *check)
 {
-	const long long now = watcher_now();
+	const long long now = timer_now();
 
 	if (check->running && now - check->started >= HEALTH_PENDING_MS)
 		return CHECK_PENDING;
@@ -127,7 +127,7 @@ static enum probe_outcome health_probe_outcome(const struct server_job *job)
 
 static void health_note_commit(struct watcher *w)
 {
-	w->health.committed_at = watcher_now();
+	w->health.committed_at = timer_now();
 	w->health.untried = false;
 }
 
@@ -143,7 +143,7 @@ static bool health_shows_commit(const struct view *last, const struct view *next
 void health_polled(struct watcher *w, const struct view *next)
 {
 	if (!w->server.seen)
-		w->health.committed_at = watcher_now();
+		w->health.committed_at = timer_now();
 	else if (health_shows_commit(&w->server.view, next))
 		health_note_commit(w);
 }
@@ -170,7 +170,7 @@ static bool health_is_primary(const struct watcher *w)
 void health_probe(struct watcher *w)
 {
 	struct health *h = &w->health;
-	const bool idle = watcher_now() - h->committed_at >= HEALTH_PROBE_IDLE_MS;
+	const bool idle = timer_now() - h->committed_at >= HEALTH_PROBE_IDLE_MS;
 	const struct server_job plan = {.act = health_commit, .done = health_probed};
 
 	if (w->config->commit_probe && idle && health_is_primary(w) && !w->server.result &&
@@ -276,7 +276,7 @@ static bool health_storage_is_untested(const struct health *h)
 static bool health_storage_has_failed(const struct health *h)
 {
 	return health_storage_fails(h) ||
-	       (h->storage_failed_at && watcher_now() - h->storage_failed_at < HEALTH_AFTERMATH_MS);
+	       (h->storage_failed_at && timer_now() - h->storage_failed_at < HEALTH_AFTERMATH_MS);
 }
 
 /* An action that has killed the server may have restarted it during the test, or asked for that. */
@@ -285,7 +285,7 @@ static void health_review_storage(struct watcher *w)
 	struct health *h = &w->health;
 
 	if (health_storage_fails(h))
-		h->storage_failed_at = watcher_now();
+		h->storage_failed_at = timer_now();
 	if (!h->crashed || health_storage_is_untested(h))
 		return;
 	h->crashed = false;
@@ -387,7 +387,7 @@ static struct health_facts health_facts(const struct watcher *w)
 {
 	const struct health *h = &w->health;
 	const int probe = health_check_result(&h->probe);
-	const long long now = watcher_now();
+	const long long now = timer_now();
 
 	return (struct health_facts){
 		.self = w->self,
@@ -437,7 +437,7 @@ static void health_evaluate(struct watcher *w)
 
 bool health_has_failed(const struct watcher *w)
 {
-	return w->health.failed_at && watcher_now() - w->health.failed_at < HEALTH_SUCCESSION_MS;
+	return w->health.failed_at && timer_now() - w->health.failed_at < HEALTH_SUCCESSION_MS;
 }
 
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */
@@ -477,7 +477,7 @@ void health_tick(struct watcher *w)
 		health_evaluate(w);
 	} else {
 		h->decision = (struct health_decision){.problem = PROBLEM_NONE};
-		h->committed_at = watcher_now();
+		h->committed_at = timer_now();
 		h->untried |= w->server.seen;
 	}
 	if (watcher_is_silent(w) || (w->server.result && health_storage_has_failed(h)))

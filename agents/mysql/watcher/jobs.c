@@ -18,11 +18,6 @@
 #define SERVER_JOB_STUCK_MS 500 /* between checks for the exit of a killed server */
 #define WATCHER_ARGUMENTS 8
 
-long long watcher_now(void)
-{
-	return deadline_now() / 1000000;
-}
-
 bool watcher_is_writable(const struct watcher *w)
 {
 	return w->server.pid && w->server.seen && !w->server.view.read_only;
@@ -30,7 +25,7 @@ bool watcher_is_writable(const struct watcher *w)
 
 bool watcher_is_silent(const struct watcher *w)
 {
-	return w->server.pid && watcher_now() - w->server.answered_at > POLL_MS;
+	return w->server.pid && timer_now() - w->server.answered_at > POLL_MS;
 }
 
 void watcher_defer(struct watcher *w, unsigned tasks)

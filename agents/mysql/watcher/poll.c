@@ -128,7 +128,7 @@ static void poll_watch_server(struct watcher *w, struct server_job *job)
 static void poll_track_progress(struct local_server *s, struct view *next)
 {
 	const struct view *last = &s->view;
-	const long long now = watcher_now();
+	const long long now = timer_now();
 
 	if (!s->seen || last->semi_waiting <= 0 || next->semi_waiting <= 0 ||
 	    next->semi_acked != last->semi_acked)
@@ -149,7 +149,7 @@ static void poll_take_results(struct watcher *w, struct server_job *job)
 	(void)snprintf(s->promotion, sizeof(s->promotion), "%s", promotion ? promotion : "");
 	s->result = job->result;
 	if (job->result != -ETIMEDOUT)
-		s->answered_at = watcher_now();
+		s->answered_at = timer_now();
 	s->fault = job->call.fault;
 	s->state = ctx->state;
 	s->ledger = ctx->ledger;

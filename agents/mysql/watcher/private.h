@@ -189,7 +189,7 @@ struct report_round {
 	struct loop_timer timer; /* stops waiting for nodes that have not reported */
 };
 
-/* Times are those of watcher_now(). */
+/* Times are those of timer_now(). */
 struct watcher {
 	struct loop *loop;
 	struct log log;
@@ -220,9 +220,6 @@ struct watcher {
 };
 
 /* jobs.c: work outside the event loop ---------------------------------------------------------- */
-
-/* Returns deadline_now() in milliseconds. */
-long long watcher_now(void);
 
 /* Returns whether the server accepts writes. */
 bool watcher_is_writable(const struct watcher *w);

@@ -103,7 +103,7 @@ void refresh_tick(struct watcher *w)
 	struct fault fault = FAULT_INIT;
 	const uint64_t hash = refresh_hash(w);
 	const bool changed = hash != w->refresh.handled && hash == w->refresh.seen;
-	const long long now = watcher_now();
+	const long long now = timer_now();
 
 	w->refresh.seen = hash;
 	if (w->refresh.child || !(changed || now - w->refresh.started >= refresh_interval(w)))
@@ -179,12 +179,10 @@ static void refresh_read_count(bool errors, const char *bytes, size_t length, vo
 static void refresh_keep_count(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
-	char text[24];
 
 	w->refresh.query = NULL;
 	if (!timed_out && w->refresh.fail_count >= 0)
-		(void)call_keep(&w->call, RECORD_FAIL_COUNT,
-				num_text((unsigned long long)w->refresh.fail_count, text));
+		context_keep_number(&w->call, RECORD_FAIL_COUNT, w->refresh.fail_count);
 }
 
 /*

@@ -76,7 +76,7 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 /* Queries all nodes once on behalf of all pending requests. */
 static void requests_start_round(struct watcher *w)
 {
-	const struct peer_question question = {peers_self(w->peers).node, watcher_now()};
+	const struct peer_question question = {peers_self(w->peers).node, timer_now()};
 	struct report_round *r = &w->round;
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool sent;

@@ -182,7 +182,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 		return r;
 	write_fence_open(w);
 	copy_jobs_open(w);
-	w->refresh.started = watcher_now();
+	w->refresh.started = timer_now();
 	loop_timer_init(&w->tick, w->loop, watcher_ticked, w);
 	loop_timer_init(&w->wake, w->loop, watcher_woken, w);
 	r = health_open(w, fault);

@@ -40,7 +40,7 @@ static struct write_fence_facts write_fence_facts(const struct watcher *w)
 		.lost = f->gone || (quorum && quorum->connected && !quorum->quorate),
 		.expired = w->quorum && quorum_expired(w->quorum),
 		.replaced = f->replaced,
-		.retiring = f->retiring_since < 0 ? -1 : watcher_now() - f->retiring_since,
+		.retiring = f->retiring_since < 0 ? -1 : timer_now() - f->retiring_since,
 		.timeout = w->config->retire_timeout,
 	};
 }
@@ -137,7 +137,7 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->replaced ? "another node is the primary" :
 		 facts->lost	 ? "quorum is lost" :
 				   "quorum was not confirmed in time");
-	w->fence.retiring_since = watcher_now();
+	w->fence.retiring_since = timer_now();
 	(void)loop_timer_set(&w->fence.timer, facts->timeout);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
