@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/file.h"
 #include "base/hash.h"
 #include "base/num.h"
 #include "mysql/copy/staging.h"
@@ -29,7 +28,6 @@
 
 #define OBSERVE_IDLE "idle_since" /* a timer: since when a starting server has done no I/O */
 #define OBSERVE_IDLE_MS 300000
-#define OBSERVE_IO_MAX 1024
 
 void observe_release(void *observation)
 {
@@ -107,8 +105,7 @@ static bool observe_startup(struct call *call, pid_t server)
 	AUTO_BUF struct buf io = BUF_INIT;
 	char text[32];
 
-	(void)snprintf(text, sizeof(text), "/proc/%d/io", (int)server);
-	if (file_read(text, OBSERVE_IO_MAX, &io))
+	if (process_read(server, "io", &io))
 		return true;
 	(void)num_text(hash_text(io.data), text);
 	if (!strcmp(text, record_get(&call->record, RECORD_STARTING)))

@@ -38,8 +38,7 @@
 #include "mysql/server/settings.h"
 
 #define PROCESS_RESOURCE "QUORATE_RESOURCE"
-#define PROCESS_LINE_LIMIT 65536U
-#define PROCESS_ENVIRONMENT_LIMIT (1U << 20)
+#define PROCESS_FILE_LIMIT (1U << 20)
 #define PROCESS_ARGUMENTS_MAX 128
 #define PROCESS_APPLIERS 4
 /* The server may not vote yet; see `settled` in server/view.h. */
@@ -67,14 +66,20 @@ static pid_t process_lock_holder(const char *datadir, const char *file)
 	return lock.l_pid > 0 ? lock.l_pid : 0;
 }
 
+int process_read(pid_t pid, const char *name, struct buf *text)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, name);
+	return file_read(path, PROCESS_FILE_LIMIT, text);
+}
+
 /* Returns whether that process was started with this option. */
 static bool process_has_argument(pid_t pid, const char *argument)
 {
 	AUTO_BUF struct buf line = BUF_INIT;
-	char path[40];
 
-	(void)snprintf(path, sizeof(path), "/proc/%d/cmdline", pid);
-	if (file_read(path, PROCESS_LINE_LIMIT, &line))
+	if (process_read(pid, "cmdline", &line))
 		return false;
 	for (size_t at = 0; at < line.length; at += strlen(line.data + at) + 1)
 		if (!strcmp(line.data + at, argument))
@@ -134,12 +139,11 @@ static void process_resource(char name[PROCESS_RESOURCE_MAX])
 static bool process_is_foreign(pid_t pid, char theirs[PROCESS_RESOURCE_MAX])
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	char path[40], own[PROCESS_RESOURCE_MAX];
+	char own[PROCESS_RESOURCE_MAX];
 	const char *name;
 
 	process_resource(own);
-	(void)snprintf(path, sizeof(path), "/proc/%d/environ", pid);
-	name = !*own || file_read(path, PROCESS_ENVIRONMENT_LIMIT, &text) ?
+	name = !*own || process_read(pid, "environ", &text) ?
 		       NULL :
 		       envz_get(text.data, text.length, PROCESS_RESOURCE);
 	(void)snprintf(theirs, PROCESS_RESOURCE_MAX, "%s", name ? name : "");
@@ -169,10 +173,9 @@ static pid_t process_find_any(const struct mysql_config *config)
 }
 
 /* Returns the text after `label` in a status file of proc(5), or "". */
-static const char *process_status(const char *path, const char *label, struct buf *text)
+static const char *process_status(pid_t pid, const char *name, const char *label, struct buf *text)
 {
-	const char *found = file_read(path, PROCESS_LINE_LIMIT, text) ? NULL :
-									strstr(text->data, label);
+	const char *found = process_read(pid, name, text) ? NULL : strstr(text->data, label);
 
 	return found ? found + strlen(label) : "";
 }
@@ -184,16 +187,16 @@ static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
 	char path[320];
 	DIR *threads;
 
-	(void)snprintf(path, sizeof(path), "/proc/%d/status", pid);
 	if (!pid || !config->node_list ||
-	    !(strtoull(process_status(path, "\nShdPnd:\t", &text), NULL, 16) & 1U << (SIGKILL - 1)))
+	    !(strtoull(process_status(pid, "status", "\nShdPnd:\t", &text), NULL, 16) &
+	      1U << (SIGKILL - 1)))
 		return false;
 	(void)snprintf(path, sizeof(path), "/proc/%d/task", pid);
 	threads = opendir(path);
 	for (struct dirent *entry; threads && !blocked && (entry = readdir(threads));) {
-		(void)snprintf(path, sizeof(path), "/proc/%d/task/%s/status", pid, entry->d_name);
+		(void)snprintf(path, sizeof(path), "task/%s/status", entry->d_name);
 		buf_clear(&text);
-		blocked = *process_status(path, "\nState:\t", &text) == 'D';
+		blocked = *process_status(pid, path, "\nState:\t", &text) == 'D';
 	}
 	if (threads)
 		(void)closedir(threads);

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/file.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
 #include "mysql/roles/replica.h"
@@ -17,7 +16,6 @@
 #include "mysql/watcher/private.h"
 
 #define INSPECT_CONFLICTS_MS 200 /* for reading logs, in one poll */
-#define INSPECT_IO_MAX 1024
 
 /* Skipped transactions ------------------------------------------------------------------------- */
 
@@ -252,10 +250,8 @@ static int inspect_status(struct server_job *job)
 static void inspect_explain_startup(struct context *ctx, pid_t server)
 {
 	AUTO_BUF struct buf io = BUF_INIT;
-	char path[32];
 
-	(void)snprintf(path, sizeof(path), "/proc/%d/io", (int)server);
-	if (!file_read(path, INSPECT_IO_MAX, &io) && !strncmp(io.data, "rchar:", 6))
+	if (!process_read(server, "io", &io) && !strncmp(io.data, "rchar:", 6))
 		fault_prefix(ctx->fault,
 			     "the server is starting or in crash recovery, and has read %lld MB: ",
 			     strtoll(io.data + 6, NULL, 10) / 1000000);
