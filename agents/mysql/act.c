@@ -175,7 +175,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 	int r;
 
 	if (!o->follow) /* otherwise the fault gives the exact reason */
-		(void)fault_set(ctx->fault, FAULT_GENERIC, 0, "%s", reason);
+		(void)context_fail(ctx, 0, "%s", reason);
 	r = standby_request_copy(ctx);
 	if (r)
 		return r;
@@ -271,9 +271,7 @@ static int act(struct observation *o, const struct decision *decision)
 	case ACTION_REPAIR:
 		return act_repair(ctx, decision->reason);
 	case ACTION_FAIL:
-		return ctx->fault->kind ?
-			       -EIO :
-			       fault_set(ctx->fault, FAULT_GENERIC, -EIO, "%s", decision->reason);
+		return ctx->fault->kind ? -EIO : context_fail(ctx, -EIO, "%s", decision->reason);
 	case ACTION_SUSPEND:
 		return recovery_suspend(ctx);
 	case ACTION_MAINTAIN_PRIMARY:

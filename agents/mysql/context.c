@@ -213,8 +213,8 @@ int context_connect(struct context *ctx, pid_t server)
 	if (!r)
 		r = dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect);
 	if (!r && sql_owner(ctx->sql) != server)
-		r = fault_set(
-			ctx->fault, FAULT_GENERIC, -EBUSY,
+		r = context_fail(
+			ctx, -EBUSY,
 			"socket %s belongs to process %d, but the server of the data directory is process %d",
 			ctx->config->socket, sql_owner(ctx->sql), server);
 	return r;
@@ -243,9 +243,9 @@ int context_taint(struct context *ctx, bool tainted)
 		r = tainted ? owned_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
 			      owned_dir_remove(dir, CONTEXT_TAINT_FILE);
 	if (r)
-		return fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "cannot create or remove quorate.tainted in data directory %s: %s",
-				 ctx->config->datadir, strerror(-r));
+		return context_fail(
+			ctx, r, "cannot create or remove quorate.tainted in data directory %s: %s",
+			ctx->config->datadir, strerror(-r));
 	ctx->tainted = tainted;
 	return 0;
 }
@@ -284,8 +284,7 @@ int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfil
 	if (r || !path)
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
-		return fault_set(ctx->fault, FAULT_GENERIC, -errno, "%s: %s", ctx->config->datadir,
-				 strerror(errno));
+		return context_fail_on(ctx, ctx->config->datadir, -errno);
 	(void)snprintf(logs->path, sizeof(logs->path), "%s", path);
 	logs->index = logs->path;
 	logs->user = home.st_uid;
@@ -314,9 +313,14 @@ int context_execute_quoted(struct context *ctx, const char *statement, const cha
 					     context_execute(ctx, "%s%s", statement, quoted.data);
 }
 
+int context_fail_on(struct context *ctx, const char *path, int error)
+{
+	return context_fail(ctx, error, "%s: %s", path, strerror(-error));
+}
+
 int context_no_memory(struct context *ctx)
 {
-	return fault_set(ctx->fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	return context_fail(ctx, -ENOMEM, "out of memory");
 }
 
 /*
@@ -386,9 +390,8 @@ int context_save_state(struct context *ctx, enum server_state state)
 	ctx->state.state = state;
 	if (!r)
 		r = node_state_save(&ctx->state, dir);
-	return r ? fault_set(ctx->fault, FAULT_GENERIC, r,
-			     "cannot write state file %s/" NODE_STATE_FILE ": %s",
-			     ctx->config->datadir, strerror(-r)) :
+	return r ? context_fail(ctx, r, "cannot write state file %s/" NODE_STATE_FILE ": %s",
+				ctx->config->datadir, strerror(-r)) :
 		   0;
 }
 
@@ -448,8 +451,8 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 	const struct fault refusal = *ctx->fault;
 
 	if (r == -EACCES)
-		(void)fault_set(ctx->fault, FAULT_GENERIC, r, "%s%s%s", refusal.reason,
-				warning ? ": " : "", warning ? warning : "");
+		(void)context_fail(ctx, r, "%s%s%s", refusal.reason, warning ? ": " : "",
+				   warning ? warning : "");
 	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
 }
 

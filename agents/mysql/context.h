@@ -140,7 +140,9 @@ int context_observe_within(struct context *ctx, pid_t server, long long ms);
 /* Executes `statement` followed by `text` as an SQL string. NULL stands for a failed allocation. */
 int context_execute_quoted(struct context *ctx, const char *statement, const char *text);
 
-/* Sets the fault, and returns -ENOMEM. */
+/* Set a generic fault, and evaluate to the error. The last two give its cause, for a path or none. */
+#define context_fail(ctx, error, ...) fault_set((ctx)->fault, FAULT_GENERIC, error, __VA_ARGS__)
+int context_fail_on(struct context *ctx, const char *path, int error);
 int context_no_memory(struct context *ctx);
 
 /*

@@ -133,8 +133,8 @@ int copy_process_connect(struct copy_process *process)
 
 	ctx->deadline = deadline_in(COPY_PROCESS_STEP_MS);
 	if (!server)
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESRCH,
-				 "cannot make a full copy: the database server is not running");
+		return context_fail(ctx, -ESRCH,
+				    "cannot make a full copy: the database server is not running");
 	r = context_connect(ctx, server);
 	return r ? r : context_observe(ctx);
 }

@@ -61,13 +61,13 @@ static int joiner_query_primary(struct joiner *c)
 	if (r)
 		return r;
 	if (!primary)
-		return fault_set(ctx->fault, FAULT_GENERIC, -ENOENT,
-				 "cannot make a full copy: no other node is the primary");
+		return context_fail(ctx, -ENOENT,
+				    "cannot make a full copy: no other node is the primary");
 	r = context_view_peer(ctx, primary, JOINER_DONOR_MS, &c->primary);
 	if (r || !c->primary.read_only)
 		return r;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			 "cannot make a full copy: primary %s is read-only", primary->name);
+	return context_fail(ctx, -EAGAIN, "cannot make a full copy: primary %s is read-only",
+			    primary->name);
 }
 
 static int joiner_prepare(struct joiner *c, bool check)
@@ -79,8 +79,8 @@ static int joiner_prepare(struct joiner *c, bool check)
 	if (!r)
 		r = copy_process_connect(c->process);
 	if (!r && !check && (!ctx->view.read_only || ctx->view.receiving || ctx->view.connecting))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -ECANCELED,
-			      "full copy canceled: the local server is replicating or writable");
+		r = context_fail(ctx, -ECANCELED,
+				 "full copy canceled: the local server is replicating or writable");
 	if (!r)
 		r = copy_process_check(ctx, ctx->dialect);
 	return r ? r : joiner_query_primary(c);
@@ -105,8 +105,7 @@ static int joiner_ask_donor(struct joiner *c, const struct config_node *node)
 	}
 	if (!r && (!v->receiving || !v->applying || v->conflict || v->errant || !v->settled ||
 		   !node_names_has(&ctx->ledger.sync, node->name)))
-		r = fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			      "%s is not a working in-sync replica", node->name);
+		r = context_fail(ctx, -EAGAIN, "%s is not a working in-sync replica", node->name);
 	return r;
 }
 
@@ -134,9 +133,9 @@ static int joiner_find_donor(struct joiner *c)
 				return 0;
 			}
 			if (!ctx->fault->kind)
-				(void)fault_set(ctx->fault, FAULT_GENERIC, fd,
-						"cannot connect to %s, port %d: %s", node->name,
-						c->process->config->resync_port, strerror(-fd));
+				(void)context_fail(ctx, fd, "cannot connect to %s, port %d: %s",
+						   node->name, c->process->config->resync_port,
+						   strerror(-fd));
 			log_line(&c->process->call.log, LOG_INFO,
 				 "skipping a node as the source of the full copy: %s",
 				 ctx->fault->reason);
@@ -308,8 +307,7 @@ static int joiner_finish(struct joiner *c)
 		r = record_set(&copied, "position", position.data);
 	if (!r)
 		r = record_set(&copied, "lineage", binlog_state.data);
-	return r ? fault_set(ctx->fault, FAULT_GENERIC, r, "%s: %s", c->data, strerror(-r)) :
-		   staging_finish(&c->staging, &copied);
+	return r ? context_fail_on(ctx, c->data, r) : staging_finish(&c->staging, &copied);
 }
 
 struct clone {

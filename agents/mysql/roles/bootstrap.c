@@ -258,11 +258,11 @@ static enum bootstrap_rank bootstrap_compare(struct context *ctx, const struct c
 	if (r && empty) {
 		const struct fault cause = *ctx->fault;
 
-		(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-				"this server is empty and %s may have data: %s (%s)", node->name,
-				r == -EACCES ? "create the replication_user account there" :
-					       "start it or remove it from node_list",
-				cause.reason);
+		(void)context_fail(ctx, -EAGAIN,
+				   "this server is empty and %s may have data: %s (%s)", node->name,
+				   r == -EACCES ? "create the replication_user account there" :
+						  "start it or remove it from node_list",
+				   cause.reason);
 		return BOOTSTRAP_BEHIND;
 	}
 	if (r)
@@ -388,8 +388,8 @@ static int bootstrap_keep(struct context *ctx, const struct logfile_set *logs)
 		if (path && *path == '/')
 			r = bootstrap_link(path, logs->user);
 		if (r)
-			(void)fault_set(ctx->fault, FAULT_GENERIC, r,
-					"cannot archive binary log %s: %s", path, strerror(-r));
+			(void)context_fail(ctx, r, "cannot archive binary log %s: %s", path,
+					   strerror(-r));
 	}
 	return r;
 }

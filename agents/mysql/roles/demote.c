@@ -37,8 +37,8 @@ static int demote_await_commits(struct context *ctx)
 		r = context_observe(ctx);
 	}
 	if (waiting && (!r || r == -ETIMEDOUT))
-		r = fault_set(
-			ctx->fault, FAULT_GENERIC, -EBUSY,
+		r = context_fail(
+			ctx, -EBUSY,
 			"no replica acknowledged %lld waiting commit(s) within retire_timeout",
 			waiting);
 	return r;

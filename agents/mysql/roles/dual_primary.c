@@ -112,9 +112,8 @@ static int dual_primary_await(struct context *ctx, const struct gtid_set *positi
 
 	if (r != -ETIMEDOUT)
 		return r;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
-			 "the transactions of %s are still being applied",
-			 dual_primary_other(ctx)->name);
+	return context_fail(ctx, -EINPROGRESS, "the transactions of %s are still being applied",
+			    dual_primary_other(ctx)->name);
 }
 
 int dual_primary_join(struct context *ctx)
@@ -124,16 +123,16 @@ int dual_primary_join(struct context *ctx)
 	int r;
 
 	if (theirs.read_only && dual_primary_other_starts(ctx))
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -EBUSY,
+		return context_fail(
+			ctx, -EBUSY,
 			"%s is being promoted first; this node can be promoted once it is in sync",
 			dual_primary_other(ctx)->name);
 	if (!writes)
 		return -EAGAIN;
 	if (!dual_primary_may_join(ctx))
-		return fault_set(ctx->fault, FAULT_GENERIC, -EBUSY,
-				 "%s accepts writes, and this node is not in sync with it yet",
-				 dual_primary_other(ctx)->name);
+		return context_fail(ctx, -EBUSY,
+				    "%s accepts writes, and this node is not in sync with it yet",
+				    dual_primary_other(ctx)->name);
 	r = proof_require(ctx);
 	if (!r)
 		r = proof_publish(ctx);
@@ -233,9 +232,9 @@ int dual_primary_detach(struct context *ctx)
 	if (!r)
 		r = replica_drain(ctx);
 	if (r == -EINPROGRESS)
-		return fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "writes are refused until the last transactions of %s are applied",
-				 dual_primary_other(ctx)->name);
+		return context_fail(
+			ctx, r, "writes are refused until the last transactions of %s are applied",
+			dual_primary_other(ctx)->name);
 	if (!r)
 		r = dual_primary_close(ctx, false);
 	if (!r)

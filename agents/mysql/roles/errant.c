@@ -62,15 +62,9 @@ static void errant_close(struct errant *e)
 
 #define AUTO_ERRANT CLEANUP(errant_close)
 
-static int errant_failed(struct context *ctx, const char *path, int error)
-{
-	return fault_set(ctx->fault, FAULT_GENERIC, error, "%s: %s", path, strerror(-error));
-}
-
 static int errant_refuse(struct context *ctx, const char *why)
 {
-	return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-			 "cannot roll back errant transactions: %s", why);
+	return context_fail(ctx, -ESTALE, "cannot roll back errant transactions: %s", why);
 }
 
 /*
@@ -85,7 +79,7 @@ static int errant_open(struct errant *e, bool running)
 	int r = owned_dir_open(ctx->config->datadir, &e->dir);
 
 	if (r || fstat(e->dir, &st) < 0)
-		return errant_failed(ctx, ctx->config->datadir, r ? r : -errno);
+		return context_fail_on(ctx, ctx->config->datadir, r ? r : -errno);
 	e->group = st.st_gid;
 	if (running) {
 		r = context_find_logs(ctx, LOGFILE_BINARY, &e->logs);
@@ -93,7 +87,7 @@ static int errant_open(struct errant *e, bool running)
 	}
 	r = owned_dir_read(e->dir, ERRANT_INDEX, PATH_MAX, &index);
 	if (r)
-		return r == -ENOENT ? 0 : errant_failed(ctx, ERRANT_INDEX, r);
+		return r == -ENOENT ? 0 : context_fail_on(ctx, ERRANT_INDEX, r);
 	(void)snprintf(e->logs.path, sizeof(e->logs.path), "%s", index.data);
 	e->logs.index = e->logs.path;
 	e->logs.user = st.st_uid;
@@ -117,7 +111,7 @@ int errant_prepare(struct context *ctx)
 	if (!r && (owned_dir_read(dir, ERRANT_INDEX, PATH_MAX, &kept) ||
 		   strcmp(kept.data, logs.index) != 0))
 		r = owned_dir_replace(dir, ERRANT_INDEX, logs.index, strlen(logs.index));
-	return r ? errant_failed(ctx, ERRANT_INDEX, r) : 0;
+	return r ? context_fail_on(ctx, ERRANT_INDEX, r) : 0;
 }
 
 /* Saving ---------------------------------------------------------------------------------------- */
@@ -135,7 +129,7 @@ static int errant_create(struct errant *e, const char *suffix, int *ret_fd)
 			       suffix);
 		r = owned_dir_create(e->dir, e->saved, ret_fd);
 	}
-	return r ? errant_failed(e->ctx, e->saved, r) : 0;
+	return r ? context_fail_on(e->ctx, e->saved, r) : 0;
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -151,7 +145,7 @@ static int errant_finish(struct errant *e, int file, int error, const char *what
 		return 0;
 	}
 	(void)unlinkat(e->dir, e->saved, 0);
-	return ctx->fault->kind ? error : errant_failed(ctx, e->saved, error);
+	return ctx->fault->kind ? error : context_fail_on(ctx, e->saved, error);
 }
 
 static int errant_finish_range(struct errant *e, int file, int error, uint64_t count,
@@ -190,7 +184,7 @@ static int errant_copy_files(struct errant *e, size_t first, const char *suffix,
 
 		r = logfile_open(&e->logs, e->files.names[i], &log);
 		if (r || fstat(log, &st) < 0)
-			return errant_failed(e->ctx, e->files.names[i], r ? r : -errno);
+			return context_fail_on(e->ctx, e->files.names[i], r ? r : -errno);
 		r = errant_create(e, suffix, &file);
 		if (!r)
 			r = errant_finish(e, file,
@@ -213,8 +207,8 @@ static int errant_run(struct context *ctx, const struct spawn_plan *plan)
 		return fault_set(ctx->fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r,
 				 "%s: %s", plan->argv[0], strerror(-r));
 	if (!WIFEXITED(status) || WEXITSTATUS(status))
-		return fault_set(ctx->fault, FAULT_GENERIC, -EIO, "%s: %.160s", plan->argv[0],
-				 output.length ? output.data : "failed without output");
+		return context_fail(ctx, -EIO, "%s: %.160s", plan->argv[0],
+				    output.length ? output.data : "failed without output");
 	return 0;
 }
 
@@ -270,7 +264,7 @@ static int errant_read(struct errant *e, const char *how, int output)
 		r = paths[i] ? 0 : -ENOMEM;
 	}
 	plan.input = login;
-	r = r ? errant_failed(e->ctx, ERRANT_READER, r) : errant_run(e->ctx, &plan);
+	r = r ? context_fail_on(e->ctx, ERRANT_READER, r) : errant_run(e->ctx, &plan);
 	for (size_t i = 0; i < ERRANT_FILES; i++)
 		free(paths[i]);
 	return r;
@@ -374,7 +368,7 @@ static int errant_refuse_cascades(struct errant *e)
 	AUTO_ROWS struct rows keys = ROWS_INIT;
 	AUTO_BUF struct buf sql = BUF_INIT;
 	AUTO_CLOSE int fd = memfd_create("errant", MFD_CLOEXEC);
-	int r = fd < 0 ? errant_failed(ctx, "memfd_create", -errno) :
+	int r = fd < 0 ? context_fail_on(ctx, "memfd_create", -errno) :
 			 context_execute(ctx, "SET sql_log_bin=0");
 
 	if (!r)
@@ -409,11 +403,11 @@ static int errant_undo(struct errant *e)
 {
 	struct context *ctx = e->ctx;
 	AUTO_CLOSE int script = memfd_create("flashback", MFD_CLOEXEC);
-	int r = script < 0 ? errant_failed(ctx, "memfd_create", -errno) :
+	int r = script < 0 ? context_fail_on(ctx, "memfd_create", -errno) :
 			     errant_read(e, "--flashback", script);
 
 	if (!r && lseek(script, 0, SEEK_SET) < 0)
-		r = errant_failed(ctx, "lseek", -errno);
+		r = context_fail_on(ctx, "lseek", -errno);
 	if (!r)
 		r = context_taint(ctx, true);
 	if (!r && !errant_execute(ctx, script))
@@ -472,9 +466,9 @@ static int errant_save_running(struct errant *e)
 
 	if (!monitor && (context_is_repairing(ctx->call) || !watcher_client_is_installed()))
 		return errant_save(e);
-	return fault_set(ctx->fault, FAULT_GENERIC, monitor ? -ESTALE : -EAGAIN,
-			 "errant transactions have changed data on this replica: %s to %s",
-			 e->tail.from, e->tail.to);
+	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
+			    "errant transactions have changed data on this replica: %s to %s",
+			    e->tail.from, e->tail.to);
 }
 
 /* Saves errant data changes and, if possible, undoes them. */
@@ -591,17 +585,16 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 	if (!r)
 		r = mysql_tail_find(log, known, context_is_dual_primary(ctx), &tail);
 	if (r)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, r,
-			"cannot scan binary log %s for errant transactions: %s", name,
+		return context_fail(
+			ctx, r, "cannot scan binary log %s for errant transactions: %s", name,
 			r == -EOPNOTSUPP ?
 				"the log is encrypted, or contains anonymous or tagged GTIDs" :
 				strerror(-r));
 	if (!tail.count)
 		return 0;
 	if (tail.lasting)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -ESTALE,
+		return context_fail(
+			ctx, -ESTALE,
 			"%" PRIu64
 			" errant transactions (%s to %s) cannot be rolled back: they include DDL or changes to non-InnoDB tables",
 			tail.count, tail.from, tail.to);
@@ -609,7 +602,7 @@ int errant_cut(struct context *ctx, const struct gtid_set *known)
 	if (r)
 		return r;
 	r = errant_cut_off(&e, log, tail.begin);
-	return r ? errant_failed(ctx, name, r) : 0;
+	return r ? context_fail_on(ctx, name, r) : 0;
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
@@ -669,8 +662,8 @@ int errant_rollback(struct context *ctx, const struct view *primary)
 	int r;
 
 	if (ctx->config->rejoin == REJOIN_MANUAL)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -ESTALE,
+		return context_fail(
+			ctx, -ESTALE,
 			"cannot replicate from %s: this server has errant transactions, and rejoin=manual",
 			ctx->ledger.writer);
 	r = ctx->dialect->gtid == GTID_MYSQL ? errant_rollback_mysql(&e, primary) :

@@ -610,15 +610,15 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if (!r)
 		r = primary_publish_events(ctx);
 	if (!r && ctx->nodes.count > 1 && node_names_has(&ctx->ledger.acks, LEDGER_OUTSIDE))
-		return fault_set(ctx->fault, FAULT_GENERIC, -EPERM, PRIMARY_OUTSIDE_CLIENT);
+		return context_fail(ctx, -EPERM, PRIMARY_OUTSIDE_CLIENT);
 	if (r || !ctx->refused.count)
 		return r;
 	/*
 	 * Report a refused login: established replication connections survive a change of the
 	 * account, so nothing else reveals it before a failover.
 	 */
-	return fault_set(
-		ctx->fault, FAULT_GENERIC, -EACCES,
+	return context_fail(
+		ctx, -EACCES,
 		"%s denies access to replication_user, which a failover needs; check the account and the password file",
 		ctx->refused.names[0]);
 }

@@ -298,8 +298,7 @@ static int promote_require_other(struct context *ctx, const struct votes *votes)
 	    (votes->count > 1 &&
 	     (theirs->frozen || gtid_covers(&ctx->view.received, &theirs->received))))
 		return 0;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, ELECTION_NOT_VOTED,
-			 dual_primary_other(ctx)->name);
+	return context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED, dual_primary_other(ctx)->name);
 }
 
 /*
@@ -314,8 +313,7 @@ static bool promote_is_first(struct context *ctx, struct votes *votes)
 	if (!dual_primary_is_second(ctx) || !votes->list[1].frozen ||
 	    !node_names_has(&ctx->ledger.sync, votes->list[1].node))
 		return true;
-	(void)fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "%s must be promoted first",
-			votes->list[1].node);
+	(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", votes->list[1].node);
 	return false;
 }
 
@@ -391,8 +389,8 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 	if (!r)
 		r = gtid_unite(&own->received, &ctx->view.executed);
 	return r == -ESTALE ?
-		       fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "the histories of this node and %s have diverged", theirs->node) :
+		       context_fail(ctx, r, "the histories of this node and %s have diverged",
+				    theirs->node) :
 		       r;
 }
 
@@ -438,20 +436,20 @@ static int promote_await_voter(struct context *ctx, const struct config_node *vo
 		int r = votes_view(ctx, voter, INT_MAX, &theirs);
 
 		if (!r && theirs.errant)
-			return fault_set(
-				ctx->fault, FAULT_GENERIC, -EAGAIN,
+			return context_fail(
+				ctx, -EAGAIN,
 				"cannot fetch the last commits from %s: it has errant transactions",
 				voter->name);
 		if (r || gtid_covers(&theirs.executed, &ctx->view.executed))
 			return r;
 		if (!theirs.applying && (theirs.sql_error || deadline_passed(&limit)))
-			return fault_set(
-				ctx->fault, FAULT_GENERIC, -EAGAIN,
+			return context_fail(
+				ctx, -EAGAIN,
 				"%s has received more transactions but cannot apply them: %s",
 				voter->name, theirs.error);
 		if (deadline_passed(&limit))
-			return fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
-					 "%s is still applying its relay log", voter->name);
+			return context_fail(ctx, -EINPROGRESS, "%s is still applying its relay log",
+					    voter->name);
 		(void)poll(NULL, 0, PROMOTE_POLL_MS);
 	}
 }
@@ -474,8 +472,8 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 		r = context_observe(ctx);
 	if (r || (!ctx->view.errant && gtid_covers(&ctx->view.executed, &ctx->view.received)))
 		return r;
-	return fault_set(
-		ctx->fault, FAULT_GENERIC, -EAGAIN,
+	return context_fail(
+		ctx, -EAGAIN,
 		"cannot promote %s: the server has not applied all transactions that it received",
 		ctx->self);
 }

@@ -78,8 +78,8 @@ int proof_require(struct context *ctx)
 
 	if (verdict == DATA_VERIFIED)
 		return 0;
-	return fault_set(
-		ctx->fault, FAULT_GENERIC, -EPERM,
+	return context_fail(
+		ctx, -EPERM,
 		"cannot promote %s: %s; start any stopped node, or see quorate-mysql force-election",
 		ctx->self, eligibility_explain(verdict));
 }
@@ -146,8 +146,8 @@ int proof_reset(struct context *ctx, const struct view *required, const struct v
 	const int r = proof_save(ctx, mark, &required->executed, &required->executed, NULL);
 
 	if (r)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, r,
+		return context_fail(
+			ctx, r,
 			"cannot store the GTID position of this node in /var/lib/quorate: %s",
 			strerror(-r));
 	watermark_load(&ctx->mark, ctx->call->instance);

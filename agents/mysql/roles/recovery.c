@@ -222,8 +222,8 @@ static int recovery_check_space(struct context *ctx)
 	if (!context_is_clustered(ctx) ||
 	    !directories_disk_is_full(ctx->config->datadir, DIRECTORIES_START_BYTES))
 		return 0;
-	return fault_set(ctx->fault, FAULT_GENERIC, -ENOSPC,
-			 "cannot start the server: the disk of %s is full", ctx->config->datadir);
+	return context_fail(ctx, -ENOSPC, "cannot start the server: the disk of %s is full",
+			    ctx->config->datadir);
 }
 
 int recovery_start_server(struct context *ctx)

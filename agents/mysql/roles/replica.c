@@ -482,14 +482,12 @@ static int replica_wait(struct context *ctx, const struct gtid_set *wanted, bool
 		if (!r && ctx->promoting)
 			r = sessions_unblock_applier(ctx);
 		if (!r && !ctx->view.applying)
-			r = fault_set(ctx->fault, FAULT_GENERIC, -EIO,
-				      "the applier has stopped: %s", ctx->view.error);
+			r = context_fail(ctx, -EIO, "the applier has stopped: %s", ctx->view.error);
 		else if (!r && receives && !ctx->view.receiving && !ctx->view.connecting)
-			r = fault_set(ctx->fault, FAULT_GENERIC, -EIO,
-				      "the receiver has stopped: %s", ctx->view.error);
+			r = context_fail(ctx, -EIO, "the receiver has stopped: %s",
+					 ctx->view.error);
 		else if (!r && deadline_left(&limit) < REPLICA_WAIT_MS / 2)
-			r = fault_set(ctx->fault, FAULT_GENERIC, -EINPROGRESS,
-				      "the relay log is still being applied");
+			r = context_fail(ctx, -EINPROGRESS, "the relay log is still being applied");
 	}
 	if (r == -EINPROGRESS)
 		replica_keep_target(ctx, &position);
@@ -525,8 +523,8 @@ static int replica_end_delay(struct context *ctx)
 	if (!ctx->view.delayed || gtid_covers(&ctx->view.executed, &ctx->view.received))
 		return 0;
 	if (ctx->dialect->gtid != GTID_MARIADB)
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-				 "cannot apply the relay log: a replication delay is set");
+		return context_fail(ctx, -ESTALE,
+				    "cannot apply the relay log: a replication delay is set");
 	r = context_execute(ctx, "%s", ctx->dialect->stop_all);
 	return r ? r : context_observe(ctx);
 }
@@ -542,8 +540,8 @@ int replica_catch_up(struct context *ctx)
 	if (target && (replica_is_replaying(ctx) || ctx->view.receiving))
 		r = gtid_parse(&wanted, target);
 	if (r || gtid_unite(&wanted, &ctx->view.received))
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESTALE,
-				 "the GTID positions of the server contradict each other");
+		return context_fail(ctx, -ESTALE,
+				    "the GTID positions of the server contradict each other");
 	if (gtid_covers(&ctx->view.executed, &wanted))
 		return 0;
 	r = replica_relax(ctx);
@@ -567,8 +565,8 @@ int replica_drain(struct context *ctx)
 	if (r)
 		return r;
 	if (ctx->view.errant && !ctx->view.applying)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -ESTALE,
+		return context_fail(
+			ctx, -ESTALE,
 			"cannot apply the relay log: errant transactions were written on this replica");
 	if (!ctx->view.applying) /* the relay log itself shows what is left */
 		context_set_flag(ctx, RECORD_CATCH_UP, false);

@@ -151,10 +151,9 @@ static int standby_load_copied_position(struct context *ctx)
 	if (!r)
 		r = record_parse(&copied, text.data, text.length);
 	if (r)
-		return r == -ENOENT ?
-			       0 :
-			       fault_set(ctx->fault, FAULT_GENERIC, r, "%s/" STAGING_COPIED ": %s",
-					 ctx->config->datadir, strerror(-r));
+		return r == -ENOENT ? 0 :
+				      context_fail(ctx, r, "%s/" STAGING_COPIED ": %s",
+						   ctx->config->datadir, strerror(-r));
 	history = record_get(&copied, "lineage");
 	position = record_get(&copied, "position");
 	if (ctx->dialect->gtid == GTID_MYSQL) /* drop the donor's replication settings */
@@ -251,11 +250,11 @@ static int follow_view_primary(struct context *ctx, const struct config_node *pr
 		return r == -EACCES || r == -EPERM ? r : -EAGAIN;
 	}
 	if (ret_view->read_only)
-		return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-				 "there is no primary: %s is read-only", primary->name);
+		return context_fail(ctx, -EAGAIN, "there is no primary: %s is read-only",
+				    primary->name);
 	if (!follow_holds_floor(ctx, ret_view))
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -EAGAIN,
+		return context_fail(
+			ctx, -EAGAIN,
 			"not replicating from %s: it has lost transactions since its promotion",
 			primary->name);
 	return 0;
@@ -320,10 +319,9 @@ static int follow_await_applier(struct context *ctx)
 	r = sessions_block_applier(ctx);
 	if (r < 0 || (!r && (ctx->view.delayed || gtid_size(&ctx->view.executed) != before)))
 		return r;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN, "cannot switch to primary %s yet: %s",
-			 ctx->ledger.writer,
-			 r ? "a client lock blocks the applier" :
-			     "the relay log is still being applied");
+	return context_fail(ctx, -EAGAIN, "cannot switch to primary %s yet: %s", ctx->ledger.writer,
+			    r ? "a client lock blocks the applier" :
+				"the relay log is still being applied");
 }
 
 /*
@@ -363,9 +361,7 @@ static int follow_refuse_tainted(struct context *ctx, const struct view *theirs)
 	if (ctx->dialect->gtid == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    view_has_errant(&ctx->view, theirs))
 		r = errant_export(ctx, theirs);
-	return r ? r :
-		   fault_set(ctx->fault, FAULT_GENERIC, -ESTALE, "%s",
-			     eligibility_explain(DATA_TAINTED));
+	return r ? r : context_fail(ctx, -ESTALE, "%s", eligibility_explain(DATA_TAINTED));
 }
 
 /* Removes errant transactions, and sets the position from which the data count as complete. */
@@ -378,13 +374,13 @@ static int follow_verify_history(struct context *ctx, const struct view *theirs)
 
 	if (errant && verified && ctx->state.state == STATE_FOLLOWING && ctx->view.has_source &&
 	    ctx->ledger.revision && node_names_has(&ctx->ledger.sync, ctx->self))
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -EAGAIN,
+		return context_fail(
+			ctx, -EAGAIN,
 			"not replicating from %s: it lacks transactions of this in-sync replica",
 			ctx->ledger.writer);
 	if (errant && theirs->has_source && context_is_dual_primary(ctx))
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, -EAGAIN,
+		return context_fail(
+			ctx, -EAGAIN,
 			"waiting for primary %s to apply the last transactions of this node",
 			ctx->ledger.writer);
 	if (errant)
@@ -413,16 +409,17 @@ static int follow_await_admission(struct context *ctx, const struct view *theirs
 		return 0;
 	while (!r && !follow_may_acknowledge(ctx)) {
 		if (deadline_passed(&wait))
-			return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-					 "waiting for primary %s to admit this node as a replica",
-					 ctx->ledger.writer);
+			return context_fail(
+				ctx, -EAGAIN,
+				"waiting for primary %s to admit this node as a replica",
+				ctx->ledger.writer);
 		(void)poll(NULL, 0, FOLLOW_ADMIT_POLL_MS);
 		r = context_read_ledger(ctx);
 	}
 	if (r || ctx->ledger.epoch == epoch)
 		return r;
-	return fault_set(ctx->fault, FAULT_GENERIC, -EAGAIN,
-			 "cannot start replication yet: a new promotion has just taken place");
+	return context_fail(ctx, -EAGAIN,
+			    "cannot start replication yet: a new promotion has just taken place");
 }
 
 /*
@@ -498,8 +495,8 @@ static int follow_start(struct context *ctx, const char *statement)
 			    (ctx->config->resync != RESYNC_NONE || watcher_client_is_installed()) ?
 		    -ESTALE :
 		    -EIO;
-	(void)fault_set(ctx->fault, FAULT_GENERIC, r, "cannot replicate from %s: %s",
-			ctx->ledger.writer, *v->error ? v->error : "not connected yet");
+	(void)context_fail(ctx, r, "cannot replicate from %s: %s", ctx->ledger.writer,
+			   *v->error ? v->error : "not connected yet");
 	if (!view_is_reconnecting(v))
 		return r;
 	context_log_fault(ctx, LOG_WARNING);

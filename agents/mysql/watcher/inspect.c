@@ -91,8 +91,8 @@ static int skips_scan(const struct skips *last, struct skips *now, struct contex
 	int r = gtid_parse(&position, last->position);
 
 	if (r)
-		return fault_set(ctx->fault, FAULT_GENERIC, r,
-				 "cannot check for skipped transactions: %s", strerror(-r));
+		return context_fail(ctx, r, "cannot check for skipped transactions: %s",
+				    strerror(-r));
 	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
 	if (r || !logs.index)
 		return r;

@@ -119,8 +119,7 @@ int server_job_connect(struct server_job *job)
 		sql_close(&ctx->sql);
 	job->server = server;
 	if (!server)
-		return fault_set(ctx->fault, FAULT_GENERIC, -ESRCH,
-				 "no server is running on the data directory");
+		return context_fail(ctx, -ESRCH, "no server is running on the data directory");
 	if (ctx->sql && !dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect)) {
 		r = context_observe(ctx);
 		if (!r || r == -ETIMEDOUT)
@@ -138,9 +137,8 @@ static int server_job_start_server(struct server_job *job)
 	int lock, r = lockfile_take(job->call.lock_path, &ctx->deadline, &lock);
 
 	if (r)
-		return fault_set(
-			ctx->fault, FAULT_GENERIC, r,
-			"cannot start recovery: another operation holds the resource lock");
+		return context_fail(
+			ctx, r, "cannot start recovery: another operation holds the resource lock");
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
 	while (process_is_stuck(ctx->config) && !deadline_passed(&ctx->deadline))
 		(void)poll(NULL, 0, SERVER_JOB_STUCK_MS);
