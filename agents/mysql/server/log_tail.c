@@ -233,17 +233,6 @@ static void tail_print_uuid(const uint8_t *uuid, char text[GTID_SOURCE_MAX])
 	*text = '\0';
 }
 
-static bool tail_has(const struct gtid_set *set, const char *source, uint64_t number)
-{
-	for (size_t i = 0; i < set->count; i++) {
-		const struct gtid_range *range = &set->ranges[i];
-
-		if (number >= range->from && number <= range->to && !strcmp(range->source, source))
-			return true;
-	}
-	return false;
-}
-
 /*
  * Ends the current transaction. The last one in the file may be incomplete, in which case crash
  * recovery truncates it.
@@ -261,20 +250,21 @@ static void tail_end_group(struct mysql_tail *tail, struct tail_group *group, bo
 static void tail_begin_group(struct mysql_tail *tail, struct tail_group *group, const uint8_t *body,
 			     uint64_t at, const struct gtid_set *known)
 {
-	char source[GTID_SOURCE_MAX];
 	const uint64_t number = binlog_u64(body + 1 + TAIL_UUID);
+	struct gtid_range id = {.from = number, .to = number};
 
 	tail_end_group(tail, group, false);
 	if (!tail->head)
 		tail->head = at;
-	tail_print_uuid(body + 1, source);
-	if (!(tail->mixed && tail->count) && tail_has(known, source, number)) {
+	tail_print_uuid(body + 1, id.source);
+	if (!(tail->mixed && tail->count) &&
+	    gtid_covers(known, &(struct gtid_set){GTID_MYSQL, &id, 1})) {
 		tail->count = 0;
 		tail->lasting = false;
 		return;
 	}
 	group->errant = true;
-	(void)snprintf(tail->to, sizeof(tail->to), "%.36s:%" PRIu64, source, number);
+	(void)snprintf(tail->to, sizeof(tail->to), "%.36s:%" PRIu64, id.source, number);
 	if (tail->count++)
 		return;
 	tail->begin = at;
