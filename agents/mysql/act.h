@@ -5,7 +5,10 @@
  */
 #pragma once
 
+#include "ocf/role.h"
+
 struct call;
+struct mysql_config;
 struct observation;
 
 /*
@@ -19,3 +22,22 @@ int act_run(struct observation *observation);
  * error is returned only if restarting the instance would help.
  */
 int act_reconcile(struct call *call, const void *config, void *observation);
+
+/*
+ * Publishes the result of a monitor: the reader attribute, the promotion score and the watermark
+ * (the position that the data is known to have reached).
+ */
+
+/* The role_ops.publish and role_ops.score callbacks. */
+int publish_result(struct call *call, const void *config, const void *observation,
+		   enum role_state state);
+int publish_score(struct call *call, const void *config, enum role_state state);
+
+/* Sets the reader attribute to 0, if it was ever set. */
+void publish_unreadable(struct call *call, const struct mysql_config *config);
+
+/*
+ * Gives a promoted node the primary's score before its first monitor. With the score that it had as
+ * a replica, Pacemaker could demote it in favour of a node that has caught up meanwhile.
+ */
+void publish_promotion(struct call *call);

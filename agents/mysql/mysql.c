@@ -11,7 +11,6 @@
 #include "mysql/check_host.h"
 #include "mysql/decide.h"
 #include "mysql/observe.h"
-#include "mysql/publish.h"
 #include "mysql/roles/demote.h"
 #include "mysql/roles/dual_primary.h"
 #include "mysql/roles/promote.h"

@@ -368,11 +368,6 @@ void health_answer_storage(struct watcher *w, struct server_request *request);
 void health_describe(const struct watcher *w, struct peer_health *report);
 void health_annotate(struct watcher *w, struct view *view);
 
-/* inspect.c: the queries of a poll ------------------------------------------------------------- */
-
-/* The act() of a poll: carries out job->options, and fills job->found and job->ctx.view. */
-int inspect_server(struct server_job *job);
-
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
 /* Starts a poll that carries out w->polls.next, or queues one if a poll is running. */

@@ -25,6 +25,3 @@ int health_test_storage(const struct command_line *line);
 
 /* "refresh": the monitor that the watcher runs between Pacemaker's. */
 int refresh_run(const struct command_line *line);
-
-/* "force-election RESOURCE": prints what may be lost, and asks before it writes the new state. */
-int force_election_run(const struct command_line *line);
