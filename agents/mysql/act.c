@@ -20,7 +20,6 @@
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
 #include "mysql/roles/sessions.h"
-#include "mysql/roles/standby.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"

@@ -18,7 +18,6 @@
 #include "mysql/context.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/staging.h"
-#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "ocf/call.h"

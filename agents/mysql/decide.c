@@ -10,7 +10,6 @@
 #include "mysql/roles/primary.h"
 #include "mysql/roles/promote.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/standby.h"
 #include "ocf/call.h"
 
 #define DECIDE_BACKLOG_S 3

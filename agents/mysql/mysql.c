@@ -17,7 +17,6 @@
 #include "mysql/roles/proof.h"
 #include "mysql/roles/recovery.h"
 #include "mysql/roles/replica.h"
-#include "mysql/roles/standby.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 #include "ocf/agent.h"

@@ -12,7 +12,6 @@
 #include "mysql/copy/staging.h"
 #include "mysql/roles/primary.h"
 #include "mysql/roles/proof.h"
-#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 #include "ocf/call.h"

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "mysql/server/files.h"
+#include "mysql/server/process.h"
 
 static void expect(const char *text, const char *wanted)
 {

@@ -20,7 +20,6 @@
 #include "host/launch.h"
 #include "host/lockfile.h"
 #include "mysql/copy/staging.h"
-#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "ocf/agent.h"
 #include "ocf/role.h"

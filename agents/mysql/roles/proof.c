@@ -7,7 +7,7 @@
 
 #include "mysql/context.h"
 #include "mysql/roles/replica.h"
-#include "mysql/server/files.h"
+#include "mysql/server/process.h"
 #include "ocf/call.h"
 
 long long proof_errant(const struct context *ctx)

@@ -29,14 +29,6 @@ int replica_set_history(struct context *ctx, const char *binlog_state, const cha
 int source_acknowledge(struct context *ctx, bool acknowledges);
 
 /*
- * Makes the node the replication source and purges the relay logs. Replication must be stopped, and
- * stays stopped. In dual-primary mode, `theirs` is that node's position if it differs from the
- * local one; otherwise it is NULL. Returns 0, or -errno with the fault set.
- */
-int source_change(struct context *ctx, const struct config_node *node,
-		  const struct gtid_set *theirs);
-
-/*
  * Stops the receiver, so that the old primary gets no more acknowledgements. The applier keeps
  * running. Does nothing if no source is configured.
  */
@@ -69,16 +61,6 @@ int replica_attach(struct context *ctx, const struct config_node *node,
 int replica_fetch(struct context *ctx, const struct config_node *voter,
 		  const struct gtid_set *position);
 
-/* Stops replication, and restores the settings that were changed to apply the relay log. */
-int replica_stop_applier(struct context *ctx);
-
-/*
- * Taints the data if a restart may have erased the error that view_has_unlogged() looks for: the
- * server has errant transactions, and its relay log continues with a change that cannot be rolled
- * back, or is unreadable. Call it with replication stopped, before anything purges the relay log.
- */
-int replica_record_unlogged(struct context *ctx);
-
 /*
  * Returns whether a replay of the relay log is unfinished. The server then does not replicate by
  * GTID, and replication must be set up again.
@@ -97,9 +79,61 @@ long long replica_backlog(const struct context *ctx);
  */
 bool replica_has_data_error(const struct view *view, enum data_verdict verdict);
 
+/* Starting and following ----------------------------------------------------------------------- */
+
 /*
- * MariaDB keeps the order between GTID domains only up to slave_parallel_mode=minimal, the agent's
- * default. This overrides a higher mode if the source's `position` has several domains. Replication
- * must be stopped. Returns 0, or -errno with the fault set.
+ * Starts a server as a replica, and provides the steps with which it follows the primary or waits
+ * for an election or a full copy. The resource's run record carries state to the next action.
  */
-int replica_keep_order(struct context *ctx, const struct gtid_set *position);
+
+/*
+ * Installs a completed full copy, if any, and starts the server read-only. Returns 0, or -errno with
+ * the fault set. ctx->sql stays NULL if the server is not up yet (roles/recovery.h).
+ */
+int standby_start(struct context *ctx);
+
+/* The part of standby_start() that needs a running server. */
+int standby_finish_start(struct context *ctx);
+
+/* Like standby_start(), for a server that is already running when the node joins the cluster. */
+int standby_adopt_running(struct context *ctx);
+
+/*
+ * Saves the fault's message in the run record, so that later monitors report it, and clears the
+ * fault. If no fault is set, removes the saved message.
+ */
+void standby_keep_problem(struct context *ctx);
+
+/*
+ * Stops replication and requests a full copy, for the reason in the fault. The server keeps its data
+ * until the copy is complete. Returns 0, or -errno with the fault set.
+ */
+int standby_request_copy(struct context *ctx);
+
+/* Without a primary: applies the relay log, and finds out whether this node can be elected. */
+int standby_prepare_election(struct context *ctx);
+
+/* Returns whether a promotion would succeed and, in epoch 0, no other node is ahead. */
+bool standby_may_be_promoted(struct context *ctx);
+
+/* Returns whether a full copy was requested for this node, according to the run record. */
+bool standby_waits_for_copy(const struct context *ctx);
+
+/* Tells the watcher to start the full copy, or to cancel it once replication has resumed. */
+void standby_update_copy_job(struct context *ctx);
+
+/* Returns whether replication is set up for the primary and epoch of ctx->ledger. No I/O. */
+bool follow_is_configured(const struct context *ctx);
+
+/* Returns whether another node is the primary and is running as one; may set the fault. */
+bool follow_primary_answers(struct context *ctx);
+
+/*
+ * Replicates from that node, which must be the primary of ctx->ledger, after verifying that their
+ * histories agree. Returns 0, or with the fault set:
+ *	-EAGAIN		the primary or this replica is not ready; try again later
+ *	-ESTALE		only a rollback or a full copy can repair this server
+ *	-EEXIST		it holds pre-existing databases that the primary lacks
+ * or another -errno.
+ */
+int follow_primary(struct context *ctx, const struct config_node *primary);

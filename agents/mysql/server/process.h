@@ -8,6 +8,7 @@
  */
 #pragma once
 
+#include <limits.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
@@ -16,6 +17,7 @@ struct deadline;
 struct dialect;
 struct fault;
 struct mysql_config;
+struct passwd;
 struct rows;
 
 /*
@@ -89,3 +91,32 @@ int process_start(const struct mysql_config *config, const struct process_plan *
 #define PROCESS_KILL_MS 3000
 int process_stop(const struct mysql_config *config, bool kill, const struct deadline *deadline,
 		 struct fault *fault);
+
+/* The server's directories and error log ------------------------------------------------------- */
+
+/* Reads as much of the end of a file as fits, but nothing before `begin`. Empty after an error. */
+void files_read_tail(int fd, off_t begin, char *text, size_t size);
+
+/*
+ * Checks that the server's user can write to the data directory and its system files. Returns 0, or
+ * -errno with the fault set (FAULT_PERM).
+ */
+int directories_check(const struct mysql_config *config, const struct passwd *user,
+		      struct fault *fault);
+
+/* Returns whether at most `bytes` are left for the server on the directory's file system. */
+bool directories_disk_is_full(const char *directory, unsigned long long bytes);
+
+/* A stopped server frees some space, but needs more to start: 12 MiB for ibtmp1 alone. */
+#define DIRECTORIES_START_BYTES (32ULL << 20)
+
+/* Derives the file name as the server does: ".err" is appended if there is no extension. */
+void error_log_name(const char *option, char path[PATH_MAX]);
+
+#define ERROR_LOG_REASON_MAX 256
+
+/*
+ * Finds the [ERROR] line that explains why the server exited: the last one that is neither a
+ * follow-up error nor the shutdown notice. `reason` is empty if no error was logged.
+ */
+void error_log_reason(const char *text, char reason[ERROR_LOG_REASON_MAX]);

@@ -16,7 +16,6 @@
 #include "base/num.h"
 #include "base/owned_dir.h"
 #include "host/privileges.h"
-#include "mysql/server/files.h"
 #include "mysql/server/process.h"
 #include "mysql/server/sql.h"
 #include "mysql/watcher/private.h"
