@@ -260,7 +260,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 		shell_format(&command,
 			     "cibadmin --delete --xpath '//*[@id=\"%s\"]/nvpair[@id-ref=\"%s\"]'",
 			     xml_get_or(element->parent, "id", ""), xml_get(element, "id-ref"));
-	else if (!pair && fix_is_clearable(element))
+	else if (fix_id_starts_with(element, "cli-") && fix_is_clearable(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
 			     xml_get_or(element, "rsc", ""));
 	else if (!pair || !fix_by_name(element, NULL, &command))

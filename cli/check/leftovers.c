@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/check/rules.h"
+#include "text/json.h"
 
 static void leftover_option(const struct check_input *input, const char *name, const char *effect,
 			    struct findings *findings)
@@ -133,30 +134,32 @@ static void leftover_moves(const struct check_input *input, struct findings *fin
 	}
 }
 
-/* A remote node is defined by a resource, and a guest node by a resource's remote-node option. */
-static bool leftover_is_remote(const struct cib *cib, const char *name)
+static void leftover_add_name(json_t *names, const char *name)
 {
-	const struct cib_resource *resource = cib_find(cib, name);
-
-	if (resource && cib_is(resource, "ocf:pacemaker:remote"))
-		return true;
-	for (size_t i = 0; i < cib->count; i++) {
-		const char *guest = cib_meta(cib, &cib->resources[i], "remote-node");
-
-		if (guest && !strcmp(guest, name))
-			return true;
-	}
-	return false;
+	if (name)
+		(void)json_object_set_new(names, name, json_true());
 }
 
 static void leftover_nodes(const struct check_input *input, struct findings *findings)
 {
-	XML_EACH(location, cib_section(&input->cib, "constraints"), "rsc_location") {
+	const struct cib *cib = &input->cib;
+	AUTO_JSON json_t *names = json_object();
+
+	if (!xml_first(cib_section(cib, "nodes"), "node"))
+		return;
+	XML_EACH(node, cib_section(cib, "nodes"), "node")
+		leftover_add_name(names, xml_get(node, "uname"));
+	XML_EACH(node, state_section(&input->state, "nodes"), "node")
+		leftover_add_name(names, xml_get(node, "name"));
+	/* A remote node is defined by a resource, and a guest node by a resource's remote-node option. */
+	for (size_t i = 0; i < cib->count; i++)
+		leftover_add_name(names, cib_is(&cib->resources[i], "ocf:pacemaker:remote") ?
+						 cib->resources[i].id :
+						 cib_meta(cib, &cib->resources[i], "remote-node"));
+	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const char *node = xml_get(location, "node");
 
-		if (!node || !xml_first(cib_section(&input->cib, "nodes"), "node") ||
-		    leftover_node(&input->cib, node) || state_node(&input->state, node) ||
-		    leftover_is_remote(&input->cib, node))
+		if (!node || json_object_get(names, node))
 			continue;
 		findings_add(findings, "constraint %s names %s, which is not a node of the cluster",
 			     xml_get_or(location, "id", ""), node);

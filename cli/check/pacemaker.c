@@ -10,6 +10,7 @@
 #include "cli/check/rules.h"
 #include "cli/cluster/program.h"
 #include "cli/cluster/saved.h"
+#include "text/json.h"
 
 /*
  * Selects the contents of the CIB's status section. They are omitted so that crm_verify reports
@@ -75,7 +76,7 @@ static void pacemaker_errors(const struct check_input *input, struct findings *f
 {
 	AUTO_FREE char *copy = input->verify_messages.length ? strdup(input->verify_messages.data) :
 							       NULL;
-	AUTO_BUF struct buf reported = BUF_INIT;
+	AUTO_JSON json_t *reported = json_object();
 	char *rest = copy, *line;
 
 	while ((line = strsep(&rest, "\n"))) {
@@ -86,9 +87,9 @@ static void pacemaker_errors(const struct check_input *input, struct findings *f
 			continue;
 		/* fence-device-missing and monitor-interval-twice report these, with a fix. */
 		if (!error || strstr(error, "STONITH") || strstr(error, " fencing ") ||
-		    strstr(error, " is duplicate of ") || strstr(reported.data, error))
+		    strstr(error, " is duplicate of ") || json_object_get(reported, error))
 			continue;
-		buf_adds(&reported, error);
+		(void)json_object_set_new_nocheck(reported, error, json_true());
 		findings_add(findings, "crm_verify reports an error: %s",
 			     error + strlen("error: "));
 	}

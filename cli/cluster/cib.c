@@ -140,6 +140,24 @@ const char *cib_option(const struct cib *cib, const char *name)
 	return xml_get(cib_option_pair(cib, name), "value");
 }
 
+void cib_set_option(struct cib *cib, const char *name, const char *value)
+{
+	const xmlNode *pair = cib_option_pair(cib, name);
+	AUTO_BUF struct buf id = BUF_INIT;
+
+	if (value && !pair) {
+		const xmlNode *set;
+
+		buf_addf(&id, "quorate.%s", name);
+		set = xml_add(cib_section(cib, "crm_config"), "cluster_property_set", "id",
+			      id.data);
+		buf_adds(&id, ".value");
+		pair = xml_add(set, "nvpair", "id", id.data);
+		xml_set(pair, "name", name);
+	}
+	xml_set(pair, "value", value);
+}
+
 const xmlNode *cib_placement_strategy(const struct cib *cib)
 {
 	const xmlNode *pair = cib_option_pair(cib, "placement-strategy");

@@ -62,6 +62,9 @@ const char *cib_fencing_option(const struct cib *cib, const char *name);
 const xmlNode *cib_option_pair(const struct cib *cib, const char *name);
 const xmlNode *cib_placement_strategy(const struct cib *cib);
 
+/* Sets a cluster option in this copy of the CIB, unless the value is NULL. */
+void cib_set_option(struct cib *cib, const char *name, const char *value);
+
 /* Return the inherited value, or NULL if it is not set. */
 const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
 			  const char *name);

@@ -10,12 +10,14 @@
 
 /* docs/command.md and quorate(8) state these numbers. */
 #define LIMIT_NODES 1000
-#define LIMIT_INSTANCES 6000
+#define LIMIT_INSTANCES 8000
 #define LIMIT_CLONE 1000
-#define LIMIT_PLACEMENTS 500000
+#define LIMIT_PLACEMENTS 1000000
 #define LIMIT_RELATIONS 50000
 #define LIMIT_RESULTS 200000
 #define LIMIT_ELEMENTS 200000
+
+#define LIMIT_PROBES 3000
 
 /* The address, the container, the connection and the primitive of one replica. */
 #define LIMIT_REPLICA_PARTS 4
@@ -199,4 +201,14 @@ int limits_check(const struct cib *cib, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	size_measure(&size);
 	return size_check(&size, fault);
+}
+
+void limits_skip_probes(struct cib *cib)
+{
+	long long probes = (long long)cib->count * size_count(cib->status, "node_state");
+
+	XML_ALL(element, cib->status)
+		probes -= xml_is(element, "lrm_resource");
+	if (probes > LIMIT_PROBES)
+		cib_set_option(cib, "enable-startup-probes", "false");
 }

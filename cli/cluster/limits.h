@@ -9,3 +9,9 @@
 
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
 int limits_check(const struct cib *cib, struct fault *fault);
+
+/*
+ * Disables probes in this copy of the CIB if thousands are outstanding, as in a large cluster that has just
+ * started. Scheduling them would take minutes, and they do not affect where resources are placed.
+ */
+void limits_skip_probes(struct cib *cib);

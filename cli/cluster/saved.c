@@ -18,27 +18,9 @@ enum {
 	EXIT_DEGRADED_PROMOTED = 191,
 };
 
-/* These do nothing if the element, or the attribute's value, is NULL. */
-static void saved_set(const xmlNode *element, const char *name, const char *value)
-{
-	if (element && value)
-		(void)xmlSetProp((xmlNode *)element, (const xmlChar *)name, (const xmlChar *)value);
-}
-
-static const xmlNode *saved_add(const xmlNode *parent, const char *element, const char *name,
-				const char *value)
-{
-	const xmlNode *child =
-		parent ? xmlNewChild((xmlNode *)parent, NULL, (const xmlChar *)element, NULL) :
-			 NULL;
-
-	saved_set(child, name, value);
-	return child;
-}
-
 static void saved_set_flag(const xmlNode *element, const char *name, bool value)
 {
-	saved_set(element, name, value ? "true" : "false");
+	xml_set(element, name, value ? "true" : "false");
 }
 
 /* Pacemaker 2.1.7 replaced these flags with the time since when they are true, or 0. */
@@ -47,24 +29,7 @@ static void saved_adapt_flag(const xmlNode *node, const char *name, const char *
 	const char *value = xml_get_or(node, name, "");
 
 	if (isdigit((unsigned char)*value))
-		saved_set(node, name, cib_score(value) ? yes : no);
-}
-
-/* Pacemaker 3.0.2 renamed the options stonith-* to fencing-*. */
-static void saved_adapt_option(const struct cib *cib, const char *name, const char *old_name)
-{
-	const xmlNode *pair = cib_option_pair(cib, name), *old = cib_option_pair(cib, old_name);
-	AUTO_BUF struct buf id = BUF_INIT;
-
-	if (!pair)
-		return;
-	if (!old) {
-		buf_adds(&id, old_name);
-		cib_make_id_unique(cib, &id);
-		old = saved_add(pair->parent, "nvpair", "id", id.data);
-		saved_set(old, "name", old_name);
-	}
-	saved_set(old, "value", xml_get(pair, "value"));
+		xml_set(node, name, cib_score(value) ? yes : no);
 }
 
 /* Tries the version on an empty CIB, so that an error in the configuration is not mistaken for new syntax. */
@@ -92,8 +57,10 @@ void saved_adapt(struct cib *cib, const struct deadline *deadline)
 		saved_adapt_flag(node, "in_ccm", "true", "false");
 		saved_adapt_flag(node, "crmd", "online", "offline");
 	}
-	saved_adapt_option(cib, "fencing-enabled", "stonith-enabled");
-	saved_adapt_option(cib, "fencing-watchdog-timeout", "stonith-watchdog-timeout");
+	/* Pacemaker 3.0.2 renamed these options. */
+	cib_set_option(cib, "stonith-enabled", cib_option(cib, "fencing-enabled"));
+	cib_set_option(cib, "stonith-watchdog-timeout",
+		       cib_option(cib, "fencing-watchdog-timeout"));
 	cib->support = CIB_NO_TOOLS;
 	if (program_find("crm_mon", NULL, 0) || program_find("crm_simulate", NULL, 0) ||
 	    program_find("crm_verify", NULL, 0))
@@ -102,7 +69,7 @@ void saved_adapt(struct cib *cib, const struct deadline *deadline)
 		cib->support = CIB_SUPPORTED;
 		return;
 	}
-	saved_set(root, "validate-with", "none");
+	xml_set(root, "validate-with", "none");
 	(void)xmlUnsetProp(root, (const xmlChar *)"crm_feature_set");
 	if (saved_version_is_supported(root, deadline) && !state_read(cib, deadline, NULL, &state))
 		cib->support = CIB_NEWER;
@@ -118,12 +85,12 @@ struct transcript {
 static const xmlNode *saved_add_instance(const struct transcript *to,
 					 const struct cib_resource *resource)
 {
-	const xmlNode *instance = saved_add(to->resources, "resource", "id", resource->id);
+	const xmlNode *instance = xml_add(to->resources, "resource", "id", resource->id);
 	AUTO_BUF struct buf agent = BUF_INIT;
 
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
 		 *resource->provider ? ":" : "", resource->type);
-	saved_set(instance, "resource_agent", agent.data);
+	xml_set(instance, "resource_agent", agent.data);
 	saved_set_flag(instance, "managed", !cib_unmanaged(to->cib, resource->node));
 	return instance;
 }
@@ -155,17 +122,17 @@ static bool saved_has_failed(const xmlNode *operation)
 static void saved_add_failure(const struct transcript *to, const char *id, const char *node,
 			      const xmlNode *operation)
 {
-	const xmlNode *failure = saved_add(to->failures, "failure", "node", node);
+	const xmlNode *failure = xml_add(to->failures, "failure", "node", node);
 	const char *task = xml_get_or(operation, "operation", "");
 	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
 
 	buf_addf(&key, "%s_%s_0", id, task);
 	buf_addf(&result, "exit code %ld", saved_number(operation, "rc-code"));
-	saved_set(failure, "op_key", key.data);
-	saved_set(failure, "task", task);
-	saved_set(failure, "exitcode", xml_get(operation, "rc-code"));
-	saved_set(failure, "exitstatus", result.data);
-	saved_set(failure, "exitreason", xml_get(operation, "exit-reason"));
+	xml_set(failure, "op_key", key.data);
+	xml_set(failure, "task", task);
+	xml_set(failure, "exitcode", xml_get(operation, "rc-code"));
+	xml_set(failure, "exitstatus", result.data);
+	xml_set(failure, "exitreason", xml_get(operation, "exit-reason"));
 }
 
 static void saved_add_history(const struct transcript *to, const char *node, const xmlNode *history)
@@ -195,20 +162,20 @@ static void saved_add_history(const struct transcript *to, const char *node, con
 		       xml_has(last, "operation", "migrate_to"))))
 		return;
 	instance = saved_add_instance(to, resource);
-	saved_set(instance, "role",
-		  code == EXIT_PROMOTED || code == EXIT_DEGRADED_PROMOTED ||
-				  xml_has(last, "operation", "promote") ?
-			  "Promoted" :
-			  "Started");
+	xml_set(instance, "role",
+		code == EXIT_PROMOTED || code == EXIT_DEGRADED_PROMOTED ||
+				xml_has(last, "operation", "promote") ?
+			"Promoted" :
+			"Started");
 	saved_set_flag(instance, "failed", saved_has_failed(last));
-	(void)saved_add(instance, "node", "name", node);
+	(void)xml_add(instance, "node", "name", node);
 }
 
 static void saved_add_attributes(const struct transcript *to, const char *node,
 				 const xmlNode *state)
 {
-	const xmlNode *attributes = saved_add(to->attributes, "node", "name", node);
-	const xmlNode *histories = saved_add(to->histories, "node", "name", node);
+	const xmlNode *attributes = xml_add(to->attributes, "node", "name", node);
+	const xmlNode *histories = xml_add(to->histories, "node", "name", node);
 
 	XML_ALL(pair, xml_first(state, "transient_attributes")) {
 		const char *name = xml_get_or(pair, "name", "");
@@ -217,14 +184,14 @@ static void saved_add_attributes(const struct transcript *to, const char *node,
 				NULL :
 				saved_resource(to->cib, name + strlen("fail-count-"));
 		const xmlNode *history =
-			failed ? saved_add(histories, "resource_history", "id", failed->id) : NULL;
+			failed ? xml_add(histories, "resource_history", "id", failed->id) : NULL;
 		const char *threshold = failed ? cib_meta(to->cib, failed, "migration-threshold") :
 						 NULL;
 
-		saved_set(saved_add(attributes, "attribute", "name", name), "value",
-			  xml_get(pair, "value"));
-		saved_set(history, "fail-count", xml_get(pair, "value"));
-		saved_set(history, "migration-threshold", threshold ? threshold : "INFINITY");
+		xml_set(xml_add(attributes, "attribute", "name", name), "value",
+			xml_get(pair, "value"));
+		xml_set(history, "fail-count", xml_get(pair, "value"));
+		xml_set(history, "migration-threshold", threshold ? threshold : "INFINITY");
 	}
 }
 
@@ -232,13 +199,13 @@ static void saved_add_attributes(const struct transcript *to, const char *node,
 static void saved_add_node(const struct transcript *to, const char *name, const xmlNode *state)
 {
 	static const char *const path[] = {"lrm", "lrm_resources", NULL};
-	const xmlNode *node = saved_add(to->nodes, "node", "name", name);
+	const xmlNode *node = xml_add(to->nodes, "node", "name", name);
 	const bool remote = cib_true(xml_get(state, "remote_node"), false);
 	const bool online = cib_true(xml_get(state, "in_ccm"), remote) &&
 			    (remote || xml_has(state, "crmd", "online"));
 	const bool unclean = !online && to->fencing && xml_has(state, "expected", "member");
 
-	saved_set(node, "type", remote ? "remote" : "member");
+	xml_set(node, "type", remote ? "remote" : "member");
 	saved_set_flag(node, "online", online);
 	saved_set_flag(node, "unclean", unclean);
 	saved_set_flag(node, "standby", cib_node_flag(to->cib, name, "standby"));
@@ -251,10 +218,10 @@ static void saved_add_node(const struct transcript *to, const char *name, const 
 static void saved_add_configuration(const struct transcript *to, const xmlNode *root)
 {
 	const struct cib *cib = to->cib;
-	const xmlNode *summary = saved_add(root, "summary", NULL, NULL);
-	const xmlNode *options = saved_add(summary, "cluster_options", "no-quorum-policy",
-					   cib_option(cib, "no-quorum-policy"));
-	const xmlNode *bans = saved_add(root, "bans", NULL, NULL);
+	const xmlNode *summary = xml_add(root, "summary", NULL, NULL);
+	const xmlNode *options = xml_add(summary, "cluster_options", "no-quorum-policy",
+					 cib_option(cib, "no-quorum-policy"));
+	const xmlNode *bans = xml_add(root, "bans", NULL, NULL);
 
 	saved_set_flag(options, "stonith-enabled", to->fencing);
 	saved_set_flag(options, "maintenance-mode",
@@ -265,12 +232,12 @@ static void saved_add_configuration(const struct transcript *to, const xmlNode *
 		(void)saved_add_instance(to, &cib->resources[i]);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const xmlNode *ban = cib_score(xml_get(location, "score")) == -CIB_INFINITY ?
-					     saved_add(bans, "ban", "id", xml_get(location, "id")) :
+					     xml_add(bans, "ban", "id", xml_get(location, "id")) :
 					     NULL;
 
-		saved_set(ban, "resource", xml_get(location, "rsc"));
-		saved_set(ban, "node", xml_get(location, "node"));
-		saved_set(ban, "weight", "-INFINITY");
+		xml_set(ban, "resource", xml_get(location, "rsc"));
+		xml_set(ban, "node", xml_get(location, "node"));
+		xml_set(ban, "weight", "-INFINITY");
 		saved_set_flag(ban, "promoted-only", cib_is_promoted(xml_get(location, "role")));
 	}
 }

@@ -113,6 +113,23 @@ const xmlNode *xml_enclosing(const xmlNode *node, const char *name)
 	return node;
 }
 
+void xml_set(const xmlNode *node, const char *name, const char *value)
+{
+	if (node && value)
+		(void)xmlSetProp((xmlNode *)node, (const xmlChar *)name, (const xmlChar *)value);
+}
+
+const xmlNode *xml_add(const xmlNode *parent, const char *element, const char *name,
+		       const char *value)
+{
+	const xmlNode *child =
+		parent ? xmlNewChild((xmlNode *)parent, NULL, (const xmlChar *)element, NULL) :
+			 NULL;
+
+	xml_set(child, name, value);
+	return child;
+}
+
 static uint64_t xml_index_hash(const char *resource)
 {
 	return hash_more(HASH_INIT, resource, strcspn(resource, ":"));

@@ -57,6 +57,14 @@ const xmlNode *xml_walk(const xmlNode *top, const xmlNode *node);
 /* Returns the node itself or its nearest ancestor with that name, or NULL. */
 const xmlNode *xml_enclosing(const xmlNode *node, const char *name);
 
+/*
+ * xml_set() sets an attribute, and xml_add() returns a new child with one attribute. They do nothing if the
+ * node is NULL, and set no attribute if the value is.
+ */
+void xml_set(const xmlNode *node, const char *name, const char *value);
+const xmlNode *xml_add(const xmlNode *parent, const char *element, const char *name,
+		       const char *value);
+
 /* Finds elements by an attribute that names a resource. An instance number ("db:1") is ignored. */
 struct xml_index {
 	const char *attribute;

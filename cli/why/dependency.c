@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
 #include "cli/why/diagnosis.h"
 
 /* An inactive resource that the search has reached. */
@@ -140,7 +141,7 @@ bool cause_dependency(const struct diagnosis *diagnosis)
 	AUTO_FREE bool *seen = calloc(state->count, sizeof(*seen));
 	struct search search = {diagnosis->evidence, steps, 0, seen};
 
-	if (!steps || !seen)
+	if (!steps || !seen || deadline_passed(diagnosis->evidence->deadline))
 		return false;
 	seen[diagnosis->resource - state->resources] = true;
 	(void)search_expand(&search, &(const struct step){.resource = diagnosis->resource});

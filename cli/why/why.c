@@ -5,6 +5,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "cli/check/report.h"
+#include "cli/cluster/limits.h"
 #include "cli/cluster/live.h"
 #include "cli/cluster/saved.h"
 #include "cli/completion.h"
@@ -57,6 +58,8 @@ static int why_run(const struct command_line *line)
 
 	if (!r && file)
 		saved_adapt(&cib, &deadline);
+	if (!r)
+		limits_skip_probes(&cib);
 	explanation.findings.crm = findings_prefer_crm(command_value(line, "tool"));
 	if (r || explain(&cib, line->operands[0], file ? NULL : &daemons, &deadline, &fault,
 			 &explanation)) {
