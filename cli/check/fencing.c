@@ -60,12 +60,14 @@ static void fencing_no_device(const struct check_input *input, struct findings *
 
 static void fencing_off(const struct check_input *input, struct findings *findings)
 {
-	if (cib_true(cib_fencing_option(&input->cib, "enabled"), true))
+	const xmlNode *pair = cib_fencing_pair(&input->cib, "enabled");
+
+	if (cib_true(xml_get(pair, "value"), true))
 		return;
 	findings_add(
 		findings,
 		"fencing is disabled: the resources of an unresponsive node are started elsewhere while they may still be running on it");
-	findings_add_fix(findings, "crm_attribute --name stonith-enabled --update true");
+	fixes_add_update(findings_remedy(findings), pair, "true");
 }
 
 static void fencing_failed(const struct check_input *input, struct findings *findings)

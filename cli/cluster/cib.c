@@ -165,17 +165,20 @@ const xmlNode *cib_placement_strategy(const struct cib *cib)
 	return xml_has(pair, "value", "default") ? NULL : pair;
 }
 
-const char *cib_fencing_option(const struct cib *cib, const char *name)
+const xmlNode *cib_fencing_pair(const struct cib *cib, const char *name)
 {
 	char full[64];
-	const char *value;
+	const xmlNode *pair;
 
 	(void)snprintf(full, sizeof(full), "fencing-%s", name);
-	value = cib_option(cib, full);
-	if (value)
-		return value;
+	pair = cib_option_pair(cib, full);
 	(void)snprintf(full, sizeof(full), "stonith-%s", name);
-	return cib_option(cib, full);
+	return pair ? pair : cib_option_pair(cib, full);
+}
+
+const char *cib_fencing_option(const struct cib *cib, const char *name)
+{
+	return xml_get(cib_fencing_pair(cib, name), "value");
 }
 
 bool cib_is_resource(const xmlNode *node)

@@ -58,8 +58,9 @@ const xmlNode *cib_section(const struct cib *cib, const char *name);
 const char *cib_option(const struct cib *cib, const char *name);
 const char *cib_fencing_option(const struct cib *cib, const char *name);
 
-/* Return the <nvpair> of a cluster option, and that which enables placement by utilization; or NULL. */
+/* Return the <nvpair> of such an option, and that which enables placement by utilization; or NULL. */
 const xmlNode *cib_option_pair(const struct cib *cib, const char *name);
+const xmlNode *cib_fencing_pair(const struct cib *cib, const char *name);
 const xmlNode *cib_placement_strategy(const struct cib *cib);
 
 /* Sets a cluster option in this copy of the CIB, unless the value is NULL. */
