@@ -248,6 +248,7 @@ static void test_json(void **state)
 
 	findings.rule = "some-rule";
 	findings_add(&findings, "\"it\" is %d", 1);
+	findings_suggest(&findings, FIX_BAN, "three");
 	findings_add_fix(&findings, "one");
 	findings_crm(&findings, "of crm");
 	findings_pcs(&findings, "two");
@@ -259,7 +260,12 @@ static void test_json(void **state)
 			    "\"it\" is 1");
 	assert_string_equal(json_text_at(json, "findings[0].remedy[1]", value, sizeof(value)),
 			    "two");
-	assert_null(json_at(json, "findings[0].remedy[2]"));
+	assert_non_null(strstr(json_string_value(json_at(json, "findings[0].remedy[2]")),
+			       "three   # warning: "));
+	assert_null(json_at(json, "findings[0].remedy[3]"));
+	assert_true(json_equal(json_at(json, "findings[0].warnings[0].command"),
+			       json_at(json, "findings[0].remedy[2]")));
+	assert_null(json_at(json, "findings[0].warnings[1]"));
 	assert_null(json_at(json, "findings[1]"));
 }
 
