@@ -316,18 +316,20 @@ static const struct fence_claim *fencing_rival(const struct fence_map *map,
 static void fencing_shared(const struct check_input *input, struct findings *findings)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
-	const struct fence_device *reported = NULL;
+	const char *reported = "";
 
 	fencing_read_map(&input->cib, findings, &map);
 	for (size_t i = 0; i < map.claim_count; i++) {
 		const struct fence_claim *claim = &map.claims[i];
 		const struct fence_device *device = claim->device;
 		const struct fence_claim *other =
-			claim->active && device != reported ? fencing_rival(&map, claim) : NULL;
+			claim->active && strcmp(device->id.data, reported) != 0 ?
+				fencing_rival(&map, claim) :
+				NULL;
 
 		if (!other)
 			continue;
-		reported = device;
+		reported = device->id.data;
 		findings_add(findings, "fence device %s powers off the same machine for %s as ",
 			     device->id.data, claim->node);
 		if (other->device != device)

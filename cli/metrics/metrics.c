@@ -63,8 +63,15 @@ static void metrics_collect_cluster(struct metrics *m)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_MS);
 	struct fault fault = FAULT_INIT;
-	const int r = state_read(NULL, &deadline, &fault, &m->state);
+	AUTO_CIB struct cib cib = CIB_INIT;
+	long long now;
+	/* Only the CIB's size is needed. crm_mon reports any other problem. */
+	int r = live_cib(NULL, &deadline, &fault, &cib, &now);
 
+	if (r != -E2BIG) {
+		fault = FAULT_INIT;
+		r = state_read(NULL, &deadline, &fault, &m->state);
+	}
 	metrics_report(m, "pacemaker", "", r, &fault);
 	if (r) {
 		state_release(&m->state);
