@@ -22,8 +22,9 @@
 #define MAP_SEPARATORS "; \t"
 #define MAP_PLAIN_SINCE "3.0.2" /* this Pacemaker splits at the first colon, and has no escapes */
 #define MAP_XPATH                                                                                  \
-	"//crm_config//nvpair[@name='dc-version'] | //nodes/node | //fencing-level | "             \
-	"//rsc_location[@node][@rsc=//resources//primitive[@class='stonith']/@id] | "              \
+	"//crm_config//nvpair[@name='dc-version' or @name='symmetric-cluster'] | //nodes/node | "  \
+	"//fencing-level | //rsc_location[@rsc-pattern or "                                        \
+	"(@rsc | */resource_ref/@id)=//resources//primitive[@class='stonith']/@id] | "             \
 	"//resources//primitive[@type='remote' or @class='stonith' and @type='%s']"
 
 /* Iterates over a sequence of NUL-terminated strings, or over every `step`-th of them. */
@@ -35,7 +36,10 @@
 struct map_cluster {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
-	bool plain;	   /* see MAP_PLAIN_SINCE */
+	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
+	struct buf placed;
+	bool opt_in; /* the same applies to all devices */
+	bool plain;  /* see MAP_PLAIN_SINCE */
 };
 
 static const char *map_skip(const char *item, int count)
@@ -289,11 +293,27 @@ static bool map_levels_allow(const struct map_cluster *cluster, const struct fen
 	return !restricted;
 }
 
-/* Returns whether a node other than the target may use the device. */
+static bool map_is_placed(const struct map_cluster *cluster, const char *device)
+{
+	MAP_EACH(id, &cluster->placed, 2) {
+		const char *pattern = map_skip(id, 1);
+
+		if (*pattern ? *pattern == '!' || map_matches(pattern, device) :
+			       !strcmp(id, device))
+			return true;
+	}
+	return cluster->opt_in;
+}
+
+/*
+ * Returns whether a node other than the target may use the device. In a two-node cluster, a device
+ * without a host list is assumed to be kept from its own node by any placement that is not evaluated
+ * here. With more nodes, no placement leaves it a single target.
+ */
 static bool map_bans_allow(const struct fence_map *map, const struct map_cluster *cluster,
 			   const struct fence_claim *claim)
 {
-	size_t others = 0;
+	size_t others = 0, users = 0;
 
 	MAP_EACH(node, &map->nodes, 1) {
 		bool banned = false;
@@ -303,11 +323,12 @@ static bool map_bans_allow(const struct fence_map *map, const struct map_cluster
 		MAP_EACH(ban, &cluster->bans, 2)
 			banned = banned || (!strcmp(ban, claim->device->id.data) &&
 					    !strcasecmp(map_skip(ban, 1), node));
-		if (!banned)
-			return true;
+		users += !banned;
 		others++;
 	}
-	return !others;
+	if (others == 1 && !claim->listed && map_is_placed(cluster, claim->device->id.data))
+		return false;
+	return users || !others;
 }
 
 /* Appends the character of the entity at `at`, or else that byte. Returns the length consumed. */
@@ -410,6 +431,7 @@ static void map_read_node(struct fence_map *map, const char *tag, const char *at
 static void map_read_element(struct fence_map *map, struct map_cluster *cluster, const char *tag)
 {
 	const bool primitive = map_is_element(tag, "primitive");
+	const bool location = map_is_element(tag, "rsc_location");
 
 	if (primitive && map_has(tag, "class", "stonith")) {
 		struct fence_device *device = map_add_device(map);
@@ -425,9 +447,15 @@ static void map_read_element(struct fence_map *map, struct map_cluster *cluster,
 		map_attribute(tag, "target", &cluster->levels);
 		map_attribute(tag, "target-pattern", &cluster->levels);
 		map_attribute(tag, "devices", &cluster->levels);
-	} else if (map_is_element(tag, "rsc_location") && map_has(tag, "score", "-INFINITY")) {
+	} else if (map_is_element(tag, "resource_ref") ||
+		   (location && (map_has(tag, "node", "") || map_has(tag, "rsc", "")))) {
+		map_attribute(tag, location ? "rsc" : "id", &cluster->placed);
+		map_attribute(tag, "rsc-pattern", &cluster->placed);
+	} else if (location && map_has(tag, "score", "-INFINITY")) {
 		map_attribute(tag, "rsc", &cluster->bans);
 		map_attribute(tag, "node", &cluster->bans);
+	} else if (map_is_element(tag, "nvpair") && map_has(tag, "name", "symmetric-cluster")) {
+		cluster->opt_in = !map_has(tag, "value", "true");
 	} else if (map_is_element(tag, "nvpair") && map_has(tag, "name", "dc-version")) {
 		AUTO_BUF struct buf version = BUF_INIT;
 
@@ -446,12 +474,13 @@ static int map_reserve(struct fence_map *map)
 
 int fence_map_scan(struct fence_map *map, const char *xml)
 {
-	struct map_cluster cluster = {.levels = BUF_INIT, .bans = BUF_INIT};
+	struct map_cluster cluster = {.levels = BUF_INIT, .bans = BUF_INIT, .placed = BUF_INIT};
 	int r = map_reserve(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
-	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans))
+	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
+	    buf_error(&cluster.placed))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
 		r = map_claim_all(map, &map->devices[i], cluster.plain);
@@ -464,6 +493,7 @@ int fence_map_scan(struct fence_map *map, const char *xml)
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
+	buf_release(&cluster.placed);
 	if (r)
 		fence_map_release(map);
 	return r;

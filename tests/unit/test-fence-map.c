@@ -110,6 +110,25 @@ static void test_without_list(void **state)
 	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-5\"/>", "n1>n1|n2>n2|");
 }
 
+static void test_placement_by_rules(void **state)
+{
+	static const char *const placements[] = {
+		"<rsc_location rsc=\"d\"><rule/></rsc_location>",
+		"<rsc_location rsc-pattern=\"^d\" node=\"n1\" score=\"-INFINITY\"/>",
+		"<rsc_location node=\"n1\"><resource_set><resource_ref id=\"d\"/></resource_set>",
+		PAIR("symmetric-cluster", "false"),
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(placements); i++) {
+		claims("", placements[i], "[n1>n1][n2>n2]");
+		claims(LIST("n1 n2"), placements[i], "n1>n1|n2>n2|");
+	}
+	claims("", "<rsc_location rsc=\"e\"><rule/></rsc_location>", "n1>n1|n2>n2|");
+	claims("", "<rsc_location rsc-pattern=\"^e\"><rule/></rsc_location>", "n1>n1|n2>n2|");
+	claims("", "<node uname=\"n3\"/><rsc_location rsc=\"d\"><rule/></rsc_location>",
+	       "n1>n1|n2>n2|n3>n3|");
+}
+
 static void test_own_device(void **state)
 {
 	AUTO_BUF struct buf xml = BUF_INIT;
@@ -130,8 +149,11 @@ static void test_own_device(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_syntax),	   cmocka_unit_test(test_colons_and_escapes),
-		cmocka_unit_test(test_plug),	   cmocka_unit_test(test_without_list),
+		cmocka_unit_test(test_syntax),
+		cmocka_unit_test(test_colons_and_escapes),
+		cmocka_unit_test(test_plug),
+		cmocka_unit_test(test_without_list),
+		cmocka_unit_test(test_placement_by_rules),
 		cmocka_unit_test(test_own_device),
 	};
 
