@@ -23,11 +23,17 @@
 #define HOST_PROGRAMS_MS 30000	     /* for all programs that are queried */
 
 const char *const host_secrets[] = {
-	"token_file",	   "serviceaccount",
-	"password_file",   "check_password_file",
-	"sql_option_file", "replication_passwd_file",
-	"secrets_file",	   "ssh_key_file",
-	"tls_key_file",	   NULL,
+	"token_file",
+	"serviceaccount",
+	"password_file",
+	"check_password_file",
+	"sql_option_file",
+	"replication_passwd_file",
+	"secrets_file",
+	"ssh_key_file",
+	"tls_key_file",
+	"proxy_password_file",
+	NULL,
 };
 
 static const char *const host_settings[] = {"net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding",
