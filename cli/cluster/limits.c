@@ -16,11 +16,19 @@
 #define LIMIT_RELATIONS 50000
 #define LIMIT_RESULTS 200000
 #define LIMIT_ELEMENTS 200000
+#define LIMIT_DEPTH 100
+#define LIMIT_ATTRIBUTES 1000
+#define LIMIT_TAG 1000000
 
 #define LIMIT_PROBES 3000
 
 /* The address, the container, the connection and the primitive of one replica. */
 #define LIMIT_REPLICA_PARTS 4
+
+struct limit {
+	long long count, limit;
+	const char *what;
+};
 
 struct size {
 	const struct cib *cib;
@@ -167,12 +175,19 @@ static void size_measure(struct size *size)
 			size->relations += size_relations(size, constraint);
 }
 
+static int limits_enforce(const struct limit *limits, size_t count, struct fault *fault)
+{
+	for (size_t i = 0; i < count; i++)
+		if (limits[i].count > limits[i].limit)
+			return fault_set(fault, FAULT_ARGS, -E2BIG,
+					 "the CIB is too large: it exceeds the limit of %lld %s",
+					 limits[i].limit, limits[i].what);
+	return 0;
+}
+
 static int size_check(const struct size *size, struct fault *fault)
 {
-	const struct {
-		long long count, limit;
-		const char *what;
-	} limits[] = {
+	const struct limit limits[] = {
 		{size->nodes, LIMIT_NODES, "nodes"},
 		{size->instances, LIMIT_INSTANCES, "resource instances"},
 		{size->largest, LIMIT_CLONE, "instances in one group, clone or bundle"},
@@ -184,12 +199,49 @@ static int size_check(const struct size *size, struct fault *fault)
 		{size->elements, LIMIT_ELEMENTS, "configuration elements"},
 	};
 
-	for (size_t i = 0; i < ARRAY_SIZE(limits); i++)
-		if (limits[i].count > limits[i].limit)
-			return fault_set(fault, FAULT_ARGS, -E2BIG,
-					 "the CIB is too large: it exceeds the limit of %lld %s",
-					 limits[i].limit, limits[i].what);
-	return 0;
+	return limits_enforce(limits, ARRAY_SIZE(limits), fault);
+}
+
+/* Returns the end of the tag or comment that starts at the text, and counts its attributes. */
+static const char *limits_tag_end(const char *text, long long *ret_attributes)
+{
+	*ret_attributes = 0;
+	if (!strncmp(text, "<!--", strlen("<!--"))) {
+		const char *end = strstr(text, "-->");
+
+		return end ? end : text + strlen(text);
+	}
+	text += 1 + strcspn(text + 1, "\"'<>");
+	for (; *text == '"' || *text == '\''; ++*ret_attributes) {
+		text = strchrnul(text + 1, *text);
+		if (*text)
+			text += 1 + strcspn(text + 1, "\"'<>");
+	}
+	return text;
+}
+
+int limits_check_text(const char *text, struct fault *fault)
+{
+	long long depth = 0, attributes;
+	int r = 0;
+
+	for (const char *tag = strchr(text, '<'); !r && tag;) {
+		const char *end = limits_tag_end(tag, &attributes);
+		const struct limit limits[] = {
+			{depth, LIMIT_DEPTH, "levels of nested elements"},
+			{attributes, LIMIT_ATTRIBUTES, "attributes in one element"},
+			{end - tag, LIMIT_TAG, "bytes in one tag or comment"},
+			{!strncmp(tag, "<!ENTITY", strlen("<!ENTITY")), 0, "entity declarations"},
+		};
+
+		r = limits_enforce(limits, ARRAY_SIZE(limits), fault);
+		if (tag[1] == '/')
+			depth--;
+		else if (tag[1] != '!' && tag[1] != '?' && end[-1] != '/')
+			depth++;
+		tag = strchr(end, '<');
+	}
+	return r;
 }
 
 int limits_check(const struct cib *cib, struct fault *fault)

@@ -7,6 +7,12 @@
 
 #include "cli/cluster/cib.h"
 
+/*
+ * Checks the shape of the XML, on which the parser's own time depends. Returns 0, or -E2BIG with the fault
+ * set. Invalid XML is left to the parser.
+ */
+int limits_check_text(const char *text, struct fault *fault);
+
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
 int limits_check(const struct cib *cib, struct fault *fault);
 

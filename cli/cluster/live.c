@@ -3,6 +3,7 @@
 #include "cli/cluster/live.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -29,24 +30,67 @@ static int live_query(const char *file, const struct deadline *deadline, struct 
 	return program_run(&call, deadline, fault, text);
 }
 
-/* The scheduler's saved inputs are compressed. cibadmin reads them only if it knows their schema. */
+/* Reads up to the end of the input, which a pipe delivers in pieces. */
+static int live_read_bytes(const char *file, struct buf *bytes)
+{
+	AUTO_CLOSE int fd = strcmp(file, "-") ? open(file, O_RDONLY | O_CLOEXEC) :
+						fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
+	size_t before;
+	int r;
+
+	if (fd < 0)
+		return -errno;
+	do {
+		before = bytes->length;
+		r = file_read_open(fd, LIVE_CIB_MAX - before, bytes);
+	} while (!r && bytes->length > before);
+	return r;
+}
+
+/* Returns the program that decompresses the bytes, or NULL if they are not compressed. */
+static const char *live_decompressor(const struct buf *bytes)
+{
+	static const struct {
+		const char *magic, *program;
+	} formats[] = {{"BZh", "bzip2"}, {"\037\213", "gzip"}, {"\3757zXZ", "xz"}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(formats); i++)
+		if (!strncmp(bytes->data, formats[i].magic, strlen(formats[i].magic)))
+			return formats[i].program;
+	return NULL;
+}
+
+/* Replaces the bytes with their decompressed content. */
+static int live_decompress(const char *program, const struct deadline *deadline,
+			   struct fault *fault, struct buf *bytes)
+{
+	char path[PROGRAM_FILE_MAX];
+	const char *const argv[] = {program, "--decompress", "--stdout", path, NULL};
+	const struct program_call call = {.argv = argv, .output_max = LIVE_CIB_MAX};
+	AUTO_CLOSE int file = program_file(bytes, fault, path);
+
+	buf_clear(bytes);
+	return file < 0 ? file : program_run(&call, deadline, fault, bytes);
+}
+
 static int live_read_file(const char *file, const struct deadline *deadline, struct fault *fault,
 			  struct buf *text)
 {
-	const char *const bzip2[] = {"bzip2", "--decompress", "--stdout", "--", file, NULL};
-	int r = file_read(file, LIVE_CIB_MAX, text);
+	int r = live_read_bytes(file, text);
+	const char *program = live_decompressor(text);
 	char reason[FILE_REASON_MAX];
 
-	if (r)
-		return fault_set(fault, FAULT_ARGS, r, "cannot read %s: %s", file,
-				 file_reason(r, LIVE_CIB_MAX, reason));
-	if (text->data[strspn(text->data, " \t\r\n\xef\xbb\xbf")] == '<')
-		return 0;
-	buf_clear(text);
-	if (!program_read(bzip2, deadline, NULL, text))
-		return 0;
-	buf_clear(text);
-	return live_query(file, deadline, fault, text);
+	if (!r && program) {
+		r = live_decompress(program, deadline, fault, text);
+		/* cibadmin also decompresses, but only a CIB whose schema it knows. */
+		if (r == -ENOENT && !live_query(file, deadline, NULL, text))
+			return 0;
+		if (r != -EFBIG)
+			return r;
+	}
+	return r ? fault_set(fault, FAULT_ARGS, r, "cannot read %s: %s", file,
+			     file_reason(r, LIVE_CIB_MAX, reason)) :
+		   0;
 }
 
 int live_cib(const char *file, const struct deadline *deadline, struct fault *fault,
@@ -57,6 +101,8 @@ int live_cib(const char *file, const struct deadline *deadline, struct fault *fa
 	int r = file ? live_read_file(file, deadline, fault, &text) :
 		       live_query(NULL, deadline, fault, &text);
 
+	if (!r)
+		r = limits_check_text(text.data, fault);
 	if (r)
 		return r;
 	*ret_time = file && !stat(file, &st) ? (long long)st.st_mtime : (long long)time(NULL);

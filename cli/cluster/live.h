@@ -10,9 +10,9 @@
 struct deadline;
 
 /*
- * Reads the CIB from a file, which may be compressed, or from the cluster if file is NULL. *ret_time is
- * when it was saved or read, in seconds since 1970. Returns 0, or -errno with the fault set; -E2BIG
- * if the cluster exceeds the limits (limits.h). Call cib_release() in either case.
+ * Reads the CIB from a file ("-": standard input), which may be compressed, or from the cluster if file
+ * is NULL. *ret_time is when it was saved or read, in seconds since 1970. Returns 0, or -errno with the
+ * fault set; -E2BIG if the cluster exceeds the limits (limits.h). Call cib_release() in either case.
  */
 int live_cib(const char *file, const struct deadline *deadline, struct fault *fault,
 	     struct cib *ret_cib, long long *ret_time);

@@ -3,6 +3,7 @@
 #include "cli/cluster/program.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -89,14 +90,35 @@ int program_file_read(int file, struct buf *content)
 					      file_read_open(file, PROGRAM_OUTPUT_MAX, content);
 }
 
+/* Runs the program, and appends its output. A limit makes its writes fail, so it cannot fill the memory. */
+static int program_capture(const char *const argv[], size_t limit, const struct deadline *deadline,
+			   struct buf *output, struct buf *errors, int *ret_status)
+{
+	AUTO_CLOSE int file = memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+	const struct spawn_plan plan = {.argv = argv, .input = -1, .output = file};
+	int r;
+
+	if (file < 0 || (limit && (ftruncate(file, (off_t)limit) < 0 ||
+				   fcntl(file, F_ADD_SEALS, F_SEAL_GROW) < 0)))
+		return -errno;
+	r = spawn_run_plan(&plan, deadline, errors, ret_status);
+	if (!r && limit) {
+		const off_t written = lseek(file, 0, SEEK_CUR);
+
+		if (*ret_status && written >= (off_t)limit)
+			return -EFBIG;
+		if (ftruncate(file, written) < 0)
+			return -errno;
+	}
+	return r ? r : program_file_read(file, output);
+}
+
 int program_run(const struct program_call *call, const struct deadline *deadline,
 		struct fault *fault, struct buf *output)
 {
-	AUTO_CLOSE int file = memfd_create("output", MFD_CLOEXEC);
 	AUTO_BUF struct buf own_errors = BUF_INIT, variable = BUF_INIT;
 	struct buf *errors = call->errors ? call->errors : &own_errors;
 	const char *full[PROGRAM_ARGV] = {"/usr/bin/env"}, *name = call->argv[0];
-	struct spawn_plan plan = {.argv = full, .input = -1, .output = file};
 	size_t count = 0;
 	char path[512];
 	int status = 0, r;
@@ -111,11 +133,9 @@ int program_run(const struct program_call *call, const struct deadline *deadline
 	full[count++] = path;
 	for (size_t i = 1; count < PROGRAM_ARGV - 1 && call->argv[i]; i++)
 		full[count++] = call->argv[i];
-	r = file < 0 ? -errno : buf_error(&variable);
+	r = buf_error(&variable);
 	if (!r)
-		r = spawn_run_plan(&plan, deadline, errors, &status);
-	if (!r)
-		r = program_file_read(file, output);
+		r = program_capture(full, call->output_max, deadline, output, errors, &status);
 	if (r == -ETIMEDOUT)
 		return fault_set(fault, FAULT_TIMEOUT, r, "%s timed out", name);
 	if (r)

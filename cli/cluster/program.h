@@ -16,6 +16,7 @@ struct program_call {
 	const char *const *argv; /* argv[0] is searched for in PATH and in the sbin directories */
 	const char *cib_file;	 /* the CIB that a Pacemaker tool reads; NULL: the cluster's */
 	struct buf *errors;	 /* receives standard error; may be NULL */
+	size_t output_max;	 /* unless 0, the program cannot write more bytes than this */
 	bool pacemaker; /* it is one of Pacemaker's tools, and connects to the cluster unless cib_file is set */
 };
 

@@ -11,6 +11,9 @@
 #include "cli/cluster/program.h"
 #include "cli/cluster/schedule.h"
 
+/* Every Pacemaker 2 supports this one. Below it, fail counts of individual operations are ignored. */
+#define SAVED_FEATURE_SET "3.0.14"
+
 enum {
 	EXIT_NOT_RUNNING = 7,
 	EXIT_PROMOTED = 8,
@@ -41,7 +44,7 @@ static bool saved_version_is_supported(const xmlNode *root, const struct deadlin
 	buf_adds(&text, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with=\"");
 	xml_escape(&text, xml_get_or(root, "validate-with", "none"));
 	buf_adds(&text, "\" crm_feature_set=\"");
-	xml_escape(&text, xml_get_or(root, "crm_feature_set", "3.0.14"));
+	xml_escape(&text, xml_get_or(root, "crm_feature_set", SAVED_FEATURE_SET));
 	buf_adds(
 		&text,
 		"\"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>");
@@ -70,7 +73,7 @@ void saved_adapt(struct cib *cib, const struct deadline *deadline)
 		return;
 	}
 	xml_set(root, "validate-with", "none");
-	(void)xmlUnsetProp(root, (const xmlChar *)"crm_feature_set");
+	xml_set(root, "crm_feature_set", SAVED_FEATURE_SET);
 	if (saved_version_is_supported(root, deadline) && !state_read(cib, deadline, NULL, &state))
 		cib->support = CIB_NEWER;
 }

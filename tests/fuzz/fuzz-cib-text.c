@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * Fuzzes the scan that precedes the parsing of a CIB. It accepts the text, or names the exceeded limit.
+ */
+
+#include <errno.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/fault.h"
+#include "cli/cluster/limits.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	AUTO_FREE char *text = strndup((const char *)data, size);
+	struct fault fault = FAULT_INIT;
+	const int r = text ? limits_check_text(text, &fault) : 0;
+
+	if (r && (r != -E2BIG || !strstr(fault.reason, "exceeds the limit")))
+		abort();
+	return 0;
+}
