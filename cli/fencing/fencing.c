@@ -9,6 +9,8 @@
 
 /* An error that was logged this long before the last failure belongs to an earlier incident. */
 #define FENCING_AGE_MS 3600000
+/* Pacemaker merges concurrent requests into one attempt, and logs a failure for each. */
+#define FENCING_MERGED_MS 1000
 #define FENCING_ERRORS_MAX 8
 
 static const char *fencing_text(const json_t *object, const char *key)
@@ -62,7 +64,7 @@ static const xmlNode *fencing_last(const xmlNode *like, int *ret_failures)
 	return last;
 }
 
-/* What the log says about the attempts to fence one node. */
+/* What the log says about the last attempt to fence one node. */
 struct fencing_log {
 	const char *result; /* of the last attempt, or NULL */
 	struct event errors[FENCING_ERRORS_MAX];
@@ -82,6 +84,28 @@ static void fencing_log_error(struct fencing_log *log, const struct event *error
 		merged.source = log->errors[i].source;
 	log->errors[i] = merged;
 	log->count += i == log->count;
+}
+
+/*
+ * Returns when the attempt before the last one failed, or else `since`; older errors may have been fixed.
+ * An attempt without a device does not count, because Pacemaker stops using a device that keeps failing.
+ */
+static long long fencing_log_start(const struct events *events, const char *node, long long since)
+{
+	const struct event *last = NULL;
+
+	for (size_t i = events->count; i-- && events->items[i].at > since;) {
+		const struct event *event = &events->items[i];
+
+		if (event->kind != EVENT_FENCE_FAILED || event_found_no_device(event) ||
+		    strcmp(event->subject, node) != 0)
+			continue;
+		if (!last)
+			last = event;
+		else if (last->at - event->at >= FENCING_MERGED_MS)
+			return event->at;
+	}
+	return since;
 }
 
 static void fencing_log_read(struct fencing_log *log, const struct events *events, const char *node,
@@ -122,7 +146,9 @@ static json_t *fencing_failure(const struct cluster_state *state, const struct e
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	if (!fencing_is_unfencing(last))
-		fencing_log_read(&log, events, node, fencing_completed(last) - FENCING_AGE_MS);
+		fencing_log_read(&log, events, node,
+				 fencing_log_start(events, node,
+						   fencing_completed(last) - FENCING_AGE_MS));
 	state_unescape(xml_get_or(last, "exit-reason", ""), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
 	if (log.result && strncasecmp(log.result, "error", strlen("error")) != 0 &&

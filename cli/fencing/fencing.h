@@ -10,7 +10,7 @@
  *	attempts  failures since the last success
  *	time      of the last failure, as Pacemaker prints it
  *	reason    Pacemaker's explanation, or null
- *	errors    the last error of each device: device (its id, or else its agent), node (that ran it), error
+ *	errors    of the last attempt, one for each device: device (its id, or else its agent), node (that ran it), error
  *	blocking  the node is unclean, so that recovery waits for its fencing
  */
 #pragma once

@@ -145,8 +145,11 @@ static bool events_fencing(const char *line, struct event *event)
 	if (!result || strncmp(rest, " was ", 5))
 		return false;
 	event->kind = !strncmp(rest, " was not ", 9) ? EVENT_FENCE_FAILED : EVENT_FENCED;
-	(void)text_copy(event->kind == EVENT_FENCED ? by : result,
-			event->kind == EVENT_FENCED ? ":" : "|", event->detail);
+	if (event->kind == EVENT_FENCED)
+		(void)text_copy(by, ":", event->detail);
+	else
+		(void)snprintf(event->detail, sizeof(event->detail), "%.*s",
+			       (int)strcspn(result, "|"), result);
 	behalf = strstr(event->detail, " on behalf of ");
 	if (behalf)
 		*behalf = '\0';
@@ -221,6 +224,11 @@ const char *event_device(const struct event *error)
 	return *error->source.device ? error->source.device : error->source.agent;
 }
 
+bool event_found_no_device(const struct event *event)
+{
+	return event->kind == EVENT_FENCE_FAILED && strcasestr(event->detail, "no fence device");
+}
+
 bool event_is_same_device(const struct event *one, const struct event *other)
 {
 	const struct event_source *a = &one->source, *b = &other->source;
@@ -243,6 +251,8 @@ void events_read(struct events *events, const char *line, long long written)
 		events->first = event.stamp;
 	if (!events->lines++ || event.stamp.clock > events->last.clock)
 		events->last = event.stamp;
+	if (events->count && fence_output_amend(line, &events->items[events->count - 1]))
+		return;
 	if (fence_output_read(&events->outputs, line, &event)) {
 		if (event.kind == EVENT_FENCE_ERROR)
 			events_append(events, &event);
@@ -253,8 +263,7 @@ void events_read(struct events *events, const char *line, long long written)
 	    events_request(line, &event) || events_fail_count(line, &event) ||
 	    events_local(line, &event))
 		events_append(events, &event);
-	while (event.kind == EVENT_FENCE_FAILED && strcasestr(event.detail, "no fence device") &&
-	       fence_output_take(&events->outputs, &event, &error))
+	while (event_found_no_device(&event) && fence_output_take(&events->outputs, &event, &error))
 		events_append(events, &error);
 }
 

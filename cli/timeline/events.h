@@ -62,6 +62,9 @@ struct fence_outputs {
 /* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */
 const char *event_device(const struct event *error);
 
+/* Returns whether the event is an attempt to fence for which Pacemaker had no device. */
+bool event_found_no_device(const struct event *event);
+
 /* Returns whether two errors come from the same device on the same node, as far as that is known. */
 bool event_is_same_device(const struct event *one, const struct event *other);
 

@@ -9,6 +9,7 @@
 #include "base/line.h"
 
 #define OUTPUT_RECENT_MS 60000
+#define OUTPUT_SILENT "the agent " /* precedes the result of an agent that printed no error */
 
 static struct fence_output *output_find(struct fence_outputs *outputs,
 					const struct event_source *source)
@@ -28,6 +29,7 @@ static struct fence_output *output_open(struct fence_outputs *outputs, const str
 	if (!output) {
 		output = &outputs->items[outputs->next++ % ARRAY_SIZE(outputs->items)];
 		*output = (struct fence_output){.error = *event};
+		*output->error.detail = '\0';
 	}
 	output->error.stamp = event->stamp;
 	return output;
@@ -63,7 +65,9 @@ static bool output_stderr(struct fence_outputs *outputs, const char *line, struc
 	marked = strstr(text, mark);
 	output_copy(marked ? marked + strlen(mark) : text, " ]", event->detail);
 	output = output_open(outputs, event);
-	if (!output->marked && event->detail[strspn(event->detail, " ]")]) {
+	/* Stock agents warn about the options that Pacemaker adds, whether or not they fail. */
+	if (!output->marked && event->detail[strspn(event->detail, " ]")] &&
+	    !strstr(event->detail, "Ignoring unknown option")) {
 		memcpy(output->error.detail, event->detail, sizeof(event->detail));
 		output->marked = marked;
 	}
@@ -125,9 +129,26 @@ static bool output_result(struct fence_outputs *outputs, const char *line, struc
 		return true;
 	} else if (!output || !*event->detail) {
 		output_copy(rest, " | ", result);
-		(void)LINE_JOIN(event->detail, "the agent ", result);
+		(void)LINE_JOIN(event->detail, OUTPUT_SILENT, result);
 	}
 	event->kind = EVENT_FENCE_ERROR;
+	return true;
+}
+
+bool fence_output_amend(const char *line, struct event *error)
+{
+	char prefix[EVENT_NAME_MAX + 32];
+	const char *text;
+
+	if (error->kind != EVENT_FENCE_ERROR ||
+	    strncmp(error->detail, OUTPUT_SILENT, strlen(OUTPUT_SILENT)) != 0)
+		return false;
+	(void)LINE_JOIN(prefix, " ", error->source.device, "[", error->source.pid, "] [ ");
+	text = strstr(line, prefix);
+	if (!text)
+		return false;
+	output_copy(text + strlen(prefix), " ]", error->detail);
+	line_clean(error->detail);
 	return true;
 }
 

@@ -17,6 +17,12 @@
 bool fence_output_read(struct fence_outputs *outputs, const char *line, struct event *event);
 
 /*
+ * The fencer logs an agent's standard output after its result, as "DEVICE[7] [ TEXT ]". If the event is the
+ * error of that agent and has no text, this stores the text in it and returns true.
+ */
+bool fence_output_amend(const char *line, struct event *error);
+
+/*
  * Takes one recent error that belongs to no target, such as that of a failed `list`. It explains why
  * Pacemaker found no device for the attempt that failed. Returns false if there is none.
  */

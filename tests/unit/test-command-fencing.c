@@ -135,6 +135,36 @@ static void test_failed_list(void **state)
 	assert_string_equal(events.items[0].detail, "Unable to login");
 }
 
+/* The last attempt no longer used the level with ipmi. An attempt without a device supersedes nothing. */
+static void test_earlier_attempt(void **state)
+{
+	AUTO_STAGE struct stage late = stage_read("fencing/timeout.xml", "fencing/n1.log");
+	AUTO_STAGE struct stage none = stage_read("fencing/no-device.xml", "fencing/n2.log");
+
+	assert_null(strstr(late.text.data, "ipmi"));
+	expect(none.text.data, REJECTED);
+}
+
+static void test_standard_output(void **state)
+{
+	static const char *const lines[] = {
+		"warning: fence_pdu[9] stderr: [ WARNING:root:Parse error: Ignoring unknown option 'port=n3' ]",
+		"error: Operation 'off' [9] targeting n3 using pdu returned 1 | call 2",
+		"warning: pdu[9] [ the outlet is locked ]",
+		"warning: pdu[9] [ see the manual ]",
+	};
+	AUTO_EVENTS struct events events = EVENTS_INIT;
+
+	for (size_t i = 0; i < ARRAY_SIZE(lines); i++) {
+		AUTO_BUF struct buf line = BUF_INIT;
+
+		buf_addf(&line, "Dec 27 01:00:00 n1 pacemaker-fenced[7]: %s", lines[i]);
+		events_read(&events, line.data, WRITTEN);
+	}
+	assert_int_equal(events.count, 1);
+	assert_string_equal(events.items[0].detail, "the outlet is locked");
+}
+
 static void test_commands(void **state)
 {
 	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", "fencing/n2.log");
@@ -214,6 +244,8 @@ int main(void)
 		cmocka_unit_test(test_reasons),
 		cmocka_unit_test(test_superseded),
 		cmocka_unit_test(test_failed_list),
+		cmocka_unit_test(test_earlier_attempt),
+		cmocka_unit_test(test_standard_output),
 		cmocka_unit_test(test_commands),
 		cmocka_unit_test(test_timeline),
 	};
