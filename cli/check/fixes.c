@@ -211,7 +211,10 @@ static bool fix_by_name(const xmlNode *pair, const char *value, struct buf *comm
 	return true;
 }
 
-/* Returns whether `crm_resource --clear` deletes the constraint: it derives the ids from known names. */
+/*
+ * Returns whether `crm_resource --clear` deletes this constraint and no other. It deletes the resource's
+ * move and all its bans, whose ids it derives from known names.
+ */
 static bool fix_is_clearable(const xmlNode *location)
 {
 	const char *resource = xml_get_or(location, "rsc", "");
@@ -224,7 +227,13 @@ static bool fix_is_clearable(const xmlNode *location)
 		buf_clear(&id);
 		buf_addf(&id, "cli-ban-%s-on-%s", resource, xml_get_or(node, "uname", ""));
 	}
-	return xml_has(location, "id", id.data);
+	if (!xml_has(location, "id", id.data))
+		return false;
+	XML_EACH(other, location->parent, "rsc_location")
+		if (other != location && fix_id_starts_with(other, "cli-") &&
+		    xml_has(other, "rsc", resource))
+			return false;
+	return true;
 }
 
 /* Returns the element or a descendant that is referred to from elsewhere, or NULL. */

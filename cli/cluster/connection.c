@@ -26,11 +26,15 @@ static bool connection_is_permitted(void)
 	return group && (getegid() == group->gr_gid || group_member(group->gr_gid));
 }
 
+bool connection_is_local(void)
+{
+	return !getenv("CIB_file") && !getenv("CIB_shadow") && !getenv("CIB_port");
+}
+
 int connection_explain(int exit_status, struct fault *fault)
 {
-	/* These variables direct the tools to a file or to another host. */
 	if ((exit_status != EXIT_INSUFFICIENT_PRIVILEGES && exit_status != EXIT_NOT_CONNECTED) ||
-	    getenv("CIB_file") || getenv("CIB_shadow") || getenv("CIB_port"))
+	    !connection_is_local())
 		return 0;
 	if (!connection_is_permitted())
 		return fault_set(

@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 struct fault;
 
 /*
@@ -12,3 +14,6 @@ struct fault;
  * the fault set to the cause and the fix, or 0 if the tool failed for another reason.
  */
 int connection_explain(int exit_status, struct fault *fault);
+
+/* Returns false if the environment directs Pacemaker's tools to a file or to another host. */
+bool connection_is_local(void);

@@ -6,10 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/hash.h"
+#include "cli/cluster/connection.h"
 #include "cli/cluster/program.h"
+
+#define STATE_ANSWER_MS 5000
 
 bool state_flag(const xmlNode *element, const char *name)
 {
@@ -101,6 +105,27 @@ const struct state_instance *state_instances(const struct state_resource *resour
 bool state_is_serving(const struct state_resource *resource)
 {
 	return resource && (resource->promotable ? resource->promoted : resource->running);
+}
+
+bool state_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
+			      const struct state_resource *resource)
+{
+	const struct cib_resource *primitive = cib_find(cib, resource->id);
+	const char *limit = NULL;
+	long count = 0;
+
+	if (!primitive || xml_enclosing(primitive->node, "bundle") ||
+	    (primitive->clone && !primitive->promotable))
+		return false;
+	if (primitive->clone)
+		limit = cib_meta(cib, primitive, "promoted-max");
+	if (primitive->clone && !limit)
+		limit = cib_meta(cib, primitive, "master-max");
+	STATE_EACH(instance, resource)
+		if (primitive->clone ? instance->promoted : !instance->pending)
+			XML_EACH(node, instance->element, "node")
+				count += state_node_is_present(state, xml_get_or(node, "name", ""));
+	return count > 1 && count > cib_score(limit);
 }
 
 const char *state_failure_key(const xmlNode *failure)
@@ -351,6 +376,30 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 	r = program_run(&call, deadline, fault, &text);
 	return r ? state_failed(&text, r, fault) :
 		   state_parse(text.data, text.length, fault, ret_state);
+}
+
+/* Only a timeout counts: a remote node has no Corosync, and an ordinary user may not query it. */
+static bool state_query_hangs(const char *const argv[], const struct deadline *deadline)
+{
+	const struct deadline answer = deadline_within(deadline, STATE_ANSWER_MS);
+	AUTO_BUF struct buf output = BUF_INIT;
+
+	return program_read(argv, &answer, NULL, &output) == -ETIMEDOUT;
+}
+
+void state_confirm(struct cluster_state *state, const struct deadline *deadline)
+{
+	static const char *const corosync[] = {"corosync-cmapctl", "-g", "totem.version", NULL};
+	const char *const controller[] = {"crmadmin", "--status", state->dc, NULL};
+
+	if (!state->dc || !connection_is_local())
+		return;
+	if (state_query_hangs(corosync, deadline))
+		state->stale =
+			"the cluster state may be out of date: Corosync is not responding on this node";
+	else if (state_query_hangs(controller, deadline))
+		state->stale =
+			"the cluster state may be out of date: pacemaker-controld is not responding on this node or on the DC";
 }
 
 void state_release(struct cluster_state *state)

@@ -39,6 +39,7 @@ struct cluster_state {
 	const xmlNode *root;	/* <pacemaker-result>; NULL until the state has been read */
 	const xmlNode *options; /* <cluster_options> */
 	const char *dc;		/* NULL if there is none */
+	const char *stale; /* why this state may be out of date, or NULL; see state_confirm() */
 	bool quorum;
 	struct state_instance *instances; /* owned, in crm_mon's order */
 	size_t instance_count;
@@ -61,6 +62,12 @@ void state_release(struct cluster_state *state);
 
 #define AUTO_CLUSTER_STATE CLEANUP(state_release)
 
+/*
+ * Sets `stale` in a state of the running cluster if a daemon that keeps it current hangs. crm_mon
+ * reads only the local copy of the CIB, which then still reports quorum and online nodes.
+ */
+void state_confirm(struct cluster_state *state, const struct deadline *deadline);
+
 /* Returns the resource with that id, or NULL. An instance number in the id is ignored. */
 const struct state_resource *state_resource(const struct cluster_state *state, const char *id);
 
@@ -73,6 +80,13 @@ const struct state_instance *state_instances(const struct state_resource *resour
 
 /* Returns whether the resource is running and, if it is promotable, promoted. */
 bool state_is_serving(const struct state_resource *resource);
+
+/*
+ * Returns whether a resource that is not cloned is active on several nodes, or a clone has more promoted
+ * instances than it allows. Nodes that are not present, and operations in progress, do not count.
+ */
+bool state_is_multiply_active(const struct cluster_state *state, const struct cib *cib,
+			      const struct state_resource *resource);
 
 /* Returns whether the id names that resource or one of its instances ("db:1"). */
 bool state_is_instance(const char *id, const char *resource);

@@ -72,6 +72,10 @@ static void metrics_collect_cluster(struct metrics *m)
 		fault = FAULT_INIT;
 		r = state_read(NULL, &deadline, &fault, &m->state);
 	}
+	if (!r)
+		state_confirm(&m->state, &deadline);
+	if (!r && m->state.stale)
+		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s", m->state.stale);
 	metrics_report(m, "pacemaker", "", r, &fault);
 	if (r) {
 		state_release(&m->state);

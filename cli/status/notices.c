@@ -38,6 +38,8 @@ static void notices_of_cluster(const struct cluster_state *state, struct notices
 {
 	const xmlNode *summary = state_section(state, "summary");
 
+	if (state->stale)
+		notice(notices, "cluster", false, "%s", state->stale);
 	if (!state->dc)
 		notice(notices, "cluster", false, "no DC has been elected");
 	if (state_flag(xml_first(summary, "current_dc"), "mixed_version"))

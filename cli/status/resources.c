@@ -329,6 +329,9 @@ static bool entry_check(struct entry *entry)
 		entry_condition(entry, true, "%zu of %zu instances stopped", stopped, count);
 	if (!disabled && running && entry_is_promotable(entry) && !entry->resource->promoted)
 		entry_condition(entry, false, "not promoted");
+	if (entry_is_promotable(entry) &&
+	    state_is_multiply_active(entry->input->state, entry->input->cib, entry->resource))
+		entry_condition(entry, false, "promoted on more nodes than promoted-max allows");
 	entry_check_daemon(entry);
 	entry->well &= running || disabled;
 	return disabled;

@@ -43,6 +43,7 @@ static int status_read(json_t **ret_summary, struct fault *fault)
 		fault_prefix(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
+	state_confirm(&state, &deadline);
 	fencing = fencing_read(&state, &deadline);
 	if (!fencing)
 		return -ENOMEM;

@@ -111,6 +111,32 @@ bool cause_lost_instance(const struct diagnosis *diagnosis)
 	return cause_failed_instance(diagnosis);
 }
 
+bool cause_multiply_active(const struct diagnosis *diagnosis)
+{
+	const struct evidence *evidence = diagnosis->evidence;
+	const bool promotable = diagnosis->resource->promotable;
+	struct findings *findings = diagnosis->findings;
+	size_t count = 0;
+
+	if (!state_is_multiply_active(&evidence->state, evidence->cib, diagnosis->resource))
+		return false;
+	findings->rule = "multiple-active";
+	findings_add(findings, "%s is %s on", diagnosis->id, promotable ? "promoted" : "active");
+	STATE_EACH(instance, diagnosis->resource)
+		XML_EACH(node, !promotable || instance->promoted ? instance->element : NULL, "node")
+			findings_more(findings, "%s %s", count++ ? "," : "",
+				      xml_get_or(node, "name", ""));
+	findings_more(
+		findings,
+		" at the same time, which its configuration does not allow; data may be corrupted");
+	/* A cleanup would change nothing while the instances run, and either may hold the newer data. */
+	findings_add_fix(
+		findings,
+		"crm_resource --locate --resource %s   # stop it on the wrong node, unless Pacemaker is doing so",
+		diagnosis->id);
+	return true;
+}
+
 static bool cause_starting(const struct diagnosis *diagnosis)
 {
 	const xmlNode *action = cause_activation(diagnosis);

@@ -58,6 +58,18 @@ void evidence_release(struct evidence *evidence)
 	free(evidence->memo);
 }
 
+/*
+ * crm_mon reports quorum only if there is a DC; the scheduler goes by the CIB's attribute, which a
+ * configuration that has never run lacks.
+ */
+bool evidence_lacks_quorum(const struct evidence *evidence)
+{
+	const xmlNode *root = xmlDocGetRootElement(evidence->cib->document);
+
+	return !cib_true(xml_get(root, "have-quorum"), evidence->cib->support == CIB_NO_TOOLS) &&
+	       !xml_has(evidence->state.options, "no-quorum-policy", "ignore");
+}
+
 void settings_add(struct settings *settings, const xmlNode *element)
 {
 	if (settings && element && settings->count < ARRAY_SIZE(settings->items))

@@ -35,6 +35,9 @@ struct evidence {
 int evidence_read(struct evidence *evidence, struct fault *fault);
 void evidence_release(struct evidence *evidence);
 
+/* Returns whether the partition needs quorum to start and to fence, and does not have it. */
+bool evidence_lacks_quorum(const struct evidence *evidence);
+
 /* The options, node attributes and constraints that a suggested fix removes. */
 struct settings {
 	/* settings that do not fit are found again when the fix is verified */
@@ -100,6 +103,9 @@ void cause_add_unfencing(const struct diagnosis *diagnosis, const char *node);
 
 /* Applies if an instance has failed or is on an unclean node. */
 bool cause_lost_instance(const struct diagnosis *diagnosis);
+
+/* Applies if the resource is active, or promoted, on more nodes than it may be. */
+bool cause_multiply_active(const struct diagnosis *diagnosis);
 
 /*
  * Explains the stopped instances of a clone, except for reasons that the text `reported` contains. A failure

@@ -80,6 +80,7 @@ static void explain_instances(const struct diagnosis *whole, struct explanation 
 	diagnosis.promotion = false;
 	diagnosis.findings = findings;
 	findings->resource = diagnosis.id;
+	(void)cause_multiply_active(&diagnosis);
 	if (serving)
 		(void)cause_lost_instance(&diagnosis);
 	cause_stopped_instances(
@@ -228,6 +229,16 @@ static void explain_fencing(const struct evidence *evidence, struct explanation 
 	}
 }
 
+static void explain_stale(struct evidence *evidence, struct findings *findings)
+{
+	state_confirm(&evidence->state, evidence->deadline);
+	if (!evidence->state.stale)
+		return;
+	findings->rule = "cannot-determine";
+	findings_add(findings, "%s", evidence->state.stale);
+	findings_add_fix(findings, "quorate status   # on another node");
+}
+
 int explain(const struct cib *cib, const char *name, struct daemon_reports *daemons,
 	    const struct deadline *deadline, struct fault *fault, struct explanation *explanation)
 {
@@ -250,6 +261,8 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 	}
 	findings->not_examined = not_examined[cib->support];
 	evidence.fencing = fencing;
+	if (daemons)
+		explain_stale(&evidence, findings);
 	for (size_t i = 0; i < evidence.state.count; i++) {
 		const struct diagnosis diagnosis =
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);

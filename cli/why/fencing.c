@@ -36,6 +36,28 @@ static bool cause_add_devices(const struct evidence *evidence, struct findings *
 	return configured;
 }
 
+/* Offers to declare the node powered off, unless something suggests that it is running. */
+static void cause_add_confirmation(const struct evidence *evidence, const char *node,
+				   struct findings *findings)
+{
+	if (state_flag(state_node(&evidence->state, node), "online")) {
+		findings_more(findings, "; %s is still running as a member of the cluster", node);
+	} else if (evidence_lacks_quorum(evidence)) {
+		findings_more(
+			findings,
+			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
+			node);
+		findings_suggest(
+			findings, FIX_TEMPORARY,
+			"corosync-quorumtool -s   # start more nodes or restore the network between them");
+	} else {
+		findings_suggest(
+			findings, FIX_FENCING,
+			"stonith_admin --confirm %s   # only if you are certain that it is powered off",
+			node);
+	}
+}
+
 void cause_add_fencing(const struct evidence *evidence, const char *node, struct findings *findings)
 {
 	const json_t *failure = fencing_find(evidence->fencing, node, false);
@@ -61,10 +83,7 @@ void cause_add_fencing(const struct evidence *evidence, const char *node, struct
 		findings_add_fix(findings,
 				 "stonith_admin --%s %s   # tries again, after the repair",
 				 strcmp(action, "off") ? "reboot" : "fence", node);
-	findings_suggest(
-		findings, FIX_FENCING,
-		"stonith_admin --confirm %s   # only if you are certain that it is powered off",
-		node);
+	cause_add_confirmation(evidence, node, findings);
 }
 
 void cause_add_unfencing(const struct diagnosis *diagnosis, const char *node)

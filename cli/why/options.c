@@ -31,15 +31,9 @@ static bool cause_stop_all(const struct diagnosis *diagnosis)
 	return cause_option(diagnosis, "stop-all-resources");
 }
 
-/* crm_mon reports quorum only if there is a DC; the scheduler goes by the CIB's attribute, which a
- * configuration that has never run lacks. */
 static bool cause_quorum(const struct diagnosis *diagnosis)
 {
-	const xmlNode *root = xmlDocGetRootElement(diagnosis->evidence->cib->document);
-
-	if (cib_true(xml_get(root, "have-quorum"),
-		     diagnosis->evidence->cib->support == CIB_NO_TOOLS) ||
-	    xml_has(diagnosis->evidence->state.options, "no-quorum-policy", "ignore"))
+	if (!evidence_lacks_quorum(diagnosis->evidence))
 		return false;
 	findings_add(
 		diagnosis->findings,
