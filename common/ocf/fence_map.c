@@ -21,6 +21,11 @@
 #define MAP_NO_MATCH 105 /* cibadmin's exit code: no such object */
 #define MAP_SEPARATORS "; \t"
 #define MAP_PLAIN_SINCE "3.0.2" /* this Pacemaker splits at the first colon, and has no escapes */
+/* The parameters that have no influence on which machine a plug stands for. */
+#define MAP_UNSCOPED                                                                               \
+	"plug port delay method missing_as_off power_timeout power_wait shell_timeout "            \
+	"login_timeout disable_timeout stonith_status_sleep retry_on quiet verbose verbose_level " \
+	"debug_file ca_file ssl_insecure password password_file password_script"
 #define MAP_XPATH                                                                                  \
 	"//crm_config//nvpair[@name='dc-version' or @name='symmetric-cluster'] | //nodes/node | "  \
 	"//fencing-level | //rsc_location[@rsc-pattern or "                                        \
@@ -98,7 +103,7 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 	if (buf_error(&device->params))
 		return;
 	name = device->params.data + start;
-	if (*value && map_is_passed(name) && !map_lists("plug port delay", name))
+	if (*value && map_is_passed(name) && !map_lists(MAP_UNSCOPED, name))
 		device->scope += hash_more(hash_text(name), value, strlen(value));
 }
 
@@ -153,7 +158,10 @@ static const char *map_plug(const struct fence_device *device, const char *mappe
 	return port ? port : "";
 }
 
-/* Adds a claim. Without `mapped`, the node's name is its plug, and an existing claim is kept. */
+/*
+ * Adds a claim. Without `mapped`, an existing claim is kept, and the plug is the node's name as the
+ * cluster spells it, which may differ in case from a host list.
+ */
 static int map_claim(struct fence_map *map, const struct fence_device *device, const char *node,
 		     const char *mapped, bool listed)
 {
@@ -172,8 +180,10 @@ static int map_claim(struct fence_map *map, const struct fence_device *device, c
 		claim = &map->claims[map->claim_count++];
 		*claim = (struct fence_claim){.device = device, .node = name, .listed = listed};
 	}
+	if (!mapped)
+		mapped = map_is_node(map, node) ? fence_map_node(map, node) : node;
 	free(claim->plug);
-	claim->plug = strdup(map_plug(device, mapped ? mapped : node));
+	claim->plug = strdup(map_plug(device, mapped));
 	return claim->plug ? 0 : -ENOMEM;
 }
 
@@ -375,6 +385,26 @@ static bool map_has(const char *tag, const char *name, const char *wanted)
 	return !strcasecmp(value.data, wanted);
 }
 
+/* Pacemaker ignores a value that is not a boolean. */
+static bool map_is_false(const char *nvpair)
+{
+	static const char *const words[] = {"false", "off", "no", "n", "0"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		if (map_has(nvpair, "value", words[i]))
+			return true;
+	return false;
+}
+
+/* A node does not use a device for which it has any negative score. */
+static bool map_is_ban(const char *location)
+{
+	AUTO_BUF struct buf score = BUF_INIT;
+
+	map_attribute(location, "score", &score);
+	return *score.data == '-' && score.data[1 + strspn(score.data + 1, "0")];
+}
+
 static bool map_is_element(const char *tag, const char *name)
 {
 	return !strncmp(tag + 1, name, strlen(name)) && strchr(" />", tag[1 + strlen(name)]);
@@ -451,11 +481,11 @@ static void map_read_element(struct fence_map *map, struct map_cluster *cluster,
 		   (location && (map_has(tag, "node", "") || map_has(tag, "rsc", "")))) {
 		map_attribute(tag, location ? "rsc" : "id", &cluster->placed);
 		map_attribute(tag, "rsc-pattern", &cluster->placed);
-	} else if (location && map_has(tag, "score", "-INFINITY")) {
+	} else if (location && map_is_ban(tag)) {
 		map_attribute(tag, "rsc", &cluster->bans);
 		map_attribute(tag, "node", &cluster->bans);
 	} else if (map_is_element(tag, "nvpair") && map_has(tag, "name", "symmetric-cluster")) {
-		cluster->opt_in = !map_has(tag, "value", "true");
+		cluster->opt_in = map_is_false(tag);
 	} else if (map_is_element(tag, "nvpair") && map_has(tag, "name", "dc-version")) {
 		AUTO_BUF struct buf version = BUF_INIT;
 

@@ -67,6 +67,7 @@ static void test_syntax(void **state)
 	claims(MAP("n1: a;n2:b"), "", "n2>b|!");
 	claims(LIST("n1, n2;n3"), "", "n1>n1|n2>n2|[n3>n3]");
 	claims(MAP("N1:a") LIST("n1 n2"), "", "N1>a|n2>n2|");
+	claims(LIST("N1 n2.example"), "", "N1>n1|[n2.example>n2.example]");
 }
 
 static void test_colons_and_escapes(void **state)
@@ -107,7 +108,9 @@ static void test_without_list(void **state)
 	claims("", LEVEL("target-pattern=\"^n[2-9]\"", "e"), "n1>n1|[n2>n2]");
 	claims("", LEVEL("target-attribute=\"rack\"", "d"), "[n1>n1][n2>n2]");
 	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-INFINITY\"/>", "n1>n1|[n2>n2]");
-	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-5\"/>", "n1>n1|n2>n2|");
+	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-5\"/>", "n1>n1|[n2>n2]");
+	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"-0\"/>", "n1>n1|n2>n2|");
+	claims("", "<rsc_location rsc=\"d\" node=\"n1\" score=\"5\"/>", "n1>n1|n2>n2|");
 }
 
 static void test_placement_by_rules(void **state)
@@ -117,12 +120,15 @@ static void test_placement_by_rules(void **state)
 		"<rsc_location rsc-pattern=\"^d\" node=\"n1\" score=\"-INFINITY\"/>",
 		"<rsc_location node=\"n1\"><resource_set><resource_ref id=\"d\"/></resource_set>",
 		PAIR("symmetric-cluster", "false"),
+		PAIR("symmetric-cluster", "No"),
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(placements); i++) {
 		claims("", placements[i], "[n1>n1][n2>n2]");
 		claims(LIST("n1 n2"), placements[i], "n1>n1|n2>n2|");
 	}
+	claims("", PAIR("symmetric-cluster", "yes"), "n1>n1|n2>n2|");
+	claims("", PAIR("symmetric-cluster", "1"), "n1>n1|n2>n2|");
 	claims("", "<rsc_location rsc=\"e\"><rule/></rsc_location>", "n1>n1|n2>n2|");
 	claims("", "<rsc_location rsc-pattern=\"^e\"><rule/></rsc_location>", "n1>n1|n2>n2|");
 	claims("", "<node uname=\"n3\"/><rsc_location rsc=\"d\"><rule/></rsc_location>",
@@ -146,6 +152,20 @@ static void test_own_device(void **state)
 	has_claims(xml.data, "action=monitor\nzone=c\n", "");
 }
 
+static void test_scope(void **state)
+{
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	add_device(&xml, PAIR("ip", "a") PAIR("password_file", "one") LIST("n1"), "");
+	add_device(&xml, PAIR("password_file", "two") PAIR("power_timeout", "9") PAIR("ip", "a"),
+		   "");
+	add_device(&xml, PAIR("ip", "b") PAIR("password_file", "one") LIST("n2"), "");
+	assert_int_equal(fence_map_scan(&map, xml.data), 0);
+	assert_int_equal(map.devices[0].scope, map.devices[1].scope);
+	assert_int_not_equal(map.devices[0].scope, map.devices[2].scope);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -155,6 +175,7 @@ int main(void)
 		cmocka_unit_test(test_without_list),
 		cmocka_unit_test(test_placement_by_rules),
 		cmocka_unit_test(test_own_device),
+		cmocka_unit_test(test_scope),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
