@@ -31,7 +31,8 @@ static void openrc_set(json_t *settings, const char *prefix, const char *name, s
 	(void)snprintf(key, sizeof(key), "%s%.*s", prefix, (int)strspn(name, OPENRC_NAME), name);
 	for (char *c = key; *c; c++)
 		*c = (char)toupper((unsigned char)*c);
-	(void)json_object_set_new(settings, key, json_string(value->data));
+	if (!openrc_get(settings, key))
+		(void)json_object_set_new(settings, key, json_string(value->data));
 	explicit_bzero(value->data, value->length);
 }
 

@@ -3,9 +3,12 @@
  * Reads OpenStack credentials in the forms that Horizon and providers issue: an openrc script, or
  * clouds.yaml. Nothing is executed.
  *
- * In a script, the last assignment counts. Quotes, backslashes, comments, $NAME and ${NAME:-default}
- * have the shell's meaning, with the variables of the file itself. A value that the shell would
- * mangle, such as an unquoted password with a space or with an unset $NAME, is taken literally.
+ * A variable keeps its first value that is neither empty nor prompted for. Unlike in a shell, a later
+ * one does not replace it: installed devices depend on that for their region and project.
+ *
+ * Quotes, backslashes, comments, $NAME and ${NAME:-default} have the shell's meaning, with the
+ * variables of the file itself. A value that the shell would mangle, such as an unquoted password
+ * with a space or with an unset $NAME, is taken literally.
  */
 #pragma once
 

@@ -31,7 +31,8 @@ static void test_shell_syntax(void **state)
 	reads("OS_PASSWORD=${OS_PASSWORD:-\"a b\"}", NULL, "a b");
 	reads("OS_PASSWORD=a\nOS_PASSWORD=\"${OS_PASSWORD:-b}\"", NULL, "a");
 	reads("X=a\nOS_PASSWORD=\"$X-${X}\"", NULL, "a-a");
-	reads("OS_PASSWORD=a\n#OS_PASSWORD=b\nOS_PASSWORD=c", NULL, "c");
+	reads("OS_PASSWORD=\n#OS_PASSWORD=a\nOS_PASSWORD=b\nOS_PASSWORD=c", NULL, "b");
+	reads("OS_PASSWORD=a\nOS_PASSWORD=$(pass show cloud)\nOS_PASSWORD=", NULL, "a");
 	reads("OS_PASSWORD=a\nif [ -z \"$OS_PASSWORD\" ]; then unset OS_PASSWORD; fi", NULL, "a");
 }
 
