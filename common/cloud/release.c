@@ -34,7 +34,9 @@ static enum address_metadata release_ask_metadata(struct cloud *cloud)
 bool release_is_evident(const struct cloud *cloud, enum address_metadata metadata, bool last)
 {
 	const struct cloud_release *release = &cloud->release;
-	const long long silence = (deadline_now() - cloud->heard_at) / 1000000 - 2 * cloud->latency;
+	/* After a permanent error, the API counts as silent for the remaining time. */
+	const long long silence = (deadline_now() - cloud->heard_at) / 1000000 -
+				  2 * cloud->latency + (last ? deadline_left(cloud->deadline) : 0);
 
 	if (!release->sent || metadata == ADDRESS_HELD)
 		return false;
@@ -45,7 +47,7 @@ bool release_is_evident(const struct cloud *cloud, enum address_metadata metadat
 	if (release->was_listed && metadata == ADDRESS_NOT_HELD)
 		return true;
 	return release->accepted && !release->ineffective &&
-	       (last || silence >= RELEASE_SILENCE_MS);
+	       silence >= (last ? RELEASE_LAST_SILENCE_MS : RELEASE_SILENCE_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */

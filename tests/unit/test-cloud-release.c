@@ -14,12 +14,15 @@
 
 #define MINUTE 60000000000LL
 
+static const struct deadline passed = {.at = 0};
+
 /* Returns a cloud whose API accepted the release a minute ago, and has not responded since. */
 static struct cloud accepted(void)
 {
 	const long long then = deadline_now() - MINUTE;
 
-	return (struct cloud){.heard_at = then,
+	return (struct cloud){.deadline = &passed,
+			      .heard_at = then,
 			      .release = {.sent = true, .accepted = true, .heard_at = then}};
 }
 
@@ -33,23 +36,35 @@ static void test_accepted_request(void **state)
 	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
 }
 
-/* An API that is only slow is waited for. If it has responded since, it has not confirmed the release. */
+/* An API that is only slow has not failed, even at the deadline. */
 static void test_slow_api(void **state)
 {
 	struct cloud cloud = accepted();
 
 	cloud.latency = 600000;
 	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, false));
-	assert_true(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
-	cloud.heard_at++;
+	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
 	cloud.release.was_listed = true;
+	assert_true(release_is_evident(&cloud, ADDRESS_NOT_HELD, true));
+	cloud.heard_at++; /* it has responded since, and has not confirmed the release */
 	assert_false(release_is_evident(&cloud, ADDRESS_NOT_HELD, true));
 	assert_false(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
 }
 
+/* The API may refuse the node's new source address. */
+static void test_permanent_error(void **state)
+{
+	const struct deadline later = deadline_in(60000);
+	struct cloud cloud = accepted();
+
+	cloud.deadline = &later;
+	cloud.heard_at = cloud.release.heard_at = deadline_now();
+	assert_true(release_is_evident(&cloud, ADDRESS_UNKNOWN, true));
+}
+
 static void test_lost_response(void **state)
 {
-	struct cloud cloud = {.release = {.sent = true, .was_listed = true}};
+	struct cloud cloud = {.deadline = &passed, .release = {.sent = true, .was_listed = true}};
 
 	assert_true(release_is_evident(&cloud, ADDRESS_NOT_HELD, false));
 	assert_false(release_is_evident(&cloud, ADDRESS_HELD, true));
@@ -65,6 +80,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_accepted_request),
 		cmocka_unit_test(test_slow_api),
+		cmocka_unit_test(test_permanent_error),
 		cmocka_unit_test(test_lost_response),
 	};
 
