@@ -82,6 +82,13 @@ bool power_is_id(const struct cloud *cloud, const char *plug)
 	return true;
 }
 
+/* Returns whether the missing server could be among those that `list_all` shows without a name. */
+static bool power_needs_names(const struct cloud *cloud, const struct power_walk *walk)
+{
+	return walk->request == &cloud->provider->power.list_all &&
+	       !power_is_id(cloud, walk->missing);
+}
+
 /*
  * Calls `take` for each server on a page, and returns the number of items. "[*]" in the provider's
  * list_items path matches every element of an array.
@@ -111,8 +118,7 @@ static size_t power_items(struct cloud *cloud, const json_t *answer, struct powe
 				walk->unidentified = true;
 				continue;
 			}
-			if (!called && walk->request == &api->list_all &&
-			    !power_is_id(cloud, walk->missing))
+			if (!called && power_needs_names(cloud, walk))
 				walk->unidentified = true;
 			if (!count)
 				(void)snprintf(walk->first, VARIABLE_MAX, "%s", id);
@@ -181,6 +187,7 @@ static int power_page(struct cloud *cloud, struct power_walk *walk, int page, st
 	const struct cloud_power_api *api = &cloud->provider->power;
 	AUTO_JSON json_t *answer = NULL;
 	char before[VARIABLE_MAX], total[VARIABLE_MAX];
+	const bool needs_names = power_needs_names(cloud, walk);
 	size_t items;
 	int r = power_fetch(cloud, walk->request, fault, &answer);
 
@@ -201,7 +208,13 @@ static int power_page(struct cloud *cloud, struct power_walk *walk, int page, st
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot list all servers: the API returned the same page twice",
 			cloud->provider->title);
-	return power_turn(cloud, walk, answer, items, fault);
+	r = power_turn(cloud, walk, answer, items, fault);
+	if (r > 0 && needs_names)
+		return fault_set(
+			fault, FAULT_GENERIC, -E2BIG,
+			"%s lists too many servers to show an unreachable part of the cloud; use the ID as plug",
+			cloud->provider->title);
+	return r;
 }
 
 /* Fails if a list that must prove a server's absence is incomplete. */
@@ -284,6 +297,10 @@ int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret
 		word = cloud_text_at(cloud, answer, api->state, text);
 		if (word && *word) {
 			*ret_state = power_of(cloud, answer, word, false);
+			/* Google Cloud also accepts an instance's number, but identifies it by name. */
+			if (api->id == CLOUD_ID_NAME &&
+			    cloud_text_at(cloud, answer, api->list_id, text))
+				return variables_set(cloud->variables.server, text);
 			return 0;
 		}
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response contains no power state",

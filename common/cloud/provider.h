@@ -118,7 +118,7 @@ struct cloud_power_api {
 	const char *list_total;
 	/*
 	 * Replaces `list` if that omits the servers that the API cannot reach. This request lists them
-	 * without a name.
+	 * without a name, but only if its first page has room for them.
 	 */
 	struct cloud_request list_all;
 	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */

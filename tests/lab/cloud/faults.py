@@ -70,6 +70,7 @@ KINDS = {
                            "wobbling"),
     "lost-action": Kind("view", ("poll",), "no such action, although the change happened"),
     "partial": Kind("view", ("find", "list"), "lists omit SERVER, with the provider's sign of that, if any", "n2"),
+    "crowded": Kind("view", ("list",), "even Nova's unfiltered list needs several pages"),
     "restricted": Kind("view", API, "the credentials may not see SERVER", "n2"),
     "page-loop": Kind("view", ("find", "list"), "the next page is this page"),
     "metadata-dead": Kind("metadata", ("metadata",), "the metadata service never answers"),

@@ -47,6 +47,7 @@ PERMISSIONS = {  # by handler; the prefix is "compute."
     "list_instances": "instances.list", "show_instance": "instances.get", "stop": "instances.stop",
     "start": "instances.start", "reset": "instances.reset", "poll_global": "globalOperations.get",
     "poll": "zoneOperations.get"}
+FIRST_ID = 880000
 PREFIX = "https://www.googleapis.com/compute/v1/"
 
 
@@ -161,7 +162,7 @@ class Gcp(Provider):
             nic["accessConfigs"] = self.configs(server)
         nic["aliasIpRanges"] = self.aliases(server, request)
         nic["fingerprint"] = self.fingerprint(server)
-        return {"kind": "compute#instance", "id": str(880000 + server.number),
+        return {"kind": "compute#instance", "id": str(FIRST_ID + server.number),
                 "name": server.name, "status": self.power(server, request),
                 "selfLink": self.instance_url(server),
                 "canIpForward": server.name not in self.settings.get("no-forward", "").split("+"),
@@ -371,11 +372,16 @@ class Gcp(Provider):
     @route("status", "GET", INSTANCE)
     def show_instance(self, request, project, zone, name):
         self.inside(project, zone)
-        return json_answer(200, self.instance(self.account.server(name), request))
+        return json_answer(200, self.instance(self.machine(name), request))
+
+    def machine(self, name: str) -> Server:
+        """Returns the instance with this name or numeric ID."""
+        numbered = [s for s in self.account.servers.values() if name == str(FIRST_ID + s.number)]
+        return numbered[0] if numbered else self.account.server(name)
 
     def turn(self, request, project, zone, name, verb):
         self.inside(project, zone)
-        server = self.account.server(name)
+        server = self.machine(name)
         if server.busy or (verb == "reset" and server.power != "on"):
             raise Refusal("locked", f"The resource '{self.instance_url(server)}' is not ready")
         return json_answer(200, self.operation(self.change(request, verb, server), "PENDING"))
@@ -476,7 +482,7 @@ class Gcp(Provider):
                 "ipAliases": [a["ipCidrRange"] for a in self.aliases(server)]}, flavor)
         if path == "service-accounts/default/token":
             return self.grant(flavor)
-        values = {"name": server.name, "id": str(880000 + server.number),
+        values = {"name": server.name, "id": str(FIRST_ID + server.number),
                   "zone": f"projects/112233/zones/{self.settings.get('home', self.zone)}",
                   "hostname": f"{server.name}.c.{self.project}.internal",
                   "network-interfaces/0/network": "projects/112233/networks/other",

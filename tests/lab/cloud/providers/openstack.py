@@ -9,6 +9,8 @@ api-guide/source/down_cells.rst, the states that nova/compute/api.py allows for 
 machine in the wrong state comes from php-opencloud 261.
 
 The database changes immediately. The data plane follows later, as the status field shows.
+
+The servers of a down cell only fill the room that the others leave on the first page (get_all in nova/compute/api.py).
 """
 
 import re
@@ -251,10 +253,12 @@ class Openstack(Provider):
                 raise Refusal("invalid", f"marker [{marker}] not found")
             items = items[ids.index(marker) + 1:]
         shown, following = self.page(request, items, 1, self.number(request, "limit", 1000))
-        value = {"servers": [shape(s, request) for s in shown]}
         down = self.account.servers.get(self.hidden(request))
+        if not request.query and not self.faults.take("view", self.name, request.kind, request.path, "crowded"):
+            shown, following = [s for s in items if s is not down], None
+        value = {"servers": [shape(s, request) for s in shown]}
         version = request.headers.get("openstack-api-version", "compute 2.1")
-        if down and not request.query and int(version.rpartition(".")[2]) >= 69:
+        if down and not request.query and not following and int(version.rpartition(".")[2]) >= 69:
             value["servers"].append({"id": down.id, "status": "UNKNOWN", "links": []})
         if following:
             query = "&".join([f"{name}={text}" for name, text in request.query.items()
