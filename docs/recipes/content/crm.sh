@@ -4,6 +4,7 @@
 # Web servers with replicated documents and configuration.
 # Run this script once, on one node. README.md explains the settings.
 set -e
+export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
 join_conf="/usr/share/doc/quorate/examples/join-conf /etc/nginx/conf.d/site.conf"

@@ -4,6 +4,7 @@
 # A database with two primaries, and one virtual IP through which all clients write.
 # Run this script once, on one node. README.md explains the settings.
 set -e
+export LC_ALL=C.UTF-8 # in the C locale, bash quotes other letters in a form that crm misreads
 cd "$(dirname "$0")"
 . ./settings
 
