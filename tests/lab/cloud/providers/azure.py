@@ -9,7 +9,8 @@ learn.microsoft.com/rest/api/virtualnetwork (public-ip-addresses; network-interf
 interface, and If-Match).
 
 Undocumented, and therefore assumed: the order of the statuses, the message for a machine that is being
-changed, and that deallocate is the only request that stops a hibernated machine.
+changed, and that powerOff is refused for a hibernated machine. Its statuses, and that it can be deallocated, come
+from learn.microsoft.com/azure/virtual-machines/hibernate-resume.
 
 Settings: own=NAMES (machines with their own public address, joined by +), capitals=1 (a public address names its
 owner in upper case), second-nic=primary (the second interface is also the primary one), server-region=NAME (the

@@ -9,7 +9,7 @@ cloud.google.com/compute/docs/api/performance (partial responses with fields=).
 An interface has at most one access configuration (terraform-google-vm 111). Its name depends on the tool that
 created it: "external-nat" for gcloud, "External NAT" for the console. Deleting one by a wrong name returns 200
 (doitintl/kubeip 59); that the operation then fails is assumed. An instance with local SSDs stops only if the
-request says whether to discard their data (instances.stop).
+request says whether to discard their data (instances.stop). That a suspended instance can be stopped is assumed.
 
 An alias range belongs to one interface. An interface's ranges are replaced as a whole, with the fingerprint that
 was read (instances.updateNetworkInterface: 400 without it, 412 if it is stale). Routes have names, and cannot be
