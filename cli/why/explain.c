@@ -208,6 +208,15 @@ static bool explain_mentions(const struct findings *findings, const char *text)
 	return false;
 }
 
+static void explain_unclean(const struct evidence *evidence, const char *node,
+			    struct findings *findings)
+{
+	findings->rule = "fencing-pending";
+	findings_add(findings,
+		     "%s is unclean, and resources cannot be recovered until it is fenced", node);
+	cause_add_fencing(evidence, node, findings);
+}
+
 /* Failed fencing blocks the next recovery even if no resource waits for it yet. */
 static void explain_fencing(const struct evidence *evidence, struct explanation *explanation)
 {
@@ -221,12 +230,22 @@ static void explain_fencing(const struct evidence *evidence, struct explanation 
 		    explain_mentions(&explanation->findings, text.data) ||
 		    explain_mentions(&explanation->instances, text.data))
 			continue;
-		explanation->findings.rule = "fencing-pending";
-		findings_add(&explanation->findings,
-			     "%s is unclean, and resources cannot be recovered until it is fenced",
-			     node);
-		cause_add_fencing(evidence, node, &explanation->findings);
+		explain_unclean(evidence, node, &explanation->findings);
 	}
+}
+
+/* All resources may be running in a cluster that could not recover any of them. */
+static void explain_cluster(const struct evidence *evidence, struct findings *findings)
+{
+	XML_EACH(node, state_section(&evidence->state, "nodes"), "node")
+		if (state_flag(node, "unclean") && xml_has(node, "type", "member"))
+			explain_unclean(evidence, xml_get_or(node, "name", ""), findings);
+	if (findings->count || !evidence->state.dc || !evidence_lacks_quorum(evidence))
+		return;
+	findings->rule = "no-quorum";
+	findings_add(findings,
+		     "this partition does not have quorum, so resources cannot be recovered");
+	findings_add_fix(findings, "corosync-quorumtool -s");
 }
 
 static void explain_stale(struct evidence *evidence, struct findings *findings)
@@ -278,6 +297,8 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 	count += explain_unlisted(&evidence, name, findings);
 	findings->resource = explanation->stopping.resource = NULL;
 	explain_fencing(&evidence, explanation);
+	if (!name && count && !findings->count && !explanation->instances.count)
+		explain_cluster(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
 	if (findings_error(findings) || findings_error(&explanation->stopping) ||

@@ -78,8 +78,8 @@ void cause_add_fencing(const struct evidence *evidence, const char *node, struct
 		findings_more(findings, "; no fence device is configured");
 		findings_add_fix(findings, "quorate check");
 	}
-	/* Pacemaker gives up after stonith-max-attempts. */
-	if (failure)
+	/* Pacemaker gives up after stonith-max-attempts. stonith_admin would fence even without quorum. */
+	if (failure && !evidence_lacks_quorum(evidence))
 		findings_add_fix(findings,
 				 "stonith_admin --%s %s   # tries again, after the repair",
 				 strcmp(action, "off") ? "reboot" : "fence", node);

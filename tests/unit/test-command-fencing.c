@@ -202,6 +202,27 @@ static void test_commands(void **state)
 	assert_non_null(fix_warning(&fixes->items[fixes->count - 1]));
 }
 
+static void test_minority_does_not_fence(void **state)
+{
+	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", NULL);
+	AUTO_BUF struct buf xml = BUF_INIT;
+	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
+	AUTO_CIB struct cib cib = CIB_INIT;
+	const struct evidence evidence = {
+		.cib = &cib, .state = stage.state, .fencing = stage.failures};
+
+	planted_read("sound.xml", NULL, &xml);
+	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &cib), 0);
+	xml_set(xmlDocGetRootElement(cib.document), "have-quorum", "0");
+	findings_add(&findings, "n3 is unclean");
+	cause_add_fencing(&evidence, "n3", &findings);
+	expect(findings.items[0].text.data, "does not have quorum");
+	for (size_t i = 0; i < findings.items[0].remedy.count; i++) {
+		assert_null(strstr(findings.items[0].remedy.items[i].command, "--reboot"));
+		assert_null(strstr(findings.items[0].remedy.items[i].command, "--confirm"));
+	}
+}
+
 /* Lists each step as "EVENT DEVICE REASON;", with the first word of the reason. */
 static void expect_steps(const char *log, const char *expected)
 {
@@ -247,6 +268,7 @@ int main(void)
 		cmocka_unit_test(test_earlier_attempt),
 		cmocka_unit_test(test_standard_output),
 		cmocka_unit_test(test_commands),
+		cmocka_unit_test(test_minority_does_not_fence),
 		cmocka_unit_test(test_timeline),
 	};
 
