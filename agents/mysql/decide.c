@@ -133,7 +133,7 @@ static bool decide_primary_degraded(const struct observation *o, struct fault *f
 {
 	const struct view *v = &o->ctx.view;
 
-	if (v->has_source && v->sql_error)
+	if (v->has_source && view_has_data_error(v))
 		return REPORT(fault, "write conflict with the other primary: %s", v->error);
 	if (o->disk_full)
 		return REPORT(
@@ -154,6 +154,8 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 		return REPORT(
 			fault,
 			"the server was found accepting writes and is not replicated; restart the resource");
+	if (ctx->view.has_source && ctx->view.sql_error)
+		return REPORT(fault, "the applier has stopped: %s", ctx->view.error);
 	if (o->stalled)
 		return REPORT(fault, "commits are stalled: no replica acknowledges them");
 	if (problem)

@@ -32,10 +32,12 @@ const struct config_node *dual_primary_other(const struct context *ctx)
 
 /*
  * Makes new sessions read-only or writable, and disconnects the existing ones. Unlike read_only, this
- * does not wait for stalled commits, and the server keeps its role.
+ * does not wait for stalled commits, and the server keeps its role. A MariaDB applier that starts
+ * meanwhile is a new session too, so init_slave exempts it.
  */
 static int dual_primary_close(struct context *ctx, bool closed)
 {
+	static const char exempt[] = "SET SESSION TRANSACTION READ WRITE;";
 	int r;
 
 	if (closed)
@@ -43,6 +45,11 @@ static int dual_primary_close(struct context *ctx, bool closed)
 	else if (!record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED))
 		return 0;
 	r = context_execute(ctx, "SET GLOBAL TRANSACTION READ %s", closed ? "ONLY" : "WRITE");
+	if (!r && ctx->dialect->gtid == GTID_MARIADB)
+		r = context_execute(
+			ctx,
+			"SET GLOBAL init_slave=CONCAT('%s', REPLACE(@@global.init_slave, '%s', ''))",
+			closed ? exempt : "", exempt);
 	if (!r)
 		r = sessions_kill(ctx);
 	if (!r)
@@ -172,9 +179,12 @@ int dual_primary_follow(struct context *ctx)
 	AUTO_VIEW struct view theirs = {.lag = 0};
 	int r;
 
-	if (!context_is_dual_primary(ctx) || ctx->view.receiving ||
-	    view_is_reconnecting(&ctx->view) || ctx->view.sql_error ||
-	    !dual_primary_query(ctx, &theirs))
+	if (!context_is_dual_primary(ctx) || view_has_data_error(&ctx->view))
+		return 0;
+	if (ctx->view.receiving || view_is_reconnecting(&ctx->view))
+		return ctx->view.sql_error ? context_execute(ctx, "%s", ctx->dialect->start_sql) :
+					     0;
+	if (!dual_primary_query(ctx, &theirs))
 		return 0;
 	r = context_read_ledger(ctx);
 	if (r || ctx->ledger.sync.count < 2)
@@ -196,15 +206,18 @@ bool dual_primary_must_detach(const struct context *ctx)
 	       (ctx->view.has_source || record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED));
 }
 
-/* Stops the receiver, and refuses writes unless the relay log is applied shortly. */
+/*
+ * Stops the receiver, and refuses writes unless the relay log is applied shortly. While commits still
+ * wait, an earlier attempt may have failed to disconnect the clients.
+ */
 static int dual_primary_freeze(struct context *ctx)
 {
 	const struct deadline grace = deadline_within(&ctx->deadline, DUAL_PRIMARY_GRACE_MS);
 	const struct view *v = &ctx->view;
 	int r = replica_freeze(ctx);
 
-	while (!r && !v->sql_error && !gtid_covers(&v->executed, &v->received) &&
-	       !record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED)) {
+	while (!r && !view_has_data_error(v) && !gtid_covers(&v->executed, &v->received) &&
+	       (v->semi_writer || !record_get(&ctx->call->record, DUAL_PRIMARY_CLOSED))) {
 		if (deadline_passed(&grace)) {
 			log_line(
 				&ctx->call->log, LOG_WARNING,
@@ -226,7 +239,8 @@ int dual_primary_detach(struct context *ctx)
 		r = dual_primary_freeze(ctx);
 	if (!r)
 		r = primary_set_semisync(ctx, false);
-	if (!r && ctx->view.sql_error) /* the relay log stays until the conflict is resolved */
+	/* The relay log stays until the conflict is resolved. */
+	if (!r && view_has_data_error(&ctx->view))
 		return dual_primary_close(ctx, false);
 	context_allow_wait(ctx, DUAL_PRIMARY_DRAIN_MS);
 	if (!r)

@@ -211,6 +211,10 @@ static int replica_kill_receiver(struct context *ctx)
 	if (ctx->dialect->gtid != GTID_MARIADB || !ctx->view.semi_replica)
 		return 0;
 	r = context_query(ctx, &rows, "%s", receivers);
+	if (r == -EREMOTEIO) { /* that table needs space in tmpdir */
+		context_log_fault(ctx, LOG_INFO);
+		return 0;
+	}
 	if (r || rows_count(&rows) != 1) /* other channels are not ours */
 		return r;
 	if (context_execute(ctx, "KILL %lld", rows_number(&rows, 0, "id", 0)))
@@ -443,19 +447,7 @@ long long replica_backlog(const struct context *ctx)
 
 bool replica_has_data_error(const struct view *view, enum data_verdict verdict)
 {
-	static const long long transient[] = {
-		1205,  /* lock wait timeout */
-		1213,  /* deadlock */
-		1317,  /* query interrupted */
-		1594,  /* MariaDB: cannot read the relay log */
-		1927,  /* MariaDB: connection killed */
-		13121, /* MySQL: cannot read the relay log */
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(transient); i++)
-		if (view->sql_error == transient[i])
-			return false;
-	return view->has_source && !view->applying && view->sql_error && !view->errant &&
+	return view->has_source && !view->applying && view_has_data_error(view) && !view->errant &&
 	       verdict != DATA_ERRANT && verdict != DATA_TAINTED;
 }
 

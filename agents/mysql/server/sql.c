@@ -373,6 +373,17 @@ unsigned sql_error(const struct sql *sql)
 	return sql->error;
 }
 
+bool sql_is_storage_error(long long error)
+{
+	return error == 3 ||	/* EE_WRITE */
+	       error == 1021 || /* ER_DISK_FULL */
+	       error == 1026 || /* ER_ERROR_ON_WRITE */
+	       error == 1030 || /* ER_GET_ERRNO */
+	       error == 1114 || /* ER_RECORD_FILE_FULL */
+	       error == 1180 || /* ER_ERROR_DURING_COMMIT */
+	       error == 1598;	/* ER_BINLOG_LOGGING_IMPOSSIBLE */
+}
+
 pid_t sql_owner(const struct sql *sql)
 {
 	struct ucred owner = {.pid = 0};

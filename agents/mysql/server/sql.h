@@ -81,6 +81,7 @@ struct sql_target {
 #define SQL_TOO_MANY_CONNECTIONS 1040
 #define SQL_ACCESS_DENIED 1045
 #define SQL_LOCK_TIMEOUT 1205
+#define SQL_DEADLOCK 1213
 #define SQL_UNKNOWN_VARIABLE 1193
 
 /*
@@ -105,6 +106,9 @@ void sql_close(struct sql **sql);
 int sql_ask(struct sql *sql, const struct deadline *deadline, struct fault *fault,
 	    struct rows *rows, const char *format, ...) PRINTF_LIKE(5, 6);
 unsigned sql_error(const struct sql *sql);
+
+/* Returns whether a server error means that a file could not be written. */
+bool sql_is_storage_error(long long error);
 
 /* Returns the peer PID of a UNIX socket connection, otherwise 0. */
 pid_t sql_owner(const struct sql *sql);

@@ -316,6 +316,24 @@ long long view_count_from(const struct view *view, const char *identity)
 	return (long long)(count & GTID_NUMBER_MAX);
 }
 
+bool view_has_data_error(const struct view *view)
+{
+	static const long long temporary[] = {
+		SQL_LOCK_TIMEOUT,
+		SQL_DEADLOCK,
+		1317,  /* query interrupted */
+		1594,  /* MariaDB: cannot read the relay log */
+		1792,  /* read-only transaction */
+		1927,  /* MariaDB: connection killed */
+		13121, /* MySQL: cannot read the relay log */
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(temporary); i++)
+		if (view->sql_error == temporary[i])
+			return false;
+	return view->sql_error && !sql_is_storage_error(view->sql_error);
+}
+
 bool view_has_unlogged(const struct view *view)
 {
 	/* The check before execution has the same number, but not this prefix of a failed query. */

@@ -140,6 +140,9 @@ bool view_is_reconnecting(const struct view *view);
  */
 bool view_has_unlogged(const struct view *view);
 
+/* Returns whether the applier has an error that another attempt would repeat, even on working storage. */
+bool view_has_data_error(const struct view *view);
+
 #define AUTO_VIEW CLEANUP(view_release)
 
 /*

@@ -71,6 +71,20 @@ static int health_check_result(const struct health_check *check)
 /* The commit probe ----------------------------------------------------------------------------- */
 
 /*
+ * Fails if a backup blocks commits. MariaDB's BACKUP STAGE lets an INSERT start, which would hang if the
+ * backup has also frozen the filesystem. An empty XA transaction needs the same lock as a commit, but no file.
+ */
+static int health_pass_commit_lock(struct context *ctx)
+{
+	static const char *const steps[] = {"START", "END", "ROLLBACK"};
+	int r = 0;
+
+	for (size_t i = 0; !r && ctx->dialect->gtid == GTID_MARIADB && i < ARRAY_SIZE(steps); i++)
+		r = context_execute(ctx, "XA %s 'quorate-commit-probe'", steps[i]);
+	return r;
+}
+
+/*
  * Inserts and deletes a row in one transaction, in a table that every server has. That exercises the
  * redo log, the binary log and the acknowledgement, and needs nothing of a replica.
  *
@@ -91,6 +105,8 @@ static int health_commit(struct server_job *job)
 		ctx,
 		"SET SESSION autocommit=0, lock_wait_timeout=1, innodb_lock_wait_timeout=3600");
 	if (!r)
+		r = health_pass_commit_lock(ctx);
+	if (!r)
 		r = context_query(ctx, &rows, "SELECT @@global.server_id AS id");
 	id = rows_number(&rows, 0, "id", 0);
 	if (!r)
@@ -105,23 +121,13 @@ static int health_commit(struct server_job *job)
 
 static enum probe_outcome health_probe_outcome(const struct server_job *job)
 {
+	const unsigned error = job->ctx.sql ? sql_error(job->ctx.sql) : 0;
+
 	if (!job->result || job->result == -EUSERS || job->result == -EROFS)
 		return PROBE_NONE;
-	switch (job->ctx.sql ? sql_error(job->ctx.sql) : 0) {
-	case SQL_LOCK_TIMEOUT:
-	case 1213: /* ER_LOCK_DEADLOCK */
+	if (error == SQL_LOCK_TIMEOUT || error == SQL_DEADLOCK)
 		return PROBE_LOCKED;
-	case 3:	   /* EE_WRITE */
-	case 1021: /* ER_DISK_FULL */
-	case 1026: /* ER_ERROR_ON_WRITE */
-	case 1030: /* ER_GET_ERRNO */
-	case 1114: /* ER_RECORD_FILE_FULL */
-	case 1180: /* ER_ERROR_DURING_COMMIT */
-	case 1598: /* ER_BINLOG_LOGGING_IMPOSSIBLE */
-		return PROBE_STORAGE;
-	default:
-		return PROBE_FAILED;
-	}
+	return sql_is_storage_error(error) ? PROBE_STORAGE : PROBE_FAILED;
 }
 
 static void health_note_commit(struct watcher *w)
@@ -230,8 +236,8 @@ static int health_write_file(const char *directory)
 		return r ? r : -ENOSPC;
 	(void)unlinkat(dir, HEALTH_FILE, 0);
 	r = owned_dir_create(dir, HEALTH_FILE, &file);
-	if (r)
-		return r;
+	if (r) /* other users and servers share a temporary directory */
+		return r == -EEXIST ? 0 : r;
 	(void)unlinkat(dir, HEALTH_FILE, 0);
 	errno = ENOSPC; /* the cause of a short write */
 	return write(file, block, sizeof(block)) != sizeof(block) || fsync(file) < 0 ? -errno : 0;

@@ -172,6 +172,7 @@ static void inspect_locate_logs(struct server_job *job)
 					    "innodb_undo_directory", "innodb_data_home_dir"};
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	AUTO_BUF struct buf paths = BUF_INIT;
+	const char *tmpdir;
 
 	if (settings_read(&options, job->ctx.config, &job->ctx.deadline, &(struct fault){0}))
 		return;
@@ -181,6 +182,13 @@ static void inspect_locate_logs(struct server_job *job)
 		buf_addf(&paths, "%s%s\n", path ? path : "",
 			 path && *path && strstr(names[i], "_dir") ? "/" : "");
 	}
+	/* Large transactions are buffered in these directories, which colons separate. */
+	tmpdir = settings_get(&options, "tmpdir");
+	if (!tmpdir)
+		tmpdir = getenv("TMPDIR");
+	for (const char *c = tmpdir ? tmpdir : P_tmpdir; *c; c++)
+		buf_add(&paths, *c == ':' ? "/\n" : c, *c == ':' ? 2 : 1);
+	buf_adds(&paths, "/");
 	(void)snprintf(job->found.log_prefixes, sizeof(job->found.log_prefixes), "%s", paths.data);
 }
 
