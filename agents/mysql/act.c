@@ -168,12 +168,16 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 	    record_get(&call->record, RECORD_CATCH_UP))
 		return SCORE_UNELECTABLE;
 	/*
-	 * A new score would abort the transition while clients wait. Pacemaker has decided on the
-	 * demotion despite the old score, so the next monitor can lower it, or a stop deletes it.
+	 * A demotion never raises the score, because it does not find out whether the node is in
+	 * sync. Lowering it would abort the transition while clients wait, so that is left to the
+	 * next monitor or the stop, unless the server is down.
 	 */
-	if (!strcmp(call->action, "demote") && last &&
-	    (process_find(config) || (stopping && config_names(stopping, self))))
-		(void)num_parse(last, SCORE_PRIMARY, SCORE_PRIMARY, &score);
+	if (!strcmp(call->action, "demote") && last) {
+		const bool stays = process_find(config) ||
+				   (stopping && config_names(stopping, self));
+
+		(void)num_parse(last, INT_MIN, stays ? SCORE_PRIMARY : score, &score);
+	}
 	return (int)score;
 }
 
