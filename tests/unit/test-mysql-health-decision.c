@@ -113,6 +113,23 @@ static void test_failed_storage_is_left_after_the_timeout(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_STORAGE, true, false);
 }
 
+static void test_failed_storage_is_left_if_the_other_primary_continues(void **state)
+{
+	struct scene s;
+
+	hang_storage(&s, "a,b");
+	s.facts.has_committed = false;
+	report(&s, 'b')->health.ready = false;
+	report(&s, 'b')->state = STATE_WRITER;
+	report(&s, 'b')->sync = names("a,b");
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
+	report(&s, 'b')->sync = names("b");
+	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
+	s.ledger.epoch = 1; /* b is a former primary */
+	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
+}
+
 static void test_locks_and_overload_are_only_reported(void **state)
 {
 	struct scene s;
@@ -267,6 +284,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_commits_outweigh_a_failed_storage_test),
 		cmocka_unit_test(test_failed_storage_is_left_after_the_timeout),
+		cmocka_unit_test(test_failed_storage_is_left_if_the_other_primary_continues),
 		cmocka_unit_test(test_locks_and_overload_are_only_reported),
 		cmocka_unit_test(test_a_stall_is_released_if_any_node_reaches_the_primary),
 		cmocka_unit_test(test_a_stall_is_not_released_on_doubtful_storage),

@@ -78,6 +78,19 @@ static bool health_may_succeed(const struct health_facts *f, const char *node)
 	return true;
 }
 
+/* Returns whether the other of two primaries has continued without this one, which cannot commit again. */
+static bool health_is_replaced(const struct health_facts *f)
+{
+	for (size_t i = 0; i < f->ledger->sync.count; i++) {
+		const struct peer_report *other = health_report(f, f->ledger->sync.names[i]);
+
+		if (other && other->state == STATE_WRITER && other->sync.count &&
+		    other->vote.epoch >= f->ledger->epoch && !node_names_has(&other->sync, f->self))
+			return true;
+	}
+	return false;
+}
+
 /*
  * A missing commit is a problem, but overload, a large transaction or a lock causes that too. Only
  * evidence against this node's storage or network tells that another node would do better.
@@ -120,6 +133,11 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 		(f->idle < HEALTH_IDLE_MS || f->nodes == 2 || !f->timeout);
 	/* If the previous failover has not helped, neither would the next. */
 	stays |= !d.successor || !f->has_committed;
+	/* On failed storage, this node may be unable to store that, and no monitor would notice. */
+	if (d.problem == PROBLEM_STORAGE && health_is_replaced(f)) {
+		d.successor = true;
+		stays = false;
+	}
 	overdue = f->timeout && f->now - d.since >= f->timeout + HEALTH_DEMOTION_MS;
 	d.step_down = !stays && f->timeout && f->now - d.since >= f->timeout;
 	d.hold |= !stays && !overdue;
