@@ -25,8 +25,8 @@ const xmlNode *state_section(const struct cluster_state *state, const char *name
 	return xml_first(state->root, name);
 }
 
-const xmlNode *state_node_entry(const struct cluster_state *state, const char *section,
-				const char *node)
+static const xmlNode *state_node_entry(const struct cluster_state *state, const char *section,
+				       const char *node)
 {
 	XML_EACH(entry, state_section(state, section), "node")
 		if (xml_has(entry, "name", node))

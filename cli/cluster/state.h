@@ -111,9 +111,7 @@ bool state_has_fencing(const struct cluster_state *state);
 /* Returns whether a boolean attribute of crm_mon's is true. */
 bool state_flag(const xmlNode *element, const char *name);
 
-/* Return a node's <node> in a section such as "node_history", and a node attribute's value; or NULL. */
-const xmlNode *state_node_entry(const struct cluster_state *state, const char *section,
-				const char *node);
+/* Returns a node attribute's value, or NULL. */
 const char *state_attribute(const struct cluster_state *state, const char *node, const char *name);
 
 /* Return a <failure>'s key ("db_monitor_10000"), and the length of the resource id at its start. */
