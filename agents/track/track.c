@@ -51,7 +51,7 @@ static int track_run(const struct call *call, const struct track_config *config,
 
 	if (r)
 		return r;
-	r = spawn_run_plan(&(struct spawn_plan){argv, -1, -1, account.user, account.group},
+	r = spawn_run_plan(&(struct spawn_plan){argv, -1, -1, account.user, account.group, false},
 			   &deadline, &output, &status);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s",

@@ -95,7 +95,7 @@ static int program_capture(const char *const argv[], size_t limit, const struct 
 			   struct buf *output, struct buf *errors, int *ret_status)
 {
 	AUTO_CLOSE int file = memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING);
-	const struct spawn_plan plan = {.argv = argv, .input = -1, .output = file};
+	const struct spawn_plan plan = {.argv = argv, .input = -1, .output = file, .mortal = true};
 	int r;
 
 	if (file < 0 || (limit && (ftruncate(file, (off_t)limit) < 0 ||

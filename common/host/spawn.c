@@ -82,6 +82,7 @@ static int spawn_start(const struct spawn_plan *plan, struct spawn *ret_spawn)
 	launch.errors = write_end;
 	launch.user = plan->user;
 	launch.group = plan->group;
+	launch.mortal = plan->mortal;
 	r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->child);
 	if (!r)
 		ret_spawn->output = TAKE_FD(read_end);

@@ -9,6 +9,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
@@ -35,6 +36,7 @@ struct spawn_plan {
 	int output;  /* descriptor for stdout, or -1 to capture it with stderr */
 	uid_t user;  /* user to run as, or 0 to keep the current one */
 	gid_t group; /* group to run as, if `user` is set */
+	bool mortal; /* gets SIGKILL if the caller is killed */
 };
 
 int spawn_run_plan(const struct spawn_plan *plan, const struct deadline *deadline,
