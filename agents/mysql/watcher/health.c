@@ -232,8 +232,8 @@ static int health_write_file(const char *directory)
 	AUTO_CLOSE int dir = -1, file = -1;
 	int r = owned_dir_open(directory, &dir);
 
-	if (r || directories_disk_is_full(directory, DIRECTORIES_START_BYTES))
-		return r ? r : -ENOSPC;
+	if (r)
+		return r;
 	(void)unlinkat(dir, HEALTH_FILE, 0);
 	r = owned_dir_create(dir, HEALTH_FILE, &file);
 	if (r) /* other users and servers share a temporary directory */
@@ -243,7 +243,10 @@ static int health_write_file(const char *directory)
 	return write(file, block, sizeof(block)) != sizeof(block) || fsync(file) < 0 ? -errno : 0;
 }
 
-/* Runs as the server's user, who has no access to reserved blocks and may have a quota. */
+/*
+ * Runs as the server's user, who has no access to reserved blocks and may have a quota. Only the data
+ * directory needs spare space: a server runs with a small tmpdir, or a volume that its redo log fills.
+ */
 int health_test_storage(const struct command_line *line)
 {
 	const char *user = line->operands[0], *datadir = line->operands[1];
@@ -253,6 +256,8 @@ int health_test_storage(const struct command_line *line)
 	int r;
 
 	if (privileges_become(user, user, &(struct privileges){.sealed = true}, &fault))
+		return EXIT_FAILURE;
+	if (directories_disk_is_full(datadir, DIRECTORIES_START_BYTES))
 		return EXIT_FAILURE;
 	r = chdir(datadir) < 0 ? -errno : health_write_file(".");
 	while ((!r || r == -EACCES || r == -ENOENT) && (directory = strsep(&rest, "\n"))) {
