@@ -176,15 +176,20 @@ static int primary_observe_node(struct context *ctx, const struct config_node *n
 		return r;
 	if (theirs.receiving && !theirs.semi_replica)
 		node_names_remove(&survey->clients, node->name);
-	else if (primary_lists(&survey->replicas, identity, theirs.identity))
-		(void)node_names_add(&survey->clients, node->name);
 	if (primary_rejects(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->unfit, node->name);
 	if (!primary_has_client(ctx, &theirs))
 		return 0;
 	(void)node_names_add(&facts->connected, node->name);
-	if (primary_is_replicated(ctx, &theirs, position))
-		(void)node_names_add(&facts->caught_up, node->name);
+	if (!primary_is_replicated(ctx, &theirs, position))
+		return 0;
+	(void)node_names_add(&facts->caught_up, node->name);
+	/*
+	 * A server that the agent did not start is not listed under its node's name. Its ID proves
+	 * less, because a client with the same ID takes over its connection.
+	 */
+	if (primary_lists(&survey->replicas, identity, theirs.identity))
+		(void)node_names_add(&survey->clients, node->name);
 	return 0;
 }
 
