@@ -22,6 +22,7 @@ struct sync_facts {
 	struct node_names stopped;   /* cannot acknowledge before its next start */
 	struct node_names starting;  /* about to be started by Pacemaker */
 	struct node_names running;   /* its server is running, or may be */
+	struct node_names down;	     /* its watcher sees no server */
 	struct node_names unfenced;  /* has left the cluster and is not known to be down */
 	struct node_names unfit;     /* has errant transactions, or cannot replicate */
 	struct node_names connected; /* replicates from the primary and acknowledges */

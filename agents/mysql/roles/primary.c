@@ -44,6 +44,7 @@
 #define PRIMARY_POLL_MS 20
 #define PRIMARY_MONITOR_MS 1000 /* how long a monitor waits for a replica to catch up */
 #define PRIMARY_NOTIFY_MS 2000	/* the same, after another replica has stopped */
+#define PRIMARY_DOWN_MS 100	/* for a server that its watcher reports as down */
 /*
  * Size of the GTID gap that is logged after RESET MASTER; more transactions than can be committed
  * before the reset is detected.
@@ -161,7 +162,8 @@ static int primary_observe_node(struct context *ctx, const struct config_node *n
 	const struct gtid_set *position = &survey->position;
 	const bool member = node_names_has(&ctx->members, node->name);
 	AUTO_VIEW struct view theirs = {.lag = 0};
-	int r = primary_query(ctx, node, position, timeout_ms, &theirs);
+	const bool down = node_names_has(&facts->down, node->name);
+	int r = primary_query(ctx, node, position, down ? PRIMARY_DOWN_MS : timeout_ms, &theirs);
 
 	if (r == -EACCES)
 		(void)node_names_add(&ctx->refused, node->name);
@@ -276,6 +278,8 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 		return; /* the local watcher did not answer, so nothing is known about the others */
 	for (size_t i = 0; i < count; i++) {
 		node_names_remove(&unlisted, reports[i].vote.node);
+		if (reports[i].state == STATE_DOWN)
+			(void)node_names_add(&facts->down, reports[i].vote.node);
 		if (reports[i].copying || (reports[i].state == STATE_DOWN &&
 					   reports[i].health.problem == PROBLEM_STORAGE))
 			(void)node_names_add(&facts->stopped, reports[i].vote.node);

@@ -213,18 +213,19 @@ static bool votes_elect(const struct context *ctx, const struct votes *votes, co
 }
 
 /*
- * Returns whether to query the node's server. All live nodes are queried, because voters may
- * acknowledge commits later. A node without a watcher may be down, and is queried only while votes
- * are missing.
+ * Returns whether to query the node's server. All running servers are queried, because voters may
+ * acknowledge commits later. One that no watcher reports as running may not even refuse the
+ * connection, and is queried only while votes are missing.
  */
 static bool votes_needs(const struct context *ctx, const struct config_node *node,
 			struct votes *votes)
 {
 	const struct election_vote *vote = votes_find(votes, node->name);
+	const struct peer_report *report = votes_report(votes, node->name);
 
 	return strcmp(node->name, ctx->self) && votes_is_node_up(ctx, node->name) &&
 	       (!vote || !vote->frozen) &&
-	       (!votes->report_count || votes_report(votes, node->name) ||
+	       (!votes->report_count || (report && report->state != STATE_DOWN) ||
 		!votes_elect(ctx, votes, ctx->self, &FAULT_INIT));
 }
 
