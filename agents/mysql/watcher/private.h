@@ -120,6 +120,7 @@ struct write_fence {
 	bool unrecorded;	  /* the run record does not show the fence yet */
 	long long retiring_since; /* when stopping writes started; -1: not in progress */
 	struct attribute score;	  /* the node's promotion score */
+	char low_score[24];	  /* its value after writes were stopped */
 	struct loop_timer timer;  /* expires after retire_timeout */
 };
 

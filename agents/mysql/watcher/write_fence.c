@@ -22,11 +22,11 @@
 
 #include "cluster/quorum.h"
 #include "daemon/blocking_job.h"
+#include "mysql/decide.h"
 #include "mysql/roles/demote.h"
 #include "mysql/roles/primary.h"
 #include "mysql/watcher/private.h"
 
-#define WRITE_FENCE_SCORE "5"	      /* promotion score of a primary that may have been replaced */
 #define WRITE_FENCE_RESTART_MS 120000 /* time for a killed server to restart */
 
 static struct write_fence_facts write_fence_facts(const struct watcher *w)
@@ -105,7 +105,7 @@ static void write_fence_stopped(struct watcher *w, struct server_job *job)
  */
 static void write_fence_lower_score(struct watcher *w)
 {
-	attribute_set(&w->fence.score, WRITE_FENCE_SCORE);
+	attribute_set(&w->fence.score, w->fence.low_score);
 	attribute_again(&w->fence.score); /* the agent may have changed it meanwhile */
 }
 
@@ -117,7 +117,7 @@ static void write_fence_record(struct watcher *w)
 {
 	const char *role;
 
-	if (call_keep(&w->call, "score", WRITE_FENCE_SCORE) == -ETIMEDOUT)
+	if (call_keep(&w->call, "score", w->fence.low_score) == -ETIMEDOUT)
 		return;
 	call_load_record(&w->call);
 	role = record_get(&w->call.record, "role");
@@ -139,6 +139,9 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 				   "quorum was not confirmed in time");
 	w->fence.retiring_since = timer_now();
 	(void)loop_timer_set(&w->fence.timer, facts->timeout);
+	/* With two primaries, any positive score would have a replaced one promoted again. */
+	(void)snprintf(w->fence.low_score, sizeof(w->fence.low_score), "%d",
+		       facts->replaced ? SCORE_UNELECTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
 	if (server_job_start(w, &plan, facts->timeout, &w->change))
