@@ -265,7 +265,9 @@ int dual_primary_forget(struct context *ctx)
 	    node_names_has(&ctx->ledger.sync, ctx->self) || !v->has_source || v->applying ||
 	    v->receiving || v->connecting || v->settled)
 		return 0;
-	r = context_execute(ctx, "%s", ctx->dialect->reset);
+	r = source_require_space(ctx);
+	if (!r)
+		r = context_execute(ctx, "%s", ctx->dialect->reset);
 	/* The other node returns this node's GTIDs, so gtid_slave_pos can include discarded ones. */
 	if (!r && ctx->dialect->gtid == GTID_MARIADB)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=@@global.gtid_binlog_pos");

@@ -29,6 +29,7 @@
 #include "ocf/call.h"
 
 #define SOURCE_RETRIES "86400" /* MySQL 8.4 gives up after 10 by default */
+#define SOURCE_POSITION_BYTES (1U << 20)
 
 /*
  * With at least this many unapplied transactions, syncing to disk is relaxed while they are
@@ -65,6 +66,14 @@ static void source_limit_position(struct gtid_set *position, const struct gtid_s
 	position->count = kept;
 }
 
+int source_require_space(struct context *ctx)
+{
+	if (!directories_disk_is_full(ctx->config->datadir, SOURCE_POSITION_BYTES))
+		return 0;
+	return context_fail(ctx, -ENOSPC, "cannot set up replication: the disk of %s is full",
+			    ctx->config->datadir);
+}
+
 /*
  * Sets gtid_slave_pos, where replication resumes, to include the transactions written here as a
  * primary. In dual-primary mode, the other node may lack part of this node's domain.
@@ -73,8 +82,10 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_FREE char *text = NULL;
-	int r = 0;
+	int r = source_require_space(ctx);
 
+	if (r)
+		return r;
 	/* MySQL finds the position itself, but a restored backup names relay logs that it lacks. */
 	if (ctx->dialect->gtid != GTID_MARIADB)
 		return context_execute(ctx, "RESET REPLICA" DIALECT_OWN);
@@ -95,8 +106,10 @@ static int source_set_position(struct context *ctx, const struct gtid_set *their
 
 int replica_set_history(struct context *ctx, const char *binlog_state, const char *position)
 {
-	int r = context_execute(ctx, "RESET MASTER");
+	int r = source_require_space(ctx);
 
+	if (!r)
+		r = context_execute(ctx, "RESET MASTER");
 	if (!r)
 		r = context_execute_quoted(ctx, "SET GLOBAL gtid_binlog_state=", binlog_state);
 	return r || !position ? r :

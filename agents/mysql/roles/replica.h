@@ -20,6 +20,12 @@
 int source_stop_other_channels(struct context *ctx);
 
 /*
+ * Returns -ENOSPC, with the fault set, if gtid_slave_pos must not be set now. That truncates an InnoDB
+ * table, and MariaDB 10.11 may be unable to recover from a crash after it has failed on a full disk.
+ */
+int source_require_space(struct context *ctx);
+
+/*
  * Deletes MariaDB's binary logs, and continues them from `binlog_state`. Replication resumes at
  * `position`, unless that is NULL.
  */
