@@ -30,6 +30,7 @@
 
 #define SOURCE_RETRIES "86400" /* MySQL 8.4 gives up after 10 by default */
 #define SOURCE_POSITION_BYTES (1U << 20)
+#define SOURCE_INFO_UNREADABLE 1201 /* ER_MASTER_INFO */
 
 /*
  * With at least this many unapplied transactions, syncing to disk is relaxed while they are
@@ -204,6 +205,13 @@ static int source_change(struct context *ctx, const struct config_node *node,
 
 	if (!r)
 		r = source_set_position(ctx, theirs);
+	if (!r)
+		r = source_point_at(ctx, node);
+	if (r != -EREMOTEIO || sql_error(ctx->sql) != SOURCE_INFO_UNREADABLE)
+		return r;
+	/* A full disk or a power failure has damaged master.info, which only a reset removes. */
+	context_log_fault(ctx, LOG_WARNING);
+	r = context_execute(ctx, "%s", ctx->dialect->reset);
 	return r ? r : source_point_at(ctx, node);
 }
 
