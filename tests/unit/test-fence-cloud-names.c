@@ -71,7 +71,8 @@ static void test_has_parameters(void **state)
 {
 	static const char *const last[] = {"missing_as_off", "token_file", "token",
 					   "zone",	     "region",	   "api_url",
-					   "ca_file",	     "proxy",	   "metadata_host"};
+					   "ca_file",	     "proxy",	   "proxy_password_file",
+					   "metadata_host"};
 	struct agent_variant variant;
 	const struct param *p;
 
