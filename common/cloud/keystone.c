@@ -15,6 +15,7 @@
 #include "text/json.h"
 
 #define KEYSTONE_TOKEN_MAX 16384 /* header size in bytes; a Fernet token takes about 200 */
+#define KEYSTONE_SECRET "OS_APPLICATION_CREDENTIAL_SECRET"
 
 /* Returns the setting `name`, or else `other`, as a new JSON string; or NULL. */
 static json_t *keystone_string(const struct cloud *cloud, const char *name, const char *other)
@@ -73,7 +74,7 @@ static json_t *keystone_user(const struct cloud *cloud)
 static json_t *keystone_application(const struct cloud *cloud)
 {
 	json_t *id = keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_ID", NULL);
-	json_t *secret = keystone_string(cloud, "OS_APPLICATION_CREDENTIAL_SECRET", NULL);
+	json_t *secret = keystone_string(cloud, KEYSTONE_SECRET, NULL);
 	json_t *credential =
 		id ? json_pack("{s:o,s:o}", "id", id, "secret", secret) :
 		     json_pack("{s:o,s:o,s:o}", "name",
@@ -210,7 +211,7 @@ static void keystone_cut(struct buf *url, const char *ending)
 	}
 }
 
-int keystone_login(struct cloud *cloud, struct fault *fault)
+static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 {
 	static const char *const headers[] = {"Content-Type: application/json", NULL};
 	const char *auth_url = openrc_get(cloud->openrc, "OS_AUTH_URL");
@@ -246,6 +247,31 @@ int keystone_login(struct cloud *cloud, struct fault *fault)
 	r = http_run(cloud->http, &request, cloud->deadline, fault, &answer);
 	explicit_bzero(text, strlen(text));
 	return r ? r : keystone_keep(cloud, &answer, fault);
+}
+
+/* Replaces the setting with its literal reading. Returns whether that differs. */
+static bool keystone_take_literal(struct cloud *cloud, const char *name, const char *literal_name)
+{
+	json_t *literal = json_object_get(cloud->openrc, literal_name);
+
+	return literal && !json_equal(literal, json_object_get(cloud->openrc, name)) &&
+	       !json_object_set(cloud->openrc, name, literal);
+}
+
+/* No shell runs the file, so a secret may have been written without the escapes that a shell needs. */
+int keystone_login(struct cloud *cloud, struct fault *fault)
+{
+	const bool application = openrc_get(cloud->openrc, KEYSTONE_SECRET);
+	const int r = keystone_request_token(cloud, fault);
+
+	if (r != -EACCES ||
+	    !keystone_take_literal(cloud, application ? KEYSTONE_SECRET : "OS_PASSWORD",
+				   application ? OPENRC_LITERAL KEYSTONE_SECRET :
+						 OPENRC_LITERAL "OS_PASSWORD"))
+		return r;
+	if (fault)
+		*fault = FAULT_INIT;
+	return keystone_request_token(cloud, fault);
 }
 
 int keystone_base(const struct cloud *cloud, const char *service, struct fault *fault,

@@ -93,9 +93,10 @@ static bool openrc_is_prompted(const char *value)
 
 static void openrc_assign(json_t *settings, const char *line)
 {
-	AUTO_BUF struct buf value = BUF_INIT;
+	AUTO_BUF struct buf value = BUF_INIT, literal = BUF_INIT;
 	const char *name = line + strspn(line, OPENRC_BLANKS), *text;
 	size_t length;
+	bool quoted;
 
 	if (!strncmp(name, "export", 6) && isblank((unsigned char)name[6]))
 		name += 6 + strspn(name + 6, OPENRC_BLANKS);
@@ -104,16 +105,17 @@ static void openrc_assign(json_t *settings, const char *line)
 	if (*text++ != '=')
 		return;
 	text += strspn(text, OPENRC_BLANKS);
+	for (length = strlen(text); length && isblank((unsigned char)text[length - 1]);)
+		length--;
+	quoted = length > 1 && strchr("\"'", *text) && text[length - 1] == *text;
+	buf_add(&literal, text + quoted, length - (quoted ? 2 : 0));
 	if (!openrc_word(settings, text, &value)) {
 		explicit_bzero(value.data, value.length);
 		buf_clear(&value);
-		for (length = strlen(text); isblank((unsigned char)text[length - 1]);)
-			length--;
-		if (length > 1 && strchr("\"'", *text) && text[length - 1] == *text)
-			buf_add(&value, text + 1, length - 2);
-		else
-			buf_add(&value, text, length);
+		buf_adds(&value, literal.data);
 	}
+	if (!openrc_is_prompted(literal.data))
+		openrc_set(settings, OPENRC_LITERAL, name, &literal);
 	if (!openrc_is_prompted(value.data))
 		openrc_set(settings, "", name, &value);
 }

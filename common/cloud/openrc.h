@@ -16,6 +16,9 @@
 
 struct fault;
 
+/* With this prefix, a script's variable has the rest of its line as its value, without enclosing quotes. */
+#define OPENRC_LITERAL "LITERAL:"
+
 /*
  * Returns the settings as an object of strings, by their openrc names ("OS_AUTH_URL"). `cloud`
  * selects one of several in clouds.yaml, and may be NULL. Returns 0, or -errno with the fault set.
