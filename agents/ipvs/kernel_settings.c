@@ -39,13 +39,6 @@ static int setting_read_file(const char *path, long *ret_value)
 	return r;
 }
 
-static bool setting_file_enabled(const char *path)
-{
-	long value;
-
-	return !setting_read_file(path, &value) && value;
-}
-
 static uint32_t *setting_timeout(struct ipvs_timeouts *timeouts, size_t which)
 {
 	if (which == CLAIM_TIMEOUT_TCP)
@@ -96,16 +89,6 @@ static int setting_refuse(const struct claim *own, const struct claim *other, si
 		other->name);
 }
 
-int kernel_settings_forwarding_denied(const struct claim *own, const struct claims *others,
-				      struct fault *fault)
-{
-	for (size_t n = 0; own->settings[CLAIM_IP_FORWARD] > 0 && n < others->count; n++)
-		if (others->items[n].settings[CLAIM_IP_FORWARD] == 0 &&
-		    !setting_file_enabled(settings[CLAIM_IP_FORWARD].path))
-			return setting_refuse(own, &others->items[n], CLAIM_IP_FORWARD, fault);
-	return 0;
-}
-
 int kernel_settings_conflict(const struct claim *own, const struct claims *others,
 			     struct fault *fault)
 {
@@ -119,8 +102,11 @@ int kernel_settings_conflict(const struct claim *own, const struct claims *other
 	return 0;
 }
 
-static bool setting_required(const struct claims *claims, size_t which, long value)
+bool kernel_setting_protected(const struct claims *claims, size_t which, long value)
 {
+	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
+	if (which == CLAIM_IP_FORWARD && !value)
+		return false;
 	for (size_t i = 0; i < claims->count; i++)
 		if (claims->items[i].settings[which] == value)
 			return true;
@@ -138,7 +124,7 @@ int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own, const stru
 		if (own->settings[i] == CLAIM_UNSET)
 			continue;
 		r = setting_read(ipvs, i, &value, fault);
-		if (!r && value != own->settings[i] && !setting_required(others, i, value))
+		if (!r && value != own->settings[i] && !kernel_setting_protected(others, i, value))
 			r = setting_write(ipvs, i, own->settings[i], fault);
 	}
 	return r;
@@ -165,7 +151,8 @@ int kernel_settings_check(struct ipvs *ipvs, const struct claim *own, struct fau
 bool kernel_setting_enabled(const char *name)
 {
 	char path[128];
+	long value;
 
 	(void)LINE_JOIN(path, SETTINGS_VS, name);
-	return setting_file_enabled(path);
+	return !setting_read_file(path, &value) && value;
 }

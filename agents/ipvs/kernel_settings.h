@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The sysctls and IPVS connection timeouts that resources set (ipvs/claims.h). They apply to the whole
- * network namespace, so a value is never changed while a started resource requires it.
+ * network namespace, so a value is not changed while a started resource requires it. Only ip_forward=1
+ * overrides another resource's value.
  */
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 struct claim;
 struct claims;
@@ -17,15 +19,14 @@ int kernel_settings_conflict(const struct claim *own, const struct claims *other
 			     struct fault *fault);
 
 /*
- * Returns 0, or -EBUSY with the fault set if this resource needs IP forwarding, which is off, and
- * another resource requires it to stay off.
+ * Returns whether a setting (an index of claim.settings) must keep its current value, because one
+ * of the claims requires it. ip_forward=0 is never protected.
  */
-int kernel_settings_forwarding_denied(const struct claim *own, const struct claims *others,
-				      struct fault *fault);
+bool kernel_setting_protected(const struct claims *claims, size_t which, long value);
 
 /*
- * Sets the sysctls and timeouts that the claim `own` requires, except where another resource
- * requires the current value. Returns 0, or -errno with the fault set.
+ * Sets the sysctls and timeouts that the claim `own` requires, except where the current
+ * value is protected. Returns 0, or -errno with the fault set.
  */
 int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
 			  struct fault *fault);

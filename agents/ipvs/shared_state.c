@@ -50,20 +50,17 @@ static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const
 /*
  * Checks a starting resource's settings against those of the other resources. A conflict is only
  * logged, because the resource can work with the other's values and a failed start would ban it
- * from the node. The exception is IP forwarding: NAT cannot work while that has to stay off, so the
- * start fails.
+ * from the node.
  */
-static int shared_state_admit(struct call *call, const struct claim *own,
-			      const struct claims *others)
+static void shared_state_log_conflicts(const struct call *call, const struct claim *own,
+				       const struct claims *others)
 {
 	struct fault fault = FAULT_INIT;
-	const int r = kernel_settings_forwarding_denied(own, others, &call->fault);
 
-	if (!r && kernel_settings_conflict(own, others, &fault))
+	if (kernel_settings_conflict(own, others, &fault))
 		log_line(&call->log, LOG_WARNING, "%s", fault.reason);
-	if (!r && sync_conflict(own, others, &fault))
+	if (sync_conflict(own, others, &fault))
 		log_line(&call->log, LOG_WARNING, "%s", fault.reason);
-	return r;
 }
 
 /* Takes the lock of the shared state, then reads the other resources' claims. */
@@ -84,7 +81,7 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	int r = shared_state_open(call, &lock, &others, &call->fault);
 
 	if (!r && !strcmp(call->action, "start") && !record_get(&call->record, CLAIM_ROLE))
-		r = shared_state_admit(call, &own, &others);
+		shared_state_log_conflicts(call, &own, &others);
 	if (!r)
 		r = kernel_settings_apply(ipvs, &own, &others, &call->fault);
 	if (!r)

@@ -23,8 +23,7 @@ bool shared_state_is_active(const struct call *call);
 /*
  * Records which shared kernel state the resource needs in its new role, applies its sysctls and
  * timeouts, and releases the sync daemon of the previous role. Values that another resource
- * requires stay in place, and the monitor reports the conflict. The exception is a start that needs
- * IP forwarding while another resource requires it to be off: that start fails.
+ * requires stay in place (ipvs/kernel_settings.h), and the monitor reports the conflict.
  */
 int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       bool active);
