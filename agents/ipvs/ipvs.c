@@ -126,24 +126,38 @@ static int ipvs_ask_servers(struct call *call, const struct ipvs_paths *paths,
 
 /*
  * Sends a request through each virtual service. Retries once after a failure, because a real server
- * may have failed since its last health check.
+ * may have failed since its last health check. The requests get only half of the remaining time,
+ * so that a real server that hangs cannot make the monitor time out.
  */
 static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths,
 			       struct health_view *view, struct buf *answer)
 {
-	const char *line = NULL;
-	int r = 0;
+	const struct deadline limit =
+		deadline_within(&call->deadline, deadline_left(&call->deadline) / 2);
+	struct fault fault = FAULT_INIT;
+	char *line;
 
-	for (int try = 0; !r && try < 2 && (line || !try); try++) {
+	for (int try = 0; try < 2; try++) {
+		AUTO_BUF struct buf reply = BUF_INIT;
+		const int r = control_ask(paths->keeper.socket, "through", &limit, &reply, &fault);
+
+		/* -EBUSY: the requests of the previous monitor are still unanswered. */
+		if (r == -ETIMEDOUT || r == -EBUSY)
+			break;
+		if (r) {
+			call->fault = fault;
+			return r;
+		}
+		line = strstr(reply.data, "through ");
+		if (!line)
+			return 0;
+		line += strlen("through ");
 		buf_clear(answer);
-		r = ipvs_ask(call, paths, "through", answer);
-		line = r ? NULL : strstr(answer->data, "through ");
+		buf_add(answer, line, strcspn(line, "\n"));
 	}
-	if (!line)
-		return r;
-	line += strlen("through ");
-	answer->data[line - answer->data + (ptrdiff_t)strcspn(line, "\n")] = '\0';
-	view->unanswered = line;
+	view->unanswered = answer->length ?
+				   answer->data :
+				   "a virtual service: no response within the monitor's timeout";
 	return 0;
 }
 
@@ -193,9 +207,9 @@ static int ipvs_check_work(struct call *call, const void *config, struct kernel_
 		view->setting_reason = findings->setting.reason;
 	/*
 	 * If a repair is pending, postpone the test requests: they could fail because of the
-	 * problem that is about to be repaired.
+	 * problem that is about to be repaired. A service without servers is reported anyway.
 	 */
-	if (!r && view->active && call->check_level >= IPVS_PROBE_LEVEL &&
+	if (!r && view->active && !view->below && call->check_level >= IPVS_PROBE_LEVEL &&
 	    (findings->repairs.attempted || !health_needs_repair(view)))
 		r = ipvs_probe_services(call, paths, view, &findings->unanswered);
 	return r;
