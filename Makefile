@@ -180,7 +180,7 @@ check-more: check-programs objects ## run the tests that check and check-long om
 
 .PHONY: check-metadata check-unit check-conformance check-host check-kernel check-fuzz check-cluster check-san check-more check-long
 check-metadata: all $(RENDERERS) ## verify that the generated metadata and pages are current
-	$(Q)tests/run conformance/test-rendered
+	$(Q)tests/run conformance/test-docs-rendered
 check-unit: $(call programs,unit) ## run the unit tests, except those listed in OMIT
 	$(Q)tests/run $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vxF $(OMIT:%=-e %)),unit)
 check-conformance: all $(RENDERERS) $(call programs,conformance) ## test every agent against OCF 1.1, pcs, crmsh and ocf-tester
@@ -208,7 +208,7 @@ make_fuzzers = $(MAKE) --no-print-directory B=build/fuzz CC=clang SAN=fuzzer-no-
 
 .PHONY: lint
 lint: objects ## check formatting, includes, size limits, scripts and pages; run static analysis
-	$(Q)V=1 tests/run lint/test-tree long/test-analysis
+	$(Q)V=1 tests/run lint/test-source-lint long/test-source-analysis
 
 .PHONY: fuzz fuzzers
 SECONDS ?= 30

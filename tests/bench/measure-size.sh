@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 #
-# Cost at ten times the size, from the samples of tests/kernel/test-size and test-ipvs-size. They
+# Cost at ten times the size, from the samples of tests/kernel/test-vip-ipvs-action-scaling and test-ipvs-size. They
 # count instructions in the virtual machine, independently of the host, so one round is enough.
 
 name_size() {
@@ -36,7 +36,7 @@ outside_size() {
 
 measure_size_all() {
 	local log=$BUILD/bench.size.log
-	if ! { "$TOP/tests/kernel/test-size" && "$TOP/tests/kernel/test-ipvs-size"; } >"$log" 2>&1; then
+	if ! { "$TOP/tests/kernel/test-vip-ipvs-action-scaling" && "$TOP/tests/kernel/test-ipvs-size"; } >"$log" 2>&1; then
 		grep '^not ok' "$log" >>"$WORK/complaints"
 		return 1
 	fi

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Prints every exit code with which an action can fail, as lines "ACTION CODE", for
- * tests/conformance/test-exit-codes. "probe" means a probe of a resource that was never started.
+ * tests/conformance/test-ocf-exit-codes. "probe" means a probe of a resource that was never started.
  */
 
 #include <errno.h>

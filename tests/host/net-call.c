@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * net-call VERB ARGUMENT...: calls the network library, for tests/host/test-net.
+ * net-call VERB ARGUMENT...: calls the network library, for tests/host/test-net-kernel.
  *
  * Prints the call's result and its error message. Exits 0 if the call returned 0 or a positive
  * outcome, which is printed as `outcome N`.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: BSD-3-Clause
 #
-# The README's package build and demo on a minimal Debian. test-install runs it in a root whose changes are discarded.
+# The README's package build and demo on a minimal Debian. test-package-install runs it in a root whose changes are discarded.
 set -uo pipefail
 . "$(dirname "$0")/../check.sh"
 . "$(dirname "$0")/fresh-system.sh"

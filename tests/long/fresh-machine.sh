@@ -3,7 +3,7 @@
 #
 # Follows an administrator on a minimal Debian: installs the packages in the current directory,
 # configures the README's first address (the file first-address), runs the virtual IP demo, and
-# removes the packages. test-install runs it in a root whose changes are discarded.
+# removes the packages. test-package-install runs it in a root whose changes are discarded.
 set -uo pipefail
 here=$PWD
 # shellcheck source-path=SCRIPTDIR source=../check.sh
@@ -130,7 +130,7 @@ ocf_tester()
 		ipvsadm cpio kmod xz-utils lz4 zstd strace || return
 	mkdir installed && cp -r /usr/lib/ocf/resource.d/quorate installed/agents &&
 		cp -r /usr/libexec/quorate installed/libexec && cp -r ocf-metadata installed/metadata || return
-	BUILD=$here/installed every_scene='' tests/conformance/test-tools test_ocf_tester | tee ocf-tester.log &&
+	BUILD=$here/installed every_scene='' tests/conformance/test-ocf-tools test_ocf_tester | tee ocf-tester.log &&
 		BUILD=$here/installed tests/kernel/test-ipvs-ocf-tester | tee -a ocf-tester.log
 }
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 #
-# Shared by the scripts that test-install runs in a disposable minimal Debian.
+# Shared by the scripts that test-package-install runs in a disposable minimal Debian.
 
 export DEBIAN_FRONTEND=noninteractive
 
