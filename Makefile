@@ -163,26 +163,37 @@ objects: $(patsubst %.c,$(O)/%.o,$(filter %.c,$(C_FILES)))
 REPLAYERS := $(FUZZ:%=$(B)/tests/fuzz/%)
 check-programs: all test-programs $(RENDERERS) $(REPLAYERS)
 check-quick: all $(call programs,unit) $(RENDERERS) $(REPLAYERS) ## run the tests that need no root, network or cluster (1 minute)
-	$(Q)tests/run --tier quick
+	$(Q)tests/run --allow-skips --tier quick
 check: deps-present ## run check-quick, and test every agent under real Pacemaker (root; 10 minutes)
 	$(Q)$(MAKE) --no-print-directory check-built
 check-built: check-programs
 	$(Q)tests/run --tier quick,check $(SUITES)
-check-full: deps-present ## run every test; resumes an interrupted or failed run (root, network; hours)
+check-full: deps-present ## test every documented guarantee once, including MySQL and upgrades (root, network; 75 minutes)
 	$(Q)tests/deps full
 	$(Q)$(MAKE) --no-print-directory check-full-built
 check-full-built: check-programs objects
-	+$(Q)$(make_fuzzers)
-	$(Q)tests/run --resume
+	$(Q)tests/run --tier quick,check,ci,full
+
+.PHONY: check-platforms soak
+check-platforms: deps-present ## test other releases, packages and programs; PART= selects one part of at most 30 minutes (root, network)
+	$(Q)tests/deps full
+	$(Q)$(MAKE) --no-print-directory check-programs
+	$(Q)tests/run --tier platforms$(PART:%=/%)
+soak: deps-present ## repeat the random tests with new seeds: SECONDS=3600, and optionally SUBJECT= and SEED= (root)
+	$(Q)$(MAKE) --no-print-directory check-programs
+	+$(Q)$(if $(filter-out fuzz,$(SUBJECT)),:,$(make_fuzzers))
+	$(Q)tests/run --tier soak --for $(call seconds,3600) $(SUBJECT)
+seconds = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),$1)
+
 MORE_SUITES := kernel conformance host cluster
 check-more: check-programs objects ## run the tests that check and check-long omit (root)
-	$(Q)tests/run --tier ci,full lint $(MORE_SUITES)
+	$(Q)tests/run --tier ci,full,platforms lint $(MORE_SUITES)
 
 .PHONY: check-metadata check-unit check-conformance check-host check-kernel check-fuzz check-cluster check-san check-more check-long
 check-metadata: all $(RENDERERS) ## verify that the generated metadata and pages are current
 	$(Q)tests/run conformance/test-docs-rendered
 check-unit: $(call programs,unit) ## run the unit tests, except those listed in OMIT
-	$(Q)tests/run $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vxF $(OMIT:%=-e %)),unit)
+	$(Q)tests/run --allow-skips $(if $(OMIT),$$(tests/run --list unit | awk '{ print $$2 }' | grep -vxF $(OMIT:%=-e %)),unit)
 check-conformance: all $(RENDERERS) $(call programs,conformance) ## test every agent against OCF 1.1, pcs, crmsh and ocf-tester
 	$(Q)tests/run conformance
 check-host: all $(call programs,host) ## test the agents on this host, in network namespaces (root)
@@ -199,16 +210,16 @@ check-long: all objects $(call programs,lab) ## run cloud fault injection, repea
 check-san: ## run the unit and host tests and the fuzz corpora under ASan and UBSan
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined check-san-built
 .PHONY: check-san-built san-programs
-SAN_SUITES := unit host fuzz
-san-programs: all $(call programs,unit host lab) $(REPLAYERS)
+SAN_SUITES ?= unit host fuzz
+san-programs: all $(call programs,unit $(if $(filter host,$(SAN_SUITES)),host lab)) $(REPLAYERS)
 check-san-built: san-programs
-	$(Q)tests/run $(SAN_SUITES)
+	$(Q)tests/run --tier quick,check,ci $(SAN_SUITES)
 
 make_fuzzers = $(MAKE) --no-print-directory B=build/fuzz CC=clang SAN=fuzzer-no-link,address,undefined fuzzers
 
 .PHONY: lint
 lint: objects ## check formatting, includes, size limits, scripts and pages; run static analysis
-	$(Q)V=1 tests/run lint/test-source-lint long/test-source-analysis
+	$(Q)V=1 tests/run lint/test-source-lint lint/test-source-analysis
 
 .PHONY: fuzz fuzzers
 SECONDS ?= 30
@@ -218,7 +229,7 @@ fuzz: ## run libFuzzer on each fuzz target for SECONDS=30 (needs clang)
 fuzzers: $(FUZZ:%=$(B)/%)
 
 .PHONY: chaos
-chaos: export CHAOS_SECONDS = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),600)
+chaos: export CHAOS_SECONDS = $(call seconds,600)
 chaos: all $(call programs,lab cluster) ## inject random failures and administration into a busy test cluster: SECONDS=600 SEED=1 (root)
 	$(Q)tests/cluster/chaos
 

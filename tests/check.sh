@@ -8,8 +8,8 @@
 #	check "name" CMD...          ok when CMD exits 0; its output is shown when it does not
 #	check_is "name" GOT WANT     ok when the two strings are equal
 #	eventually SECONDS CMD...    CMD succeeds within SECONDS; its last output is shown when it does not
-#	skip "name" "why"            cannot be tested here; fails the run in continuous integration
-#	excuse "name" "why"          a skip that no machine can currently avoid; does not fail the run
+#	skip "name" "why"            cannot be tested here; tests/run then fails
+#	count_of "name" CMD...       runs another test, and adds its results to those of this one
 #	check_root                   ends the test with a skip unless it runs as root
 #	check_inside "$@"            first command of a test that runs in private network, mount and PID
 #	                             namespaces, with the loopback interface up
@@ -85,8 +85,15 @@ skip() {
 	printf 'skip %s: %s\n' "$1" "$2"
 }
 
-excuse() {
-	skip "(excused) $1" "$2"
+count_of() {
+	local status
+	"${@:2}" 2>&1 | tee "$check_output" | grep --line-buffered -avE '^[0-9]+ passed, '
+	status=${PIPESTATUS[0]}
+	if [[ $(tail -n 1 "$check_output") =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]]; then
+		((check_passed += BASH_REMATCH[1], check_failed += BASH_REMATCH[2], check_skipped += BASH_REMATCH[3]))
+		((status != 0 && BASH_REMATCH[2] == 0)) || return 0
+	fi
+	check_not_ok "$1 passes (exit status $status)"
 }
 
 left_to() {

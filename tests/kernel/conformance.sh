@@ -25,15 +25,5 @@ conformance_prepare() {
 }
 
 conformance() {
-	local log=/run/conformance-$1 line
-	"$TOP/tests/conformance/$1" "${@:2}" >"$log" 2>&1
-	line=$(tail -n 1 "$log")
-	grep -vE '^[0-9]+ passed, ' "$log"
-	if [[ $line =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]]; then
-		check_passed=$((check_passed + BASH_REMATCH[1]))
-		check_failed=$((check_failed + BASH_REMATCH[2]))
-		check_skipped=$((check_skipped + BASH_REMATCH[3]))
-	else
-		check_not_ok "$1: ran to completion"
-	fi
+	count_of "$1" "$TOP/tests/conformance/$1" "${@:2}"
 }
