@@ -21,6 +21,7 @@
 #include "vip/node_lock.h"
 #include "vip/other_resource.h"
 #include "vip/placement.h"
+#include "vip/routing_table.h"
 #include "vip/routing_text.h"
 #include "vip/snapshot.h"
 
@@ -53,28 +54,58 @@ static const char *routing_piece(const char *text, const char *separators, size_
 	return *length ? text : NULL;
 }
 
-static int routing_read(const struct vip_config *config, struct routing_list *list,
-			struct fault *fault)
+/* Stands in for routing_table_find() where only the syntax matters. */
+static int routing_any_table(void *data, const char *name, uint32_t *ret_table)
 {
-	const int family = config->ip.items[0].family;
+	*ret_table = RT_TABLE_MAIN;
+	return 0;
+}
+
+/*
+ * Parses `routes` and `rules`. An item with an undefined table is left out of the list. Returns 0, -EINVAL,
+ * or -ENOENT if there is such an item.
+ */
+static int routing_parse(const struct vip_config *config, const struct routing_context *context,
+			 struct routing_list *list, struct fault *fault)
+{
 	const char *at;
 	size_t length;
+	int r, outcome = 0;
 
 	list->route_count = list->rule_count = 0;
 	for (at = config->routes, length = 0; at && (at = routing_piece(at, ",", &length));) {
-		if (list->route_count == ROUTING_ITEMS_MAX ||
-		    routing_read_route(at, length, family, &list->routes[list->route_count++]))
+		r = list->route_count == ROUTING_ITEMS_MAX ?
+			    -EINVAL :
+			    routing_read_route(at, length, context,
+					       &list->routes[list->route_count]);
+		if (r == -EINVAL)
 			return routing_wrong(
 				fault, "routes", at, length,
-				"NET [via IP] [dev NIC] [table N] [metric N] [src IP]");
+				"[TYPE] NET [via IP [onlink]] [dev NIC] [table TABLE] [metric N] [src IP] [scope SCOPE] [mtu N]");
+		list->route_count += !r;
+		outcome = r ? r : outcome;
 	}
 	for (at = config->rules, length = 0; at && (at = routing_piece(at, ",", &length));) {
-		if (list->rule_count == ROUTING_ITEMS_MAX ||
-		    routing_read_rule(at, length, &list->rules[list->rule_count++]))
+		r = list->rule_count == ROUTING_ITEMS_MAX ?
+			    -EINVAL :
+			    routing_read_rule(at, length, context, &list->rules[list->rule_count]);
+		if (r == -EINVAL)
 			return routing_wrong(fault, "rules", at, length,
-					     "from NET|to NET table N [priority N]");
+					     "[not] SELECTOR... table TABLE [priority N]");
+		list->rule_count += !r;
+		outcome = r ? r : outcome;
 	}
-	return 0;
+	return outcome;
+}
+
+/* Parses `routes` and `rules` with the table numbers of the call's resource. */
+static int routing_read(struct call *call, const struct vip_config *config,
+			struct routing_list *list)
+{
+	const struct routing_context context = {config->ip.items[0].family, routing_table_find,
+						call};
+
+	return routing_parse(config, &context, list, &call->fault);
 }
 
 /*
@@ -84,6 +115,8 @@ static int routing_read(const struct vip_config *config, struct routing_list *li
 static int routing_read_source(const struct vip_config *config, size_t n,
 			       struct routing_route *ret_route)
 {
+	const struct routing_context context = {config->ip.items[0].family, routing_any_table,
+						NULL};
 	const char *at = config->src;
 	size_t length = 0;
 
@@ -91,7 +124,7 @@ static int routing_read_source(const struct vip_config *config, size_t n,
 		n--;
 	if (!at)
 		return -ENOENT;
-	if (routing_read_route(at, length, config->ip.items[0].family, ret_route))
+	if (routing_read_route(at, length, &context, ret_route))
 		return -EINVAL;
 	for (size_t i = 0; i < config->ip.count; i++) {
 		ret_route->route.source = config->ip.items[i];
@@ -109,9 +142,11 @@ bool routing_wanted(const struct vip_config *config)
 
 static int routing_check_given(const struct vip_config *config, struct fault *fault)
 {
+	const struct routing_context context = {config->ip.items[0].family, routing_any_table,
+						NULL};
 	struct routing_list list;
 	struct routing_route route;
-	int r = routing_read(config, &list, fault);
+	int r = routing_parse(config, &context, &list, fault);
 
 	for (size_t n = 0; !r && (r = routing_read_source(config, n, &route)) != -ENOENT; n++)
 		if (r)
@@ -122,7 +157,7 @@ static int routing_check_given(const struct vip_config *config, struct fault *fa
 }
 
 /*
- * Parsing the routes and rules needs 18 KiB of stack, so it is done in a separate function, and
+ * Parsing the routes and rules needs 26 KiB of stack, so it is done in a separate function, and
  * only if `routes`, `rules` or `src` is set.
  */
 int routing_check(const struct vip_config *config, struct fault *fault)
@@ -130,9 +165,16 @@ int routing_check(const struct vip_config *config, struct fault *fault)
 	return routing_wanted(config) ? routing_check_given(config, fault) : 0;
 }
 
+int routing_check_tables(struct call *call, const void *config)
+{
+	struct routing_list list;
+
+	return routing_read(call, config, &list);
+}
+
 /*
- * Sets the route's interface: the configured device or, for a route without a gateway, the interface of
- * the addresses. Returns 0 or -errno.
+ * Sets the route's interface: the configured device or, unless the kernel derives it from the gateway, the
+ * interface of the addresses. Returns 0 or -errno.
  */
 static int routing_resolve(struct call *call, const struct vip_config *config,
 			   struct snapshot *snapshot, struct routing_route *route)
@@ -144,7 +186,8 @@ static int routing_resolve(struct call *call, const struct vip_config *config,
 	const struct addr *held;
 	int r;
 
-	if (!device && route->route.gateway.family)
+	if (!routing_has_link(&route->route) ||
+	    (!device && route->route.gateway.family && !route->route.onlink))
 		return 0;
 	if (!device)
 		device = vip_nic(config, name);
@@ -168,7 +211,8 @@ static bool routing_same(const struct route *wanted, const struct route *there)
 	uint32_t table = wanted->table ? wanted->table : RT_TABLE_MAIN;
 
 	return inet_same(&wanted->to, &there->to) && wanted->to.prefix == there->to.prefix &&
-	       table == there->table && (!wanted->index || wanted->index == there->index) &&
+	       table == there->table && wanted->type == there->type &&
+	       (!wanted->index || wanted->index == there->index) &&
 	       (!wanted->gateway.family || inet_same(&wanted->gateway, &there->gateway)) &&
 	       (!wanted->source.family || inet_same(&wanted->source, &there->source)) &&
 	       (!wanted->metric || wanted->metric == there->metric);
@@ -247,6 +291,15 @@ static int routing_remember_end(struct call *call, size_t n, uint32_t lifetime)
 	return record_set(&call->record, key, lifetime ? end : NULL);
 }
 
+static int routing_save(struct call *call)
+{
+	const int r = record_save(&call->record, call->record_path);
+
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
+			     call->record_path, strerror(-r)) :
+		   0;
+}
+
 /*
  * Saves the original route in the run record, so that the stop operation can restore it even if the
  * agent is killed.
@@ -264,11 +317,7 @@ static int routing_remember(struct call *call, size_t n, const struct route_imag
 		r = record_set(&call->record, key, text.data);
 	if (!r)
 		r = routing_remember_end(call, n, image->lifetime);
-	if (!r)
-		r = record_save(&call->record, call->record_path);
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
-			     call->record_path, strerror(-r)) :
-		   0;
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : routing_save(call);
 }
 
 enum routing_memory {
@@ -398,9 +447,12 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 
 int routing_add(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
 {
+	const size_t noted = call->record.count;
 	struct routing_list list;
-	int r = routing_read(config, &list, &call->fault);
+	int r = routing_read(call, config, &list);
 
+	if (!r && call->record.count != noted)
+		r = routing_save(call);
 	for (size_t i = 0; r >= 0 && i < list.route_count; i++) {
 		r = routing_resolve(call, config, snapshot, &list.routes[i]);
 		if (!r)
@@ -498,7 +550,7 @@ static bool routing_rule_is_needed(const struct other_resources *others, struct 
 	struct routing_list theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (routing_read(others->items[k].started, &theirs, NULL))
+		if (routing_read(&others->items[k], others->items[k].started, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
 			if (rule_list_has(&only, &theirs.rules[n]) &&
@@ -540,7 +592,7 @@ static bool routing_find_shared(const struct other_resources *others, struct sna
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (routing_read(other->started, &theirs, NULL))
+		if (routing_read(other, other->started, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
 			if (routing_same_key(ours, &theirs.routes[n].route) &&
@@ -611,8 +663,10 @@ int routing_remove(struct call *call, const struct vip_config *config, struct sn
 		sources++;
 	while (sources-- > 0)
 		routing_remove_source(call, config, snapshot, sources);
-	r = routing_read(config, &list, &call->fault);
-	if (!r)
+	r = routing_read(call, config, &list);
+	if (r == -ENOENT) /* nothing was added to a table that has no number */
+		call->fault = FAULT_INIT;
+	if (!r || r == -ENOENT)
 		r = other_resources_active(call, config, snapshot, &others);
 	for (size_t i = list.rule_count; r >= 0 && i-- > 0;)
 		r = routing_remove_rule(call, snapshot, &others, &list.rules[i]);
@@ -623,6 +677,8 @@ int routing_remove(struct call *call, const struct vip_config *config, struct sn
 		if (r == -ENODEV)
 			r = 0;
 	}
+	if (r >= 0)
+		routing_table_forget(call);
 	return r < 0 ? r : 0;
 }
 
@@ -644,15 +700,13 @@ static int routing_verify_rule(struct call *call, struct snapshot *snapshot,
 			       const struct rule *wanted)
 {
 	AUTO_RULE_LIST struct rule_list list = RULE_LIST_INIT;
-	char text[INET_TEXT_MAX];
+	AUTO_BUF struct buf text = BUF_INIT;
 	int r = rule_list(&snapshot->netlink, wanted->family, &call->fault, &list);
 
 	if (r || rule_list_has(&list, wanted))
 		return r;
-	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "rules: the rule %s %s table %u is missing",
-			wanted->from.family ? "from" : "to",
-			inet_text(wanted->from.family ? &wanted->from : &wanted->to, text),
-			wanted->table);
+	rule_print(wanted, &text);
+	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "rules: the rule %s is missing", text.data);
 	return ROUTING_MISSING;
 }
 
@@ -661,7 +715,7 @@ int routing_verify(struct call *call, const struct vip_config *config, struct sn
 	struct routing_list list;
 	struct routing_route source;
 	char to[INET_TEXT_MAX], from[INET_TEXT_MAX];
-	int r = routing_read(config, &list, &call->fault);
+	int r = routing_read(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve(call, config, snapshot, &list.routes[i]);

@@ -20,6 +20,12 @@ bool routing_wanted(const struct vip_config *config);
 int routing_check(const struct vip_config *config, struct fault *fault);
 
 /*
+ * Checks that this node defines the table names in `routes` and `rules`. Returns 0, or -errno with the call's
+ * fault set.
+ */
+int routing_check_tables(struct call *call, const void *config);
+
+/*
  * Adds the routes and rules, after the addresses and under the node lock. Returns 0, or -errno with the
  * call's fault set; routing_remove() then rolls back.
  */

@@ -2,15 +2,56 @@
 
 #include "vip/routing_text.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/buf.h"
 #include "base/num.h"
 
 #define ROUTING_TEXT_MAX 512
+#define ROUTING_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+
+/* Each list of keywords ends with a NULL name. */
+struct routing_keyword {
+	const char *name;
+	unsigned char value;
+};
+
+static const struct routing_keyword routing_tables[] = {{"main", RT_TABLE_MAIN},
+							{"default", RT_TABLE_DEFAULT},
+							{"local", RT_TABLE_LOCAL},
+							{NULL, 0}};
+static const struct routing_keyword routing_scopes[] = {{"global", RT_SCOPE_UNIVERSE},
+							{"site", RT_SCOPE_SITE},
+							{"link", RT_SCOPE_LINK},
+							{"host", RT_SCOPE_HOST},
+							{NULL, 0}};
+static const struct routing_keyword routing_types[] = {
+	{"blackhole", RTN_BLACKHOLE}, {"unreachable", RTN_UNREACHABLE},
+	{"prohibit", RTN_PROHIBIT},   {"throw", RTN_THROW},
+	{"local", RTN_LOCAL},	      {NULL, 0}};
+static const struct routing_keyword routing_actions[] = {{"blackhole", FR_ACT_BLACKHOLE},
+							 {"unreachable", FR_ACT_UNREACHABLE},
+							 {"prohibit", FR_ACT_PROHIBIT},
+							 {NULL, 0}};
+static const struct routing_keyword routing_protocols[] = {
+	{"tcp", IPPROTO_TCP},	{"udp", IPPROTO_UDP},	       {"sctp", IPPROTO_SCTP},
+	{"icmp", IPPROTO_ICMP}, {"ipv6-icmp", IPPROTO_ICMPV6}, {NULL, 0}};
+
+/* Returns whether the word is one of the keywords. */
+static bool routing_keyword(const struct routing_keyword *keywords, const char *word,
+			    unsigned char *ret_value)
+{
+	while (keywords->name && strcmp(keywords->name, word))
+		keywords++;
+	if (keywords->name)
+		*ret_value = keywords->value;
+	return keywords->name;
+}
 
 /* Splits off the next word, in place. Returns it, or NULL at the end. */
 static char *routing_word(char **rest)
@@ -32,27 +73,73 @@ static int routing_copy(const char *text, size_t length, char copy[ROUTING_TEXT_
 	return 0;
 }
 
-static int routing_number(const char *word, uint32_t *ret_number)
+/* Parses a decimal or, after "0x", a hexadecimal number. Returns 0 or -EINVAL. */
+static int routing_number(const char *word, uint32_t max, uint32_t *ret_number)
 {
 	long long number;
 
-	if (num_parse(word, 0, UINT32_MAX, &number))
+	if (word[0] == '0' && tolower((unsigned char)word[1]) == 'x' && word[2] &&
+	    !word[2 + strspn(word + 2, "0123456789abcdefABCDEF")])
+		number = strtoll(word, NULL, 16);
+	else if (num_parse(word, 0, max, &number))
+		return -EINVAL;
+	if (number > max)
 		return -EINVAL;
 	*ret_number = (uint32_t)number;
 	return 0;
 }
 
-static int routing_table(const char *word, uint32_t *ret_table)
+/* Parses a number up to 255, or one of the keywords, which may be NULL. Returns 0 or -EINVAL. */
+static int routing_byte(const char *word, const struct routing_keyword *keywords,
+			unsigned char *ret_byte)
 {
-	if (!strcmp(word, "main"))
-		*ret_table = RT_TABLE_MAIN;
-	else if (!strcmp(word, "default"))
-		*ret_table = RT_TABLE_DEFAULT;
-	else if (!strcmp(word, "local"))
-		*ret_table = RT_TABLE_LOCAL;
-	else
-		return routing_number(word, ret_table);
+	uint32_t number;
+
+	if (keywords && routing_keyword(keywords, word, ret_byte))
+		return 0;
+	if (routing_number(word, UINT8_MAX, &number))
+		return -EINVAL;
+	*ret_byte = (unsigned char)number;
 	return 0;
+}
+
+static int routing_table(const struct routing_context *context, const char *word,
+			 uint32_t *ret_table)
+{
+	unsigned char known;
+
+	if (routing_keyword(routing_tables, word, &known)) {
+		*ret_table = known;
+		return 0;
+	}
+	if (!routing_number(word, UINT32_MAX, ret_table))
+		return 0;
+	if (strlen(word) >= ROUTING_NAME_MAX || word[strspn(word, ROUTING_NAME_CHARACTERS)] ||
+	    !word[strspn(word, "-0123456789")])
+		return -EINVAL;
+	return context->table(context->data, word, ret_table);
+}
+
+int routing_find_table(const char *text, const char *name, uint32_t *ret_table)
+{
+	for (size_t length; *text; text += length + !!text[length]) {
+		char copy[ROUTING_TEXT_MAX], *rest = copy;
+		const char *number, *word;
+
+		length = strcspn(text, "\n");
+		if (routing_copy(text, strcspn(text, "#\r\n"), copy))
+			continue;
+		number = routing_word(&rest);
+		word = routing_word(&rest);
+		if (word && !strcmp(word, name) && !routing_number(number, UINT32_MAX, ret_table))
+			return 0;
+	}
+	return -ENOENT;
+}
+
+static int routing_link(const char *word, size_t size, char *ret_name)
+{
+	return (size_t)snprintf(ret_name, size, "%s", word) < size ? 0 : -EINVAL;
 }
 
 /* Parses a network. Without a prefix length it is a single host. Returns 0 or -EINVAL. */
@@ -72,54 +159,98 @@ static int routing_host(const char *word, struct inet *ret_host)
 	return 0;
 }
 
-static int routing_route_word(struct routing_route *r, const char *key, const char *value)
+static int routing_route_word(const struct routing_context *context, struct routing_route *r,
+			      const char *key, const char *value)
 {
-	uint32_t number;
-
+	if (!value)
+		return -EINVAL;
 	if (!strcmp(key, "via"))
 		return routing_host(value, &r->route.gateway);
 	if (!strcmp(key, "src"))
 		return routing_host(value, &r->route.source);
 	if (!strcmp(key, "table"))
-		return routing_table(value, &r->route.table);
+		return routing_table(context, value, &r->route.table);
 	if (!strcmp(key, "metric"))
-		return routing_number(value, &r->route.metric);
-	if (!strcmp(key, "dev") && strlen(value) < sizeof(r->device))
-		return snprintf(r->device, sizeof(r->device), "%s", value) < 0 ? -EINVAL : 0;
-	if (!strcmp(key, "proto") && !routing_number(value, &number) && number < 256) {
-		r->route.protocol = (unsigned char)number;
-		return 0;
-	}
+		return routing_number(value, UINT32_MAX, &r->route.metric);
+	if (!strcmp(key, "mtu"))
+		return routing_number(value, UINT16_MAX, &r->route.mtu);
+	if (!strcmp(key, "dev"))
+		return routing_link(value, sizeof(r->device), r->device);
+	if (!strcmp(key, "scope"))
+		return routing_keyword(routing_scopes, value, &r->route.scope) ? 0 : -EINVAL;
+	if (!strcmp(key, "proto"))
+		return routing_byte(value, NULL, &r->route.protocol);
 	return -EINVAL;
 }
 
-int routing_read_route(const char *text, size_t length, int family, struct routing_route *ret_route)
+/* Returns the scope that ip-route(8) assumes. IPv6 routes have none. */
+static unsigned char routing_default_scope(const struct route *route)
 {
-	struct routing_route r = {.route = ROUTE_INIT};
-	char copy[ROUTING_TEXT_MAX], *rest = copy, *key, *value;
-	bool is_default;
+	if (route->to.family != AF_INET || route->gateway.family)
+		return RT_SCOPE_UNIVERSE;
+	if (route->type == RTN_LOCAL)
+		return RT_SCOPE_HOST;
+	return route->type == RTN_UNICAST ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
+}
+
+/* Fills in the defaults. Returns 0, or -EINVAL for a route that no kernel accepts. */
+static int routing_complete_route(struct routing_route *r, int family)
+{
+	struct route *route = &r->route;
+
+	if (!route->to.family)
+		route->to.family = route->gateway.family ? route->gateway.family : family;
+	if (route->gateway.family == AF_INET && route->to.family != AF_INET)
+		return -EINVAL; /* the reverse, IPv4 via IPv6, is valid (RFC 5549) */
+	if (route->scope == RT_SCOPE_NOWHERE || route->to.family != AF_INET)
+		route->scope = routing_default_scope(route);
+	if (route->gateway.family ? route->type != RTN_UNICAST || route->scope >= RT_SCOPE_LINK :
+				    route->onlink)
+		return -EINVAL;
+	if (route->type == RTN_LOCAL && !route->table)
+		route->table = RT_TABLE_LOCAL;
+	return *r->device && !routing_has_link(route) ? -EINVAL : 0;
+}
+
+bool routing_has_link(const struct route *route)
+{
+	return route->type == RTN_UNICAST || route->type == RTN_LOCAL;
+}
+
+int routing_read_route(const char *text, size_t length, const struct routing_context *context,
+		       struct routing_route *ret_route)
+{
+	struct routing_route route = {.route = ROUTE_INIT};
+	char copy[ROUTING_TEXT_MAX], *rest = copy, *key;
+	int r = 0;
 
 	if (routing_copy(text, length, copy))
 		return -EINVAL;
 	key = routing_word(&rest);
-	if (!key)
+	if (key && routing_keyword(routing_types, key, &route.route.type))
+		key = routing_word(&rest);
+	if (!key || (strcmp(key, "default") && routing_net(key, &route.route.to)))
 		return -EINVAL;
-	is_default = !strcmp(key, "default");
-	if (!is_default && routing_net(key, &r.route.to))
-		return -EINVAL;
-	while ((key = routing_word(&rest))) {
-		value = routing_word(&rest);
-		if (!value || routing_route_word(&r, key, value))
-			return -EINVAL;
-	}
-	if (is_default)
-		r.route.to.family = r.route.gateway.family ? r.route.gateway.family : family;
-	if (r.route.gateway.family == AF_INET && r.route.to.family != AF_INET)
-		return -EINVAL; /* the reverse, IPv4 via IPv6, is valid (RFC 5549) */
-	if (!r.route.gateway.family && r.route.to.family == AF_INET)
-		r.route.scope = RT_SCOPE_LINK;
-	*ret_route = r;
-	return 0;
+	route.route.scope = RT_SCOPE_NOWHERE; /* not specified */
+	while (!r && (key = routing_word(&rest)))
+		if (!strcmp(key, "onlink"))
+			route.route.onlink = true;
+		else
+			r = routing_route_word(context, &route, key, routing_word(&rest));
+	if (!r)
+		r = routing_complete_route(&route, context->family);
+	if (!r)
+		*ret_route = route;
+	return r;
+}
+
+static void routing_print_keyword(struct buf *text, const char *before,
+				  const struct routing_keyword *keywords, unsigned char value,
+				  const char *after)
+{
+	for (; keywords->name; keywords++)
+		if (keywords->value == value)
+			buf_addf(text, "%s%s%s", before, keywords->name, after);
 }
 
 void routing_print_route(const struct routing_route *r, struct buf *text)
@@ -128,6 +259,7 @@ void routing_print_route(const struct routing_route *r, struct buf *text)
 	const bool plain = !r->route.to.prefix && r->route.gateway.family == r->route.to.family;
 	char address[INET_TEXT_MAX];
 
+	routing_print_keyword(text, "", routing_types, r->route.type, " ");
 	buf_adds(text, plain ? "default" : inet_text(&r->route.to, address));
 	if (r->route.gateway.family)
 		buf_addf(text, " via %s", inet_host_text(&r->route.gateway, address));
@@ -139,33 +271,113 @@ void routing_print_route(const struct routing_route *r, struct buf *text)
 		buf_addf(text, " metric %u", r->route.metric);
 	if (r->route.source.family)
 		buf_addf(text, " src %s", inet_host_text(&r->route.source, address));
+	if (r->route.scope != routing_default_scope(&r->route))
+		routing_print_keyword(text, " scope ", routing_scopes, r->route.scope, "");
+	if (r->route.mtu)
+		buf_addf(text, " mtu %u", r->route.mtu);
+	buf_adds(text, r->route.onlink ? " onlink" : "");
 	buf_addf(text, " proto %u", r->route.protocol);
 }
 
-int routing_read_rule(const char *text, size_t length, struct rule *ret_rule)
+/* Parses "MARK" or "MARK/MASK". Returns 0 or -EINVAL. */
+static int routing_mark(char *word, struct rule_selectors *s)
+{
+	if (routing_number(strsep(&word, "/"), UINT32_MAX, &s->mark))
+		return -EINVAL;
+	s->mask = s->mark ? UINT32_MAX : 0; /* the kernel's default */
+	return word ? routing_number(word, UINT32_MAX, &s->mask) : 0;
+}
+
+/* Parses "NUMBER" or "FIRST-LAST". Returns 0 or -EINVAL. */
+static int routing_range(char *word, uint32_t max, struct fib_rule_uid_range *ret_range)
+{
+	const char *first = strsep(&word, "-");
+
+	if (routing_number(first, max, &ret_range->start) ||
+	    routing_number(word ? word : first, max, &ret_range->end))
+		return -EINVAL;
+	return ret_range->start <= ret_range->end ? 0 : -EINVAL;
+}
+
+static int routing_ports(char *word, struct fib_rule_port_range *ret_ports)
+{
+	struct fib_rule_uid_range range;
+
+	if (routing_range(word, UINT16_MAX - 1, &range) || !range.start)
+		return -EINVAL;
+	*ret_ports = (struct fib_rule_port_range){(uint16_t)range.start, (uint16_t)range.end};
+	return 0;
+}
+
+static int routing_selector(struct rule *rule, const char *key, char *value)
+{
+	struct rule_selectors *s = &rule->selectors;
+
+	if (!strcmp(key, "from"))
+		return strcmp(value, "all") ? routing_net(value, &rule->from) : 0;
+	if (!strcmp(key, "to"))
+		return strcmp(value, "all") ? routing_net(value, &rule->to) : 0;
+	if (!strcmp(key, "fwmark"))
+		return routing_mark(value, s);
+	if (!strcmp(key, "iif"))
+		return routing_link(value, sizeof(s->input), s->input);
+	if (!strcmp(key, "oif"))
+		return routing_link(value, sizeof(s->output), s->output);
+	if (!strcmp(key, "tos"))
+		return routing_byte(value, NULL, &s->tos);
+	if (!strcmp(key, "ipproto"))
+		return routing_byte(value, routing_protocols, &s->ip_protocol);
+	if (!strcmp(key, "sport"))
+		return routing_ports(value, &s->source_ports);
+	if (!strcmp(key, "dport"))
+		return routing_ports(value, &s->destination_ports);
+	if (!strcmp(key, "uidrange")) {
+		s->has_users = true;
+		return routing_range(value, UINT32_MAX - 1, &s->users);
+	}
+	if (strcmp(key, "suppress_prefixlength") || routing_number(value, 128, &s->min_prefix))
+		return -EINVAL;
+	s->min_prefix++;
+	return 0;
+}
+
+/* Returns 0, 1 for a selector, or -errno. */
+static int routing_rule_word(const struct routing_context *context, struct rule *rule,
+			     const char *key, char *value)
+{
+	if (!value)
+		return -EINVAL;
+	if (!strcmp(key, "table") || !strcmp(key, "lookup"))
+		return routing_table(context, value, &rule->table);
+	if (!strcmp(key, "priority") || !strcmp(key, "pref") || !strcmp(key, "preference"))
+		return routing_number(value, UINT32_MAX, &rule->priority);
+	return routing_selector(rule, key, value) ? -EINVAL : 1;
+}
+
+/* A rule for all packets must say "from all", so that a forgotten selector does not divert them. */
+int routing_read_rule(const char *text, size_t length, const struct routing_context *context,
+		      struct rule *ret_rule)
 {
 	struct rule rule = {.protocol = RTPROT_STATIC, .plain = true};
-	char copy[ROUTING_TEXT_MAX], *rest = copy, *key, *value;
+	char copy[ROUTING_TEXT_MAX], *rest = copy, *key;
+	bool selects = false;
 	int r = routing_copy(text, length, copy);
 
-	while (!r && (key = routing_word(&rest))) {
-		value = routing_word(&rest);
-		if (!value)
-			r = -EINVAL;
-		else if (!strcmp(key, "from"))
-			r = routing_net(value, &rule.from);
-		else if (!strcmp(key, "to"))
-			r = routing_net(value, &rule.to);
-		else if (!strcmp(key, "table") || !strcmp(key, "lookup"))
-			r = routing_table(value, &rule.table);
-		else if (!strcmp(key, "priority") || !strcmp(key, "pref"))
-			r = routing_number(value, &rule.priority);
-		else
-			r = -EINVAL;
+	while (r >= 0 && (key = routing_word(&rest))) {
+		if (!strcmp(key, "not"))
+			rule.selectors.invert = true;
+		else if (!routing_keyword(routing_actions, key, &rule.action))
+			r = routing_rule_word(context, &rule, key, routing_word(&rest));
+		selects = selects || r > 0;
 	}
+	if (r < 0)
+		return r;
 	rule.family = rule.from.family ? rule.from.family : rule.to.family;
-	if (r || !rule.family || !rule.table || (rule.to.family && rule.to.family != rule.family))
+	if (!selects || !rule.table == !rule.action ||
+	    (rule.to.family && rule.to.family != rule.family))
 		return -EINVAL;
+	if (!rule.family)
+		rule.family = context->family;
 	*ret_rule = rule;
 	return 0;
 }

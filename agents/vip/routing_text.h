@@ -11,21 +11,37 @@
 struct buf;
 
 #define ROUTING_DEVICE_MAX 128
+#define ROUTING_NAME_MAX 64 /* bytes of a table name, with its NUL */
 
 struct routing_route {
 	struct route route;		 /* index is 0 until the device has been resolved */
 	char device[ROUTING_DEVICE_MAX]; /* "" if not specified */
 };
 
+struct routing_context {
+	int family; /* for a route or rule that contains no address */
+
+	/* Translates the name of a routing table. Returns 0 or -errno. */
+	int (*table)(void *data, const char *name, uint32_t *ret_table);
+	void *data;
+};
+
 /*
- * Parses one route, such as "198.51.100.0/24 via 192.0.2.1 table 100". `family` is the address
- * family to assume for a "default" route without a gateway. Returns 0 or -EINVAL.
+ * Parses one route, such as "198.51.100.0/24 via 192.0.2.1 table 100". Returns 0, -EINVAL, or the error
+ * of context->table().
  */
-int routing_read_route(const char *text, size_t length, int family,
+int routing_read_route(const char *text, size_t length, const struct routing_context *context,
 		       struct routing_route *ret_route);
 
-/* Parses one rule, such as "from 192.0.2.10 table 100". Returns 0 or -EINVAL. */
-int routing_read_rule(const char *text, size_t length, struct rule *ret_rule);
+/* Parses one rule, such as "from 192.0.2.10 table 100". Returns like routing_read_route(). */
+int routing_read_rule(const char *text, size_t length, const struct routing_context *context,
+		      struct rule *ret_rule);
+
+/* Returns whether the route leads to an interface, unlike a blackhole route, for example. */
+bool routing_has_link(const struct route *route);
 
 /* Appends a route in a form that routing_read_route() parses to the same value. */
 void routing_print_route(const struct routing_route *route, struct buf *text);
+
+/* Finds a name in text with the format of iproute2's rt_tables. Returns 0 or -ENOENT. */
+int routing_find_table(const char *text, const char *name, uint32_t *ret_table);

@@ -17,6 +17,7 @@
 #include "vip/config.h"
 #include "vip/monitor.h"
 #include "vip/other_resource.h"
+#include "vip/routing.h"
 #include "vip/start.h"
 #include "vip/stop.h"
 #include "vip/tracker_client.h"
@@ -209,7 +210,9 @@ static int vip_check_host(struct call *call, const void *config)
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
 			"tickle_ack requires a promotable clone, so that the other nodes receive the connection list; make the resource promotable, or use kill_connections");
-	r = starting ? vip_refuse_taken(call, c) : 0;
+	r = routing_check_tables(call, c);
+	if (!r && starting)
+		r = vip_refuse_taken(call, c);
 	return r ? r : start_check(call, c);
 }
 
@@ -264,6 +267,7 @@ const struct agent agent = {
 	.config_size = sizeof(struct vip_config),
 	.role = &vip_role,
 	.check = vip_check,
+	.check_files = routing_check_tables,
 	.check_host = vip_check_host,
 	.enter = vip_enter,
 };

@@ -304,9 +304,17 @@ static int route_refused(struct fault *fault, const struct route *route, const c
 int route_add(struct netlink *netlink, const struct route *route, struct fault *fault)
 {
 	static const int exists[] = {EEXIST, 0};
+	struct rtmsg *header = route_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, route);
+	struct nlmsghdr *message = netlink_message(netlink);
 	int error;
 
-	(void)route_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, route);
+	header->rtm_flags = route->onlink ? RTNH_F_ONLINK : 0;
+	if (route->mtu) {
+		struct nlattr *metrics = mnl_attr_nest_start(message, RTA_METRICS);
+
+		mnl_attr_put_u32(message, RTAX_MTU, route->mtu);
+		mnl_attr_nest_end(message, metrics);
+	}
 	error = netlink_attempt(netlink, exists, fault);
 	if (error == NETLINK_DONE_ALREADY)
 		return ROUTE_EXISTS;

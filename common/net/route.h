@@ -6,6 +6,7 @@
 #pragma once
 
 #include <linux/rtnetlink.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -34,6 +35,9 @@ struct route {
 	unsigned char protocol; /* RTPROT_KERNEL, RTPROT_STATIC ... */
 	unsigned char scope;	/* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK ... */
 	unsigned char type;	/* RTN_UNICAST, RTN_LOCAL, RTN_UNREACHABLE ... */
+	/* Only route_add() uses these. */
+	bool onlink;  /* the gateway is on the link, although no connected route contains it */
+	uint32_t mtu; /* 0: that of the interface */
 };
 
 #define ROUTE_INIT ((struct route){.type = RTN_UNICAST, .protocol = RTPROT_STATIC})

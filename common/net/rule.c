@@ -4,10 +4,10 @@
 
 #include <errno.h>
 #include <libmnl/libmnl.h>
-#include <linux/fib_rules.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
 
+#include "base/buf.h"
 #include "base/fault.h"
 #include "net/netlink.h"
 
@@ -15,6 +15,14 @@ static const unsigned short rule_minimums[FRA_MAX + 1] = {
 	[FRA_PRIORITY] = 4,
 	[FRA_TABLE] = 4,
 	[FRA_PROTOCOL] = 1,
+	[FRA_FWMARK] = 4,
+	[FRA_FWMASK] = 4,
+	[FRA_IP_PROTO] = 1,
+	[FRA_SUPPRESS_PREFIXLEN] = 4,
+	[FRA_SUPPRESS_IFGROUP] = 4,
+	[FRA_SPORT_RANGE] = sizeof(struct fib_rule_port_range),
+	[FRA_DPORT_RANGE] = sizeof(struct fib_rule_port_range),
+	[FRA_UID_RANGE] = sizeof(struct fib_rule_uid_range),
 };
 
 static int rule_read_inet(const struct nlattr *attr, int family, int bits, struct inet *ret_inet)
@@ -31,17 +39,39 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 
 static bool rule_is_plain(const struct nlattr *const *table, const struct fib_rule_hdr *header)
 {
-	static const unsigned char selectors[] = {
-		FRA_IIFNAME, FRA_OIFNAME,  FRA_FWMARK,	    FRA_TUN_ID,	     FRA_L3MDEV,
-		FRA_GOTO,    FRA_IP_PROTO, FRA_SPORT_RANGE, FRA_DPORT_RANGE, FRA_UID_RANGE,
-	};
-	size_t i;
+	return !table[FRA_TUN_ID] && !table[FRA_L3MDEV] &&
+	       netlink_u32(table[FRA_SUPPRESS_IFGROUP], UINT32_MAX) == UINT32_MAX &&
+	       (header->action == FR_ACT_TO_TBL ||
+		(header->action >= FR_ACT_BLACKHOLE && header->action <= FR_ACT_PROHIBIT));
+}
 
-	for (i = 0; i < ARRAY_SIZE(selectors); i++)
-		if (table[selectors[i]])
-			return false;
-	return header->action == FR_ACT_TO_TBL && !header->tos &&
-	       !(header->flags & FIB_RULE_INVERT);
+static void rule_read_bytes(const struct nlattr *attr, size_t size, void *ret_bytes)
+{
+	if (attr)
+		memcpy(ret_bytes, mnl_attr_get_payload(attr), size);
+}
+
+static struct rule_selectors rule_read_selectors(const struct nlattr *const *table,
+						 const struct fib_rule_hdr *header)
+{
+	struct rule_selectors s = {
+		.invert = header->flags & FIB_RULE_INVERT,
+		.tos = header->tos,
+		.mark = netlink_u32(table[FRA_FWMARK], 0),
+		.mask = netlink_u32(table[FRA_FWMASK], 0),
+		.has_users = table[FRA_UID_RANGE],
+		.min_prefix = netlink_u32(table[FRA_SUPPRESS_PREFIXLEN], UINT32_MAX) + 1,
+	};
+
+	if (table[FRA_IIFNAME])
+		netlink_string(table[FRA_IIFNAME], sizeof(s.input), s.input);
+	if (table[FRA_OIFNAME])
+		netlink_string(table[FRA_OIFNAME], sizeof(s.output), s.output);
+	rule_read_bytes(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
+	rule_read_bytes(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
+	rule_read_bytes(table[FRA_DPORT_RANGE], sizeof(s.destination_ports), &s.destination_ports);
+	rule_read_bytes(table[FRA_UID_RANGE], sizeof(s.users), &s.users);
+	return s;
 }
 
 int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
@@ -65,6 +95,8 @@ int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
 	rule.priority = netlink_u32(table[FRA_PRIORITY], 0);
 	if (table[FRA_PROTOCOL])
 		rule.protocol = mnl_attr_get_u8(table[FRA_PROTOCOL]);
+	rule.selectors = rule_read_selectors(table, header);
+	rule.action = header->action == FR_ACT_TO_TBL ? 0 : header->action;
 	rule.plain = rule_is_plain(table, header);
 	*ret_rule = rule;
 	return 0;
@@ -127,6 +159,34 @@ static unsigned char rule_put_inet(struct nlmsghdr *message, uint16_t type, cons
 								inet->prefix);
 }
 
+static void rule_put_selectors(struct nlmsghdr *message, const struct rule_selectors *s)
+{
+	if (s->mark || s->mask) {
+		mnl_attr_put_u32(message, FRA_FWMARK, s->mark);
+		mnl_attr_put_u32(message, FRA_FWMASK, s->mask);
+	}
+	if (*s->input)
+		mnl_attr_put_strz(message, FRA_IIFNAME, s->input);
+	if (*s->output)
+		mnl_attr_put_strz(message, FRA_OIFNAME, s->output);
+	if (s->ip_protocol)
+		mnl_attr_put_u8(message, FRA_IP_PROTO, s->ip_protocol);
+	if (s->source_ports.start)
+		mnl_attr_put(message, FRA_SPORT_RANGE, sizeof(s->source_ports), &s->source_ports);
+	if (s->destination_ports.start)
+		mnl_attr_put(message, FRA_DPORT_RANGE, sizeof(s->destination_ports),
+			     &s->destination_ports);
+	if (s->has_users)
+		mnl_attr_put(message, FRA_UID_RANGE, sizeof(s->users), &s->users);
+	if (s->min_prefix)
+		mnl_attr_put_u32(message, FRA_SUPPRESS_PREFIXLEN, s->min_prefix - 1);
+}
+
+static uint32_t rule_table(const struct rule *rule)
+{
+	return rule->table || rule->action ? rule->table : RT_TABLE_MAIN;
+}
+
 static void rule_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		       const struct rule *rule)
 {
@@ -134,23 +194,68 @@ static void rule_begin(struct netlink *netlink, unsigned int type, unsigned int 
 	struct nlmsghdr *message = netlink_message(netlink);
 
 	header->family = (unsigned char)rule->family;
-	header->action = FR_ACT_TO_TBL;
+	header->action = rule->action ? rule->action : FR_ACT_TO_TBL;
+	header->tos = rule->selectors.tos;
+	header->flags = rule->selectors.invert ? FIB_RULE_INVERT : 0;
 	header->src_len = rule_put_inet(message, FRA_SRC, &rule->from);
 	header->dst_len = rule_put_inet(message, FRA_DST, &rule->to);
-	mnl_attr_put_u32(message, FRA_TABLE, rule->table ? rule->table : RT_TABLE_MAIN);
+	rule_put_selectors(message, &rule->selectors);
+	mnl_attr_put_u32(message, FRA_TABLE, rule_table(rule));
 	if (rule->priority)
 		mnl_attr_put_u32(message, FRA_PRIORITY, rule->priority);
 	if (rule->protocol)
 		mnl_attr_put_u8(message, FRA_PROTOCOL, rule->protocol);
 }
 
+static void rule_print_selectors(const struct rule_selectors *s, struct buf *text)
+{
+	if (s->mark || s->mask)
+		buf_addf(text, " fwmark %#x/%#x", s->mark, s->mask);
+	if (*s->input)
+		buf_addf(text, " iif %s", s->input);
+	if (*s->output)
+		buf_addf(text, " oif %s", s->output);
+	if (s->tos)
+		buf_addf(text, " tos %#x", s->tos);
+	if (s->ip_protocol)
+		buf_addf(text, " ipproto %u", s->ip_protocol);
+	if (s->source_ports.start)
+		buf_addf(text, " sport %u-%u", s->source_ports.start, s->source_ports.end);
+	if (s->destination_ports.start)
+		buf_addf(text, " dport %u-%u", s->destination_ports.start,
+			 s->destination_ports.end);
+	if (s->has_users)
+		buf_addf(text, " uidrange %u-%u", s->users.start, s->users.end);
+	if (s->min_prefix)
+		buf_addf(text, " suppress_prefixlength %u", s->min_prefix - 1);
+}
+
+void rule_print(const struct rule *rule, struct buf *text)
+{
+	char address[INET_TEXT_MAX];
+
+	buf_adds(text, rule->selectors.invert ? "not " : "");
+	if (rule->from.family || !rule->to.family)
+		buf_addf(text, "from %s%s",
+			 rule->from.family ? inet_text(&rule->from, address) : "all",
+			 rule->to.family ? " " : "");
+	if (rule->to.family)
+		buf_addf(text, "to %s", inet_text(&rule->to, address));
+	rule_print_selectors(&rule->selectors, text);
+	if (!rule->action)
+		buf_addf(text, " table %u", rule_table(rule));
+	else if (rule->action == FR_ACT_BLACKHOLE)
+		buf_adds(text, " blackhole");
+	else
+		buf_adds(text, rule->action == FR_ACT_PROHIBIT ? " prohibit" : " unreachable");
+}
+
 static int rule_refused(struct fault *fault, const struct rule *rule, const char *doing, int error)
 {
-	char from[INET_TEXT_MAX], to[INET_TEXT_MAX];
+	AUTO_BUF struct buf text = BUF_INIT;
 
-	fault_prefix(fault, "the kernel refused to %s the rule from %s to %s table %u: ", doing,
-		     rule->from.family ? inet_text(&rule->from, from) : "all",
-		     rule->to.family ? inet_text(&rule->to, to) : "all", rule->table);
+	rule_print(rule, &text);
+	fault_prefix(fault, "the kernel refused to %s the rule %s: ", doing, text.data);
 	return error;
 }
 
@@ -192,15 +297,28 @@ static bool rule_same_net(const struct inet *a, const struct inet *b)
 	return !rule_bits(a) || inet_same(a, b);
 }
 
+static bool rule_same_selectors(const struct rule_selectors *a, const struct rule_selectors *b)
+{
+	return a->invert == b->invert && a->tos == b->tos && a->ip_protocol == b->ip_protocol &&
+	       a->mark == b->mark && a->mask == b->mask && !strcmp(a->input, b->input) &&
+	       !strcmp(a->output, b->output) &&
+	       !memcmp(&a->source_ports, &b->source_ports, sizeof(a->source_ports)) &&
+	       !memcmp(&a->destination_ports, &b->destination_ports,
+		       sizeof(a->destination_ports)) &&
+	       a->has_users == b->has_users && !memcmp(&a->users, &b->users, sizeof(a->users)) &&
+	       a->min_prefix == b->min_prefix;
+}
+
 bool rule_list_has(const struct rule_list *list, const struct rule *rule)
 {
-	uint32_t table = rule->table ? rule->table : RT_TABLE_MAIN;
 	size_t i;
 
 	for (i = 0; i < list->count; i++) {
 		const struct rule *item = &list->items[i];
 
-		if (item->plain && item->family == rule->family && item->table == table &&
+		if (item->plain && item->family == rule->family && item->action == rule->action &&
+		    item->table == rule_table(rule) &&
+		    rule_same_selectors(&item->selectors, &rule->selectors) &&
 		    rule_same_net(&item->from, &rule->from) &&
 		    rule_same_net(&item->to, &rule->to) &&
 		    (!rule->priority || item->priority == rule->priority) &&

@@ -1,24 +1,41 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Policy routing rules, which select a routing table by source and destination network
- * (linux/fib_rules.h).
+ * Policy routing rules, which select a routing table by properties of a packet (linux/fib_rules.h).
  */
 #pragma once
 
+#include <linux/fib_rules.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "base/inet.h"
 
+struct buf;
 struct fault;
 struct netlink;
 struct nlmsghdr;
+
+#define RULE_LINK_MAX 16 /* IFNAMSIZ */
+
+/* The selectors other than addresses. Those that are 0 or empty match every packet. */
+struct rule_selectors {
+	bool invert; /* the rule applies to the packets that do not match */
+	unsigned char tos, ip_protocol;
+	uint32_t mark, mask;
+	char input[RULE_LINK_MAX], output[RULE_LINK_MAX]; /* interface names */
+	struct fib_rule_port_range source_ports, destination_ports;
+	bool has_users;
+	struct fib_rule_uid_range users;
+	uint32_t min_prefix; /* ignores routes with a shorter prefix: suppress_prefixlength + 1 */
+};
 
 struct rule {
 	int family;	  /* AF_INET or AF_INET6 */
 	struct inet from; /* source network; family 0 matches any */
 	struct inet to;	  /* destination network; family 0 matches any */
+	struct rule_selectors selectors;
+	unsigned char action; /* FR_ACT_BLACKHOLE, _UNREACHABLE or _PROHIBIT; 0: look up `table` */
 	uint32_t table;
 	/*
 	 * In a request, priority 0 lets the kernel choose. In a listing, it is the real priority of
@@ -26,7 +43,7 @@ struct rule {
 	 */
 	uint32_t priority;
 	unsigned char protocol; /* origin, such as RTPROT_STATIC; 0: unknown */
-	bool plain;		/* a table lookup with no selectors other than from and to */
+	bool plain;		/* these fields describe the rule completely */
 };
 
 struct rule_list {
@@ -52,10 +69,13 @@ int rule_add(struct netlink *netlink, const struct rule *rule, struct fault *fau
 int rule_delete(struct netlink *netlink, const struct rule *rule, struct fault *fault);
 
 /*
- * Returns whether the list contains an equal rule without further selectors (see `plain`). A
+ * Returns whether the list contains an equal rule that is `plain`. A
  * priority or protocol of 0 matches any.
  */
 bool rule_list_has(const struct rule_list *list, const struct rule *rule);
+
+/* Appends the selectors and the action in the syntax of ip-rule(8). */
+void rule_print(const struct rule *rule, struct buf *text);
 
 /* Parses one RTM_NEWRULE message, without I/O. Returns 0 or -EBADMSG. */
 int rule_read(const struct nlmsghdr *message, struct rule *ret_rule);

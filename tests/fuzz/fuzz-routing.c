@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Fuzzes routes and rules, as written in the vip agent's parameters and record. An accepted route
- * must survive a round trip, whichever address family the parser would assume.
+ * Fuzzes routes and rules, as written in the vip agent's parameters and record. Whatever is accepted
+ * must survive a round trip; a route, whichever address family the parser would assume.
  */
 
 #include <stdbool.h>
@@ -20,18 +20,27 @@ static void demand(bool holds)
 		abort();
 }
 
-static void fuzz_route(const char *text, size_t size, int family)
+static int find_table(void *data, const char *name, uint32_t *ret_table)
+{
+	demand(strlen(name) < ROUTING_NAME_MAX);
+	return routing_find_table("100 isp1\n", name, ret_table);
+}
+
+static const struct routing_context ipv4 = {AF_INET, find_table, NULL},
+				    ipv6 = {AF_INET6, find_table, NULL};
+
+static void fuzz_route(const char *text, size_t size, const struct routing_context *context)
 {
 	AUTO_BUF struct buf first = BUF_INIT, second = BUF_INIT;
 	struct routing_route route, again;
 
-	if (routing_read_route(text, size, family, &route))
+	if (routing_read_route(text, size, context, &route))
 		return;
 	demand(route.route.to.family == AF_INET || route.route.to.family == AF_INET6);
 	demand(route.route.to.prefix >= 0 &&
 	       route.route.to.prefix <= inet_bits(route.route.to.family));
 	routing_print_route(&route, &first);
-	demand(!routing_read_route(first.data, first.length, family == AF_INET ? AF_INET6 : AF_INET,
+	demand(!routing_read_route(first.data, first.length, context == &ipv4 ? &ipv6 : &ipv4,
 				   &again));
 	demand(again.route.to.family == route.route.to.family);
 	demand(again.route.scope == route.route.scope);
@@ -41,14 +50,22 @@ static void fuzz_route(const char *text, size_t size, int family)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct rule rule;
+	AUTO_BUF struct buf text = BUF_INIT;
+	struct rule rule, again;
+	uint32_t table;
 
-	fuzz_route((const char *)data, size, AF_INET);
-	fuzz_route((const char *)data, size, AF_INET6);
-	if (routing_read_rule((const char *)data, size, &rule))
+	buf_add(&text, data, size);
+	(void)routing_find_table(text.data, "isp1", &table);
+	fuzz_route((const char *)data, size, &ipv4);
+	fuzz_route((const char *)data, size, &ipv6);
+	if (routing_read_rule((const char *)data, size, &ipv4, &rule))
 		return 0;
 	demand(rule.family == AF_INET || rule.family == AF_INET6);
-	demand(rule.table && rule.plain);
+	demand(!rule.table != !rule.action);
+	buf_clear(&text);
+	rule_print(&rule, &text);
+	demand(!routing_read_rule(text.data, text.length, &ipv4, &again));
+	demand(rule_list_has(&(struct rule_list){.items = &rule, .count = 1}, &again));
 	demand(!rule.from.family || rule.from.family == rule.family);
 	demand(!rule.to.family || rule.to.family == rule.family);
 	return 0;

@@ -87,7 +87,7 @@ static void test_other_selectors(void **state)
 
 	assert_false(rule_list_has(&list, &wanted));
 	for (size_t i = 0; i < list.count; i++)
-		assert_int_equal(items[i].plain, items[i].table != 78);
+		assert_int_equal(!items[i].selectors.mark, items[i].table != 78);
 }
 
 static void test_main_is_the_default(void **state)

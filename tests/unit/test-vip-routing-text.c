@@ -15,9 +15,18 @@
 #include "base/buf.h"
 #include "vip/routing_text.h"
 
+static int find_table(void *data, const char *name, uint32_t *ret_table)
+{
+	return routing_find_table("# 7 old\n\n\t100  isp1 # first\n0x1f4 isp-2\r\nx bad\n101 isp1",
+				  name, ret_table);
+}
+
+static const struct routing_context ipv4 = {AF_INET, find_table, NULL};
+
 static int read_route(const char *text, int family, struct routing_route *route)
 {
-	return routing_read_route(text, strlen(text), family, route);
+	return routing_read_route(text, strlen(text),
+				  &(struct routing_context){family, find_table, NULL}, route);
 }
 
 static void test_route(void **state)
@@ -81,6 +90,9 @@ static void test_table(void **state)
 		{"default table default", RT_TABLE_DEFAULT},
 		{"default table 4294967295", 4294967295U},
 		{"default table 0", 0},
+		{"default table 0x10", 16},
+		{"default table isp1", 100},
+		{"default table isp-2", 500},
 	};
 	struct routing_route r;
 
@@ -88,6 +100,9 @@ static void test_table(void **state)
 		assert_int_equal(read_route(cases[i].text, AF_INET, &r), 0);
 		assert_true(r.route.table == cases[i].table);
 	}
+	assert_int_equal(read_route("default table old", AF_INET, &r), -ENOENT);
+	assert_int_equal(read_route("default table bad", AF_INET, &r), -ENOENT);
+	assert_int_equal(read_route("default table isp", AF_INET, &r), -ENOENT);
 }
 
 static void test_refused_routes(void **state)
@@ -105,7 +120,14 @@ static void test_refused_routes(void **state)
 		"default table",
 		"default table -1",
 		"default table 4294967296",
-		"default table elsewhere",
+		"default table else/where",
+		"default onlink",
+		"default via 192.0.2.1 scope link",
+		"default scope nowhere",
+		"default mtu 65536",
+		"blackhole",
+		"blackhole default via 192.0.2.1",
+		"throw default dev eth0",
 		"default metric x",
 		"default src 192.0.2.1/24",
 		"default proto 256",
@@ -123,10 +145,10 @@ static void test_refused_routes(void **state)
 	assert_int_equal(read_route(text, AF_INET, &r), -EINVAL);
 	(void)snprintf(text, sizeof(text), "default dev eth0%600s", "");
 	assert_int_equal(read_route(text, AF_INET, &r), -EINVAL);
-	assert_int_equal(routing_read_route("default\0dev eth0", 16, AF_INET, &r), -EINVAL);
+	assert_int_equal(routing_read_route("default\0dev eth0", 16, &ipv4, &r), -EINVAL);
 	assert_string_equal(r.device, "untouched");
 	/* Only the given number of bytes is parsed. */
-	assert_int_equal(routing_read_route("default, nonsense", 7, AF_INET, &r), 0);
+	assert_int_equal(routing_read_route("default, nonsense", 7, &ipv4, &r), 0);
 }
 
 static void test_print_route(void **state)
@@ -135,6 +157,12 @@ static void test_print_route(void **state)
 		{"default via 192.0.2.1", "default via 192.0.2.1 proto 4"},
 		{"default via fe80::1 dev eth0", "default via fe80::1 dev eth0 proto 4"},
 		{"default dev eth0", "0.0.0.0/0 dev eth0 proto 4"},
+		{"default onlink mtu 1400 via 192.0.2.1",
+		 "default via 192.0.2.1 mtu 1400 onlink proto 4"},
+		{"blackhole default", "blackhole 0.0.0.0/0 proto 4"},
+		{"local default dev lo", "local 0.0.0.0/0 dev lo table 255 proto 4"},
+		{"default scope link", "0.0.0.0/0 proto 4"},
+		{"default scope global", "0.0.0.0/0 scope global proto 4"},
 		{"::/0 dev eth0", "::/0 dev eth0 proto 4"},
 		{"0.0.0.0/0 via fe80::1", "0.0.0.0/0 via fe80::1 proto 4"},
 		{"198.51.100.0/24 src 192.0.2.10 metric 7 table 100 dev eth0 via 192.0.2.1 proto 2",
@@ -161,7 +189,7 @@ static void test_print_route(void **state)
 
 static int read_rule(const char *text, struct rule *rule)
 {
-	return routing_read_rule(text, strlen(text), rule);
+	return routing_read_rule(text, strlen(text), &ipv4, rule);
 }
 
 static void test_rule(void **state)
@@ -184,6 +212,31 @@ static void test_rule(void **state)
 	assert_int_equal(rule.priority, 7);
 }
 
+static void test_rule_selectors(void **state)
+{
+	static const char *const cases[][2] = {
+		{"to all lookup isp1", "from all table 100"},
+		{"fwmark 3 table 9", "from all fwmark 0x3/0xffffffff table 9"},
+		{"not fwmark 0x10/0xf0 table 9", "not from all fwmark 0x10/0xf0 table 9"},
+		{"oif b iif a tos 16 prohibit", "from all iif a oif b tos 0x10 prohibit"},
+		{"to ::1 ipproto tcp sport 80 dport 1-9 table 9",
+		 "to ::1/128 ipproto 6 sport 80-80 dport 1-9 table 9"},
+		{"uidrange 0-0 table main suppress_prefixlength 0",
+		 "from all uidrange 0-0 suppress_prefixlength 0 table 254"},
+	};
+	struct rule rules[ARRAY_SIZE(cases)];
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		AUTO_BUF struct buf text = BUF_INIT;
+
+		assert_int_equal(read_rule(cases[i][0], &rules[i]), 0);
+		rule_print(&rules[i], &text);
+		assert_string_equal(text.data, cases[i][1]);
+		assert_false(rule_list_has(&(struct rule_list){rules, i, 0}, &rules[i]));
+		assert_true(rule_list_has(&(struct rule_list){rules, i + 1, 0}, &rules[i]));
+	}
+}
+
 static void test_refused_rules(void **state)
 {
 	static const char *const cases[] = {
@@ -193,12 +246,17 @@ static void test_refused_rules(void **state)
 		"from 192.0.2.10 table",
 		"from table 100",
 		"from 192.0.2.10 table 0",
-		"from 192.0.2.10 table x",
-		"from all table 100",
+		"not table 100",
+		"from all table 100 prohibit",
+		"fwmark 1/ table 100",
+		"fwmark 0x100000000 table 100",
+		"fwmark -1 table 100",
+		"dport 0 table 100",
+		"dport 90-80 table 100",
+		"iif sixteen-letters0 table 100",
 		"from 192.0.2.10 to 2001:db8::/32 table 100",
 		"from 192.0.2.10/33 table 100",
 		"from 192.0.2.10 table 100 priority -1",
-		"from 192.0.2.10 table 100 iif lo",
 		"from 192.0.2.10 table 100 nonsense",
 	};
 	struct rule rule = {.table = 4711};
@@ -215,6 +273,7 @@ int main(void)
 		cmocka_unit_test(test_default_route),  cmocka_unit_test(test_table),
 		cmocka_unit_test(test_refused_routes), cmocka_unit_test(test_print_route),
 		cmocka_unit_test(test_rule),	       cmocka_unit_test(test_refused_rules),
+		cmocka_unit_test(test_rule_selectors),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
