@@ -12,7 +12,8 @@ resource, so the check continues and the node recovers without a cleanup.</longd
   <parameters>
     <parameter name="script" unique="0" required="1" reloadable="1">
       <longdesc lang="en">A command for /bin/sh. Exit status 0 is a success. Any other status, a signal
-or a timeout is a failure.</longdesc>
+or a timeout is a failure. A service that the command starts keeps running
+after it, and its output is discarded.</longdesc>
       <shortdesc lang="en">health check command</shortdesc>
       <content type="string"/>
     </parameter>
@@ -24,7 +25,8 @@ Pacemaker interprets, such as maintenance and standby, are refused.</longdesc>
       <content type="string"/>
     </parameter>
     <parameter name="timeout" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">After this time the script's process group receives SIGTERM, then SIGKILL. The
+      <longdesc lang="en">After this time the script's process group receives SIGTERM, then SIGKILL.
+That includes background processes, unless they use setsid or daemonize. The
 timeouts of the start and monitor operations should be at least 10 s longer;
 otherwise they shorten this limit. Units: ms, s (the default), min, h. Range:
 1ms to 24h.</longdesc>

@@ -15,7 +15,8 @@ const struct param track_params[] = {
 		.reloadable = true,
 		.brief = "health check command",
 		.text = "A command for /bin/sh. Exit status 0 is a success. Any other status, a "
-			"signal or a timeout is a failure.",
+			"signal or a timeout is a failure. A service that the command starts keeps "
+			"running after it, and its output is discarded.",
 	},
 	{
 		.name = "attribute",
@@ -36,6 +37,7 @@ const struct param track_params[] = {
 		.reloadable = true,
 		.brief = "time limit for one check",
 		.text = "After this time the script's process group receives SIGTERM, then SIGKILL. "
+			"That includes background processes, unless they use setsid or daemonize. "
 			"The timeouts of the start and monitor operations should be at least 10 s "
 			"longer; otherwise they shorten this limit.",
 	},

@@ -45,14 +45,16 @@ static int track_run(const struct call *call, const struct track_config *config,
 	const struct deadline end = {.at = call->deadline.at - TRACK_RESERVE_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, config->timeout);
 	const char *const argv[] = {"/bin/sh", "-c", config->script, NULL};
+	struct spawn_plan plan = {.argv = argv, .input = -1, .output = -1, .starts_services = true};
 	AUTO_BUF struct buf output = BUF_INIT;
 	struct script_account account;
 	int status = 0, r = script_account_find(config->user, &account, fault);
 
 	if (r)
 		return r;
-	r = spawn_run_plan(&(struct spawn_plan){argv, -1, -1, account.user, account.group, false},
-			   &deadline, &output, &status);
+	plan.user = account.user;
+	plan.group = account.group;
+	r = spawn_run_plan(&plan, &deadline, &output, &status);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s",
 				 r == -ETIMEDOUT ? "the script timed out" : strerror(-r));

@@ -8,16 +8,20 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <sys/ioctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/attr.h"
 #include "host/launch.h"
 
+#define SPAWN_READ_MAX 4096
+
 /* Reads the available output. Returns false at EOF. */
 static bool spawn_drain(int fd, struct buf *output)
 {
-	char bytes[4096];
+	char bytes[SPAWN_READ_MAX];
 	ssize_t n = read(fd, bytes, sizeof(bytes));
 
 	if (n < 0)
@@ -32,25 +36,24 @@ static bool spawn_drain(int fd, struct buf *output)
 
 /*
  * Returns true once the child has exited and its output is read, or false at the deadline. Does not
- * wait for grandchildren that hold the pipe open.
+ * wait for grandchildren that hold the pipe open, even if they keep writing.
  */
 static bool spawn_wait(int child, int fd, const struct deadline *deadline, struct buf *output)
 {
 	struct pollfd polled[2] = {{.fd = child, .events = POLLIN}, {.fd = fd, .events = POLLIN}};
+	int left = 0;
 
-	while (!deadline_passed(deadline)) {
-		int r = poll(polled, 2, deadline_left(deadline));
-
-		if (r < 0 && errno != EINTR)
+	while (!polled[0].revents) {
+		if (deadline_passed(deadline) ||
+		    (poll(polled, 2, deadline_left(deadline)) < 0 && errno != EINTR))
 			return false;
-		if (r <= 0)
-			continue;
-		if (!polled[1].revents)
-			return true;
-		if (!spawn_drain(fd, output))
+		if (polled[1].revents && !spawn_drain(fd, output))
 			polled[1].fd = -1;
 	}
-	return false;
+	(void)ioctl(fd, FIONREAD, &left);
+	while (left > 0 && spawn_drain(fd, output))
+		left -= SPAWN_READ_MAX;
+	return true;
 }
 
 static void spawn_end(pid_t pid, int child, int fd)
@@ -62,30 +65,87 @@ static void spawn_end(pid_t pid, int child, int fd)
 	(void)kill(-pid, SIGKILL);
 }
 
-static int spawn_start(const struct spawn_plan *plan, struct spawn *ret_spawn)
+/*
+ * The body of the process that takes over the pipe when the caller closes the gate or is killed. It exits
+ * with the last writer.
+ */
+static void spawn_discard(int fd, int gate)
+{
+	char byte;
+
+	(void)setsid();
+	if (dup2(fd, STDIN_FILENO) < 0 || dup2(gate, STDOUT_FILENO) < 0 ||
+	    syscall(SYS_close_range, STDERR_FILENO, ~0U, 0) < 0)
+		_exit(1);
+	(void)!read(STDOUT_FILENO, &byte, 1);
+	do
+		(void)poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, -1);
+	while (spawn_drain(STDIN_FILENO, NULL));
+	_exit(0);
+}
+
+static int spawn_start_reader(int fd, struct spawn *spawn)
+{
+	int gate[2], r;
+
+	if (pipe2(gate, O_CLOEXEC) < 0)
+		return -errno;
+	spawn->reader = fork();
+	if (!spawn->reader)
+		spawn_discard(fd, gate[0]);
+	r = spawn->reader < 0 ? -errno : 0;
+	(void)close(gate[0]);
+	spawn->gate = gate[1];
+	return r;
+}
+
+/* Hands the pipe over to the reader. Reaps the reader if nothing can write to the pipe any more. */
+static void spawn_release(struct spawn *spawn)
+{
+	struct pollfd pipe_end = {.fd = spawn->output};
+
+	if (spawn->gate >= 0)
+		(void)close(spawn->gate);
+	if (spawn->reader > 0 && poll(&pipe_end, 1, 0) > 0)
+		(void)waitpid(spawn->reader, NULL, 0);
+	(void)close(spawn->output);
+}
+
+static int spawn_launch(const struct spawn_plan *plan, int write_end, struct spawn *spawn)
 {
 	struct launch launch = LAUNCH_INIT;
-	AUTO_CLOSE int read_end = -1;
-	AUTO_CLOSE int write_end = -1;
-	int pipe_ends[2], r;
 
-	*ret_spawn = (struct spawn){.child = -1, .output = -1};
-	if (pipe2(pipe_ends, O_CLOEXEC) < 0)
-		return -errno;
-	read_end = pipe_ends[0];
-	write_end = pipe_ends[1];
-	if (fcntl(read_end, F_SETFL, O_NONBLOCK) < 0)
-		return -errno;
+	/* Only the pipe's owner can open it as /dev/stdout. */
+	if (plan->user)
+		(void)!fchown(write_end, plan->user, plan->group);
 	launch.argv = plan->argv;
+	launch.environment = plan->environment;
 	launch.input = plan->input;
 	launch.output = plan->output < 0 ? write_end : plan->output;
 	launch.errors = write_end;
 	launch.user = plan->user;
 	launch.group = plan->group;
 	launch.mortal = plan->mortal;
-	r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->child);
+	launch.session = plan->starts_services;
+	return launch_start(&launch, &spawn->pid, &spawn->child);
+}
+
+static int spawn_start(const struct spawn_plan *plan, struct spawn *ret_spawn)
+{
+	int ends[2], r;
+
+	*ret_spawn = (struct spawn){.child = -1, .output = -1, .gate = -1};
+	if (pipe2(ends, O_CLOEXEC) < 0)
+		return -errno;
+	ret_spawn->output = ends[0];
+	r = fcntl(ends[0], F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
+	if (!r && plan->starts_services)
+		r = spawn_start_reader(ends[0], ret_spawn);
 	if (!r)
-		ret_spawn->output = TAKE_FD(read_end);
+		r = spawn_launch(plan, ends[1], ret_spawn);
+	(void)close(ends[1]);
+	if (r)
+		spawn_release(ret_spawn);
 	return r;
 }
 
@@ -99,17 +159,20 @@ int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
 int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
 		 int *ret_status)
 {
-	AUTO_CLOSE int read_end = spawn->output;
 	AUTO_CLOSE int child = spawn->child;
+	pid_t reaped;
 	int r = 0;
 
-	if (!spawn_wait(child, read_end, deadline, output)) {
+	if (!spawn_wait(child, spawn->output, deadline, output)) {
 		r = -ETIMEDOUT;
-		spawn_end(spawn->pid, child, read_end);
+		spawn_end(spawn->pid, child, spawn->output);
 	}
-	while (waitpid(spawn->pid, ret_status, 0) < 0)
-		if (errno != EINTR)
-			return r ? r : -errno;
+	do
+		reaped = waitpid(spawn->pid, ret_status, 0);
+	while (reaped < 0 && errno == EINTR);
+	if (reaped < 0 && !r)
+		r = -errno;
+	spawn_release(spawn);
 	return r;
 }
 

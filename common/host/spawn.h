@@ -32,11 +32,17 @@ int spawn_run(const char *const argv[], const struct deadline *deadline, struct 
 /* A program with redirected streams, or that runs as another user. */
 struct spawn_plan {
 	const char *const *argv;
-	int input;   /* descriptor for stdin, or -1 for /dev/null */
-	int output;  /* descriptor for stdout, or -1 to capture it with stderr */
-	uid_t user;  /* user to run as, or 0 to keep the current one */
-	gid_t group; /* group to run as, if `user` is set */
-	bool mortal; /* gets SIGKILL if the caller is killed */
+	int input;			/* descriptor for stdin, or -1 for /dev/null */
+	int output;			/* descriptor for stdout, or -1 to capture it with stderr */
+	uid_t user;			/* user to run as, or 0 to keep the current one */
+	gid_t group;			/* group to run as, if `user` is set */
+	bool mortal;			/* gets SIGKILL if the caller is killed */
+	const char *const *environment; /* NULL: inherited */
+	/*
+	 * The program may start a service that outlives it and the caller. It gets its own session, and
+	 * output after its exit is discarded instead of raising SIGPIPE.
+	 */
+	bool starts_services;
 };
 
 int spawn_run_plan(const struct spawn_plan *plan, const struct deadline *deadline,
@@ -45,8 +51,10 @@ int spawn_run_plan(const struct spawn_plan *plan, const struct deadline *deadlin
 /* spawn_run() in two steps, to run programs concurrently. */
 struct spawn {
 	pid_t pid;
-	int child;  /* pidfd of the child */
-	int output; /* read end of the child's output pipe */
+	int child;    /* pidfd of the child */
+	int output;   /* read end of the child's output pipe */
+	pid_t reader; /* with starts_services: the process that takes over that pipe; otherwise 0 */
+	int gate;     /* closing it starts the reader; or -1 */
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */
