@@ -208,7 +208,9 @@ routes with this metric. Range: 0 to 4294967295.</longdesc>
     <parameter name="routes" unique="0" required="0" reloadable="0">
       <longdesc lang="en">Comma-separated routes in ip-route(8) syntax, such as "198.51.100.0/24 via
 192.0.2.1 table 100, default via 192.0.2.1 table 100". Supported keywords:
-via, dev, table, metric and src. The routes are added in this order after the
+via, onlink, dev, table, metric, src, scope and mtu, and the types blackhole,
+unreachable, prohibit, throw and local. A table is a number or a name from
+iproute2's rt_tables files. The routes are added in this order after the
 addresses, and deleted in reverse order before them. A route that another vip
 resource on the node also lists remains until both have stopped.</longdesc>
       <shortdesc lang="en">routes to add with the addresses</shortdesc>
@@ -216,9 +218,11 @@ resource on the node also lists remains until both have stopped.</longdesc>
     </parameter>
     <parameter name="rules" unique="0" required="0" reloadable="0">
       <longdesc lang="en">Comma-separated rules in ip-rule(8) syntax, such as "from 192.0.2.10 table 100
-priority 1000". Supported keywords: from, to, table and priority. The rules
-are added after the routes and deleted before them. A rule that another vip
-resource on the node also lists remains until both have stopped.</longdesc>
+priority 1000". Supported keywords: not, from, to, fwmark, iif, oif, tos,
+ipproto, sport, dport, uidrange, suppress_prefixlength, priority, and table,
+lookup, blackhole, unreachable or prohibit. The rules are added after the
+routes and deleted before them. A rule that another vip resource on the node
+also lists remains until both have stopped.</longdesc>
       <shortdesc lang="en">policy routing rules to add with the addresses</shortdesc>
       <content type="string"/>
     </parameter>

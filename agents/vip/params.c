@@ -266,7 +266,9 @@ const struct param vip_params[] = {
 		.brief = "routes to add with the addresses",
 		.text = "Comma-separated routes in ip-route(8) syntax, such as \"198.51.100.0/24 via "
 			"192.0.2.1 table 100, default via 192.0.2.1 table 100\". Supported keywords: "
-			"via, dev, table, metric and src. The routes are added in this order after "
+			"via, onlink, dev, table, metric, src, scope and mtu, and the types blackhole, "
+			"unreachable, prohibit, throw and local. A table is a number or a name from "
+			"iproute2's rt_tables files. The routes are added in this order after "
 			"the addresses, and deleted in reverse order before them. A route that "
 			"another vip resource on the node also lists remains until both have stopped.",
 	},
@@ -275,7 +277,9 @@ const struct param vip_params[] = {
 		IN(PARAM_STRING, rules),
 		.brief = "policy routing rules to add with the addresses",
 		.text = "Comma-separated rules in ip-rule(8) syntax, such as \"from 192.0.2.10 table "
-			"100 priority 1000\". Supported keywords: from, to, table and priority. The "
+			"100 priority 1000\". Supported keywords: not, from, to, fwmark, iif, oif, "
+			"tos, ipproto, sport, dport, uidrange, suppress_prefixlength, priority, and "
+			"table, lookup, blackhole, unreachable or prohibit. The "
 			"rules are added after the routes and deleted before them. A rule that "
 			"another vip resource on the node also lists remains until both have stopped.",
 	},

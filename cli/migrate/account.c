@@ -19,7 +19,7 @@ enum account_mark {
 
 #define BY_COROSYNC "Corosync provides cluster membership"
 #define BY_ALERTS "configure a Pacemaker alert instead (pcs alert create)"
-#define BY_VIP "ocf:quorate:vip sends its own announcements; see arp_count"
+#define NO_PAUSE "ocf:quorate:vip announces all addresses of a resource without a pause"
 #define BY_HOST "it does not move with an address; add it to the host's network configuration"
 #define NO_VMAC "the addresses use the MAC address of their interface"
 #define NO_BALANCER "no usable virtual_server was found"
@@ -46,9 +46,13 @@ static const struct {
 	{"vrrp_skip_check_adv_addr", BY_COROSYNC},
 	{"*mail*", BY_ALERTS},
 	{"smtp_*", BY_ALERTS},
-	{"*garp_*", BY_VIP},
-	{"vrrp_gna_interval", BY_VIP},
 	{"*vmac*", NO_VMAC},
+	{"*garp_extra_if", NO_VMAC},
+	{"*garp_lower_prio_*", "quorum and fencing prevent a second master"},
+	{"vrrp_garp_master_*", "no converted vrrp_instance uses it"},
+	{"vrrp_min_garp", "no converted vrrp_instance uses it"},
+	{"*garp_*", NO_PAUSE},
+	{"vrrp_gna_interval", NO_PAUSE},
 	{"static_*", BY_HOST},
 	{"virtual_server*", NO_BALANCER},
 	{"lvs_sync_daemon*", NO_BALANCER},

@@ -130,11 +130,12 @@ static void balancer_add_remarks(struct plan *plan, const json_t *lines, const j
 			plan_remark(plan, NULL, "%s", json_string_value(remark));
 }
 
-void balancer_read(struct plan *plan, const json_t *file, const char *path)
+void balancer_read(struct plan *plan, const json_t *file, const char *path, bool copied)
 {
 	const json_t *services = json_object_get(file, "services");
 	const json_t *problems = json_object_get(file, "problems");
 	const json_t *lines = json_object_get(file, "blocks");
+	struct plan_resource *resource;
 	const char *balancer;
 
 	balancer_add_remarks(plan, lines, json_object_get(file, "remarks"));
@@ -143,7 +144,10 @@ void balancer_read(struct plan *plan, const json_t *file, const char *path)
 	if (json_array_size(problems) || !json_array_size(services))
 		return;
 	balancer = balancer_add(plan, path);
-	balancer_account(plan, lines, plan_resource(plan, balancer));
+	resource = plan_resource(plan, balancer);
+	if (resource && (copied || strcmp(resource->values[0].value, path)))
+		resource->copied = true;
+	balancer_account(plan, lines, resource);
 	BLOCK_EACH(service, services)
 		plan_serve(plan, balancer, json_string_value(json_object_get(service, "address")));
 }

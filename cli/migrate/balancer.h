@@ -15,9 +15,10 @@ const char *balancer_add(struct plan *plan, const char *path);
 
 /*
  * Adds an ocf:quorate:ipvs resource for the virtual servers in `file`, as parsed by
- * balancer/file_blocks.h. `path` is the file's location on the cluster nodes.
+ * balancer/file_blocks.h. `path` is the file's location on the cluster nodes; `copied` means that
+ * the file on this host may differ.
  */
-void balancer_read(struct plan *plan, const json_t *file, const char *path);
+void balancer_read(struct plan *plan, const json_t *file, const char *path, bool copied);
 
 /*
  * Colocates the addresses with their balancer, and adds a vip resource for service addresses that

@@ -192,7 +192,7 @@ static int files_read_balancer(struct plan *plan, const struct files_input *inpu
 	if (input->node)
 		path = keepalived ? "/etc/keepalived/keepalived.conf" : "/etc/ha.d/ldirectord.cf";
 	files_check_includes(plan, input, file);
-	balancer_read(plan, file, path);
+	balancer_read(plan, file, path, input->node);
 	plan_unit(plan, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
 		return plan->error;
@@ -249,12 +249,23 @@ static void files_finish_scores(struct plan *plan)
 			plan_stick(plan, plan->links[i].holder, 0);
 }
 
+/* The monitor interval is the time for which a lost link goes unnoticed. */
+static void files_finish_monitors(struct plan *plan)
+{
+	for (size_t i = 0; i < plan->resource_count; i++)
+		if (!strcmp(plan->resources[i].agent, "ocf:quorate:vip")) {
+			plan->resources[i].interval = "1s";
+			plan->resources[i].timeout = "20s";
+		}
+}
+
 void files_finish(struct plan *plan)
 {
 	vrrp_convert(plan);
 	balancer_finish(plan);
 	ha_cf_finish(plan);
 	files_finish_scores(plan);
+	files_finish_monitors(plan);
 	BLOCK_EACH(file, plan->files)
 		account_sweep(plan, json_object_get(file, "blocks"));
 	plan_check_addresses(plan);

@@ -17,6 +17,7 @@
 #include "cli/migrate/files.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/stock.h"
+#include "cli/migrate/validate.h"
 #include "cli/outcome.h"
 
 #define MIGRATE_TIME_MS 60000
@@ -85,10 +86,12 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 	return files_read(&m->plan, &input, &m->fault);
 }
 
-static void migrate_load_agent(struct migration *m, const char *agent)
+/* crm needs the operations of all agents, and validate_plan() the parameters of other OCF agents. */
+static void migrate_load_agent(struct migration *m, const char *agent, bool crm)
 {
-	agent_catalog_load(&m->catalog, agent, &m->deadline);
-	if (!commands_metadata(&m->catalog, agent))
+	if (crm || (!strncmp(agent, "ocf:", 4) && !validate_own_type(agent)))
+		agent_catalog_load(&m->catalog, agent, &m->deadline);
+	if (crm && !commands_metadata(&m->catalog, agent))
 		plan_remark(
 			&m->plan, NULL,
 			"cannot read the metadata of %s on this host, so its operations have generic intervals and timeouts (%s); for the advised ones, run this command where the agent is installed",
@@ -119,9 +122,10 @@ static int migrate_files(struct migration *m)
 	files_finish(plan);
 	if (plan->error || (!plan->resource_count && !plan->node_count))
 		return plan->error;
-	for (size_t i = 0; crm && i < plan->resource_count; i++)
+	for (size_t i = 0; i < plan->resource_count; i++)
 		if (plan_find(plan, plan->resources[i].agent, NULL) == plan->resources[i].id)
-			migrate_load_agent(m, plan->resources[i].agent);
+			migrate_load_agent(m, plan->resources[i].agent, crm);
+	validate_plan(plan, &m->catalog);
 	return commands_print(plan, &m->catalog, crm, &m->commands);
 }
 

@@ -37,6 +37,7 @@ struct plan_resource {
 	const char *options;		/* meta attributes of the clone, or NULL */
 	const char *interval, *timeout; /* monitor settings; NULL: as the agent advises */
 	bool waits;			/* must not start before its constraints exist */
+	bool copied; /* its configuration file was read from a copy, not from the configured path */
 	struct plan_value {
 		const char *name, *value;
 	} values[PLAN_VALUES_MAX];

@@ -13,6 +13,7 @@
 #include "cli/migrate/plan.h"
 #include "cli/migrate/stock_agents.h"
 #include "cli/migrate/stock_change.h"
+#include "cli/migrate/validate.h"
 #include "text/json.h"
 
 /*
@@ -64,10 +65,10 @@ void stock_load_agents(const struct cib *cib, const struct deadline *deadline,
 	for (size_t i = 0; i < cib->count; i++) {
 		const struct stock_agent *agent = stock_agent_of(&cib->resources[i]);
 
-		if (agent)
-			stock_load_agent("quorate", agent->new_type, deadline, tried, catalog);
-		if (agent && agent->adjust)
-			stock_load_agent("heartbeat", agent->old_type, deadline, tried, catalog);
+		if (!agent)
+			continue;
+		stock_load_agent("quorate", agent->new_type, deadline, tried, catalog);
+		stock_load_agent("heartbeat", agent->old_type, deadline, tried, catalog);
 	}
 }
 
@@ -104,7 +105,7 @@ static const char *stock_obstacle(const struct stock_change *change,
 			     false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->node, NULL) {
-		if (!agent->adjust || xml_is(set, "meta_attributes"))
+		if (!agent->offline || xml_is(set, "meta_attributes"))
 			continue;
 		if (xml_get(set, "id-ref") || xml_first(set, "rule"))
 			return "its parameters or operations use rules or references";
@@ -114,7 +115,7 @@ static const char *stock_obstacle(const struct stock_change *change,
 	}
 	if (xml_get(xml_first(resource->node, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->adjust && json_object_get(referenced, resource->id))
+	if (agent->offline && json_object_get(referenced, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->obstacle(change);
 }
@@ -248,8 +249,11 @@ static void stock_resource(struct stock_change *change, const struct stock_agent
 					change,
 					"the parameters that it inherits from %s are neither converted nor validated",
 					xml_get_or(up, "id", ""));
-	if (agent->adjust)
-		agent->adjust(change);
+	agent->adjust(change);
+	if (!validate_parameters(change->plan,
+				 &(struct validation){change->resource->id, agent->new_type,
+						      change->values, false}))
+		return;
 	stock_change_operations(change);
 	if (agent->preparation && !strstr(procedure->prepare.data, agent->preparation))
 		buf_adds(&procedure->prepare, agent->preparation);

@@ -53,6 +53,27 @@ static const char *address_obstacle(const struct stock_change *change)
 	return change->resource->clone ? "it is cloned, and " NO_CLUSTERIP : NULL;
 }
 
+/* Recent releases of IPaddr2 keep an IPv6 address from becoming a source address by default; vip does not. */
+static void address_adjust(struct stock_change *change)
+{
+	const char *address = stock_change_old(change, "ip");
+	const char *label = stock_change_old(change, "lvs_ipv6_addrlabel");
+
+	if (!address || !strchr(address, ':') ||
+	    json_object_get(change->values, "lvs_ipv6_addrlabel"))
+		return;
+	if (cib_true(label, true))
+		stock_change_set(change, "lvs_ipv6_addrlabel", "true");
+	if (!label)
+		stock_change_remark(
+			change,
+			"lvs_ipv6_addrlabel is set to true, as in recent releases of IPaddr2, which is not installed on this host; remove it if outgoing connections must use the address");
+	else if (!cib_true(label, true))
+		stock_change_remark(
+			change,
+			"outgoing connections may use the IPv6 address, as with the IPaddr2 on this host; if the nodes have a release in which lvs_ipv6_addrlabel defaults to true, set that parameter");
+}
+
 static const char *const balancer_kept[] = {NULL};
 
 static const struct stock_parameter balancer_dropped[] = {
@@ -222,7 +243,8 @@ static void database_adjust(struct stock_change *change)
 }
 
 static const struct stock_agent stock_agents[] = {
-	{"IPaddr2", "vip", address_kept, address_dropped, address_obstacle, NULL, false, NULL},
+	{"IPaddr2", "vip", address_kept, address_dropped, address_obstacle, address_adjust, false,
+	 NULL},
 	{"ldirectord", "ipvs", balancer_kept, balancer_dropped, balancer_obstacle, balancer_adjust,
 	 true, NULL},
 	{"mysql", "mysql", database_kept, database_dropped, database_obstacle, database_adjust,

@@ -26,7 +26,7 @@ struct stock_agent {
 	/* Returns why the resource cannot be converted, or NULL. */
 	const char *(*obstacle)(const struct stock_change *change);
 
-	void (*adjust)(struct stock_change *change); /* may be NULL */
+	void (*adjust)(struct stock_change *change);
 	bool offline;		 /* the old agent must stop the resource before the change */
 	const char *preparation; /* comment lines that list manual steps, or NULL */
 };

@@ -88,7 +88,8 @@ void stock_change_set(struct stock_change *change, const char *name, const char 
 	const xmlNode *old = cib_pair(change->cib, node, "instance_attributes", name);
 	const char *current = old ? xml_get(old, "value") :
 				    change_default(change->new_metadata, name);
-	const char *set = xml_get(old ? old->parent : xml_first(node, "instance_attributes"), "id");
+	const xmlNode *home = old ? old->parent : xml_first(node, "instance_attributes");
+	const char *set = old || !xml_first(home, "rule") ? xml_get(home, "id") : NULL;
 	xmlNode *pair;
 
 	if (!value || (current && !strcmp(current, value)))

@@ -11,7 +11,9 @@
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp_address.h"
+#include "cli/migrate/vrrp_announce.h"
 #include "cli/migrate/vrrp_notify.h"
+#include "cli/migrate/vrrp_routing.h"
 #include "cli/migrate/vrrp_track.h"
 #include "cli/migrate/vrrp_unit.h"
 #include "text/json.h"
@@ -54,6 +56,7 @@ static void vrrp_index(struct plan *plan, json_t *file)
 		plan->error = -ENOMEM;
 		return;
 	}
+	vrrp_routing_number(plan, json_object_get(file, "blocks"));
 	BLOCK_EACH(line, json_object_get(file, "blocks")) {
 		const char *name = block_word(line, 1);
 		AUTO_JSON json_t *addresses = NULL;
@@ -247,8 +250,11 @@ static void vrrp_addresses(struct vrrp_unit *unit)
 	if (first->group)
 		unit->holder = plan_id(unit->plan, "%s", block_word(named, 1));
 	for (size_t member = 0; member < unit->member_count; member++) {
+		const size_t position = unit->plan->resource_count;
+
 		unit->holder = vrrp_address_convert(unit->plan, first->members[member],
 						    vrrp_interface(unit, member), unit->holder);
+		vrrp_announce_convert(unit, member, position);
 		for (size_t i = 1; i < unit->side_count; i++)
 			vrrp_address_compare(unit->plan, first->members[member],
 					     unit->sides[i].members[member], unit->sides[i].node);

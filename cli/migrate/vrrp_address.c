@@ -9,12 +9,14 @@
 #include "cli/migrate/account.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
+#include "cli/migrate/vrrp_routing.h"
 #include "text/json.h"
 
-/* Options that ocf:quorate:vip supports. It calls keepalived's gw "via". */
-static const char *const route_words[] = {"via", "gw", "dev", "table", "metric", "src", NULL};
-static const char *const rule_words[] = {"from", "to", "table", "priority", NULL};
-static const char *const address_words[] = {"dev", "brd", "broadcast", "label", NULL};
+/* The options of an address that ocf:quorate:vip supports, and those that have no value. */
+static const char *const address_words[] = {"dev",	     "brd",	      "broadcast", "label",
+					    "preferred_lft", "noprefixroute", NULL};
+static const char *const address_flags[] = {"noprefixroute", "home",	 "-nodad",   "mngtmpaddr",
+					    "autojoin",	     "no_track", "use_vmac", NULL};
 
 #define ADDRESS_BLOCKS 2 /* the first blocks of this list contain addresses */
 static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipaddress_excluded",
@@ -23,7 +25,32 @@ static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipadd
 /* Addresses that differ in these settings need separate resources. */
 struct address_kind {
 	const char *interface, *broadcast;
+	const char *lifetime; /* preferred_lft; NULL for IPv4, which ignores it */
+	bool noprefixroute;
 };
+
+static bool address_has(const json_t *line, const char *flag)
+{
+	for (size_t i = 1; *block_word(line, i); i++)
+		if (!strcmp(block_word(line, i), flag))
+			return true;
+	return false;
+}
+
+/* keepalived deprecates an IPv6 host address by default, so that outgoing connections do not use it. */
+static const char *address_lifetime(const json_t *line)
+{
+	const char *lifetime = block_after(line, "preferred_lft");
+	struct inet address;
+
+	if (inet_parse(block_word(line, 0), &address) || address.family != AF_INET6)
+		return NULL;
+	if (lifetime)
+		return lifetime;
+	return address.prefix == INET_NO_PREFIX || address.prefix == inet_bits(AF_INET6) ?
+		       "0" :
+		       "forever";
+}
 
 static struct address_kind address_kind(const char *interface, const json_t *line)
 {
@@ -34,12 +61,20 @@ static struct address_kind address_kind(const char *interface, const json_t *lin
 		broadcast = block_after(line, "broadcast");
 	if (label && strchr(label, ':'))
 		device = label;
-	return (struct address_kind){device ? device : interface, broadcast ? broadcast : ""};
+	return (struct address_kind){device ? device : interface, broadcast ? broadcast : "",
+				     address_lifetime(line), address_has(line, "noprefixroute")};
 }
 
-static bool address_is(const struct address_kind *a, const struct address_kind *b)
+/* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
+static bool address_join(struct address_kind *kind, const struct address_kind *own)
 {
-	return !strcmp(a->interface, b->interface) && !strcmp(a->broadcast, b->broadcast);
+	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
+	    kind->noprefixroute != own->noprefixroute ||
+	    (kind->lifetime && own->lifetime && strcmp(kind->lifetime, own->lifetime)))
+		return false;
+	if (own->lifetime)
+		kind->lifetime = own->lifetime;
+	return true;
 }
 
 /* keepalived treats an address without a prefix length as a host address. */
@@ -92,23 +127,22 @@ static bool address_knows(const char *const known[], const char *word)
 	return *known;
 }
 
-/*
- * Marks a line as carried over, and reports its first unsupported option. Options are pairs of
- * words, starting at index `first`.
- */
-static void address_check_options(struct plan *plan, const json_t *line, size_t first,
-				  const char *const known[])
+/* Marks a line as carried over, and reports its unsupported options. */
+static void address_check_options(struct plan *plan, const json_t *line)
 {
+	const char *word;
+
 	account_carry(plan, line);
-	for (size_t i = first; *block_word(line, i); i += 2) {
-		if ((address_knows(known, block_word(line, i)) && *block_word(line, i + 1)) ||
-		    (!strcmp(block_word(line, i), "scope") &&
-		     !strcmp(block_word(line, i + 1), "global")))
-			continue;
-		account_report(plan, line,
-			       "option %s is not carried over: ocf:quorate:vip does not support it",
-			       block_word(line, i));
-		return;
+	for (size_t i = 1; *(word = block_word(line, i)); i++) {
+		const char *value = address_knows(address_flags, word) ? word :
+									 block_word(line, ++i);
+
+		if ((!address_knows(address_words, word) || !*value) &&
+		    (strcmp(word, "scope") || strcmp(value, "global")))
+			account_report(
+				plan, line,
+				"option %s is not carried over: ocf:quorate:vip does not support it",
+				word);
 	}
 }
 
@@ -121,86 +155,12 @@ static void address_account(struct plan *plan, const json_t *line)
 		account_report(plan, line, "%s is not carried over: invalid address",
 			       block_word(line, 0));
 	else
-		address_check_options(plan, line, 1, address_words);
+		address_check_options(plan, line);
 	if (label && !strchr(label, ':'))
 		account_report(
 			plan, line,
 			"label %s is not carried over: ocf:quorate:vip requires the form INTERFACE:NAME",
 			label);
-}
-
-static bool address_is_plain_route(struct plan *plan, const json_t *line)
-{
-	static const char *const kinds[] = {"blackhole", "unreachable", "prohibit", "throw", NULL};
-
-	if (!address_knows(kinds, block_word(line, 0)))
-		return true;
-	account_report(plan, line,
-		       "the route is not carried over: ocf:quorate:vip does not support %s routes",
-		       block_word(line, 0));
-	return false;
-}
-
-/* The destination may appear anywhere between the options, with or without "to". */
-static void address_route(struct plan *plan, const json_t *line, struct buf *text)
-{
-	const size_t count = json_array_size(json_object_get(line, "words"));
-	AUTO_BUF struct buf pairs = BUF_INIT;
-	const char *target = NULL;
-
-	for (size_t i = 0; i < count; i++) {
-		const char *word = block_word(line, i);
-		const bool known = address_knows(route_words, word);
-
-		if (!strcmp(word, "to") && i + 1 < count) {
-			target = block_word(line, ++i);
-		} else if (known && i + 1 < count) {
-			buf_addf(&pairs, " %s %s", strcmp(word, "gw") ? word : "via",
-				 block_word(line, ++i));
-		} else if (!target) {
-			target = word;
-		} else {
-			account_report(
-				plan, line,
-				"route options from %s on are not carried over: ocf:quorate:vip does not support that option",
-				word);
-			break;
-		}
-	}
-	if (!target)
-		return;
-	buf_addf(text, "%s%s%s", text->length ? ", " : "", target, pairs.data);
-	account_carry(plan, line);
-}
-
-static void address_rule(struct plan *plan, const json_t *line, struct buf *text)
-{
-	const char *between = text->length ? ", " : "";
-
-	for (const char *const *word = rule_words; *word; word++) {
-		if (!block_after(line, *word))
-			continue;
-		buf_addf(text, "%s%s %s", between, *word, block_after(line, *word));
-		between = " ";
-	}
-	address_check_options(plan, line, 0, rule_words);
-}
-
-/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
-static void address_set_routing(struct plan *plan, const json_t *instance,
-				struct plan_resource *resource)
-{
-	AUTO_JSON json_t *route_lines = account_collect(plan, instance, "virtual_routes");
-	AUTO_JSON json_t *rule_lines = account_collect(plan, instance, "virtual_rules");
-	AUTO_BUF struct buf routes = BUF_INIT, rules = BUF_INIT;
-
-	BLOCK_EACH(line, route_lines)
-		if (address_is_plain_route(plan, line))
-			address_route(plan, line, &routes);
-	BLOCK_EACH(line, rule_lines)
-		address_rule(plan, line, &rules);
-	plan_set(plan, resource, "routes", routes.data);
-	plan_set(plan, resource, "rules", rules.data);
 }
 
 /* Returns the valid address lines of the instance, and reports the others. */
@@ -224,21 +184,21 @@ static json_t *address_collect(struct plan *plan, const json_t *instance)
 }
 
 /*
- * Creates a vip resource for the first address in `lines` and all others with the same interface
- * and broadcast address, and removes them from `lines`.
+ * Creates a vip resource for the first address in `lines` and all others of the same kind,
+ * and removes them from `lines`.
  */
-static struct plan_resource *address_add_resource(struct plan *plan, const char *name,
+static struct plan_resource *address_add_resource(struct plan *plan, const json_t *instance,
 						  const char *interface, json_t *lines)
 {
-	const struct address_kind kind = address_kind(interface, json_array_get(lines, 0));
+	struct address_kind kind = address_kind(interface, json_array_get(lines, 0));
 	struct plan_resource *resource =
-		plan_add(plan, plan_id(plan, "%s-ip", name), "ocf:quorate:vip");
+		plan_add(plan, plan_id(plan, "%s-ip", block_word(instance, 1)), "ocf:quorate:vip");
 	AUTO_BUF struct buf addresses = BUF_INIT;
 
 	for (size_t i = 0; i < json_array_size(lines);) {
 		const struct address_kind own = address_kind(interface, json_array_get(lines, i));
 
-		if (address_is(&own, &kind)) {
+		if (address_join(&kind, &own)) {
 			address_add(json_array_get(lines, i), &addresses);
 			(void)json_array_remove(lines, i);
 		} else {
@@ -246,8 +206,11 @@ static struct plan_resource *address_add_resource(struct plan *plan, const char 
 		}
 	}
 	plan_set(plan, resource, "ip", addresses.data);
-	plan_set(plan, resource, "nic", kind.interface);
+	plan_set(plan, resource, "nic", vrrp_routing_device(plan, instance, kind.interface));
 	plan_set(plan, resource, "broadcast", kind.broadcast);
+	if (kind.lifetime && strcmp(kind.lifetime, "forever"))
+		plan_set(plan, resource, "preferred_lft", kind.lifetime);
+	plan_set(plan, resource, "noprefixroute", kind.noprefixroute ? "true" : NULL);
 	resource->waits = true;
 	return resource;
 }
@@ -259,14 +222,15 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	struct plan_resource *resource = &plan->spare;
 
 	while (json_array_size(lines) && !plan->error) {
-		resource = address_add_resource(plan, block_word(instance, 1), interface, lines);
+		resource = address_add_resource(plan, instance, interface, lines);
 		if (!group && json_array_size(lines))
 			group = plan_id(plan, "%s", block_word(instance, 1));
 		resource->group = group;
 	}
 	if (plan->error)
 		return "";
-	address_set_routing(plan, instance, resource);
+	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
+	vrrp_routing_convert(plan, instance, resource);
 	return plan_holder_of(resource);
 }
 

@@ -13,7 +13,7 @@ struct plan;
 json_t *vrrp_address_list(struct plan *plan, const json_t *instance);
 
 /*
- * Adds one resource for each combination of interface, label and broadcast address. The instance
+ * Adds one resource for each combination of interface, label and address options. The instance
  * must have a valid address. `interface` is the default interface, or "". If `group` is NULL and
  * several resources are needed, they get a new group. Returns the id that constraints should refer
  * to.

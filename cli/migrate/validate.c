@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/migrate/validate.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cli/cluster/xml.h"
+#include "cli/migrate/commands.h"
+#include "cli/migrate/plan.h"
+#include "command/command.h"
+#include "host/spawn.h"
+#include "ocf/exit.h"
+#include "text/json.h"
+
+#define VALIDATE_TIME_MS 30000
+#define VALIDATE_PREFIX "ocf:quorate:"
+#define VALIDATE_REASON "ocf-exit-reason:"
+
+const char *validate_own_type(const char *agent)
+{
+	return strncmp(agent, VALIDATE_PREFIX, strlen(VALIDATE_PREFIX)) ?
+		       NULL :
+		       agent + strlen(VALIDATE_PREFIX);
+}
+
+/* A command that runs from the build directory uses the agents that were built with it. */
+static const char *validate_program(struct plan *plan, const char *type)
+{
+	const char *root = getenv("OCF_ROOT");
+	char built[COMMAND_PATH_MAX];
+
+	if (!command_sibling(plan_text(plan, "../agents/%s", type), built) && !access(built, X_OK))
+		return plan_text(plan, "%s", built);
+	return plan_text(plan, "%s/resource.d/quorate/%s", root && *root ? root : "/usr/lib/ocf",
+			 type);
+}
+
+/* The parameters may contain passwords, so they are not passed as arguments. Returns 0 or -errno. */
+static int validate_run(struct plan *plan, const struct validation *validation, const char *program,
+			struct buf *output, int *ret_status)
+{
+	AUTO_FREE const char **environment =
+		calloc(json_object_size(validation->values) + 2, sizeof(*environment));
+	const struct deadline deadline = deadline_in(VALIDATE_TIME_MS);
+	const char *const argv[] = {program, "validate-all", NULL};
+	const struct spawn_plan spawn = {
+		.argv = argv, .input = -1, .output = -1, .environment = environment};
+	const char *name;
+	size_t count = 0;
+	json_t *value;
+
+	if (!environment)
+		return -ENOMEM;
+	environment[count++] = "HA_LOGFACILITY=none";
+	json_object_foreach((json_t *)validation->values, name, value) environment[count++] =
+		plan_text(plan, "OCF_RESKEY_%s=%s", name, json_string_value(value));
+	return spawn_run_plan(&spawn, &deadline, output, ret_status);
+}
+
+/* Returns whether the agent has refused only a configuration file that is not the node's. */
+static bool validate_lacks_file(struct plan *plan, const struct validation *validation, int status)
+{
+	const char *file = json_string_value(json_object_get(validation->values, "config"));
+
+	if (!file || !WIFEXITED(status) || WEXITSTATUS(status) != OCF_ERR_ARGS)
+		return false;
+	if (validation->copied)
+		return true;
+	if (!access(file, R_OK))
+		return false;
+	plan_remark(plan, NULL, "%s: %s is not validated, because it cannot be read on this host",
+		    validation->id, file);
+	return true;
+}
+
+bool validate_parameters(struct plan *plan, const struct validation *validation)
+{
+	const char *program = validate_program(plan, validation->type), *reason;
+	AUTO_BUF struct buf output = BUF_INIT;
+	int status = 0;
+	const int r = validate_run(plan, validation, program, &output, &status);
+
+	if (r) {
+		plan_problem(plan, plan_text(plan, "cannot validate parameters: cannot run %s: %s",
+					     program, strerror(-r)));
+		return false;
+	}
+	if (!status || validate_lacks_file(plan, validation, status))
+		return true;
+	reason = strstr(output.data, VALIDATE_REASON);
+	reason = reason ? reason + strlen(VALIDATE_REASON) : "it reported no reason";
+	plan_problem(plan, plan_text(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s",
+				     validation->id, validation->type, (int)strcspn(reason, "\n"),
+				     reason));
+	return false;
+}
+
+static void validate_required(struct plan *plan, const struct plan_resource *resource,
+			      const json_t *values, const xmlNode *metadata)
+{
+	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
+		const char *name = xml_get_or(parameter, "name", "");
+
+		if (xml_has(parameter, "required", "1") && !json_object_get(values, name))
+			plan_problem(
+				plan,
+				plan_text(plan,
+					  "%s: %s requires the parameter %s; add it to the command",
+					  resource->id, resource->agent, name));
+	}
+}
+
+void validate_plan(struct plan *plan, const struct agent_catalog *catalog)
+{
+	for (size_t i = 0; i < plan->resource_count && !plan->error; i++) {
+		const struct plan_resource *resource = &plan->resources[i];
+		AUTO_JSON json_t *values = json_object();
+		const struct validation validation = {
+			resource->id, validate_own_type(resource->agent), values, resource->copied};
+
+		for (size_t n = 0; n < resource->count; n++)
+			if (json_object_set_new(values, resource->values[n].name,
+						json_string_nocheck(resource->values[n].value)))
+				plan->error = -ENOMEM;
+		if (validation.type)
+			(void)validate_parameters(plan, &validation);
+		else
+			validate_required(plan, resource, values,
+					  commands_metadata(catalog, resource->agent));
+	}
+}

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/migrate/vrrp_routing.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/inet.h"
+#include "cli/migrate/account.h"
+#include "cli/migrate/block.h"
+#include "cli/migrate/plan.h"
+#include "text/json.h"
+
+#define ROUTING_FIRST_PRIORITY 16384 /* of a rule; keepalived counts down for each family */
+
+enum routing_kind {
+	ROUTING_VALUE,	/* carried over with the next word */
+	ROUTING_DEVICE, /* the same, for an interface */
+	ROUTING_NET,	/* the same, for a network */
+	ROUTING_FLAG,	/* carried over */
+	ROUTING_TYPE,	/* of a route; precedes the destination */
+	ROUTING_SILENT, /* has no effect, or only on the address family */
+	ROUTING_HOP,	/* starts a next hop; only the first is carried over */
+	ROUTING_LOST_FLAG,
+	ROUTING_LOST_VALUE,
+};
+
+/* Each list ends with NULL words. */
+struct routing_option {
+	const char *words; /* keepalived's spellings, between spaces */
+	enum routing_kind kind;
+	const char *name; /* the agent's keyword; NULL: the same */
+};
+
+static const struct routing_option route_options[] = {
+	{" via gw ", ROUTING_VALUE, "via"},
+	{" metric priority preference ", ROUTING_VALUE, "metric"},
+	{" table src scope mtu ", ROUTING_VALUE, NULL},
+	{" dev oif ", ROUTING_DEVICE, "dev"},
+	{" onlink ", ROUTING_FLAG, NULL},
+	{" blackhole unreachable prohibit throw local ", ROUTING_TYPE, NULL},
+	{" to unicast inet inet6 add ", ROUTING_SILENT, NULL},
+	{" nexthop ", ROUTING_HOP, NULL},
+	{" no_track prepend append ", ROUTING_LOST_FLAG, NULL},
+	{" or weight protocol proto pref expires realms hoplimit advmss rtt rttvar reordering window cwnd"
+	 " ssthresh rto_min initcwnd initrwnd features quickack congctl fastopen_no_cookie ",
+	 ROUTING_LOST_VALUE, NULL},
+	{NULL, 0, NULL},
+};
+
+static const struct routing_option rule_options[] = {
+	{" from to ", ROUTING_NET, NULL},
+	{" table lookup ", ROUTING_VALUE, "table"},
+	{" priority preference order pref ", ROUTING_VALUE, "priority"},
+	{" tos dsfield ", ROUTING_VALUE, "tos"},
+	{" suppress_prefixlength sup_pl ", ROUTING_VALUE, "suppress_prefixlength"},
+	{" fwmark ipproto sport dport uidrange ", ROUTING_VALUE, NULL},
+	{" iif dev ", ROUTING_DEVICE, "iif"},
+	{" oif ", ROUTING_DEVICE, NULL},
+	{" not blackhole unreachable prohibit ", ROUTING_FLAG, NULL},
+	{" type inet inet6 ", ROUTING_SILENT, NULL},
+	{" no_track ", ROUTING_LOST_FLAG, NULL},
+	{" protocol realms ", ROUTING_LOST_VALUE, NULL},
+	{NULL, 0, NULL},
+};
+
+/* A route or rule while it is translated. The strings belong to the plan. */
+struct routing {
+	struct plan *plan;
+	const json_t *instance, *line;
+	size_t next; /* index of the next word */
+	const char *type, *net, *options;
+	bool has_hop;
+};
+
+static const struct routing_option *routing_option(struct plan *plan,
+						   const struct routing_option *options,
+						   const char *word)
+{
+	const char *key = plan_text(plan, " %s ", word);
+
+	while (options->words && !strstr(options->words, key))
+		options++;
+	return options->words ? options : NULL;
+}
+
+/* keepalived assumes IPv4 unless the line contains an IPv6 address or says otherwise. */
+static bool routing_is_ipv6(const json_t *line)
+{
+	struct inet address;
+	const char *word;
+
+	for (size_t i = 0; *(word = block_word(line, i)); i++)
+		if (!strcmp(word, "inet6") || !strcmp(word, "default6") ||
+		    (!inet_parse(word, &address) && address.family == AF_INET6))
+			return true;
+	return false;
+}
+
+/* The agent would take the family of "default" from the resource's addresses. */
+static const char *routing_net(const struct routing *r, const char *word)
+{
+	if (!strstr(" default default6 all any ", plan_text(r->plan, " %s ", word)))
+		return word;
+	return routing_is_ipv6(r->line) ? "::/0" : "0.0.0.0/0";
+}
+
+const char *vrrp_routing_device(struct plan *plan, const json_t *instance, const char *name)
+{
+	const json_t *vmac = block_setting(instance, "use_vmac");
+	const char *own = block_word(vmac, 1);
+
+	if (vmac && !*own)
+		own = plan_text(plan, "vrrp.%s",
+				block_word(block_setting(instance, "virtual_router_id"), 1));
+	return vmac && !strcmp(name, own) ? block_word(block_setting(instance, "interface"), 1) :
+					    name;
+}
+
+static void routing_lose(const struct routing *r, const char *option)
+{
+	account_report(r->plan, r->line,
+		       "option %s is not carried over: ocf:quorate:vip does not support it",
+		       option);
+}
+
+/* Returns the value of an option, without the family of a gateway or the "lock" of a route's metric. */
+static const char *routing_value(struct routing *r)
+{
+	const char *value = block_word(r->line, r->next++);
+
+	if (!strcmp(value, "lock"))
+		routing_lose(r, value);
+	else if (strcmp(value, "inet") && strcmp(value, "inet6"))
+		return value;
+	return block_word(r->line, r->next++);
+}
+
+static void routing_take(struct routing *r, const struct routing_option *option, const char *word)
+{
+	const char *value = NULL;
+
+	switch (option->kind) {
+	case ROUTING_VALUE:
+		value = routing_value(r);
+		break;
+	case ROUTING_DEVICE:
+		value = vrrp_routing_device(r->plan, r->instance, routing_value(r));
+		break;
+	case ROUTING_NET:
+		value = r->net = routing_net(r, routing_value(r));
+		break;
+	case ROUTING_FLAG:
+		break;
+	case ROUTING_TYPE:
+		r->type = word;
+		return;
+	case ROUTING_SILENT:
+		return;
+	case ROUTING_HOP:
+		if (r->has_hop) {
+			account_report(
+				r->plan, r->line,
+				"only the first nexthop is carried over: ocf:quorate:vip does not support multipath routes");
+			r->next = json_array_size(json_object_get(r->line, "words"));
+		}
+		r->has_hop = true;
+		return;
+	case ROUTING_LOST_VALUE:
+		(void)routing_value(r);
+		/* fall through */
+	case ROUTING_LOST_FLAG:
+		routing_lose(r, word);
+		return;
+	}
+	r->options = plan_join(r->plan, r->options, option->name ? option->name : word);
+	if (value)
+		r->options = plan_join(r->plan, r->options, value);
+}
+
+static const char *routing_refuse(const struct routing *r, const char *what, const char *reason)
+{
+	const struct plan_place place = block_place(r->line);
+
+	plan_problem(r->plan, plan_text(r->plan, "%s:%d: the %s is not carried over: %s",
+					place.file, place.line, what, reason));
+	return NULL;
+}
+
+static const char *routing_refuse_word(const struct routing *r, const char *what, const char *word)
+{
+	return routing_refuse(r, what,
+			      plan_text(r->plan, "ocf:quorate:vip does not support '%s'", word));
+}
+
+/* Returns the translation, or NULL. The destination may appear anywhere between the options. */
+static const char *routing_route(struct routing *r)
+{
+	struct inet address;
+	const char *word;
+
+	while (*(word = block_word(r->line, r->next++))) {
+		const struct routing_option *option = routing_option(r->plan, route_options, word);
+
+		if (option)
+			routing_take(r, option, word);
+		else if (!r->net && !inet_parse(routing_net(r, word), &address))
+			r->net = routing_net(r, word);
+		else
+			return routing_refuse_word(r, "route", word);
+	}
+	if (!r->net)
+		return routing_refuse(r, "route", "it has no destination");
+	word = plan_join(r->plan, r->type, r->net);
+	return *r->options ? plan_join(r->plan, word, r->options) : word;
+}
+
+/* Returns the translation, or NULL. */
+static const char *routing_rule(struct routing *r)
+{
+	const json_t *priority = json_object_get(r->line, "priority");
+	const char *word;
+
+	while (*(word = block_word(r->line, r->next++))) {
+		const struct routing_option *option = routing_option(r->plan, rule_options, word);
+
+		if (!option)
+			return routing_refuse_word(r, "rule", word);
+		routing_take(r, option, word);
+	}
+	if (!r->net)
+		r->options = plan_text(r->plan, "from %s %s", routing_net(r, "all"), r->options);
+	return priority ? plan_text(r->plan, "%s priority %d", r->options,
+				    (int)json_integer_value(priority)) :
+			  r->options;
+}
+
+static const char *routing_list(struct plan *plan, const json_t *instance, const char *keyword,
+				const char *(*translate)(struct routing *r))
+{
+	AUTO_JSON json_t *lines = account_collect(plan, instance, keyword);
+	AUTO_BUF struct buf list = BUF_INIT;
+
+	BLOCK_EACH(line, lines) {
+		const char *item;
+
+		account_carry(plan, line);
+		item = translate(&(struct routing){.plan = plan,
+						   .instance = instance,
+						   .line = line,
+						   .type = "",
+						   .options = ""});
+		if (item)
+			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
+	}
+	if (buf_error(&list))
+		plan->error = -ENOMEM;
+	return plan_text(plan, "%s", list.data);
+}
+
+void vrrp_routing_convert(struct plan *plan, const json_t *instance, struct plan_resource *resource)
+{
+	plan_set(plan, resource, "routes",
+		 routing_list(plan, instance, "virtual_routes", routing_route));
+	plan_set(plan, resource, "rules",
+		 routing_list(plan, instance, "virtual_rules", routing_rule));
+}
+
+static void routing_number_block(struct plan *plan, const json_t *block, int priorities[2])
+{
+	BLOCK_EACH(line, block_lines(block))
+		if (!block_after(line, "priority") && !block_after(line, "preference") &&
+		    !block_after(line, "order") && !block_after(line, "pref") &&
+		    json_object_set_new((json_t *)line, "priority",
+					json_integer(priorities[routing_is_ipv6(line)]--)))
+			plan->error = -ENOMEM;
+}
+
+void vrrp_routing_number(struct plan *plan, const json_t *lines)
+{
+	int priorities[2] = {ROUTING_FIRST_PRIORITY, ROUTING_FIRST_PRIORITY};
+
+	BLOCK_EACH(line, lines) {
+		if (block_is(line, "static_rules"))
+			routing_number_block(plan, line, priorities);
+		BLOCK_EACH(block, block_is(line, "vrrp_instance") ? block_lines(line) : NULL)
+			if (block_is(block, "virtual_rules"))
+				routing_number_block(plan, block, priorities);
+	}
+}
