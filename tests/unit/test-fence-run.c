@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Tests the actions of a fence agent against a scripted fake device with two plugs. */
+/* Tests the actions of a fence agent against a scripted fake device with two plugs, on a simulated clock. */
 
 #include <errno.h>
+#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -17,6 +18,9 @@
 #include "ocf/fence.h"
 #include "ocf/fence_input.h"
 #include "ocf/fence_map.h"
+#include "ocf/fence_pending.h"
+#include "scratch.h"
+#include "simulated-loop.h"
 
 #define DEVICE_PLUGS 2
 
@@ -41,6 +45,16 @@ struct device {
 };
 
 static struct device device;
+
+SIMULATED_CLOCK
+
+/* The actions call this only to sleep. */
+int poll(struct pollfd *fds, nfds_t nfds, int timeout)
+{
+	assert_int_equal(nfds, 0);
+	simulated_wait(timeout);
+	return 0;
+}
 
 static struct plug *find(const char *name)
 {
@@ -107,6 +121,7 @@ static void device_close(struct fence *fence)
 
 static int setup(void **state)
 {
+	simulated_reset();
 	device = (struct device){
 		.ops = {.needs_plug = true,
 			.close = device_close,
@@ -177,6 +192,13 @@ static void test_several(void **state)
 	assert_int_equal(act("status", "a,b", 300), FENCE_FAILED);
 }
 
+static void test_first_plug_stays_on(void **state)
+{
+	device.plugs[0].switches_after = -1;
+	assert_int_equal(act("off", "a,b", 60000), FENCE_FAILED);
+	assert_int_equal(act("reboot", "a,b", 60000), FENCE_FAILED);
+}
+
 /* The device accepts the request but does nothing. */
 static void test_liar(void **state)
 {
@@ -245,6 +267,22 @@ static void test_off_during_hidden_power_on(void **state)
 	assert_int_equal(device.plugs[0].asked, 1);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
 	assert_int_equal(device.plugs[0].left, 0);
+}
+
+static void device_identify(struct fence *fence, const char *name, struct buf *identity)
+{
+	buf_addf(identity, "%s", name);
+}
+
+/* The device has accepted a power-on from this node, but shows no effect yet. */
+static void test_off_waits_for_own_power_on(void **state)
+{
+	setup(state);
+	device.ops.identify = device_identify;
+	device.plugs[0] = (struct plug){.state = FENCE_OFF, .switches_after = -1};
+	assert_int_equal(act("on", "a", 1000), FENCE_FAILED);
+	assert_int_equal(act("off", "a", FENCE_PENDING_MS / 2), FENCE_FAILED);
+	assert_int_equal(act("off", "a", FENCE_PENDING_MS), FENCE_DONE);
 }
 
 static void test_cycle(void **state)
@@ -396,12 +434,15 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(test_off, setup),
 		cmocka_unit_test_setup(test_several, setup),
+		cmocka_unit_test_setup(test_first_plug_stays_on, setup),
 		cmocka_unit_test_setup(test_liar, setup),
 		cmocka_unit_test_setup(test_busy, setup),
 		cmocka_unit_test_setup(test_aborted, setup),
 		cmocka_unit_test_setup(test_reboot, setup),
 		cmocka_unit_test_setup(test_reboot_stays_off, setup),
 		cmocka_unit_test_setup(test_off_during_hidden_power_on, setup),
+		cmocka_unit_test_setup_teardown(test_off_waits_for_own_power_on, scratch_setup,
+						scratch_teardown),
 		cmocka_unit_test_setup(test_cycle, setup),
 		cmocka_unit_test_setup(test_status, setup),
 		cmocka_unit_test_setup(test_missing, setup),

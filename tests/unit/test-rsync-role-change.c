@@ -329,6 +329,30 @@ static void test_demoted_late(void **state)
 	assert_null(w->change.source);
 }
 
+/* Pacemaker may promote the target that lacks the last changes. */
+static void test_demoted_with_one_of_two_targets_behind(void **state)
+{
+	const struct message in_sync = {.kind = MESSAGE_STATE,
+					.generation = 6,
+					.sequence = 12,
+					.state = {.role = MESSAGE_TARGET, .flags = MESSAGE_WHOLE}};
+	struct world *w = *state;
+
+	world_own(w, 5, 40);
+	be_source(w);
+	w->copy.ledger.lineage.at.sequence = 12;
+	world_other(w, MESSAGE_TARGET, 6, 11);
+	roster_update(&w->cluster.roster, WORLD_OTHER + 1, 8, &in_sync);
+	demote(w);
+	w->source.facts.flushed = true;
+	role_change_step(&w->change);
+	assert_false(w->demote.answered);
+	world_at(1040);
+	role_change_step(&w->change);
+	assert_true(w->demote.answered && !w->demote.result);
+	assert_true(kept(w).conflicts);
+}
+
 static void test_demoted_without_quorum(void **state)
 {
 	struct world *w = *state;
@@ -458,6 +482,7 @@ int main(void)
 		WITH_WORLD(test_announces),
 		WITH_WORLD(test_demoted),
 		WITH_WORLD(test_demoted_late),
+		WITH_WORLD(test_demoted_with_one_of_two_targets_behind),
 		WITH_WORLD(test_demoted_without_quorum),
 		WITH_WORLD(test_demoted_alone),
 		WITH_WORLD(test_demoted_while_promoting),

@@ -17,6 +17,8 @@
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
+#include "rsync/state/clock.h"
+#include "rsync/state/history.h"
 #include "rsync/state/message.h"
 #include "rsync/state/setting.h"
 #include "rsync/state/trash.h"
@@ -46,6 +48,12 @@ struct world {
 static struct pass the_pass;
 static bool guard_refuses;
 static struct loop_timer *retry, *verify; /* due: in milliseconds */
+static long long uptime = 1000;
+
+long long clock_seconds(void)
+{
+	return uptime;
+}
 
 int pass_start(const struct setting *setting, const struct pass_options *order,
 	       void (*done)(const struct pass_result *, void *), void *data, struct pass **ret_pass,
@@ -584,6 +592,42 @@ static void test_missed_changes_stay_doubted(void **state)
 	assert_true(the_pass.order.since >= since);
 }
 
+static void deletes(size_t losses, size_t pruned)
+{
+	const struct pass_result result = {
+		.outcome = OUTCOME_DONE, .losses = losses, .pruned = pruned};
+
+	assert_true(the_pass.runs);
+	the_pass.runs = false;
+	the_pass.done(&result, the_pass.data);
+}
+
+static void assert_recent_deletions(size_t losses, size_t pruned)
+{
+	assert_true(the_pass.runs);
+	assert_int_equal(the_pass.order.gone, losses);
+	assert_int_equal(the_pass.order.pruned, pruned);
+}
+
+/* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */
+static void test_pass_knows_deletions_of_the_last_minute(void **state)
+{
+	struct world *w = *state;
+
+	announce_kind(w, CHANGE_GONE, "one");
+	deletes(5, 20);
+	uptime += HISTORY_RECENT_S - 1;
+	announce_kind(w, CHANGE_GONE, "two");
+	assert_recent_deletions(5, 20);
+	deletes(3, 10);
+	fire(verify);
+	assert_recent_deletions(8, 30);
+	deletes(0, 0);
+	uptime++;
+	announce_kind(w, CHANGE_GONE, "three");
+	assert_recent_deletions(3, 10);
+}
+
 #define WITH_WORLD(test) cmocka_unit_test_setup_teardown(test, world_setup, world_teardown)
 
 int main(void)
@@ -606,6 +650,7 @@ int main(void)
 		WITH_WORLD(test_incomplete_comparison),
 		WITH_WORLD(test_missed_changes_stay_doubted),
 		WITH_WORLD(test_announcements_keep_retry_delay),
+		WITH_WORLD(test_pass_knows_deletions_of_the_last_minute),
 	};
 
 	return cmocka_run_group_tests_name("rsync-target", tests, NULL, NULL);

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* Which PowerState of a Redfish system counts as off. This file replaces the BMC. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "base/attr.h"
+#include "fence_quorate_redfish/bmc.h"
+#include "fence_quorate_redfish/config.h"
+#include "ocf/agent.h"
+#include "ocf/fence.h"
+
+static const char *power_state;
+static bool overloaded;
+
+int bmc_open(struct bmc *bmc, const struct bmc_config *config, const struct deadline *deadline,
+	     struct fault *fault)
+{
+	*bmc = (struct bmc){.config = config, .overloaded = overloaded};
+	return 0;
+}
+
+void bmc_close(struct bmc *bmc)
+{
+}
+
+int bmc_power(struct bmc *bmc, struct fault *fault, char word[BMC_WORD_MAX])
+{
+	(void)snprintf(word, BMC_WORD_MAX, "%s", power_state);
+	return 0;
+}
+
+bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *known)
+{
+	return false;
+}
+
+int bmc_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
+		   char type[BMC_WORD_MAX])
+{
+	return 0;
+}
+
+int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
+{
+	return 0;
+}
+
+static enum fence_state read_state(const char *action, const char *reported)
+{
+	struct redfish_config config = {.ip = "bmc.invalid", .password = "secret"};
+	struct fence fence = {.agent = &agent, .config = &config, .action = action};
+	enum fence_state state = FENCE_ABSENT;
+
+	power_state = reported;
+	assert_int_equal(agent.fence->open(&fence), 0);
+	assert_int_equal(agent.fence->status(&fence, "", &state), 0);
+	agent.fence->close(&fence);
+	return state;
+}
+
+static void test_only_off_is_off(void **state)
+{
+	static const char *const actions[] = {"off", "reboot", "on", "status", "monitor"};
+
+	overloaded = false;
+	for (size_t i = 0; i < ARRAY_SIZE(actions); i++) {
+		assert_int_equal(read_state(actions[i], "Off"), FENCE_OFF);
+		assert_int_equal(read_state(actions[i], "On"), FENCE_ON);
+		assert_int_equal(read_state(actions[i], "Paused"), FENCE_PAUSED);
+		assert_int_equal(read_state(actions[i], "PoweringOff"), FENCE_CHANGING);
+		assert_int_equal(read_state(actions[i], "PoweringOn"), FENCE_CHANGING);
+		assert_int_equal(read_state(actions[i], "Offline"), FENCE_CHANGING);
+		assert_int_equal(read_state(actions[i], ""), FENCE_CHANGING);
+	}
+}
+
+/* A BMC that was too busy for ForceOff may be powering the system on. */
+static void test_overloaded_bmc_cannot_confirm_off(void **state)
+{
+	overloaded = true;
+	assert_int_equal(read_state("off", "Off"), FENCE_CHANGING);
+	assert_int_equal(read_state("on", "Off"), FENCE_OFF);
+}
+
+#define TEST(test) cmocka_unit_test(test)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_only_off_is_off),
+		TEST(test_overloaded_bmc_cannot_confirm_off),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* The files on which an election relies are on disk before the agent acts on them. */
+
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include <cmocka.h>
+
+#include "base/owned_dir.h"
+#include "mysql/config.h"
+#include "mysql/copy/staging.h"
+#include "mysql/ledger/node_state.h"
+#include "ocf/call.h"
+#include "scratch.h"
+#include "sync-log.h"
+
+#define STATE "epoch=7 writer=a sync=a,b acks=a,b"
+
+SYNC_LOG_FUNCTIONS
+
+static void test_node_state(void **state)
+{
+	const struct scratch *scratch = *state;
+	struct node_state node = {.state = STATE_FOLLOWING};
+	AUTO_CLOSE int dir = -1;
+
+	assert_int_equal(ledger_parse(&node.ledger, STATE), 0);
+	assert_int_equal(owned_dir_open(scratch->directory, &dir), 0);
+	sync_log_begin(scratch->directory, NODE_STATE_FILE);
+	assert_int_equal(node_state_save(&node, dir), 0);
+	assert_string_equal(sync_log(), "fsync(quorate.state.new) fsync(.)+");
+	for (int call = 1; call <= 2; call++) {
+		sync_log_fail(call);
+		assert_int_equal(node_state_save(&node, dir), -EIO);
+	}
+}
+
+static void test_replication_state(void **state)
+{
+	const struct scratch *scratch = *state;
+	struct ledger ledger;
+
+	assert_int_equal(ledger_parse(&ledger, STATE), 0);
+	assert_int_equal(setenv("QUORATE_STATEDIR", scratch->directory, 1), 0);
+	sync_log_begin(scratch->directory, "mysql-db.ledger");
+	assert_int_equal(ledger_file_save("db", &ledger), 1);
+	assert_string_equal(sync_log(), "fsync(mysql-db.ledger.new) fsync(.)+");
+}
+
+static void test_watermark(void **state)
+{
+	const struct watermark mark = {.files = "", .position = "0-1-5", .durable = "0-1-5"};
+	const struct deadline deadline = deadline_in(60000);
+	const struct scratch *scratch = *state;
+
+	assert_int_equal(setenv("QUORATE_STATEDIR", scratch->directory, 1), 0);
+	sync_log_begin(scratch->directory, "mysql-db.watermark");
+	assert_int_equal(watermark_save(&mark, NULL, "db", &deadline), 0);
+	assert_string_equal(sync_log(), "fsync(mysql-db.watermark.new) fsync(.)+");
+}
+
+/* A copy that is marked complete replaces the database, also after a power failure. */
+static void test_full_copy(void **state)
+{
+	struct scratch *scratch = *state;
+	char datadir[SCRATCH_PATH_MAX];
+	const struct mysql_config config = {.datadir = datadir};
+	AUTO_STAGING struct staging staging = STAGING_INIT;
+	AUTO_RECORD struct record copied = RECORD_INIT;
+	struct call call = {.lock = -1};
+
+	(void)snprintf(datadir, sizeof(datadir), "%s", scratch_path(scratch, "db"));
+	assert_int_equal(mkdir(datadir, 0700), 0);
+	assert_int_equal(record_set(&copied, "from", "a"), 0);
+	assert_int_equal(staging_open(&staging, &call, &config), 0);
+	assert_int_equal(staging_begin(&staging), 0);
+	sync_log_begin(scratch->directory, NULL);
+	sync_log_fail(1);
+	assert_int_equal(staging_finish(&staging, &copied), -EIO);
+	assert_false(staging_is_complete(&config));
+	assert_int_equal(staging_begin(&staging), 0);
+	sync_log_begin(scratch->directory, "db.copy/data/" STAGING_COPIED);
+	assert_int_equal(staging_finish(&staging, &copied), 0);
+	assert_string_equal(sync_log(), "syncfs(db.copy) syncfs(db.copy)+");
+	assert_true(staging_is_complete(&config));
+}
+
+#define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_node_state),
+		TEST(test_replication_state),
+		TEST(test_watermark),
+		TEST(test_full_copy),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* When the primary "a" stops waiting for acknowledgements, and which replicas stay in sync. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "mysql/ledger/sync_plan.h"
+
+#define PAIR "epoch=7 writer=a sync=a,b acks=a,b"
+#define THREE "epoch=7 writer=a sync=a,b,c acks=a,b,c"
+
+static struct node_names nodes(const char *text)
+{
+	struct node_names names;
+
+	assert_int_equal(node_names_parse(&names, text), 0);
+	return names;
+}
+
+static void assert_plan(const char *before, const struct sync_facts *facts, const char *sync,
+			bool waits)
+{
+	const struct node_names wanted = nodes(sync);
+	struct sync_plan plan;
+	struct ledger ledger;
+
+	assert_int_equal(ledger_parse(&ledger, before), 0);
+	plan = sync_plan_make(&ledger, facts);
+	assert_true(node_names_equal(&plan.ledger.sync, &wanted));
+	assert_int_equal(plan.waits, waits);
+}
+
+/* The peer may have quorum too, and would then be promoted without the later commits. */
+static void test_keeps_waiting_for_unfenced_peer(void **state)
+{
+	struct sync_facts facts = {.waits = true, .stalled = true, .unfenced = nodes("b")};
+
+	assert_plan(PAIR, &facts, "a,b", true);
+	facts.majority = true;
+	assert_plan(PAIR, &facts, "a", false);
+}
+
+static void test_commits_alone_after_peer_has_stopped(void **state)
+{
+	const struct sync_facts facts = {.waits = true, .stopped = nodes("b")};
+
+	assert_plan(PAIR, &facts, "a", false);
+}
+
+/* The stopped replica may have been the only one to acknowledge a commit. */
+static void test_remaining_replica_must_have_caught_up(void **state)
+{
+	struct sync_facts facts = {.waits = true, .stopped = nodes("c"), .connected = nodes("b")};
+
+	assert_plan(THREE, &facts, "a", true);
+	facts.caught_up = facts.connected;
+	assert_plan(THREE, &facts, "a,b", true);
+}
+
+static void test_replica_joins_only_after_commits_wait(void **state)
+{
+	static const char alone[] = "epoch=7 writer=a sync=a acks=a,b";
+	struct sync_facts facts = {.connected = nodes("b"), .caught_up = nodes("b")};
+
+	assert_plan(alone, &facts, "a", true);
+	facts.waits = true;
+	assert_plan(alone, &facts, "a,b", true);
+}
+
+#define TEST(test) cmocka_unit_test(test)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_keeps_waiting_for_unfenced_peer),
+		TEST(test_commits_alone_after_peer_has_stopped),
+		TEST(test_remaining_replica_must_have_caught_up),
+		TEST(test_replica_joins_only_after_commits_wait),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

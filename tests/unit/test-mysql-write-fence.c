@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/*
+ * When the write fence stops writes, kills the server and restarts it. The clock, quorum and the
+ * results of the fence's jobs are simulated; the server is an idle child process.
+ */
+
+#include <errno.h>
+#include <signal.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "cluster/quorum.h"
+#include "mysql/decide.h"
+#include "mysql/watcher/private.h"
+#include "ocf/agent.h"
+#include "scratch.h"
+#include "simulated-loop.h"
+
+#define RETIRE_MS 5000
+#define EPOCH 7
+
+struct quorum {
+	struct quorum_view view;
+	bool expired;
+};
+
+static struct {
+	struct watcher watcher;
+	struct mysql_config config;
+	struct quorum quorum;
+	pid_t server; /* 0 once it has been reaped */
+	long score;   /* the last one that the fence has set; 0: none */
+	int failure_reports;
+} world;
+
+static struct watcher *const w = &world.watcher;
+
+SIMULATED_CLOCK
+
+const struct quorum_view *quorum_view(const struct quorum *quorum)
+{
+	return &quorum->view;
+}
+
+bool quorum_expired(const struct quorum *quorum)
+{
+	return quorum->expired;
+}
+
+void attribute_init(struct attribute *attribute, struct loop *loop, const char *name)
+{
+}
+
+void attribute_set(struct attribute *attribute, const char *value)
+{
+	world.score = strtol(value, NULL, 10);
+}
+
+void attribute_again(struct attribute *attribute)
+{
+}
+
+void attribute_release(struct attribute *attribute)
+{
+}
+
+int child_start(struct loop *loop, const struct child_plan *plan, struct child **ret_child,
+		struct fault *fault)
+{
+	return -ENOTSUP;
+}
+
+void refresh_cancel(struct watcher *watcher)
+{
+}
+
+void refresh_report_failure(struct watcher *watcher, const char *why)
+{
+	world.failure_reports++;
+}
+
+static void ignore_deferred_tasks(void *data)
+{
+}
+
+static void start_server(void)
+{
+	const pid_t parent = getpid();
+
+	world.server = fork();
+	if (!world.server) {
+		if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent)
+			(void)pause();
+		_exit(EXIT_FAILURE);
+	}
+	assert_true(world.server > 0);
+	w->server.pid = world.server;
+	w->server.pidfd = (int)syscall(SYS_pidfd_open, world.server, 0);
+	assert_true(w->server.pidfd >= 0);
+}
+
+/* Ends the server. Its status shows the first fatal signal, so no waiting period is needed. */
+static bool server_was_killed(void)
+{
+	int status = 0;
+
+	assert_int_equal(kill(world.server, SIGTERM), 0);
+	assert_int_equal(waitpid(world.server, &status, 0), world.server);
+	world.server = 0;
+	return WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+}
+
+/* A promoted, writable primary with quorum. */
+static int setup(void **state)
+{
+	static const struct param no_params[] = {{.name = NULL}};
+	static const struct agent mysql = {.name = "mysql", .params = no_params, .config_size = 1};
+
+	assert_int_equal(scratch_setup(state), 0);
+	simulated_reset();
+	memset(&world, 0, sizeof(world));
+	world.config = (struct mysql_config){.write_fence = true, .retire_timeout = RETIRE_MS};
+	world.quorum.view.connected = world.quorum.view.quorate = true;
+	w->config = &world.config;
+	w->quorum = &world.quorum;
+	w->clustered = w->server.seen = true;
+	w->server.state.ledger.epoch = EPOCH;
+	w->call = (struct call){.agent = &mysql, .record = RECORD_INIT, .lock = -1};
+	(void)snprintf(w->self, sizeof(w->self), "a");
+	(void)snprintf(w->call.lock_path, sizeof(w->call.lock_path), "%s",
+		       scratch_path(*state, "lock"));
+	(void)snprintf(w->call.record_path, sizeof(w->call.record_path), "%s",
+		       scratch_path(*state, "record"));
+	assert_int_equal(record_set(&w->call.record, "role", "active"), 0);
+	assert_int_equal(record_save(&w->call.record, w->call.record_path), 0);
+	log_init(&w->log, "test", NULL);
+	loop_timer_init(&w->wake, NULL, ignore_deferred_tasks, NULL);
+	start_server();
+	write_fence_open(w);
+	write_fence_quorum_changed(w, QUORUM_BACK);
+	write_fence_polled(w);
+	assert_null(simulated_job());
+	return 0;
+}
+
+static int teardown(void **state)
+{
+	if (world.server)
+		(void)server_was_killed();
+	simulated_reset();
+	attr_close(&w->server.pidfd);
+	call_release(&w->call);
+	return scratch_teardown(state);
+}
+
+static void assert_stops_writes(long score)
+{
+	assert_non_null(simulated_job());
+	assert_int_equal(world.score, score);
+	call_load_record(&w->call);
+	assert_non_null(record_get(&w->call.record, RECORD_FENCED));
+}
+
+static void lose_quorum(void)
+{
+	world.quorum.view.quorate = false;
+	write_fence_step(w);
+	assert_stops_writes(SCORE_LAST_RESORT);
+}
+
+static void end_job(int result)
+{
+	struct server_job *job = simulated_job();
+
+	assert_non_null(job);
+	job->result = result;
+	simulated_end_job(false);
+}
+
+static void test_read_only_server_survives(void **state)
+{
+	lose_quorum();
+	simulated_wait(RETIRE_MS - 1);
+	end_job(0);
+	simulated_wait(RETIRE_MS);
+	assert_false(watcher_is_writable(w));
+	assert_null(simulated_job());
+	assert_false(server_was_killed());
+}
+
+static void test_kills_server_that_stays_writable(void **state)
+{
+	lose_quorum();
+	end_job(-EIO);
+	assert_true(server_was_killed());
+}
+
+static void test_kills_server_after_retire_timeout(void **state)
+{
+	lose_quorum();
+	simulated_wait(RETIRE_MS);
+	assert_true(server_was_killed());
+}
+
+static void test_kills_server_without_a_thread(void **state)
+{
+	simulated_refuse_jobs(true);
+	world.quorum.view.quorate = false;
+	write_fence_step(w);
+	assert_true(server_was_killed());
+}
+
+static void test_spares_server_that_started_meanwhile(void **state)
+{
+	lose_quorum();
+	w->server.pid++;
+	end_job(-EIO);
+	assert_false(server_was_killed());
+}
+
+static void test_expired_quorum_stops_writes(void **state)
+{
+	world.quorum.expired = true;
+	write_fence_step(w);
+	assert_stops_writes(SCORE_LAST_RESORT);
+}
+
+static void test_exit_of_corosync_stops_writes(void **state)
+{
+	world.quorum.view.connected = false;
+	write_fence_quorum_changed(w, QUORUM_GONE);
+	write_fence_step(w);
+	assert_stops_writes(SCORE_LAST_RESORT);
+}
+
+static void test_report_of_next_epoch_stops_writes(void **state)
+{
+	w->reports.count = 1;
+	w->reports.entries[0].report.vote.epoch = EPOCH;
+	write_fence_polled(w);
+	assert_null(simulated_job());
+	w->reports.entries[0].report.vote.epoch = EPOCH + 1;
+	write_fence_polled(w);
+	assert_stops_writes(SCORE_UNELECTABLE);
+}
+
+static void test_state_with_another_primary_stops_writes(void **state)
+{
+	assert_int_equal(ledger_parse(&w->server.ledger, "epoch=8 writer=a sync=a,b acks=a,b"), 0);
+	write_fence_polled(w);
+	assert_null(simulated_job());
+	assert_int_equal(ledger_parse(&w->server.ledger, "epoch=8 writer=b sync=a,b acks=a,b"), 0);
+	write_fence_polled(w);
+	assert_stops_writes(SCORE_UNELECTABLE);
+}
+
+static void test_reports_failure_once_when_quorum_returns(void **state)
+{
+	lose_quorum();
+	end_job(0);
+	assert_int_equal(world.failure_reports, 0);
+	write_fence_quorum_changed(w, QUORUM_BACK);
+	write_fence_quorum_changed(w, QUORUM_BACK);
+	assert_int_equal(world.failure_reports, 1);
+}
+
+static void test_restarts_killed_server(void **state)
+{
+	lose_quorum();
+	end_job(-EIO);
+	write_fence_restart(w);
+	assert_non_null(simulated_job());
+}
+
+static void test_does_not_restart_stopped_resource(void **state)
+{
+	lose_quorum();
+	end_job(-EIO);
+	assert_int_equal(unlink(w->call.record_path), 0);
+	write_fence_restart(w);
+	assert_null(simulated_job());
+}
+
+#define TEST(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_read_only_server_survives),
+		TEST(test_kills_server_that_stays_writable),
+		TEST(test_kills_server_after_retire_timeout),
+		TEST(test_kills_server_without_a_thread),
+		TEST(test_spares_server_that_started_meanwhile),
+		TEST(test_expired_quorum_stops_writes),
+		TEST(test_exit_of_corosync_stops_writes),
+		TEST(test_report_of_next_epoch_stops_writes),
+		TEST(test_state_with_another_primary_stops_writes),
+		TEST(test_reports_failure_once_when_quorum_returns),
+		TEST(test_restarts_killed_server),
+		TEST(test_does_not_restart_stopped_resource),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* After a power failure, the state file claims no more than the directory holds, and saved files exist. */
+
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+#include <cmocka.h>
+
+#include "base/owned_dir.h"
+#include "rsync/config.h"
+#include "rsync/daemon/local_copy.h"
+#include "rsync/daemon/setup.h"
+#include "rsync/state/entry.h"
+#include "rsync/state/guard.h"
+#include "scratch.h"
+#include "sync-log.h"
+
+SYNC_LOG_FUNCTIONS
+
+static uint64_t stored_sequence(const struct local_copy *copy)
+{
+	struct ledger ledger;
+
+	assert_int_equal(ledger_load(copy->ledger_path, &ledger, NULL), 0);
+	return ledger.lineage.at.sequence;
+}
+
+static void test_position_is_stored_after_its_files(void **state)
+{
+	struct scratch *scratch = *state;
+	struct rsync_config config = {.directory = scratch->directory};
+	struct instance instance = {.config = &config};
+	struct local_copy copy = {.instance = &instance,
+				  .ledger = {.lineage = lineage_assume(3, 10), .highest = 3}};
+
+	(void)snprintf(copy.ledger_path, sizeof(copy.ledger_path), "%s",
+		       scratch_path(scratch, "state"));
+	sync_log_begin(scratch->directory, "state");
+	assert_int_equal(local_copy_checkpoint(&copy, NULL), 0);
+	assert_string_equal(sync_log(), "syncfs(.) fsync(state.new) fsync(.)+");
+	copy.ledger.lineage.at.sequence = 11;
+	sync_log_fail(1);
+	assert_int_equal(local_copy_checkpoint(&copy, NULL), -EIO);
+	local_copy_save(&copy);
+	assert_int_equal(stored_sequence(&copy), 10);
+	assert_int_equal(local_copy_checkpoint(&copy, NULL), 0);
+	assert_int_equal(stored_sequence(&copy), 11);
+}
+
+static void test_generation_token(void **state)
+{
+	const struct scratch *scratch = *state;
+
+	assert_int_equal(guard_prepare(scratch->directory, NULL), 0);
+	sync_log_begin(scratch->directory, ".quorate/generation");
+	assert_int_equal(guard_write_token(scratch->directory, 3, NULL), 0);
+	assert_string_equal(sync_log(), "fsync(.quorate/generation.new) fsync(.quorate)+");
+}
+
+/* A conflict is saved this way on another filesystem, and the original is then replaced. */
+static void test_saved_copy(void **state)
+{
+	struct scratch *scratch = *state;
+	AUTO_ENTRY struct entry original = ENTRY_INIT, saved = ENTRY_INIT;
+	AUTO_CLOSE int top = -1;
+
+	scratch_write(scratch, "original", "the only copy");
+	assert_int_equal(owned_dir_open(scratch->directory, &top), 0);
+	assert_int_equal(entry_open(top, "original", &original), 0);
+	assert_int_equal(entry_open(top, "saved", &saved), -ENOENT);
+	sync_log_begin(scratch->directory, NULL);
+	sync_log_fail(1);
+	assert_int_equal(entry_copy(&original, &saved, true), -EIO);
+	assert_int_equal(scratch_count(scratch, "saved"), 0);
+	sync_log_begin(scratch->directory, NULL);
+	assert_int_equal(entry_copy(&original, &saved, true), 0);
+	assert_string_equal(sync_log(), "fsync(saved) fsync(.)");
+}
+
+#define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_position_is_stored_after_its_files),
+		TEST(test_generation_token),
+		TEST(test_saved_copy),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* What a source announces before its demotion. The directory is real; the rsync server is not. */
+
+#include <fcntl.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/mman.h>
+
+#include <cmocka.h>
+
+#include "base/attr.h"
+#include "base/fault.h"
+#include "base/inet.h"
+#include "base/log.h"
+#include "daemon/loop.h"
+#include "rsync/config.h"
+#include "rsync/source/module.h"
+#include "rsync/source/source.h"
+#include "rsync/state/changes.h"
+#include "rsync/state/filter.h"
+#include "rsync/state/guard.h"
+#include "rsync/state/lineage.h"
+#include "rsync/state/setting.h"
+#include "scratch.h"
+#include "simulated-loop.h"
+
+static struct {
+	bool mapped, closed, full;
+} announced;
+
+SIMULATED_CLOCK
+
+int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short, void *),
+	       void *data)
+{
+	return 0;
+}
+
+void loop_unwatch(struct loop *loop, int fd)
+{
+}
+
+int module_start(const struct setting *setting, const struct inet *address,
+		 const struct module_ops *ops, void *data, struct module **ret_module,
+		 struct fault *fault)
+{
+	*ret_module = data; /* any pointer other than NULL */
+	return 0;
+}
+
+void module_stop(struct module **module)
+{
+	*module = NULL;
+}
+
+void module_leave(struct module **module, struct handover *handover)
+{
+	*module = NULL;
+}
+
+static bool announce(const struct changes *changes, void *data)
+{
+	announced.mapped |= changes_find(changes, "mapped") != NULL;
+	announced.closed |= changes_find(changes, "closed") != NULL;
+	announced.full |= changes->full;
+	return true;
+}
+
+static void ignore(void *data)
+{
+}
+
+/* Returns a writable mapping of the file's first byte. */
+static char *map_file(const char *path)
+{
+	AUTO_CLOSE int fd = open(path, O_RDWR | O_CLOEXEC);
+	char *mapping = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fd, 0);
+
+	assert_true(mapping != MAP_FAILED);
+	return mapping;
+}
+
+/* A write through a mapping causes no event, and a full comparison may see the same size and time. */
+static void test_names_files_that_are_open_for_writing(void **state)
+{
+	static const struct source_ops ops = {.announce = announce, .found_changes = ignore};
+	struct scratch *scratch = *state;
+	const struct rsync_config config = {.directory = scratch->directory, .list_max = 100};
+	const struct lineage lineage = lineage_assume(3, 0);
+	struct filter filter = {.count = 0};
+	struct log log;
+	const struct setting setting = {
+		.config = &config, .filter = &filter, .lineage = &lineage, .log = &log};
+	CLEANUP(source_stop) struct source *source = NULL;
+	struct source_facts facts;
+	char *mapping;
+
+	simulated_reset();
+	log_init(&log, "test", NULL);
+	scratch_write(scratch, "mapped", "old");
+	scratch_write(scratch, "closed", "old");
+	mapping = map_file(scratch_path(scratch, "mapped"));
+	assert_int_equal(guard_mark(scratch->directory, 3, NULL), 0);
+	assert_int_equal(source_start(&setting, &(struct inet){.family = 0}, &ops, NULL, &source,
+				      &FAULT_INIT),
+			 0);
+	simulated_wait(5000);
+	announced.mapped = announced.closed = announced.full = false;
+	*mapping = 'n';
+	source_flush(source);
+	simulated_wait(5000);
+	source_describe(source, &facts);
+	assert_int_equal(munmap(mapping, 1), 0);
+	assert_true(facts.flushed && announced.full);
+	assert_true(announced.mapped);
+	assert_false(announced.closed);
+}
+
+#define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_names_files_that_are_open_for_writing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
