@@ -20,6 +20,7 @@ do_table_maintenance()
 action routine replica_maintenance analyze optimize flush
 do_replica_maintenance()
 {
+	allow_unlogged "$replica"
 	[[ $final_kind != failover ]] || { allow_restart "$replica" && allow_failure "$replica" promote; }
 	case $1 in
 	analyze) as_root_on_replica 'ANALYZE TABLE app.t; FLUSH PRIVILEGES' ;;

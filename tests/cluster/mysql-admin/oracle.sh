@@ -205,6 +205,12 @@ unlogged()
 	on "$1" grep -cE 'ERROR.*(out-of-order|failure of an earlier commit).* on query' /var/log/db.log
 }
 
+# allow_unlogged NODE: the step logs a statement on that replica, which may be restarted if `unlogged` then increases.
+allow_unlogged()
+{
+	: "${unlogged_before[$1]:=$(unlogged "$1")}"
+}
+
 start_observing()
 {
 	local node
@@ -214,7 +220,6 @@ start_observing()
 	declare -gA pids=() unlogged_before=()
 	for node in "${nodes[@]}"; do
 		pids[$node]=$(server_pid "$node")
-		unlogged_before[$node]=$(unlogged "$node")
 	done
 	observe &>/dev/null &
 	observer=$!
@@ -241,7 +246,7 @@ verify_data()
 
 may_restart()
 {
-	[[ $restartable == *$1* || $(unlogged "$1") -gt ${unlogged_before[$1]:-0} ]]
+	[[ $restartable == *$1* || (${unlogged_before[$1]:-} && $(unlogged "$1") -gt ${unlogged_before[$1]}) ]]
 }
 
 # Prints NODE:OPERATION for each failed operation and each fencing in Pacemaker's history.
