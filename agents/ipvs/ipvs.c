@@ -36,6 +36,14 @@
 #define IPVS_PATH_MAX 600
 #define IPVS_PROBE_LEVEL 10 /* OCF_CHECK_LEVEL that sends a request through the services */
 
+/*
+ * Promotion scores. The bonus of a preferred director exceeds any usual stickiness or location
+ * preference. It is finite, so a ban still applies.
+ */
+#define IPVS_SCORE_ACTIVE 10
+#define IPVS_SCORE_STANDBY 5
+#define IPVS_SCORE_BONUS 100000
+
 /* Run record key: when a monitor last restarted the daemon, in seconds of CLOCK_MONOTONIC. */
 #define IPVS_RESTARTED "revived"
 #define IPVS_SECOND_NS 1000000000LL
@@ -300,6 +308,23 @@ static struct role_decision ipvs_decide(const void *config, const void *observat
 				      .repair = health_needs_repair(view)};
 }
 
+/* A daemon that does not answer, or is of an earlier release, earns no bonus. */
+static int ipvs_score(struct call *call, const void *config, enum role_state state)
+{
+	const struct deadline limit =
+		deadline_within(&call->deadline, deadline_left(&call->deadline) / 4);
+	const int score = state == ROLE_ACTIVE || state == ROLE_DEGRADED ? IPVS_SCORE_ACTIVE :
+									   IPVS_SCORE_STANDBY;
+	AUTO_BUF struct buf answer = BUF_INIT;
+	struct fault fault = FAULT_INIT;
+	struct ipvs_paths paths;
+
+	if (state == ROLE_BROKEN || ipvs_paths(call, &paths) ||
+	    control_ask(paths.keeper.socket, "preferred", &limit, &answer, &fault))
+		return score;
+	return strcmp(answer.data, "yes") ? score : score + IPVS_SCORE_BONUS;
+}
+
 /* Restarts the daemon and observes again: the table can only be checked while the daemon answers. */
 static int ipvs_restart_daemon(struct call *call, const void *config,
 			       const struct ipvs_paths *paths, struct ipvs_findings *findings)
@@ -552,6 +577,7 @@ static const struct role_ops ipvs_role = {
 	.stand_by = ipvs_stand_by,
 	.halt = ipvs_halt,
 	.reload = ipvs_reload,
+	.score = ipvs_score,
 };
 
 static const struct action ipvs_actions[] = {

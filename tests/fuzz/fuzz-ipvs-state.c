@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Fuzzes the director's untrusted input: the prober's results and the file of manual overrides. */
+/*
+ * Fuzzes the director's untrusted input: the prober's results, the file of manual overrides, and
+ * the reports of other directors.
+ */
 
 #include <errno.h>
 #include <stdbool.h>
@@ -9,6 +12,7 @@
 
 #include "base/buf.h"
 #include "ipvs/director/overrides.h"
+#include "ipvs/director/ranking.h"
 #include "ipvs/prober/results.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -50,6 +54,17 @@ static void fuzz_manual(const char *text)
 	demand(!strcmp(once.data, twice.data));
 }
 
+/* Compares the two halves of the input. Being disconnected must never help a director. */
+static void fuzz_reports(const uint8_t *data, size_t size)
+{
+	AUTO_BUF struct buf own = BUF_INIT;
+	AUTO_BUF struct buf other = BUF_INIT;
+
+	buf_add(&own, data, size / 2);
+	buf_add(&other, data + size / 2, size - size / 2);
+	demand(ranking_prefers(&own, true, &other, 1) >= ranking_prefers(&own, false, &other, 1));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = malloc(size + 1);
@@ -59,5 +74,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	text[size] = '\0';
 	fuzz_gauge(data, size);
 	fuzz_manual(text);
+	fuzz_reports(data, size);
 	return 0;
 }

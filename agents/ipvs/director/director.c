@@ -20,6 +20,7 @@
 #include "ipvs/director/membership.h"
 #include "ipvs/director/notify.h"
 #include "ipvs/director/overrides.h"
+#include "ipvs/director/ranking.h"
 #include "ipvs/director/resolver.h"
 #include "ipvs/director/service_probe.h"
 #include "ipvs/director/status.h"
@@ -58,6 +59,7 @@ struct director {
 	/* reload request that is answered when `next` becomes active */
 	struct server_request *reload_request;
 	bool withdrawn; /* the last value passed to options->withdrawn */
+	bool preferred; /* the last answer to the request "preferred" */
 	bool ready;	/* startup has completed */
 	unsigned int ticks;
 };
@@ -406,9 +408,21 @@ static bool director_has_slow_start(const struct generation *generation)
 	return false;
 }
 
+/* Builds this director's report and sends it to the others. Leaves it empty if there are none. */
+static void director_publish(struct director *d, struct buf *report)
+{
+	size_t others;
+
+	(void)membership_reports(d->cluster, &others);
+	if (others)
+		ranking_report(d->generation, !d->host.standby, deadline_now(), report);
+	membership_publish(d->cluster, report);
+}
+
 static void director_tick(void *data)
 {
 	struct director *d = data;
+	AUTO_BUF struct buf report = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 
 	d->ticks++;
@@ -423,6 +437,7 @@ static void director_tick(void *data)
 	if (director_read_maintenance(d) || !d->table.certain ||
 	    director_has_slow_start(d->generation))
 		(void)director_apply(d, &fault, NULL);
+	director_publish(d, &report);
 }
 
 /*
@@ -586,6 +601,27 @@ static void director_ask_monitor(struct director *d, struct server_request *requ
 	server_answer(request, buf_error(&text), text.data);
 }
 
+static void director_ask_preferred(struct director *d, struct server_request *request,
+				   const struct director_words *w)
+{
+	AUTO_BUF struct buf own = BUF_INIT;
+	size_t count;
+	const struct buf *others = membership_reports(d->cluster, &count);
+	bool preferred;
+
+	director_publish(d, &own);
+	/* Query the kernel for routes only if the answer can depend on them. */
+	preferred = ranking_prefers(&own, true, others, count) &&
+		    ranking_prefers(&own, local_host_is_connected(&d->generation->intent), others,
+				    count);
+	if (preferred && !d->preferred)
+		log_line(
+			d->options->log, LOG_NOTICE,
+			"this node reaches real servers that another director cannot reach; raising its promotion score");
+	d->preferred = preferred;
+	server_answer(request, 0, preferred ? "yes" : "no");
+}
+
 static void director_services_probed(const char *text, void *data)
 {
 	struct director *d = data;
@@ -716,7 +752,7 @@ void director_ask(struct director *d, struct server_request *request, const char
 		{"through", director_ask_probe},   {"repair", director_ask_repair},
 		{"monitor", director_ask_monitor}, {"reload", director_ask_reload},
 		{"drain", director_ask_override},  {"undrain", director_ask_override},
-		{"maint", director_ask_override},
+		{"maint", director_ask_override},  {"preferred", director_ask_preferred},
 	};
 	struct director_words words;
 

@@ -17,6 +17,8 @@
  *			"dead N TOTAL"; "cut REASON" without cluster quorum
  *	through		"through SERVICE: CODE REASON" for each failed test request, then "asked N"
  *			(ipvs/director/service_probe.h)
+ *	preferred	"yes" if this director should be the active one (ipvs/director/ranking.h),
+ *			otherwise "no"
  *	repair		rereads and corrects the kernel's table; the number of changes
  *	reload		rereads the configuration; replies when it is in effect
  *	drain SERVER [SECONDS], maint SERVER, undrain SERVER	see ipvs/director/overrides.h

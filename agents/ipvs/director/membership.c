@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/attr.h"
+#include "base/buf.h"
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/num.h"
@@ -39,6 +40,10 @@ struct membership {
 	struct loop_timer again, no_corosync;
 	unsigned int signs;
 	char reason[128];
+	struct buf published; /* the report that the other directors have received; may be empty */
+	struct peer others[NODE_MAX];
+	struct buf reports[NODE_MAX]; /* indexed like `others` */
+	size_t other_count;
 };
 
 enum quorum_state membership_quorum(const struct membership *membership)
@@ -180,18 +185,72 @@ static void membership_no_corosync(void *data)
 			 "corosync is not running; ignoring cluster quorum and membership");
 }
 
+/* Reports ----------------------------------------------------------------------------------- */
+
+void membership_publish(struct membership *membership, const struct buf *report)
+{
+	struct buf *published = &membership->published;
+
+	if (buf_error(report) || (report->length == published->length &&
+				  !memcmp(report->data, published->data, report->length)))
+		return;
+	buf_clear(published);
+	if (!peers_send(membership->peers, report->data, report->length))
+		buf_add(published, report->data, report->length);
+	else /* an empty report withdraws the previous one */
+		(void)peers_send(membership->peers, "", 0);
+}
+
+const struct buf *membership_reports(const struct membership *membership, size_t *ret_count)
+{
+	*ret_count = peers_state(membership->peers) == PEERS_AWAY ? 0 : membership->other_count;
+	return membership->reports;
+}
+
 static void membership_message(struct peer from, const void *bytes, size_t length, void *data)
 {
-	/*
-	 * Nothing to do: the directors join the Corosync group only to verify that message delivery
-	 * works.
-	 */
+	struct membership *membership = data;
+
+	for (size_t i = 0; i < membership->other_count; i++) {
+		if (membership->others[i].node != from.node ||
+		    membership->others[i].pid != from.pid)
+			continue;
+		buf_clear(&membership->reports[i]);
+		buf_add(&membership->reports[i], bytes, length);
+	}
+}
+
+static void membership_forget_reports(struct membership *membership)
+{
+	while (membership->other_count)
+		buf_release(&membership->reports[--membership->other_count]);
+}
+
+/* Whenever the group changes, every director discards all reports and sends its own again. */
+static void membership_group_changed(const struct peers_change *changes, size_t change_count,
+				     void *data)
+{
+	struct membership *membership = data;
+	AUTO_BUF struct buf own = membership->published;
+	size_t count;
+	const struct peer *members = peers_members(membership->peers, &count);
+
+	membership_forget_reports(membership);
+	for (size_t i = 0; i < count && membership->other_count < NODE_MAX; i++) {
+		if (members[i].node == peers_self(membership->peers).node)
+			continue;
+		membership->others[membership->other_count] = members[i];
+		membership->reports[membership->other_count++] = BUF_INIT;
+	}
+	membership->published = BUF_INIT;
+	membership_publish(membership, &own);
 }
 
 int membership_open(const struct membership_owner *owner, struct membership **ret_membership,
 		    struct fault *fault)
 {
-	static const struct peers_ops peers_ops = {.message = membership_message};
+	static const struct peers_ops peers_ops = {.message = membership_message,
+						   .changed = membership_group_changed};
 	static const struct quorum_ops quorum_ops = {.changed = membership_changed};
 	AUTO_MEMBERSHIP struct membership *membership = calloc(1, sizeof(*membership));
 	char group[GROUP_NAME_MAX];
@@ -201,6 +260,7 @@ int membership_open(const struct membership_owner *owner, struct membership **re
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
 	membership->owner = *owner;
 	membership->addresses = NODE_ADDRESSES_INIT;
+	membership->published = BUF_INIT;
 	loop_timer_init(&membership->again, owner->loop, membership_read_nodes, membership);
 	loop_timer_init(&membership->no_corosync, owner->loop, membership_no_corosync, membership);
 	group_name("ipvs", owner->instance, group);
@@ -227,6 +287,8 @@ void membership_close(struct membership **membership)
 	blocking_job_abandon(&given->job);
 	quorum_close(&given->quorum);
 	peers_close(&given->peers);
+	membership_forget_reports(given);
+	buf_release(&given->published);
 	node_addresses_release(&given->addresses);
 	free(given);
 }

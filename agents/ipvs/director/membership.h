@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tracks cluster quorum and membership for the director.
+ * Tracks cluster quorum and membership for the director, and exchanges reports with the resource's
+ * directors on other nodes.
  *
  * The connections to Corosync stay open (cluster/quorum.h, cluster/peers.h), so a node's departure
  * is known at the membership change, before any health check times out. No function blocks. If
@@ -9,11 +10,13 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "base/attr.h"
 #include "ipvs/director/quorum_state.h"
 
 struct membership;
+struct buf;
 struct fault;
 struct inet;
 struct intent;
@@ -49,5 +52,17 @@ const char *membership_reason(const struct membership *membership);
  */
 const char *membership_missing_node(const struct membership *membership,
 				    const struct intent *intent, const struct inet *address);
+
+/*
+ * Sends this director's report to the others, unless they already have it. Call it periodically:
+ * that also retries a failed transmission.
+ */
+void membership_publish(struct membership *membership, const struct buf *report);
+
+/*
+ * Returns the latest report of each director on another node. A report is empty until it has
+ * arrived, and earlier releases send none. The array is valid until the event loop continues.
+ */
+const struct buf *membership_reports(const struct membership *membership, size_t *ret_count);
 
 #define AUTO_MEMBERSHIP CLEANUP(membership_close)

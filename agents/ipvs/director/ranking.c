@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "ipvs/director/ranking.h"
+
+#include <endian.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buf.h"
+#include "base/hash.h"
+#include "ipvs/director/generation.h"
+#include "ipvs/prober/check_state.h"
+
+#define RANKING_NS 1000000LL /* nanoseconds per millisecond */
+
+struct ranking_header {
+	uint8_t version, active;
+};
+
+struct ranking_entry {
+	uint8_t service[8], server[8];
+	uint8_t state; /* enum ranking_level for a service, enum ranking_health for a server */
+};
+
+#define RANKING_KEY offsetof(struct ranking_entry, state)
+
+/* How well a service is served, from worst to best. */
+enum ranking_level {
+	RANKING_NONE,
+	RANKING_FALLBACK,
+	RANKING_FEW,
+	RANKING_FULL,
+};
+
+enum ranking_health {
+	RANKING_UNDECIDED, /* drained, of weight 0, or changed recently; not reported */
+	RANKING_DOWN,
+	RANKING_UP,
+};
+
+static int ranking_compare(const void *a, const void *b)
+{
+	return memcmp(a, b, RANKING_KEY);
+}
+
+/* Writing a report ---------------------------------------------------------------------------- */
+
+/* Returns the time in which every director notices a change of the server's state, in ms. */
+static long long ranking_check_cycle(const struct intent_server *server)
+{
+	long long longest = RANKING_SETTLE_MS;
+
+	for (size_t i = 0; i < server->check_count; i++) {
+		const struct check *check = server->checks[i];
+		const int results = check->fall > check->rise ? check->fall : check->rise;
+		const long long cycle =
+			check->interval + results * (check->timeout + CHECK_STATE_CONFIRM_MOST_MS);
+
+		longest = cycle > longest ? cycle : longest;
+	}
+	return longest;
+}
+
+static enum ranking_health ranking_health(const struct intent_server *server,
+					  const struct server_state *state, long long now)
+{
+	if (!state->known || state->override ||
+	    (now - state->since) / RANKING_NS < ranking_check_cycle(server))
+		return RANKING_UNDECIDED;
+	if (!state->alive)
+		return RANKING_DOWN;
+	return state->weight && server->server.weight ? RANKING_UP : RANKING_UNDECIDED;
+}
+
+/* A server with a name is identified by it, because the name may not resolve on every node. */
+static uint64_t ranking_server_hash(const struct plan_server *planned)
+{
+	const struct intent_server *server = planned->server;
+	const struct inet *address = &server->server.address;
+	const uint8_t rest[] = {(uint8_t)(server->server.port >> 8), (uint8_t)server->server.port,
+				planned->fallback};
+
+	return hash_more(server->name ?
+				 hash_text(server->name) :
+				 hash_more(HASH_INIT, address->bytes, inet_size(address->family)),
+			 rest, sizeof(rest));
+}
+
+static void ranking_add(struct buf *report, uint64_t service, uint64_t server, uint8_t state)
+{
+	const uint64_t key[] = {htobe64(service), htobe64(server)};
+
+	buf_add(report, key, sizeof(key));
+	buf_add(report, &state, sizeof(state));
+}
+
+static void ranking_add_service(const struct generation *g, size_t index, long long now,
+				struct buf *report)
+{
+	static const uint8_t levels[] = {[WANTED_NONE] = RANKING_NONE,
+					 [WANTED_FALLBACK] = RANKING_FALLBACK,
+					 [WANTED_FEW] = RANKING_FEW,
+					 [WANTED_SERVERS] = RANKING_FULL};
+	const struct intent_service *service = &g->intent.services[index];
+	char name[IPVS_KEY_TEXT_MAX];
+	const uint64_t hash = hash_text(ipvs_key_text(&service->service.key, name));
+
+	ranking_add(report, hash, 0, levels[wanted_by(service, g->available, g->quorum[index])]);
+	for (size_t n = 0; n < service->server_count + service->fallback_count; n++) {
+		const struct intent_server *server =
+			n < service->server_count ? &service->servers[n] :
+						    &service->fallbacks[n - service->server_count];
+		const enum ranking_health health =
+			ranking_health(server, &g->states[server->id], now);
+
+		if (health != RANKING_UNDECIDED)
+			ranking_add(report, hash, ranking_server_hash(&g->plan.servers[server->id]),
+				    (uint8_t)health);
+	}
+}
+
+static size_t ranking_count(const struct buf *report)
+{
+	return (report->length - sizeof(struct ranking_header)) / sizeof(struct ranking_entry);
+}
+
+void ranking_report(const struct generation *generation, bool active, long long now,
+		    struct buf *report)
+{
+	const struct ranking_header header = {.version = RANKING_VERSION, .active = active};
+
+	buf_add(report, &header, sizeof(header));
+	for (size_t i = 0; i < generation->intent.service_count; i++)
+		ranking_add_service(generation, i, now, report);
+	if (!buf_error(report))
+		qsort(report->data + sizeof(header), ranking_count(report),
+		      sizeof(struct ranking_entry), ranking_compare);
+}
+
+/* Comparing reports --------------------------------------------------------------------------- */
+
+static const struct ranking_header *ranking_header(const struct buf *report)
+{
+	return (const struct ranking_header *)report->data;
+}
+
+static const struct ranking_entry *ranking_entries(const struct buf *report)
+{
+	return (const struct ranking_entry *)(report->data + sizeof(struct ranking_header));
+}
+
+static bool ranking_is_valid(const struct buf *report)
+{
+	return !buf_error(report) &&
+	       report->length % sizeof(struct ranking_entry) == sizeof(struct ranking_header) &&
+	       ranking_header(report)->version == RANKING_VERSION;
+}
+
+/* Returns the state of the entry with the same key, or 0 if the report has none. */
+static uint8_t ranking_state(const struct buf *report, const struct ranking_entry *key)
+{
+	const struct ranking_entry *entry = bsearch(
+		key, ranking_entries(report), ranking_count(report), sizeof(*key), ranking_compare);
+
+	return entry ? entry->state : 0;
+}
+
+/* Returns the key of the service that the entry belongs to. */
+static struct ranking_entry ranking_service(const struct ranking_entry *entry)
+{
+	struct ranking_entry key = *entry;
+
+	memset(key.server, 0, sizeof(key.server));
+	return key;
+}
+
+static bool ranking_is_ahead(const struct buf *a, const struct buf *b)
+{
+	for (size_t i = 0; i < ranking_count(a); i++) {
+		const struct ranking_entry *entry = &ranking_entries(a)[i];
+		const struct ranking_entry service = ranking_service(entry);
+
+		if (ranking_compare(entry, &service) && entry->state == RANKING_UP &&
+		    ranking_state(b, entry) == RANKING_DOWN &&
+		    ranking_state(a, &service) > ranking_state(b, &service))
+			return true;
+	}
+	return false;
+}
+
+static bool ranking_outranks(const struct buf *a, bool connected, const struct buf *b)
+{
+	for (size_t i = 0; i < ranking_count(b); i++) {
+		const struct ranking_entry *entry = &ranking_entries(b)[i];
+		const struct ranking_entry service = ranking_service(entry);
+
+		if (!ranking_compare(entry, &service) &&
+		    entry->state > (connected ? ranking_state(a, entry) : RANKING_NONE))
+			return false;
+	}
+	return ranking_is_ahead(a, b);
+}
+
+bool ranking_prefers(const struct buf *own, bool connected, const struct buf *others, size_t count)
+{
+	bool active, ahead = false;
+
+	if (!ranking_is_valid(own))
+		return false;
+	active = ranking_header(own)->active;
+	for (size_t i = 0; i < count; i++) {
+		const struct buf *other = &others[i];
+
+		if (!ranking_is_valid(other)) {
+			if (active)
+				continue;
+			return false;
+		}
+		if (active ? ranking_outranks(other, true, own) :
+			     ranking_header(other)->active &&
+				     !ranking_outranks(own, connected, other))
+			return false;
+		ahead |= ranking_is_ahead(own, other);
+	}
+	return ahead;
+}

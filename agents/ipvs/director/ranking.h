@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Decides whether a director deserves a higher promotion score than the others, by comparing the
+ * reports that the directors of a resource exchange (ipvs/director/membership.h). No I/O.
+ *
+ * A director is *ahead* of another if it serves some virtual service better, and has a healthy real
+ * server of that service which the other finds down. It *outranks* the other if it also serves no
+ * service worse. A drained server counts as neither healthy nor down, so a drain is never a reason
+ * to move.
+ *
+ * The directors' health checks are not synchronized, so one always notices a failure or a recovery
+ * first. A server's state is therefore reported only after it has lasted for a whole check cycle.
+ *
+ * Report format, version 1: the bytes RANKING_VERSION and "active" (0 or 1), then entries in
+ * ascending order. An entry is a 64-bit hash of the service and one of the server (0 for the
+ * service itself), both big-endian, and a byte with the state.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct buf;
+struct generation;
+
+#define RANKING_VERSION 1
+#define RANKING_SETTLE_MS 10000 /* minimum duration of a check cycle */
+
+/*
+ * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
+ * The caller checks buf_error().
+ */
+void ranking_report(const struct generation *generation, bool active, long long now,
+		    struct buf *report);
+
+/*
+ * Returns whether the director with the report `own` is preferred. It must be ahead of some other
+ * director. An active one must not be outranked. A standby must outrank every active one.
+ *
+ * `others` has an element for each other director, which may be empty or malformed. Such a
+ * director might be the active one, so no standby is preferred then. `connected` tells whether
+ * this node can exchange packets with clients; otherwise it only outranks a director that serves
+ * nothing.
+ */
+bool ranking_prefers(const struct buf *own, bool connected, const struct buf *others, size_t count);

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: BSD-3-Clause
+/* Which director is preferred, given the state of the real servers as each director sees it. */
+
+#include <netinet/in.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "base/buf.h"
+#include "ipvs/director/generation.h"
+#include "ipvs/director/ranking.h"
+
+#define SECOND 1000000000LL
+#define NOW (1000 * SECOND)
+#define CYCLE 21 /* seconds: the check's interval, and two results of 5.5 s each */
+#define SERVERS 4
+
+/*
+ * Builds a report. `view` is 'A' (active) or 'S' (standby), a space, and a letter for each server:
+ * two real servers and a fallback of port 80, and the only server of port 25.
+ *
+ *	U, D	up or down for a whole check cycle
+ *	u, d	up or down for a second less
+ *	M	up, but drained
+ *	X	down and drained
+ *
+ * "old" is a director that sends no report.
+ */
+static void report(const char *view, int quorum, struct buf *text)
+{
+	struct check check = {.interval = 10000, .timeout = 5000, .fall = 2, .rise = 1};
+	struct check *checks[] = {&check};
+	struct intent_server servers[SERVERS];
+	struct intent_service services[] = {
+		{.service.key = {.family = AF_INET, .fwmark = 80},
+		 .servers = servers,
+		 .server_count = 2,
+		 .fallbacks = &servers[2],
+		 .fallback_count = 1,
+		 .quorum = quorum},
+		{.service.key = {.family = AF_INET, .fwmark = 25},
+		 .servers = &servers[3],
+		 .server_count = 1,
+		 .quorum = 1},
+	};
+	struct plan_server planned[SERVERS];
+	struct server_state states[SERVERS];
+	struct availability available[SERVERS];
+	bool met[ARRAY_SIZE(services)];
+	const struct generation generation = {.intent = {.services = services,
+							 .service_count = ARRAY_SIZE(services)},
+					      .plan = {.servers = planned, .server_count = SERVERS},
+					      .states = states,
+					      .available = available,
+					      .quorum = met};
+
+	*text = BUF_INIT;
+	if (!strcmp(view, "old"))
+		return;
+	for (size_t i = 0; i < SERVERS; i++) {
+		const char letter = view[2 + i];
+		const bool drained = strchr("MX", letter);
+
+		servers[i] = (struct intent_server){
+			.id = i,
+			.server = {.address = {.family = AF_INET, .bytes = {10, 0, 0, (uint8_t)i}},
+				   .weight = 1},
+			.checks = checks,
+			.check_count = 1};
+		planned[i] = (struct plan_server){.server = &servers[i], .fallback = i == 2};
+		states[i] = (struct server_state){
+			.known = true,
+			.alive = strchr("UuM", letter),
+			.since = NOW - (strchr("ud", letter) ? CYCLE - 1 : CYCLE) * SECOND,
+			.override = drained ? OVERRIDE_DRAIN : OVERRIDE_NONE,
+			.weight = drained ? 0 : -1};
+		available[i] =
+			(struct availability){.alive = states[i].alive, .weight = states[i].weight};
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(services); i++)
+		met[i] = wanted_quorum(&services[i], available, true);
+	ranking_report(&generation, view[0] == 'A', NOW, text);
+}
+
+static const struct row {
+	const char *name;
+	const char *views[3];
+	const char *preferred; /* '+' or '-' for each director */
+	int quorum;	       /* of port 80; 0 means 1 */
+	bool disconnected;
+} rows[] = {
+	{"all is well", {"A UUUU", "S UUUU"}, .preferred = "--"},
+	{"a service is down everywhere", {"A UUUD", "S UUUD"}, .preferred = "--"},
+	{"everything is down everywhere", {"A DDDD", "S DDDD"}, .preferred = "--"},
+	{"only the standby reaches a service", {"A UUUD", "S UUUU"}, .preferred = "-+"},
+	{"between demotion and promotion", {"S UUUD", "S UUUU"}, .preferred = "-+"},
+	{"after the move", {"S UUUD", "A UUUU"}, .preferred = "-+"},
+	{"the active one notices a failure first", {"A UUUd", "S UUUU"}, .preferred = "--"},
+	{"the standby notices a recovery first", {"A UUUD", "S UUUu"}, .preferred = "--"},
+	{"each reaches another service", {"A UUUD", "S DDDU"}, .preferred = "+-"},
+	{"the standby has just lost a service", {"A UUUD", "S dddU"}, .preferred = "--"},
+	{"the standby would serve only the fallback", {"A UUUD", "S DDUU"}, .preferred = "+-"},
+	{"the active one serves only the fallback", {"A DDUU", "S UDUU"}, .preferred = "-+"},
+	{"only the standby reaches the fallback", {"A DDDU", "S DDUU"}, .preferred = "-+"},
+	{"the service works with fewer servers", {"A UDUU", "S UUUU"}, .preferred = "--"},
+	{"only the standby has the quorum", {"A UDDU", "S UUDU"}, .preferred = "-+", .quorum = 2},
+	{"the active one has drained a service", {"A UUUM", "S UUUU"}, .preferred = "--"},
+	{"a drained server is also down", {"A UUUX", "S UUUU"}, .preferred = "--"},
+	{"one is drained, one is down everywhere", {"A MDDU", "S UDDU"}, .preferred = "--"},
+	{"one is drained, one is unreachable", {"A MDDU", "S UUDU"}, .preferred = "-+"},
+	{"the standby has drained what it reaches", {"A UUUD", "S UUUM"}, .preferred = "--"},
+	{"the standby has drained a working service", {"A UUDD", "S MMDU"}, .preferred = "--"},
+	{"no link to the clients", {"A UUUD", "S UUUU"}, .preferred = "--", .disconnected = true},
+	{"no link, but nothing to lose",
+	 {"A DDDD", "S UUUU"},
+	 .preferred = "-+",
+	 .disconnected = true},
+	{"a standby is better than another standby",
+	 {"A UUUU", "S UUUU", "S DDDD"},
+	 .preferred = "+--"},
+	{"a standby is better than the active one",
+	 {"A UUUD", "S UUUU", "S DDDD"},
+	 .preferred = "-+-"},
+	{"an earlier release may be active", {"S UUUU", "S DDDD", "old"}, .preferred = "---"},
+	{"an earlier release is a standby", {"A UUUU", "S DDDD", "old"}, .preferred = "+--"},
+};
+
+static void test_preferred_director(void **state)
+{
+	for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
+		const size_t count = strlen(row->preferred);
+		char got[4] = "";
+
+		for (size_t own = 0; own < count; own++) {
+			struct buf reports[3];
+
+			for (size_t i = 0; i < count; i++)
+				report(row->views[(own + i) % count], row->quorum ? row->quorum : 1,
+				       &reports[i]);
+			got[own] = "-+"[ranking_prefers(reports, !row->disconnected, reports + 1,
+							count - 1)];
+			for (size_t i = 0; i < count; i++)
+				buf_release(&reports[i]);
+		}
+		if (strcmp(got, row->preferred) != 0)
+			fail_msg("%s: got %s, expected %s", row->name, got, row->preferred);
+	}
+}
+
+static void test_unreadable_report_is_ignored(void **state)
+{
+	AUTO_BUF struct buf own = BUF_INIT;
+	AUTO_BUF struct buf other = BUF_INIT;
+
+	report("S UUUU", 1, &own);
+	report("A DDDD", 1, &other);
+	assert_true(ranking_prefers(&own, true, &other, 1));
+	other.data[0]++;
+	assert_false(ranking_prefers(&own, true, &other, 1));
+	other.data[0]--;
+	buf_adds(&other, "x");
+	assert_false(ranking_prefers(&own, true, &other, 1));
+}
+
+/* Directors of different releases and architectures must agree on these bytes. */
+static void test_report_format(void **state)
+{
+	static const char expected[] =
+		"\x01\x01"
+		"\x21\x6b\xb5\x44\x83\xcb\xb8\x59\x00\x00\x00\x00\x00\x00\x00\x00\x03"
+		"\x21\x8d\xb4\x44\x83\xe8\x9d\x0c\x00\x00\x00\x00\x00\x00\x00\x00\x00"
+		"\x21\x8d\xb4\x44\x83\xe8\x9d\x0c\xcc\xbe\x99\x84\x3f\x03\x63\xc6\x01";
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	report("A dudD", 1, &text);
+	assert_int_equal(text.length, sizeof(expected) - 1);
+	assert_memory_equal(text.data, expected, text.length);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_preferred_director),
+		cmocka_unit_test(test_unreadable_report_is_ignored),
+		cmocka_unit_test(test_report_format),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
