@@ -3,12 +3,89 @@
 #include "ipvs/sync.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <net/if.h>
+#include <netinet/in.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
 
+#include "base/buf.h"
 #include "base/fault.h"
+#include "base/file.h"
+#include "base/line.h"
 #include "ipvs/claims.h"
 #include "ipvs/kernel_settings.h"
 #include "lvs/ipvs_kernel.h"
+#include "ocf/call.h"
+
+#define SYNC_BINDING_MAX 64
+
+static const char *sync_binding_path(enum ipvs_sync_role role, char path[PATH_MAX])
+{
+	(void)snprintf(path, PATH_MAX, "%s/ipvs.sync-%s", call_run_directory(),
+		       ipvs_role_text(role));
+	return path;
+}
+
+/*
+ * Describes what a daemon would be bound to if it started now: the interface's index and, for the
+ * master, its first IPv4 address. Either is 0 if it does not exist.
+ */
+static void sync_binding(const struct ipvs_sync *sync, char text[SYNC_BINDING_MAX])
+{
+	AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_in source = {.sin_family = AF_INET};
+	struct ifreq request = {.ifr_ifindex = 0};
+
+	(void)LINE_JOIN(request.ifr_name, sync->link);
+	if (sync->role == IPVS_SYNC_MASTER && fd >= 0 && !ioctl(fd, SIOCGIFADDR, &request))
+		memcpy(&source, &request.ifr_addr, sizeof(source));
+	(void)snprintf(text, SYNC_BINDING_MAX, "version=1 index=%u source=%08x\n",
+		       if_nametoindex(sync->link), ntohl(source.sin_addr.s_addr));
+}
+
+/*
+ * Returns whether the running daemon's interface has changed since it started. Without a record,
+ * as for a daemon that an earlier release started, the current state is recorded.
+ */
+static bool sync_is_stale(const struct ipvs_sync *running)
+{
+	char path[PATH_MAX], binding[SYNC_BINDING_MAX];
+	AUTO_BUF struct buf recorded = BUF_INIT;
+
+	sync_binding(running, binding);
+	if (!file_read(sync_binding_path(running->role, path), SYNC_BINDING_MAX, &recorded) &&
+	    recorded.length)
+		return strcmp(recorded.data, binding) != 0;
+	(void)file_replace(path, binding, strlen(binding));
+	return false;
+}
+
+static int sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
+{
+	char path[PATH_MAX];
+	const int r = ipvs_sync_stop(ipvs, role, fault);
+
+	if (!r)
+		file_remove(sync_binding_path(role, path));
+	return r;
+}
+
+/* Starts a daemon in place of any that runs in the same role. */
+static int sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fault *fault)
+{
+	char path[PATH_MAX], binding[SYNC_BINDING_MAX];
+	int r = sync_stop(ipvs, sync->role, fault);
+
+	/* Read before the start: a change in between then causes a restart, and is not missed. */
+	sync_binding(sync, binding);
+	if (!r)
+		r = ipvs_sync_start(ipvs, sync, fault);
+	if (!r)
+		(void)file_replace(sync_binding_path(sync->role, path), binding, strlen(binding));
+	return r;
+}
 
 /*
  * Reads the settings of the running sync daemon of that role. ret_sync->link is empty if none is
@@ -81,7 +158,7 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
 	if (r || !backup.link[0])
 		return r;
 	if (sync_user(&backup, others))
-		return ipvs_sync_stop(ipvs, IPVS_SYNC_BACKUP, fault);
+		return sync_stop(ipvs, IPVS_SYNC_BACKUP, fault);
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
 		"a backup sync daemon that no ipvs resource uses disables load balancing; stop it, or set net.ipv4.vs.backup_only to 0");
@@ -97,10 +174,12 @@ int sync_acquire(struct ipvs *ipvs, const struct claim *own, const struct claims
 	if (r || !own->sync.link[0])
 		return r;
 	r = sync_running(ipvs, own->sync.role, &running, fault);
-	if (r || sync_serves(&running, own))
+	if (r)
 		return r;
+	if (sync_serves(&running, own))
+		return sync_is_stale(&running) ? sync_start(ipvs, &own->sync, fault) : 0;
 	user = sync_user(&running, others);
-	return user ? sync_refuse(user, fault) : ipvs_sync_start(ipvs, &own->sync, fault);
+	return user ? sync_refuse(user, fault) : sync_start(ipvs, &own->sync, fault);
 }
 
 int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sync_role role, bool used,
@@ -116,7 +195,7 @@ int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sync_role
 	r = sync_running(ipvs, role, &running, fault);
 	if (r || !running.link[0] || sync_user(&running, others))
 		return r;
-	return used || sync_serves(&running, &in_role) ? ipvs_sync_stop(ipvs, role, fault) : 0;
+	return used || sync_serves(&running, &in_role) ? sync_stop(ipvs, role, fault) : 0;
 }
 
 int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
@@ -130,7 +209,7 @@ int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct claims *
 	for (size_t i = 0; i < others->count; i++)
 		if (others->items[i].ignores_quorum && sync_serves(&master, &others->items[i]))
 			return 0;
-	return ipvs_sync_stop(ipvs, IPVS_SYNC_MASTER, fault);
+	return sync_stop(ipvs, IPVS_SYNC_MASTER, fault);
 }
 
 int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS_CHANGE_TEXT_MAX],
@@ -151,6 +230,10 @@ int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS_CHANGE
 	if (!r && !sync_serves(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
-			       own->active ? "master" : "backup", own->sync.link, own->sync.id);
+			       ipvs_role_text(own->sync.role), own->sync.link, own->sync.id);
+	else if (!r && sync_is_stale(&running))
+		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
+			       "interface %s has changed since the %s sync daemon started",
+			       own->sync.link, ipvs_role_text(own->sync.role));
 	return r;
 }

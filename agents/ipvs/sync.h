@@ -6,6 +6,10 @@
  * A network namespace has at most one of each, and they carry the connections of all virtual services.
  * Resources therefore share them, and a daemon runs as long as a claim (ipvs/claims.h) requires it.
  *
+ * The kernel binds a daemon's sockets once, but reports only the interface's name. A daemon whose
+ * interface was recreated or renumbered therefore looks healthy and transfers nothing. To detect
+ * that, the file ipvs.sync-ROLE in the run directory records what the daemon was bound to.
+ *
  * Functions return 0, or -errno with the fault set. Those that change a daemon need claims_lock().
  */
 #pragma once

@@ -188,7 +188,7 @@ bool ipvs_sync_fits(const struct ipvs_sync *runs, const struct ipvs_sync *wanted
 	return runs->role == wanted->role && ipvs_sync_same_settings(runs, &exact);
 }
 
-static const char *ipvs_role_text(enum ipvs_sync_role role)
+const char *ipvs_role_text(enum ipvs_sync_role role)
 {
 	return role == IPVS_SYNC_MASTER ? "master" : "backup";
 }

@@ -37,6 +37,9 @@ int ipvs_sync_list(struct ipvs *ipvs, struct fault *fault, struct ipvs_sync ret_
 int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fault *fault);
 int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault);
 
+/* Returns "master" or "backup". */
+const char *ipvs_role_text(enum ipvs_sync_role role);
+
 /*
  * Returns whether a running daemon matches the settings in `wanted`, where 0 stands for the
  * kernel's default.
