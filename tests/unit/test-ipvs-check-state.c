@@ -260,6 +260,20 @@ static void test_timers(void **state)
 	timer_heap_release(&timers);
 }
 
+static void test_long_interval_does_not_delay_recovery(void **state)
+{
+	static const struct check slow = {.interval = 60000, .timeout = 3000, .fall = 1, .rise = 1};
+	struct check_state tested;
+
+	check_state_init(&tested, &slow);
+	check_state_probe_began(&tested, AT(0));
+	assert_int_equal(hear(&tested, 1, 1, OUTCOME_REFUSED), CHECK_STATE_CHANGED);
+	assert_int_equal(check_state_next(&tested), AT(10000));
+	check_state_probe_began(&tested, AT(10000));
+	assert_int_equal(hear(&tested, 10001, 1, OUTCOME_OK), CHECK_STATE_CHANGED);
+	assert_int_equal(check_state_next(&tested), AT(70000));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -270,6 +284,7 @@ int main(void)
 		cmocka_unit_test(test_slow_server_is_not_silent),
 		cmocka_unit_test(test_success_ends_all_probes),
 		cmocka_unit_test(test_return),
+		cmocka_unit_test(test_long_interval_does_not_delay_recovery),
 		cmocka_unit_test(test_one_failure_is_enough),
 		cmocka_unit_test(test_interrupted_streaks),
 		cmocka_unit_test(test_weight),

@@ -484,16 +484,21 @@ static int director_reload(struct director *d, struct fault *fault)
 	return director_prepare(d, true, fault);
 }
 
-/* Called when a server name resolves for the first time or to a new address. */
+/*
+ * Called when a server name resolves for the first time or to a new address. A configuration that
+ * is waiting for its first health checks lacks that address, so it is replaced too.
+ */
 static void director_name_resolved(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
 
-	if (d->drafted && director_prepare(d, true, &fault))
-		director_fail(d, &fault);
-	else if (!d->drafted && !d->next && director_reload(d, &fault))
+	if (d->drafted) {
+		if (director_prepare(d, true, &fault))
+			director_fail(d, &fault);
+	} else if (director_reload(d, &fault)) {
 		log_line(d->options->log, LOG_ERR, "%s", fault.reason);
+	}
 }
 
 /* Called when cluster membership or quorum changes. */

@@ -196,7 +196,7 @@ static int generation_allocate(struct generation *generation)
 
 /*
  * Returns whether the previous generation's prober can be kept because it runs exactly the same
- * checks. It cannot if a check uses TLS, because a reload must reread the CA files.
+ * checks. It cannot if a check uses TLS, because a reload must reread the certificates.
  */
 static bool generation_probes_alike(const struct generation *generation,
 				    const struct generation *before)
@@ -359,7 +359,8 @@ long long generation_first_round(const struct generation *generation)
 
 		most = time > most ? time : most;
 	}
-	return most + check_state_first_delay((unsigned int)generation->plan.count);
+	most += check_state_first_delay((unsigned int)generation->plan.count);
+	return most < GENERATION_FIRST_ROUND_MS ? most : GENERATION_FIRST_ROUND_MS;
 }
 
 bool generation_has_server(const struct generation *generation, const struct inet *address,

@@ -79,7 +79,10 @@ bool generation_read_results(struct generation *generation);
  */
 bool generation_read_changes(struct generation *generation, size_t *ret_server);
 
-/* Returns the maximum duration of the first round of checks, in milliseconds. */
+/*
+ * Returns how long to wait for the first round of checks, in milliseconds. That is at most
+ * GENERATION_FIRST_ROUND_MS, so that a real server that hangs cannot make a start time out.
+ */
 long long generation_first_round(const struct generation *generation);
 
 /* Returns whether a server with that address and port is configured. Port 0 matches any. */
@@ -89,5 +92,6 @@ bool generation_has_server(const struct generation *generation, const struct ine
 /* Restarts the health check process if it hangs. Call this about once a second. */
 void generation_watch_prober(struct generation *generation);
 
+#define GENERATION_FIRST_ROUND_MS 30000
 #define GENERATION_SILENCE_MS 5000
 #define AUTO_GENERATION CLEANUP(generation_free)

@@ -83,7 +83,7 @@ static void question_done(void *data)
 	if (news)
 		log_line(owner->log, LOG_INFO, "real server name %s resolves to %s", item->host,
 			 inet_host_text(&item->address, text));
-	else if (q->result && (first || !item->known))
+	else if (q->result && first)
 		log_line(owner->log, LOG_WARNING, "cannot resolve real server name %s: %s",
 			 item->host,
 			 q->result == -EAGAIN ? "no name server responded" : "unknown name");

@@ -20,7 +20,7 @@ struct loop;
 struct resolver;
 
 #define RESOLVER_AGAIN_MS 60000 /* between lookups */
-#define RESOLVER_RETRY_MS 10000 /* after a failed lookup */
+#define RESOLVER_RETRY_MS 2000	/* after a failed lookup */
 #define RESOLVER_START_MS 5000	/* how long a start waits for the first answers */
 
 struct resolver_owner {

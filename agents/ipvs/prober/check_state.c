@@ -91,7 +91,10 @@ static long long check_state_least(long long a, long long b)
 
 long long check_state_next(const struct check_state *state)
 {
-	const long long interval = state->begun + state->check->interval * CHECK_STATE_NS;
+	const long long period =
+		state->alive ? state->check->interval :
+			       check_state_least(state->check->interval, CHECK_STATE_DOWN_MS);
+	const long long interval = state->begun + period * CHECK_STATE_NS;
 
 	if (!state->begun)
 		return 0;

@@ -12,7 +12,8 @@
  *    duration, further probes start in parallel, up to `fall`. Each has its full timeout, so a
  *    slow server gets as many chances as with sequential probes.
  *  - A success cancels all running probes.
- *  - A server that is down is probed once per interval, one probe at a time.
+ *  - A server that is down is probed one probe at a time, once per interval but at least every
+ *    CHECK_STATE_DOWN_MS, so that a long interval does not prolong an outage.
  */
 #pragma once
 
@@ -24,6 +25,7 @@ struct check;
 
 #define CHECK_STATE_CONFIRM_MOST_MS                                                                \
 	500 /* maximum delay before a contradicting outcome is rechecked */
+#define CHECK_STATE_DOWN_MS 10000
 #define CHECK_STATE_NEVER ((long long)(~0ULL >> 1))
 
 struct check_state {
