@@ -540,6 +540,29 @@ static int ipvs_check_link(struct call *call, const struct ipvs_config *config)
 	return r;
 }
 
+/* Only the daemon links OpenSSL, so the files' contents are checked when it starts. */
+static int ipvs_check_certificate(struct call *call, const struct check *check)
+{
+	const char *const files[] = {check->client.file, check->client.key_file, check->ca_file};
+
+	for (size_t i = 0; check->client.file && i < ARRAY_SIZE(files); i++)
+		if (files[i] && access(files[i], R_OK))
+			return fault_set(&call->fault, FAULT_ARGS, -errno,
+					 "config: cannot read %s of the SSL block: %s", files[i],
+					 strerror(errno));
+	return 0;
+}
+
+static int ipvs_check_certificates(struct call *call, const struct intent_service *service)
+{
+	int r = 0;
+
+	for (size_t i = 0; !r && i < service->server_count; i++)
+		for (size_t n = 0; !r && n < service->servers[i].check_count; n++)
+			r = ipvs_check_certificate(call, service->servers[i].checks[n]);
+	return r;
+}
+
 static int ipvs_check_source(struct call *call, const struct ipvs_config *config)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
@@ -547,6 +570,8 @@ static int ipvs_check_source(struct call *call, const struct ipvs_config *config
 
 	for (size_t i = 0; !r && i < intent.remark_count; i++)
 		log_line(&call->log, LOG_INFO, "%s", intent.remarks[i]);
+	for (size_t i = 0; !r && i < intent.service_count; i++)
+		r = ipvs_check_certificates(call, &intent.services[i]);
 	return r;
 }
 

@@ -32,6 +32,13 @@ enum external_style {
 	EXTERNAL_DYNAMIC, /* as MISC, but exit 2 to 255 is healthy with weight = code - 2 */
 };
 
+/* The certificate that a TLS check presents to the server. */
+struct check_certificate {
+	const char *file;     /* PEM, optionally followed by its chain; NULL: no certificate */
+	const char *key_file; /* PEM; NULL: the key is in `file` */
+	const char *password; /* of an encrypted key, or NULL */
+};
+
 struct check {
 	enum check_kind kind;
 	struct inet address;   /* address to connect to; family 0: the real server's */
@@ -56,10 +63,12 @@ struct check {
 	bool alpha;
 
 	bool tls, verify, sni;
-	const char *ca_file, *tls_name; /* CA to verify with; name for SNI and verification */
-	const char *method, *version;	/* HTTP: GET or HEAD; "1.0", "1.1" */
-	const char *host;		/* HTTP virtual host, or SMTP HELO name */
-	struct check_url *urls;		/* owned by the intent */
+	const char *ca_file;  /* CAs for `verify`, and for completing the chain of `client` */
+	const char *tls_name; /* name for SNI and verification */
+	struct check_certificate client;
+	const char *method, *version; /* HTTP: GET or HEAD; "1.0", "1.1" */
+	const char *host;	      /* HTTP virtual host, or SMTP HELO name */
+	struct check_url *urls;	      /* owned by the intent */
 	size_t url_count;
 	/*
 	 * For checks other than HTTP: `request` is the name, query or text to send, and `receive`

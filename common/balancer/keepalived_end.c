@@ -249,6 +249,20 @@ static int end_limits(struct ka *ka, const struct ka_virtual *virtual, size_t se
 		END_SERVICES_MAX, END_SERVERS_MAX, END_ALL_SERVERS_MAX);
 }
 
+/* Applies the SSL block, which may be anywhere in the file, to the TLS checks. */
+static void end_certificates(const struct ka *ka, struct ka_virtual *virtual)
+{
+	for (size_t i = 0; i < virtual->server_count; i++)
+		for (size_t n = 0; n < virtual->servers[i].check_count; n++) {
+			struct check *check = &virtual->servers[i].checks[n].check;
+
+			if (!check->tls)
+				continue;
+			check->client = ka->client;
+			check->ca_file = ka->ca_file;
+		}
+}
+
 static int end_virtual(struct ka *ka, struct ka_virtual *virtual)
 {
 	struct ipvs_service *s = &virtual->service.service;
@@ -261,6 +275,7 @@ static int end_virtual(struct ka *ka, struct ka_virtual *virtual)
 	if (!s->scheduler[0])
 		(void)snprintf(s->scheduler, sizeof(s->scheduler), "wlc");
 	end_quorum(virtual);
+	end_certificates(ka, virtual);
 	end_addresses(virtual, keys, count);
 	if (s->persistence)
 		s->flags |= IP_VS_SVC_F_PERSISTENT;

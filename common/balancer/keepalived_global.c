@@ -275,6 +275,36 @@ static int tracked(struct ka *ka, const struct ka_key *key, const struct ka_line
 	return r;
 }
 
+static int ssl_file(struct ka *ka, const struct ka_key *key, const struct ka_line *line)
+{
+	*(const char **)((char *)ka + key->offset) = ka_text(ka, key, line);
+	return 0;
+}
+
+/* Does not use ka_text(), whose warning about surplus words would log part of the password. */
+static int ssl_password(struct ka *ka, const struct ka_key *key, const struct ka_line *line)
+{
+	if (line->count != 2)
+		reading_remark(ka->at, "password takes one value: quote it if it contains spaces");
+	ka->client.password = line->count > 1 ? line->words[1] : NULL;
+	return 0;
+}
+
+static const struct ka_key ssl_keys[] = {
+	{"ca", ssl_file, offsetof(struct ka, ca_file), NULL, NULL, 0},
+	{"certificate", ssl_file, offsetof(struct ka, client.file), NULL, NULL, 0},
+	{"key", ssl_file, offsetof(struct ka, client.key_file), "the certificate's file", NULL, 0},
+	{"password", ssl_password, 0, NULL, NULL, 0},
+	{.name = NULL},
+};
+
+static const struct ka_type ssl_type = {"SSL", (const struct ka_key *const[]){ssl_keys, NULL}};
+
+static int ssl_block(struct ka *ka, const struct ka_key *key, const struct ka_line *line)
+{
+	return ka_block(ka, &ssl_type, line);
+}
+
 #define ELSEWHERE(name)                                                                            \
 	{                                                                                          \
 		name, ka_ignore, 0, NULL, "only virtual_server is read", 0                         \
@@ -286,7 +316,7 @@ static const struct ka_key file_keys[] = {
 	{"virtual_server_group", ka_read_group, 0, NULL, NULL, 0},
 	{"track_file", tracked, 0, NULL, NULL, 0},
 	{"vrrp_track_file", tracked, 0, NULL, NULL, 0},
-	{"SSL", ka_ignore, 0, NULL, "SSL_GET does not send a client certificate", 0},
+	{"SSL", ssl_block, 0, NULL, NULL, 0},
 	{"net_namespace", ka_ignore, 0, NULL,
 	 "the resource uses the network namespace in which it runs", 0},
 	{"net_namespace_ipvs", ka_ignore, 0, NULL,
@@ -313,23 +343,13 @@ static const struct ka_key file_keys[] = {
 
 static const struct ka_type file_type = {NULL, (const struct ka_key *const[]){file_keys, NULL}};
 
-const struct ka_type *const ka_types[] = {&file_type,
-					  &global_type,
-					  &tracked_type,
-					  &ka_virtual_type,
-					  &ka_server_type,
-					  &ka_check_types[2],
-					  &ka_check_types[0],
-					  &ka_check_types[1],
-					  &ka_url_type,
-					  &ka_check_types[3],
-					  &ka_smtp_host_type,
-					  &ka_check_types[4],
-					  &ka_check_types[5],
-					  &ka_check_types[6],
-					  &ka_check_types[7],
-					  &ka_check_types[8],
-					  NULL};
+const struct ka_type *const ka_types[] = {
+	&file_type,	    &global_type,	&tracked_type,
+	&ssl_type,	    &ka_virtual_type,	&ka_server_type,
+	&ka_check_types[2], &ka_check_types[0], &ka_check_types[1],
+	&ka_url_type,	    &ka_check_types[3], &ka_smtp_host_type,
+	&ka_check_types[4], &ka_check_types[5], &ka_check_types[6],
+	&ka_check_types[7], &ka_check_types[8], NULL};
 
 int keepalived_read(struct reading *reading, const char *text)
 {

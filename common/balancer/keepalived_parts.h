@@ -109,6 +109,9 @@ struct ka {
 	struct ka_tracked *tracked;
 	size_t tracked_count;
 	const char *script_user;
+	/* the SSL block, which applies to every SSL_GET */
+	struct check_certificate client;
+	const char *ca_file;
 	size_t server_count; /* total over all services */
 	/* why a virtual_server was ignored; reported as an error if no service remains */
 	char left_out[200];

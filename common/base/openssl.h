@@ -24,6 +24,10 @@ struct fault;
 	FUNCTION(SSL_CTX_set_verify)                                                               \
 	FUNCTION(SSL_CTX_set_default_verify_paths)                                                 \
 	FUNCTION(SSL_CTX_load_verify_locations)                                                    \
+	FUNCTION(SSL_CTX_use_certificate_chain_file)                                               \
+	FUNCTION(SSL_CTX_use_PrivateKey_file)                                                      \
+	FUNCTION(SSL_CTX_check_private_key)                                                        \
+	FUNCTION(SSL_CTX_set_default_passwd_cb_userdata)                                           \
 	FUNCTION(SSL_CTX_set_psk_client_callback)                                                  \
 	FUNCTION(SSL_CTX_set_psk_server_callback)                                                  \
 	FUNCTION(SSL_new)                                                                          \

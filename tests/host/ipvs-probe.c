@@ -48,14 +48,25 @@ static bool set_text(struct asked *asked, const char *name, const char *value)
 		const char *name;
 		const char **field;
 	} texts[] = {
-		{"path", &asked->url.path},	      {"digest", &asked->url.digest},
-		{"status", &asked->url.status},	      {"match", &asked->url.receive},
-		{"method", &asked->check.method},     {"version", &asked->check.version},
-		{"host", &asked->check.host},	      {"request", &asked->check.request},
-		{"receive", &asked->check.receive},   {"type", &asked->check.type},
-		{"login", &asked->check.login},	      {"password", &asked->check.password},
-		{"database", &asked->check.database}, {"ca", &asked->check.ca_file},
-		{"name", &asked->check.tls_name},     {"secret", &asked->check.secret},
+		{"path", &asked->url.path},
+		{"digest", &asked->url.digest},
+		{"status", &asked->url.status},
+		{"match", &asked->url.receive},
+		{"method", &asked->check.method},
+		{"version", &asked->check.version},
+		{"host", &asked->check.host},
+		{"request", &asked->check.request},
+		{"receive", &asked->check.receive},
+		{"type", &asked->check.type},
+		{"login", &asked->check.login},
+		{"password", &asked->check.password},
+		{"database", &asked->check.database},
+		{"ca", &asked->check.ca_file},
+		{"name", &asked->check.tls_name},
+		{"secret", &asked->check.secret},
+		{"cert", &asked->check.client.file},
+		{"key", &asked->check.client.key_file},
+		{"key_password", &asked->check.client.password},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)

@@ -528,6 +528,26 @@ static void test_keywords(void **state)
 	assert_true(keywords.count > 300);
 }
 
+static void test_ssl_block_applies_to_tls_checks(void **state)
+{
+	static const char text[] = CHECK(
+		" SSL_GET {\n url {\n path /\n }\n }\n TCP_CHECK {\n }") "SSL {\n ca /ca\n certificate /cert\n key /key\n password open sesame\n}\n";
+	AUTO_INTENT struct intent intent = INTENT_INIT;
+	struct fault fault = FAULT_INIT;
+	struct check *const *checks;
+
+	assert_int_equal(source_parse("f", text, &intent, &fault), 0);
+	checks = intent.services[0].servers[0].checks;
+	assert_string_equal(checks[0]->client.file, "/cert");
+	assert_string_equal(checks[0]->client.key_file, "/key");
+	assert_string_equal(checks[0]->client.password, "open");
+	assert_string_equal(checks[0]->ca_file, "/ca");
+	assert_false(checks[0]->verify);
+	assert_null(checks[1]->client.file);
+	assert_int_equal(intent.remark_count, 1);
+	assert_null(strstr(intent.remarks[0], "sesame"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -540,6 +560,7 @@ int main(void)
 		cmocka_unit_test(test_twice),
 		cmocka_unit_test(test_twice_among_many),
 		cmocka_unit_test(test_checks),
+		cmocka_unit_test(test_ssl_block_applies_to_tls_checks),
 		cmocka_unit_test(test_programs),
 		cmocka_unit_test_setup_teardown(test_tracked_file, scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_includes, scratch_setup, scratch_teardown),

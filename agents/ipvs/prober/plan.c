@@ -98,6 +98,8 @@ static void plan_key(struct buf *key, const struct target *target)
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		plan_key_number(key, numbers[i]);
 	const char *const texts[] = {check->ca_file,
+				     check->client.file,
+				     check->client.key_file,
 				     check->tls_name,
 				     check->method,
 				     check->version,

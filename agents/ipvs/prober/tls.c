@@ -24,6 +24,41 @@ struct tls_session {
 	SSL *ssl;
 };
 
+static int tls_load_authorities(const struct tls *tls, struct fault *fault)
+{
+	const struct check *check = tls->check;
+	int loaded = 1;
+
+	if (check->ca_file && (check->verify || check->client.file))
+		loaded = tls->ssl.SSL_CTX_load_verify_locations(tls->context, check->ca_file, NULL);
+	else if (check->verify)
+		loaded = tls->ssl.SSL_CTX_set_default_verify_paths(tls->context);
+	if (loaded == 1)
+		return 0;
+	return fault_set(fault, FAULT_ARGS, -ENOENT, "cannot load CA certificates from %s",
+			 check->ca_file ? check->ca_file : "the system trust store");
+}
+
+static int tls_load_client(const struct tls *tls, struct fault *fault)
+{
+	const struct check_certificate *client = &tls->check->client;
+	const char *key_file = client->key_file ? client->key_file : client->file;
+
+	/* Without a password, OpenSSL would prompt for one on the terminal. */
+	tls->ssl.SSL_CTX_set_default_passwd_cb_userdata(
+		tls->context, (void *)(uintptr_t)(client->password ? client->password : ""));
+	if (tls->ssl.SSL_CTX_use_certificate_chain_file(tls->context, client->file) != 1)
+		return fault_set(fault, FAULT_ARGS, -EINVAL,
+				 "cannot load a PEM client certificate from %s", client->file);
+	if (tls->ssl.SSL_CTX_use_PrivateKey_file(tls->context, key_file, SSL_FILETYPE_PEM) != 1 ||
+	    tls->ssl.SSL_CTX_check_private_key(tls->context) != 1)
+		return fault_set(
+			fault, FAULT_ARGS, -EINVAL,
+			"cannot load the client key from %s: check the file, its password, and that it matches the certificate",
+			key_file);
+	return 0;
+}
+
 int tls_new(const struct check *check, struct fault *fault, struct tls **ret_tls)
 {
 	AUTO_TLS struct tls *tls = calloc(1, sizeof(*tls));
@@ -44,18 +79,14 @@ int tls_new(const struct check *check, struct fault *fault, struct tls **ret_tls
 				    NULL);
 	(void)tls->ssl.SSL_CTX_ctrl(tls->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
 				    NULL);
-	if (check->verify) {
-		r = check->ca_file ? tls->ssl.SSL_CTX_load_verify_locations(tls->context,
-									    check->ca_file, NULL) :
-				     tls->ssl.SSL_CTX_set_default_verify_paths(tls->context);
-		if (r != 1)
-			return fault_set(
-				fault, FAULT_ARGS, -ENOENT, "cannot load CA certificates from %s",
-				check->ca_file ? check->ca_file : "the system trust store");
+	if (check->verify)
 		tls->ssl.SSL_CTX_set_verify(tls->context, SSL_VERIFY_PEER, NULL);
-	}
-	*ret_tls = TAKE(tls);
-	return 0;
+	r = tls_load_authorities(tls, fault);
+	if (!r && check->client.file)
+		r = tls_load_client(tls, fault);
+	if (!r)
+		*ret_tls = TAKE(tls);
+	return r;
 }
 
 void tls_free(struct tls **tls)

@@ -2,7 +2,8 @@
 /*
  * TLS for probes on non-blocking sockets, using OpenSSL, which is loaded on first use. If the check
  * enables verification, the chain, the validity dates and tls_name (or else the address) are
- * verified. Otherwise any certificate is accepted, as in keepalived and ldirectord.
+ * verified. Otherwise any certificate is accepted, as in keepalived and ldirectord. A client
+ * certificate is sent if the check has one and the server requests it.
  */
 #pragma once
 
@@ -21,7 +22,8 @@ struct tls_session; /* one connection */
 #define TLS_REASON_MAX 80
 
 /*
- * Creates the context. Reads CA files, so call it before dropping privileges. Returns 0 or -errno.
+ * Creates the context. Reads certificates and keys, so call it before dropping privileges. Returns
+ * 0, or -errno with the fault set.
  */
 int tls_new(const struct check *check, struct fault *fault, struct tls **ret_tls);
 void tls_free(struct tls **tls);
