@@ -232,8 +232,7 @@ int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS_CHANGE
 			       "no %s sync daemon is running on %s with id %u",
 			       ipvs_role_text(own->sync.role), own->sync.link, own->sync.id);
 	else if (!r && sync_is_stale(&running))
-		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
-			       "interface %s has changed since the %s sync daemon started",
-			       own->sync.link, ipvs_role_text(own->sync.role));
+		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "sync interface %s has changed",
+			       own->sync.link);
 	return r;
 }
