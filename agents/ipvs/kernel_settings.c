@@ -102,7 +102,8 @@ int kernel_settings_conflict(const struct claim *own, const struct claims *other
 	return 0;
 }
 
-bool kernel_setting_protected(const struct claims *claims, size_t which, long value)
+/* Returns whether a setting must keep its current value, because one of the claims requires it. */
+static bool setting_protected(const struct claims *claims, size_t which, long value)
 {
 	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
 	if (which == CLAIM_IP_FORWARD && !value)
@@ -124,7 +125,7 @@ int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own, const stru
 		if (own->settings[i] == CLAIM_UNSET)
 			continue;
 		r = setting_read(ipvs, i, &value, fault);
-		if (!r && value != own->settings[i] && !kernel_setting_protected(others, i, value))
+		if (!r && value != own->settings[i] && !setting_protected(others, i, value))
 			r = setting_write(ipvs, i, own->settings[i], fault);
 	}
 	return r;

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <stdbool.h>
-#include <stddef.h>
 
 struct claim;
 struct claims;
@@ -19,14 +18,8 @@ int kernel_settings_conflict(const struct claim *own, const struct claims *other
 			     struct fault *fault);
 
 /*
- * Returns whether a setting (an index of claim.settings) must keep its current value, because one
- * of the claims requires it. ip_forward=0 is never protected.
- */
-bool kernel_setting_protected(const struct claims *claims, size_t which, long value);
-
-/*
- * Sets the sysctls and timeouts that the claim `own` requires, except where the current
- * value is protected. Returns 0, or -errno with the fault set.
+ * Sets the sysctls and timeouts that the claim `own` requires, except where another resource
+ * requires the current value. Returns 0, or -errno with the fault set.
  */
 int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
 			  struct fault *fault);

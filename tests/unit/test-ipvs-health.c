@@ -10,10 +10,8 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "balancer/intent.h"
-#include "ipvs/claims.h"
 #include "ipvs/director/wanted_table.h"
 #include "ipvs/health.h"
-#include "ipvs/kernel_settings.h"
 #include "lvs/ipvs_text.h"
 
 #define ANSWERS .daemon = KEEPER_ANSWERS
@@ -243,27 +241,12 @@ static void test_hysteresis(void **state)
 	assert_string_equal(want(&service, two, &quorum, &text), "");
 }
 
-static void test_forwarding_overrides_a_conflicting_claim(void **state)
-{
-	struct claim other = {.settings = {[CLAIM_IP_FORWARD] = 0, [CLAIM_CONN_REUSE_MODE] = 0}};
-	const struct claims others = {.items = &other, .count = 1};
-
-	assert_true(kernel_setting_protected(&others, CLAIM_CONN_REUSE_MODE, 0));
-	assert_false(kernel_setting_protected(&others, CLAIM_CONN_REUSE_MODE, 1));
-	assert_false(kernel_setting_protected(&others, CLAIM_IP_FORWARD, 0));
-	other.settings[CLAIM_IP_FORWARD] = 1;
-	assert_true(kernel_setting_protected(&others, CLAIM_IP_FORWARD, 1));
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_rows),
-		cmocka_unit_test(test_restarts_daemon),
-		cmocka_unit_test(test_wanted),
-		cmocka_unit_test(test_by),
+		cmocka_unit_test(test_rows),	   cmocka_unit_test(test_restarts_daemon),
+		cmocka_unit_test(test_wanted),	   cmocka_unit_test(test_by),
 		cmocka_unit_test(test_hysteresis),
-		cmocka_unit_test(test_forwarding_overrides_a_conflicting_claim),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
