@@ -3,16 +3,14 @@
 #include "vip/announcements.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdbool.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "host/detach.h"
 #include "host/privileges.h"
 #include "net/addr.h"
 #include "ocf/call.h"
@@ -195,6 +193,21 @@ static bool announcements_wait(struct announcements *announcements, const struct
 	return true;
 }
 
+/* Rereads the interfaces, so that a repeat never announces a former hardware address. */
+static void announcements_reread_links(struct announcements *announcements,
+				       const struct deadline *deadline)
+{
+	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
+
+	if (netlink_open(&netlink, NETLINK_ROUTE, deadline, NULL))
+		return;
+	for (size_t i = 0; i < announcements->count; i++) {
+		struct link *link = &announcements->links[i].link;
+
+		(void)link_by_index(&netlink, link->index, NULL, link);
+	}
+}
+
 static void announcements_run(struct announcements *announcements, const struct vip_config *config)
 {
 	const long long first = deadline_now();
@@ -207,32 +220,9 @@ static void announcements_run(struct announcements *announcements, const struct 
 		if (!announcements_wait(announcements, &due))
 			return;
 		sent = deadline_in(ANNOUNCEMENTS_SEND_MS);
+		announcements_reread_links(announcements, &sent);
 		(void)announcements_send_by(announcements, &sent, NULL);
 	}
-}
-
-/* Detaches the child from the agent's session and output, and closes all but its two sockets. */
-static void announcements_detach(struct announcements *announcements)
-{
-	int null;
-
-	(void)setsid();
-	(void)signal(SIGALRM, SIG_DFL);
-	(void)prctl(PR_SET_NAME, "vip-announce");
-	(void)!chdir("/");
-	null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	(void)dup2(null, STDIN_FILENO);
-	(void)dup2(null, STDOUT_FILENO);
-	(void)dup2(null, STDERR_FILENO);
-	for (int fd = STDERR_FILENO + 1;
-	     fd <= announcements->announcer.fd || fd <= announcements->watch.fd; fd++)
-		if (fd != announcements->announcer.fd && fd != announcements->watch.fd)
-			(void)close(fd);
-	(void)close_range((unsigned int)(announcements->announcer.fd > announcements->watch.fd ?
-						 announcements->announcer.fd :
-						 announcements->watch.fd) +
-				  1,
-			  ~0U, 0);
 }
 
 int announcements_repeat(struct announcements *announcements, struct call *call,
@@ -265,7 +255,7 @@ int announcements_repeat(struct announcements *announcements, struct call *call,
 			strerror(errno));
 	if (child)
 		return 0;
-	announcements_detach(announcements);
+	detach_child("vip-announce", announcements->announcer.fd, announcements->watch.fd);
 	(void)privileges_limit(&most); /* no privileges are needed once the sockets are open */
 	announcements_run(announcements, config);
 	_exit(0);

@@ -145,9 +145,8 @@ static enum role_state health_of_form(const struct vip_config *config, const str
 	return ROLE_ACTIVE;
 }
 
-static enum role_state health_of_link(const struct vip_config *config,
-				      const struct health_view *view, const struct link *link,
-				      struct fault *fault)
+enum role_state health_of_link(const struct vip_config *config, const struct link_list *links,
+			       const struct link *link, struct fault *fault)
 {
 	const struct link *lower;
 
@@ -157,7 +156,7 @@ static enum role_state health_of_link(const struct vip_config *config,
 		return BROKEN("%s is down", link->name);
 	if (!config->check_link_status || (link->flags & IFF_LOOPBACK))
 		return ROLE_ACTIVE;
-	lower = link->lower ? link_list_find(view->links, link->lower) : NULL;
+	lower = link->lower ? link_list_find(links, link->lower) : NULL;
 	if (lower && (!link_is_up(lower) || !link_has_carrier(lower)))
 		return BROKEN("%s has no carrier: its parent device %s %s", link->name, lower->name,
 			      link_is_up(lower) ? "has no carrier" : "is down");
@@ -184,7 +183,7 @@ static enum role_state health_of_one(const struct vip_config *config,
 		state = health_of_form(config, addr, link, health_prefix(config, view, i), fault);
 	if (state == ROLE_BROKEN)
 		return state;
-	later = health_of_link(config, view, link, fault);
+	later = health_of_link(config, view->links, link, fault);
 	return later == ROLE_BROKEN ? later : state;
 }
 

@@ -9,12 +9,15 @@
 #include "neighbor/announce.h"
 #include "neighbor/probe.h"
 #include "ocf/call.h"
+#include "ocf/recovery.h"
 #include "vip/config.h"
+#include "vip/host_routes.h"
 #include "vip/placement.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
 #include "vip/snapshot.h"
 #include "vip/source_label.h"
+#include "vip/start.h"
 #include "vip/wanted_addr.h"
 #include "vip/health.h"
 
@@ -22,7 +25,8 @@
 
 #define MONITOR_SCORE_ACTIVE 10
 #define MONITOR_SCORE_STANDBY 5
-#define MONITOR_SCORE_NO_CARRIER 1
+#define MONITOR_SCORE_LAST_RESORT 1
+#define MONITOR_SCORE_NEVER (-1000000) /* -INFINITY */
 
 /*
  * Adds the interfaces that the health check needs to the snapshot: those that hold an address, their
@@ -38,15 +42,11 @@ static void monitor_add_links(struct snapshot *snapshot, const struct vip_config
 
 		if (!lacks && *placements[i].link &&
 		    !addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
-			snapshot_link_named(snapshot, placements[i].link);
+			(void)snapshot_link_named(snapshot, placements[i].link);
 			lacks = true;
 		}
-		while ((a = addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, a))) {
-			const struct link *link = snapshot_link(snapshot, a->index);
-
-			if (link && link->lower && config->check_link_status)
-				(void)snapshot_link(snapshot, link->lower);
-		}
+		while ((a = addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, a)))
+			(void)snapshot_link_with_parent(snapshot, a->index);
 	}
 }
 
@@ -182,7 +182,25 @@ static bool monitor_finds_no_placement(const struct vip_config *config,
 	return false;
 }
 
-int monitor_observe(struct call *call, const struct vip_config *config, enum role_state *ret_state)
+void monitor_follow_links(struct call *call, const struct vip_config *config,
+			  const struct link_list *changed)
+{
+	const struct fault fault = call->fault;
+
+	if (!changed->count)
+		return;
+	log_line(&call->log, LOG_NOTICE, "%s has changed; announcing the addresses again",
+		 changed->items[0].name);
+	if (start_announce_again(call, config))
+		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+	else
+		for (size_t i = 0; i < changed->count; i++)
+			placement_link_update(call, &changed->items[i]);
+	call->fault = fault;
+}
+
+int monitor_observe(struct call *call, const struct vip_config *config, enum role_state *ret_state,
+		    struct link_list *changed)
 {
 	AUTO_SNAPSHOT struct snapshot own = SNAPSHOT_INIT;
 	struct snapshot *const kept = snapshot_kept(call), *const snapshot = kept ? kept : &own;
@@ -213,27 +231,51 @@ int monitor_observe(struct call *call, const struct vip_config *config, enum rol
 		r = routing_verify(call, config, snapshot);
 	if (!r && state == ROLE_ACTIVE)
 		r = source_label_verify(call, config, &snapshot->netlink);
+	if (!r && state == ROLE_ACTIVE)
+		r = host_routes_verify(call, snapshot);
 	if (r > 0)
 		state = ROLE_BROKEN;
 	if (r >= 0 && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
 	    call->check_level >= MONITOR_NETWORK_LEVEL && config->conflict_wait)
 		r = monitor_ask_network(call, config, snapshot, &state);
+	for (size_t i = 0; changed && i < snapshot->links.count; i++)
+		if (placement_link_changed(call, &snapshot->links.items[i]))
+			(void)link_list_add(changed, &snapshot->links.items[i]);
 	*ret_state = state;
 	return r < 0 ? r : 0;
 }
 
+/* Returns whether the interfaces that start selected are usable. Unlike a new selection, this lists no routes. */
+static bool monitor_placements_work(struct call *call, const struct vip_config *config)
+{
+	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_FREE struct placement *placements = placement_recall(call, config);
+	bool work = placements &&
+		    !netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL);
+
+	for (size_t i = 0; work && i < config->ip.count; i++) {
+		const struct link *link = snapshot_link_with_parent(
+			&snapshot, snapshot_link_named(&snapshot, placements[i].link));
+
+		work = link && health_of_link(config, &snapshot.links, link, NULL) == ROLE_ACTIVE;
+	}
+	return work;
+}
+
 int monitor_score(struct call *call, const struct vip_config *config, enum role_state state)
 {
-	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	struct link link;
-	char name[128];
+	const struct fault fault = call->fault;
+	bool failed;
+	int readiness;
 
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return MONITOR_SCORE_ACTIVE;
-	if (!config->check_link_status || !vip_nic(config, name))
+	failed = state == ROLE_BROKEN || recovery_is_pending(call);
+	if (!failed && monitor_placements_work(call, config))
 		return MONITOR_SCORE_STANDBY;
-	if (netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, NULL) ||
-	    link_by_name(&netlink, name, NULL, &link) || !link_has_carrier(&link))
-		return MONITOR_SCORE_NO_CARRIER;
-	return MONITOR_SCORE_STANDBY;
+	readiness = start_readiness(call, config);
+	call->fault = fault;
+	if (!readiness)
+		return MONITOR_SCORE_STANDBY;
+	return readiness < 0 && failed ? MONITOR_SCORE_NEVER : MONITOR_SCORE_LAST_RESORT;
 }

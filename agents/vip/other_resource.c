@@ -104,7 +104,8 @@ int other_resources_active(struct call *call, const struct vip_config *config,
 		theirs = other->started;
 		if (theirs &&
 		    other_resource_same(config->network_namespace, theirs->network_namespace) &&
-		    vip_is_active(theirs, &snapshot->addrs))
+		    (vip_is_active(theirs, &snapshot->addrs) ||
+		     vip_is_active(theirs, &snapshot->foreign)))
 			others->count++;
 		else
 			call_release(other);

@@ -2,19 +2,21 @@
 
 #include "vip/placement.h"
 
+#include <limits.h>
 #include <string.h>
 
 #include "base/fault.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "net/addr.h"
 #include "ocf/call.h"
+#include "ocf/siblings.h"
 #include "vip/config.h"
-#include "vip/snapshot.h"
-#include "vip/wanted_addr.h"
 
 #define PLACEMENT_PREFIX "home."
+#define PLACEMENT_LINK_PREFIX "link."
 #define PLACEMENT_KEY_MAX (INET_TEXT_MAX + 8)
-#define PLACEMENT_VALUE_MAX (LINK_NAME_MAX + 8)
+#define PLACEMENT_VALUE_MAX (LINK_ADDRESS_TEXT_MAX + 24)
 
 static void placement_key(const struct inet *address, char key[PLACEMENT_KEY_MAX])
 {
@@ -25,67 +27,77 @@ static void placement_key(const struct inet *address, char key[PLACEMENT_KEY_MAX
 					      NULL});
 }
 
-static void placement_entry(struct snapshot *snapshot, const struct addr *wanted,
-			    char key[PLACEMENT_KEY_MAX], char value[PLACEMENT_VALUE_MAX])
+static const char *placement_link_key(const char *name, char key[PLACEMENT_KEY_MAX])
 {
-	const struct link *link = snapshot_link(snapshot, wanted->index);
-	char prefix[24];
-
-	placement_key(&wanted->inet, key);
-	(void)line_join(value, PLACEMENT_VALUE_MAX,
-			(const char *const[]){link ? link->name : "", "/",
-					      num_text((unsigned int)wanted->inet.prefix, prefix),
-					      NULL});
-}
-
-static bool placement_is_saved(const struct call *call, struct snapshot *snapshot,
-			       const struct wanted_addr_list *wanted)
-{
-	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
-	const char *known;
-
-	for (size_t i = 0; i < wanted->count; i++) {
-		placement_entry(snapshot, &wanted->items[i], key, value);
-		known = record_get(&call->record, key);
-		if (!known || strcmp(known, value))
-			return false;
-	}
-	return true;
+	(void)line_join(key, PLACEMENT_KEY_MAX,
+			(const char *const[]){PLACEMENT_LINK_PREFIX, name, NULL});
+	return key;
 }
 
 void placement_forget(struct call *call)
 {
 	record_drop(&call->record, PLACEMENT_PREFIX);
+	record_drop(&call->record, PLACEMENT_LINK_PREFIX);
 }
 
-int placement_note(struct call *call, struct snapshot *snapshot,
-		   const struct wanted_addr_list *wanted)
+static const char *placement_link_value(const struct link *link, char value[PLACEMENT_VALUE_MAX])
 {
-	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
-	int r = 0;
+	char index[24], vrf[24], hardware[LINK_ADDRESS_TEXT_MAX];
 
-	placement_forget(call);
-	for (size_t i = 0; !r && i < wanted->count; i++) {
-		placement_entry(snapshot, &wanted->items[i], key, value);
-		r = record_set(&call->record, key, value);
-	}
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
+	(void)line_join(value, PLACEMENT_VALUE_MAX,
+			(const char *const[]){num_text((unsigned int)link->index, index), " ",
+					      num_text((unsigned int)link->vrf, vrf), " ",
+					      link_address_text(link->address, link->address_length,
+								hardware),
+					      NULL});
+	return value;
 }
 
-int placement_save(struct call *call, struct snapshot *snapshot,
-		   const struct wanted_addr_list *wanted)
+int placement_note(struct call *call, const struct addr *addr, const struct link *link)
 {
+	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX], prefix[24];
 	int r;
 
-	if (placement_is_saved(call, snapshot, wanted))
+	if (!link)
 		return 0;
-	r = placement_note(call, snapshot, wanted);
+	placement_key(&addr->inet, key);
+	(void)LINE_JOIN(value, link->name, "/", num_text((unsigned int)addr->inet.prefix, prefix));
+	r = record_set(&call->record, key, value);
 	if (r)
-		return r;
-	r = record_save(&call->record, call->record_path);
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
-			     call->record_path, strerror(-r)) :
-		   0;
+		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
+	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
+	(void)record_set(&call->record, placement_link_key(link->name, key),
+			 placement_link_value(link, value));
+	return 0;
+}
+
+bool placement_link_changed(const struct call *call, const struct link *link)
+{
+	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
+	const char *known = record_get(&call->record, placement_link_key(link->name, key));
+
+	return known && strcmp(known, placement_link_value(link, value)) != 0;
+}
+
+void placement_link_update(struct call *call, const struct link *link)
+{
+	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
+
+	(void)call_keep(call, placement_link_key(link->name, key),
+			placement_link_value(link, value));
+}
+
+bool placement_link_recall(const struct call *call, const char *name, struct link *ret_link)
+{
+	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX], *rest = value;
+	long long index, vrf;
+
+	(void)LINE_JOIN(value, record_get(&call->record, placement_link_key(name, key)) ?: "");
+	if (num_parse(strsep(&rest, " "), 1, INT_MAX, &index) || !rest ||
+	    num_parse(strsep(&rest, " "), 0, INT_MAX, &vrf))
+		return false;
+	*ret_link = (struct link){.index = (int)index, .vrf = (int)vrf};
+	return true;
 }
 
 static void placement_read(const char *text, struct placement *placement)
@@ -100,14 +112,51 @@ static void placement_read(const char *text, struct placement *placement)
 	placement->prefix = (int)prefix;
 }
 
+struct placement placement_of(const struct call *call, const struct inet *address)
+{
+	struct placement placement = {.prefix = 0};
+	char key[PLACEMENT_KEY_MAX];
+
+	placement_key(address, key);
+	placement_read(record_get(&call->record, key), &placement);
+	return placement;
+}
+
 struct placement *placement_recall(const struct call *call, const struct vip_config *config)
 {
 	struct placement *placements = calloc(config->ip.count, sizeof(*placements));
-	char key[PLACEMENT_KEY_MAX];
 
-	for (size_t i = 0; placements && i < config->ip.count; i++) {
-		placement_key(&config->ip.items[i], key);
-		placement_read(record_get(&call->record, key), &placements[i]);
-	}
+	for (size_t i = 0; placements && i < config->ip.count; i++)
+		placements[i] = placement_of(call, &config->ip.items[i]);
 	return placements;
+}
+
+bool placement_is_on(const struct call *call, const struct inet *address, const struct link *link)
+{
+	const struct placement placement = placement_of(call, address);
+	struct link recorded;
+
+	return !strcmp(placement.link, link->name) ||
+	       (placement_link_recall(call, placement.link, &recorded) &&
+		recorded.index == link->index);
+}
+
+bool placement_is_taken(const struct call *call, const struct vip_config *config,
+			const struct inet *address, const struct link *link)
+{
+	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	const char *const key = "param.network_namespace";
+	bool taken = false;
+
+	(void)siblings_list(call->record_path, &records, NULL);
+	for (size_t i = 0; !taken && i < records.count; i++) {
+		struct call other = {.record = RECORD_INIT};
+
+		taken = !record_load(&other.record, records.items[i].path) &&
+			!strcmp(record_get(&other.record, key) ?: "",
+				config->network_namespace ?: "") &&
+			placement_is_on(&other, address, link);
+		record_release(&other.record);
+	}
+	return taken;
 }

@@ -3,26 +3,24 @@
  * A placement is the interface and prefix length that the start operation selected for an address.
  * It is stored in the resource's run record (ocf/record.h), in the form "eth0/24". This lets a
  * monitor detect a moved or changed address even if nic and cidr_netmask are not set.
+ *
+ * For each interface the record also contains link.NAME=INDEX VRF HARDWARE-ADDRESS, which identifies it
+ * after a rename and reveals a new hardware address. Records of earlier releases lack these entries.
  */
 #pragma once
 
 #include "net/link.h"
 
+struct addr;
 struct call;
-struct snapshot;
-struct wanted_addr_list;
+struct inet;
 struct vip_config;
 
 /*
- * Stores the placements in the in-memory run record, which ocf/role.c saves before it activates the
- * resource. Returns 0, or -errno with the call's fault set.
+ * Stores the placement of an address in the in-memory run record, unless link is NULL. Returns 0, or -errno
+ * with the call's fault set.
  */
-int placement_note(struct call *call, struct snapshot *snapshot,
-		   const struct wanted_addr_list *wanted);
-
-/* Like placement_note(), but also saves the run record if the placements have changed. */
-int placement_save(struct call *call, struct snapshot *snapshot,
-		   const struct wanted_addr_list *wanted);
+int placement_note(struct call *call, const struct addr *addr, const struct link *link);
 
 /*
  * Removes the placements from the in-memory run record, so that this resource no longer counts as
@@ -40,3 +38,22 @@ struct placement {
  * configured address, or NULL if out of memory.
  */
 struct placement *placement_recall(const struct call *call, const struct vip_config *config);
+
+/* Reads the placement of one address from the run record. */
+struct placement placement_of(const struct call *call, const struct inet *address);
+
+/* Returns whether the run record places the address on this interface, under its current or a former name. */
+bool placement_is_on(const struct call *call, const struct inet *address, const struct link *link);
+
+/* Returns whether the run record of another resource in this network namespace does so. */
+bool placement_is_taken(const struct call *call, const struct vip_config *config,
+			const struct inet *address, const struct link *link);
+
+/* Reads the index and the VRF that an interface had at the start. Returns whether they are recorded. */
+bool placement_link_recall(const struct call *call, const char *name, struct link *ret_link);
+
+/* Returns whether the interface is recorded with another index, VRF or hardware address. */
+bool placement_link_changed(const struct call *call, const struct link *link);
+
+/* Records the current state of the interface, unless another operation holds the instance lock. */
+void placement_link_update(struct call *call, const struct link *link);

@@ -9,6 +9,7 @@
 #include "base/fault.h"
 #include "ocf/call.h"
 #include "vip/config.h"
+#include "vip/placement.h"
 
 static int snapshot_find_nic(struct snapshot *snapshot, struct call *call,
 			     const struct vip_config *config)
@@ -33,14 +34,65 @@ static int snapshot_find_nic(struct snapshot *snapshot, struct call *call,
 	return link_list_add(&snapshot->links, &link);
 }
 
-/*
- * Builds a hash index of the kernel's addresses if many addresses are configured, because each of
- * those is looked up several times.
- */
-static void snapshot_index(struct snapshot *snapshot, const struct vip_config *config)
+bool snapshot_home(struct snapshot *snapshot, const struct call *call, const struct inet *address,
+		   struct link *ret_link)
 {
-	if (config->ip.count >= HASH_INDEX_LEAST)
-		addr_list_index(&snapshot->addrs);
+	const struct link *nic = snapshot_link(snapshot, snapshot->nic);
+
+	if (!nic)
+		return placement_link_recall(call, placement_of(call, address).link, ret_link);
+	*ret_link = *nic;
+	return true;
+}
+
+/* Returns whether this is one of the configured addresses, but on a link or in a VRF that makes it another. */
+static bool snapshot_is_foreign(struct snapshot *snapshot, const struct call *call,
+				const struct addr *addr)
+{
+	const struct vip_config *config = snapshot->config;
+	struct link home, link;
+
+	if (addr->index == snapshot->nic || !inet_list_find(&config->ip, &addr->inet) ||
+	    (addr->index == SNAPSHOT_LOOPBACK && config->lvs_support) ||
+	    !snapshot_link(snapshot, addr->index))
+		return false;
+	link = *snapshot_link(snapshot, addr->index);
+	if (placement_is_on(call, &addr->inet, &link))
+		return false;
+	if (snapshot_home(snapshot, call, &addr->inet, &home))
+		return inet_is_link_local(&addr->inet) || link.vrf != home.vrf ||
+		       placement_is_taken(call, config, &addr->inet, &link);
+	/* Without `nic` and `table`, start selects no interface in a VRF. */
+	if (!snapshot->nic)
+		return link.vrf && config->table == PARAM_UNSET;
+	return inet_is_link_local(&addr->inet) || link.vrf ||
+	       placement_is_taken(call, config, &addr->inet, &link);
+}
+
+/* Reads the addresses, and moves the foreign ones to their own list. */
+static int snapshot_addresses(struct snapshot *snapshot, struct call *call, int family)
+{
+	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign;
+	size_t kept = 0;
+	int r;
+
+	addr_list_release(addrs);
+	addr_list_release(foreign);
+	r = addr_list(&snapshot->netlink, family, &call->fault, addrs);
+	for (size_t i = 0; !r && i < addrs->count; i++) {
+		if (!snapshot_is_foreign(snapshot, call, &addrs->items[i])) {
+			addrs->items[kept++] = addrs->items[i];
+			continue;
+		}
+		r = netlink_grow(&foreign->items, foreign->count, sizeof(*foreign->items),
+				 &foreign->room);
+		if (!r)
+			foreign->items[foreign->count++] = addrs->items[i];
+	}
+	addrs->count = kept;
+	if (kept >= HASH_INDEX_LEAST)
+		addr_list_index(addrs);
+	return r;
 }
 
 static int snapshot_family(const struct vip_config *config)
@@ -55,14 +107,10 @@ int snapshot_take(struct snapshot *snapshot, struct call *call, const struct vip
 {
 	int r = netlink_open(&snapshot->netlink, NETLINK_ROUTE, &call->deadline, &call->fault);
 
+	snapshot->config = config;
 	if (!r)
 		r = snapshot_find_nic(snapshot, call, config);
-	if (!r)
-		r = addr_list(&snapshot->netlink, snapshot_family(config), &call->fault,
-			      &snapshot->addrs);
-	if (!r)
-		snapshot_index(snapshot, config);
-	return r;
+	return r ? r : snapshot_addresses(snapshot, call, snapshot_family(config));
 }
 
 int snapshot_routes(struct snapshot *snapshot, struct call *call, const struct vip_config *config)
@@ -117,13 +165,7 @@ struct snapshot *snapshot_kept(const struct call *call)
 
 int snapshot_addresses_again(struct snapshot *snapshot, struct call *call)
 {
-	int r;
-
-	addr_list_release(&snapshot->addrs);
-	r = addr_list(&snapshot->netlink, AF_UNSPEC, &call->fault, &snapshot->addrs);
-	if (!r && snapshot->addrs.count >= HASH_INDEX_LEAST)
-		addr_list_index(&snapshot->addrs);
-	return r;
+	return snapshot_addresses(snapshot, call, AF_UNSPEC);
 }
 
 const struct link *snapshot_link(struct snapshot *snapshot, int index)
@@ -139,21 +181,33 @@ const struct link *snapshot_link(struct snapshot *snapshot, int index)
 	return link_list_find(&snapshot->links, index);
 }
 
-void snapshot_link_named(struct snapshot *snapshot, const char *name)
+const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index)
+{
+	const struct link *link = snapshot_link(snapshot, index);
+
+	if (link)
+		(void)snapshot_link(snapshot, link->lower);
+	return link_list_find(&snapshot->links, index);
+}
+
+int snapshot_link_named(struct snapshot *snapshot, const char *name)
 {
 	struct link link;
 
 	for (size_t i = 0; i < snapshot->links.count; i++)
 		if (!strcmp(snapshot->links.items[i].name, name))
-			return;
-	if (!link_by_name(&snapshot->netlink, name, NULL, &link))
-		(void)link_list_add(&snapshot->links, &link);
+			return snapshot->links.items[i].index;
+	if (link_by_name(&snapshot->netlink, name, NULL, &link) ||
+	    link_list_add(&snapshot->links, &link))
+		return 0;
+	return link.index;
 }
 
 void snapshot_release(struct snapshot *snapshot)
 {
 	netlink_close(&snapshot->netlink);
 	addr_list_release(&snapshot->addrs);
+	addr_list_release(&snapshot->foreign);
 	link_list_release(&snapshot->links);
 	route_list_release(&snapshot->v4);
 	route_list_release(&snapshot->v6);

@@ -20,8 +20,14 @@ struct vip_config;
 
 struct snapshot {
 	struct netlink netlink; /* open until the snapshot is released */
-	/* Addresses of all interfaces, in the configured address families. */
+	const struct vip_config *config;
+	/* Addresses of all interfaces, in the configured address families, except the foreign ones. */
 	struct addr_list addrs;
+	/*
+	 * Addresses that equal a configured one but are not this resource's: link-local on another
+	 * interface, in another VRF, or on another interface where another resource has added them.
+	 */
+	struct addr_list foreign;
 	struct link_list links;	  /* only the interfaces queried so far */
 	struct route_list v4, v6; /* filled by snapshot_routes() */
 	/*
@@ -68,8 +74,18 @@ struct snapshot *snapshot_kept(const struct call *call);
  */
 const struct link *snapshot_link(struct snapshot *snapshot, int index);
 
-/* Adds the interface with this name to snapshot->links, if it exists. */
-void snapshot_link_named(struct snapshot *snapshot, const char *name);
+/*
+ * Determines the index and VRF of the interface on which an address belongs: `nic`, or else the one that
+ * start recorded. Returns whether it is known.
+ */
+bool snapshot_home(struct snapshot *snapshot, const struct call *call, const struct inet *address,
+		   struct link *ret_link);
+
+/* Like snapshot_link(), but also adds the parent device to snapshot->links. */
+const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index);
+
+/* Adds the interface with this name to snapshot->links. Returns its index, or 0 if it does not exist. */
+int snapshot_link_named(struct snapshot *snapshot, const char *name);
 
 void snapshot_release(struct snapshot *snapshot);
 

@@ -13,6 +13,8 @@
 #include "ocf/params.h"
 #include "vip/network_wait.h"
 #include "vip/config.h"
+#include "vip/health.h"
+#include "vip/host_routes.h"
 #include "vip/node_lock.h"
 #include "vip/other_resource.h"
 #include "vip/secondaries.h"
@@ -62,17 +64,22 @@ static int start_choose(struct start *start)
 				      &start->wanted);
 }
 
+static struct start start_new(struct call *call, const struct vip_config *config)
+{
+	return (struct start){.call = call,
+			      .config = config,
+			      .snapshot = SNAPSHOT_INIT,
+			      .wanted = WANTED_ADDR_LIST_INIT,
+			      .probe = PROBE_INIT};
+}
+
 static int start_prepare(struct start *start, struct call *call, const struct vip_config *config)
 {
 	const char *unique = params_environment("CRM_meta_globally_unique", NULL);
 	AUTO_NETWORK_WAIT struct network_wait wait = NETWORK_WAIT_INIT;
 	int r;
 
-	*start = (struct start){.call = call,
-				.config = config,
-				.snapshot = SNAPSHOT_INIT,
-				.wanted = WANTED_ADDR_LIST_INIT,
-				.probe = PROBE_INIT};
+	*start = start_new(call, config);
 	if (unique && !strcmp(unique, "true"))
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
@@ -86,6 +93,32 @@ static int start_prepare(struct start *start, struct call *call, const struct vi
 static const struct link *start_link(struct start *start, size_t i)
 {
 	return snapshot_link(&start->snapshot, start->wanted.items[i].index);
+}
+
+/* Stores the placements in the in-memory run record. Returns 0 or -errno. */
+static int start_note(struct start *start)
+{
+	int r = 0;
+
+	placement_forget(start->call);
+	for (size_t i = 0; !r && i < start->wanted.count; i++)
+		r = placement_note(start->call, &start->wanted.items[i], start_link(start, i));
+	return r;
+}
+
+/* Saves the placements and the host's routes in the run record. Returns 0 or -errno. */
+static int start_save(struct start *start)
+{
+	struct call *call = start->call;
+	int r = start_note(start);
+
+	if (r)
+		return r;
+	host_routes_note(call, start->config, &start->snapshot, &start->wanted);
+	r = record_save(&call->record, call->record_path);
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
+			     call->record_path, strerror(-r)) :
+		   0;
 }
 
 static const struct addr *start_there(const struct start *start, size_t i)
@@ -102,24 +135,51 @@ static bool start_is_right(const struct start *start, size_t i)
 	return there && wanted_addr_matches(&start->wanted.items[i], there);
 }
 
-static int start_raise_links(struct start *start)
+/*
+ * Applies the monitor's check to the interfaces. One that is down may be brought up, except in a cluster if it
+ * was taken down: it has then lost its routes, and another node should serve. Returns 0, ROLE_IMPAIRED
+ * if an interface must be brought up, or -ENETDOWN.
+ */
+static int start_check_links(struct start *start)
 {
-	struct fault *fault = &start->call->fault;
+	struct fault fault = FAULT_INIT;
 	int r = 0;
 
-	for (size_t i = 0; !r && i < start->wanted.count; i++) {
-		const struct link *link = start_link(start, i);
+	for (size_t i = 0; i < start->wanted.count; i++) {
+		const struct link *link;
 
-		if (!link || wanted_addr_first(&start->wanted, i) != i)
+		if (wanted_addr_first(&start->wanted, i) != i)
 			continue;
-		if (!link_is_up(link))
-			r = link_set_up(&start->snapshot.netlink, link, fault);
-		else if (start->config->check_link_status && !(link->flags & IFF_LOOPBACK) &&
-			 !link_has_carrier(link))
-			r = fault_set(fault, FAULT_GENERIC, -ENETDOWN, "%s has no carrier",
-				      link->name);
+		link = snapshot_link_with_parent(&start->snapshot, start->wanted.items[i].index);
+		if (health_of_link(start->config, &start->snapshot.links, link, &fault) ==
+		    ROLE_ACTIVE)
+			continue;
+		if (link_is_up(link) ||
+		    (!link->never_up && call_cluster_node() && start->config->check_link_status)) {
+			start->call->fault = fault;
+			return -ENETDOWN;
+		}
+		r = ROLE_IMPAIRED;
 	}
 	return r;
+}
+
+/* Fails unless the network is usable, and brings up the interfaces. Returns 0 or -errno. */
+static int start_raise_links(struct start *start)
+{
+	struct call *call = start->call;
+	int r = start_check_links(start);
+
+	/* An instance that has lost a route has a low score, so its promotion is the last resort. */
+	if (r >= 0 && !call->promotable && host_routes_verify_lost(call, &start->snapshot))
+		return -ENETUNREACH;
+	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
+		const struct link *link = start_link(start, i);
+
+		if (link && wanted_addr_first(&start->wanted, i) == i && !link_is_up(link))
+			r = link_set_up(&start->snapshot.netlink, link, &call->fault);
+	}
+	return r < 0 ? r : 0;
 }
 
 /* Returns whether the i-th address needs a conflict probe. */
@@ -264,7 +324,7 @@ static int start_refresh(struct start *start)
 	placement_forget(call);
 	if (other_resource_holds(call, start->config, name))
 		return other_resource_conflict(call, start->config, name);
-	return placement_note(call, &start->snapshot, &start->wanted);
+	return start_note(start);
 }
 
 /* Adds the addresses, routes and rules under the node lock. Returns 0 or -errno. */
@@ -329,7 +389,7 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	if (!r)
 		r = start_ask(&start);
 	if (!r)
-		r = placement_save(call, &start.snapshot, &start.wanted);
+		r = start_save(&start);
 	if (!r)
 		r = start_apply(&start);
 	if (!r && config->src)
@@ -341,13 +401,26 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	return r;
 }
 
+int start_readiness(struct call *call, const struct vip_config *config)
+{
+	AUTO_START struct start start = start_new(call, config);
+	int r = start_choose(&start);
+
+	if (!r)
+		r = start_check_links(&start);
+	if (!r && (host_routes_verify(call, &start.snapshot) ||
+		   host_routes_verify_lost(call, &start.snapshot)))
+		r = ROLE_IMPAIRED;
+	return r;
+}
+
 int start_check(struct call *call, const struct vip_config *config)
 {
 	AUTO_START struct start start;
 	int r = start_prepare(&start, call, config);
 
 	if (!r)
-		r = placement_note(call, &start.snapshot, &start.wanted);
+		r = start_note(&start);
 	if (!r)
 		snapshot_keep(&start.snapshot, call);
 	return r;

@@ -21,3 +21,9 @@ int start_standby(struct call *call, const struct vip_config *config);
 
 /* Repeats the announcements of addresses that are already active. */
 int start_announce_again(struct call *call, const struct vip_config *config);
+
+/*
+ * Checks, without waiting or changing anything, whether the network would allow a start. Returns 0,
+ * ROLE_IMPAIRED (ocf/role.h) or -errno.
+ */
+int start_readiness(struct call *call, const struct vip_config *config);

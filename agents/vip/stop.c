@@ -11,6 +11,7 @@
 #include "ocf/call.h"
 #include "vip/arp_settings.h"
 #include "vip/config.h"
+#include "vip/host_routes.h"
 #include "vip/node_lock.h"
 #include "vip/secondaries.h"
 #include "vip/realserver.h"
@@ -43,17 +44,34 @@ static int stop_all(struct call *call, const struct vip_config *config, struct s
 	return secondaries_delete(call, snapshot, instances, count, ret_count);
 }
 
+/* Returns the device that distinguishes the sockets of an address from those of a foreign copy. */
+static int stop_socket_device(const struct call *call, struct snapshot *snapshot,
+			      const struct inet *address)
+{
+	struct link home = {.index = 0};
+
+	if (!addr_list_next(&snapshot->foreign, address, 0, NULL))
+		return SOCKETS_ANY_DEVICE;
+	(void)snapshot_home(snapshot, call, address, &home);
+	return inet_is_link_local(address) ? home.index : home.vrf;
+}
+
 /* Closes the connections of the addresses and logs the result. Returns 0 on success. */
 static int stop_connections(struct call *call, const struct vip_config *config)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
+	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
 	struct fault fault = FAULT_INIT;
 	size_t total = 0, count = 0;
 	int r = netlink_open(&netlink, NETLINK_SOCK_DIAG, &call->deadline, &fault);
 
+	(void)snapshot_take(&snapshot, call, config); /* stop_apply() reports a failure */
 	for (size_t i = 0; !r && i < config->ip.count; i++, total += count) {
+		const struct inet *address = &config->ip.items[i];
+
 		count = 0;
-		r = sockets_destroy(&netlink, &config->ip.items[i], &fault, &count);
+		r = sockets_destroy(&netlink, address, stop_socket_device(call, &snapshot, address),
+				    &fault, &count);
 	}
 	if (r == SOCKETS_UNSUPPORTED)
 		log_line(
@@ -110,6 +128,7 @@ static int stop_apply(struct call *call, const struct vip_config *config, size_t
 	r = snapshot_take(&snapshot, call, config);
 	if (r)
 		return r;
+	host_routes_release(call, &snapshot);
 	/* A route that cannot be deleted fails the stop, but the addresses are still removed. */
 	routing_error = routing_wanted(config) ? routing_remove(call, config, &snapshot) : 0;
 	if (routing_error)

@@ -12,6 +12,7 @@
 #include "net/netlink.h"
 #include "ocf/call.h"
 #include "vip/config.h"
+#include "vip/snapshot.h"
 #include "vip/tickle_ack.h"
 
 #define TRACKER_KERNEL_MS 5000 /* timeout of the netlink requests of one poll */
@@ -22,16 +23,19 @@
  */
 static const int tracker_pauses[] = {600, 600, 1800, 3000, 4000};
 
-static int tracker_read_addresses(struct addr_list *addrs, struct fault *fault)
+/* Reads the addresses, and the run record that tells which of them are this resource's. */
+static int tracker_read_addresses(struct call *call, struct addr_list *addrs, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(TRACKER_KERNEL_MS);
-	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	int r = netlink_open(&netlink, NETLINK_ROUTE, &deadline, fault);
+	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	int r;
 
-	if (!r)
-		r = addr_list(&netlink, AF_UNSPEC, fault, addrs);
-	if (!r)
-		addr_list_index(addrs);
+	call->deadline = deadline_in(TRACKER_KERNEL_MS);
+	call->fault = FAULT_INIT;
+	call_load_record(call);
+	r = snapshot_take(&snapshot, call, call->config);
+	*fault = call->fault;
+	*addrs = snapshot.addrs;
+	snapshot.addrs = ADDR_LIST_INIT;
 	return r;
 }
 
@@ -92,7 +96,7 @@ static void tracker_tickle(void *data)
 	AUTO_ADDR_LIST struct addr_list addrs = ADDR_LIST_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (tracker_read_addresses(&addrs, &fault) ||
+	if (tracker_read_addresses(tracker->call, &addrs, &fault) ||
 	    tickle_ack_send(&tracker->inherited, &addrs, &fault))
 		log_line(&tracker->call->log, LOG_WARNING, "tickle_ack: %s", fault.reason);
 	if (tracker->round < ARRAY_SIZE(tracker_pauses))
@@ -122,7 +126,7 @@ void tracker_poll(struct tracker *tracker)
 
 	(void)loop_timer_set(&tracker->poll, config->tickle_interval);
 	tracker->problem = FAULT_INIT;
-	if (tracker_read_addresses(&addrs, &tracker->problem))
+	if (tracker_read_addresses(tracker->call, &addrs, &tracker->problem))
 		return;
 	tracker->active = vip_is_active(config, &addrs);
 	if (tracker->active && !was_active)

@@ -20,7 +20,7 @@ struct call;
 struct peers;
 
 struct tracker {
-	const struct call *call;    /* borrowed: configuration, instance name and log */
+	struct call *call;	    /* borrowed: configuration, instance name and log */
 	void (*joined)(void *data); /* called whenever the process group has been joined */
 	void *data;
 

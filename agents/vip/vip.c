@@ -9,12 +9,14 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "net/link.h"
 #include "net/netns.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
 #include "ocf/role.h"
 #include "vip/check.h"
 #include "vip/config.h"
+#include "vip/host_routes.h"
 #include "vip/monitor.h"
 #include "vip/other_resource.h"
 #include "vip/routing.h"
@@ -51,6 +53,7 @@ static int vip_enter(struct call *call, const void *config)
 
 struct vip_observation {
 	enum role_state state;
+	struct link_list changed_links;
 	enum tracker_health tracker; /* checked only by a monitor, and only with tickle_ack */
 	struct fault tracker_fault;
 	bool restart_failed; /* tracker_fault explains why the daemon could not be restarted */
@@ -68,11 +71,16 @@ static bool vip_needs_tracker(const struct call *call, const struct vip_config *
 	return state == ROLE_ABSENT ? role && !strcmp(role, "standby") : state != ROLE_BROKEN;
 }
 
+static void vip_release_observation(void *observation)
+{
+	link_list_release(&((struct vip_observation *)observation)->changed_links);
+}
+
 static int vip_observe(struct call *call, const void *config, void *observation)
 {
 	struct vip_observation *seen = observation;
 	char name[OTHER_RESOURCE_NAME_MAX];
-	const int r = monitor_observe(call, config, &seen->state);
+	const int r = monitor_observe(call, config, &seen->state, &seen->changed_links);
 
 	if (r)
 		return r;
@@ -117,7 +125,10 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 		       enum role_state state)
 {
 	const struct vip_config *c = config;
+	const struct vip_observation *seen = observation;
 
+	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
+		monitor_follow_links(call, c, &seen->changed_links);
 	if (state != ROLE_ACTIVE || call->probe || !c->arp_count_refresh)
 		return 0;
 	return monitor_announce(call, c);
@@ -131,7 +142,7 @@ static bool vip_taken(struct call *call, const void *config, char name[OTHER_RES
 {
 	enum role_state state = ROLE_ABSENT;
 	bool taken = other_resource_holds(call, config, name) &&
-		     !monitor_observe(call, config, &state) && state != ROLE_ABSENT;
+		     !monitor_observe(call, config, &state, NULL) && state != ROLE_ABSENT;
 
 	call->fault = FAULT_INIT;
 	return taken;
@@ -221,8 +232,14 @@ static int vip_score(struct call *call, const void *config, enum role_state stat
 	return monitor_score(call, config, state);
 }
 
+static int vip_ready(struct call *call, const void *config)
+{
+	return start_readiness(call, config);
+}
+
 static const struct role_ops vip_role = {
 	.observation_size = sizeof(struct vip_observation),
+	.release = vip_release_observation,
 	.observe = vip_observe,
 	.decide = vip_decide,
 	.reconcile = vip_reconcile,
@@ -232,6 +249,8 @@ static const struct role_ops vip_role = {
 	.halt = vip_halt,
 	.reload = vip_reload,
 	.score = vip_score,
+	.ready = vip_ready,
+	.last_resort = host_routes_forget_lost,
 };
 
 static const struct action vip_actions[] = {

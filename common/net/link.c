@@ -56,6 +56,27 @@ static int link_read_addresses(const struct nlattr *const *table, struct link *l
 	return 0;
 }
 
+static bool link_attribute_is(const struct nlattr *attribute, const char *value)
+{
+	char text[LINK_NAME_MAX] = "";
+
+	netlink_string(attribute, sizeof(text), text);
+	return !strcmp(text, value);
+}
+
+static int link_read_vrf(const struct nlattr *info, struct link *link)
+{
+	static const unsigned short minimums[IFLA_INFO_SLAVE_KIND + 1] = {0};
+	const struct nlattr *of[IFLA_INFO_SLAVE_KIND + 1];
+	const int error = netlink_nested(info, minimums, IFLA_INFO_SLAVE_KIND, of);
+
+	if (!error && link_attribute_is(of[IFLA_INFO_KIND], "vrf"))
+		link->vrf = link->index;
+	else if (!error && link_attribute_is(of[IFLA_INFO_SLAVE_KIND], "vrf"))
+		link->vrf = link->master;
+	return error;
+}
+
 int link_read(const struct nlmsghdr *message, struct link *ret_link)
 {
 	const struct nlattr *table[IFLA_LINK_NETNSID + 1];
@@ -82,7 +103,11 @@ int link_read(const struct nlmsghdr *message, struct link *ret_link)
 	link.lower_elsewhere = table[IFLA_LINK_NETNSID];
 	if (!link.lower_elsewhere)
 		link.lower = (int)netlink_u32(table[IFLA_LINK], 0);
+	/* The kernel attaches a queueing discipline when an interface first comes up. */
+	link.never_up = !link_is_up(&link) && link_attribute_is(table[IFLA_QDISC], "noop");
 	error = link_read_addresses(table, &link);
+	if (!error && table[IFLA_LINKINFO])
+		error = link_read_vrf(table[IFLA_LINKINFO], &link);
 	if (!error && table[IFLA_AF_SPEC])
 		error = link_read_routes6(table[IFLA_AF_SPEC], &link.routes6);
 	if (error)

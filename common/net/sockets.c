@@ -146,7 +146,8 @@ static int sockets_end(struct netlink *netlink, const struct sockets_kind *kind,
 
 /* Closes the sockets of one family and protocol. Returns 0, SOCKETS_UNSUPPORTED or -errno. */
 static int sockets_end_kind(struct netlink *netlink, const struct sockets_kind *kind,
-			    const struct inet *local, struct fault *fault, size_t *count)
+			    const struct inet *local, int device, struct fault *fault,
+			    size_t *count)
 {
 	CLEANUP(sockets_list_release) struct sockets_list list = {.local = local};
 	size_t i;
@@ -157,6 +158,8 @@ static int sockets_end_kind(struct netlink *netlink, const struct sockets_kind *
 	if (error == -ENOENT)
 		return SOCKETS_UNSUPPORTED;
 	for (i = 0; i < list.count && !error; i++) {
+		if (device != SOCKETS_ANY_DEVICE && (int)list.items[i].id.idiag_if != device)
+			continue;
 		error = sockets_end(netlink, kind, &list.items[i], fault);
 		if (!error)
 			(*count)++;
@@ -170,8 +173,8 @@ static int sockets_end_kind(struct netlink *netlink, const struct sockets_kind *
 	return error;
 }
 
-int sockets_destroy(struct netlink *netlink, const struct inet *local, struct fault *fault,
-		    size_t *ret_count)
+int sockets_destroy(struct netlink *netlink, const struct inet *local, int device,
+		    struct fault *fault, size_t *ret_count)
 {
 	static const struct sockets_kind kinds[] = {
 		{AF_INET, IPPROTO_TCP, SOCKETS_TCP},
@@ -190,7 +193,7 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, struct fa
 		/* An IPv6 socket can use an IPv4 address, but not the reverse. */
 		if (local->family == AF_INET6 && kinds[i].family == AF_INET)
 			continue;
-		error = sockets_end_kind(netlink, &kinds[i], local, &said, ret_count);
+		error = sockets_end_kind(netlink, &kinds[i], local, device, &said, ret_count);
 		if (error < 0) {
 			fault_prefix(&said, "cannot close the connections of %s: ",
 				     inet_host_text(local, text));

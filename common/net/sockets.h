@@ -24,9 +24,12 @@ enum sockets_outcome {
  * Closes the connected UDP sockets of an address, and its TCP sockets in every state except LISTEN and
  * TIME-WAIT. The owning process gets ECONNABORTED, and a TCP peer receives a reset. Returns 0 with the
  * number closed in *ret_count, SOCKETS_UNSUPPORTED, or -errno.
+ *
+ * `device` selects the sockets that are bound to this interface or VRF, or with 0 the unbound ones.
  */
-int sockets_destroy(struct netlink *netlink, const struct inet *local, struct fault *fault,
-		    size_t *ret_count);
+#define SOCKETS_ANY_DEVICE (-1)
+int sockets_destroy(struct netlink *netlink, const struct inet *local, int device,
+		    struct fault *fault, size_t *ret_count);
 
 /* The two ends of a connection. Both addresses have the same family; ports are in host byte order. */
 struct socket_ends {

@@ -19,6 +19,7 @@
 #include "ocf/call.h"
 #include "ocf/exit.h"
 #include "ocf/params.h"
+#include "ocf/recovery.h"
 #include "ocf/usage.h"
 
 /* Time from the deadline to SIGALRM, which must still arrive before Pacemaker kills the agent. */
@@ -193,6 +194,7 @@ int main(int argc, char **argv)
 		main_settle_streams();
 	code = exit_code(&call, main_run(&call, action));
 	exit_reason(&call.log, &call.fault, code);
+	recovery_report(&call, code);
 	call_release(&call);
 	return code;
 }

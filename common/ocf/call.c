@@ -33,7 +33,7 @@ const char *call_run_directory(void)
 	return directory && *directory ? directory : CALL_RUN_DIRECTORY;
 }
 
-static const char *call_meta(const char *name)
+const char *call_meta(const char *name)
 {
 	char key[64];
 	const char *text;
@@ -41,6 +41,11 @@ static const char *call_meta(const char *name)
 	(void)LINE_JOIN(key, "CRM_meta_", name);
 	text = params_environment(key, NULL);
 	return text && *text ? text : NULL;
+}
+
+const char *call_cluster_node(void)
+{
+	return call_meta("on_node");
 }
 
 static long long call_advertised_timeout(const struct call *call)
@@ -160,6 +165,7 @@ static int call_set_paths(struct call *call, const char *instance)
 	call_file_name(instance, name);
 	(void)LINE_JOIN(call->lock_path, directory, "/", agent, "-", name, ".lock");
 	(void)LINE_JOIN(call->attributes_path, directory, "/", agent, "-", name, ".attrs");
+	(void)LINE_JOIN(call->recovery_path, directory, "/", agent, "-", name, ".recovery");
 	if (LINE_JOIN(call->record_path, directory, "/", agent, "-", name, ".state") <
 	    sizeof(call->record_path))
 		return 0;

@@ -39,6 +39,7 @@ struct call {
 	struct record record;
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attributes_path[512]; /* cache of published node attributes (ocf/published.h) */
+	char recovery_path[520];   /* identifies the recovery process (ocf/recovery.h) */
 	int lock;	/* descriptor of the instance lock, or -1; closed by call_release() */
 	int home_netns; /* the namespace that enter() left, or -1; closed by call_release() */
 
@@ -108,3 +109,9 @@ void call_hide_secrets(const struct call *call);
 
 /* Returns the run directory: $QUORATE_RUNDIR (for tests) or /run/quorate. */
 const char *call_run_directory(void);
+
+/* Returns the value of OCF_RESKEY_CRM_meta_NAME, or NULL if it is unset or empty. */
+const char *call_meta(const char *name);
+
+/* Returns the node on which Pacemaker runs this action, or NULL if the agent was run by hand. */
+const char *call_cluster_node(void);

@@ -46,6 +46,10 @@ struct role_decision {
 	bool warning_only;
 };
 
+enum role_readiness {
+	ROLE_IMPAIRED = 1, /* the node should serve only if no other node does */
+};
+
 struct role_ops {
 	/*
 	 * Size of the agent's observation, the struct that `observe` fills in. It is zeroed once,
@@ -115,6 +119,15 @@ struct role_ops {
 	 * to finish. The next monitor updates the score.
 	 */
 	bool scores_later;
+
+	/*
+	 * Checks whether this node could serve now, and changes nothing. Returns 0, ROLE_IMPAIRED or
+	 * -errno. If set, transient failures are cleared automatically (ocf/recovery.h).
+	 */
+	int (*ready)(struct call *call, const void *config);
+
+	/* Allows the next start on an impaired node, because no other node serves. May be NULL. */
+	void (*last_resort)(struct call *call);
 };
 
 int role_start(struct call *call);

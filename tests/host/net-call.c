@@ -387,7 +387,7 @@ static int call_sockets(struct scene *scene)
 	int r = netlink_open(&diag, NETLINK_SOCK_DIAG, &scene->deadline, &scene->fault);
 
 	if (!r)
-		r = sockets_destroy(&diag, &address, &scene->fault, &count);
+		r = sockets_destroy(&diag, &address, SOCKETS_ANY_DEVICE, &scene->fault, &count);
 	printf("ended %zu\n", count);
 	return r;
 }

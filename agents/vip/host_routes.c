@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "vip/host_routes.h"
+
+#include <string.h>
+
+#include "base/file.h"
+#include "base/line.h"
+#include "ocf/call.h"
+#include "vip/config.h"
+#include "vip/other_resource.h"
+#include "vip/snapshot.h"
+#include "vip/wanted_addr.h"
+
+#define HOST_ROUTES_PREFIX "route."
+#define HOST_ROUTES_MAX 8 /* each costs the monitor one request */
+#define HOST_ROUTES_PATH_MAX 520
+
+static const char *host_routes_path(const struct call *call, char path[HOST_ROUTES_PATH_MAX])
+{
+	(void)line_join(path, HOST_ROUTES_PATH_MAX,
+			(const char *const[]){call->record_path, ".lost", NULL});
+	return path;
+}
+
+/* Looks up the default route, or the connected route of a network. Returns whether it exists. */
+static bool host_routes_find(struct snapshot *snapshot, const struct inet *network,
+			     struct route *ret_route)
+{
+	return !route_leading_to(&snapshot->netlink, network, ret_route) &&
+	       ret_route->type == RTN_UNICAST &&
+	       (!network->prefix || (ret_route->to.prefix && !ret_route->gateway.family));
+}
+
+/* Returns whether a record entry names a route that is missing, and sets *ret_network if so. */
+static bool host_routes_is_missing(struct snapshot *snapshot, const struct record_entry *entry,
+				   struct inet *ret_network)
+{
+	const size_t length = strlen(HOST_ROUTES_PREFIX);
+	struct route route;
+
+	return !strncmp(entry->key, HOST_ROUTES_PREFIX, length) &&
+	       !inet_parse(entry->key + length, ret_network) &&
+	       !host_routes_find(snapshot, ret_network, &route);
+}
+
+static int host_routes_report(struct call *call, const struct inet *network, const char *link)
+{
+	char text[INET_TEXT_MAX];
+
+	return fault_set(&call->fault, FAULT_GENERIC, HOST_ROUTES_LOST,
+			 "%s has lost its route to %s", link, inet_text(network, text));
+}
+
+/* Returns whether the route may be one that a vip resource adds, and removes at its stop. */
+static bool host_routes_is_managed(struct call *call, const struct vip_config *config,
+				   const struct route *route)
+{
+	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT; /* start needs its own unchanged */
+	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
+
+	if (route->protocol != RTPROT_STATIC)
+		return false;
+	if (config->routes || snapshot_take(&snapshot, call, config) ||
+	    other_resources_active(call, config, &snapshot, &others))
+		return true;
+	for (size_t i = 0; i < others.count; i++)
+		if (((const struct vip_config *)others.items[i].started)->routes)
+			return true;
+	return false;
+}
+
+/* Records the route to the first `bits` of the address, if it uses its interface. Returns whether it does. */
+static bool host_routes_note_one(struct call *call, const struct vip_config *config,
+				 struct snapshot *snapshot, const struct addr *addr, int bits)
+{
+	struct inet network = addr->inet;
+	char key[INET_TEXT_MAX + sizeof(HOST_ROUTES_PREFIX)], text[INET_TEXT_MAX];
+	const struct link *link;
+	struct route route;
+
+	network.prefix = bits;
+	for (int bit = bits; bit < inet_bits(network.family); bit++)
+		network.bytes[bit / 8] &= (unsigned char)~(0x80U >> (bit % 8));
+	(void)LINE_JOIN(key, HOST_ROUTES_PREFIX, inet_text(&network, text));
+	if (record_get(&call->record, key) || !host_routes_find(snapshot, &network, &route) ||
+	    route.index != addr->index || route.to.prefix != bits ||
+	    host_routes_is_managed(call, config, &route))
+		return false;
+	link = snapshot_link(snapshot, addr->index);
+	return link && !record_set(&call->record, key, link->name);
+}
+
+void host_routes_note(struct call *call, const struct vip_config *config, struct snapshot *snapshot,
+		      const struct wanted_addr_list *wanted)
+{
+	size_t count = 0;
+
+	host_routes_forget_lost(call);
+	record_drop(&call->record, HOST_ROUTES_PREFIX);
+	for (size_t i = 0; config->check_link_status && i < wanted->count; i++) {
+		const struct addr *addr = &wanted->items[i];
+		size_t first = wanted_addr_first(wanted, i);
+
+		while (wanted->items[first].inet.family != addr->inet.family)
+			first = wanted_addr_next(wanted, first);
+		if (first != i || count >= HOST_ROUTES_MAX)
+			continue;
+		count += host_routes_note_one(call, config, snapshot, addr, 0);
+		/* A lookup cannot verify an IPv6 subnet: with forwarding, its first address is local. */
+		if (!config->noprefixroute && addr->inet.family == AF_INET)
+			count += host_routes_note_one(call, config, snapshot, addr,
+						      addr->inet.prefix);
+	}
+}
+
+int host_routes_verify(struct call *call, struct snapshot *snapshot)
+{
+	struct inet network;
+
+	for (size_t i = 0; i < call->record.count; i++)
+		if (host_routes_is_missing(snapshot, &call->record.entries[i], &network))
+			return host_routes_report(call, &network, call->record.entries[i].value);
+	return 0;
+}
+
+void host_routes_release(struct call *call, struct snapshot *snapshot)
+{
+	AUTO_RECORD struct record lost = RECORD_INIT;
+	char path[HOST_ROUTES_PATH_MAX];
+	struct inet network;
+
+	for (size_t i = 0; i < call->record.count; i++) {
+		const struct record_entry *entry = &call->record.entries[i];
+
+		if (host_routes_is_missing(snapshot, entry, &network))
+			(void)record_set(&lost, entry->key, entry->value);
+	}
+	if (lost.count)
+		(void)record_save(&lost, host_routes_path(call, path));
+	record_drop(&call->record, HOST_ROUTES_PREFIX);
+}
+
+/*
+ * Returns whether adding an address creates the connected route. IPv4 does so only for the first address
+ * in a subnet.
+ */
+static bool host_routes_start_adds(const struct snapshot *snapshot, const struct inet *network)
+{
+	for (size_t i = 0; i < snapshot->addrs.count; i++) {
+		const struct inet *other = &snapshot->addrs.items[i].inet;
+
+		if (other->prefix == network->prefix &&
+		    inet_in_net(other, network, network->prefix))
+			return false;
+	}
+	return network->prefix;
+}
+
+int host_routes_verify_lost(struct call *call, struct snapshot *snapshot)
+{
+	AUTO_RECORD struct record lost = RECORD_INIT;
+	char path[HOST_ROUTES_PATH_MAX];
+	struct inet network;
+
+	(void)record_load(&lost, host_routes_path(call, path));
+	for (size_t i = 0; i < lost.count; i++)
+		if (host_routes_is_missing(snapshot, &lost.entries[i], &network) &&
+		    !host_routes_start_adds(snapshot, &network))
+			return host_routes_report(call, &network, lost.entries[i].value);
+	return 0;
+}
+
+void host_routes_forget_lost(struct call *call)
+{
+	char path[HOST_ROUTES_PATH_MAX];
+
+	file_remove(host_routes_path(call, path));
+}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "ocf/recovery.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "cluster/node_attribute.h"
+#include "host/detach.h"
+#include "host/spawn.h"
+#include "ocf/agent.h"
+#include "ocf/call.h"
+#include "ocf/exit.h"
+#include "ocf/role.h"
+
+#define RECOVERY_PROGRAM "/usr/sbin/crm_resource"
+#define RECOVERY_UNKNOWN_RESOURCE 105 /* CRM_EX_NOSUCH */
+
+#define RECOVERY_POLL_MS 250	  /* between calls of role_ops.ready */
+#define RECOVERY_CONFIRM_MS 1000  /* before a query that confirms the previous one */
+#define RECOVERY_QUERY_MS 5000	  /* between queries of Pacemaker */
+#define RECOVERY_IDLE_MS 60000	  /* the same, while the node cannot serve */
+#define RECOVERY_TIMEOUT_MS 30000 /* limit of a query, and for Pacemaker to count the failure */
+
+struct recovery {
+	struct call *call;
+	const char *node;
+	int file;    /* a successful start appends to it */
+	pid_t attrd; /* fail counts do not outlive this process */
+	struct deadline counted_by, next_query;
+	bool outage;	  /* the node has not been ready at some time since the last cleanup */
+	bool was_stopped; /* the previous query found the resource on no node */
+};
+
+/* Runs crm_resource for this resource. Returns its exit status, or -errno. */
+static int recovery_run(const struct recovery *recovery, bool cleanup, struct buf *output)
+{
+	const struct call *call = recovery->call;
+	/* With --force, the cleanup covers neither the other members of a group nor all clone instances. */
+	const char *const force = call->promotable ? NULL : "--force";
+	const char *const clear[] = {RECOVERY_PROGRAM, "--resource",   call->instance, "--cleanup",
+				     "--node",	       recovery->node, force,	       NULL};
+	const char *const locate[] = {RECOVERY_PROGRAM, "--resource", call->instance, "--locate",
+				      NULL};
+	int status = 0;
+	const int r = spawn_run(cleanup ? clear : locate, &call->deadline, output, &status);
+
+	if (r)
+		return r;
+	return WIFEXITED(status) ? WEXITSTATUS(status) : -EINTR;
+}
+
+/* Returns whether Pacemaker has a fail count for the failed action, or cannot be queried. */
+static bool recovery_is_counted(const struct call *call)
+{
+	AUTO_BUF struct buf count = BUF_INIT;
+	char name[sizeof(call->instance) + 64];
+
+	(void)snprintf(name, sizeof(name), "fail-count-%s#%s_%s", call->instance, call->action,
+		       call_meta("interval") ?: "0");
+	return node_attribute_get(name, &call->deadline, NULL, &count) || count.length;
+}
+
+static void recovery_clear(struct recovery *recovery, const char *reason)
+{
+	AUTO_BUF struct buf output = BUF_INIT;
+	const struct log *log = &recovery->call->log;
+
+	log_line(log, LOG_NOTICE, "clearing the failures on this node: %s", reason);
+	if (recovery_run(recovery, true, &output)) {
+		log_line(log, LOG_WARNING, "cannot clear the failures with crm_resource: %s",
+			 output.data ?: "no output");
+		return;
+	}
+	recovery->outage = false;
+	recovery->was_stopped = false;
+	recovery->counted_by = deadline_in(0);
+}
+
+/* Returns whether the output of crm_resource --locate shows an instance that serves. */
+static bool recovery_is_served(const struct call *call, const char *located)
+{
+	if (call->promotable)
+		return strstr(located, " Promoted\n") || strstr(located, " Master\n");
+	return strstr(located, " is running on");
+}
+
+/* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
+static bool recovery_query(struct recovery *recovery, int readiness)
+{
+	struct call *call = recovery->call;
+	AUTO_BUF struct buf located = BUF_INIT;
+	const bool was_stopped = recovery->was_stopped;
+	int r;
+
+	recovery->was_stopped = false;
+	recovery->next_query = deadline_in(readiness < 0 ? RECOVERY_IDLE_MS : RECOVERY_QUERY_MS);
+	if (node_attribute_server() != recovery->attrd)
+		return false;
+	if (readiness >= 0 && !recovery_is_counted(call)) {
+		recovery->next_query = deadline_in(RECOVERY_CONFIRM_MS);
+		return !deadline_passed(&recovery->counted_by);
+	}
+	if (!readiness && recovery->outage) {
+		recovery_clear(recovery, "the fault has ended");
+		return true;
+	}
+	r = recovery_run(recovery, false, &located);
+	if (r || readiness < 0 || recovery_is_served(call, located.data ?: ""))
+		return r != RECOVERY_UNKNOWN_RESOURCE;
+	/* A resource that is moving also runs on no node for a moment. */
+	if (!was_stopped) {
+		recovery->was_stopped = true;
+		recovery->next_query = deadline_in(RECOVERY_CONFIRM_MS);
+		return true;
+	}
+	if (readiness && call->agent->role->last_resort)
+		call->agent->role->last_resort(call);
+	recovery_clear(recovery, "no other node provides the service");
+	return true;
+}
+
+/* Calls role_ops.ready with the current run record, in the resource's network namespace. */
+static int recovery_readiness(struct call *call)
+{
+	int r;
+
+	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
+	call->fault = FAULT_INIT;
+	call_load_record(call);
+	r = call->agent->enter ? call->agent->enter(call, call->config) : 0;
+	if (!r)
+		r = call->agent->role->ready(call, call->config);
+	if (call->home_netns >= 0)
+		(void)setns(call->home_netns, CLONE_NEWNET);
+	return r;
+}
+
+static void recovery_wait(struct recovery *recovery)
+{
+	struct stat st;
+	int previous = 0;
+
+	while (!fstat(recovery->file, &st) && st.st_nlink) {
+		const int readiness = recovery_readiness(recovery->call);
+
+		/* A new result must hold for two polls, since a network comes up in steps. */
+		if (readiness != previous)
+			recovery->next_query =
+				deadline_in(readiness ? RECOVERY_QUERY_MS : RECOVERY_POLL_MS);
+		previous = readiness;
+		recovery->outage = recovery->outage || readiness;
+		if ((st.st_size && !recovery->outage) || (deadline_passed(&recovery->next_query) &&
+							  !recovery_query(recovery, readiness)))
+			break;
+		(void)poll(NULL, 0, RECOVERY_POLL_MS);
+	}
+	if (!fstat(recovery->file, &st) && st.st_nlink)
+		(void)unlink(recovery->call->recovery_path);
+}
+
+static void recovery_start(struct call *call, const char *node)
+{
+	struct recovery recovery = {.call = call,
+				    .node = node,
+				    .counted_by = deadline_in(RECOVERY_TIMEOUT_MS),
+				    .next_query = deadline_in(RECOVERY_QUERY_MS)};
+	pid_t child;
+
+	if (call->home_netns >= 0)
+		(void)setns(call->home_netns, CLONE_NEWNET);
+	(void)file_directory(call_run_directory());
+	(void)unlink(call->recovery_path);
+	recovery.file = open(call->recovery_path, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	child = recovery.file < 0 ? -1 : fork();
+	if (child < 0)
+		log_line(
+			&call->log, LOG_WARNING,
+			"cannot start the process that clears this failure when the fault ends: %s",
+			strerror(errno));
+	if (child) {
+		attr_close(&recovery.file);
+		return;
+	}
+	call_drop_view(call);
+	call_hide_secrets(call);
+	detach_child("quorate-recover", recovery.file, call->home_netns);
+	recovery.attrd = node_attribute_server();
+	recovery_wait(&recovery);
+	_exit(0);
+}
+
+void recovery_report(struct call *call, int code)
+{
+	const struct role_ops *ops = call->agent->role;
+	const bool start = !strcmp(call->action, "start");
+	const bool monitor = !strcmp(call->action, "monitor") && !call->probe;
+	const char *node;
+
+	if (!ops || !ops->ready || !(start || monitor || !strcmp(call->action, "promote")))
+		return;
+	node = call_cluster_node();
+	if (!node || !call->config)
+		return;
+	if (start && code == OCF_SUCCESS)
+		(void)file_poke(call->recovery_path, "started\n");
+	if ((code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING || code == OCF_FAILED_PROMOTED) &&
+	    !recovery_is_manual(call_meta("on_fail")))
+		recovery_start(call, node);
+}
+
+bool recovery_is_pending(const struct call *call)
+{
+	return !access(call->recovery_path, F_OK);
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Makes a node eligible again after a transient failure.
+ *
+ * Pacemaker bans a resource from a node after a failed start or at the migration-threshold, and then runs
+ * nothing there that could notice the end of the fault. A failed action of an agent with role_ops.ready
+ * therefore leaves a process that polls that callback, and clears the resource's failures on this node:
+ *
+ *	- as soon as the node is ready, if it was not ready before;
+ *	- otherwise only while the resource runs on no node, so that a working service is never moved to a
+ *	  node where it has failed for an unknown reason.
+ *
+ * The process is identified by the file AGENT-RESOURCE.recovery in the run directory. It exits when that
+ * file is deleted or replaced, so a resource has at most one.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <string.h>
+
+struct call;
+
+/*
+ * Reports the exit code of a start, promote or monitor. Starts the process after a transient failure,
+ * unless the action was run by hand or its on-fail setting requires an administrator.
+ */
+void recovery_report(struct call *call, int code);
+
+/* Returns whether the resource has failed on this node, and the recovery has not finished. */
+bool recovery_is_pending(const struct call *call);
+
+/* Returns whether this value of on-fail, which may be NULL, leaves the recovery to an administrator. */
+static inline bool recovery_is_manual(const char *on_fail)
+{
+	return on_fail && (!strcmp(on_fail, "block") || !strcmp(on_fail, "stop") ||
+			   !strcmp(on_fail, "standby"));
+}
