@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Checks that resources are monitored, and that timeouts meet their agents' recommendations.
+ * Checks that resources are monitored, that timeouts meet their agents' recommendations, and that
+ * addresses and load balancers recover from a transient failure.
  */
 
 #include <stdio.h>
@@ -9,6 +10,7 @@
 
 #include "cli/check/rules.h"
 #include "cli/cluster/duration.h"
+#include "ocf/recovery.h"
 #include "text/json.h"
 
 #define OPERATION_TIMEOUT "20s" /* Pacemaker's default */
@@ -319,6 +321,57 @@ static void operation_no_notify(const struct operations *of)
 				  "meta_attributes", "notify", "true");
 }
 
+static void operation_stays_down(const struct operations *of)
+{
+	const xmlNode *inherited = cib_pair(of->cib, cib_section(of->cib, "op_defaults"),
+					    "meta_attributes", "on-fail");
+
+	CIB_EACH_OPERATION(op, of->cib, of->resource) {
+		const xmlNode *pair = cib_pair(of->cib, op, "meta_attributes", "on-fail") ?:
+											    inherited;
+		const char *own = xml_get(op, "on-fail"), *on_fail = own ?: xml_get(pair, "value");
+
+		if (!recovery_is_manual(on_fail) || !operation_is_on(of->cib, op) ||
+		    !(operation_recurs(op) || xml_has(op, "name", "start") ||
+		      xml_has(op, "name", "promote")))
+			continue;
+		findings_add(
+			of->findings,
+			"%s has on-fail=%s for its %s operation: after a transient failure on every node, it stays down until a manual cleanup",
+			of->resource->id, on_fail, xml_get(op, "name"));
+		if (own || pair == inherited)
+			operation_suggest_change(of, op, "on-fail", "restart");
+		else
+			fixes_add_update(findings_remedy(of->findings), pair, "restart");
+	}
+}
+
+static void operation_never_leaves(const struct operations *of)
+{
+	const xmlNode *pair = cib_inherited(of->cib, of->resource->node, "meta_attributes",
+					    "migration-threshold");
+	const long threshold = cib_score(xml_get(pair, "value"));
+
+	if (cib_true(cib_option(of->cib, "start-failure-is-fatal"), true) ||
+	    (threshold > 0 && threshold < CIB_INFINITY))
+		return;
+	findings_add(
+		of->findings,
+		"%s has no migration-threshold, and start-failure-is-fatal is false: it stays down on a node that cannot start it, instead of moving",
+		of->resource->id);
+	fixes_add_setting(findings_remedy(of->findings), of->resource->node, "meta_attributes",
+			  "migration-threshold", "3");
+}
+
+/* These agents clear their transient failures (ocf/recovery.h), unless a setting prevents it. */
+static void operation_check_recovery(const struct operations *of)
+{
+	if (!cib_is(of->resource, "ocf:quorate:vip") && !cib_is(of->resource, "ocf:quorate:ipvs"))
+		return;
+	operation_stays_down(of);
+	operation_never_leaves(of);
+}
+
 static void operations_each(const struct check_input *input, struct findings *findings,
 			    void (*check)(const struct operations *of))
 {
@@ -350,9 +403,15 @@ static void operations_notify(const struct check_input *input, struct findings *
 	operations_each(input, findings, operation_no_notify);
 }
 
+static void operations_recovery(const struct check_input *input, struct findings *findings)
+{
+	operations_each(input, findings, operation_check_recovery);
+}
+
 const struct rule operation_rules[] = {
 	{"monitor-missing", operations_monitors},
 	{"timeout-short", operations_short},
 	{"notify-missing", operations_notify},
+	{"stays-down", operations_recovery},
 	{.name = NULL},
 };
