@@ -96,7 +96,7 @@ power_on()
 
 connect_node()
 {
-	local node=$1
+	local node=$1 pid
 
 	if systemd_nodes; then
 		connect_systemd_node "$node"
@@ -104,7 +104,9 @@ connect_node()
 	fi
 	until_true 10 node_on "$node" || fail "$node does not start: $(tail -n 3 "$lab_dir/$node/log/boot.log")"
 	node_on "$node"
-	plug "$node" "$REPLY" "${node#n}"
+	pid=$REPLY
+	plug_networks "$node" "$pid" "1${node#n}"
+	plug "$node" "$pid" "${node#n}"
 }
 
 boot_node()
@@ -126,6 +128,7 @@ poweroff_node()
 {
 	need_power "$1"
 	unplug "$1"
+	unplug_networks "$1"
 	kill_recorded "$lab_dir/$1/init.pid"
 	rm -f "$lab_dir/$1/init.pid"
 }

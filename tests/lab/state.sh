@@ -2,10 +2,10 @@
 # shellcheck shell=bash
 #
 # The state of a test cluster, under /run/quorate-lab/NAME:
-#   settings           shell assignments: count, token, agents, fences; for systemd nodes, image and packages
+#   settings           shell assignments: count, networks, token, agents, fences; for systemd nodes, image and packages
 #   NODE/system        the same for a node that runs from another system's root: system, tree, agents, fences
 #   owner              the process that owns the cluster, or "-" for none
-#   switch.pid client.pid cloud-host.pid NODE/init.pid
+#   switch.pid client.pid backend.pid cloud-host.pid NODE/init.pid
 #   cloud.pid cloud    the emulated cloud and its state
 #   NODE/log NODE/disk the node's persistent storage; both survive a power-off
 # A process is recorded as "PID START", where START is field 22 of /proc/PID/stat, so that a reused
@@ -105,7 +105,7 @@ load_lab()
 
 save_settings()
 {
-	printf '%s=%q\n' count "$count" token "$token" agents "$agents" fences "$fences" \
+	printf '%s=%q\n' count "$count" networks "$networks" token "$token" agents "$agents" fences "$fences" \
 		image "$image" packages "$packages" >"$lab_dir/settings"
 }
 
@@ -146,7 +146,7 @@ remove_lab()
 
 	gone=$lab_root/.$BASHPID.${dir##*/}
 	mv -T "$dir" "$gone" || return 1
-	for record in "$gone"/{cloud,*/init,client,cloud-host,switch}.pid; do
+	for record in "$gone"/{cloud,*/init,client,backend,cloud-host,switch}.pid; do
 		kill_recorded "$record"
 	done
 	umount -l "$gone"/n* 2>/dev/null || true # LAB_DISK

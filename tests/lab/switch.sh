@@ -201,10 +201,14 @@ netem_clear()
 	done
 }
 
-exec_client()
+# exec_host client|backend CMD...
+exec_host()
 {
+	local host=$1
+
+	shift
 	[[ ${1:-} != -- ]] || shift
-	(($#)) || fail "client: missing command"
-	recorded_process "$lab_dir/client.pid" || fail "the client of lab \"$lab_name\" is gone"
+	(($#)) || fail "$host: missing command"
+	recorded_process "$lab_dir/$host.pid" || fail "lab \"$lab_name\" has no $host host"
 	exec nsenter -t "$REPLY" -n -u -- setpriv --pdeathsig TERM "$@"
 }
