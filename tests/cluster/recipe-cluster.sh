@@ -103,7 +103,7 @@ recipe_up()
 {
 	cluster_up "$2" "${@:3}"
 	recipe=$work/$1
-	cp -r "$TOP/docs/recipes/$1" "$recipe"
+	cp -r "${RECIPES:-$TOP/docs/recipes}/$1" "$recipe"
 	! grep -q ^power= "$recipe/settings" || need "power control is configured" power
 }
 

@@ -48,7 +48,7 @@ make_cib() {
 }
 
 recipe_machine() {
-	recipe=$TOP/docs/recipes/$1 cib=$BUILD/tests/kernel/${0##*/}.xml
+	recipe=${RECIPES:-$TOP/docs/recipes}/$1 cib=$BUILD/tests/kernel/${0##*/}.xml
 	if [[ ${2:-} == cib ]]; then
 		make_cib
 		exit

@@ -5,14 +5,20 @@
 
 older=$BUILD/older-$FROM
 
+# build_older [FILE...]: by default, builds the programs of either_agent. Concurrent tests share the
+# directory.
 build_older()
-{
-	[[ ! -x $older/build/libexec/quorate-mysql ]] || return 0
-	rm -rf "$older"
+(
+	missing=()
+	(($#)) || set -- build/agents/{vip,rsync,mysql} build/libexec/quorate-{rsync,mysql}
+	exec {lock}>"$older.lock" && flock "$lock" || exit
+	for file; do
+		[[ -x $older/$file ]] || missing+=("$file")
+	done
+	((${#missing[@]})) || exit 0
 	mkdir -p "$older" && git -C "$TOP" archive "$FROM" | tar x -C "$older" &&
-		env -u BUILD -u MAKEFLAGS make -C "$older" B=build CFLAGS=-O1 build/agents/{vip,rsync,mysql} \
-			build/libexec/quorate-{rsync,mysql}
-}
+		env -u BUILD -u MAKEFLAGS make -C "$older" B=build CFLAGS=-O1 "${missing[@]}"
+)
 
 # For cluster_up. A node runs the older programs until /var/log/upgraded exists on it.
 either_agent()
