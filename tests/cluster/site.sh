@@ -74,21 +74,22 @@ node_of()
 	[[ $REPLY != n1 ]] || other=n2
 }
 
-# Logs the arrival time of each page, in ms since 1970. The output of curl is not buffered.
+# read_pages ADDRESS FILE: logs the arrival time of each page, in ms since 1970. The output of curl is
+# not buffered.
 read_pages()
 {
 	local code
 
 	lab client -- curl -s -o /dev/null --rate 10/s --connect-timeout 1 --max-time 1 -H 'Host: site.example' \
-		-H 'Connection: close' -w '%{stderr}%{response_code}\n' "http://$site/?[1-9999999]" 2>&1 |
+		-H 'Connection: close' -w '%{stderr}%{response_code}\n' "http://$1/?[1-9999999]" 2>&1 |
 		while read -r code; do
 			[[ $code != 200 ]] || echo $((${EPOCHREALTIME/[.,]/} / 1000))
-		done >"$work/pages"
+		done >"$2"
 }
 
 clients_start()
 {
-	read_pages &
+	read_pages "$site" "$work/pages" &
 	clients=("$!")
 	(exec "$TOP/tests/lab/lab" client -- "$BUILD/tests/cluster/writers" "$work/rows" 3 50 "n0=$database" \
 		>"$work/writers" 2>&1 </dev/null) &
