@@ -250,6 +250,12 @@ metadata: $(RENDERERS) $(B)/libexec/quorate-ipvs ## generate the metadata, man p
 		render $$1 markdown docs/reference/$$n.md $$n; done; }; \
 	$(foreach f,$(FENCES),fences $f $($f_ALSO);)
 
+.PHONY: interface
+SNAPSHOT := tests/conformance/interface/snapshot
+interface: all ## record additions to the public interface in its snapshot
+	$(Q)tests/conformance/interface/list . $(B) >$(B)/interface
+	$(Q)LC_ALL=C sort -u -o $(SNAPSHOT) $(SNAPSHOT) $(B)/interface
+
 .PHONY: format
 format: ## format all C files with clang-format
 	$(Q)tests/lint/format -i $(C_FILES)
