@@ -31,6 +31,11 @@ reports() {
 	monitor "$1" && attribute "$1" db-degraded | tee /dev/stderr | grep -q "$2"
 }
 
+# is_alone N: the in-sync set contains only that primary, which is degraded.
+is_alone() {
+	reports "$1" . && ledger | grep " sync=db$1 "
+}
+
 healthy_now() {
 	monitor 1 && monitor 2 && [[ $(ledger) =~ sync=db.,db. ]] && same_everywhere 1 2 &&
 		! attribute 1 db-degraded | grep . && ! attribute 2 db-degraded | grep .
