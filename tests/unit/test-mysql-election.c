@@ -220,6 +220,22 @@ static void test_cold_start_needs_every_member(void **state)
 		gtid_release(&votes[i].received);
 }
 
+/* A primary that has lost its announcement was out of the cluster, and may have been replaced. */
+static void test_returning_primary_respects_later_option(void **state)
+{
+	struct ledger_copies copies = {.primary = "a"};
+	struct ledger own;
+
+	assert_int_equal(ledger_parse(&own, full), 0);
+	assert_int_equal(ledger_parse(&copies.option, "epoch=8 writer=b sync=b acks=b,c"), 0);
+	own.revision = 3;
+	copies.configured = own.acks;
+	ledger_copies_add_stored(&copies, "a", &own);
+	assert_int_equal(ledger_resolve(&copies).epoch, 8);
+	ledger_copies_add_announced(&copies, "a", &own);
+	assert_int_equal(ledger_resolve(&copies).epoch, 7);
+}
+
 /* 100 former primaries, of which the last one has written `last` transactions. */
 static void long_position(struct gtid_set *set, int last)
 {
@@ -260,6 +276,7 @@ int main(void)
 		cmocka_unit_test(test_decide),
 		cmocka_unit_test(test_the_first),
 		cmocka_unit_test(test_cold_start_needs_every_member),
+		cmocka_unit_test(test_returning_primary_respects_later_option),
 		cmocka_unit_test(test_ledger_decisions),
 		cmocka_unit_test(test_ledger_text),
 		cmocka_unit_test(test_floor_of_a_long_position),

@@ -230,7 +230,8 @@ void ledger_copies_add_stored(struct ledger_copies *copies, const char *node,
 
 /*
  * The CIB option names a later epoch than `latest`. Returns whether the other evidence shows that
- * this promotion never happened.
+ * this promotion never happened. A writable primary is evidence only while its state is announced:
+ * otherwise it has left the cluster, and may have been replaced meanwhile.
  */
 static bool resolve_refutes_option(const struct ledger_copies *copies, const struct ledger *latest)
 {
@@ -238,7 +239,8 @@ static bool resolve_refutes_option(const struct ledger_copies *copies, const str
 
 	return node_names_has(&copies->storing, claimed) ||
 	       !node_names_has(&copies->configured, claimed) ||
-	       (copies->primary && !strcmp(copies->primary, latest->writer));
+	       (copies->primary && latest == &copies->announced &&
+		!strcmp(copies->primary, latest->writer));
 }
 
 static struct ledger resolve_as(const struct ledger *ledger, enum ledger_trust trust)
