@@ -32,6 +32,24 @@ static bool host_routes_find(struct snapshot *snapshot, const struct inet *netwo
 	       (!network->prefix || (ret_route->to.prefix && !ret_route->gateway.family));
 }
 
+/* Returns whether the main table contains the route. Policy rules can hide it from a lookup. */
+static bool host_routes_is_listed(struct snapshot *snapshot, const struct inet *network,
+				  const char *link)
+{
+	const struct route like = {.to = *network,
+				   .table = RT_TABLE_MAIN,
+				   .index = snapshot_link_named(snapshot, link)};
+	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
+
+	if (!like.index || route_list_like(&snapshot->netlink, &like, NULL, &list))
+		return false;
+	for (size_t i = 0; i < list.count; i++)
+		if (list.items[i].to.prefix == network->prefix &&
+		    inet_same(&list.items[i].to, network))
+			return true;
+	return false;
+}
+
 /* Returns whether a record entry names a route that is missing, and sets *ret_network if so. */
 static bool host_routes_is_missing(struct snapshot *snapshot, const struct record_entry *entry,
 				   struct inet *ret_network)
@@ -41,7 +59,8 @@ static bool host_routes_is_missing(struct snapshot *snapshot, const struct recor
 
 	return !strncmp(entry->key, HOST_ROUTES_PREFIX, length) &&
 	       !inet_parse(entry->key + length, ret_network) &&
-	       !host_routes_find(snapshot, ret_network, &route);
+	       !host_routes_find(snapshot, ret_network, &route) &&
+	       !host_routes_is_listed(snapshot, ret_network, entry->value);
 }
 
 static int host_routes_report(struct call *call, const struct inet *network, const char *link)
