@@ -264,13 +264,13 @@ static void test_routing(void **state)
 	};
 	static const char *const wrong[][3] = {
 		{"routes", "default via 192.0.2.1, nonsense",
-		 "routes: 'nonsense' is not of the form NET [via IP] [dev NIC] [table N] [metric N] [src IP]"},
+		 "routes: 'nonsense' is not of the form [TYPE] NET [via IP [onlink]] [dev NIC] [table TABLE] [metric N] [src IP] [scope SCOPE] [mtu N]"},
 		{"routes", "default via 192.0.2.1, ,nonsense",
-		 "routes: 'nonsense' is not of the form NET [via IP] [dev NIC] [table N] [metric N] [src IP]"},
+		 "routes: 'nonsense' is not of the form [TYPE] NET [via IP [onlink]] [dev NIC] [table TABLE] [metric N] [src IP] [scope SCOPE] [mtu N]"},
 		{"routes", " ,nonsense",
-		 "routes: 'nonsense' is not of the form NET [via IP] [dev NIC] [table N] [metric N] [src IP]"},
+		 "routes: 'nonsense' is not of the form [TYPE] NET [via IP [onlink]] [dev NIC] [table TABLE] [metric N] [src IP] [scope SCOPE] [mtu N]"},
 		{"rules", "table 100",
-		 "rules: 'table 100' is not of the form from NET|to NET table N [priority N]"},
+		 "rules: 'table 100' is not of the form [not] SELECTOR... table TABLE [priority N]"},
 		{"src", "2001:db8::/32",
 		 "src: '2001:db8::/32' is not of the form default or NET, in an address family that ip contains"},
 		{"src", "default nowhere",
