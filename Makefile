@@ -168,14 +168,14 @@ check: deps-present ## run check-quick, and test every agent under real Pacemake
 	$(Q)$(MAKE) --no-print-directory check-built
 check-built: check-programs
 	$(Q)tests/run --tier quick,check $(SUITES)
-check-full: deps-present ## test every documented guarantee once, including MySQL and upgrades (root, network; 75 minutes)
+check-full: deps-present ## test every documented guarantee once, including MySQL and upgrades (root, network)
 	$(Q)tests/deps full
 	$(Q)$(MAKE) --no-print-directory check-full-built
-check-full-built: check-programs objects
+check-full-built: check-programs objects san-unit-programs
 	$(Q)tests/run --tier quick,check,ci,full
 
 .PHONY: check-platforms soak
-check-platforms: deps-present ## test other releases, packages and programs; PART= selects one part of at most 30 minutes (root, network)
+check-platforms: deps-present ## test other releases, packages and programs; PART= selects one part (root, network)
 	$(Q)tests/deps full
 	$(Q)$(MAKE) --no-print-directory check-programs
 	$(Q)tests/run --tier platforms$(PART:%=/%)
@@ -209,9 +209,11 @@ check-long: all objects $(call programs,lab) ## run cloud fault injection, repea
 	$(Q)tests/run long
 check-san: ## run the unit and host tests and the fuzz corpora under ASan and UBSan
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined check-san-built
-.PHONY: check-san-built san-programs
+.PHONY: check-san-built san-programs san-unit-programs
 SAN_SUITES ?= unit host fuzz
 san-programs: all $(call programs,unit $(if $(filter host,$(SAN_SUITES)),host lab)) $(REPLAYERS)
+san-unit-programs:
+	$(Q)$(MAKE) --no-print-directory DEVELOPER=0 SAN=address,undefined B=$(B)/san-address-undefined SAN_SUITES=unit san-programs
 check-san-built: san-programs
 	$(Q)tests/run --tier quick,check,ci $(SAN_SUITES)
 
