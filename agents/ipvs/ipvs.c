@@ -393,8 +393,9 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
  * Fails if the node lacks cluster quorum. Succeeds if Corosync or its library is absent, because
  * there is no cluster then; the daemon logs that.
  */
-static int ipvs_ask_quorum(struct call *call, const struct ipvs_config *config)
+static int ipvs_ask_quorum(struct call *call, const void *configuration)
 {
+	const struct ipvs_config *config = configuration;
 	struct fault fault = FAULT_INIT;
 	bool quorate;
 	int r;
@@ -603,6 +604,8 @@ static const struct role_ops ipvs_role = {
 	.halt = ipvs_halt,
 	.reload = ipvs_reload,
 	.score = ipvs_score,
+	/* A start does not depend on real servers, name resolution or the sync interface. */
+	.ready = ipvs_ask_quorum,
 };
 
 static const struct action ipvs_actions[] = {
