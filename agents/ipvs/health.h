@@ -41,7 +41,8 @@ struct health_view {
 	const char *cut;      /* why the node has lost cluster quorum, or NULL */
 	const char
 		*unanswered; /* a service that does not answer a request from this host, or NULL */
-	const char *unresolved; /* a real server name that does not resolve, or NULL */
+	const char *unresolved;	 /* a real server name that does not resolve, or NULL */
+	const char *certificate; /* why a file of the client certificate is unusable, or NULL */
 	long dead, servers;
 	bool probe;   /* the action is a Pacemaker probe, which must not start a daemon */
 	bool started; /* the resource's run record shows that it was started */

@@ -128,6 +128,8 @@ static int ipvs_ask_servers(struct call *call, const struct ipvs_paths *paths,
 			view->cut = line + 4;
 		else if (!strncmp(line, "nameless ", 9))
 			view->unresolved = line + 9;
+		else if (!strncmp(line, "certificate ", 12))
+			view->certificate = line + 12;
 	}
 	return r;
 }
@@ -541,38 +543,40 @@ static int ipvs_check_link(struct call *call, const struct ipvs_config *config)
 	return r;
 }
 
-/* Only the daemon links OpenSSL, so the files' contents are checked when it starts. */
-static int ipvs_check_certificate(struct call *call, const struct check *check)
+/* An unreadable file only degrades the resource. The daemon also checks the files' contents. */
+static void ipvs_check_certificate(struct call *call, const struct check *check)
 {
 	const char *const files[] = {check->client.file, check->client.key_file, check->ca_file};
 
-	for (size_t i = 0; check->client.file && i < ARRAY_SIZE(files); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		if (files[i] && access(files[i], R_OK))
-			return fault_set(&call->fault, FAULT_ARGS, -errno,
-					 "config: cannot read %s of the SSL block: %s", files[i],
-					 strerror(errno));
-	return 0;
+			log_line(&call->log, LOG_WARNING,
+				 "config: cannot read %s of the SSL block: %s", files[i],
+				 strerror(errno));
 }
 
-static int ipvs_check_certificates(struct call *call, const struct intent_service *service)
+/* Returns a check of the service that has a client certificate, or NULL. */
+static const struct check *ipvs_find_certificate(const struct intent_service *service)
 {
-	int r = 0;
-
-	for (size_t i = 0; !r && i < service->server_count; i++)
-		for (size_t n = 0; !r && n < service->servers[i].check_count; n++)
-			r = ipvs_check_certificate(call, service->servers[i].checks[n]);
-	return r;
+	for (size_t i = 0; i < service->server_count; i++)
+		for (size_t n = 0; n < service->servers[i].check_count; n++)
+			if (service->servers[i].checks[n]->client.file)
+				return service->servers[i].checks[n];
+	return NULL;
 }
 
 static int ipvs_check_source(struct call *call, const struct ipvs_config *config)
 {
 	AUTO_INTENT struct intent intent = INTENT_INIT;
+	const struct check *check = NULL;
 	int r = configuration_read(config, &intent, &call->fault);
 
 	for (size_t i = 0; !r && i < intent.remark_count; i++)
 		log_line(&call->log, LOG_INFO, "%s", intent.remarks[i]);
-	for (size_t i = 0; !r && i < intent.service_count; i++)
-		r = ipvs_check_certificates(call, &intent.services[i]);
+	for (size_t i = 0; !r && !check && i < intent.service_count; i++)
+		check = ipvs_find_certificate(&intent.services[i]);
+	if (check) /* all checks share one SSL block */
+		ipvs_check_certificate(call, check);
 	return r;
 }
 

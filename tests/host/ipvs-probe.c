@@ -149,8 +149,8 @@ static int equip(struct asked *asked, struct pattern **pattern, struct tls **tls
 	if (receive && !asked->check.hex)
 		r = pattern_compile(receive, &fault, pattern);
 	if (!r && asked->check.tls)
-		r = tls_new(&asked->check, &fault, tls);
-	if (r)
+		r = tls_new(&asked->check, &fault, &fault, tls);
+	if (fault.kind)
 		(void)fprintf(stderr, "%s\n", fault.reason);
 	asked->target.pattern = *pattern;
 	asked->target.tls = *tls;

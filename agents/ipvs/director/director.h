@@ -14,6 +14,7 @@
  *	table		the desired table (lvs/ipvs_text.h)
  *	monitor		"services N"; "below", "few" or "fallback" and the service, for each service
  *			below its quorum; "nameless NAME" for each unresolved server;
+ *			"certificate REASON" if the client certificate is unusable;
  *			"dead N TOTAL"; "cut REASON" without cluster quorum
  *	through		"through SERVICE: CODE REASON" for each failed test request, then "asked N"
  *			(ipvs/director/service_probe.h)

@@ -214,6 +214,18 @@ static bool generation_probes_alike(const struct generation *generation,
 	return old->count == new->count;
 }
 
+/* Fails if a reload would lose a working client certificate, which could mark every server down. */
+static int generation_check_certificate(const struct plan *new, const struct plan *old,
+					struct fault *fault)
+{
+	if (!new->certificate.kind || old->certificate.kind)
+		return 0;
+	for (size_t i = 0; i < old->count; i++)
+		if (old->checks[i].target.check->client.file)
+			return fault_set(fault, FAULT_ARGS, -EINVAL, "%s", new->certificate.reason);
+	return 0;
+}
+
 void generation_replace(struct generation **current, struct generation *next)
 {
 	struct generation *before = *current;
@@ -245,6 +257,8 @@ int generation_new(const struct generation_owner *owner, struct intent *intent,
 	*intent = INTENT_INIT;
 	loop_timer_init(&generation->again, owner->loop, generation_start_prober, generation);
 	r = plan_make(&generation->intent, fault, &generation->plan);
+	if (!r && before)
+		r = generation_check_certificate(&generation->plan, &before->plan, fault);
 	if (r)
 		return r;
 	r = generation_allocate(generation);

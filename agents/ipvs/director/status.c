@@ -119,6 +119,8 @@ void status_monitor(const struct generation *generation, struct buf *text)
 		if (generation->plan.servers[i].server->unresolved)
 			buf_addf(text, "nameless %s\n", generation->plan.servers[i].server->name);
 	}
+	if (generation->plan.certificate.kind)
+		buf_addf(text, "certificate %s\n", generation->plan.certificate.reason);
 	buf_addf(text, "dead %zu %zu\n", dead, all);
 }
 

@@ -216,7 +216,7 @@ static int plan_use(struct plan_server *server, size_t check)
 	return 0;
 }
 
-static int plan_equip(struct plan_check *check, struct fault *fault)
+static int plan_equip(struct plan *plan, struct plan_check *check, struct fault *fault)
 {
 	struct target *target = &check->target;
 	const char *receive = target->url ? target->url->receive : target->check->receive;
@@ -225,7 +225,7 @@ static int plan_equip(struct plan_check *check, struct fault *fault)
 	if (receive && *receive && !target->check->hex)
 		r = pattern_compile(receive, fault, &check->pattern);
 	if (!r && target->check->tls)
-		r = tls_new(target->check, fault, &check->tls);
+		r = tls_new(target->check, &plan->certificate, fault, &check->tls);
 	target->pattern = check->pattern;
 	target->tls = check->tls;
 	return r;
@@ -250,7 +250,7 @@ static int plan_merge(struct plan *plan, struct plan_uses *uses, struct fault *f
 
 			check->target = use->target;
 			last = check->key = TAKE(use->key);
-			r = plan_equip(check, fault);
+			r = plan_equip(plan, check, fault);
 		}
 		plan->checks[plan->count - 1].target.direct |= use->target.direct;
 		if (!r && plan_use(&plan->servers[use->server], plan->count - 1))

@@ -12,10 +12,9 @@
 #include <stddef.h>
 
 #include "base/attr.h"
+#include "base/fault.h"
 #include "ipvs/check/exchange.h"
 #include "balancer/intent.h"
-
-struct fault;
 
 struct plan_check {
 	struct target target;
@@ -37,6 +36,7 @@ struct plan {
 	size_t count;
 	struct plan_server *servers; /* owned, by intent_server.id */
 	size_t server_count;
+	struct fault certificate; /* set if a file of the client certificate is unusable */
 };
 
 #define PLAN_INIT ((struct plan){.checks = NULL})

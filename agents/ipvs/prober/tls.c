@@ -27,18 +27,18 @@ struct tls_session {
 static int tls_load_authorities(const struct tls *tls, struct fault *fault)
 {
 	const struct check *check = tls->check;
-	int loaded = 1;
+	const int loaded =
+		check->ca_file ?
+			tls->ssl.SSL_CTX_load_verify_locations(tls->context, check->ca_file, NULL) :
+			tls->ssl.SSL_CTX_set_default_verify_paths(tls->context);
 
-	if (check->ca_file && (check->verify || check->client.file))
-		loaded = tls->ssl.SSL_CTX_load_verify_locations(tls->context, check->ca_file, NULL);
-	else if (check->verify)
-		loaded = tls->ssl.SSL_CTX_set_default_verify_paths(tls->context);
 	if (loaded == 1)
 		return 0;
 	return fault_set(fault, FAULT_ARGS, -ENOENT, "cannot load CA certificates from %s",
 			 check->ca_file ? check->ca_file : "the system trust store");
 }
 
+/* OpenSSL sends no certificate unless both the certificate and its key were loaded. */
 static int tls_load_client(const struct tls *tls, struct fault *fault)
 {
 	const struct check_certificate *client = &tls->check->client;
@@ -59,7 +59,8 @@ static int tls_load_client(const struct tls *tls, struct fault *fault)
 	return 0;
 }
 
-int tls_new(const struct check *check, struct fault *fault, struct tls **ret_tls)
+int tls_new(const struct check *check, struct fault *warning, struct fault *fault,
+	    struct tls **ret_tls)
 {
 	AUTO_TLS struct tls *tls = calloc(1, sizeof(*tls));
 	int r = tls ? openssl_load_crypto(fault, &tls->crypto) : -ENOMEM;
@@ -79,14 +80,18 @@ int tls_new(const struct check *check, struct fault *fault, struct tls **ret_tls
 				    NULL);
 	(void)tls->ssl.SSL_CTX_ctrl(tls->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
 				    NULL);
-	if (check->verify)
+	if (check->verify) {
+		r = tls_load_authorities(tls, fault);
+		if (r)
+			return r;
 		tls->ssl.SSL_CTX_set_verify(tls->context, SSL_VERIFY_PEER, NULL);
-	r = tls_load_authorities(tls, fault);
-	if (!r && check->client.file)
-		r = tls_load_client(tls, fault);
-	if (!r)
-		*ret_tls = TAKE(tls);
-	return r;
+	} else if (check->client.file && check->ca_file) {
+		(void)tls_load_authorities(tls, warning);
+	}
+	if (check->client.file)
+		(void)tls_load_client(tls, warning);
+	*ret_tls = TAKE(tls);
+	return 0;
 }
 
 void tls_free(struct tls **tls)

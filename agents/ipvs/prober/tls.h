@@ -22,10 +22,12 @@ struct tls_session; /* one connection */
 #define TLS_REASON_MAX 80
 
 /*
- * Creates the context. Reads certificates and keys, so call it before dropping privileges. Returns
- * 0, or -errno with the fault set.
+ * Creates the context. Reads certificates and keys, so call it before dropping privileges. An
+ * unusable file of the client certificate only sets `warning`, and the context works without that
+ * file. Returns 0, or -errno with the fault set.
  */
-int tls_new(const struct check *check, struct fault *fault, struct tls **ret_tls);
+int tls_new(const struct check *check, struct fault *warning, struct fault *fault,
+	    struct tls **ret_tls);
 void tls_free(struct tls **tls);
 
 /* Creates a session on fd, which the caller still owns. Returns NULL on failure. */
