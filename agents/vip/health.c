@@ -148,7 +148,7 @@ static enum role_state health_of_form(const struct vip_config *config, const str
 enum role_state health_of_link(const struct vip_config *config, const struct link_list *links,
 			       const struct link *link, struct fault *fault)
 {
-	const struct link *lower;
+	const struct link *lower, *vrf;
 
 	if (!link)
 		return ROLE_ACTIVE;
@@ -156,6 +156,9 @@ enum role_state health_of_link(const struct vip_config *config, const struct lin
 		return BROKEN("%s is down", link->name);
 	if (!config->check_link_status || (link->flags & IFF_LOOPBACK))
 		return ROLE_ACTIVE;
+	vrf = link->vrf ? link_list_find(links, link->vrf) : NULL;
+	if (vrf && !link_is_up(vrf))
+		return BROKEN("%s is unusable: its VRF %s is down", link->name, vrf->name);
 	lower = link->lower ? link_list_find(links, link->lower) : NULL;
 	if (lower && (!link_is_up(lower) || !link_has_carrier(lower)))
 		return BROKEN("%s has no carrier: its parent device %s %s", link->name, lower->name,

@@ -39,8 +39,8 @@ enum role_state health_state(const struct vip_config *config, const struct healt
 			     struct fault *fault);
 
 /*
- * Evaluates an interface and its parent device, if `links` contains that. Returns ROLE_ACTIVE, also if
- * link is NULL, or ROLE_BROKEN with the fault set.
+ * Evaluates an interface and the parent device and VRF that `links` contains. Returns ROLE_ACTIVE,
+ * also if link is NULL, or ROLE_BROKEN with the fault set.
  */
 enum role_state health_of_link(const struct vip_config *config, const struct link_list *links,
 			       const struct link *link, struct fault *fault);

@@ -184,9 +184,10 @@ const struct link *snapshot_link(struct snapshot *snapshot, int index)
 const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index)
 {
 	const struct link *link = snapshot_link(snapshot, index);
+	const int lower = link ? link->lower : 0, vrf = link ? link->vrf : 0;
 
-	if (link)
-		(void)snapshot_link(snapshot, link->lower);
+	(void)snapshot_link(snapshot, lower);
+	(void)snapshot_link(snapshot, vrf);
 	return link_list_find(&snapshot->links, index);
 }
 

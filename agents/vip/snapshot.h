@@ -81,7 +81,7 @@ const struct link *snapshot_link(struct snapshot *snapshot, int index);
 bool snapshot_home(struct snapshot *snapshot, const struct call *call, const struct inet *address,
 		   struct link *ret_link);
 
-/* Like snapshot_link(), but also adds the parent device to snapshot->links. */
+/* Like snapshot_link(), but also adds the parent device and the VRF to snapshot->links. */
 const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index);
 
 /* Adds the interface with this name to snapshot->links. Returns its index, or 0 if it does not exist. */
