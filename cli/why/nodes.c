@@ -381,6 +381,24 @@ static bool cause_is_promotion_score(const struct diagnosis *diagnosis, const xm
 	return owner && !strcmp(cib_outermost(cib, owner->id), cib_outermost(cib, diagnosis->id));
 }
 
+/* Appends each node's latest failure, which is often the reason for a withdrawn score. */
+static void cause_add_failures(const struct diagnosis *diagnosis, struct buf *reasons)
+{
+	const struct cluster_state *state = &diagnosis->evidence->state;
+
+	XML_EACH(node, state_section(state, "nodes"), "node") {
+		const char *name = xml_get_or(node, "name", "");
+		const xmlNode *failure = state_failure(state, diagnosis->id, name);
+
+		if (!failure)
+			continue;
+		buf_addf(reasons, "%s %s: %s failed (", reasons->length ? ";" : "", name,
+			 xml_get_or(failure, "task", ""));
+		state_failure_reason(failure, reasons);
+		buf_adds(reasons, ")");
+	}
+}
+
 static bool cause_no_score(const struct diagnosis *diagnosis)
 {
 	const struct cluster_state *state = &diagnosis->evidence->state;
@@ -401,6 +419,7 @@ static bool cause_no_score(const struct diagnosis *diagnosis)
 				return false;
 	}
 	cause_add_degraded(diagnosis, &reasons);
+	cause_add_failures(diagnosis, &reasons);
 	findings_add(
 		diagnosis->findings,
 		"%s cannot be promoted: its agent has not given any running instance a promotion score%s%s",
