@@ -346,14 +346,38 @@ static void operation_stays_down(const struct operations *of)
 	}
 }
 
+static const char *operation_meta(const struct operations *of, const char *name)
+{
+	return xml_get(cib_inherited(of->cib, of->resource->node, "meta_attributes", name),
+		       "value");
+}
+
+static bool operation_has_threshold(const struct operations *of)
+{
+	const long threshold = cib_score(operation_meta(of, "migration-threshold"));
+
+	return threshold > 0 && threshold < CIB_INFINITY;
+}
+
+/* A monitor or promote that Pacemaker kills leaves no process that would clear its failure. */
+static void operation_never_expires(const struct operations *of)
+{
+	const char *timeout = operation_meta(of, "failure-timeout");
+
+	if (!operation_has_threshold(of) || (timeout && strpbrk(timeout, "123456789")))
+		return;
+	findings_add(
+		of->findings,
+		"%s has a migration-threshold but no failure-timeout: after monitors have timed out on every node, it stays down until a manual cleanup",
+		of->resource->id);
+	fixes_add_setting(findings_remedy(of->findings), of->resource->node, "meta_attributes",
+			  "failure-timeout", "10min");
+}
+
 static void operation_never_leaves(const struct operations *of)
 {
-	const xmlNode *pair = cib_inherited(of->cib, of->resource->node, "meta_attributes",
-					    "migration-threshold");
-	const long threshold = cib_score(xml_get(pair, "value"));
-
 	if (cib_true(cib_option(of->cib, "start-failure-is-fatal"), true) ||
-	    (threshold > 0 && threshold < CIB_INFINITY))
+	    operation_has_threshold(of))
 		return;
 	findings_add(
 		of->findings,
@@ -361,6 +385,9 @@ static void operation_never_leaves(const struct operations *of)
 		of->resource->id);
 	fixes_add_setting(findings_remedy(of->findings), of->resource->node, "meta_attributes",
 			  "migration-threshold", "3");
+	if (!operation_meta(of, "failure-timeout"))
+		fixes_add_setting(findings_remedy(of->findings), of->resource->node,
+				  "meta_attributes", "failure-timeout", "10min");
 }
 
 /* These agents clear their transient failures (ocf/recovery.h), unless a setting prevents it. */
@@ -370,6 +397,7 @@ static void operation_check_recovery(const struct operations *of)
 		return;
 	operation_stays_down(of);
 	operation_never_leaves(of);
+	operation_never_expires(of);
 }
 
 static void operations_each(const struct check_input *input, struct findings *findings,
