@@ -2,6 +2,7 @@
 
 #include "vip/host_routes.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -9,11 +10,13 @@
 #include "ocf/call.h"
 #include "vip/config.h"
 #include "vip/other_resource.h"
+#include "vip/placement.h"
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
 
 #define HOST_ROUTES_PREFIX "route."
-#define HOST_ROUTES_MAX 8 /* each costs the monitor one request */
+#define HOST_ROUTES_VERSION PLACEMENT_VERSION /* they share the run record */
+#define HOST_ROUTES_MAX 8		      /* each costs the monitor one request */
 #define HOST_ROUTES_PATH_MAX 520
 
 static const char *host_routes_path(const struct call *call, char path[HOST_ROUTES_PATH_MAX])
@@ -50,17 +53,34 @@ static bool host_routes_is_listed(struct snapshot *snapshot, const struct inet *
 	return false;
 }
 
-/* Returns whether a record entry names a route that is missing, and sets *ret_network if so. */
-static bool host_routes_is_missing(struct snapshot *snapshot, const struct record_entry *entry,
-				   struct inet *ret_network)
+/* Returns whether the i-th entry of a record names a route, and sets *ret_network if so. */
+static bool host_routes_entry(const struct record *record, size_t i, struct inet *ret_network)
 {
 	const size_t length = strlen(HOST_ROUTES_PREFIX);
+	const char *key = record->entries[i].key;
+
+	return !strncmp(key, HOST_ROUTES_PREFIX, length) &&
+	       record_has_version(record, HOST_ROUTES_VERSION) &&
+	       !inet_parse(key + length, ret_network);
+}
+
+static bool host_routes_is_missing(struct snapshot *snapshot, const struct inet *network,
+				   const char *link)
+{
 	struct route route;
 
-	return !strncmp(entry->key, HOST_ROUTES_PREFIX, length) &&
-	       !inet_parse(entry->key + length, ret_network) &&
-	       !host_routes_find(snapshot, ret_network, &route) &&
-	       !host_routes_is_listed(snapshot, ret_network, entry->value);
+	return !host_routes_find(snapshot, network, &route) &&
+	       !host_routes_is_listed(snapshot, network, link);
+}
+
+/* Saves the routes that the next start requires, if there are any. */
+static void host_routes_save(const struct call *call, struct record *routes)
+{
+	char path[HOST_ROUTES_PATH_MAX];
+
+	if (routes->count && !record_set(routes, RECORD_VERSION, HOST_ROUTES_VERSION) &&
+	    !file_directory(call_run_directory()))
+		(void)record_save(routes, host_routes_path(call, path));
 }
 
 static int host_routes_report(struct call *call, const struct inet *network, const char *link)
@@ -110,12 +130,13 @@ static bool host_routes_note_one(struct call *call, const struct vip_config *con
 	return link && !record_set(&call->record, key, link->name);
 }
 
-void host_routes_note(struct call *call, const struct vip_config *config, struct snapshot *snapshot,
-		      const struct wanted_addr_list *wanted)
+/* Replaces the routes in the in-memory run record with the present ones. */
+static void host_routes_collect(struct call *call, const struct vip_config *config,
+				struct snapshot *snapshot, const struct wanted_addr_list *wanted)
 {
 	size_t count = 0;
 
-	host_routes_forget_lost(call);
+	(void)record_set(&call->record, RECORD_VERSION, HOST_ROUTES_VERSION);
 	record_drop(&call->record, HOST_ROUTES_PREFIX);
 	for (size_t i = 0; config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i];
@@ -133,12 +154,20 @@ void host_routes_note(struct call *call, const struct vip_config *config, struct
 	}
 }
 
+void host_routes_note(struct call *call, const struct vip_config *config, struct snapshot *snapshot,
+		      const struct wanted_addr_list *wanted)
+{
+	host_routes_forget_lost(call);
+	host_routes_collect(call, config, snapshot, wanted);
+}
+
 int host_routes_verify(struct call *call, struct snapshot *snapshot)
 {
 	struct inet network;
 
-	for (size_t i = 0; i < call->record.count; i++)
-		if (host_routes_is_missing(snapshot, &call->record.entries[i], &network))
+	for (size_t i = 0; snapshot->config->check_link_status && i < call->record.count; i++)
+		if (host_routes_entry(&call->record, i, &network) &&
+		    host_routes_is_missing(snapshot, &network, call->record.entries[i].value))
 			return host_routes_report(call, &network, call->record.entries[i].value);
 	return 0;
 }
@@ -146,17 +175,36 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot)
 void host_routes_release(struct call *call, struct snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
-	char path[HOST_ROUTES_PATH_MAX];
 	struct inet network;
 
 	for (size_t i = 0; i < call->record.count; i++) {
 		const struct record_entry *entry = &call->record.entries[i];
 
-		if (host_routes_is_missing(snapshot, entry, &network))
+		if (host_routes_entry(&call->record, i, &network) &&
+		    ((!network.prefix && call_cluster_node()) ||
+		     host_routes_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, entry->key, entry->value);
 	}
-	if (lost.count)
-		(void)record_save(&lost, host_routes_path(call, path));
+	host_routes_save(call, &lost);
+	record_drop(&call->record, HOST_ROUTES_PREFIX);
+}
+
+void host_routes_expect(struct call *call, const struct vip_config *config,
+			struct snapshot *snapshot, const struct wanted_addr_list *wanted)
+{
+	AUTO_RECORD struct record routes = RECORD_INIT;
+	char path[HOST_ROUTES_PATH_MAX];
+	struct inet network;
+
+	if (record_load(&routes, host_routes_path(call, path)) ||
+	    !record_has_version(&routes, HOST_ROUTES_VERSION))
+		record_release(&routes);
+	host_routes_collect(call, config, snapshot, wanted);
+	for (size_t i = 0; i < call->record.count; i++)
+		if (host_routes_entry(&call->record, i, &network) && !network.prefix)
+			(void)record_set(&routes, call->record.entries[i].key,
+					 call->record.entries[i].value);
+	host_routes_save(call, &routes);
 	record_drop(&call->record, HOST_ROUTES_PREFIX);
 }
 
@@ -176,18 +224,35 @@ static bool host_routes_start_adds(const struct snapshot *snapshot, const struct
 	return network->prefix;
 }
 
-int host_routes_verify_lost(struct call *call, struct snapshot *snapshot)
+int host_routes_verify_lost(struct call *call, const struct vip_config *config,
+			    struct snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	char path[HOST_ROUTES_PATH_MAX];
 	struct inet network;
+	int r = 0;
 
-	(void)record_load(&lost, host_routes_path(call, path));
-	for (size_t i = 0; i < lost.count; i++)
-		if (host_routes_is_missing(snapshot, &lost.entries[i], &network) &&
-		    !host_routes_start_adds(snapshot, &network))
-			return host_routes_report(call, &network, lost.entries[i].value);
-	return 0;
+	if (config->check_link_status)
+		(void)record_load(&lost, host_routes_path(call, path));
+	for (size_t i = 0; i < lost.count; i++) {
+		const char *name = lost.entries[i].value;
+		const struct link *link;
+		bool down;
+
+		if (!host_routes_entry(&lost, i, &network) ||
+		    !host_routes_is_missing(snapshot, &network, name))
+			continue;
+		link = snapshot_link(snapshot, snapshot_link_named(snapshot, name));
+		down = link && !link_is_up(link);
+		if (down && !network.prefix)
+			return fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
+					 "%s is down, and has lost its default route", name);
+		/* Bringing it up restores a connected route, but in a cluster an intact node goes first. */
+		if (down ? call_cluster_node() != NULL :
+			   !host_routes_start_adds(snapshot, &network))
+			r = host_routes_report(call, &network, name);
+	}
+	return r;
 }
 
 void host_routes_forget_lost(struct call *call)

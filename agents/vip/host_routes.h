@@ -4,8 +4,9 @@
  * interface. Only routes that existed before the start count, because later ones may depend on the
  * addresses in turn. They are stored in the run record as route.NETWORK.
  *
- * Stop lists those that are missing in AGENT-RESOURCE.state.lost, so that the resource does not
- * restart on this node before they are back.
+ * While the resource is stopped, AGENT-RESOURCE.state.lost lists the routes that its next start requires:
+ * those that were missing at the stop and, in a cluster, the default routes seen at the stop or a probe.
+ * Both files are in the format of ocf/record.h, with version=1.
  */
 #pragma once
 
@@ -25,11 +26,19 @@ void host_routes_note(struct call *call, const struct vip_config *config, struct
 /* Checks the routes of a running resource. Returns 0 or HOST_ROUTES_LOST. */
 int host_routes_verify(struct call *call, struct snapshot *snapshot);
 
-/* Lists the missing routes as lost, and removes all from the in-memory run record. Call it in a stop. */
+/* Lists the routes that the next start requires, and removes all from the in-memory run record. Call it in a stop. */
 void host_routes_release(struct call *call, struct snapshot *snapshot);
 
-/* Checks whether the lost routes are back. Returns 0 or HOST_ROUTES_LOST. */
-int host_routes_verify_lost(struct call *call, struct snapshot *snapshot);
+/* Adds the present default routes to those that the next start requires. */
+void host_routes_expect(struct call *call, const struct vip_config *config,
+			struct snapshot *snapshot, const struct wanted_addr_list *wanted);
+
+/*
+ * Checks the routes that a start requires. Returns 0, HOST_ROUTES_LOST, or -ENETDOWN if the interface of a
+ * default route is down: bringing it up would not restore that route.
+ */
+int host_routes_verify_lost(struct call *call, const struct vip_config *config,
+			    struct snapshot *snapshot);
 
 /* Allows a start without the lost routes. */
 void host_routes_forget_lost(struct call *call);

@@ -245,7 +245,7 @@ int monitor_observe(struct call *call, const struct vip_config *config, enum rol
 	return r < 0 ? r : 0;
 }
 
-/* Returns whether the interfaces that start selected are usable. Unlike a new selection, this lists no routes. */
+/* Returns whether the interfaces that start selected are usable, and have their routes. */
 static bool monitor_placements_work(struct call *call, const struct vip_config *config)
 {
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
@@ -259,7 +259,7 @@ static bool monitor_placements_work(struct call *call, const struct vip_config *
 
 		work = link && health_of_link(config, &snapshot.links, link, NULL) == ROLE_ACTIVE;
 	}
-	return work;
+	return work && !host_routes_verify_lost(call, config, &snapshot);
 }
 
 int monitor_score(struct call *call, const struct vip_config *config, enum role_state state)

@@ -34,6 +34,16 @@ static const char *placement_link_key(const char *name, char key[PLACEMENT_KEY_M
 	return key;
 }
 
+/* Returns the recorded index, VRF and hardware address of an interface, or NULL. */
+static const char *placement_link_recorded(const struct call *call, const char *name)
+{
+	char key[PLACEMENT_KEY_MAX];
+
+	if (!record_has_version(&call->record, PLACEMENT_VERSION))
+		return NULL;
+	return record_get(&call->record, placement_link_key(name, key));
+}
+
 void placement_forget(struct call *call)
 {
 	record_drop(&call->record, PLACEMENT_PREFIX);
@@ -63,6 +73,8 @@ int placement_note(struct call *call, const struct addr *addr, const struct link
 	placement_key(&addr->inet, key);
 	(void)LINE_JOIN(value, link->name, "/", num_text((unsigned int)addr->inet.prefix, prefix));
 	r = record_set(&call->record, key, value);
+	if (!r)
+		r = record_set(&call->record, RECORD_VERSION, PLACEMENT_VERSION);
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
 	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
@@ -73,8 +85,8 @@ int placement_note(struct call *call, const struct addr *addr, const struct link
 
 bool placement_link_changed(const struct call *call, const struct link *link)
 {
-	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
-	const char *known = record_get(&call->record, placement_link_key(link->name, key));
+	char value[PLACEMENT_VALUE_MAX];
+	const char *known = placement_link_recorded(call, link->name);
 
 	return known && strcmp(known, placement_link_value(link, value)) != 0;
 }
@@ -89,10 +101,10 @@ void placement_link_update(struct call *call, const struct link *link)
 
 bool placement_link_recall(const struct call *call, const char *name, struct link *ret_link)
 {
-	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX], *rest = value;
+	char value[PLACEMENT_VALUE_MAX], *rest = value;
 	long long index, vrf;
 
-	(void)LINE_JOIN(value, record_get(&call->record, placement_link_key(name, key)) ?: "");
+	(void)LINE_JOIN(value, placement_link_recorded(call, name) ?: "");
 	if (num_parse(strsep(&rest, " "), 1, INT_MAX, &index) || !rest ||
 	    num_parse(strsep(&rest, " "), 0, INT_MAX, &vrf))
 		return false;

@@ -16,6 +16,9 @@ struct call;
 struct inet;
 struct vip_config;
 
+/* Version of the keys link.* and route.* in the run record. Those of any other version are ignored. */
+#define PLACEMENT_VERSION "1"
+
 /*
  * Stores the placement of an address in the in-memory run record, unless link is NULL. Returns 0, or -errno
  * with the call's fault set.

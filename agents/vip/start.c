@@ -136,9 +136,8 @@ static bool start_is_right(const struct start *start, size_t i)
 }
 
 /*
- * Applies the monitor's check to the interfaces. One that is down may be brought up, except in a cluster if it
- * was taken down: it has then lost its routes, and another node should serve. Returns 0, ROLE_IMPAIRED
- * if an interface must be brought up, or -ENETDOWN.
+ * Applies the monitor's check to the interfaces. Returns 0, ROLE_IMPAIRED if an interface must be brought
+ * up, or -ENETDOWN.
  */
 static int start_check_links(struct start *start)
 {
@@ -154,8 +153,7 @@ static int start_check_links(struct start *start)
 		if (health_of_link(start->config, &start->snapshot.links, link, &fault) ==
 		    ROLE_ACTIVE)
 			continue;
-		if (link_is_up(link) ||
-		    (!link->never_up && call_cluster_node() && start->config->check_link_status)) {
+		if (link_is_up(link)) {
 			start->call->fault = fault;
 			return -ENETDOWN;
 		}
@@ -170,8 +168,10 @@ static int start_raise_links(struct start *start)
 	struct call *call = start->call;
 	int r = start_check_links(start);
 
+	if (r >= 0)
+		r = host_routes_verify_lost(call, start->config, &start->snapshot);
 	/* An instance that has lost a route has a low score, so its promotion is the last resort. */
-	if (r >= 0 && !call->promotable && host_routes_verify_lost(call, &start->snapshot))
+	if (r == HOST_ROUTES_LOST && !call->promotable)
 		return -ENETUNREACH;
 	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
 		const struct link *link = start_link(start, i);
@@ -404,14 +404,26 @@ int start_addresses(struct call *call, const struct vip_config *config)
 int start_readiness(struct call *call, const struct vip_config *config)
 {
 	AUTO_START struct start start = start_new(call, config);
-	int r = start_choose(&start);
+	int r = start_choose(&start), lost;
 
 	if (!r)
 		r = start_check_links(&start);
-	if (!r && (host_routes_verify(call, &start.snapshot) ||
-		   host_routes_verify_lost(call, &start.snapshot)))
-		r = ROLE_IMPAIRED;
-	return r;
+	if (r < 0)
+		return r;
+	lost = host_routes_verify_lost(call, config, &start.snapshot);
+	if (lost < 0)
+		return lost;
+	return r || lost || host_routes_verify(call, &start.snapshot) ? ROLE_IMPAIRED : 0;
+}
+
+void start_expect_routes(struct call *call, const struct vip_config *config)
+{
+	AUTO_START struct start start = start_new(call, config);
+	const struct fault fault = call->fault;
+
+	if (!start_choose(&start))
+		host_routes_expect(call, config, &start.snapshot, &start.wanted);
+	call->fault = fault;
 }
 
 int start_check(struct call *call, const struct vip_config *config)

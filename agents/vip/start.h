@@ -27,3 +27,6 @@ int start_announce_again(struct call *call, const struct vip_config *config);
  * ROLE_IMPAIRED (ocf/role.h) or -errno.
  */
 int start_readiness(struct call *call, const struct vip_config *config);
+
+/* Remembers the default routes that a later start on this node needs. Call it in a probe. */
+void start_expect_routes(struct call *call, const struct vip_config *config);

@@ -127,6 +127,8 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 	const struct vip_config *c = config;
 	const struct vip_observation *seen = observation;
 
+	if (state == ROLE_ABSENT && call->probe && call_cluster_node())
+		start_expect_routes(call, c);
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		monitor_follow_links(call, c, &seen->changed_links);
 	if (state != ROLE_ACTIVE || call->probe || !c->arp_count_refresh)

@@ -103,8 +103,6 @@ int link_read(const struct nlmsghdr *message, struct link *ret_link)
 	link.lower_elsewhere = table[IFLA_LINK_NETNSID];
 	if (!link.lower_elsewhere)
 		link.lower = (int)netlink_u32(table[IFLA_LINK], 0);
-	/* The kernel attaches a queueing discipline when an interface first comes up. */
-	link.never_up = !link_is_up(&link) && link_attribute_is(table[IFLA_QDISC], "noop");
 	error = link_read_addresses(table, &link);
 	if (!error && table[IFLA_LINKINFO])
 		error = link_read_vrf(table[IFLA_LINKINFO], &link);

@@ -159,6 +159,7 @@ static int main_run(struct call *call, const struct action *action)
 		return r;
 	if (!strcmp(action->name, "validate-all"))
 		return main_validate(call);
+	recovery_prepare(call);
 	return action->run(call);
 }
 

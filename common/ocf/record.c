@@ -30,6 +30,11 @@ const char *record_get(const struct record *record, const char *key)
 	return entry ? entry->value : NULL;
 }
 
+bool record_has_version(const struct record *record, const char *version)
+{
+	return !strcmp(record_get(record, RECORD_VERSION) ?: "", version);
+}
+
 static bool record_key_ok(const char *key)
 {
 	if (!*key)

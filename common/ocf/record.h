@@ -18,6 +18,8 @@
 
 #define RECORD_LIMIT (1U << 20) /* maximum file size; a larger file counts as missing */
 
+#define RECORD_VERSION "version" /* key of the format's version, which earlier releases omit */
+
 struct record_entry {
 	char *key, *value;
 };
@@ -38,6 +40,9 @@ int record_print(const struct record *record, struct buf *text);
  * Returns the value, or NULL. It stays valid until the key is set again or the record is released.
  */
 const char *record_get(const struct record *record, const char *key);
+
+/* Returns whether the record states this version of its format. */
+bool record_has_version(const struct record *record, const char *version);
 
 /*
  * Sets a key, or deletes it if value is NULL. Returns 0, -ENOMEM, or -EINVAL unless the key is

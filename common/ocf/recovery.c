@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/line.h"
 #include "cluster/node_attribute.h"
 #include "host/detach.h"
 #include "host/spawn.h"
@@ -24,6 +25,9 @@
 #define RECOVERY_PROGRAM "/usr/sbin/crm_resource"
 #define RECOVERY_UNKNOWN_RESOURCE 105 /* CRM_EX_NOSUCH */
 
+#define RECOVERY_HEADER "version=1\n" /* the first line of both files */
+#define RECOVERY_PATH_MAX 540
+
 #define RECOVERY_POLL_MS 250	  /* between calls of role_ops.ready */
 #define RECOVERY_CONFIRM_MS 1000  /* before a query that confirms the previous one */
 #define RECOVERY_QUERY_MS 5000	  /* between queries of Pacemaker */
@@ -33,7 +37,7 @@
 struct recovery {
 	struct call *call;
 	const char *node;
-	int file;    /* a successful start appends to it */
+	int file;    /* a successful start adds a line */
 	pid_t attrd; /* fail counts do not outlive this process */
 	struct deadline counted_by, next_query;
 	bool outage;	  /* the node has not been ready at some time since the last cleanup */
@@ -150,6 +154,7 @@ static void recovery_wait(struct recovery *recovery)
 	int previous = 0;
 
 	while (!fstat(recovery->file, &st) && st.st_nlink) {
+		const bool started = (size_t)st.st_size > strlen(RECOVERY_HEADER);
 		const int readiness = recovery_readiness(recovery->call);
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
@@ -158,8 +163,8 @@ static void recovery_wait(struct recovery *recovery)
 				deadline_in(readiness ? RECOVERY_QUERY_MS : RECOVERY_POLL_MS);
 		previous = readiness;
 		recovery->outage = recovery->outage || readiness;
-		if ((st.st_size && !recovery->outage) || (deadline_passed(&recovery->next_query) &&
-							  !recovery_query(recovery, readiness)))
+		if ((started && !recovery->outage) || (deadline_passed(&recovery->next_query) &&
+						       !recovery_query(recovery, readiness)))
 			break;
 		(void)poll(NULL, 0, RECOVERY_POLL_MS);
 	}
@@ -167,7 +172,16 @@ static void recovery_wait(struct recovery *recovery)
 		(void)unlink(recovery->call->recovery_path);
 }
 
-static void recovery_start(struct call *call, const char *node)
+/* Creates a file in the run directory, in place of an existing one. */
+static void recovery_create(const char *path)
+{
+	(void)file_directory(call_run_directory());
+	(void)unlink(path);
+	(void)file_create(path, RECOVERY_HEADER, strlen(RECOVERY_HEADER));
+}
+
+/* Starts the process that clears the failure of `action`. */
+static void recovery_start(struct call *call, const char *node, const char *action)
 {
 	struct recovery recovery = {.call = call,
 				    .node = node,
@@ -177,9 +191,8 @@ static void recovery_start(struct call *call, const char *node)
 
 	if (call->home_netns >= 0)
 		(void)setns(call->home_netns, CLONE_NEWNET);
-	(void)file_directory(call_run_directory());
-	(void)unlink(call->recovery_path);
-	recovery.file = open(call->recovery_path, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	recovery_create(call->recovery_path);
+	recovery.file = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
 	child = recovery.file < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
@@ -190,6 +203,7 @@ static void recovery_start(struct call *call, const char *node)
 		attr_close(&recovery.file);
 		return;
 	}
+	call->action = action;
 	call_drop_view(call);
 	call_hide_secrets(call);
 	detach_child("quorate-recover", recovery.file, call->home_netns);
@@ -198,23 +212,49 @@ static void recovery_start(struct call *call, const char *node)
 	_exit(0);
 }
 
+/* Returns whether Pacemaker runs this action, and the agent can recover. */
+static bool recovery_applies(const struct call *call)
+{
+	return call->agent->role && call->agent->role->ready && call->config && call_cluster_node();
+}
+
+static const char *recovery_starting_path(const struct call *call, char path[RECOVERY_PATH_MAX])
+{
+	(void)line_join(path, RECOVERY_PATH_MAX,
+			(const char *const[]){call->recovery_path, ".start", NULL});
+	return path;
+}
+
+void recovery_prepare(const struct call *call)
+{
+	char path[RECOVERY_PATH_MAX];
+
+	if (!strcmp(call->action, "start") && recovery_applies(call) &&
+	    !recovery_is_manual(call_meta("on_fail")))
+		recovery_create(recovery_starting_path(call, path));
+}
+
 void recovery_report(struct call *call, int code)
 {
-	const struct role_ops *ops = call->agent->role;
-	const bool start = !strcmp(call->action, "start");
+	const bool start = !strcmp(call->action, "start"), stop = !strcmp(call->action, "stop");
 	const bool monitor = !strcmp(call->action, "monitor") && !call->probe;
-	const char *node;
+	char path[RECOVERY_PATH_MAX];
 
-	if (!ops || !ops->ready || !(start || monitor || !strcmp(call->action, "promote")))
+	if (!(start || stop || monitor || !strcmp(call->action, "promote")) ||
+	    !recovery_applies(call))
 		return;
-	node = call_cluster_node();
-	if (!node || !call->config)
+	if (stop) {
+		if (code == OCF_SUCCESS && !unlink(recovery_starting_path(call, path)))
+			recovery_start(call, call_cluster_node(), "start");
 		return;
+	}
+	if (start)
+		(void)unlink(recovery_starting_path(call, path));
 	if (start && code == OCF_SUCCESS)
-		(void)file_poke(call->recovery_path, "started\n");
+		(void)file_poke(call->recovery_path, RECOVERY_HEADER "started=1\n");
 	if ((code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING || code == OCF_FAILED_PROMOTED) &&
 	    !recovery_is_manual(call_meta("on_fail")))
-		recovery_start(call, node);
+		recovery_start(call, call_cluster_node(), call->action);
 }
 
 bool recovery_is_pending(const struct call *call)

@@ -12,6 +12,9 @@
  *
  * The process is identified by the file AGENT-RESOURCE.recovery in the run directory. It exits when that
  * file is deleted or replaced, so a resource has at most one.
+ *
+ * A start that is killed cannot leave the process. AGENT-RESOURCE.recovery.start exists while a start runs;
+ * if the stop that Pacemaker runs next finds that file, it leaves the process instead.
  */
 #pragma once
 
@@ -20,8 +23,11 @@
 
 struct call;
 
+/* Notes that a start is in progress. Call it before every action. */
+void recovery_prepare(const struct call *call);
+
 /*
- * Reports the exit code of a start, promote or monitor. Starts the process after a transient failure,
+ * Reports the exit code of an action. Starts the process after a transient failure,
  * unless the action was run by hand or its on-fail setting requires an administrator.
  */
 void recovery_report(struct call *call, int code);
