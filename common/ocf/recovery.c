@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -33,6 +34,8 @@
 #define RECOVERY_QUERY_MS 5000	  /* between queries of Pacemaker */
 #define RECOVERY_IDLE_MS 60000	  /* the same, while the node cannot serve */
 #define RECOVERY_TIMEOUT_MS 30000 /* limit of a query, and for Pacemaker to count the failure */
+#define RECOVERY_YIELD_MS 8000	  /* longer than another node waits between two retries */
+#define RECOVERY_TURN_MS 600000	  /* after this time, a node no longer yields */
 
 struct recovery {
 	struct call *call;
@@ -40,6 +43,8 @@ struct recovery {
 	int file;    /* a successful start adds a line */
 	pid_t attrd; /* fail counts do not outlive this process */
 	struct deadline counted_by, next_query;
+	struct deadline yield_until, turn;
+	unsigned long long others; /* the previous result of recovery_others() */
 	bool outage;	  /* the node has not been ready at some time since the last cleanup */
 	bool was_stopped; /* the previous query found the resource on no node */
 };
@@ -71,6 +76,42 @@ static bool recovery_is_counted(const struct call *call)
 	(void)snprintf(name, sizeof(name), "fail-count-%s#%s_%s", call->instance, call->action,
 		       call_meta("interval") ?: "0");
 	return node_attribute_get(name, &call->deadline, NULL, &count) || count.length;
+}
+
+/* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
+static unsigned long long recovery_others(const struct recovery *recovery)
+{
+	const struct call *call = recovery->call;
+	char name[sizeof(call->instance) + 64];
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(name);
+	AUTO_BUF struct buf output = BUF_INIT;
+	const char *node, *value;
+	unsigned long long sum = 0;
+	int status;
+
+	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
+	if (strcmp(call->action, "start") != 0 || call_meta("clone_max"))
+		return 0;
+	(void)snprintf(name, sizeof(name), "last-failure-%s#start_0", call->instance);
+	(void)spawn_run(argv, &call->deadline, &output, &status);
+	for (char *rest = output.data; node_attribute_next(&rest, &node, &value);)
+		if (strcmp(node, recovery->node) != 0)
+			sum += strtoull(value, NULL, 10);
+	return sum;
+}
+
+/*
+ * Returns whether to leave the retries to a node that has failed more recently. If the nodes took turns,
+ * each retry would also move the resources that this one is colocated with, such as a primary database.
+ */
+static bool recovery_yields(struct recovery *recovery)
+{
+	const unsigned long long others = recovery_others(recovery);
+
+	if (others != recovery->others)
+		recovery->yield_until = deadline_in(RECOVERY_YIELD_MS);
+	recovery->others = others;
+	return !deadline_passed(&recovery->yield_until) && !deadline_passed(&recovery->turn);
 }
 
 static void recovery_clear(struct recovery *recovery, const char *reason)
@@ -117,6 +158,8 @@ static bool recovery_query(struct recovery *recovery, int readiness)
 		recovery_clear(recovery, "the fault has ended");
 		return true;
 	}
+	if (!readiness && recovery_yields(recovery))
+		return true;
 	r = recovery_run(recovery, false, &located);
 	if (r || readiness < 0 || recovery_is_served(call, located.data ?: ""))
 		return r != RECOVERY_UNKNOWN_RESOURCE;
@@ -186,7 +229,9 @@ static void recovery_start(struct call *call, const char *node, const char *acti
 	struct recovery recovery = {.call = call,
 				    .node = node,
 				    .counted_by = deadline_in(RECOVERY_TIMEOUT_MS),
-				    .next_query = deadline_in(RECOVERY_QUERY_MS)};
+				    .next_query = deadline_in(RECOVERY_QUERY_MS),
+				    .yield_until = deadline_in(0),
+				    .turn = deadline_in(RECOVERY_TURN_MS)};
 	pid_t child;
 
 	if (call->home_netns >= 0)
@@ -208,6 +253,8 @@ static void recovery_start(struct call *call, const char *node, const char *acti
 	call_hide_secrets(call);
 	detach_child("quorate-recover", recovery.file, call->home_netns);
 	recovery.attrd = node_attribute_server();
+	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
+	recovery.others = recovery_others(&recovery);
 	recovery_wait(&recovery);
 	_exit(0);
 }

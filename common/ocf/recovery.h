@@ -8,7 +8,7 @@
  *
  *	- as soon as the node is ready, if it was not ready before;
  *	- otherwise only while the resource runs on no node, so that a working service is never moved to a
- *	  node where it has failed for an unknown reason.
+ *	  node where it has failed for an unknown reason. After a failed start, the node that failed last retries.
  *
  * The process is identified by the file AGENT-RESOURCE.recovery in the run directory. It exits when that
  * file is deleted or replaced, so a resource has at most one.
