@@ -463,15 +463,14 @@ int routing_add(struct call *call, const struct vip_config *config, struct snaps
 	return r < 0 ? r : 0;
 }
 
-static const struct route *routing_find_rival(const struct route_list *list,
-					      const struct route *was)
+static bool routing_has_rival(const struct route_list *list, const struct route *was)
 {
 	for (size_t i = 0; i < list->count; i++)
 		if (inet_same(&list->items[i].to, &was->to) &&
 		    list->items[i].to.prefix == was->to.prefix &&
 		    list->items[i].metric == was->metric)
-			return &list->items[i];
-	return NULL;
+			return true;
+	return false;
 }
 
 /*
@@ -489,15 +488,19 @@ static int routing_restore_source(struct call *call, struct snapshot *snapshot, 
 	const enum routing_memory known = routing_recall(call, n, &image);
 	const struct route *there;
 	struct route was;
+	bool replaced = false;
 	int r = route_list(&snapshot->netlink, wanted->route.to.family, RT_TABLE_MAIN, &call->fault,
 			   &list);
 
 	if (r)
 		return r;
-	there = routing_find(&list, &wanted->route);
 	if (known) {
 		was = route_image_route(&image);
-		if (!there && (known == ROUTING_OVER || routing_find_rival(&list, &was)))
+		replaced = known == ROUTING_OVER || routing_has_rival(&list, &was);
+	}
+	there = routing_find(&list, &wanted->route);
+	if (known) {
+		if (!there && replaced)
 			return 0;
 		if (there && there->lifetime)
 			image.lifetime = there->lifetime;

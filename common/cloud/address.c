@@ -128,11 +128,13 @@ static int address_classify(const struct cloud *cloud, struct fault *fault,
 	int r = variables_fill(&cloud->variables, cloud->address->owner_is, VARIABLES_PLAIN, &us,
 			       &missing);
 
-	if (r == -ENODATA)
-		return fault_set(
+	if (r == -ENODATA) {
+		(void)fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"parameter %s must be given: the metadata service does not provide it",
 			missing);
+		return -EINVAL;
+	}
 	if (r)
 		return r;
 	*ret_owner = !*owner			? ADDRESS_FREE :

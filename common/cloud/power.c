@@ -85,7 +85,7 @@ bool power_is_id(const struct cloud *cloud, const char *plug)
 /* Returns whether the missing server could be among those that `list_all` shows without a name. */
 static bool power_needs_names(const struct cloud *cloud, const struct power_walk *walk)
 {
-	return walk->request == &cloud->provider->power.list_all &&
+	return walk->missing && walk->request == &cloud->provider->power.list_all &&
 	       !power_is_id(cloud, walk->missing);
 }
 
