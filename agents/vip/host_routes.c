@@ -3,6 +3,7 @@
 #include "vip/host_routes.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -18,12 +19,25 @@
 #define HOST_ROUTES_VERSION PLACEMENT_VERSION /* they share the run record */
 #define HOST_ROUTES_MAX 8		      /* each costs the monitor one request */
 #define HOST_ROUTES_PATH_MAX 520
+#define HOST_ROUTES_REQUIRED ".lost"
+#define HOST_ROUTES_WAIVED ".waived"
 
-static const char *host_routes_path(const struct call *call, char path[HOST_ROUTES_PATH_MAX])
+static const char *host_routes_path(const struct call *call, const char *suffix,
+				    char path[HOST_ROUTES_PATH_MAX])
 {
 	(void)line_join(path, HOST_ROUTES_PATH_MAX,
-			(const char *const[]){call->record_path, ".lost", NULL});
+			(const char *const[]){call->record_path, suffix, NULL});
 	return path;
+}
+
+/* Leaves *routes empty if the file is missing or has another version. */
+static void host_routes_load(const struct call *call, const char *suffix, struct record *routes)
+{
+	char path[HOST_ROUTES_PATH_MAX];
+
+	if (record_load(routes, host_routes_path(call, suffix, path)) ||
+	    !record_has_version(routes, HOST_ROUTES_VERSION))
+		record_release(routes);
 }
 
 /* Looks up the default route, or the connected route of a network. Returns whether it exists. */
@@ -80,7 +94,7 @@ static void host_routes_save(const struct call *call, struct record *routes)
 
 	if (routes->count && !record_set(routes, RECORD_VERSION, HOST_ROUTES_VERSION) &&
 	    !file_directory(call_run_directory()))
-		(void)record_save(routes, host_routes_path(call, path));
+		(void)record_save(routes, host_routes_path(call, HOST_ROUTES_REQUIRED, path));
 }
 
 static int host_routes_report(struct call *call, const struct inet *network, const char *link)
@@ -157,7 +171,13 @@ static void host_routes_collect(struct call *call, const struct vip_config *conf
 void host_routes_note(struct call *call, const struct vip_config *config, struct snapshot *snapshot,
 		      const struct wanted_addr_list *wanted)
 {
-	host_routes_forget_lost(call);
+	const struct fault fault = call->fault;
+	char path[HOST_ROUTES_PATH_MAX];
+
+	if (host_routes_verify_lost(call, config, snapshot))
+		host_routes_waive(call, true);
+	call->fault = fault;
+	file_remove(host_routes_path(call, HOST_ROUTES_REQUIRED, path));
 	host_routes_collect(call, config, snapshot, wanted);
 }
 
@@ -177,6 +197,7 @@ void host_routes_release(struct call *call, struct snapshot *snapshot)
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	struct inet network;
 
+	host_routes_load(call, HOST_ROUTES_REQUIRED, &lost);
 	for (size_t i = 0; i < call->record.count; i++) {
 		const struct record_entry *entry = &call->record.entries[i];
 
@@ -193,12 +214,9 @@ void host_routes_expect(struct call *call, const struct vip_config *config,
 			struct snapshot *snapshot, const struct wanted_addr_list *wanted)
 {
 	AUTO_RECORD struct record routes = RECORD_INIT;
-	char path[HOST_ROUTES_PATH_MAX];
 	struct inet network;
 
-	if (record_load(&routes, host_routes_path(call, path)) ||
-	    !record_has_version(&routes, HOST_ROUTES_VERSION))
-		record_release(&routes);
+	host_routes_load(call, HOST_ROUTES_REQUIRED, &routes);
 	host_routes_collect(call, config, snapshot, wanted);
 	for (size_t i = 0; i < call->record.count; i++)
 		if (host_routes_entry(&call->record, i, &network) && !network.prefix)
@@ -228,12 +246,11 @@ int host_routes_verify_lost(struct call *call, const struct vip_config *config,
 			    struct snapshot *snapshot)
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
-	char path[HOST_ROUTES_PATH_MAX];
 	struct inet network;
 	int r = 0;
 
 	if (config->check_link_status)
-		(void)record_load(&lost, host_routes_path(call, path));
+		host_routes_load(call, HOST_ROUTES_REQUIRED, &lost);
 	for (size_t i = 0; i < lost.count; i++) {
 		const char *name = lost.entries[i].value;
 		const struct link *link;
@@ -255,9 +272,28 @@ int host_routes_verify_lost(struct call *call, const struct vip_config *config,
 	return r;
 }
 
-void host_routes_forget_lost(struct call *call)
+void host_routes_waive(struct call *call, bool waived)
 {
-	char path[HOST_ROUTES_PATH_MAX];
+	char required[HOST_ROUTES_PATH_MAX], optional[HOST_ROUTES_PATH_MAX];
 
-	file_remove(host_routes_path(call, path));
+	(void)host_routes_path(call, HOST_ROUTES_REQUIRED, required);
+	(void)host_routes_path(call, HOST_ROUTES_WAIVED, optional);
+	(void)(waived ? rename(required, optional) : rename(optional, required));
+}
+
+bool host_routes_lacks_waived(struct call *call, const struct vip_config *config)
+{
+	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
+	AUTO_RECORD struct record waived = RECORD_INIT;
+	struct inet network;
+
+	if (config->check_link_status)
+		host_routes_load(call, HOST_ROUTES_WAIVED, &waived);
+	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
+		return false;
+	for (size_t i = 0; i < waived.count; i++)
+		if (host_routes_entry(&waived, i, &network) && !network.prefix &&
+		    host_routes_is_missing(&snapshot, &network, waived.entries[i].value))
+			return true;
+	return false;
 }

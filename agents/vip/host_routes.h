@@ -6,9 +6,12 @@
  *
  * While the resource is stopped, AGENT-RESOURCE.state.lost lists the routes that its next start requires:
  * those that were missing at the stop and, in a cluster, the default routes seen at the stop or a probe.
- * Both files are in the format of ocf/record.h, with version=1.
+ * A node that serves without them, as the last resort, renames that file to AGENT-RESOURCE.state.waived.
+ * These files are in the format of ocf/record.h, with version=1.
  */
 #pragma once
+
+#include <stdbool.h>
 
 struct call;
 struct snapshot;
@@ -40,5 +43,8 @@ void host_routes_expect(struct call *call, const struct vip_config *config,
 int host_routes_verify_lost(struct call *call, const struct vip_config *config,
 			    struct snapshot *snapshot);
 
-/* Allows a start without the lost routes. */
-void host_routes_forget_lost(struct call *call);
+/* Allows the resource to run without the lost routes, or requires them again. */
+void host_routes_waive(struct call *call, bool waived);
+
+/* Returns whether a default route that was waived is still missing. */
+bool host_routes_lacks_waived(struct call *call, const struct vip_config *config);

@@ -233,6 +233,8 @@ int monitor_observe(struct call *call, const struct vip_config *config, enum rol
 		r = source_label_verify(call, config, &snapshot->netlink);
 	if (!r && state == ROLE_ACTIVE)
 		r = host_routes_verify(call, snapshot);
+	if (!r && state == ROLE_ACTIVE && host_routes_verify_lost(call, config, snapshot))
+		r = HOST_ROUTES_LOST;
 	if (r > 0)
 		state = ROLE_BROKEN;
 	if (r >= 0 && state == ROLE_ACTIVE && !strcmp(call->action, "monitor") &&
@@ -265,13 +267,14 @@ static bool monitor_placements_work(struct call *call, const struct vip_config *
 int monitor_score(struct call *call, const struct vip_config *config, enum role_state state)
 {
 	const struct fault fault = call->fault;
+	const bool impaired = host_routes_lacks_waived(call, config);
 	bool failed;
 	int readiness;
 
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
-		return MONITOR_SCORE_ACTIVE;
+		return impaired ? MONITOR_SCORE_LAST_RESORT : MONITOR_SCORE_ACTIVE;
 	failed = state == ROLE_BROKEN || recovery_is_pending(call);
-	if (!failed && monitor_placements_work(call, config))
+	if (!failed && !impaired && monitor_placements_work(call, config))
 		return MONITOR_SCORE_STANDBY;
 	readiness = start_readiness(call, config);
 	call->fault = fault;

@@ -413,7 +413,9 @@ int start_readiness(struct call *call, const struct vip_config *config)
 	lost = host_routes_verify_lost(call, config, &start.snapshot);
 	if (lost < 0)
 		return lost;
-	return r || lost || host_routes_verify(call, &start.snapshot) ? ROLE_IMPAIRED : 0;
+	if (r || lost || host_routes_verify(call, &start.snapshot))
+		return ROLE_IMPAIRED;
+	return host_routes_lacks_waived(call, config) ? ROLE_IMPAIRED : 0;
 }
 
 void start_expect_routes(struct call *call, const struct vip_config *config)

@@ -252,7 +252,7 @@ static const struct role_ops vip_role = {
 	.reload = vip_reload,
 	.score = vip_score,
 	.ready = vip_ready,
-	.last_resort = host_routes_forget_lost,
+	.last_resort = host_routes_waive,
 };
 
 static const struct action vip_actions[] = {

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -28,6 +29,8 @@
 
 #define RECOVERY_HEADER "version=1\n" /* the first line of both files */
 #define RECOVERY_PATH_MAX 540
+#define RECOVERY_ATTRIBUTE                                                                         \
+	"-recovered-v1" /* follows the resource; the time at which a fault ended */
 
 #define RECOVERY_POLL_MS 250	  /* between calls of role_ops.ready */
 #define RECOVERY_CONFIRM_MS 1000  /* before a query that confirms the previous one */
@@ -44,7 +47,10 @@ struct recovery {
 	pid_t attrd; /* fail counts do not outlive this process */
 	struct deadline counted_by, next_query;
 	struct deadline yield_until, turn;
-	unsigned long long others; /* the previous result of recovery_others() */
+	unsigned long long others;     /* the previous result of recovery_others() */
+	unsigned long long recoveries; /* the previous sum of the other nodes' RECOVERY_ATTRIBUTE */
+	bool last_resort;	       /* the node may serve although it is impaired */
+	bool announced;		       /* the other nodes know that this node is ready again */
 	bool outage;	  /* the node has not been ready at some time since the last cleanup */
 	bool was_stopped; /* the previous query found the resource on no node */
 };
@@ -78,8 +84,9 @@ static bool recovery_is_counted(const struct call *call)
 	return node_attribute_get(name, &call->deadline, NULL, &count) || count.length;
 }
 
-/* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
-static unsigned long long recovery_others(const struct recovery *recovery)
+/* Returns the sum of the other nodes' values of the attribute PREFIX RESOURCE SUFFIX. */
+static unsigned long long recovery_sum(const struct recovery *recovery, const char *prefix,
+				       const char *suffix)
 {
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64];
@@ -89,15 +96,49 @@ static unsigned long long recovery_others(const struct recovery *recovery)
 	unsigned long long sum = 0;
 	int status;
 
-	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
-	if (strcmp(call->action, "start") != 0 || call_meta("clone_max"))
-		return 0;
-	(void)snprintf(name, sizeof(name), "last-failure-%s#start_0", call->instance);
+	(void)LINE_JOIN(name, prefix, call->instance, suffix);
 	(void)spawn_run(argv, &call->deadline, &output, &status);
 	for (char *rest = output.data; node_attribute_next(&rest, &node, &value);)
 		if (strcmp(node, recovery->node) != 0)
 			sum += strtoull(value, NULL, 10);
 	return sum;
+}
+
+/* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
+static unsigned long long recovery_others(const struct recovery *recovery)
+{
+	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
+	if (strcmp(recovery->call->action, "start") != 0 || call_meta("clone_max"))
+		return 0;
+	return recovery_sum(recovery, "last-failure-", "#start_0");
+}
+
+/* Tells a node that serves as the last resort that this one is ready again. */
+static void recovery_announce(struct recovery *recovery)
+{
+	const struct call *call = recovery->call;
+	char name[sizeof(call->instance) + 64], now[24];
+
+	if (recovery->announced || !call->agent->role->last_resort)
+		return;
+	(void)LINE_JOIN(name, call->instance, RECOVERY_ATTRIBUTE);
+	(void)snprintf(now, sizeof(now), "%lld", (long long)time(NULL));
+	recovery->announced = !node_attribute_set_private(name, now, &call->deadline);
+}
+
+/* Returns whether another node has announced its recovery since the previous call. */
+static bool recovery_sees_other(struct recovery *recovery)
+{
+	const unsigned long long previous = recovery->recoveries;
+
+	recovery->recoveries = recovery_sum(recovery, "", RECOVERY_ATTRIBUTE);
+	return recovery->recoveries > previous;
+}
+
+static void recovery_set_last_resort(struct recovery *recovery, bool allowed)
+{
+	recovery->last_resort = allowed;
+	recovery->call->agent->role->last_resort(recovery->call, allowed);
 }
 
 /*
@@ -150,18 +191,24 @@ static bool recovery_query(struct recovery *recovery, int readiness)
 	recovery->next_query = deadline_in(readiness < 0 ? RECOVERY_IDLE_MS : RECOVERY_QUERY_MS);
 	if (node_attribute_server() != recovery->attrd)
 		return false;
-	if (readiness >= 0 && !recovery_is_counted(call)) {
+	if (recovery->last_resort && (readiness ? recovery_sees_other(recovery) : recovery->outage))
+		recovery_set_last_resort(recovery, false);
+	if (!readiness && !recovery_is_counted(call)) {
+		if (recovery->outage)
+			recovery_announce(recovery);
 		recovery->next_query = deadline_in(RECOVERY_CONFIRM_MS);
 		return !deadline_passed(&recovery->counted_by);
 	}
 	if (!readiness && recovery->outage) {
 		recovery_clear(recovery, "the fault has ended");
+		recovery_announce(recovery);
 		return true;
 	}
 	if (!readiness && recovery_yields(recovery))
 		return true;
 	r = recovery_run(recovery, false, &located);
-	if (r || readiness < 0 || recovery_is_served(call, located.data ?: ""))
+	if (r || readiness < 0 || recovery_is_served(call, located.data ?: "") ||
+	    (readiness && !recovery_is_counted(call)))
 		return r != RECOVERY_UNKNOWN_RESOURCE;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!was_stopped) {
@@ -169,8 +216,10 @@ static bool recovery_query(struct recovery *recovery, int readiness)
 		recovery->next_query = deadline_in(RECOVERY_CONFIRM_MS);
 		return true;
 	}
-	if (readiness && call->agent->role->last_resort)
-		call->agent->role->last_resort(call);
+	if (readiness && call->agent->role->last_resort) {
+		(void)recovery_sees_other(recovery);
+		recovery_set_last_resort(recovery, true);
+	}
 	recovery_clear(recovery, "no other node provides the service");
 	return true;
 }
@@ -206,6 +255,7 @@ static void recovery_wait(struct recovery *recovery)
 				deadline_in(readiness ? RECOVERY_QUERY_MS : RECOVERY_POLL_MS);
 		previous = readiness;
 		recovery->outage = recovery->outage || readiness;
+		recovery->announced = recovery->announced && !readiness;
 		if ((started && !recovery->outage) || (deadline_passed(&recovery->next_query) &&
 						       !recovery_query(recovery, readiness)))
 			break;

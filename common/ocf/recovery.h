@@ -10,6 +10,9 @@
  *	- otherwise only while the resource runs on no node, so that a working service is never moved to a
  *	  node where it has failed for an unknown reason. After a failed start, the node that failed last retries.
  *
+ * An impaired node serves as the last resort until another node announces, in the private attribute
+ * RESOURCE-recovered-v1, that it is ready again.
+ *
  * The process is identified by the file AGENT-RESOURCE.recovery in the run directory. It exits when that
  * file is deleted or replaced, so a resource has at most one.
  *

@@ -126,8 +126,11 @@ struct role_ops {
 	 */
 	int (*ready)(struct call *call, const void *config);
 
-	/* Allows the next start on an impaired node, because no other node serves. May be NULL. */
-	void (*last_resort)(struct call *call);
+	/*
+	 * Allows an impaired node to serve, because no other node does, or withdraws that permission, so
+	 * that its next monitor fails. `ready` reports the impairment in both cases. May be NULL.
+	 */
+	void (*last_resort)(struct call *call, bool allowed);
 };
 
 int role_start(struct call *call);
