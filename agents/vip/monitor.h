@@ -31,6 +31,7 @@ int monitor_announce(struct call *call, const struct vip_config *config);
 /*
  * Returns the promotion score: 10 for an active instance, so that it stays promoted; 5 if the network is
  * usable; otherwise 1, because it may be usable again before the next monitor. An instance that has failed
- * gets -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it.
+ * gets -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it. An instance
+ * that lacks a waived route (vip/host_routes.h) gets at most 1, also while it is active.
  */
 int monitor_score(struct call *call, const struct vip_config *config, enum role_state state);

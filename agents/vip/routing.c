@@ -291,15 +291,6 @@ static int routing_remember_end(struct call *call, size_t n, uint32_t lifetime)
 	return record_set(&call->record, key, lifetime ? end : NULL);
 }
 
-static int routing_save(struct call *call)
-{
-	const int r = record_save(&call->record, call->record_path);
-
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
-			     call->record_path, strerror(-r)) :
-		   0;
-}
-
 /*
  * Saves the original route in the run record, so that the stop operation can restore it even if the
  * agent is killed.
@@ -317,7 +308,8 @@ static int routing_remember(struct call *call, size_t n, const struct route_imag
 		r = record_set(&call->record, key, text.data);
 	if (!r)
 		r = routing_remember_end(call, n, image->lifetime);
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : routing_save(call);
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
+		   call_save_record(call);
 }
 
 enum routing_memory {
@@ -452,7 +444,7 @@ int routing_add(struct call *call, const struct vip_config *config, struct snaps
 	int r = routing_read(call, config, &list);
 
 	if (!r && call->record.count != noted)
-		r = routing_save(call);
+		r = call_save_record(call);
 	for (size_t i = 0; r >= 0 && i < list.route_count; i++) {
 		r = routing_resolve(call, config, snapshot, &list.routes[i]);
 		if (!r)

@@ -115,10 +115,7 @@ static int start_save(struct start *start)
 	if (r)
 		return r;
 	host_routes_note(call, start->config, &start->snapshot, &start->wanted);
-	r = record_save(&call->record, call->record_path);
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
-			     call->record_path, strerror(-r)) :
-		   0;
+	return call_save_record(call);
 }
 
 static const struct addr *start_there(const struct start *start, size_t i)

@@ -296,6 +296,15 @@ void call_salvage(struct call *call)
 		(void)salvage_params(call->agent, call_recorded, &call->record, &call->started);
 }
 
+int call_save_record(struct call *call)
+{
+	const int r = record_save(&call->record, call->record_path);
+
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
+			     call->record_path, strerror(-r)) :
+		   0;
+}
+
 void call_forget_record(struct call *call)
 {
 	call_drop_started(call);

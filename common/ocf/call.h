@@ -88,6 +88,9 @@ bool call_params_differ(const struct call *call);
 int call_record_params(struct call *call);
 void call_forget_record(struct call *call);
 
+/* Writes the run record to its file. Returns 0, or -errno with the fault set. */
+int call_save_record(struct call *call);
+
 /*
  * Stores a value in the run record, and saves the record if the instance has been started. A caller
  * without the instance lock (a monitor) saves only if the lock is free, and rereads the file first.

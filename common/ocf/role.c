@@ -147,15 +147,6 @@ static enum role_state role_recorded(const struct call *call)
 	return strcmp(role, "active") ? ROLE_STANDBY : ROLE_ACTIVE;
 }
 
-static int role_save(struct call *call)
-{
-	int r = record_save(&call->record, call->record_path);
-
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot write %s: %s",
-			     call->record_path, strerror(-r)) :
-		   0;
-}
-
 static int role_record(struct call *call, enum role_state role)
 {
 	int r = call_record_params(call);
@@ -168,7 +159,7 @@ static int role_record(struct call *call, enum role_state role)
 		r = record_set(&call->record, "promotable", call->promotable ? "yes" : NULL);
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "%s", strerror(-r));
-	return role_save(call);
+	return call_save_record(call);
 }
 
 static int role_wanted_score(struct call *call, const void *config, enum role_state state)
@@ -424,7 +415,7 @@ int role_demote(struct call *call)
 		r = role_record(call, ROLE_STANDBY);
 	} else {
 		(void)record_set(&call->record, "role", "standby");
-		r = role_save(call);
+		r = call_save_record(call);
 	}
 	if (!r)
 		role_score(call, config, ROLE_STANDBY);
