@@ -279,10 +279,16 @@ const char *link_index_text(int index, char text[LINK_NAME_MAX + 8])
 const char *link_address_text(const unsigned char *address, size_t length,
 			      char text[LINK_ADDRESS_TEXT_MAX])
 {
-	size_t i;
+	static const char digits[] = "0123456789abcdef";
+	char *at = text;
 
-	text[0] = '\0';
-	for (i = 0; i < length && i < LINK_ADDRESS_MAX; i++)
-		(void)snprintf(text + 3 * i - !!i, 4, i ? ":%02x" : "%02x", address[i]);
+	/* A vip monitor calls this, and snprintf() would add about 100 KiB to its memory. */
+	for (size_t i = 0; i < length && i < LINK_ADDRESS_MAX; i++) {
+		if (i)
+			*at++ = ':';
+		*at++ = digits[address[i] >> 4];
+		*at++ = digits[address[i] & 15];
+	}
+	*at = '\0';
 	return text;
 }
