@@ -56,7 +56,8 @@ CC := gcc
 endif
 PKG_CONFIG ?= pkg-config
 INSTALL ?= install
-CFLAGS ?= $(if $(SAN),-O1,-O2) -g
+# Unwind tables are mapped into every monitor; debuggers use the frame information of -g instead.
+CFLAGS ?= $(if $(SAN),-O1,-O2 -fno-asynchronous-unwind-tables) -g
 
 WARNINGS := -Wall -Wextra -Wno-unused-parameter -Werror=format-security
 ifeq ($(DEVELOPER),1)
