@@ -348,6 +348,8 @@ $(B)/man/%: cli/% $(B)/version.c
 $(B)/metadata/%.xml: ocf-metadata/%.xml $(B)/version.c
 	$(put_version)
 
+# A vip monitor runs its code once, so size matters more than speed.
+$(O)/agents/vip/%.o $(O)/common/net/%.o: private CFLAGS += $(if $(SAN),,-Os)
 $(O)/%.o: %.c $(B)/flags
 	$(call say,CC,$<)
 	@mkdir -p $(@D)
