@@ -177,7 +177,7 @@ static int netlink_read_end(const struct nlmsghdr *message, struct fault *fault)
 {
 	size_t least = message->nlmsg_type == NLMSG_ERROR ? sizeof(struct nlmsgerr) : sizeof(int);
 	const char *text;
-	int error, length;
+	int error, length = 0;
 
 	if (mnl_nlmsg_get_payload_len(message) < least)
 		return message->nlmsg_type == NLMSG_DONE ? 0 : netlink_fault(fault, -EBADMSG);
