@@ -16,6 +16,18 @@
 
 #define CONTROL_HEAD_MAX 40
 
+int control_draft_path(const char *path, char draft[CONTROL_PATH_MAX])
+{
+	const char *slash = strrchr(path, '/');
+	const size_t size = strlen(path) + 1;
+
+	if (size > CONTROL_PATH_MAX)
+		return -ENAMETOOLONG;
+	memcpy(draft, path, size);
+	draft[slash ? slash - path + 1 : 0] = '.';
+	return 0;
+}
+
 int control_parse_request(const char *bytes, size_t length, size_t *ret_length)
 {
 	const char *end = memchr(bytes, '\n', length);

@@ -29,6 +29,13 @@ struct fault;
 #define CONTROL_PATH_MAX 108 /* size of sun_path, including the NUL */
 
 /*
+ * Builds the name that a socket has until it is listening: its path, with a dot as the first
+ * character of the file name. The name is fixed, so that a stop can remove it after a daemon was
+ * killed. Returns 0 or -ENAMETOOLONG.
+ */
+int control_draft_path(const char *path, char draft[CONTROL_PATH_MAX]);
+
+/*
  * Sends a request and appends the answer. Retries once if the daemon exits before answering,
  * because a successor may have replaced it (keeper_succeed()).
  *

@@ -223,7 +223,7 @@ static int keeper_end_holder(const struct keeper *keeper, pid_t pid,
 static int keeper_sweep(const struct keeper *keeper, const struct deadline *deadline)
 {
 	AUTO_CLOSE int lock = -1;
-	char mark[600];
+	char mark[600], draft[CONTROL_PATH_MAX];
 	int r;
 
 	(void)snprintf(mark, sizeof(mark), READY_OF_VARIABLE "=%s", keeper->lock);
@@ -232,6 +232,8 @@ static int keeper_sweep(const struct keeper *keeper, const struct deadline *dead
 		r = keeper_take(keeper, &lock);
 	if (r)
 		return r == -ENOENT ? 0 : r; /* no directory: nothing was ever started */
+	if (!control_draft_path(keeper->socket, draft))
+		(void)unlink(draft);
 	(void)unlink(keeper->socket);
 	(void)unlink(keeper->lock);
 	return 0;

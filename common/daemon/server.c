@@ -210,24 +210,11 @@ static void server_accept(int listener, short events, void *data)
 	(void)loop_timer_set(&server->pause, SERVER_PAUSE_MS);
 }
 
-/* Builds a temporary name in the same directory, used until the socket is listening. */
-static int server_name_draft(const char *path, char draft[CONTROL_PATH_MAX])
-{
-	const char *slash = strrchr(path, '/');
-	const int directory = slash ? (int)(slash - path) + 1 : 0;
-
-	if (strlen(path) >= CONTROL_PATH_MAX ||
-	    snprintf(draft, CONTROL_PATH_MAX, "%.*s.%d", directory, path, (int)getpid()) >=
-		    CONTROL_PATH_MAX)
-		return -ENAMETOOLONG;
-	return 0;
-}
-
 static int server_bind(const char *path, struct stat *ret_place, int *ret_fd)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
 	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	int r = fd < 0 ? -errno : server_name_draft(path, name.sun_path);
+	int r = fd < 0 ? -errno : control_draft_path(path, name.sun_path);
 
 	if (r)
 		return r;

@@ -14,7 +14,7 @@ conformance_needs() {
 		/usr/bin/env /usr/bin/ls /usr/sbin/sysctl /usr/bin/tee /usr/bin/sort /usr/bin/head /usr/bin/tail \
 		/usr/sbin/ocf-tester /usr/lib/ocf /usr/bin/id /usr/sbin/crm_resource /usr/sbin/cibadmin /usr/sbin/crm_verify \
 		/usr/share/resource-agents /usr/share/pacemaker /usr/bin/rm /usr/bin/iconv /usr/bin/install /usr/bin/stat /usr/bin/printenv \
-		/usr/bin/flock
+		/usr/bin/flock "$BUILD/metadata/ipvs.xml"
 }
 
 conformance_prepare() {

@@ -298,6 +298,20 @@ static void test_ensure(void **state)
 	(void)unsetenv("QUORATE_LIBEXECDIR");
 }
 
+/* A daemon was killed between binding its socket and renaming it. */
+static void test_socket_draft(void **state)
+{
+	char draft[CONTROL_PATH_MAX];
+	struct keeper keeper;
+
+	init(&keeper, state);
+	assert_int_equal(control_draft_path(keeper.socket, draft), 0);
+	assert_string_not_equal(draft, keeper.socket);
+	assert_int_equal(mknod(draft, S_IFSOCK | 0600, 0), 0);
+	assert_int_equal(end(&keeper, 5000), 0);
+	assert_int_equal(access(draft, F_OK), -1);
+}
+
 static void test_names(void **state)
 {
 	char base[400] = "/run/quorate/";
@@ -320,10 +334,9 @@ static void test_names(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_life),       TEST(test_silent),
-		TEST(test_deaf),       TEST(test_leftovers),
-		TEST(test_succession), TEST(test_strangers_live),
-		TEST(test_ensure),     cmocka_unit_test(test_names),
+		TEST(test_life),      TEST(test_silent),       TEST(test_deaf),
+		TEST(test_leftovers), TEST(test_succession),   TEST(test_strangers_live),
+		TEST(test_ensure),    TEST(test_socket_draft), cmocka_unit_test(test_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
