@@ -74,13 +74,14 @@ table() {
 }
 
 await() {
-	local end now
+	local end now pause=0.5
+	(($1 < 90)) || pause=4 # each attempt starts processes, which are slow to emulate
 	read -r end _ </proc/uptime
 	end=$((${end%.*} + $1))
 	shift
 	until "$@"; do
 		read -r now _ </proc/uptime
 		((${now%.*} <= end)) || return 1
-		sleep 0.5
+		sleep "$pause"
 	done
 }

@@ -127,7 +127,8 @@ director() {
 # A node takes ten seconds to boot. One that rejoined before the other had begun to take over could be promoted again.
 power_switch() {
 	local request node
-	while sleep 0.3; do
+	mkfifo /tmp/never # to wait without starting a process, which is slow to emulate
+	while ! read -r -t 0.3 <>/tmp/never; do
 		for request in /tmp/power/*; do
 			node=${request##*/}
 			case $node in
