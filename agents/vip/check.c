@@ -102,7 +102,9 @@ static int check_words(const struct vip_config *c, struct fault *fault)
 	if (c->proto && vip_proto(c) < 0)
 		return check_failed(fault, "proto", "kernel, boot, static, dhcp, ra or 0 to 255",
 				    c->proto);
-	if (c->nic && (!*c->nic || *c->nic == ':' || strpbrk(c->nic, "/ \t")))
+	/* strpbrk(3) would cost every monitor two page faults. */
+	if (c->nic && (!*c->nic || *c->nic == ':' || strchr(c->nic, '/') || strchr(c->nic, ' ') ||
+		       strchr(c->nic, '\t')))
 		return check_failed(fault, "nic", "the name of a network interface", c->nic);
 	if (c->tickle_ack && c->network_namespace)
 		return fault_set(

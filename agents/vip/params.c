@@ -354,7 +354,7 @@ const char *vip_nic(const struct vip_config *config, char name[128])
 	if (!config->nic)
 		return NULL;
 	(void)line_join(name, 128, (const char *const[]){config->nic, NULL});
-	name[strcspn(name, ":")] = '\0';
+	*strchrnul(name, ':') = '\0';
 	return name;
 }
 

@@ -67,13 +67,16 @@ int inet_parse(const char *text, struct inet *ret_inet)
 int inet_list_parse(const char *text, struct inet_list *ret_list, const char **ret_at,
 		    size_t *ret_length)
 {
-	static const char separators[] = " ,\t\n";
 	AUTO_INET_LIST struct inet_list list = INET_LIST_INIT;
 
-	for (text += strspn(text, separators); *text; text += strspn(text, separators)) {
-		size_t length = strcspn(text, separators);
+	for (size_t length; *text; text += length ?: 1) {
 		struct inet *items;
 
+		/* strcspn(3) would cost every monitor a page fault. */
+		for (length = 0; !strchr(" ,\t\n", text[length]);)
+			length++;
+		if (!length)
+			continue;
 		items = reallocarray(list.items, list.count + 1, sizeof(*items));
 		if (!items)
 			return -ENOMEM;
@@ -84,7 +87,6 @@ int inet_list_parse(const char *text, struct inet_list *ret_list, const char **r
 			return -EINVAL;
 		}
 		list.count++;
-		text += length;
 	}
 	hash_index_open(&list.lookup, list.count);
 	for (size_t i = list.count; i-- > 0;)

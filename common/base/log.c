@@ -76,10 +76,10 @@ static void log_append(const char *path, const char *tag, const char *text)
 	AUTO_CLOSE int fd =
 		open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0640);
 	char when[32];
-	time_t now = time(NULL);
+	struct timespec now; /* merely importing time(2) costs every monitor a page fault */
 	struct tm local;
 
-	if (fd < 0 || !localtime_r(&now, &local))
+	if (fd < 0 || clock_gettime(CLOCK_REALTIME, &now) || !localtime_r(&now.tv_sec, &local))
 		return;
 	(void)strftime(when, sizeof(when), "%b %d %H:%M:%S", &local);
 	(void)dprintf(fd, "%s %s: %s\n", when, tag, text);

@@ -2,28 +2,26 @@
 
 #include "base/num.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/attr.h"
 
+/* Every monitor parses numbers, and strtoll(3) would fault in the locale tables. */
 static int num_leading(const char *text, long long *ret_value, const char **ret_rest)
 {
-	char *end;
-	long long value;
+	const int sign = *text == '-' ? -1 : 1;
+	const char *const digits = text + (*text == '-' || *text == '+');
+	const char *at = digits;
+	int r = 0;
 
-	if (!isdigit((unsigned char)text[*text == '-' || *text == '+']))
-		return -EINVAL;
-	errno = 0;
-	value = strtoll(text, &end, 10);
-	*ret_rest = end;
-	if (errno == ERANGE)
-		return -ERANGE;
-	*ret_value = value;
-	return 0;
+	for (*ret_value = 0; *at >= '0' && *at <= '9'; at++)
+		if (__builtin_mul_overflow(*ret_value, 10, ret_value) ||
+		    __builtin_add_overflow(*ret_value, sign * (*at - '0'), ret_value))
+			r = -ERANGE;
+	*ret_rest = at;
+	return at == digits ? -EINVAL : r;
 }
 
 const char *num_text(unsigned long long number, char text[24])

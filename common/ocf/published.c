@@ -8,9 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <sched.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -43,8 +41,10 @@ static void published_close(struct published_cache *cache)
 static struct published_cache published_open(const struct call *call, const char *name)
 {
 	struct published_cache cache = {.path = call->attributes_path, .lock = -1};
+	const uint64_t hash = hash_text(name);
 
-	(void)snprintf(cache.key, sizeof(cache.key), "%016" PRIx64, hash_text(name));
+	for (size_t i = 0; i < 16; i++) /* every monitor gets here; see line_join() */
+		cache.key[i] = "0123456789abcdef"[hash >> (60 - 4 * i) & 15];
 	(void)record_load(&cache.entries, cache.path);
 	return cache;
 }

@@ -16,6 +16,7 @@
 
 #include "base/file.h"
 #include "base/line.h"
+#include "base/num.h"
 #include "cluster/node_attribute.h"
 #include "host/detach.h"
 #include "host/spawn.h"
@@ -117,13 +118,15 @@ static unsigned long long recovery_others(const struct recovery *recovery)
 static void recovery_announce(struct recovery *recovery)
 {
 	const struct call *call = recovery->call;
-	char name[sizeof(call->instance) + 64], now[24];
+	char name[sizeof(call->instance) + 64], text[24];
+	struct timespec now;
 
 	if (recovery->announced || !call->agent->role->last_resort)
 		return;
 	(void)LINE_JOIN(name, call->instance, RECOVERY_ATTRIBUTE);
-	(void)snprintf(now, sizeof(now), "%lld", (long long)time(NULL));
-	recovery->announced = !node_attribute_set_private(name, now, &call->deadline);
+	(void)clock_gettime(CLOCK_REALTIME, &now);
+	(void)num_text((unsigned long long)now.tv_sec, text);
+	recovery->announced = !node_attribute_set_private(name, text, &call->deadline);
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */

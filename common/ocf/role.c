@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/line.h"
 #include "host/lockfile.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
@@ -178,7 +179,7 @@ static bool role_publish_warning(struct call *call, const char *reason)
 {
 	char name[ROLE_ATTRIBUTE_MAX];
 
-	(void)snprintf(name, sizeof(name), "%s-degraded", call->instance);
+	(void)LINE_JOIN(name, call->instance, "-degraded");
 	if (record_get(&call->record, ROLE_OLD_WARNING)) {
 		published_invalidate(call, name);
 		call_keep(call, ROLE_OLD_WARNING, NULL);
