@@ -1,1 +1,1 @@
-quorate_PKGS := libxml-2.0 jansson zlib libmnl
+quorate_PKGS := libxml-2.0 jansson zlib

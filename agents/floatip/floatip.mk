@@ -1,1 +1,1 @@
-floatip_PKGS := jansson libmnl
+floatip_PKGS := jansson

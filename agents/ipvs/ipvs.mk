@@ -1,1 +1,1 @@
-ipvs_PKGS := libmnl
+ipvs_PKGS :=

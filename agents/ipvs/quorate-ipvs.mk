@@ -1,1 +1,1 @@
-quorate-ipvs_PKGS := libmnl jansson
+quorate-ipvs_PKGS := jansson

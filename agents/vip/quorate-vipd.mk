@@ -1,1 +1,1 @@
-quorate-vipd_PKGS := libmnl libqb libcmap libcpg libquorum
+quorate-vipd_PKGS := libqb libcmap libcpg libquorum

@@ -1,1 +1,1 @@
-vip_PKGS := libmnl
+vip_PKGS :=

@@ -3,7 +3,6 @@
 #include "lvs/ipvs_change.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
 #include <string.h>
@@ -44,7 +43,7 @@ static int change_put(struct netlink_batch *batch, int family, const struct ipvs
 
 	if (!message)
 		return -ENOMEM;
-	header = mnl_nlmsg_get_payload(message);
+	header = NLMSG_DATA(message);
 	header->cmd = (uint8_t)change->command;
 	header->version = IPVS_GENL_VERSION;
 	if (change->server || change->command == IPVS_CMD_DEL_SERVICE)

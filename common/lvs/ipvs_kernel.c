@@ -3,7 +3,6 @@
 #include "lvs/ipvs_kernel.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
 #include <linux/netlink.h>
@@ -44,7 +43,7 @@ int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *
 	header = netlink_begin(&ipvs->netlink, GENL_ID_CTRL, 0, sizeof(*header));
 	header->cmd = CTRL_CMD_GETFAMILY;
 	header->version = 1;
-	mnl_attr_put_strz(netlink_message(&ipvs->netlink), CTRL_ATTR_FAMILY_NAME, IPVS_GENL_NAME);
+	netlink_put_string(netlink_message(&ipvs->netlink), CTRL_ATTR_FAMILY_NAME, IPVS_GENL_NAME);
 	r = netlink_query(&ipvs->netlink, &sink, fault);
 	if (r == -ENOENT)
 		r = fault_set(fault, FAULT_INSTALLED, r,
@@ -262,9 +261,9 @@ int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, s
 
 	ipvs_begin(ipvs, IPVS_CMD_SET_CONFIG);
 	message = netlink_message(&ipvs->netlink);
-	mnl_attr_put_u32(message, IPVS_CMD_ATTR_TIMEOUT_TCP, timeouts->tcp);
-	mnl_attr_put_u32(message, IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, timeouts->fin);
-	mnl_attr_put_u32(message, IPVS_CMD_ATTR_TIMEOUT_UDP, timeouts->udp);
+	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP, uint32_t, timeouts->tcp);
+	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, uint32_t, timeouts->fin);
+	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_UDP, uint32_t, timeouts->udp);
 	r = netlink_request(&ipvs->netlink, fault);
 	if (r)
 		fault_prefix(fault, "cannot set the IPVS timeouts: ");

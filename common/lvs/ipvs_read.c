@@ -4,7 +4,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
 #include <string.h>
@@ -63,23 +62,22 @@ static int read_nested(const struct nlmsghdr *message, unsigned int which,
 	return top[which] ? netlink_nested(top[which], minimums, max, ret_table) : -EBADMSG;
 }
 
-static uint16_t read_u16(const struct nlattr *attr)
-{
-	return attr ? mnl_attr_get_u16(attr) : 0;
-}
-
 static int read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if ((family != AF_INET && family != AF_INET6) || !attr ||
-	    mnl_attr_get_payload_len(attr) < inet_size(family))
+	    NETLINK_SIZE(attr) < inet_size(family))
 		return -EBADMSG;
-	*ret_inet = inet_from_bytes(family, mnl_attr_get_payload(attr));
+	*ret_inet = inet_from_bytes(family, NETLINK_DATA(attr));
 	return 0;
 }
 
 static uint64_t read_u64(const struct nlattr *attr)
 {
-	return attr ? mnl_attr_get_u64(attr) : 0;
+	uint64_t value = 0;
+
+	if (attr) /* its payload is aligned to only four bytes */
+		memcpy(&value, NETLINK_DATA(attr), sizeof(value));
+	return value;
 }
 
 static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_stats)
@@ -110,10 +108,10 @@ static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_sta
 static int read_key(const struct nlattr *const *table, struct ipvs_key *ret_key)
 {
 	struct ipvs_key key = {
-		.family = read_u16(table[IPVS_SVC_ATTR_AF]),
+		.family = NETLINK_GET(table[IPVS_SVC_ATTR_AF], uint16_t),
 		.fwmark = netlink_u32(table[IPVS_SVC_ATTR_FWMARK], 0),
-		.protocol = read_u16(table[IPVS_SVC_ATTR_PROTOCOL]),
-		.port = ntohs(read_u16(table[IPVS_SVC_ATTR_PORT])),
+		.protocol = NETLINK_GET(table[IPVS_SVC_ATTR_PROTOCOL], uint16_t),
+		.port = ntohs(NETLINK_GET(table[IPVS_SVC_ATTR_PORT], uint16_t)),
 	};
 
 	if (key.family != AF_INET && key.family != AF_INET6)
@@ -151,8 +149,7 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 	netlink_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
 		       service.scheduler);
 	netlink_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.engine), service.engine);
-	if (table[IPVS_SVC_ATTR_FLAGS])
-		service.flags = mnl_attr_get_u32(table[IPVS_SVC_ATTR_FLAGS]) & IPVS_SERVICE_FLAGS;
+	service.flags = NETLINK_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_SERVICE_FLAGS;
 	service.persistence = netlink_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
 	r = read_host_mask(table[IPVS_SVC_ATTR_NETMASK], service.key.family, &service.host_mask);
 	if (r)
@@ -173,11 +170,11 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	if (r)
 		return r;
 	if (table[IPVS_DEST_ATTR_ADDR_FAMILY])
-		family = read_u16(table[IPVS_DEST_ATTR_ADDR_FAMILY]);
+		family = NETLINK_GET(table[IPVS_DEST_ATTR_ADDR_FAMILY], uint16_t);
 	if (read_inet(table[IPVS_DEST_ATTR_ADDR], family, &server.address) ||
 	    !table[IPVS_DEST_ATTR_PORT])
 		return -EBADMSG;
-	server.port = ntohs(read_u16(table[IPVS_DEST_ATTR_PORT]));
+	server.port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_PORT], uint16_t));
 	server.forward = netlink_u32(table[IPVS_DEST_ATTR_FWD_METHOD], 0) & IP_VS_CONN_F_FWD_MASK;
 	server.weight = (int)netlink_u32(table[IPVS_DEST_ATTR_WEIGHT], 0);
 	server.upper = netlink_u32(table[IPVS_DEST_ATTR_U_THRESH], 0);
@@ -185,10 +182,9 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	server.active = netlink_u32(table[IPVS_DEST_ATTR_ACTIVE_CONNS], 0);
 	server.inactive = netlink_u32(table[IPVS_DEST_ATTR_INACT_CONNS], 0);
 	server.persistent = netlink_u32(table[IPVS_DEST_ATTR_PERSIST_CONNS], 0);
-	if (table[IPVS_DEST_ATTR_TUN_TYPE])
-		server.tunnel_type = mnl_attr_get_u8(table[IPVS_DEST_ATTR_TUN_TYPE]);
-	server.tunnel_port = ntohs(read_u16(table[IPVS_DEST_ATTR_TUN_PORT]));
-	server.tunnel_flags = read_u16(table[IPVS_DEST_ATTR_TUN_FLAGS]);
+	server.tunnel_type = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_TYPE], uint8_t);
+	server.tunnel_port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
+	server.tunnel_flags = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
 	r = read_statistics(table[IPVS_DEST_ATTR_STATS64], &server.stats);
 	if (!r)
 		*ret_server = server;
@@ -209,10 +205,9 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 		return -EBADMSG;
 	netlink_string(table[IPVS_DAEMON_ATTR_MCAST_IFN], sizeof(sync.link), sync.link);
 	sync.id = netlink_u32(table[IPVS_DAEMON_ATTR_SYNC_ID], 0);
-	sync.maximum = read_u16(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN]);
-	sync.port = read_u16(table[IPVS_DAEMON_ATTR_MCAST_PORT]);
-	if (table[IPVS_DAEMON_ATTR_MCAST_TTL])
-		sync.ttl = mnl_attr_get_u8(table[IPVS_DAEMON_ATTR_MCAST_TTL]);
+	sync.maximum = NETLINK_GET(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN], uint16_t);
+	sync.port = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_PORT], uint16_t);
+	sync.ttl = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_TTL], uint8_t);
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP])
 		r = read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET, &sync.group);
 	else if (table[IPVS_DAEMON_ATTR_MCAST_GROUP6])
@@ -249,6 +244,6 @@ int ipvs_read_family(const struct nlmsghdr *message, int *ret_family)
 		return r;
 	if (!table[CTRL_ATTR_FAMILY_ID])
 		return -EBADMSG;
-	*ret_family = mnl_attr_get_u16(table[CTRL_ATTR_FAMILY_ID]);
+	*ret_family = NETLINK_GET(table[CTRL_ATTR_FAMILY_ID], uint16_t);
 	return *ret_family < NLMSG_MIN_TYPE ? -EBADMSG : 0;
 }

@@ -3,7 +3,6 @@
 #include "net/addr.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
@@ -26,9 +25,9 @@ static int addr_read_inet(const struct nlattr *attr, int family, struct inet *re
 	*ret_inet = (struct inet){.family = AF_UNSPEC};
 	if (!attr)
 		return 0;
-	if (mnl_attr_get_payload_len(attr) != inet_size(family))
+	if (NETLINK_SIZE(attr) != inet_size(family))
 		return -EBADMSG;
-	*ret_inet = inet_from_bytes(family, mnl_attr_get_payload(attr));
+	*ret_inet = inet_from_bytes(family, NETLINK_DATA(attr));
 	return 0;
 }
 
@@ -61,7 +60,7 @@ static int addr_read_inets(const struct nlattr *const *table, const struct ifadd
 int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 {
 	const struct nlattr *table[IFA_PROTO + 1];
-	const struct ifaddrmsg *header = mnl_nlmsg_get_payload(message);
+	const struct ifaddrmsg *header = NLMSG_DATA(message);
 	struct addr addr = ADDR_INIT;
 	int error;
 
@@ -79,11 +78,10 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 	addr.scope = header->ifa_scope;
 	addr.flags = netlink_u32(table[IFA_FLAGS], header->ifa_flags);
 	addr.metric = netlink_u32(table[IFA_RT_PRIORITY], ADDR_METRIC_UNSET);
-	if (table[IFA_PROTO])
-		addr.protocol = mnl_attr_get_u8(table[IFA_PROTO]);
+	addr.protocol = NETLINK_GET(table[IFA_PROTO], uint8_t);
 	netlink_string(table[IFA_LABEL], sizeof(addr.label), addr.label);
 	if (table[IFA_CACHEINFO]) {
-		const struct ifa_cacheinfo *life = mnl_attr_get_payload(table[IFA_CACHEINFO]);
+		const struct ifa_cacheinfo *life = NETLINK_DATA(table[IFA_CACHEINFO]);
 
 		addr.preferred = life->ifa_prefered;
 		addr.valid = life->ifa_valid;
@@ -94,13 +92,13 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 
 static int addr_list_take(const struct nlmsghdr *message, void *data)
 {
-	const struct ifaddrmsg *header = mnl_nlmsg_get_payload(message);
+	const struct ifaddrmsg *header = NLMSG_DATA(message);
 	struct addr_list *list = data;
 	int error;
 
 	/* A dump of all families also includes non-IP addresses, such as MCTP. */
-	if (mnl_nlmsg_get_payload_len(message) >= sizeof(*header) &&
-	    header->ifa_family != AF_INET && header->ifa_family != AF_INET6)
+	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) && header->ifa_family != AF_INET &&
+	    header->ifa_family != AF_INET6)
 		return 0;
 	error = netlink_grow(&list->items, list->count, sizeof(*list->items), &list->room);
 	if (error)
@@ -178,10 +176,10 @@ static void addr_begin(struct netlink *netlink, unsigned int type, unsigned int 
 							addr->inet.prefix);
 	header->ifa_scope = addr->scope;
 	header->ifa_index = (unsigned int)addr->index;
-	mnl_attr_put(message, IFA_LOCAL, size, addr->inet.bytes);
-	mnl_attr_put(message, IFA_ADDRESS, size, far->bytes);
+	netlink_put(message, IFA_LOCAL, size, addr->inet.bytes);
+	netlink_put(message, IFA_ADDRESS, size, far->bytes);
 	if (addr->label[0])
-		mnl_attr_put_strz(message, IFA_LABEL, addr->label);
+		netlink_put_string(message, IFA_LABEL, addr->label);
 }
 
 static int addr_refused(struct fault *fault, const struct addr *addr, const char *doing, int error)
@@ -226,16 +224,16 @@ static int addr_put(struct netlink *netlink, const struct addr *addr, unsigned i
 	addr_begin(netlink, RTM_NEWADDR, NLM_F_CREATE | flags, addr);
 	message = netlink_message(netlink);
 	if (addr->broadcast.family)
-		mnl_attr_put(message, IFA_BROADCAST, inet_size(addr->broadcast.family),
-			     addr->broadcast.bytes);
+		netlink_put(message, IFA_BROADCAST, inet_size(addr->broadcast.family),
+			    addr->broadcast.bytes);
 	if (addr->flags)
-		mnl_attr_put_u32(message, IFA_FLAGS, addr->flags);
+		NETLINK_PUT(message, IFA_FLAGS, uint32_t, addr->flags);
 	if (life.ifa_prefered != ADDR_FOREVER || life.ifa_valid != ADDR_FOREVER)
-		mnl_attr_put(message, IFA_CACHEINFO, sizeof(life), &life);
+		netlink_put(message, IFA_CACHEINFO, sizeof(life), &life);
 	if (addr->metric != ADDR_METRIC_UNSET)
-		mnl_attr_put_u32(message, IFA_RT_PRIORITY, addr->metric);
+		NETLINK_PUT(message, IFA_RT_PRIORITY, uint32_t, addr->metric);
 	if (addr->protocol)
-		mnl_attr_put_u8(message, IFA_PROTO, addr->protocol);
+		NETLINK_PUT(message, IFA_PROTO, uint8_t, addr->protocol);
 	error = netlink_attempt(netlink, exists, fault);
 	if (error == NETLINK_DONE_ALREADY)
 		return ADDR_EXISTS;

@@ -3,7 +3,6 @@
 #include "net/addr_label.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/if_addrlabel.h>
 #include <linux/rtnetlink.h>
 
@@ -21,8 +20,8 @@ static void addr_label_begin(struct netlink *netlink, unsigned int type, unsigne
 							 inet_bits(AF_INET6) :
 							 label->net.prefix);
 	header->ifal_index = (unsigned int)label->index;
-	mnl_attr_put(message, IFAL_ADDRESS, 16, label->net.bytes);
-	mnl_attr_put_u32(message, IFAL_LABEL, label->value);
+	netlink_put(message, IFAL_ADDRESS, 16, label->net.bytes);
+	NETLINK_PUT(message, IFAL_LABEL, uint32_t, label->value);
 }
 
 static int addr_label_refused(struct fault *fault, const struct addr_label *label,
@@ -61,9 +60,9 @@ int addr_label_delete(struct netlink *netlink, const struct addr_label *label, s
 
 static int addr_label_take_prefix(const struct nlmsghdr *message, void *data)
 {
-	const struct ifaddrlblmsg *header = mnl_nlmsg_get_payload(message);
+	const struct ifaddrlblmsg *header = NLMSG_DATA(message);
 
-	if (mnl_nlmsg_get_payload_len(message) < sizeof(*header))
+	if (NLMSG_PAYLOAD(message, 0) < sizeof(*header))
 		return -EBADMSG;
 	*(int *)data = header->ifal_prefixlen;
 	return 0;
@@ -78,7 +77,7 @@ int addr_label_check(struct netlink *netlink, const struct inet *address, struct
 	/* The kernel replies with the longest matching entry. */
 	header->ifal_family = AF_INET6;
 	header->ifal_prefixlen = (unsigned char)inet_bits(AF_INET6);
-	mnl_attr_put(netlink_message(netlink), IFAL_ADDRESS, 16, address->bytes);
+	netlink_put(netlink_message(netlink), IFAL_ADDRESS, 16, address->bytes);
 	error = netlink_query(netlink, &sink, fault);
 	if (error && error != -ESRCH) {
 		fault_prefix(fault, "cannot query the address labels: ");

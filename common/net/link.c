@@ -3,7 +3,6 @@
 #include "net/link.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <net/if.h>
 #include <linux/if.h>
 #include <linux/if_link.h>
@@ -37,22 +36,22 @@ static int link_read_routes6(const struct nlattr *families, bool *ret_routes6)
 	error = netlink_nested(family[AF_INET6], least, IFLA_INET6_CONF, of);
 	if (error || !of[IFLA_INET6_CONF])
 		return error;
-	*ret_routes6 = ((const int *)mnl_attr_get_payload(of[IFLA_INET6_CONF]))[DEVCONF_FORWARDING];
+	*ret_routes6 = ((const int *)NETLINK_DATA(of[IFLA_INET6_CONF]))[DEVCONF_FORWARDING];
 	return 0;
 }
 
 static int link_read_addresses(const struct nlattr *const *table, struct link *link)
 {
 	const struct nlattr *address = table[IFLA_ADDRESS], *broadcast = table[IFLA_BROADCAST];
-	size_t length = address ? mnl_attr_get_payload_len(address) : 0;
+	size_t length = address ? NETLINK_SIZE(address) : 0;
 
 	if (length > LINK_ADDRESS_MAX)
 		return -EBADMSG;
 	link->address_length = length;
 	if (length)
-		memcpy(link->address, mnl_attr_get_payload(address), length);
-	if (broadcast && mnl_attr_get_payload_len(broadcast) == length)
-		memcpy(link->broadcast, mnl_attr_get_payload(broadcast), length);
+		memcpy(link->address, NETLINK_DATA(address), length);
+	if (broadcast && NETLINK_SIZE(broadcast) == length)
+		memcpy(link->broadcast, NETLINK_DATA(broadcast), length);
 	return 0;
 }
 
@@ -80,7 +79,7 @@ static int link_read_vrf(const struct nlattr *info, struct link *link)
 int link_read(const struct nlmsghdr *message, struct link *ret_link)
 {
 	const struct nlattr *table[IFLA_LINK_NETNSID + 1];
-	const struct ifinfomsg *header = mnl_nlmsg_get_payload(message);
+	const struct ifinfomsg *header = NLMSG_DATA(message);
 	struct link link = {.index = 0};
 	int error;
 
@@ -96,8 +95,7 @@ int link_read(const struct nlmsghdr *message, struct link *ret_link)
 	link.flags = header->ifi_flags;
 	link.type = header->ifi_type;
 	netlink_string(table[IFLA_IFNAME], sizeof(link.name), link.name);
-	if (table[IFLA_OPERSTATE])
-		link.operstate = mnl_attr_get_u8(table[IFLA_OPERSTATE]);
+	link.operstate = NETLINK_GET(table[IFLA_OPERSTATE], uint8_t);
 	link.mtu = netlink_u32(table[IFLA_MTU], 0);
 	link.master = (int)netlink_u32(table[IFLA_MASTER], 0);
 	link.lower_elsewhere = table[IFLA_LINK_NETNSID];
@@ -129,7 +127,7 @@ static void link_begin(struct netlink *netlink, int index)
 	struct ifinfomsg *header = netlink_begin(netlink, RTM_GETLINK, 0, sizeof(*header));
 
 	header->ifi_index = index;
-	mnl_attr_put_u32(netlink_message(netlink), IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+	NETLINK_PUT(netlink_message(netlink), IFLA_EXT_MASK, uint32_t, RTEXT_FILTER_SKIP_STATS);
 }
 
 static int link_take(const struct nlmsghdr *message, void *data)
@@ -168,8 +166,8 @@ int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 	 * Both attributes match primary and alternative names, but kernels before 5.5 know only
 	 * IFLA_IFNAME.
 	 */
-	mnl_attr_put_strz(netlink_message(netlink),
-			  length < LINK_NAME_MAX ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
+	netlink_put_string(netlink_message(netlink),
+			   length < LINK_NAME_MAX ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
 	error = link_query(netlink, fault, ret_link);
 	if (error)
 		fault_prefix(fault, "%s: ", name);

@@ -3,8 +3,6 @@
 #include "net/netlink.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
-#include <linux/netlink.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -65,20 +63,51 @@ void netlink_close(struct netlink *netlink)
 	*netlink = NETLINK_INIT;
 }
 
+void *netlink_begin_at(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
+		       unsigned int flags, size_t header_size)
+{
+	*message = (struct nlmsghdr){.nlmsg_len = NLMSG_SPACE(header_size),
+				     .nlmsg_type = (uint16_t)type,
+				     .nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags),
+				     .nlmsg_seq = ++netlink->sequence};
+	return memset(NLMSG_DATA(message), 0, NLMSG_ALIGN(header_size));
+}
+
 void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		    size_t header_size)
 {
-	struct nlmsghdr *message = mnl_nlmsg_put_header(netlink->buffer);
-
-	message->nlmsg_type = (uint16_t)type;
-	message->nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags);
-	message->nlmsg_seq = ++netlink->sequence;
-	return mnl_nlmsg_put_extra_header(message, header_size);
+	return netlink_begin_at(netlink, netlink_message(netlink), type, flags, header_size);
 }
 
 struct nlmsghdr *netlink_message(const struct netlink *netlink)
 {
 	return (struct nlmsghdr *)netlink->buffer;
+}
+
+struct nlattr *netlink_put(struct nlmsghdr *message, unsigned int type, size_t size,
+			   const void *data)
+{
+	struct nlattr *attr = (struct nlattr *)((char *)message + message->nlmsg_len);
+
+	*attr = (struct nlattr){(uint16_t)(NLA_HDRLEN + size), (uint16_t)type};
+	memset(mempcpy(NETLINK_DATA(attr), data, size), 0, NLMSG_ALIGN(size) - size);
+	message->nlmsg_len += NLMSG_ALIGN(attr->nla_len);
+	return attr;
+}
+
+void netlink_put_string(struct nlmsghdr *message, unsigned int type, const char *text)
+{
+	netlink_put(message, type, strlen(text) + 1, text);
+}
+
+struct nlattr *netlink_nest(struct nlmsghdr *message, unsigned int type)
+{
+	return netlink_put(message, NLA_F_NESTED | type, 0, "");
+}
+
+void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest)
+{
+	nest->nla_len = (uint16_t)((char *)message + message->nlmsg_len - (char *)nest);
 }
 
 static int netlink_send(struct netlink *netlink, unsigned int flags)
@@ -142,7 +171,7 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length)
 static const char *netlink_explanation(const struct nlmsghdr *message, int *ret_length)
 {
 	size_t skip = sizeof(struct nlmsgerr);
-	size_t size = mnl_nlmsg_get_payload_len(message);
+	size_t size = NLMSG_PAYLOAD(message, 0);
 	struct netlink_walk walk;
 	const struct nlattr *attr;
 
@@ -151,23 +180,21 @@ static const char *netlink_explanation(const struct nlmsghdr *message, int *ret_
 	if (message->nlmsg_type == NLMSG_DONE) {
 		skip = sizeof(int);
 	} else if (!(message->nlmsg_flags & NLM_F_CAPPED)) {
-		const struct nlmsgerr *answer = mnl_nlmsg_get_payload(message);
+		const struct nlmsgerr *answer = NLMSG_DATA(message);
 
 		/* A copy of the failed request precedes the attributes. */
 		if (answer->msg.nlmsg_len < sizeof(answer->msg) || answer->msg.nlmsg_len > size)
 			return NULL;
 		skip += answer->msg.nlmsg_len - sizeof(answer->msg);
 	}
-	skip = MNL_ALIGN(skip);
-	if (skip > size)
+	if (NLMSG_ALIGN(skip) > size)
 		return NULL;
-	walk = (struct netlink_walk){mnl_nlmsg_get_payload_offset(message, skip), size - skip};
+	walk = netlink_walk_after(message, skip);
 	while ((attr = netlink_next(&walk))) {
-		if (mnl_attr_get_type(attr) != NLMSGERR_ATTR_MSG)
+		if (NETLINK_TYPE(attr) != NLMSGERR_ATTR_MSG)
 			continue;
-		*ret_length =
-			(int)strnlen(mnl_attr_get_payload(attr), mnl_attr_get_payload_len(attr));
-		return *ret_length ? mnl_attr_get_payload(attr) : NULL;
+		*ret_length = (int)strnlen(NETLINK_DATA(attr), NETLINK_SIZE(attr));
+		return *ret_length ? NETLINK_DATA(attr) : NULL;
 	}
 	return NULL;
 }
@@ -179,9 +206,9 @@ static int netlink_read_end(const struct nlmsghdr *message, struct fault *fault)
 	const char *text;
 	int error, length = 0;
 
-	if (mnl_nlmsg_get_payload_len(message) < least)
+	if (NLMSG_PAYLOAD(message, 0) < least)
 		return message->nlmsg_type == NLMSG_DONE ? 0 : netlink_fault(fault, -EBADMSG);
-	memcpy(&error, mnl_nlmsg_get_payload(message), sizeof(error));
+	memcpy(&error, NLMSG_DATA(message), sizeof(error));
 	if (error >= 0)
 		return 0;
 	if (error < -4095)
@@ -197,15 +224,13 @@ static int netlink_read_end(const struct nlmsghdr *message, struct fault *fault)
 int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 		 const struct netlink_sink *sink, bool *interrupted, struct fault *fault)
 {
-	const struct nlmsghdr *message = bytes;
-	int left = (int)length;
+	struct netlink_walk walk = {bytes, length};
+	const struct nlmsghdr *message;
 	int error;
 
 	if (length > NETLINK_BUFFER_SIZE)
 		return netlink_fault(fault, -EBADMSG);
-	/* mnl_nlmsg_ok() treats a length of 2^31 or more as negative and accepts it. */
-	for (; mnl_nlmsg_ok(message, left) && message->nlmsg_len <= (uint32_t)left;
-	     message = mnl_nlmsg_next(message, &left)) {
+	while ((message = netlink_next_message(&walk))) {
 		if (message->nlmsg_seq != sequence)
 			continue;
 		if (message->nlmsg_flags & NLM_F_DUMP_INTR)
@@ -228,7 +253,7 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 				return NETLINK_DONE;
 		}
 	}
-	return left > 0 ? netlink_fault(fault, -EBADMSG) : NETLINK_MORE;
+	return walk.left ? netlink_fault(fault, -EBADMSG) : NETLINK_MORE;
 }
 
 /* Reads datagrams until the reply is complete. Returns NETLINK_DONE, NETLINK_INTERRUPTED or -errno. */
@@ -330,19 +355,37 @@ void netlink_filter_dumps(struct netlink *netlink)
 	netlink->strict = true;
 }
 
+/* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
+static const void *netlink_step(struct netlink_walk *walk, size_t header_size, size_t length)
+{
+	const char *item = walk->at;
+	const size_t step = NLMSG_ALIGN(length) < walk->left ? NLMSG_ALIGN(length) : walk->left;
+
+	if (length < header_size || length > walk->left)
+		return NULL;
+	*walk = (struct netlink_walk){item + step, walk->left - step};
+	return item;
+}
+
+const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk)
+{
+	const struct nlmsghdr *next = walk->at;
+
+	return netlink_step(walk, sizeof(*next), walk->left < sizeof(*next) ? 0 : next->nlmsg_len);
+}
+
 const struct nlattr *netlink_next(struct netlink_walk *walk)
 {
-	const struct nlattr *attr = walk->at;
-	size_t step;
+	const struct nlattr *next = walk->at;
 
-	if (!mnl_attr_ok(attr, (int)walk->left))
-		return NULL;
-	step = MNL_ALIGN(mnl_attr_get_len(attr));
-	if (step > walk->left)
-		step = walk->left;
-	walk->at = (const unsigned char *)walk->at + step;
-	walk->left -= step;
-	return attr;
+	return netlink_step(walk, sizeof(*next), walk->left < sizeof(*next) ? 0 : next->nla_len);
+}
+
+struct netlink_walk netlink_walk_after(const struct nlmsghdr *message, size_t header_size)
+{
+	const size_t start = NLMSG_SPACE(header_size);
+
+	return (struct netlink_walk){(const char *)message + start, message->nlmsg_len - start};
 }
 
 static int netlink_collect(struct netlink_walk walk, const unsigned short *minimums,
@@ -352,11 +395,11 @@ static int netlink_collect(struct netlink_walk walk, const unsigned short *minim
 
 	memset(ret_table, 0, (max + 1) * sizeof(ret_table[0]));
 	while ((attr = netlink_next(&walk))) {
-		unsigned int type = mnl_attr_get_type(attr);
+		unsigned int type = NETLINK_TYPE(attr);
 
 		if (type > max)
 			continue;
-		if (mnl_attr_get_payload_len(attr) < minimums[type])
+		if (NETLINK_SIZE(attr) < minimums[type])
 			return -EBADMSG;
 		ret_table[type] = attr;
 	}
@@ -367,41 +410,32 @@ int netlink_attributes(const struct nlmsghdr *message, size_t header_size,
 		       const unsigned short *minimums, unsigned int max,
 		       const struct nlattr **ret_table)
 {
-	size_t size = mnl_nlmsg_get_payload_len(message);
-	size_t skip = MNL_ALIGN(header_size);
-
-	if (size < skip)
+	if (message->nlmsg_len < NLMSG_SPACE(header_size))
 		return -EBADMSG;
-	/* mnl_attr_for_each() is unsuitable, because it rounds the message length up. */
-	return netlink_collect((struct netlink_walk){mnl_nlmsg_get_payload_offset(message, skip),
-						     size - skip},
-			       minimums, max, ret_table);
+	return netlink_collect(netlink_walk_after(message, header_size), minimums, max, ret_table);
 }
 
 int netlink_nested(const struct nlattr *attr, const unsigned short *minimums, unsigned int max,
 		   const struct nlattr **ret_table)
 {
-	return netlink_collect((struct netlink_walk){mnl_attr_get_payload(attr),
-						     mnl_attr_get_payload_len(attr)},
+	return netlink_collect((struct netlink_walk){NETLINK_DATA(attr), NETLINK_SIZE(attr)},
 			       minimums, max, ret_table);
 }
 
 void netlink_string(const struct nlattr *attr, size_t size, char *ret_text)
 {
-	size_t length = 0;
+	const char *text = attr ? NETLINK_DATA(attr) : "";
+	size_t length = attr ? strnlen(text, NETLINK_SIZE(attr)) : 0;
 
-	if (attr)
-		length = strnlen(mnl_attr_get_payload(attr), mnl_attr_get_payload_len(attr));
 	if (length >= size)
 		length = size - 1;
-	if (length)
-		memcpy(ret_text, mnl_attr_get_payload(attr), length);
+	memcpy(ret_text, text, length);
 	ret_text[length] = '\0';
 }
 
 uint32_t netlink_u32(const struct nlattr *attr, uint32_t fallback)
 {
-	return attr ? mnl_attr_get_u32(attr) : fallback;
+	return attr ? NETLINK_GET(attr, uint32_t) : fallback;
 }
 
 int netlink_grow(void *items, size_t count, size_t size, size_t *room)

@@ -2,9 +2,9 @@
 /*
  * Requests to the kernel over any netlink protocol (netlink(7), RFC 3549).
  *
- * Start a request with netlink_begin(), add attributes with libmnl, and send it with netlink_request()
- * (a change), netlink_query() (one object) or netlink_dump() (all objects). Every wait ends with
- * -ETIMEDOUT at the deadline passed to netlink_open().
+ * Start a request with netlink_begin(), add attributes with netlink_put(), and send it with
+ * netlink_request() (a change), netlink_query() (one object) or netlink_dump() (all objects). Every wait
+ * ends with -ETIMEDOUT at the deadline passed to netlink_open().
  *
  * After an error the fault contains only the kernel's reason, such as "No such device"; the caller adds
  * context with fault_prefix(). Replies are untrusted: a message passed to a sink lies within the
@@ -12,6 +12,7 @@
  */
 #pragma once
 
+#include <linux/netlink.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -20,7 +21,6 @@
 
 struct deadline;
 struct fault;
-struct nlmsghdr;
 
 #define NETLINK_BUFFER_SIZE 32768 /* the kernel's maximum size of a dump datagram */
 
@@ -57,8 +57,23 @@ void netlink_close(struct netlink *netlink);
 void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		    size_t header_size);
 
-/* Returns the current request, for adding attributes with mnl_attr_put(). */
+/* Like netlink_begin(), in the caller's buffer. */
+void *netlink_begin_at(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
+		       unsigned int flags, size_t header_size);
+
+/* Returns the current request, for adding attributes. */
 struct nlmsghdr *netlink_message(const struct netlink *netlink);
+
+/* Appends an attribute to a message whose buffer has room for it. Returns the attribute. */
+struct nlattr *netlink_put(struct nlmsghdr *message, unsigned int type, size_t size,
+			   const void *data);
+void netlink_put_string(struct nlmsghdr *message, unsigned int type, const char *text);
+#define NETLINK_PUT(message, type, kind, value)                                                    \
+	netlink_put(message, type, sizeof(kind), (const kind[]){value})
+
+/* Appends an attribute that contains those that are appended until netlink_nest_end(). */
+struct nlattr *netlink_nest(struct nlmsghdr *message, unsigned int type);
+void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest);
 
 /* Sends the request and waits for the ACK. Returns 0, or the kernel's error as -errno. */
 int netlink_request(struct netlink *netlink, struct fault *fault);
@@ -106,15 +121,24 @@ enum netlink_progress {
 int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 		 const struct netlink_sink *sink, bool *interrupted, struct fault *fault);
 
-struct nlattr;
+#define NETLINK_TYPE(attr) ((unsigned int)((attr)->nla_type & NLA_TYPE_MASK))
+#define NETLINK_DATA(attr) ((void *)((attr) + 1))
+#define NETLINK_SIZE(attr) ((attr)->nla_len - sizeof(struct nlattr))
 
-/* An iterator over the attributes of a message or of a nested attribute. */
+/* The value of an integer attribute of up to 32 bits whose size was checked, or 0 if attr is NULL. */
+#define NETLINK_GET(attr, kind) ((attr) ? *(const kind *)NETLINK_DATA(attr) : 0)
+
+/* An iterator over the messages of a datagram, or the attributes of a message or nested attribute. */
 struct netlink_walk {
 	const void *at;
 	size_t left; /* bytes */
 };
 
-/* Returns the next attribute, or NULL at the end or if its length exceeds the remaining data. */
+/* Returns an iterator over the attributes. The message must contain its padded protocol header. */
+struct netlink_walk netlink_walk_after(const struct nlmsghdr *message, size_t header_size);
+
+/* These return the next item, or NULL at the end or if its length exceeds the remaining data. */
+const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk);
 const struct nlattr *netlink_next(struct netlink_walk *walk);
 
 /*

@@ -3,8 +3,6 @@
 #include "net/netlink_batch.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
-#include <linux/netlink.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -14,7 +12,7 @@
 struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int type,
 				     unsigned int flags, size_t header_size, size_t attributes)
 {
-	size_t space = MNL_ALIGN(sizeof(struct nlmsghdr)) + MNL_ALIGN(header_size) + attributes;
+	size_t space = NLMSG_SPACE(header_size) + attributes;
 	size_t begin = 0;
 	struct nlmsghdr *message;
 
@@ -22,7 +20,7 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 		return NULL;
 	if (batch->count) {
 		message = (struct nlmsghdr *)(batch->bytes + batch->last);
-		begin = batch->last + MNL_ALIGN(message->nlmsg_len);
+		begin = batch->last + NLMSG_ALIGN(message->nlmsg_len);
 	}
 	if (begin + space > batch->room) {
 		size_t room = 2 * (begin + space);
@@ -33,11 +31,8 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 		batch->bytes = grown;
 		batch->room = room;
 	}
-	message = mnl_nlmsg_put_header(batch->bytes + begin);
-	message->nlmsg_type = (uint16_t)type;
-	message->nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags);
-	message->nlmsg_seq = ++batch->netlink->sequence;
-	(void)mnl_nlmsg_put_extra_header(message, header_size);
+	message = (struct nlmsghdr *)(batch->bytes + begin);
+	(void)netlink_begin_at(batch->netlink, message, type, flags, header_size);
 	if (!batch->count++)
 		batch->first = message->nlmsg_seq;
 	batch->last = begin;
@@ -60,29 +55,28 @@ static int batch_transmit(struct netlink_batch *batch)
 int netlink_batch_read(const void *bytes, size_t length, uint32_t first, unsigned int count,
 		       int *errors)
 {
-	const struct nlmsghdr *message = bytes;
-	int left = (int)length;
+	struct netlink_walk walk = {bytes, length};
+	const struct nlmsghdr *message;
 	int done = 0;
 
 	if (length > NETLINK_BUFFER_SIZE)
 		return -EBADMSG;
-	for (; mnl_nlmsg_ok(message, left) && message->nlmsg_len <= (uint32_t)left;
-	     message = mnl_nlmsg_next(message, &left)) {
+	while ((message = netlink_next_message(&walk))) {
 		uint32_t which = message->nlmsg_seq - first;
 		int error;
 
 		if (message->nlmsg_type != NLMSG_ERROR || which >= count)
 			continue;
-		if (mnl_nlmsg_get_payload_len(message) < sizeof(struct nlmsgerr))
+		if (NLMSG_PAYLOAD(message, 0) < sizeof(struct nlmsgerr))
 			return -EBADMSG;
-		memcpy(&error, mnl_nlmsg_get_payload(message), sizeof(error));
+		memcpy(&error, NLMSG_DATA(message), sizeof(error));
 		if (error > 0 || error < -4095)
 			return -EBADMSG;
 		errors[which] = error;
 		if (which == count - 1)
 			done = 1;
 	}
-	return left > 0 ? -EBADMSG : done;
+	return walk.left ? -EBADMSG : done;
 }
 
 int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *ret_errors)

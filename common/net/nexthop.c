@@ -3,7 +3,6 @@
 #include "net/nexthop.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/nexthop.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
@@ -19,7 +18,7 @@ static const unsigned short nexthop_minimums[NHA_GATEWAY + 1] = {
 int nexthop_read(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 {
 	const struct nlattr *table[NHA_GATEWAY + 1], *gateway, *group;
-	const struct nhmsg *header = mnl_nlmsg_get_payload(message);
+	const struct nhmsg *header = NLMSG_DATA(message);
 	struct nexthop hop = {.id = 0};
 	int error;
 
@@ -32,14 +31,14 @@ int nexthop_read(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 	hop.index = (int)netlink_u32(table[NHA_OIF], 0);
 	gateway = table[NHA_GATEWAY];
 	group = table[NHA_GROUP];
-	if (group && mnl_attr_get_payload_len(group) >= sizeof(struct nexthop_grp))
-		hop.first = ((const struct nexthop_grp *)mnl_attr_get_payload(group))->id;
+	if (group && NETLINK_SIZE(group) >= sizeof(struct nexthop_grp))
+		hop.first = ((const struct nexthop_grp *)NETLINK_DATA(group))->id;
 	if (gateway && header->nh_family != AF_INET && header->nh_family != AF_INET6)
 		return -EBADMSG;
-	if (gateway && mnl_attr_get_payload_len(gateway) != inet_size(header->nh_family))
+	if (gateway && NETLINK_SIZE(gateway) != inet_size(header->nh_family))
 		return -EBADMSG;
 	if (gateway)
-		hop.gateway = inet_from_bytes(header->nh_family, mnl_attr_get_payload(gateway));
+		hop.gateway = inet_from_bytes(header->nh_family, NETLINK_DATA(gateway));
 	*ret_nexthop = hop;
 	return 0;
 }

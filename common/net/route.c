@@ -3,7 +3,6 @@
 #include "net/route.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,21 +20,19 @@ static const unsigned short route_minimums[RTA_NH_ID + 1] = {
 /* Converts the kernel's clock ticks to seconds, rounding up because 0 means "never expires". */
 static uint32_t route_read_lifetime(const struct nlattr *attr)
 {
-	const struct rta_cacheinfo *info = attr ? mnl_attr_get_payload(attr) : NULL;
-	const long ticks = sysconf(_SC_CLK_TCK);
+	const struct rta_cacheinfo *info = attr ? NETLINK_DATA(attr) : NULL;
+	const long ticks = info && info->rta_expires > 0 ? sysconf(_SC_CLK_TCK) : 0;
 
-	return info && info->rta_expires > 0 && ticks > 0 ?
-		       (uint32_t)((info->rta_expires + ticks - 1) / ticks) :
-		       0;
+	return ticks > 0 ? (uint32_t)((info->rta_expires + ticks - 1) / ticks) : 0;
 }
 
 static int route_read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if (!attr)
 		return 0;
-	if (mnl_attr_get_payload_len(attr) != inet_size(family))
+	if (NETLINK_SIZE(attr) != inet_size(family))
 		return -EBADMSG;
-	*ret_inet = inet_from_bytes(family, mnl_attr_get_payload(attr));
+	*ret_inet = inet_from_bytes(family, NETLINK_DATA(attr));
 	return 0;
 }
 
@@ -45,12 +42,12 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 
 	if (!attr)
 		return 0;
-	via = mnl_attr_get_payload(attr);
-	if (mnl_attr_get_payload_len(attr) < sizeof(*via))
+	via = NETLINK_DATA(attr);
+	if (NETLINK_SIZE(attr) < sizeof(*via))
 		return -EBADMSG;
 	if (via->rtvia_family != AF_INET && via->rtvia_family != AF_INET6)
 		return 0;
-	if (mnl_attr_get_payload_len(attr) < sizeof(*via) + inet_size(via->rtvia_family))
+	if (NETLINK_SIZE(attr) < sizeof(*via) + inet_size(via->rtvia_family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(via->rtvia_family, via->rtvia_addr);
 	return 0;
@@ -58,8 +55,8 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 
 static int route_read_hop(const struct nlattr *attr, int family, struct route *route)
 {
-	size_t size = mnl_attr_get_payload_len(attr);
-	const struct rtnexthop *hop = mnl_attr_get_payload(attr);
+	size_t size = NETLINK_SIZE(attr);
+	const struct rtnexthop *hop = NETLINK_DATA(attr);
 	struct netlink_walk walk;
 	const struct nlattr *inner;
 
@@ -70,9 +67,9 @@ static int route_read_hop(const struct nlattr *attr, int family, struct route *r
 	while ((inner = netlink_next(&walk))) {
 		int error = 0;
 
-		if (mnl_attr_get_type(inner) == RTA_GATEWAY)
+		if (NETLINK_TYPE(inner) == RTA_GATEWAY)
 			error = route_read_inet(inner, family, &route->gateway);
-		else if (mnl_attr_get_type(inner) == RTA_VIA)
+		else if (NETLINK_TYPE(inner) == RTA_VIA)
 			error = route_read_via(inner, &route->gateway);
 		if (error)
 			return error;
@@ -83,7 +80,7 @@ static int route_read_hop(const struct nlattr *attr, int family, struct route *r
 int route_read(const struct nlmsghdr *message, struct route *ret_route)
 {
 	const struct nlattr *table[RTA_NH_ID + 1];
-	const struct rtmsg *header = mnl_nlmsg_get_payload(message);
+	const struct rtmsg *header = NLMSG_DATA(message);
 	struct route route = {.index = 0};
 	int error;
 
@@ -121,13 +118,13 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route)
 
 static int route_list_take(const struct nlmsghdr *message, void *data)
 {
-	const struct rtmsg *header = mnl_nlmsg_get_payload(message);
+	const struct rtmsg *header = NLMSG_DATA(message);
 	struct route_list *list = data;
 	struct route *route;
 	int error;
 
 	/* Skip multicast routes, which have their own families, and cached routes. */
-	if (mnl_nlmsg_get_payload_len(message) >= sizeof(*header) &&
+	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) &&
 	    ((header->rtm_family != AF_INET && header->rtm_family != AF_INET6) ||
 	     (header->rtm_flags & RTM_F_CLONED)))
 		return 0;
@@ -189,9 +186,9 @@ int route_list_like(struct netlink *netlink, const struct route *like, struct fa
 	header->rtm_family = (unsigned char)like->to.family;
 	header->rtm_protocol = like->protocol;
 	if (table)
-		mnl_attr_put_u32(netlink_message(netlink), RTA_TABLE, table);
+		NETLINK_PUT(netlink_message(netlink), RTA_TABLE, uint32_t, table);
 	if (like->index)
-		mnl_attr_put_u32(netlink_message(netlink), RTA_OIF, (uint32_t)like->index);
+		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, like->index);
 	error = netlink_dump(netlink, &sink, &said);
 	/* -ENOENT means that the table has never been used, so it is empty. */
 	if (error && (error != -ENOENT || !table)) {
@@ -232,8 +229,8 @@ int route_leading_to(struct netlink *netlink, const struct inet *to, struct rout
 	header->rtm_family = (unsigned char)to->family;
 	header->rtm_dst_len = (unsigned char)inet_bits(to->family);
 	header->rtm_flags = RTM_F_FIB_MATCH | RTM_F_LOOKUP_TABLE;
-	mnl_attr_put(netlink_message(netlink), RTA_DST, inet_size(to->family),
-		     any ? anywhere : to->bytes);
+	netlink_put(netlink_message(netlink), RTA_DST, inet_size(to->family),
+		    any ? anywhere : to->bytes);
 	*ret_route = (struct route){.index = 0};
 	return netlink_query(netlink, &sink, NULL);
 }
@@ -247,7 +244,7 @@ void route_list_release(struct route_list *list)
 static void route_put_inet(struct nlmsghdr *message, uint16_t type, const struct inet *inet)
 {
 	if (inet->family)
-		mnl_attr_put(message, type, inet_size(inet->family), inet->bytes);
+		netlink_put(message, type, inet_size(inet->family), inet->bytes);
 }
 
 static void route_put_gateway(struct nlmsghdr *message, const struct route *route)
@@ -262,7 +259,7 @@ static void route_put_gateway(struct nlmsghdr *message, const struct route *rout
 	}
 	memcpy(bytes, &via, sizeof(via));
 	memcpy(bytes + sizeof(via), route->gateway.bytes, size);
-	mnl_attr_put(message, RTA_VIA, sizeof(via) + size, bytes);
+	netlink_put(message, RTA_VIA, sizeof(via) + size, bytes);
 }
 
 static struct rtmsg *route_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
@@ -278,15 +275,15 @@ static struct rtmsg *route_begin(struct netlink *netlink, unsigned int type, uns
 	header->rtm_protocol = route->protocol;
 	header->rtm_scope = route->scope;
 	header->rtm_type = route->type;
-	mnl_attr_put_u32(message, RTA_TABLE, route->table ? route->table : RT_TABLE_MAIN);
+	NETLINK_PUT(message, RTA_TABLE, uint32_t, route->table ? route->table : RT_TABLE_MAIN);
 	if (header->rtm_dst_len)
 		route_put_inet(message, RTA_DST, &route->to);
 	route_put_inet(message, RTA_PREFSRC, &route->source);
 	route_put_gateway(message, route);
 	if (route->index)
-		mnl_attr_put_u32(message, RTA_OIF, (uint32_t)route->index);
+		NETLINK_PUT(message, RTA_OIF, uint32_t, route->index);
 	if (route->metric)
-		mnl_attr_put_u32(message, RTA_PRIORITY, route->metric);
+		NETLINK_PUT(message, RTA_PRIORITY, uint32_t, route->metric);
 	return header;
 }
 
@@ -310,10 +307,10 @@ int route_add(struct netlink *netlink, const struct route *route, struct fault *
 
 	header->rtm_flags = route->onlink ? RTNH_F_ONLINK : 0;
 	if (route->mtu) {
-		struct nlattr *metrics = mnl_attr_nest_start(message, RTA_METRICS);
+		struct nlattr *metrics = netlink_nest(message, RTA_METRICS);
 
-		mnl_attr_put_u32(message, RTAX_MTU, route->mtu);
-		mnl_attr_nest_end(message, metrics);
+		NETLINK_PUT(message, RTAX_MTU, uint32_t, route->mtu);
+		netlink_nest_end(message, metrics);
 	}
 	error = netlink_attempt(netlink, exists, fault);
 	if (error == NETLINK_DONE_ALREADY)

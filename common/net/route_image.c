@@ -3,7 +3,6 @@
 #include "net/route_image.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/rtnetlink.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -74,7 +73,7 @@ int route_image_take(struct netlink *netlink, const struct route *route, struct 
 	netlink_filter_dumps(netlink);
 	header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 	header->rtm_family = (unsigned char)route->to.family;
-	mnl_attr_put_u32(netlink_message(netlink), RTA_TABLE, route->table);
+	NETLINK_PUT(netlink_message(netlink), RTA_TABLE, uint32_t, route->table);
 	error = netlink_dump(netlink, &sink, fault);
 	if (error) {
 		route_image_release(&search.image);
@@ -117,7 +116,7 @@ static void route_image_clean_hops(void *bytes, size_t left)
 {
 	while (left >= sizeof(struct rtnexthop)) {
 		struct rtnexthop *hop = bytes;
-		size_t step = MNL_ALIGN(hop->rtnh_len);
+		size_t step = NLMSG_ALIGN(hop->rtnh_len);
 
 		if (hop->rtnh_len < sizeof(*hop))
 			return;
@@ -131,20 +130,11 @@ static void route_image_clean_hops(void *bytes, size_t left)
 
 static void route_image_copy(struct nlmsghdr *message, const struct nlattr *attr)
 {
-	struct nlattr *copy = mnl_nlmsg_get_payload_tail(message);
+	struct nlattr *copy =
+		netlink_put(message, attr->nla_type, NETLINK_SIZE(attr), NETLINK_DATA(attr));
 
-	mnl_attr_put(message, attr->nla_type, mnl_attr_get_payload_len(attr),
-		     mnl_attr_get_payload(attr));
-	if (mnl_attr_get_type(copy) == RTA_MULTIPATH)
-		route_image_clean_hops(mnl_attr_get_payload(copy), mnl_attr_get_payload_len(copy));
-}
-
-static struct netlink_walk route_image_walk(const struct nlmsghdr *image)
-{
-	const size_t skip = MNL_ALIGN(sizeof(struct rtmsg));
-
-	return (struct netlink_walk){mnl_nlmsg_get_payload_offset(image, skip),
-				     mnl_nlmsg_get_payload_len(image) - skip};
+	if (NETLINK_TYPE(copy) == RTA_MULTIPATH)
+		route_image_clean_hops(NETLINK_DATA(copy), NETLINK_SIZE(copy));
 }
 
 int route_image_put(struct netlink *netlink, const struct route_image *image,
@@ -154,23 +144,23 @@ int route_image_put(struct netlink *netlink, const struct route_image *image,
 	struct rtmsg *header =
 		netlink_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, sizeof(*header));
 	struct nlmsghdr *message = netlink_message(netlink);
-	struct netlink_walk walk = route_image_walk(from);
+	struct netlink_walk walk = netlink_walk_after(from, sizeof(*header));
 	const struct nlattr *attr;
 	bool by_object = false;
 	int error;
 
-	memcpy(header, mnl_nlmsg_get_payload(from), sizeof(*header));
+	memcpy(header, NLMSG_DATA(from), sizeof(*header));
 	header->rtm_flags &= IMAGE_FLAGS;
 	while ((attr = netlink_next(&walk)))
-		by_object = by_object || mnl_attr_get_type(attr) == RTA_NH_ID;
-	walk = route_image_walk(from);
+		by_object = by_object || NETLINK_TYPE(attr) == RTA_NH_ID;
+	walk = netlink_walk_after(from, sizeof(*header));
 	while ((attr = netlink_next(&walk)))
-		if (!route_image_drops(mnl_attr_get_type(attr), by_object, source))
+		if (!route_image_drops(NETLINK_TYPE(attr), by_object, source))
 			route_image_copy(message, attr);
 	if (source && source->family)
-		mnl_attr_put(message, RTA_PREFSRC, inet_size(source->family), source->bytes);
+		netlink_put(message, RTA_PREFSRC, inet_size(source->family), source->bytes);
 	if (image->lifetime)
-		mnl_attr_put_u32(message, RTA_EXPIRES, image->lifetime);
+		NETLINK_PUT(message, RTA_EXPIRES, uint32_t, image->lifetime);
 	error = netlink_request(netlink, fault);
 	if (error)
 		fault_prefix(fault, "the kernel refused to set a route: ");

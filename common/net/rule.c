@@ -3,7 +3,6 @@
 #include "net/rule.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
 
@@ -30,9 +29,9 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 	/* A prefix length of 0 has no address attribute and matches everything. */
 	if (!attr)
 		return bits ? -EBADMSG : 0;
-	if (mnl_attr_get_payload_len(attr) != inet_size(family) || bits > inet_bits(family))
+	if (NETLINK_SIZE(attr) != inet_size(family) || bits > inet_bits(family))
 		return -EBADMSG;
-	*ret_inet = inet_from_bytes(family, mnl_attr_get_payload(attr));
+	*ret_inet = inet_from_bytes(family, NETLINK_DATA(attr));
 	ret_inet->prefix = bits;
 	return 0;
 }
@@ -48,7 +47,7 @@ static bool rule_is_plain(const struct nlattr *const *table, const struct fib_ru
 static void rule_read_bytes(const struct nlattr *attr, size_t size, void *ret_bytes)
 {
 	if (attr)
-		memcpy(ret_bytes, mnl_attr_get_payload(attr), size);
+		memcpy(ret_bytes, NETLINK_DATA(attr), size);
 }
 
 static struct rule_selectors rule_read_selectors(const struct nlattr *const *table,
@@ -77,7 +76,7 @@ static struct rule_selectors rule_read_selectors(const struct nlattr *const *tab
 int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
 {
 	const struct nlattr *table[FRA_MAX + 1];
-	const struct fib_rule_hdr *header = mnl_nlmsg_get_payload(message);
+	const struct fib_rule_hdr *header = NLMSG_DATA(message);
 	struct rule rule = {.priority = 0};
 	int error;
 
@@ -93,8 +92,7 @@ int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
 	rule.family = header->family;
 	rule.table = netlink_u32(table[FRA_TABLE], header->table);
 	rule.priority = netlink_u32(table[FRA_PRIORITY], 0);
-	if (table[FRA_PROTOCOL])
-		rule.protocol = mnl_attr_get_u8(table[FRA_PROTOCOL]);
+	rule.protocol = NETLINK_GET(table[FRA_PROTOCOL], uint8_t);
 	rule.selectors = rule_read_selectors(table, header);
 	rule.action = header->action == FR_ACT_TO_TBL ? 0 : header->action;
 	rule.plain = rule_is_plain(table, header);
@@ -104,12 +102,12 @@ int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
 
 static int rule_list_take(const struct nlmsghdr *message, void *data)
 {
-	const struct fib_rule_hdr *header = mnl_nlmsg_get_payload(message);
+	const struct fib_rule_hdr *header = NLMSG_DATA(message);
 	struct rule_list *list = data;
 	int error;
 
 	/* If the requested family has no rule support, the kernel dumps the other families. */
-	if (mnl_nlmsg_get_payload_len(message) >= sizeof(*header) && header->family != AF_INET &&
+	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) && header->family != AF_INET &&
 	    header->family != AF_INET6)
 		return 0;
 	error = netlink_grow(&list->items, list->count, sizeof(*list->items), &list->room);
@@ -154,7 +152,7 @@ static unsigned char rule_put_inet(struct nlmsghdr *message, uint16_t type, cons
 {
 	if (!inet->family)
 		return 0;
-	mnl_attr_put(message, type, inet_size(inet->family), inet->bytes);
+	netlink_put(message, type, inet_size(inet->family), inet->bytes);
 	return (unsigned char)(inet->prefix == INET_NO_PREFIX ? inet_bits(inet->family) :
 								inet->prefix);
 }
@@ -162,24 +160,24 @@ static unsigned char rule_put_inet(struct nlmsghdr *message, uint16_t type, cons
 static void rule_put_selectors(struct nlmsghdr *message, const struct rule_selectors *s)
 {
 	if (s->mark || s->mask) {
-		mnl_attr_put_u32(message, FRA_FWMARK, s->mark);
-		mnl_attr_put_u32(message, FRA_FWMASK, s->mask);
+		NETLINK_PUT(message, FRA_FWMARK, uint32_t, s->mark);
+		NETLINK_PUT(message, FRA_FWMASK, uint32_t, s->mask);
 	}
 	if (*s->input)
-		mnl_attr_put_strz(message, FRA_IIFNAME, s->input);
+		netlink_put_string(message, FRA_IIFNAME, s->input);
 	if (*s->output)
-		mnl_attr_put_strz(message, FRA_OIFNAME, s->output);
+		netlink_put_string(message, FRA_OIFNAME, s->output);
 	if (s->ip_protocol)
-		mnl_attr_put_u8(message, FRA_IP_PROTO, s->ip_protocol);
+		NETLINK_PUT(message, FRA_IP_PROTO, uint8_t, s->ip_protocol);
 	if (s->source_ports.start)
-		mnl_attr_put(message, FRA_SPORT_RANGE, sizeof(s->source_ports), &s->source_ports);
+		netlink_put(message, FRA_SPORT_RANGE, sizeof(s->source_ports), &s->source_ports);
 	if (s->destination_ports.start)
-		mnl_attr_put(message, FRA_DPORT_RANGE, sizeof(s->destination_ports),
-			     &s->destination_ports);
+		netlink_put(message, FRA_DPORT_RANGE, sizeof(s->destination_ports),
+			    &s->destination_ports);
 	if (s->has_users)
-		mnl_attr_put(message, FRA_UID_RANGE, sizeof(s->users), &s->users);
+		netlink_put(message, FRA_UID_RANGE, sizeof(s->users), &s->users);
 	if (s->min_prefix)
-		mnl_attr_put_u32(message, FRA_SUPPRESS_PREFIXLEN, s->min_prefix - 1);
+		NETLINK_PUT(message, FRA_SUPPRESS_PREFIXLEN, uint32_t, s->min_prefix - 1);
 }
 
 static uint32_t rule_table(const struct rule *rule)
@@ -200,11 +198,11 @@ static void rule_begin(struct netlink *netlink, unsigned int type, unsigned int 
 	header->src_len = rule_put_inet(message, FRA_SRC, &rule->from);
 	header->dst_len = rule_put_inet(message, FRA_DST, &rule->to);
 	rule_put_selectors(message, &rule->selectors);
-	mnl_attr_put_u32(message, FRA_TABLE, rule_table(rule));
+	NETLINK_PUT(message, FRA_TABLE, uint32_t, rule_table(rule));
 	if (rule->priority)
-		mnl_attr_put_u32(message, FRA_PRIORITY, rule->priority);
+		NETLINK_PUT(message, FRA_PRIORITY, uint32_t, rule->priority);
 	if (rule->protocol)
-		mnl_attr_put_u8(message, FRA_PROTOCOL, rule->protocol);
+		NETLINK_PUT(message, FRA_PROTOCOL, uint8_t, rule->protocol);
 }
 
 static void rule_print_selectors(const struct rule_selectors *s, struct buf *text)

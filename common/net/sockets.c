@@ -3,7 +3,6 @@
 #include "net/sockets.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
@@ -30,10 +29,10 @@ struct sockets_kind {
 
 int sockets_read(const struct nlmsghdr *message, struct socket_found *ret_found)
 {
-	const struct inet_diag_msg *answer = mnl_nlmsg_get_payload(message);
+	const struct inet_diag_msg *answer = NLMSG_DATA(message);
 
 	if (message->nlmsg_type != SOCK_DIAG_BY_FAMILY ||
-	    mnl_nlmsg_get_payload_len(message) < sizeof(*answer))
+	    NLMSG_PAYLOAD(message, 0) < sizeof(*answer))
 		return -EBADMSG;
 	if (answer->idiag_family != AF_INET && answer->idiag_family != AF_INET6)
 		return -EBADMSG;
@@ -112,7 +111,7 @@ static void sockets_put_filter(struct nlmsghdr *message, const struct inet *loca
 	memcpy(program, &op, sizeof(op));
 	memcpy(program + sizeof(op), &condition, sizeof(condition));
 	memcpy(program + sizeof(op) + sizeof(condition), local->bytes, inet_size(local->family));
-	mnl_attr_put(message, INET_DIAG_REQ_BYTECODE, size, program);
+	netlink_put(message, INET_DIAG_REQ_BYTECODE, size, program);
 }
 
 static int sockets_find(struct netlink *netlink, const struct sockets_kind *kind,

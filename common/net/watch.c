@@ -3,13 +3,13 @@
 #include "net/watch.h"
 
 #include <errno.h>
-#include <libmnl/libmnl.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "base/fault.h"
 #include "net/addr.h"
+#include "net/netlink.h"
 
 #define WATCH_BUFFER_SIZE 8192
 
@@ -47,11 +47,10 @@ void watch_close(struct watch *watch)
 static void watch_take_all(const void *bytes, size_t length,
 			   void (*take)(enum watch_event, const struct addr *, void *), void *data)
 {
-	const struct nlmsghdr *message = bytes;
-	int left = (int)length;
+	struct netlink_walk walk = {bytes, length};
+	const struct nlmsghdr *message;
 
-	for (; mnl_nlmsg_ok(message, left) && message->nlmsg_len <= (uint32_t)left;
-	     message = mnl_nlmsg_next(message, &left)) {
+	while ((message = netlink_next_message(&walk))) {
 		struct addr addr;
 
 		if (message->nlmsg_type != RTM_NEWADDR && message->nlmsg_type != RTM_DELADDR)

@@ -335,6 +335,37 @@ static void test_a_protocol_that_there_is_not(void **state)
 	assert_int_equal(netlink.fd, -1);
 }
 
+static void test_a_request_is_encoded_as_by_libmnl(void **state)
+{
+	struct netlink netlink = NETLINK_INIT;
+	struct netlink_bytes ours, theirs = {.length = 0};
+	struct nlmsghdr *message = &ours.message, *expected = mnl_nlmsg_put_header(theirs.bytes);
+	struct nlattr *nest;
+
+	memset(&ours, 0xff, sizeof(ours)); /* padding must not keep earlier data */
+	(void)netlink_begin_at(&netlink, message, RTM_NEWLINK, NLM_F_CREATE, 5);
+	NETLINK_PUT(message, 1, uint8_t, 0x12);
+	nest = netlink_nest(message, 2);
+	NETLINK_PUT(message, 3, uint16_t, 0x1234);
+	netlink_put_string(message, 4, "eth0");
+	netlink_nest_end(message, nest);
+	NETLINK_PUT(message, 5, uint32_t, 0x12345678);
+	netlink_put(message, 6, 3, "abc");
+
+	expected->nlmsg_type = RTM_NEWLINK;
+	expected->nlmsg_flags = NLM_F_REQUEST | NLM_F_CREATE;
+	expected->nlmsg_seq = 1;
+	(void)mnl_nlmsg_put_extra_header(expected, 5);
+	mnl_attr_put_u8(expected, 1, 0x12);
+	nest = mnl_attr_nest_start(expected, 2);
+	mnl_attr_put_u16(expected, 3, 0x1234);
+	mnl_attr_put_strz(expected, 4, "eth0");
+	mnl_attr_nest_end(expected, nest);
+	mnl_attr_put_u32(expected, 5, 0x12345678);
+	mnl_attr_put(expected, 6, 3, "abc");
+	assert_memory_equal(ours.bytes, theirs.bytes, expected->nlmsg_len);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -353,6 +384,7 @@ int main(void)
 		cmocka_unit_test(test_hostile_lengths),
 		cmocka_unit_test(test_attributes),
 		cmocka_unit_test(test_strings),
+		cmocka_unit_test(test_a_request_is_encoded_as_by_libmnl),
 		cmocka_unit_test(test_grow),
 		cmocka_unit_test(test_deadline),
 		cmocka_unit_test(test_a_deadline_long_passed),
