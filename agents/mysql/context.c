@@ -351,6 +351,8 @@ int context_read_ledger(struct context *ctx)
 		return r;
 	ctx->ledger = ledger_resolve(&copies);
 	ctx->option_stale = !ledger_same(&ctx->ledger, &copies.option);
+	ctx->answered = copies.storing;
+	(void)node_names_add(&ctx->answered, ctx->self);
 	ctx->holders = copies.holders;
 	if (ledger_is_newer(&ctx->ledger, &copies.announced))
 		ctx->holders.count = 0;
@@ -368,6 +370,19 @@ int context_read_ledger(struct context *ctx)
 	    !ctx->holders.count || ctx->call->probe || context_is_action(ctx, "start"))
 		return ledger_store_offer(CONTEXT_STORE(ctx), &ctx->ledger);
 	return 0;
+}
+
+int context_confirm_ledger(struct context *ctx)
+{
+	const char *absent = ledger_unconfirmed(&ctx->ledger, &ctx->answered);
+
+	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
+	if (!absent || !ctx->ledger.revision)
+		return 0;
+	return context_fail(
+		ctx, -EAGAIN,
+		"cannot confirm the replication state: %s may have stored a later one; start the resource there",
+		absent);
 }
 
 int context_require_quorum(struct context *ctx)
@@ -412,8 +427,10 @@ static int context_announce(struct context *ctx, const struct ledger *next)
 
 int context_write_ledger(struct context *ctx, const struct ledger *next)
 {
-	int r = 0;
+	int r = context_confirm_ledger(ctx);
 
+	if (r)
+		return r;
 	if (!ledger_same(next, &ctx->ledger) || strcmp(next->floor, ctx->ledger.floor) ||
 	    next->floor_size != ctx->ledger.floor_size ||
 	    strcmp(next->events, ctx->ledger.events) ||

@@ -36,10 +36,11 @@ struct context {
 	struct watermark mark;
 	/* The replication state: the local copy, or the cluster's after context_read_ledger(). */
 	struct ledger ledger;
-	struct node_names holders; /* nodes whose node attribute holds this version of `ledger` */
-	bool option_stale;	   /* the cluster option in the CIB differs from `ledger` */
-	struct node_names refused; /* replicas that denied the login of the primary */
-	struct node_names members; /* cluster members, from context_require_quorum() */
+	struct node_names holders;  /* nodes whose node attribute holds this version of `ledger` */
+	struct node_names answered; /* nodes that are known to have written no later version */
+	bool option_stale;	    /* the cluster option in the CIB differs from `ledger` */
+	struct node_names refused;  /* replicas that denied the login of the primary */
+	struct node_names members;  /* cluster members, from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
@@ -151,6 +152,9 @@ int context_no_memory(struct context *ctx);
  */
 int context_read_ledger(struct context *ctx);
 
+/* Returns -EAGAIN if a node outside ctx->answered may have written a later state than ctx->ledger. */
+int context_confirm_ledger(struct context *ctx);
+
 /* Reads ctx->members. Returns -EPERM if this partition has no quorum. */
 int context_require_quorum(struct context *ctx);
 
@@ -159,7 +163,7 @@ void context_withdraw_ledger(struct context *ctx);
 
 /*
  * Makes `next` the cluster's replication state, and updates any outdated copies of it. Call
- * context_require_quorum() first.
+ * context_require_quorum() first. Fails like context_confirm_ledger().
  */
 int context_write_ledger(struct context *ctx, const struct ledger *next);
 

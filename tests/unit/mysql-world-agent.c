@@ -42,6 +42,17 @@ static struct ledger agent_read_ledger(struct world *w, struct node *n)
 	return ledger;
 }
 
+/* Returns whether no node that is down or cut off can have written a later state. */
+static bool agent_confirms(const struct world *w, const struct node *n, const struct ledger *ledger)
+{
+	struct node_names answered = {.count = 0};
+
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (agent_answers(n, o))
+			(void)node_names_add(&answered, o->name);
+	return !ledger->revision || !ledger_unconfirmed(ledger, &answered);
+}
+
 static void agent_write_ledger(struct world *w, struct node *n, const struct ledger *next)
 {
 	const bool first = !w->latest.epoch;
@@ -188,18 +199,30 @@ static bool agent_has_errant(const struct world *w, const struct node *n,
 	return view_has_errant(&mine, &theirs);
 }
 
+/* Returns the node that the state names as the primary, if it is writable. It may have been replaced. */
+static const struct node *agent_find_primary(const struct world *w, const struct node *n,
+					     const struct ledger *ledger)
+{
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (o->state == STATE_WRITER && node_reaches(n, o) &&
+		    !strcmp(ledger->writer, o->name))
+			return o;
+	return NULL;
+}
+
 void event_follow(struct world *w, struct node *n)
 {
-	const struct node *primary = world_primary(w);
+	const struct node *primary;
 	struct datadir *d = &n->data;
 	struct ledger ledger;
 	struct data_facts facts;
 	bool errant, catches_up;
 
-	if (!primary || n->state == STATE_WRITER || !agent_answers(primary, n))
+	if (n->state == STATE_WRITER || n->state == STATE_DOWN)
 		return;
 	ledger = agent_read_ledger(w, n);
-	if (strcmp(ledger.writer, primary->name))
+	primary = agent_find_primary(w, n, &ledger);
+	if (!primary || !agent_confirms(w, n, &ledger))
 		return;
 	if (ledger_counts_on(&ledger, n->name, &d->known))
 		(void)agent_drain(n);
@@ -365,7 +388,8 @@ void event_reconcile(struct world *w, struct node *n)
 	if (n->state != STATE_WRITER || !world_is_quorate(w, n))
 		return;
 	ledger = agent_read_ledger(w, n);
-	if (ledger.epoch != n->data.known.epoch || strcmp(ledger.writer, n->name))
+	if (ledger.epoch != n->data.known.epoch || strcmp(ledger.writer, n->name) ||
+	    !agent_confirms(w, n, &ledger))
 		return;
 	facts.stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
 	facts.overdue = !world_random(w, 8);

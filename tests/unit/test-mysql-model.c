@@ -4,7 +4,7 @@
  *	only the primary of the latest epoch can commit without an acknowledgement,
  *	and that primary has applied every commit that was ever acknowledged.
  * While no data are destroyed, a majority must also elect a primary after losing any one node.
- * MODEL_WALKS sets the number of walks.
+ * MODEL_WALKS sets the number of walks, and MODEL_SEED selects other ones.
  */
 
 #include <setjmp.h>
@@ -25,6 +25,7 @@
 #define WALKS 500
 #define RECOVER_EVERY 300
 #define RECOVER_TURNS 120
+#define ATTEMPTS 50 /* of an event that may fail at random */
 
 /* Failures are rarer than commits, so that there are commits to lose. */
 static const struct {
@@ -116,17 +117,26 @@ static void take_step(struct world *w, bool administration)
 	events[event].happens(w, &w->nodes[world_random(w, (unsigned)w->count)]);
 }
 
+/* Returns the number in an environment variable. `least` is also the default. */
+static long long setting(const char *name, long long least)
+{
+	const char *text = getenv(name);
+	long long value = least;
+
+	if (text)
+		assert_int_equal(num_parse(text, least, INT32_MAX, &value), 0);
+	return value;
+}
+
 static struct world_counts run_walks(bool administration)
 {
 	static struct world w;
-	const char *wanted = getenv("MODEL_WALKS");
-	long long walks = WALKS;
+	const long long walks = setting("MODEL_WALKS", WALKS);
+	const unsigned skipped = (unsigned)(setting("MODEL_SEED", 0) * walks);
 
-	if (wanted)
-		assert_int_equal(num_parse(wanted, WALKS, INT32_MAX, &walks), 0);
 	w.counts = (struct world_counts){.acked = 0};
 	for (unsigned walk = 1; walk <= walks; walk++) {
-		world_init(&w, 2 + (int)(walk % 3), walk * 2654435761U);
+		world_init(&w, 2 + (int)(walk % 3), (skipped + walk) * 2654435761U);
 		for (int step = 0; step < WALK_STEPS; step++) {
 			take_step(&w, administration);
 			check_safety(&w, walk, step);
@@ -158,9 +168,63 @@ static void test_administration(void **state)
 	assert_true(counts.local_writes > 100 && counts.rollbacks > 100);
 }
 
+static void elect(struct world *w, struct node *n)
+{
+	for (int i = 0; i < ATTEMPTS && world_primary(w) != n; i++)
+		event_promote(w, n);
+	assert_ptr_equal(world_primary(w), n);
+}
+
+/* The primary gets a commit, and every opportunity to have it acknowledged. */
+static void serve(struct world *w, struct node *primary)
+{
+	event_commit(w, primary);
+	for (int i = 0; i < ATTEMPTS; i++) {
+		struct node *n = &w->nodes[i % w->count];
+
+		event_follow(w, n);
+		event_deliver(w, n);
+		event_reconcile(w, primary);
+	}
+}
+
+/* It returns unfenced, and only the disk of its stopped successor records the later epoch. */
+static void test_replaced_primary_acknowledges_nothing(void **state)
+{
+	static struct world w;
+	struct node *old = &w.nodes[0], *successor = &w.nodes[1], *voter = &w.nodes[2];
+	int acked;
+
+	world_init(&w, 3, 1);
+	for (int i = 0; i < w.count; i++)
+		event_start(&w, &w.nodes[i]);
+	elect(&w, old);
+	serve(&w, old);
+	event_cut(&w, old);
+	event_freeze(&w, voter);
+	elect(&w, successor);
+	acked = w.acked_count;
+	assert_int_equal(acked, 1);
+
+	event_crash(&w, successor);
+	old->cut_off = false;
+	w.option = old->announced = successor->announced = voter->announced =
+		(struct ledger){.epoch = 0};
+	serve(&w, old);
+	assert_int_equal(w.acked_count, acked);
+
+	event_fence(&w, old);
+	event_start(&w, successor);
+	elect(&w, successor);
+	serve(&w, successor);
+	assert_int_equal(w.acked_count, acked + 1);
+	check_safety(&w, 0, 0);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_replaced_primary_acknowledges_nothing),
 		cmocka_unit_test(test_crashes_and_partitions),
 		cmocka_unit_test(test_administration),
 	};

@@ -54,28 +54,13 @@ static const char *election_missing(const struct ledger *ledger, const struct el
 	return missing ? missing : synced ? NULL : ledger->writer;
 }
 
-/*
- * If the replication state may be outdated, returns a member of the in-sync set that has not
- * answered; otherwise NULL. Only such a member can have written a later state, and its stored copy
- * is visible only while it is running.
- */
-static const char *election_unconfirmed(const struct ledger *ledger,
-					const struct election_vote *votes, size_t count,
-					struct node_names *absent)
-{
-	*absent = ledger->sync;
-	for (size_t i = 0; i < count; i++)
-		node_names_remove(absent, votes[i].node);
-	return ledger->trust == LEDGER_CURRENT || !absent->count ? NULL : absent->names[0];
-}
-
 enum election_outcome election_decide(const struct ledger *ledger, const char *candidate,
 				      const struct election_vote *votes, size_t count,
 				      const struct election_vote **ret_best, struct fault *fault)
 {
 	const struct election_vote *best = election_find(ledger, candidate, votes, count);
 	const char *missing = best ? election_missing(ledger, votes, count) : candidate;
-	struct node_names absent;
+	struct node_names answered = {.count = 0};
 
 	if (!node_names_has(&ledger->sync, candidate))
 		return fault_set(
@@ -88,8 +73,10 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
 			"cannot elect a primary: a replica outside node_list acknowledged commits; start %s, or see quorate-mysql force-election",
 			ledger->writer);
+	for (size_t i = 0; i < count; i++)
+		(void)node_names_add(&answered, votes[i].node);
 	if (!missing)
-		missing = election_unconfirmed(ledger, votes, count, &absent);
+		missing = ledger_unconfirmed(ledger, &answered);
 	if (missing || !best)
 		return fault_set(fault, FAULT_GENERIC, ELECTION_INCOMPLETE, ELECTION_NOT_VOTED,
 				 missing ? missing : candidate);

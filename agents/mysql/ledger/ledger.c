@@ -281,6 +281,14 @@ struct ledger ledger_resolve(const struct ledger_copies *copies)
 	return resolve_as(latest, announced ? LEDGER_CURRENT : LEDGER_DOUBTFUL);
 }
 
+const char *ledger_unconfirmed(const struct ledger *ledger, const struct node_names *answered)
+{
+	for (size_t i = 0; ledger->trust != LEDGER_CURRENT && i < ledger->sync.count; i++)
+		if (!node_names_has(answered, ledger->sync.names[i]))
+			return ledger->sync.names[i];
+	return NULL;
+}
+
 bool ledger_is_storable(const struct ledger *ledger)
 {
 	return ledger->revision || (ledger->epoch && ledger->trust == LEDGER_CURRENT);

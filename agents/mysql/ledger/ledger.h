@@ -153,6 +153,13 @@ void ledger_copies_add_stored(struct ledger_copies *copies, const char *node,
 struct ledger ledger_resolve(const struct ledger_copies *copies);
 
 /*
+ * Returns a node that may have written a later state than this result of ledger_resolve(), or NULL.
+ * Only a member of `sync` can have done so, and its stored copy is visible only while it runs the
+ * resource. Until all of them are in `answered`, no node may write the state or start replicating.
+ */
+const char *ledger_unconfirmed(const struct ledger *ledger, const struct node_names *answered);
+
+/*
  * Returns whether a result of ledger_resolve() may be saved to disk. An uncertain state for which
  * the CIB option is the only evidence may not.
  */

@@ -173,7 +173,8 @@ int ledger_store_read(const struct ledger_store *store, struct ledger_copies *co
 		return r;
 	(void)ledger_parse(&copies->option, tools.list[0].output.data);
 	ledger_store_parse(tools.list[1].output.data, copies, ledger_copies_add_announced);
-	if (copies->announced.epoch && copies->option.epoch <= copies->announced.epoch)
+	if (copies->announced.epoch && copies->option.epoch <= copies->announced.epoch &&
+	    !ledger_is_newer(&copies->stored, &copies->announced))
 		return 0;
 	return store_read_attribute(store, "stored", copies, ledger_copies_add_stored);
 }

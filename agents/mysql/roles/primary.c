@@ -183,6 +183,8 @@ static int primary_observe_node(struct context *ctx, const struct config_node *n
 	if (!primary_has_client(ctx, &theirs))
 		return 0;
 	(void)node_names_add(&facts->connected, node->name);
+	/* A promotion would have ended its replication from this node. */
+	(void)node_names_add(&ctx->answered, node->name);
 	if (!primary_is_replicated(ctx, &theirs, position))
 		return 0;
 	(void)node_names_add(&facts->caught_up, node->name);

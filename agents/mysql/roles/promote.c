@@ -488,6 +488,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 
 	for (size_t i = 0; i < votes->count; i++)
 		(void)node_names_add(&voters, votes->list[i].node);
+	ctx->answered = voters;
 	next = ledger_elect(&ctx->ledger, ctx->self, &voters);
 	ledger_set_floor(&next, &ctx->view.executed);
 	staging_forget(ctx->config);

@@ -882,7 +882,8 @@ static int follow_view_primary(struct context *ctx, const struct config_node *pr
 			ctx, -EAGAIN,
 			"not replicating from %s: it has lost transactions since its promotion",
 			primary->name);
-	return 0;
+	/* A replaced primary may still be writable, and must get no acknowledgements. */
+	return context_confirm_ledger(ctx);
 }
 
 bool follow_primary_answers(struct context *ctx)
