@@ -37,8 +37,10 @@ static struct ledger agent_read_ledger(struct world *w, struct node *n)
 	}
 	ledger = ledger_resolve(&copies);
 	w->counts.stale_reads += !ledger_same(&w->option, &w->latest);
-	if (ledger_is_storable(&ledger))
-		n->stored = ledger;
+	if (!ledger_is_storable(&ledger))
+		return ledger;
+	w->unversioned |= !ledger.revision && n->data.known.epoch > n->stored.epoch;
+	n->stored = ledger;
 	return ledger;
 }
 

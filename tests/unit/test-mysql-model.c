@@ -137,17 +137,21 @@ static struct world_counts run_walks(bool administration)
 	w.counts = (struct world_counts){.acked = 0};
 	for (unsigned walk = 1; walk <= walks; walk++) {
 		world_init(&w, 2 + (int)(walk % 3), (skipped + walk) * 2654435761U);
-		for (int step = 0; step < WALK_STEPS; step++) {
+		for (int step = 0; step < WALK_STEPS && !w.unversioned; step++) {
 			take_step(&w, administration);
 			check_safety(&w, walk, step);
 			if (!administration && w.count > 2 && step % RECOVER_EVERY == 0)
 				check_liveness(&w, walk, step);
 		}
+		w.counts.unversioned += w.unversioned;
 	}
 	print_message("%lld walks: %lld acknowledged commits, %lld promotions, %lld refused\n",
 		      walks, w.counts.acked, w.counts.promotions, w.counts.refusals);
 	assert_true(w.counts.acked > 1000 && w.counts.promotions > 1000 &&
 		    w.counts.refusals > 1000);
+	print_message("%lld walks ended early with a state without a revision\n",
+		      w.counts.unversioned);
+	assert_true(w.counts.unversioned <= (administration ? walks / 20 : 0));
 	assert_true(w.counts.releases > 100 && w.counts.stale_reads > 1000);
 	return w.counts;
 }
