@@ -171,6 +171,8 @@ check-built: check-programs
 	$(Q)tests/run --tier quick,check $(SUITES)
 check-full: deps-present ## test every documented guarantee once, including MySQL and upgrades (root, network)
 	$(Q)tests/deps full
+	$(Q)test -n "$$MYSQL" || command -v micromamba >/dev/null || \
+		echo 'make check-full: the MySQL tests need micromamba, or MYSQL=PREFIX of an installation' >&2
 	$(Q)$(MAKE) --no-print-directory check-full-built
 check-full-built: check-programs objects san-unit-programs
 	$(Q)tests/run --tier quick,check,ci,full
