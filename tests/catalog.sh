@@ -11,7 +11,8 @@
 #	# timeout: SECONDS     default: TIMEOUT, or 900; 3600 at low priority
 #	# priority: low        it computes, and no delay can change its result; the default in tests/kernel
 #
-# tests/costs lists the CPU seconds and the elapsed seconds of each test. `tests/run --measure` updates it.
+# tests/costs lists the CPU seconds and the elapsed seconds of each test. `tests/run --measure` updates it. A test
+# without a row is given a typical cost of its suite.
 
 readonly known_tier='(quick|check|ci|full|soak|platforms(/[a-z]+)?)'
 readonly bounded_tiers=quick,check,ci,full
@@ -37,7 +38,7 @@ load_catalog() {
 		[[ $file != *.c ]] || file=$BUILD/tests/$name
 		case $name in
 		unit/*) tiers=${tiers:-quick} cpu=1 wall=2 ;;
-		long/*) tiers=${tiers:-full} ;;
+		long/*) tiers=${tiers:-full} cpu=200 wall=600 ;;
 		kernel/*) priority=${priority:-low} ;;
 		esac
 		[[ $priority != low ]] || timeout=${timeout:-${TIMEOUT:-3600}}
