@@ -53,6 +53,19 @@ emulator_learn() {
 	done <"$1/ports"
 }
 
+# affected_by FAULT NAME...: prints the providers on which to test the fault. All of them use the same HTTP client, so
+# three, chosen by SEED, stand for the others if the fault prevents a complete HTTP response.
+affected_by() {
+	local fault=$1 names=("${@:2}") i
+	if [[ $fault != @(hang|hang-tls|drop-tls|bad-name|close|cut|drip|huge) ]] || ((${#names[@]} <= 3)); then
+		printf '%s\n' "${names[@]}"
+		return
+	fi
+	for i in 0 1 2; do
+		echo "${names[(${SEED:-0} + i * ${#names[@]} / 3) % ${#names[@]}]}"
+	done
+}
+
 # Pauses briefly without starting a process.
 moment() {
 	read -r -t "$1" <>"$scratch/never" || :
