@@ -190,7 +190,7 @@ seconds = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),$1)
 
 MORE_SUITES := kernel conformance host cluster
 check-more: check-programs objects ## run the tests that check and check-long omit (root)
-	$(Q)tests/run --tier ci,full,platforms lint $(MORE_SUITES)
+	$(Q)tests/run --tier ci,static,full,platforms lint $(MORE_SUITES)
 
 .PHONY: check-metadata check-unit check-conformance check-host check-kernel check-fuzz check-cluster check-san check-more check-long
 check-metadata: all $(RENDERERS) ## verify that the generated metadata and pages are current

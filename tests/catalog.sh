@@ -14,7 +14,7 @@
 # tests/costs lists the CPU seconds and the elapsed seconds of each test. `tests/run --measure` updates it. A test
 # without a row is given a typical cost of its suite.
 
-readonly known_tier='(quick|check|ci|full|soak|platforms(/[a-z]+)?)'
+readonly known_tier='(quick|check|ci|static|full|soak|platforms(/[a-z]+)?)'
 readonly bounded_tiers=quick,check,ci,full
 declare -A path_of tiers_of subjects_of timeout_of priority_of cpu_of wall_of
 catalog=()
@@ -66,7 +66,7 @@ in_tiers() {
 	! has_known_tiers "$1"
 }
 
-# Tests in these suites start a test cluster.
+# Tests in these suites start a test cluster, except for the matrices of cloud faults.
 uses_cluster() {
-	[[ $1 == @(cluster|long)/* && ${priority_of[$1]} != low ]]
+	[[ $1 == @(cluster|long)/* && $1 != long/test-@(floatip|fence-cloud)-faults && ${priority_of[$1]} != low ]]
 }
