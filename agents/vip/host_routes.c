@@ -40,28 +40,32 @@ static void host_routes_load(const struct call *call, const char *suffix, struct
 		record_release(routes);
 }
 
-/* Looks up the default route, or the connected route of a network. Returns whether it exists. */
+/*
+ * Looks up the default route, or the connected route of a network, in the VRF of an interface, which may be
+ * NULL. Returns whether it exists.
+ */
 static bool host_routes_find(struct snapshot *snapshot, const struct inet *network,
-			     struct route *ret_route)
+			     const struct link *link, struct route *ret_route)
 {
-	return !route_leading_to(&snapshot->netlink, network, ret_route) &&
-	       ret_route->type == RTN_UNICAST &&
+	const int vrf = link ? link->vrf : 0;
+
+	/* A lookup that fails in a VRF continues in the main table. */
+	return !route_leading_through(&snapshot->netlink, network, vrf, ret_route) &&
+	       ret_route->type == RTN_UNICAST && (!vrf || ret_route->table != RT_TABLE_MAIN) &&
 	       (!network->prefix || (ret_route->to.prefix && !ret_route->gateway.family));
 }
 
 /* Returns whether the main table contains the route. Policy rules can hide it from a lookup. */
 static bool host_routes_is_listed(struct snapshot *snapshot, const struct inet *network,
-				  const char *link)
+				  const struct link *link)
 {
-	const struct route like = {.to = *network,
-				   .table = RT_TABLE_MAIN,
-				   .index = snapshot_link_named(snapshot, link)};
+	const struct route like = {.to = *network, .table = RT_TABLE_MAIN, .index = link->index};
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 
-	if (!like.index || route_list_like(&snapshot->netlink, &like, NULL, &list))
+	if (route_list_like(&snapshot->netlink, &like, NULL, &list))
 		return false;
 	for (size_t i = 0; i < list.count; i++)
-		if (list.items[i].to.prefix == network->prefix &&
+		if (list.items[i].to.prefix == network->prefix && !list.items[i].expired &&
 		    inet_same(&list.items[i].to, network))
 			return true;
 	return false;
@@ -79,12 +83,30 @@ static bool host_routes_entry(const struct record *record, size_t i, struct inet
 }
 
 static bool host_routes_is_missing(struct snapshot *snapshot, const struct inet *network,
-				   const char *link)
+				   const char *name)
 {
+	const struct link *link = snapshot_link(snapshot, snapshot_link_named(snapshot, name));
 	struct route route;
 
-	return !host_routes_find(snapshot, network, &route) &&
-	       !host_routes_is_listed(snapshot, network, link);
+	return !host_routes_find(snapshot, network, link, &route) &&
+	       !(link && host_routes_is_listed(snapshot, network, link));
+}
+
+/*
+ * Finds the next missing route of a record, starting at entry *next, and advances *next. Returns the name of
+ * its interface and sets *ret_network, or returns NULL if there is none.
+ */
+static const char *host_routes_next_missing(const struct record *record, struct snapshot *snapshot,
+					    size_t *next, struct inet *ret_network)
+{
+	while (*next < record->count) {
+		const size_t i = (*next)++;
+
+		if (host_routes_entry(record, i, ret_network) &&
+		    host_routes_is_missing(snapshot, ret_network, record->entries[i].value))
+			return record->entries[i].value;
+	}
+	return NULL;
 }
 
 /* Saves the routes that the next start requires, if there are any. */
@@ -123,25 +145,41 @@ static bool host_routes_is_managed(struct call *call, const struct vip_config *c
 	return false;
 }
 
+/*
+ * Returns whether a route that a lookup has found uses the interface. The lookup names only one next hop of a
+ * multipath route, one of several equally good routers, and possibly none of a next hop object.
+ */
+static bool host_routes_uses(struct snapshot *snapshot, const struct route *route, int index)
+{
+	struct route bound;
+
+	if (route->index == index)
+		return true;
+	return !route->to.prefix &&
+	       !route_leading_through(&snapshot->netlink, &route->to, index, &bound) &&
+	       !bound.to.prefix && bound.table == route->table && bound.metric == route->metric;
+}
+
 /* Records the route to the first `bits` of the address, if it uses its interface. Returns whether it does. */
 static bool host_routes_note_one(struct call *call, const struct vip_config *config,
 				 struct snapshot *snapshot, const struct addr *addr, int bits)
 {
 	struct inet network = addr->inet;
 	char key[INET_TEXT_MAX + sizeof(HOST_ROUTES_PREFIX)], text[INET_TEXT_MAX];
-	const struct link *link;
+	const struct link *link = snapshot_link(snapshot, addr->index);
 	struct route route;
 
+	if (!link || (bits && link->vrf))
+		return false;
 	network.prefix = bits;
 	for (int bit = bits; bit < inet_bits(network.family); bit++)
 		network.bytes[bit / 8] &= (unsigned char)~(0x80U >> (bit % 8));
 	(void)LINE_JOIN(key, HOST_ROUTES_PREFIX, inet_text(&network, text));
-	if (record_get(&call->record, key) || !host_routes_find(snapshot, &network, &route) ||
-	    route.index != addr->index || route.to.prefix != bits ||
-	    host_routes_is_managed(call, config, &route))
-		return false;
-	link = snapshot_link(snapshot, addr->index);
-	return link && !record_set(&call->record, key, link->name);
+	return !record_get(&call->record, key) &&
+	       host_routes_find(snapshot, &network, link, &route) && route.to.prefix == bits &&
+	       host_routes_uses(snapshot, &route, link->index) &&
+	       !host_routes_is_managed(call, config, &route) &&
+	       !record_set(&call->record, key, link->name);
 }
 
 /* Replaces the routes in the in-memory run record with the present ones. */
@@ -184,12 +222,12 @@ void host_routes_note(struct call *call, const struct vip_config *config, struct
 int host_routes_verify(struct call *call, struct snapshot *snapshot)
 {
 	struct inet network;
+	const char *name = NULL;
+	size_t next = 0;
 
-	for (size_t i = 0; snapshot->config->check_link_status && i < call->record.count; i++)
-		if (host_routes_entry(&call->record, i, &network) &&
-		    host_routes_is_missing(snapshot, &network, call->record.entries[i].value))
-			return host_routes_report(call, &network, call->record.entries[i].value);
-	return 0;
+	if (snapshot->config->check_link_status)
+		name = host_routes_next_missing(&call->record, snapshot, &next, &network);
+	return name ? host_routes_report(call, &network, name) : 0;
 }
 
 void host_routes_release(struct call *call, struct snapshot *snapshot)
@@ -213,17 +251,8 @@ void host_routes_release(struct call *call, struct snapshot *snapshot)
 void host_routes_expect(struct call *call, const struct vip_config *config,
 			struct snapshot *snapshot, const struct wanted_addr_list *wanted)
 {
-	AUTO_RECORD struct record routes = RECORD_INIT;
-	struct inet network;
-
-	host_routes_load(call, HOST_ROUTES_REQUIRED, &routes);
 	host_routes_collect(call, config, snapshot, wanted);
-	for (size_t i = 0; i < call->record.count; i++)
-		if (host_routes_entry(&call->record, i, &network) && !network.prefix)
-			(void)record_set(&routes, call->record.entries[i].key,
-					 call->record.entries[i].value);
-	host_routes_save(call, &routes);
-	record_drop(&call->record, HOST_ROUTES_PREFIX);
+	host_routes_release(call, snapshot);
 }
 
 /*
@@ -247,20 +276,17 @@ int host_routes_verify_lost(struct call *call, const struct vip_config *config,
 {
 	AUTO_RECORD struct record lost = RECORD_INIT;
 	struct inet network;
+	const char *name;
 	int r = 0;
 
 	if (config->check_link_status)
 		host_routes_load(call, HOST_ROUTES_REQUIRED, &lost);
-	for (size_t i = 0; i < lost.count; i++) {
-		const char *name = lost.entries[i].value;
-		const struct link *link;
-		bool down;
+	for (size_t next = 0;
+	     (name = host_routes_next_missing(&lost, snapshot, &next, &network));) {
+		const struct link *link =
+			snapshot_link(snapshot, snapshot_link_named(snapshot, name));
+		const bool down = link && !link_is_up(link);
 
-		if (!host_routes_entry(&lost, i, &network) ||
-		    !host_routes_is_missing(snapshot, &network, name))
-			continue;
-		link = snapshot_link(snapshot, snapshot_link_named(snapshot, name));
-		down = link && !link_is_up(link);
 		if (down && !network.prefix)
 			return fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
 					 "%s is down, and has lost its default route", name);
@@ -291,9 +317,8 @@ bool host_routes_lacks_waived(struct call *call, const struct vip_config *config
 		host_routes_load(call, HOST_ROUTES_WAIVED, &waived);
 	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
-	for (size_t i = 0; i < waived.count; i++)
-		if (host_routes_entry(&waived, i, &network) && !network.prefix &&
-		    host_routes_is_missing(&snapshot, &network, waived.entries[i].value))
+	for (size_t next = 0; host_routes_next_missing(&waived, &snapshot, &next, &network);)
+		if (!network.prefix)
 			return true;
 	return false;
 }

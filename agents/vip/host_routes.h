@@ -32,7 +32,7 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot);
 /* Lists the routes that the next start requires, and removes all from the in-memory run record. Call it in a stop. */
 void host_routes_release(struct call *call, struct snapshot *snapshot);
 
-/* Adds the present default routes to those that the next start requires. */
+/* Adds the present default routes to those that the next start requires. Call it only in a cluster. */
 void host_routes_expect(struct call *call, const struct vip_config *config,
 			struct snapshot *snapshot, const struct wanted_addr_list *wanted);
 

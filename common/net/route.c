@@ -18,12 +18,14 @@ static const unsigned short route_minimums[RTA_NH_ID + 1] = {
 };
 
 /* Converts the kernel's clock ticks to seconds, rounding up because 0 means "never expires". */
-static uint32_t route_read_lifetime(const struct nlattr *attr)
+static void route_read_lifetime(const struct nlattr *attr, struct route *route)
 {
 	const struct rta_cacheinfo *info = attr ? NETLINK_DATA(attr) : NULL;
-	const long ticks = info && info->rta_expires > 0 ? sysconf(_SC_CLK_TCK) : 0;
+	const long left = info ? info->rta_expires : 0;
+	const long ticks = left > 0 ? sysconf(_SC_CLK_TCK) : 0;
 
-	return ticks > 0 ? (uint32_t)((info->rta_expires + ticks - 1) / ticks) : 0;
+	route->lifetime = ticks > 0 ? (uint32_t)((left + ticks - 1) / ticks) : 0;
+	route->expired = left < 0;
 }
 
 static int route_read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
@@ -103,7 +105,7 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route)
 	route.metric = netlink_u32(table[RTA_PRIORITY], 0);
 	route.table = netlink_u32(table[RTA_TABLE], header->rtm_table);
 	route.object = netlink_u32(table[RTA_NH_ID], 0);
-	route.lifetime = route_read_lifetime(table[RTA_CACHEINFO]);
+	route_read_lifetime(table[RTA_CACHEINFO], &route);
 	route.protocol = header->rtm_protocol;
 	route.scope = header->rtm_scope;
 	route.type = header->rtm_type;
@@ -218,21 +220,34 @@ static int route_take(const struct nlmsghdr *message, void *data)
 	return route_read(message, data);
 }
 
-int route_leading_to(struct netlink *netlink, const struct inet *to, struct route *ret_route)
+int route_leading_through(struct netlink *netlink, const struct inet *to, int index,
+			  struct route *ret_route)
 {
-	/* 0.0.0.0 cannot be looked up. This address matches only the default route. */
-	static const unsigned char anywhere[] = {255, 255, 255, 254};
-	const bool any = to->family == AF_INET && !to->prefix;
+	/*
+	 * Reserved addresses that match only the default route. 0.0.0.0 cannot be looked up, and some
+	 * hosts have a route to ::/96.
+	 */
+	static const unsigned char anywhere4[] = {255, 255, 255, 254}, anywhere6[16] = {0x40};
+	const bool v4 = to->family == AF_INET;
+	const unsigned char *anywhere = v4 ? anywhere4 : anywhere6;
 	const struct netlink_sink sink = {.take = route_take, .data = ret_route};
 	struct rtmsg *header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 
 	header->rtm_family = (unsigned char)to->family;
 	header->rtm_dst_len = (unsigned char)inet_bits(to->family);
-	header->rtm_flags = RTM_F_FIB_MATCH | RTM_F_LOOKUP_TABLE;
+	/* IPv6 always reports the table, and rejects that flag after netlink_filter_dumps(). */
+	header->rtm_flags = RTM_F_FIB_MATCH | (v4 ? RTM_F_LOOKUP_TABLE : 0);
 	netlink_put(netlink_message(netlink), RTA_DST, inet_size(to->family),
-		    any ? anywhere : to->bytes);
+		    to->prefix ? to->bytes : anywhere);
+	if (index)
+		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, index);
 	*ret_route = (struct route){.index = 0};
 	return netlink_query(netlink, &sink, NULL);
+}
+
+int route_leading_to(struct netlink *netlink, const struct inet *to, struct route *ret_route)
+{
+	return route_leading_through(netlink, to, 0, ret_route);
 }
 
 void route_list_release(struct route_list *list)

@@ -35,6 +35,7 @@ struct route {
 	unsigned char protocol; /* RTPROT_KERNEL, RTPROT_STATIC ... */
 	unsigned char scope;	/* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK ... */
 	unsigned char type;	/* RTN_UNICAST, RTN_LOCAL, RTN_UNREACHABLE ... */
+	bool expired;		/* no longer used, but listed until the kernel deletes it */
 	/* Only route_add() uses these. */
 	bool onlink;  /* the gateway is on the link, although no connected route contains it */
 	uint32_t mtu; /* 0: that of the interface */
@@ -71,6 +72,13 @@ int route_list_like(struct netlink *netlink, const struct route *like, struct fa
  * on failure or if there is no route.
  */
 int route_leading_to(struct netlink *netlink, const struct inet *to, struct route *ret_route);
+
+/*
+ * Like route_leading_to(), for a socket that is bound to an interface or VRF; an index of 0 means none.
+ * A multipath route matches if any of its next hops uses the interface.
+ */
+int route_leading_through(struct netlink *netlink, const struct inet *to, int index,
+			  struct route *ret_route);
 
 enum route_outcome {
 	ROUTE_EXISTS = 1,    /* route_add(): one with this destination, table and metric exists */
