@@ -152,9 +152,12 @@ waits equally long. Units: ms, s (the default), min, h. Range: 0 to 10s.</longde
     <parameter name="network_wait" unique="0" required="0" reloadable="1">
       <longdesc lang="en">How long start waits for a missing interface, connected route, or route listed
 in src, for example while the network service restarts or a DHCP lease is
-pending. By default, a failed start bans the resource from the node until a
-cleanup or the failure-timeout. 0 disables waiting. Units: ms, s (the
-default), min, h. Range: 0 to 1min.</longdesc>
+pending. A waiting start delays the failover of other resources. Under
+Pacemaker with on-fail=restart, the starts on a node therefore share this
+time, and unless the parameter is set they wait only for a route listed in
+src: the address moves, and the node becomes eligible again when its network
+returns. 0 disables waiting. Units: ms, s (the default), min, h. Range: 0 to
+1min.</longdesc>
       <shortdesc lang="en">how long start waits for the network</shortdesc>
       <content type="string" default="5s"/>
     </parameter>

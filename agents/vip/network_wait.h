@@ -1,8 +1,17 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Waits for an interface, its connected route or the default route to return while a network service
- * restarts. After a failed start Pacemaker bans the resource from the node (start-failure-is-fatal), so
- * restarting that service on each node in turn would otherwise leave the resource nowhere to run.
+ * restarts.
+ *
+ * A waiting action occupies one of Pacemaker's job slots and delays the next transition, and with it the
+ * failover of every other resource. So if a failure only moves the resource (on-fail=restart):
+ *
+ *	- the action leaves the wait to the recovery process (ocf/recovery.h), unless that process cannot
+ *	  detect the end of the fault, or the administrator has set network_wait;
+ *	- otherwise the time counts from the first action on this node that found the network missing.
+ *
+ * That time is stored in vip.wait in the run directory, in the format of ocf/record.h: version=1, and `since`
+ * and `expires` in milliseconds of the monotonic clock.
  */
 #pragma once
 
@@ -15,13 +24,14 @@ struct vip_config;
 struct network_wait {
 	struct watch watch;
 	struct deadline until;
+	bool recoverable; /* set by the caller: start_readiness() detects the end of this fault */
 };
 
 #define NETWORK_WAIT_INIT ((struct network_wait){.watch = WATCH_INIT})
 
 /*
  * Waits for a network change after an attempt that failed with `error`. Returns true if the caller
- * should try again. Returns false once the time set by the `network_wait` parameter has elapsed.
+ * should try again. Returns false once the permitted time, at most `network_wait`, has elapsed.
  * Returns false without waiting unless the error is -ENODEV or -ENETUNREACH and the action is start
  * or promote.
  */

@@ -193,8 +193,11 @@ const struct param vip_params[] = {
 		.brief = "how long start waits for the network",
 		.text = "How long start waits for a missing interface, connected route, or route "
 			"listed in src, for example while the network service restarts or a DHCP "
-			"lease is pending. By default, a failed start bans the resource from the node "
-			"until a cleanup or the failure-timeout. 0 disables waiting.",
+			"lease is pending. A waiting start delays the failover of other resources. "
+			"Under Pacemaker with on-fail=restart, the starts on a node therefore share "
+			"this time, and unless the parameter is set they wait only for a route listed "
+			"in src: the address moves, and the node becomes eligible again when its "
+			"network returns. 0 disables waiting.",
 	},
 	{
 		.name = "noprefixroute",
