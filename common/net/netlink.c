@@ -440,7 +440,7 @@ uint32_t netlink_u32(const struct nlattr *attr, uint32_t fallback)
 
 int netlink_grow(void *items, size_t count, size_t size, size_t *room)
 {
-	size_t wanted = *room ? 2 * *room : 16;
+	size_t wanted = *room ? 2 * *room : 4; /* each page that a monitor touches costs a fault */
 	void *old, *grown;
 
 	if (count < *room)
