@@ -151,7 +151,7 @@ const char *eligibility_explain(enum data_verdict verdict)
 		[DATA_VERIFIED] = "the data directory is complete",
 		[DATA_UNKNOWN] = "the data directory has never replicated in this cluster",
 		[DATA_REPLACED] =
-			"the data directory was replaced and may lack acknowledged commits",
+			"the data directory was replaced or lost a relay log, and may lack acknowledged commits",
 		[DATA_BEHIND] =
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",
 		[DATA_ERRANT] = "errant transactions were written on this replica",

@@ -64,7 +64,7 @@ enum election_outcome election_decide(const struct ledger *ledger, const char *c
 enum data_verdict {
 	DATA_VERIFIED,
 	DATA_UNKNOWN, /* has never replicated in this cluster */
-	/* The files were replaced, and the final position of the previous ones is unknown. */
+	/* Files were replaced or deleted, and the position that they had reached is unknown. */
 	DATA_REPLACED,
 	DATA_BEHIND,  /* lacks transactions that this node is expected to hold */
 	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */

@@ -64,8 +64,9 @@ int ledger_file_save(const char *instance, const struct ledger *ledger);
  * The watermark is the GTID position that the data directory is known to have reached, by which
  * restored or replaced data are detected.
  *
- * It is exact after a clean stop, and any directory that contains the position is then accepted.
- * Otherwise it is a lower bound, and the directory must also consist of the same files.
+ * It is exact after a clean stop and while a promotion purges the relay logs, and any directory that
+ * contains the position is then accepted. Otherwise it is a lower bound, and the directory must also
+ * consist of the same files.
  *
  * Its file consists of key=value lines, with these members as keys, and "boot".
  */
@@ -73,7 +74,8 @@ struct watermark {
 	long long epoch; /* the epoch in which the node last replicated or was the primary */
 	/* MySQL: number of transactions that originated on this server, excluding errant ones. */
 	long long own;
-	const char *files;    /* the result of watermark_identify(), or "" after a clean stop */
+	/* The result of watermark_identify(); "" if exact, or "incomplete" if a relay log is missing. */
+	const char *files;
 	const char *position; /* NULL if there is no watermark */
 	const char *durable;  /* the part of `position` that survives a power failure */
 	struct record loaded; /* owns the strings of a loaded watermark */

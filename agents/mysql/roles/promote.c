@@ -493,12 +493,16 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	ledger_set_floor(&next, &ctx->view.executed);
 	staging_forget(ctx->config);
 	ctx->state.partial = false;
+	if (!r && ctx->view.has_source) {
+		/* A crash during the purge leaves an index of missing files, which were all applied. */
+		if (ctx->dialect->gtid == GTID_MARIADB)
+			proof_seal(ctx);
+		r = context_execute(ctx, "%s", ctx->dialect->reset);
+	}
 	if (!r)
 		r = proof_reset(ctx, &ctx->view, &ctx->view);
 	if (!r && ctx->tainted) /* after force-election, this node's data is authoritative */
 		r = context_taint(ctx, false);
-	if (!r && ctx->view.has_source)
-		r = context_execute(ctx, "%s", ctx->dialect->reset);
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
 				    ctx->dialect->semi_slave);

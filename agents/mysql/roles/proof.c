@@ -139,11 +139,10 @@ void proof_seal(const struct context *ctx)
 	proof_raise(ctx, true, &ctx->view.received, &ctx->view.received);
 }
 
-int proof_reset(struct context *ctx, const struct view *required, const struct view *primary)
+static int proof_replace(struct context *ctx, struct watermark mark,
+			 const struct gtid_set *position)
 {
-	const struct watermark mark = {.epoch = ctx->ledger.epoch,
-				       .own = view_count_from(primary, ctx->view.identity)};
-	const int r = proof_save(ctx, mark, &required->executed, &required->executed, NULL);
+	const int r = proof_save(ctx, mark, position, position, NULL);
 
 	if (r)
 		return context_fail(
@@ -152,6 +151,23 @@ int proof_reset(struct context *ctx, const struct view *required, const struct v
 			strerror(-r));
 	watermark_load(&ctx->mark, ctx->call->instance);
 	return 0;
+}
+
+int proof_note_missing_log(struct context *ctx)
+{
+	const struct watermark mark = {.epoch = ctx->state.ledger.epoch, .files = "incomplete"};
+
+	if (ctx->mark.position && (!*ctx->mark.files || !strcmp(ctx->mark.files, mark.files)))
+		return 0;
+	return proof_replace(ctx, mark, &ctx->view.executed);
+}
+
+int proof_reset(struct context *ctx, const struct view *required, const struct view *primary)
+{
+	const struct watermark mark = {.epoch = ctx->ledger.epoch,
+				       .own = view_count_from(primary, ctx->view.identity)};
+
+	return proof_replace(ctx, mark, &required->executed);
 }
 
 int proof_publish(struct context *ctx)

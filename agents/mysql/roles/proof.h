@@ -35,6 +35,12 @@ void proof_advance(const struct context *ctx);
 void proof_seal(const struct context *ctx);
 
 /*
+ * Records that a relay log is missing. It may have held acknowledged commits, so the data counts as
+ * replaced, unless the watermark is exact and can show that. Returns 0, or -errno with the fault set.
+ */
+int proof_note_missing_log(struct context *ctx);
+
+/*
  * Replaces the watermark: the current data files count as complete once they contain every
  * transaction in required->executed. `primary` is a snapshot of the primary's status. Returns 0, or
  * -errno with the fault set.

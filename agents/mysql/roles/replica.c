@@ -373,6 +373,10 @@ static int replica_replay(struct context *ctx)
 	if (r || !logs.index)
 		return r;
 	r = relay_read(&relay, &logs, &ctx->view.executed, &ctx->view.binlog_state, ctx->fault);
+	if (r == -ENOENT) { /* the remaining files may continue after a gap */
+		context_log_fault(ctx, LOG_WARNING);
+		return proof_note_missing_log(ctx);
+	}
 	if (r || !relay.count)
 		return r;
 	sql_quote(&file, basename(relay.file));

@@ -184,8 +184,13 @@ int relay_read(struct relay *relay, const struct logfile_set *logs, const struct
 		*fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
 		r = gtid_unite(&relay->received, executed);
-	for (size_t i = 0; !r && i < files.count; i++)
+	for (size_t i = 0; !r && i < files.count; i++) {
+		/* Each start creates a file with the next free name, even if that is still listed. */
+		if (logfile_list_find(&files, files.names[i]) < i)
+			return fault_set(fault, FAULT_GENERIC, -ENOENT, "relay log %s was deleted",
+					 files.names[i]);
 		r = relay_read_named(relay, logs, files.names[i], fault);
+	}
 	return r;
 }
 

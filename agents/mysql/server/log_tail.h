@@ -75,7 +75,7 @@ int relay_scan(struct relay *relay, const char *name, struct binlog_reader *read
 
 /*
  * Scans all relay logs in the order of their index. Returns 0 (also if there is no index, because
- * nothing was received), or -errno with the fault set.
+ * nothing was received), or -errno with the fault set: -ENOENT if a listed file is missing.
  */
 int relay_read(struct relay *relay, const struct logfile_set *logs, const struct gtid_set *executed,
 	       const struct binlog_state *history, struct fault *fault);
