@@ -54,7 +54,7 @@ static void fuzz_manual(const char *text)
 	demand(!strcmp(once.data, twice.data));
 }
 
-/* Compares the two halves of the input. Being disconnected must never help a director. */
+/* Compares the two halves of the input. A second copy of a report must change nothing. */
 static void fuzz_reports(const uint8_t *data, size_t size)
 {
 	AUTO_BUF struct buf own = BUF_INIT;
@@ -62,7 +62,9 @@ static void fuzz_reports(const uint8_t *data, size_t size)
 
 	buf_add(&own, data, size / 2);
 	buf_add(&other, data + size / 2, size - size / 2);
-	demand(ranking_prefers(&own, true, &other, 1) >= ranking_prefers(&own, false, &other, 1));
+	demand(ranking_prefers(&own, &other, 1) ==
+	       ranking_prefers(&own, (const struct buf[]){other, other}, 2));
+	(void)ranking_lists_link(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -82,7 +82,7 @@ static void report(const char *view, int quorum, struct buf *text)
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(services); i++)
 		met[i] = wanted_quorum(&services[i], available, true);
-	ranking_report(&generation, view[0] == 'A', NOW, text);
+	ranking_report(&generation, view[0] == 'A', &BUF_INIT, NOW, text);
 }
 
 static const struct row {
@@ -90,7 +90,6 @@ static const struct row {
 	const char *views[3];
 	const char *preferred; /* '+' or '-' for each director */
 	int quorum;	       /* of port 80; 0 means 1 */
-	bool disconnected;
 } rows[] = {
 	{"all is well", {"A UUUU", "S UUUU"}, .preferred = "--"},
 	{"a service is down everywhere", {"A UUUD", "S UUUD"}, .preferred = "--"},
@@ -113,11 +112,6 @@ static const struct row {
 	{"one is drained, one is unreachable", {"A MDDU", "S UUDU"}, .preferred = "-+"},
 	{"the standby has drained what it reaches", {"A UUUD", "S UUUM"}, .preferred = "--"},
 	{"the standby has drained a working service", {"A UUDD", "S MMDU"}, .preferred = "--"},
-	{"no link to the clients", {"A UUUD", "S UUUU"}, .preferred = "--", .disconnected = true},
-	{"no link, but nothing to lose",
-	 {"A DDDD", "S UUUU"},
-	 .preferred = "-+",
-	 .disconnected = true},
 	{"a standby is better than another standby",
 	 {"A UUUU", "S UUUU", "S DDDD"},
 	 .preferred = "+--"},
@@ -140,8 +134,7 @@ static void test_preferred_director(void **state)
 			for (size_t i = 0; i < count; i++)
 				report(row->views[(own + i) % count], row->quorum ? row->quorum : 1,
 				       &reports[i]);
-			got[own] = "-+"[ranking_prefers(reports, !row->disconnected, reports + 1,
-							count - 1)];
+			got[own] = "-+"[ranking_prefers(reports, reports + 1, count - 1)];
 			for (size_t i = 0; i < count; i++)
 				buf_release(&reports[i]);
 		}
@@ -157,12 +150,31 @@ static void test_unreadable_report_is_ignored(void **state)
 
 	report("S UUUU", 1, &own);
 	report("A DDDD", 1, &other);
-	assert_true(ranking_prefers(&own, true, &other, 1));
+	assert_true(ranking_prefers(&own, &other, 1));
 	other.data[0]++;
-	assert_false(ranking_prefers(&own, true, &other, 1));
+	assert_false(ranking_prefers(&own, &other, 1));
 	other.data[0]--;
 	buf_adds(&other, "x");
-	assert_false(ranking_prefers(&own, true, &other, 1));
+	assert_false(ranking_prefers(&own, &other, 1));
+}
+
+/* The entry for an interface is valid in a version 1 report, and does not affect the ranking. */
+static void test_client_side_interface(void **state)
+{
+	const struct inet address = {.family = AF_INET, .bytes = {192, 0, 2, 10}};
+	const struct generation empty = {.intent = {.service_count = 0}};
+	AUTO_BUF struct buf links = BUF_INIT;
+	struct buf reports[2] = {BUF_INIT};
+
+	ranking_add_link(&links, &address, "eth0");
+	ranking_report(&empty, false, &links, NOW, &reports[0]);
+	report("A DDDD", 1, &reports[1]);
+	assert_true(ranking_lists_link(reports, 1, &address, "eth0"));
+	assert_false(ranking_lists_link(reports, 1, &address, "eth1"));
+	assert_false(ranking_lists_link(reports, 2, &address, "eth0")); /* the active one decides */
+	assert_false(ranking_prefers(&reports[0], &reports[1], 1));
+	buf_release(&reports[0]);
+	buf_release(&reports[1]);
 }
 
 /* Directors of different releases and architectures must agree on these bytes. */
@@ -185,6 +197,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_preferred_director),
 		cmocka_unit_test(test_unreadable_report_is_ignored),
+		cmocka_unit_test(test_client_side_interface),
 		cmocka_unit_test(test_report_format),
 	};
 

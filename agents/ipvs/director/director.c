@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/num.h"
 #include "daemon/server.h"
+#include "ipvs/director/client_link.h"
 #include "ipvs/director/events.h"
 #include "ipvs/director/file_changes.h"
 #include "ipvs/director/generation.h"
@@ -53,6 +54,7 @@ struct director {
 	struct overrides maintenance; /* overrides from ldirectord's maintenancedir */
 	struct table table;
 	struct local_host host;
+	struct buf links; /* the client-side interfaces in this director's report */
 	struct service_probe *service_probe; /* test requests in progress for a monitor */
 	/* control request that is answered when service_probe ends */
 	struct server_request *probe_request;
@@ -415,7 +417,7 @@ static void director_publish(struct director *d, struct buf *report)
 
 	(void)membership_reports(d->cluster, &others);
 	if (others)
-		ranking_report(d->generation, !d->host.standby, deadline_now(), report);
+		ranking_report(d->generation, !d->host.standby, &d->links, deadline_now(), report);
 	membership_publish(d->cluster, report);
 }
 
@@ -614,11 +616,11 @@ static void director_ask_preferred(struct director *d, struct server_request *re
 	const struct buf *others = membership_reports(d->cluster, &count);
 	bool preferred;
 
+	if (count && !d->host.standby)
+		client_link_describe(&d->generation->intent, &d->links);
 	director_publish(d, &own);
-	/* Query the kernel for routes only if the answer can depend on them. */
-	preferred = ranking_prefers(&own, true, others, count) &&
-		    ranking_prefers(&own, local_host_is_connected(&d->generation->intent), others,
-				    count);
+	preferred = ranking_prefers(&own, others, count) &&
+		    client_link_is_up(&d->generation->intent, !d->host.standby, others, count);
 	if (preferred && !d->preferred)
 		log_line(
 			d->options->log, LOG_NOTICE,
@@ -823,6 +825,7 @@ void director_free(struct director **director)
 	overrides_release(&d->maintenance);
 	table_close(&d->table);
 	local_host_release(&d->host);
+	buf_release(&d->links);
 	free(d);
 	*director = NULL;
 }

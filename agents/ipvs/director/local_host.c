@@ -10,9 +10,7 @@
 #include "base/fault.h"
 #include "base/line.h"
 #include "ipvs/kernel_settings.h"
-#include "net/link.h"
 #include "net/netlink.h"
-#include "net/route.h"
 
 #define LOCAL_HOST_NETLINK_MS 1000
 
@@ -148,30 +146,6 @@ int local_host_restrict(const struct local_host *host, const struct intent *inte
 			r = local_host_restrict_service(host, service, entry);
 	}
 	return r;
-}
-
-bool local_host_is_connected(const struct intent *intent)
-{
-	const struct deadline deadline = deadline_in(LOCAL_HOST_NETLINK_MS);
-	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	struct fault fault = FAULT_INIT;
-
-	if (netlink_open(&netlink, NETLINK_ROUTE, &deadline, &fault))
-		return false;
-	for (size_t i = 0; i < intent->service_count; i++) {
-		const struct ipvs_key *key = &intent->services[i].service.key;
-		struct inet address = key->address;
-		struct route route;
-		struct link link;
-
-		if (key->fwmark)
-			continue;
-		address.prefix = inet_bits(address.family);
-		if (route_leading_to(&netlink, &address, &route) ||
-		    link_by_index(&netlink, route.index, &fault, &link) || !link_has_carrier(&link))
-			return false;
-	}
-	return true;
 }
 
 bool local_host_evicts(const struct local_host *host, const struct intent *intent,

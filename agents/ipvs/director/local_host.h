@@ -46,12 +46,6 @@ int local_host_restrict(const struct local_host *host, const struct intent *inte
 			struct ipvs_table *table);
 
 /*
- * Returns whether this node has a route to every virtual address, through an interface with a
- * carrier. On a standby, that is normally the interface that would receive the address.
- */
-bool local_host_is_connected(const struct intent *intent);
-
-/*
  * Returns whether a failed server must leave the table even if it is quiescent. The kernel keeps
  * sending persistent clients to a server of weight 0. expire_quiescent_template changes that, but
  * for the whole node, and also for servers that are being drained. If the administrator has set

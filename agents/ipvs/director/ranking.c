@@ -39,6 +39,8 @@ enum ranking_health {
 	RANKING_UP,
 };
 
+#define RANKING_LINK 3 /* the state of an interface's entry */
+
 static int ranking_compare(const void *a, const void *b)
 {
 	return memcmp(a, b, RANKING_KEY);
@@ -120,19 +122,39 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 	}
 }
 
+static struct ranking_entry ranking_link(const struct inet *address, const char *name)
+{
+	const uint64_t key[] = {
+		htobe64(hash_more(HASH_INIT, address->bytes, inet_size(address->family))),
+		htobe64(hash_text(name))};
+	struct ranking_entry entry = {.state = RANKING_LINK};
+
+	memcpy(&entry, key, sizeof(key));
+	return entry;
+}
+
+void ranking_add_link(struct buf *links, const struct inet *address, const char *name)
+{
+	const struct ranking_entry entry = ranking_link(address, name);
+
+	buf_add(links, &entry, sizeof(entry));
+}
+
 static size_t ranking_count(const struct buf *report)
 {
 	return (report->length - sizeof(struct ranking_header)) / sizeof(struct ranking_entry);
 }
 
-void ranking_report(const struct generation *generation, bool active, long long now,
-		    struct buf *report)
+void ranking_report(const struct generation *generation, bool active, const struct buf *links,
+		    long long now, struct buf *report)
 {
 	const struct ranking_header header = {.version = RANKING_VERSION, .active = active};
 
 	buf_add(report, &header, sizeof(header));
 	for (size_t i = 0; i < generation->intent.service_count; i++)
 		ranking_add_service(generation, i, now, report);
+	if (links->length)
+		buf_add(report, links->data, links->length);
 	if (!buf_error(report))
 		qsort(report->data + sizeof(header), ranking_count(report),
 		      sizeof(struct ranking_entry), ranking_compare);
@@ -175,6 +197,22 @@ static struct ranking_entry ranking_service(const struct ranking_entry *entry)
 	return key;
 }
 
+bool ranking_lists_link(const struct buf *others, size_t count, const struct inet *address,
+			const char *name)
+{
+	const struct ranking_entry key = ranking_link(address, name);
+	bool listed = false;
+
+	for (size_t i = 0; i < count; i++) {
+		if (!ranking_is_valid(&others[i]))
+			continue;
+		if (ranking_header(&others[i])->active)
+			return ranking_state(&others[i], &key) == RANKING_LINK;
+		listed |= ranking_state(&others[i], &key) == RANKING_LINK;
+	}
+	return listed;
+}
+
 static bool ranking_is_ahead(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count(a); i++) {
@@ -189,20 +227,19 @@ static bool ranking_is_ahead(const struct buf *a, const struct buf *b)
 	return false;
 }
 
-static bool ranking_outranks(const struct buf *a, bool connected, const struct buf *b)
+static bool ranking_outranks(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count(b); i++) {
 		const struct ranking_entry *entry = &ranking_entries(b)[i];
 		const struct ranking_entry service = ranking_service(entry);
 
-		if (!ranking_compare(entry, &service) &&
-		    entry->state > (connected ? ranking_state(a, entry) : RANKING_NONE))
+		if (!ranking_compare(entry, &service) && entry->state > ranking_state(a, entry))
 			return false;
 	}
 	return ranking_is_ahead(a, b);
 }
 
-bool ranking_prefers(const struct buf *own, bool connected, const struct buf *others, size_t count)
+bool ranking_prefers(const struct buf *own, const struct buf *others, size_t count)
 {
 	bool active, ahead = false;
 
@@ -217,9 +254,8 @@ bool ranking_prefers(const struct buf *own, bool connected, const struct buf *ot
 				continue;
 			return false;
 		}
-		if (active ? ranking_outranks(other, true, own) :
-			     ranking_header(other)->active &&
-				     !ranking_outranks(own, connected, other))
+		if (active ? ranking_outranks(other, own) :
+			     ranking_header(other)->active && !ranking_outranks(own, other))
 			return false;
 		ahead |= ranking_is_ahead(own, other);
 	}

@@ -13,7 +13,9 @@
  *
  * Report format, version 1: the bytes RANKING_VERSION and "active" (0 or 1), then entries in
  * ascending order. An entry is a 64-bit hash of the service and one of the server (0 for the
- * service itself), both big-endian, and a byte with the state.
+ * service itself), both big-endian, and a byte with the state. An entry for an interface
+ * (ipvs/director/client_link.h) consists of the hashes of a virtual address and of the interface's
+ * name, and the state 3; earlier releases ignore it.
  */
 #pragma once
 
@@ -22,24 +24,33 @@
 
 struct buf;
 struct generation;
+struct inet;
 
 #define RANKING_VERSION 1
 #define RANKING_SETTLE_MS 10000 /* minimum duration of a check cycle */
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
- * The caller checks buf_error().
+ * `links` contains entries from ranking_add_link(). The caller checks buf_error().
  */
-void ranking_report(const struct generation *generation, bool active, long long now,
-		    struct buf *report);
+void ranking_report(const struct generation *generation, bool active, const struct buf *links,
+		    long long now, struct buf *report);
+
+/* Appends an entry which states that this director uses the interface for the virtual address. */
+void ranking_add_link(struct buf *links, const struct inet *address, const char *name);
+
+/*
+ * Returns whether the active director reports that interface for the virtual address. While none is
+ * active, as during a move, any director's report counts.
+ */
+bool ranking_lists_link(const struct buf *others, size_t count, const struct inet *address,
+			const char *name);
 
 /*
  * Returns whether the director with the report `own` is preferred. It must be ahead of some other
  * director. An active one must not be outranked. A standby must outrank every active one.
  *
  * `others` has an element for each other director, which may be empty or malformed. Such a
- * director might be the active one, so no standby is preferred then. `connected` tells whether
- * this node can exchange packets with clients; otherwise it only outranks a director that serves
- * nothing.
+ * director might be the active one, so no standby is preferred then.
  */
-bool ranking_prefers(const struct buf *own, bool connected, const struct buf *others, size_t count);
+bool ranking_prefers(const struct buf *own, const struct buf *others, size_t count);

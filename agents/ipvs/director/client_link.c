@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "ipvs/director/client_link.h"
+
+#include <errno.h>
+#include <linux/if.h>
+#include <linux/netlink.h>
+
+#include "balancer/intent.h"
+#include "base/buf.h"
+#include "base/deadline.h"
+#include "base/fault.h"
+#include "ipvs/director/ranking.h"
+#include "net/addr.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/route.h"
+
+#define CLIENT_LINK_NETLINK_MS 1000
+
+/* A snapshot of this node's interfaces and addresses. */
+struct client_view {
+	struct deadline deadline;
+	struct netlink netlink;
+	struct link_list links;
+	struct addr_list addresses;
+	bool *virtual; /* indexed like `addresses`: it belongs to a virtual service */
+};
+
+#define CLIENT_VIEW_INIT ((struct client_view){.netlink = NETLINK_INIT})
+
+static void client_view_release(struct client_view *view)
+{
+	netlink_close(&view->netlink);
+	link_list_release(&view->links);
+	addr_list_release(&view->addresses);
+	free(view->virtual);
+}
+
+#define AUTO_CLIENT_VIEW CLEANUP(client_view_release)
+
+/* Returns the address of the i-th service, or NULL if it has none or repeats the previous one. */
+static const struct inet *client_link_address(const struct intent *intent, size_t i)
+{
+	const struct ipvs_key *key = &intent->services[i].service.key;
+	const struct ipvs_key *previous = i ? &intent->services[i - 1].service.key : NULL;
+
+	if (key->fwmark ||
+	    (previous && !previous->fwmark && inet_same(&previous->address, &key->address)))
+		return NULL;
+	return &key->address;
+}
+
+static int client_view_load(struct client_view *view, const struct intent *intent)
+{
+	struct fault fault = FAULT_INIT;
+	int r;
+
+	view->deadline = deadline_in(CLIENT_LINK_NETLINK_MS);
+	r = netlink_open(&view->netlink, NETLINK_ROUTE, &view->deadline, &fault);
+	if (!r)
+		r = link_list(&view->netlink, &fault, &view->links);
+	if (!r)
+		r = addr_list(&view->netlink, AF_UNSPEC, &fault, &view->addresses);
+	if (r)
+		return r;
+	addr_list_index(&view->addresses);
+	view->virtual = calloc(view->addresses.count + 1, sizeof(*view->virtual));
+	if (!view->virtual)
+		return -ENOMEM;
+	for (size_t i = 0; i < intent->service_count; i++) {
+		const struct inet *address = client_link_address(intent, i);
+		const struct addr *copy = NULL;
+
+		while (address && (copy = addr_list_next(&view->addresses, address, 0, copy)))
+			view->virtual[copy - view->addresses.items] = true;
+	}
+	return 0;
+}
+
+/*
+ * Returns the interface with a host address in the smallest subnet that contains the address, or NULL.
+ * Of several such interfaces, it prefers one with a carrier.
+ */
+static const struct link *client_link_by_subnet(const struct client_view *view,
+						const struct inet *address)
+{
+	const struct link *best = NULL;
+	int bits = 0;
+
+	for (size_t i = 0; i < view->addresses.count; i++) {
+		const struct addr *host = &view->addresses.items[i];
+		const struct link *link;
+
+		if (view->virtual[i] || host->inet.family != address->family ||
+		    host->inet.prefix < bits ||
+		    !inet_in_net(address, &host->inet, host->inet.prefix))
+			continue;
+		link = link_list_find(&view->links, host->index);
+		if (!link || (link->flags & IFF_LOOPBACK))
+			continue;
+		if (!best || host->inet.prefix > bits || link_has_carrier(link))
+			best = link;
+		bits = host->inet.prefix;
+	}
+	return best;
+}
+
+/* Returns the interface that holds the address, the loopback only if no other does, or NULL. */
+static const struct link *client_link_holder(const struct client_view *view,
+					     const struct inet *address)
+{
+	const struct link *link = NULL;
+	const struct addr *copy = NULL;
+
+	while ((!link || (link->flags & IFF_LOOPBACK)) &&
+	       (copy = addr_list_next(&view->addresses, address, 0, copy)))
+		link = link_list_find(&view->links, copy->index);
+	return link;
+}
+
+void client_link_describe(const struct intent *intent, struct buf *links)
+{
+	AUTO_CLIENT_VIEW struct client_view view = CLIENT_VIEW_INIT;
+	bool cleared = false;
+
+	if (client_view_load(&view, intent))
+		return;
+	for (size_t i = 0; i < intent->service_count; i++) {
+		const struct inet *address = client_link_address(intent, i);
+		const struct link *holder = address ? client_link_holder(&view, address) : NULL;
+
+		if (!holder)
+			continue;
+		if (!cleared)
+			buf_release(links);
+		cleared = true;
+		if (!client_link_by_subnet(&view, address))
+			ranking_add_link(links, address, holder->name);
+	}
+}
+
+/* Returns whether the route to the address uses an interface with a carrier. */
+static bool client_link_is_routed(struct client_view *view, struct inet address)
+{
+	const struct link *link;
+	struct route route;
+
+	address.prefix = inet_bits(address.family);
+	if (route_leading_to(&view->netlink, &address, &route))
+		return false;
+	link = link_list_find(&view->links, route.index);
+	return link && link_has_carrier(link);
+}
+
+/* Returns whether the interface that the active director names for the address is usable here. */
+static bool client_link_by_name(struct client_view *view, const struct inet *address,
+				const struct buf *others, size_t count)
+{
+	for (size_t i = 0; i < view->links.count; i++) {
+		const struct link *link = &view->links.items[i];
+
+		/* Packets for an address on the loopback arrive on some other interface. */
+		if (link_has_carrier(link) &&
+		    ranking_lists_link(others, count, address, link->name))
+			return !(link->flags & IFF_LOOPBACK) ||
+			       client_link_is_routed(view, *address);
+	}
+	return false;
+}
+
+bool client_link_is_up(const struct intent *intent, bool active, const struct buf *others,
+		       size_t count)
+{
+	AUTO_CLIENT_VIEW struct client_view view = CLIENT_VIEW_INIT;
+
+	if (client_view_load(&view, intent))
+		return active;
+	for (size_t i = 0; i < intent->service_count; i++) {
+		const struct inet *address = client_link_address(intent, i);
+		const struct link *link;
+
+		if (!address)
+			continue;
+		link = client_link_by_subnet(&view, address);
+		if (!link && active)
+			link = client_link_holder(&view, address);
+		if (link ? !link_has_carrier(link) :
+			   !active && !client_link_by_name(&view, address, others, count))
+			return false;
+	}
+	return true;
+}
