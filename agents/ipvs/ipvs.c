@@ -20,6 +20,8 @@
 #include "cluster/quorum_ask.h"
 #include "daemon/control.h"
 #include "daemon/keeper.h"
+#include "daemon/ready.h"
+#include "host/spawn.h"
 #include "ipvs/claims.h"
 #include "ipvs/config.h"
 #include "balancer/intent.h"
@@ -30,6 +32,7 @@
 #include "net/link.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
+#include "ocf/params.h"
 #include "ocf/role.h"
 
 #define IPVS_DAEMON "quorate-ipvsd"
@@ -597,6 +600,34 @@ static int ipvs_check_host(struct call *call, const void *config)
 	return r ? r : kernel_table_open(&kernel, call);
 }
 
+/*
+ * Checks everything on this node that a start or promotion depends on, which excludes real servers,
+ * their names and the sync interface. The daemon checks the configuration, because the agent cannot
+ * load certificates or regular expressions. Returns 0 or -errno.
+ */
+static int ipvs_ready(struct call *call, const void *config)
+{
+	AUTO_KERNEL_TABLE struct kernel_table kernel = KERNEL_TABLE_INIT;
+	char program[READY_PATH_MAX];
+	struct ipvs_paths paths;
+	const char *const argv[] = {program, "check", paths.base, NULL};
+	int status = 0, r = ipvs_ask_quorum(call, call->started ? call->started : config);
+
+	/* A started instance needs only quorum, and its parameters may be newer than `config`. */
+	if (r || call->started)
+		return r;
+	r = params_check_secrets(call->agent, config, &call->fault);
+	if (!r)
+		r = kernel_table_open(&kernel, call);
+	if (!r)
+		r = ipvs_paths(call, &paths);
+	if (!r)
+		r = ready_find(IPVS_DAEMON, program, &call->fault);
+	if (!r)
+		r = spawn_run(argv, &call->deadline, NULL, &status);
+	return !r && status ? -EINVAL : r;
+}
+
 static const struct role_ops ipvs_role = {
 	.observation_size = sizeof(struct ipvs_findings),
 	.release = ipvs_release,
@@ -608,8 +639,7 @@ static const struct role_ops ipvs_role = {
 	.halt = ipvs_halt,
 	.reload = ipvs_reload,
 	.score = ipvs_score,
-	/* A start does not depend on real servers, name resolution or the sync interface. */
-	.ready = ipvs_ask_quorum,
+	.ready = ipvs_ready,
 };
 
 static const struct action ipvs_actions[] = {

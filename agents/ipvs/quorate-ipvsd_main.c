@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#include "balancer/intent.h"
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
@@ -24,12 +25,15 @@
 #include "ipvs/config.h"
 #include "ipvs/configuration.h"
 #include "ipvs/director/director.h"
+#include "ipvs/director/table.h"
+#include "ipvs/prober/plan.h"
 #include "ipvs/shared_state.h"
 #include "lvs/ipvs_kernel.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
 
 #define DAEMON_STATE_DIRECTORY "/var/lib/quorate"
+#define DAEMON_TABLE "%.500s.table"
 #define DAEMON_PATH_MAX 600
 #define DAEMON_KERNEL_MS 5000
 
@@ -156,7 +160,7 @@ static void daemon_paths(struct daemon *daemon, const char *base)
 	(void)file_directory(state);
 	(void)snprintf(daemon->override, sizeof(daemon->override), "%.200s/%.300s.manual", state,
 		       name ? name + 1 : base);
-	(void)snprintf(daemon->table, sizeof(daemon->table), "%.500s.table", base);
+	(void)snprintf(daemon->table, sizeof(daemon->table), DAEMON_TABLE, base);
 }
 
 /* Raises the open file limit, because each running health check needs a descriptor. */
@@ -201,6 +205,33 @@ static int daemon_set_up(struct daemon *daemon, const char *base, struct fault *
 	return r;
 }
 
+/*
+ * Loads the configuration and every file and library that it needs, as a start would, but runs no
+ * health check and leaves the kernel unchanged. Returns the exit status.
+ */
+static int daemon_check(const char *base)
+{
+	AUTO_INTENT struct intent intent = INTENT_INIT;
+	AUTO_PLAN struct plan plan = PLAN_INIT;
+	char table[DAEMON_PATH_MAX];
+	struct call call;
+	int r = call_init(&call, &agent, "daemon");
+
+	(void)snprintf(table, sizeof(table), DAEMON_TABLE, base);
+	if (!r)
+		r = call_load(&call);
+	if (!r)
+		r = configuration_read(call.config, &intent, &call.fault);
+	if (!r)
+		r = table_check_owners(table, &intent, &call.fault);
+	if (!r)
+		r = plan_make(&intent, &call.fault, &plan);
+	if (r)
+		(void)fprintf(stderr, "%s\n", call.fault.reason);
+	call_release(&call);
+	return r != 0;
+}
+
 int main(int argc, char **argv)
 {
 	struct daemon daemon = {.loop = NULL};
@@ -208,10 +239,12 @@ int main(int argc, char **argv)
 
 	if (argc == 2 && !strcmp(argv[1], "--version"))
 		return printf("quorate-ipvsd %s\n", version_text) < 0;
+	if (argc == 3 && !strcmp(argv[1], "check"))
+		return daemon_check(argv[2]);
 	if (argc != 3 || strcmp(argv[1], "daemon")) {
 		(void)fprintf(
 			stderr,
-			"usage: quorate-ipvsd daemon BASE (started by the ipvs resource agent)\n");
+			"usage: quorate-ipvsd daemon|check BASE (started by the ipvs resource agent)\n");
 		return 2;
 	}
 	log_init(&daemon.log, "ipvs", getenv("OCF_RESOURCE_INSTANCE"));

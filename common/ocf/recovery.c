@@ -28,18 +28,21 @@
 #define RECOVERY_PROGRAM "/usr/sbin/crm_resource"
 #define RECOVERY_UNKNOWN_RESOURCE 105 /* CRM_EX_NOSUCH */
 
-#define RECOVERY_HEADER "version=1\n" /* the first line of both files */
+#define RECOVERY_HEADER "version=1\n" /* the first line of each file */
 #define RECOVERY_PATH_MAX 540
 #define RECOVERY_ATTRIBUTE                                                                         \
 	"-recovered-v1" /* follows the resource; the time at which a fault ended */
 
-#define RECOVERY_POLL_MS 250	  /* between calls of role_ops.ready */
-#define RECOVERY_CONFIRM_MS 1000  /* before a query that confirms the previous one */
-#define RECOVERY_QUERY_MS 5000	  /* between queries of Pacemaker */
-#define RECOVERY_IDLE_MS 60000	  /* the same, while the node cannot serve */
-#define RECOVERY_TIMEOUT_MS 30000 /* limit of a query, and for Pacemaker to count the failure */
-#define RECOVERY_YIELD_MS 8000	  /* longer than another node waits between two retries */
-#define RECOVERY_TURN_MS 600000	  /* after this time, a node no longer yields */
+#define RECOVERY_POLL_MS 250	   /* between calls of role_ops.ready */
+#define RECOVERY_SLOW_POLL_MS 2000 /* the limit of that pause, if the calls are expensive */
+#define RECOVERY_POLL_FACTOR 50	   /* the pause is this many times as long as the call */
+#define RECOVERY_CONFIRM_MS 1000   /* before a query that confirms the previous one */
+#define RECOVERY_QUERY_MS 5000	   /* between queries of Pacemaker */
+#define RECOVERY_IDLE_MS 60000	   /* the same, while the node cannot serve */
+#define RECOVERY_TIMEOUT_MS 30000  /* limit of a query, and for Pacemaker to count the failure */
+#define RECOVERY_YIELD_MS 8000	   /* longer than another node waits between two retries */
+#define RECOVERY_TURN_MS 600000	   /* after this time, a node no longer yields */
+#define RECOVERY_RETRY_MS 600000   /* between retries after hard errors of unknown cause */
 
 struct recovery {
 	struct call *call;
@@ -48,6 +51,8 @@ struct recovery {
 	pid_t attrd; /* fail counts do not outlive this process */
 	struct deadline counted_by, next_query;
 	struct deadline yield_until, turn;
+	struct deadline retry; /* before it, only the end of an outage clears the failure */
+	bool hard; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	unsigned long long others;     /* the previous result of recovery_others() */
 	unsigned long long recoveries; /* the previous sum of the other nodes' RECOVERY_ATTRIBUTE */
 	bool last_resort;	       /* the node may serve although it is impaired */
@@ -55,6 +60,23 @@ struct recovery {
 	bool outage;	  /* the node has not been ready at some time since the last cleanup */
 	bool was_stopped; /* the previous query found the resource on no node */
 };
+
+/* Creates a file in the run directory, in place of an existing one. */
+static void recovery_create(const char *path)
+{
+	(void)file_directory(call_run_directory());
+	(void)unlink(path);
+	(void)file_create(path, RECOVERY_HEADER, strlen(RECOVERY_HEADER));
+}
+
+/* Returns the file that exists from the retry of a hard error until the action succeeds. */
+static const char *recovery_retried_path(const struct call *call, char path[RECOVERY_PATH_MAX])
+{
+	(void)line_join(path, RECOVERY_PATH_MAX,
+			(const char *const[]){call->recovery_path, ".", call->action, "-retried",
+					      NULL});
+	return path;
+}
 
 /* Runs crm_resource for this resource. Returns its exit status, or -errno. */
 static int recovery_run(const struct recovery *recovery, bool cleanup, struct buf *output)
@@ -188,6 +210,7 @@ static bool recovery_query(struct recovery *recovery, int readiness)
 	struct call *call = recovery->call;
 	AUTO_BUF struct buf located = BUF_INIT;
 	const bool was_stopped = recovery->was_stopped;
+	char path[RECOVERY_PATH_MAX];
 	int r;
 
 	recovery->was_stopped = false;
@@ -210,7 +233,8 @@ static bool recovery_query(struct recovery *recovery, int readiness)
 	if (!readiness && recovery_yields(recovery))
 		return true;
 	r = recovery_run(recovery, false, &located);
-	if (r || readiness < 0 || recovery_is_served(call, located.data ?: "") ||
+	if (r || readiness < 0 || !deadline_passed(&recovery->retry) ||
+	    recovery_is_served(call, located.data ?: "") ||
 	    (readiness && !recovery_is_counted(call)))
 		return r != RECOVERY_UNKNOWN_RESOURCE;
 	/* A resource that is moving also runs on no node for a moment. */
@@ -223,6 +247,8 @@ static bool recovery_query(struct recovery *recovery, int readiness)
 		(void)recovery_sees_other(recovery);
 		recovery_set_last_resort(recovery, true);
 	}
+	if (recovery->hard)
+		recovery_create(recovery_retried_path(call, path));
 	recovery_clear(recovery, "no other node provides the service");
 	return true;
 }
@@ -243,6 +269,16 @@ static int recovery_readiness(struct call *call)
 	return r;
 }
 
+/* Returns the milliseconds to wait after a call of role_ops.ready that took this many nanoseconds. */
+static int recovery_pause(long long took)
+{
+	const long long pause = took * RECOVERY_POLL_FACTOR / 1000000;
+
+	if (pause < RECOVERY_POLL_MS)
+		return RECOVERY_POLL_MS;
+	return pause < RECOVERY_SLOW_POLL_MS ? (int)pause : RECOVERY_SLOW_POLL_MS;
+}
+
 static void recovery_wait(struct recovery *recovery)
 {
 	struct stat st;
@@ -250,7 +286,12 @@ static void recovery_wait(struct recovery *recovery)
 
 	while (!fstat(recovery->file, &st) && st.st_nlink) {
 		const bool started = (size_t)st.st_size > strlen(RECOVERY_HEADER);
+		const long long begun = deadline_now();
 		const int readiness = recovery_readiness(recovery->call);
+		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
+		const int pause = readiness < 0 && previous < 0 ?
+					  recovery_pause(deadline_now() - begun) :
+					  RECOVERY_POLL_MS;
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
 		if (readiness != previous)
@@ -262,29 +303,25 @@ static void recovery_wait(struct recovery *recovery)
 		if ((started && !recovery->outage) || (deadline_passed(&recovery->next_query) &&
 						       !recovery_query(recovery, readiness)))
 			break;
-		(void)poll(NULL, 0, RECOVERY_POLL_MS);
+		(void)poll(NULL, 0, pause);
 	}
 	if (!fstat(recovery->file, &st) && st.st_nlink)
 		(void)unlink(recovery->call->recovery_path);
 }
 
-/* Creates a file in the run directory, in place of an existing one. */
-static void recovery_create(const char *path)
-{
-	(void)file_directory(call_run_directory());
-	(void)unlink(path);
-	(void)file_create(path, RECOVERY_HEADER, strlen(RECOVERY_HEADER));
-}
-
 /* Starts the process that clears the failure of `action`. */
-static void recovery_start(struct call *call, const char *node, const char *action)
+static void recovery_start(struct call *call, const char *node, const char *action, bool hard)
 {
+	char path[RECOVERY_PATH_MAX];
+	const bool retried = hard && !access(recovery_retried_path(call, path), F_OK);
 	struct recovery recovery = {.call = call,
 				    .node = node,
 				    .counted_by = deadline_in(RECOVERY_TIMEOUT_MS),
 				    .next_query = deadline_in(RECOVERY_QUERY_MS),
 				    .yield_until = deadline_in(0),
-				    .turn = deadline_in(RECOVERY_TURN_MS)};
+				    .turn = deadline_in(RECOVERY_TURN_MS),
+				    .retry = deadline_in(retried ? RECOVERY_RETRY_MS : 0),
+				    .hard = hard};
 	pid_t child;
 
 	if (call->home_netns >= 0)
@@ -338,6 +375,7 @@ void recovery_report(struct call *call, int code)
 {
 	const bool start = !strcmp(call->action, "start"), stop = !strcmp(call->action, "stop");
 	const bool monitor = !strcmp(call->action, "monitor") && !call->probe;
+	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_CONFIGURED;
 	char path[RECOVERY_PATH_MAX];
 
 	if (!(start || stop || monitor || !strcmp(call->action, "promote")) ||
@@ -345,16 +383,19 @@ void recovery_report(struct call *call, int code)
 		return;
 	if (stop) {
 		if (code == OCF_SUCCESS && !unlink(recovery_starting_path(call, path)))
-			recovery_start(call, call_cluster_node(), "start");
+			recovery_start(call, call_cluster_node(), "start", false);
 		return;
 	}
 	if (start)
 		(void)unlink(recovery_starting_path(call, path));
 	if (start && code == OCF_SUCCESS)
 		(void)file_poke(call->recovery_path, RECOVERY_HEADER "started=1\n");
-	if ((code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING || code == OCF_FAILED_PROMOTED) &&
+	if (!monitor && code == OCF_SUCCESS)
+		(void)unlink(recovery_retried_path(call, path));
+	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
+	     code == OCF_FAILED_PROMOTED) &&
 	    !recovery_is_manual(call_meta("on_fail")))
-		recovery_start(call, call_cluster_node(), call->action);
+		recovery_start(call, call_cluster_node(), call->action, hard);
 }
 
 bool recovery_is_pending(const struct call *call)

@@ -10,6 +10,11 @@
  *	- otherwise only while the resource runs on no node, so that a working service is never moved to a
  *	  node where it has failed for an unknown reason. After a failed start, the node that failed last retries.
  *
+ * That includes hard errors (exit codes 2 to 6), such as a missing file, unless the parameters themselves
+ * are invalid. If the callback does not detect the cause of one, the action is retried once, because the
+ * cause may have just ended, and then every ten minutes. AGENT-RESOURCE.recovery.ACTION-retried records
+ * the first retry.
+ *
  * An impaired node serves as the last resort until another node announces, in the private attribute
  * RESOURCE-recovered-v1, that it is ready again.
  *
@@ -30,7 +35,7 @@ struct call;
 void recovery_prepare(const struct call *call);
 
 /*
- * Reports the exit code of an action. Starts the process after a transient failure,
+ * Reports the exit code of an action. Starts the process after a failure,
  * unless the action was run by hand or its on-fail setting requires an administrator.
  */
 void recovery_report(struct call *call, int code);

@@ -111,15 +111,30 @@ static int table_own(struct table *table, const struct ipvs_table *services, str
 		   0;
 }
 
+static int table_list(const struct intent *intent, struct ipvs_table *services, struct fault *fault)
+{
+	for (size_t i = 0; i < intent->service_count; i++)
+		if (!ipvs_table_add(services, &intent->services[i].service))
+			return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
+	return 0;
+}
+
+int table_check_owners(const char *path, const struct intent *intent, struct fault *fault)
+{
+	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
+	struct table_request request = {.services = &services, .fault = fault};
+	const int r = table_list(intent, &services, fault);
+
+	return r ? r : claims_each_service(path, table_refuse, &request, fault);
+}
+
 int table_reserve(struct table *table, const struct intent *intent, struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
-	int r;
+	int r = table_list(intent, &services, fault);
 
-	for (size_t i = 0; i < intent->service_count; i++)
-		if (!ipvs_table_add(&services, &intent->services[i].service))
-			return fault_set(fault, FAULT_GENERIC, -ENOMEM, "out of memory");
-	r = table_own(table, &services, fault);
+	if (!r)
+		r = table_own(table, &services, fault);
 	if (r)
 		return r;
 	ipvs_table_release(&table->reserved);

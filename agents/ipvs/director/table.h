@@ -47,6 +47,12 @@ void table_close(struct table *table);
  */
 int table_reserve(struct table *table, const struct intent *intent, struct fault *fault);
 
+/*
+ * Checks that no other resource owns one of the services, and reserves nothing. `path` is as for
+ * table_open(). Returns 0, or -errno with the fault set.
+ */
+int table_check_owners(const char *path, const struct intent *intent, struct fault *fault);
+
 /* Reads the kernel's entire table, including foreign services. The caller releases it. */
 int table_read(struct table *table, struct ipvs_table *ret_have, struct fault *fault);
 
