@@ -26,6 +26,7 @@
 #include "ipvs/config.h"
 #include "balancer/intent.h"
 #include "ipvs/configuration.h"
+#include "ipvs/forwarding.h"
 #include "ipvs/health.h"
 #include "ipvs/kernel_table.h"
 #include "ipvs/shared_state.h"
@@ -174,18 +175,29 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 	return 0;
 }
 
-/* Compares the kernel's table with the daemon's desired table. */
-static int ipvs_check_table(struct call *call, struct kernel_table *kernel,
-			    const struct ipvs_paths *paths, struct health_view *view,
-			    char text[IPVS_CHANGE_TEXT_MAX])
+/* Fetches the daemon's desired table into kernel->wanted. */
+static int ipvs_ask_table(struct call *call, struct kernel_table *kernel,
+			  const struct ipvs_paths *paths)
 {
 	AUTO_BUF struct buf want = BUF_INIT;
-	int r = ipvs_ask(call, paths, "table", &want);
+	const int r = ipvs_ask(call, paths, "table", &want);
 
-	if (!r)
-		r = kernel_table_compare(kernel, call, want.data, &view->differences, text);
-	view->first_difference = text;
-	return r;
+	return r ? r : kernel_table_load_wanted(kernel, call, want.data);
+}
+
+/* With ip_forward=1, enables forwarding on the interfaces that NAT needs. A failure is only logged. */
+static void ipvs_enable_forwarding(struct call *call, const struct ipvs_config *config,
+				   struct kernel_table *kernel, const struct ipvs_paths *paths)
+{
+	const struct fault before = call->fault;
+
+	if (config->ip_forward > 0 &&
+	    (ipvs_ask_table(call, kernel, paths) ||
+	     forwarding_enable(&kernel->wanted, &call->deadline, &call->fault)))
+		log_line(&call->log, LOG_WARNING,
+			 "cannot enable forwarding for the NAT real servers: %s",
+			 call->fault.reason);
+	call->fault = before;
 }
 
 /* Asks the daemon to correct the kernel's table. Returns whether it did. */
@@ -210,10 +222,16 @@ static int ipvs_check_work(struct call *call, const void *config, struct kernel_
 	 */
 	if (r || !strcmp(call->action, "reload-agent"))
 		return r;
-	r = ipvs_check_table(call, kernel, paths, view, findings->difference);
+	view->first_difference = findings->difference;
+	r = ipvs_ask_table(call, kernel, paths);
+	if (!r)
+		r = kernel_table_compare(kernel, call, &view->differences, findings->difference);
 	if (!r)
 		r = shared_state_check(call, &kernel->ipvs, config, findings->sync,
 				       &findings->setting);
+	/* This takes precedence over a conflict between resources, which may last. */
+	if (!r)
+		forwarding_check(&kernel->wanted, &call->deadline, &findings->setting);
 	if (!r && findings->sync[0])
 		view->sync_reason = findings->sync;
 	if (!r && findings->setting.kind)
@@ -349,7 +367,8 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 }
 
 /* Restores the sysctls, IPVS timeouts and sync daemon. A failure leaves the resource degraded. */
-static int ipvs_repair_shared(struct call *call, const void *config, struct ipvs_findings *findings)
+static int ipvs_repair_shared(struct call *call, const void *config, const struct ipvs_paths *paths,
+			      struct ipvs_findings *findings)
 {
 	AUTO_KERNEL_TABLE struct kernel_table kernel = KERNEL_TABLE_INIT;
 	struct ipvs_repairs *repairs = &findings->repairs;
@@ -360,6 +379,7 @@ static int ipvs_repair_shared(struct call *call, const void *config, struct ipvs
 		repairs->setting = findings->setting;
 		if (shared_state_restore(call, &kernel.ipvs, config, &fault))
 			log_line(&call->log, LOG_WARNING, "%s", fault.reason);
+		ipvs_enable_forwarding(call, config, &kernel, paths);
 	}
 	if (r || !health_restarts_sync(&findings->view))
 		return r;
@@ -389,7 +409,7 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
 		repairs->table = ipvs_repair_table(call, &paths);
 	}
 	if (!r && (health_restarts_sync(view) || health_restores_setting(view)))
-		r = ipvs_repair_shared(call, config, findings);
+		r = ipvs_repair_shared(call, config, &paths, findings);
 	repairs->attempted = true;
 	return r;
 }
@@ -454,6 +474,7 @@ static int ipvs_take_role(struct call *call, const struct ipvs_config *config, b
 	 */
 	if (!strcmp(call->action, "promote") || !strcmp(call->action, "demote"))
 		(void)ipvs_repair_table(call, &paths);
+	ipvs_enable_forwarding(call, config, &kernel, &paths);
 	ipvs_start_sync(call, &kernel, config);
 	return 0;
 }

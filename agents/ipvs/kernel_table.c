@@ -25,6 +25,7 @@ int kernel_table_open(struct kernel_table *kernel, struct call *call)
 void kernel_table_close(struct kernel_table *kernel)
 {
 	ipvs_close(&kernel->ipvs);
+	ipvs_table_release(&kernel->wanted);
 	ipvs_table_release(&kernel->owned);
 }
 
@@ -93,20 +94,27 @@ int kernel_table_remove(struct kernel_table *kernel, struct call *call)
 	return r ? r : ipvs_apply(&kernel->ipvs, &changes, &call->fault);
 }
 
-int kernel_table_compare(struct kernel_table *kernel, struct call *call, const char *want,
-			 size_t *ret_count, char text[IPVS_CHANGE_TEXT_MAX])
+int kernel_table_load_wanted(struct kernel_table *kernel, struct call *call, const char *want)
+{
+	int r;
+
+	ipvs_table_release(&kernel->wanted);
+	r = ipvs_parse(want, &kernel->wanted);
+	return r ? fault_set(&call->fault, FAULT_GENERIC, r,
+			     "cannot parse the table that quorate-ipvsd sent") :
+		   0;
+}
+
+int kernel_table_compare(struct kernel_table *kernel, struct call *call, size_t *ret_count,
+			 char text[IPVS_CHANGE_TEXT_MAX])
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, wanted = IPVS_TABLE_INIT;
-	int r = ipvs_parse(want, &wanted);
+	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
+	int r = ipvs_dump(&kernel->ipvs, &call->fault, &have);
 
 	text[0] = '\0';
-	if (r)
-		return fault_set(&call->fault, FAULT_GENERIC, r,
-				 "cannot parse the table that quorate-ipvsd sent");
-	r = ipvs_dump(&kernel->ipvs, &call->fault, &have);
 	if (!r)
-		r = ipvs_difference(&have, &wanted, &kernel->owned, &changes);
+		r = ipvs_difference(&have, &kernel->wanted, &kernel->owned, &changes);
 	*ret_count = changes.count;
 	if (!r && changes.count)
 		(void)ipvs_change_text(&changes.items[0], text);

@@ -18,7 +18,8 @@ struct ipvs_config;
 
 struct kernel_table {
 	struct ipvs ipvs;
-	struct ipvs_table owned; /* this resource's virtual services */
+	struct ipvs_table owned;  /* this resource's virtual services */
+	struct ipvs_table wanted; /* the daemon's desired table */
 };
 
 #define KERNEL_TABLE_INIT ((struct kernel_table){.ipvs = IPVS_INIT, .owned = IPVS_TABLE_INIT})
@@ -39,11 +40,14 @@ int kernel_table_count(struct kernel_table *kernel, struct call *call, size_t *r
 /* Removes the owned services from the kernel. */
 int kernel_table_remove(struct kernel_table *kernel, struct call *call);
 
+/* Fills kernel->wanted from `want`, which is in the format of lvs/ipvs_text.h. */
+int kernel_table_load_wanted(struct kernel_table *kernel, struct call *call, const char *want);
+
 /*
- * Compares the kernel's table with `want`, which is in the format of lvs/ipvs_text.h. Sets
- * *ret_count to the number of differences, and describes the first one in `text`.
+ * Compares the kernel's table with kernel->wanted. Sets *ret_count to the number of differences,
+ * and describes the first one in `text`.
  */
-int kernel_table_compare(struct kernel_table *kernel, struct call *call, const char *want,
-			 size_t *ret_count, char text[IPVS_CHANGE_TEXT_MAX]);
+int kernel_table_compare(struct kernel_table *kernel, struct call *call, size_t *ret_count,
+			 char text[IPVS_CHANGE_TEXT_MAX]);
 
 #define AUTO_KERNEL_TABLE CLEANUP(kernel_table_close)
