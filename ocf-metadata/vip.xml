@@ -154,9 +154,7 @@ waits equally long. Units: ms, s (the default), min, h. Range: 0 to 10s.</longde
 in src, for example while the network service restarts or a DHCP lease is
 pending. A waiting start delays the failover of other resources. Under
 Pacemaker with on-fail=restart, the starts on a node therefore share this
-time, and unless the parameter is set they wait only for a route listed in
-src: the address moves, and the node becomes eligible again when its network
-returns. 0 disables waiting. Units: ms, s (the default), min, h. Range: 0 to
+time. 0 disables waiting. Units: ms, s (the default), min, h. Range: 0 to
 1min.</longdesc>
       <shortdesc lang="en">how long start waits for the network</shortdesc>
       <content type="string" default="5s"/>

@@ -11,13 +11,12 @@
 #include "base/line.h"
 #include "base/num.h"
 #include "ocf/call.h"
-#include "ocf/params.h"
 #include "vip/config.h"
 
 #define NETWORK_WAIT_VERSION "1"
 #define NETWORK_WAIT_PATH_MAX 512
-#define NETWORK_WAIT_SAME_FAULT_MS                                                                 \
-	15000 /* a start this soon after a failed wait shares that wait */
+/* A start this soon after a failed wait shares that wait. */
+#define NETWORK_WAIT_SAME_FAULT_MS 15000
 #define NETWORK_WAIT_NS_PER_MS 1000000
 
 /*
@@ -60,17 +59,6 @@ static long long network_wait_share(const char *path, long long limit)
 	return left;
 }
 
-/* Returns how long this action may wait, in milliseconds. */
-static long long network_wait_limit(const struct network_wait *wait, const char *path,
-				    const struct vip_config *config)
-{
-	if (!config->network_wait || !network_wait_may_fail())
-		return config->network_wait;
-	if (wait->recoverable && !*(params_environment("network_wait", NULL) ?: ""))
-		return 0;
-	return network_wait_share(path, config->network_wait);
-}
-
 bool network_wait_again(struct network_wait *wait, const struct call *call,
 			const struct vip_config *config, int error)
 {
@@ -87,8 +75,10 @@ bool network_wait_again(struct network_wait *wait, const struct call *call,
 	 * On the first call, subscribe and retry immediately: the network may already have changed.
 	 */
 	if (wait->watch.fd < 0) {
-		const long long limit = network_wait_limit(wait, path, config);
+		long long limit = config->network_wait;
 
+		if (limit && network_wait_may_fail())
+			limit = network_wait_share(path, limit);
 		wait->until = deadline_within(&call->deadline, limit);
 		return limit && !watch_open_network(&wait->watch, NULL);
 	}

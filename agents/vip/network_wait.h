@@ -4,11 +4,8 @@
  * restarts.
  *
  * A waiting action occupies one of Pacemaker's job slots and delays the next transition, and with it the
- * failover of every other resource. So if a failure only moves the resource (on-fail=restart):
- *
- *	- the action leaves the wait to the recovery process (ocf/recovery.h), unless that process cannot
- *	  detect the end of the fault, or the administrator has set network_wait;
- *	- otherwise the time counts from the first action on this node that found the network missing.
+ * failover of every other resource. So if a failure only moves the resource (on-fail=restart), the
+ * time counts from the first action on this node that found the network missing.
  *
  * That time is stored in vip.wait in the run directory, in the format of ocf/record.h: version=1, and `since`
  * and `expires` in milliseconds of the monotonic clock.
@@ -24,7 +21,6 @@ struct vip_config;
 struct network_wait {
 	struct watch watch;
 	struct deadline until;
-	bool recoverable; /* set by the caller: start_readiness() detects the end of this fault */
 };
 
 #define NETWORK_WAIT_INIT ((struct network_wait){.watch = WATCH_INIT})

@@ -195,9 +195,7 @@ const struct param vip_params[] = {
 			"listed in src, for example while the network service restarts or a DHCP "
 			"lease is pending. A waiting start delays the failover of other resources. "
 			"Under Pacemaker with on-fail=restart, the starts on a node therefore share "
-			"this time, and unless the parameter is set they wait only for a route listed "
-			"in src: the address moves, and the node becomes eligible again when its "
-			"network returns. 0 disables waiting.",
+			"this time. 0 disables waiting.",
 	},
 	{
 		.name = "noprefixroute",

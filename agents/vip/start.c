@@ -84,7 +84,6 @@ static int start_prepare(struct start *start, struct call *call, const struct vi
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
 			"globally-unique must be false: a cluster IP is not supported; to distribute load, use ocf:quorate:ipvs");
-	wait.recoverable = true;
 	do
 		r = start_choose(start);
 	while (network_wait_again(&wait, call, config, r));
