@@ -401,6 +401,11 @@ int context_save_state(struct context *ctx, enum server_state state)
 	AUTO_CLOSE int dir = -1;
 	int r = owned_dir_open(ctx->config->datadir, &dir);
 
+	/* The node has found the option's primary writable, and takes part in its epoch from now on. */
+	if (ctx->ledger.trust == LEDGER_CLAIMED) {
+		ctx->ledger.trust = LEDGER_CURRENT;
+		(void)context_store_ledger(ctx);
+	}
 	ctx->state.ledger = ctx->ledger;
 	ctx->state.state = state;
 	if (!r)

@@ -167,7 +167,10 @@ void context_withdraw_ledger(struct context *ctx);
  */
 int context_write_ledger(struct context *ctx, const struct ledger *next);
 
-/* Writes `state` and ctx->ledger to quorate.state in the data directory. */
+/*
+ * Writes `state` and ctx->ledger to quorate.state in the data directory. This accepts a
+ * LEDGER_CLAIMED state, and stores it: first verify that its primary accepts writes.
+ */
 int context_save_state(struct context *ctx, enum server_state state);
 
 /*

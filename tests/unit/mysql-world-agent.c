@@ -23,8 +23,10 @@ static bool agent_answers(const struct node *asking, const struct node *n)
 
 static struct ledger agent_read_ledger(struct world *w, struct node *n)
 {
-	struct ledger_copies copies = {
-		.option = w->option, .datadir = n->data.known, .configured = w->names};
+	struct ledger_copies copies = {.option = w->option,
+				       .datadir = n->data.known,
+				       .configured = w->names,
+				       .no_local_copy = !n->stored.epoch};
 	struct ledger ledger;
 
 	if (n->state == STATE_WRITER && n->stored.epoch == n->data.known.epoch)
@@ -37,10 +39,8 @@ static struct ledger agent_read_ledger(struct world *w, struct node *n)
 	}
 	ledger = ledger_resolve(&copies);
 	w->counts.stale_reads += !ledger_same(&w->option, &w->latest);
-	if (!ledger_is_storable(&ledger))
-		return ledger;
-	w->unversioned |= !ledger.revision && n->data.known.epoch > n->stored.epoch;
-	n->stored = ledger;
+	if (ledger_is_storable(&ledger))
+		n->stored = ledger;
 	return ledger;
 }
 
@@ -243,6 +243,8 @@ void event_follow(struct world *w, struct node *n)
 	agent_mark(n, ledger.epoch, &primary->data.received,
 		   catches_up ? primary->data.applied : d->applied);
 	d->received.length = d->applied; /* the relay log is purged */
+	if (ledger.trust == LEDGER_CLAIMED)
+		n->stored = ledger;
 	d->known = ledger;
 	d->source = (int)(primary - w->nodes);
 	n->state = STATE_FOLLOWING;

@@ -60,7 +60,6 @@ struct node {
 struct world_counts {
 	long long acked, promotions, refusals, rollbacks, truncations, fenced, killed, returned;
 	long long releases, stale_reads, cold_promotions, unverified, local_writes, recoveries;
-	long long unversioned;
 };
 
 struct world {
@@ -70,11 +69,6 @@ struct world {
 	int acked[HISTORY_MAX];
 	struct ledger latest; /* for the checks only */
 	struct ledger option, saved_option;
-	/*
-	 * A data directory that was copied from a later epoch has made a node replace its stored state
-	 * with the option. It then trusts the option as during an upgrade, which the model does not cover.
-	 */
-	bool unversioned;
 	unsigned seed;
 	struct world_counts counts;
 };

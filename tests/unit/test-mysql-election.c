@@ -236,6 +236,32 @@ static void test_returning_primary_respects_later_option(void **state)
 	assert_int_equal(ledger_resolve(&copies).epoch, 7);
 }
 
+/* "b" runs an earlier release, was promoted, and has failed. Epoch 7 is still announced. */
+static void test_option_of_an_earlier_release(void **state)
+{
+	struct ledger_copies copies = {.no_local_copy = true};
+	struct ledger previous;
+
+	assert_int_equal(ledger_parse(&previous, full), 0);
+	assert_int_equal(ledger_parse(&copies.option, "epoch=8 writer=b sync=b,c acks=b,c"), 0);
+	previous.revision = 3;
+	copies.configured = previous.acks;
+	ledger_copies_add_announced(&copies, "a", &previous);
+	assert_int_equal(ledger_resolve(&copies).trust, LEDGER_CLAIMED);
+
+	/* "c" replicated from it before its own upgrade. */
+	copies.datadir = copies.option;
+	assert_int_equal(ledger_resolve(&copies).trust, LEDGER_CURRENT);
+
+	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
+	copies.no_local_copy = false;
+	ledger_copies_add_stored(&copies, "c", &previous);
+	assert_int_equal(ledger_resolve(&copies).trust, LEDGER_CLAIMED);
+	ledger_copies_add_stored(&copies, "c", &copies.option);
+	assert_int_equal(ledger_resolve(&copies).trust, LEDGER_CURRENT);
+	assert_int_equal(ledger_resolve(&copies).epoch, 8);
+}
+
 /* 100 former primaries, of which the last one has written `last` transactions. */
 static void long_position(struct gtid_set *set, int last)
 {
@@ -277,6 +303,7 @@ int main(void)
 		cmocka_unit_test(test_the_first),
 		cmocka_unit_test(test_cold_start_needs_every_member),
 		cmocka_unit_test(test_returning_primary_respects_later_option),
+		cmocka_unit_test(test_option_of_an_earlier_release),
 		cmocka_unit_test(test_ledger_decisions),
 		cmocka_unit_test(test_ledger_text),
 		cmocka_unit_test(test_floor_of_a_long_position),

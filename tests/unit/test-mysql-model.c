@@ -137,21 +137,17 @@ static struct world_counts run_walks(bool administration)
 	w.counts = (struct world_counts){.acked = 0};
 	for (unsigned walk = 1; walk <= walks; walk++) {
 		world_init(&w, 2 + (int)(walk % 3), (skipped + walk) * 2654435761U);
-		for (int step = 0; step < WALK_STEPS && !w.unversioned; step++) {
+		for (int step = 0; step < WALK_STEPS; step++) {
 			take_step(&w, administration);
 			check_safety(&w, walk, step);
 			if (!administration && w.count > 2 && step % RECOVER_EVERY == 0)
 				check_liveness(&w, walk, step);
 		}
-		w.counts.unversioned += w.unversioned;
 	}
 	print_message("%lld walks: %lld acknowledged commits, %lld promotions, %lld refused\n",
 		      walks, w.counts.acked, w.counts.promotions, w.counts.refusals);
 	assert_true(w.counts.acked > 1000 && w.counts.promotions > 1000 &&
 		    w.counts.refusals > 1000);
-	print_message("%lld walks ended early with a state without a revision\n",
-		      w.counts.unversioned);
-	assert_true(w.counts.unversioned <= (administration ? walks / 20 : 0));
 	assert_true(w.counts.releases > 100 && w.counts.stale_reads > 1000);
 	return w.counts;
 }
@@ -192,6 +188,19 @@ static void serve(struct world *w, struct node *primary)
 	}
 }
 
+/* Starts three nodes, and returns when the first is the primary and all are in sync. */
+static void start_in_sync(struct world *w)
+{
+	world_init(w, 3, 1);
+	for (int i = 0; i < w->count; i++)
+		event_start(w, &w->nodes[i]);
+	elect(w, &w->nodes[0]);
+	serve(w, &w->nodes[0]);
+	for (int i = 0; i < w->count; i++)
+		event_refresh(w, &w->nodes[i]);
+	assert_int_equal(w->latest.sync.count, 3);
+}
+
 /* It returns unfenced, and only the disk of its stopped successor records the later epoch. */
 static void test_replaced_primary_acknowledges_nothing(void **state)
 {
@@ -199,11 +208,7 @@ static void test_replaced_primary_acknowledges_nothing(void **state)
 	struct node *old = &w.nodes[0], *successor = &w.nodes[1], *voter = &w.nodes[2];
 	int acked;
 
-	world_init(&w, 3, 1);
-	for (int i = 0; i < w.count; i++)
-		event_start(&w, &w.nodes[i]);
-	elect(&w, old);
-	serve(&w, old);
+	start_in_sync(&w);
 	event_cut(&w, old);
 	event_freeze(&w, voter);
 	elect(&w, successor);
@@ -225,10 +230,105 @@ static void test_replaced_primary_acknowledges_nothing(void **state)
 	check_safety(&w, 0, 0);
 }
 
+static void power_off_all(struct world *w)
+{
+	for (struct node *n = w->nodes; n < w->nodes + w->count; n++) {
+		event_crash(w, n);
+		n->announced = (struct ledger){.epoch = 0};
+	}
+}
+
+static void edit_option(struct world *w, const char *text)
+{
+	assert_int_equal(ledger_parse(&w->option, text), 0);
+}
+
+/* Pacemaker tries to promote the node, which may succeed only without a loss. */
+static void try_promotion(struct world *w, struct node *n)
+{
+	for (int i = 0; i < ATTEMPTS; i++)
+		event_promote(w, n);
+	check_safety(w, 0, 0);
+}
+
+/* A stopped node gets a copy from the next epoch, and an option of that epoch lists it as in sync. */
+static void test_copied_directory_confirms_no_option(void **state)
+{
+	static const char *const options[] = {"epoch=2 writer=n2 sync=n2 acks=n2",
+					      "epoch=2 writer=n0 sync=n0,n2 acks=n0,n2"};
+	static struct world w;
+	struct node *primary = &w.nodes[0], *copy = &w.nodes[2];
+
+	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
+		start_in_sync(&w);
+		event_stop(&w, copy);
+		event_demote(&w, primary);
+		elect(&w, primary);
+		serve(&w, primary);
+		copy->data = w.nodes[1].data;
+		serve(&w, primary);
+		assert_int_equal(w.acked_count, 3);
+
+		power_off_all(&w);
+		edit_option(&w, options[i]);
+		event_start(&w, copy);
+		try_promotion(&w, copy);
+		assert_null(world_primary(&w));
+
+		for (int k = 0; k < w.count; k++)
+			event_start(&w, &w.nodes[k]);
+		elect(&w, primary);
+		check_safety(&w, 0, 0);
+	}
+}
+
+/*
+ * The only replica that acknowledged a commit starts under an option that omits it. The commit is in
+ * its relay log, or was lost with a restore. The node must not vote without it.
+ */
+static void start_under_edited_option(bool restored)
+{
+	static struct world w;
+	struct node *primary = &w.nodes[0], *candidate = &w.nodes[1], *voter = &w.nodes[2];
+	struct datadir backup;
+
+	start_in_sync(&w);
+	event_apply(&w, voter);
+	backup = voter->data;
+	for (int i = 0; i < ATTEMPTS && w.acked_count < 2; i++) {
+		event_commit(&w, primary);
+		event_deliver(&w, voter);
+	}
+	if (restored) {
+		event_stop(&w, voter);
+		voter->data = backup;
+	}
+	event_crash(&w, primary);
+	event_crash(&w, voter);
+	edit_option(&w, "epoch=2 writer=n0 sync=n0 acks=n0");
+	event_start(&w, voter);
+	w.option = (struct ledger){.epoch = 0};
+	try_promotion(&w, candidate);
+	assert_ptr_equal(world_primary(&w), restored ? NULL : candidate);
+}
+
+static void test_edited_option_hides_no_relay_log(void **state)
+{
+	start_under_edited_option(false);
+}
+
+static void test_edited_option_excuses_no_restore(void **state)
+{
+	start_under_edited_option(true);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_replaced_primary_acknowledges_nothing),
+		cmocka_unit_test(test_copied_directory_confirms_no_option),
+		cmocka_unit_test(test_edited_option_hides_no_relay_log),
+		cmocka_unit_test(test_edited_option_excuses_no_restore),
 		cmocka_unit_test(test_crashes_and_partitions),
 		cmocka_unit_test(test_administration),
 	};

@@ -200,6 +200,8 @@ int ledger_leave(struct ledger *ledger, const char *writer, const char *node)
 
 bool ledger_counts_on(const struct ledger *ledger, const char *node, const struct ledger *own)
 {
+	if (ledger->trust == LEDGER_CLAIMED)
+		return true;
 	if (!node_names_has(&ledger->acks, node) || !strcmp(ledger->writer, node))
 		return false;
 	return own->epoch == ledger->epoch || node_names_has(&ledger->sync, node) ||
@@ -272,11 +274,14 @@ struct ledger ledger_resolve(const struct ledger_copies *copies)
 	if (!latest->revision)
 		return resolve_unversioned(copies);
 	if (option->epoch > latest->epoch) {
-		/* This data directory took part in the option's epoch, so that epoch is genuine. */
-		if (option->epoch == copies->datadir.epoch)
+		/*
+		 * An earlier release recorded its epoch only in the data directory. On a node with a
+		 * stored copy, a directory from a later epoch was copied there, and proves nothing.
+		 */
+		if (copies->no_local_copy && option->epoch == copies->datadir.epoch)
 			return resolve_as(option, LEDGER_CURRENT);
 		if (!resolve_refutes_option(copies, latest))
-			return resolve_as(option, LEDGER_DOUBTFUL);
+			return resolve_as(option, LEDGER_CLAIMED);
 	}
 	return resolve_as(latest, announced ? LEDGER_CURRENT : LEDGER_DOUBTFUL);
 }

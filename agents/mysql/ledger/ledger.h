@@ -49,6 +49,11 @@ int fields_choice(struct fields *f, const char *key,
 enum ledger_trust {
 	LEDGER_CURRENT,	 /* this is the latest version */
 	LEDGER_DOUBTFUL, /* a node that is down may know a later version */
+	/*
+	 * As doubtful, and only the CIB option names this epoch. Either a primary of an earlier
+	 * release wrote it, or it was edited.
+	 */
+	LEDGER_CLAIMED,
 };
 
 struct ledger {
@@ -121,7 +126,7 @@ int ledger_leave(struct ledger *ledger, const char *writer, const char *node);
  * Returns whether this replica's relay log may hold the only replicated copy of a commit, and must
  * be applied before it is purged. `own` is the replication state in which the node last started
  * replicating. That can be the previous epoch: a replica reconnects to a re-elected primary without
- * the agent.
+ * the agent. A LEDGER_CLAIMED state is no evidence to the contrary, so the result is then true.
  */
 bool ledger_counts_on(const struct ledger *ledger, const char *node, const struct ledger *own);
 
@@ -135,6 +140,7 @@ struct ledger_copies {
 	struct node_names storing; /* nodes that store a versioned copy */
 	struct node_names configured;
 	const char *primary; /* a node that is known to accept writes, or NULL */
+	bool no_local_copy;  /* this node has stored no copy yet, as after an upgrade */
 };
 
 /* Add one node's copy of the replication state, read from its node attribute or from its disk. */
@@ -148,7 +154,8 @@ void ledger_copies_add_stored(struct ledger_copies *copies, const char *node,
  *
  * Administrators and their tools can restore, edit or delete the CIB option, so it never overrides
  * a versioned copy of its epoch. The option is authoritative only if the primary runs an earlier
- * release, which writes no other copy.
+ * release, which writes no other copy. A node accepts such an epoch by storing it when it starts to
+ * replicate from that primary (context_save_state()).
  */
 struct ledger ledger_resolve(const struct ledger_copies *copies);
 

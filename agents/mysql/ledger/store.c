@@ -166,7 +166,9 @@ int ledger_store_read(const struct ledger_store *store, struct ledger_copies *co
 	 * An update sets the node attributes first and the file second. Reading in the opposite
 	 * order keeps the file from appearing newer than the attributes.
 	 */
-	if (!ledger_file_load(store->instance, &own))
+	r = ledger_file_load(store->instance, &own);
+	copies->no_local_copy = r == -ENOENT;
+	if (!r)
 		ledger_copies_add_stored(copies, store->self, &own);
 	r = tools_run(&tools, store->deadline, store->fault);
 	if (r)
