@@ -3,7 +3,6 @@
 #include "cli/cluster/live.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -30,21 +29,10 @@ static int live_query(const char *file, const struct deadline *deadline, struct 
 	return program_run(&call, deadline, fault, text);
 }
 
-/* Reads up to the end of the input, which a pipe delivers in pieces. */
 static int live_read_bytes(const char *file, struct buf *bytes)
 {
-	AUTO_CLOSE int fd = strcmp(file, "-") ? open(file, O_RDONLY | O_CLOEXEC) :
-						fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
-	size_t before;
-	int r;
-
-	if (fd < 0)
-		return -errno;
-	do {
-		before = bytes->length;
-		r = file_read_open(fd, LIVE_CIB_MAX - before, bytes);
-	} while (!r && bytes->length > before);
-	return r;
+	return strcmp(file, "-") ? file_read(file, LIVE_CIB_MAX, bytes) :
+				   file_read_open(STDIN_FILENO, LIVE_CIB_MAX, bytes);
 }
 
 /* Returns the program that decompresses the bytes, or NULL if they are not compressed. */

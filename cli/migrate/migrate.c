@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -41,11 +42,14 @@ static void migration_release(struct migration *migration)
 	buf_release(&migration->commands);
 }
 
+/* Does not examine a pipe, which can be read only once. */
 static bool migrate_is_xml(const char *file)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
+	struct stat st;
 
-	return !file_read_text(file, MIGRATE_XML_MAX, &text) &&
+	return !stat(file, &st) && S_ISREG(st.st_mode) &&
+	       !file_read_text(file, MIGRATE_XML_MAX, &text) &&
 	       text.data[strspn(text.data, " \t\r\n")] == '<';
 }
 
@@ -77,7 +81,7 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 	if (text.data[strspn(text.data, " \t\r\n")] == '<')
 		return fault_set(
 			&m->fault, FAULT_ARGS, -EINVAL,
-			"%s: a CIB must be converted separately, without other files or --node",
+			"%s: a CIB must be converted with --cib, without other files or --node",
 			file);
 	if (!shell_can_quote(node ? node : input.path))
 		return fault_set(&m->fault, FAULT_ARGS, -EINVAL,

@@ -92,17 +92,11 @@ int source_parse(const char *name, const char *text, struct intent *ret_intent, 
 	return source_parse_on(NULL, name, text, ret_intent, fault);
 }
 
-/* Reads standard input up to EOF; on a pipe, a short read does not mean the end. */
 static int source_read_input(struct buf *text)
 {
 	AUTO_BUF struct buf raw = BUF_INIT;
-	size_t before;
-	int r;
+	const int r = file_read_open(STDIN_FILENO, SOURCE_FILE_MAX, &raw);
 
-	do {
-		before = raw.length;
-		r = file_read_open(STDIN_FILENO, SOURCE_FILE_MAX, &raw);
-	} while (!r && raw.length > before && raw.length <= SOURCE_FILE_MAX);
 	return r ? r : file_decode(&raw, text);
 }
 

@@ -17,19 +17,13 @@ int file_read_open(int fd, size_t limit, struct buf *buf)
 	size_t total = 0;
 	ssize_t n;
 
-	for (;;) {
-		n = read(fd, bytes, sizeof(bytes));
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0)
-			return -errno;
+	while ((n = TEMP_FAILURE_RETRY(read(fd, bytes, sizeof(bytes)))) > 0) {
 		total += (size_t)n;
 		if (total > limit)
 			return -EFBIG;
 		buf_add(buf, bytes, (size_t)n);
-		if ((size_t)n < sizeof(bytes))
-			return buf_error(buf);
 	}
+	return n < 0 ? -errno : buf_error(buf);
 }
 
 int file_read(const char *path, size_t limit, struct buf *buf)

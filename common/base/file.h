@@ -12,7 +12,7 @@
 
 struct stat;
 
-/* Appends a regular file's contents, up to the first short read(2). -EFBIG if they exceed limit. */
+/* Appends the contents of a file or pipe, up to its end. -EFBIG if they exceed limit. */
 int file_read(const char *path, size_t limit, struct buf *buf);
 
 /*

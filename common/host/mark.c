@@ -4,7 +4,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -13,32 +12,20 @@
 
 #include "base/buf.h"
 #include "base/deadline.h"
+#include "base/file.h"
 #include "base/num.h"
 
 #define MARK_ENVIRONMENT_MAX (4U << 20)
-
-/* Reads a process's environment up to EOF, since /proc does not report its size. */
-static void mark_read(const char *pid, struct buf *text)
-{
-	char path[64], bytes[4096];
-	AUTO_CLOSE int fd = -1;
-	ssize_t n;
-
-	(void)snprintf(path, sizeof(path), "/proc/%s/environ", pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	while (text->length < MARK_ENVIRONMENT_MAX && (n = read(fd, bytes, sizeof(bytes))) > 0)
-		buf_add(text, bytes, (size_t)n);
-}
 
 static bool mark_carried(const char *pid, const char *mark)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const size_t length = strlen(mark) + 1;
-	const char *at = text.data;
+	const char *at;
+	char path[64];
 
-	mark_read(pid, &text);
+	(void)snprintf(path, sizeof(path), "/proc/%s/environ", pid);
+	(void)file_read(path, MARK_ENVIRONMENT_MAX, &text);
 	at = text.data;
 	while (at + length <= text.data + text.length + 1) {
 		if (!memcmp(at, mark, length))

@@ -3,7 +3,6 @@
 #include "host/process_context.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,20 +18,12 @@
 
 #define PROCESS_CONTEXT_MAX (4U << 20) /* maximum size of an environment, in bytes */
 
-/* Reads a file in /proc up to EOF; a short read(2) does not mean the end there. */
 static int process_context_read(pid_t of, const char *name, struct buf *text)
 {
-	char path[64], bytes[4096];
-	AUTO_CLOSE int fd = -1;
-	ssize_t n;
+	char path[64];
 
 	(void)snprintf(path, sizeof(path), "/proc/%d/%s", (int)of, name);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return -errno;
-	while (text->length < PROCESS_CONTEXT_MAX && (n = read(fd, bytes, sizeof(bytes))) > 0)
-		buf_add(text, bytes, (size_t)n);
-	return buf_error(text);
+	return file_read(path, PROCESS_CONTEXT_MAX, text);
 }
 
 static int process_context_adopt_environment(pid_t of)

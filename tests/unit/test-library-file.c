@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -29,6 +30,21 @@ static void test_read(void **state)
 	assert_int_equal(file_read(scratch_path(*state, ""), 9, &buf), -EISDIR);
 	assert_int_equal(file_read("/proc/self/status", 65536, &buf), 0);
 	assert_non_null(strstr(buf.data, "Pid:"));
+}
+
+/* Each read(2) of this socket returns one piece, as that of a slow pipe would. */
+static void test_read_pieces(void **state)
+{
+	AUTO_BUF struct buf buf = BUF_INIT;
+	int ends[2];
+
+	assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
+	assert_int_equal(file_write_open(ends[1], "one ", 4), 0);
+	assert_int_equal(file_write_open(ends[1], "two", 3), 0);
+	attr_close(&ends[1]);
+	assert_int_equal(file_read_open(ends[0], 7, &buf), 0);
+	assert_string_equal(buf.data, "one two");
+	attr_close(&ends[0]);
 }
 
 static void test_create(void **state)
@@ -117,9 +133,9 @@ static void test_directory(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_read),	  TEST(test_create), TEST(test_replace),
-		TEST(test_replace_fails), TEST(test_remove), TEST(test_poke),
-		TEST(test_directory),
+		TEST(test_read),    TEST(test_read_pieces),   TEST(test_create),
+		TEST(test_replace), TEST(test_replace_fails), TEST(test_remove),
+		TEST(test_poke),    TEST(test_directory),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
