@@ -12,20 +12,26 @@
 #define RECORD_ROOM 32	 /* initial capacity in entries; doubles when full */
 #define RECORD_FEW 64	 /* up to this many entries are searched without a hash index */
 
-static struct record_entry *record_find(const struct record *record, const char *key)
+/* Parsed entries point into one copy of their text, which saves every monitor dozens of allocations. */
+struct record_text {
+	struct record_text *next;
+	char bytes[];
+};
+
+static struct record_entry *record_find(const struct record *record, const char *key, uint64_t hash)
 {
 	const struct hash_index *lookup = &record->lookup;
 
-	for (size_t i = hash_index_first(lookup, lookup->room ? hash_text(key) : 0);
-	     i < record->count; i = hash_index_next(lookup, i))
-		if (!strcmp(record->entries[i].key, key))
+	for (size_t i = hash_index_first(lookup, hash); i < record->count;
+	     i = hash_index_next(lookup, i))
+		if (record->entries[i].hash == hash && !strcmp(record->entries[i].key, key))
 			return &record->entries[i];
 	return NULL;
 }
 
 const char *record_get(const struct record *record, const char *key)
 {
-	const struct record_entry *entry = record_find(record, key);
+	const struct record_entry *entry = record_find(record, key, hash_text(key));
 
 	return entry ? entry->value : NULL;
 }
@@ -49,46 +55,41 @@ static bool record_key_ok(const char *key)
 static void record_take_out(struct record *record, struct record_entry *entry)
 {
 	const struct record_entry *last = &record->entries[--record->count];
+	const size_t position = (size_t)(entry - record->entries);
 
 	if (record->lookup.room) {
-		hash_index_remove(&record->lookup, hash_text(entry->key),
-				  (size_t)(entry - record->entries));
+		hash_index_remove(&record->lookup, entry->hash, position);
 		if (entry != last) {
-			hash_index_remove(&record->lookup, hash_text(last->key), record->count);
-			hash_index_add(&record->lookup, hash_text(last->key),
-				       (size_t)(entry - record->entries));
+			hash_index_remove(&record->lookup, last->hash, record->count);
+			hash_index_add(&record->lookup, last->hash, position);
 		}
 	}
-	free(entry->key);
-	free(entry->value);
+	free(entry->storage);
 	*entry = *last;
 }
 
 /* Adds the last entry to the hash index, which is rebuilt when it is full. */
-static void record_note_key(struct record *record, const char *key)
+static void record_index_last(struct record *record)
 {
-	const size_t room = record->lookup.room;
+	size_t i = record->count - 1;
 
-	if (record->count <= (room ? room : RECORD_FEW)) {
-		hash_index_add(&record->lookup, hash_text(key), record->count - 1);
-		return;
+	if (record->count > (record->lookup.room ?: RECORD_FEW)) {
+		hash_index_open(&record->lookup, 2 * record->count);
+		i = 0;
 	}
-	hash_index_open(&record->lookup, 2 * record->count);
-	for (size_t i = 0; i < record->count; i++)
-		hash_index_add(&record->lookup, hash_text(record->entries[i].key), i);
+	for (; i < record->count; i++)
+		hash_index_add(&record->lookup, record->entries[i].hash, i);
 }
 
-static int record_add(struct record *record, const char *key, const char *value)
+/* Adds or replaces an entry without copying its strings. Takes `storage`, also on failure. */
+static int record_put(struct record *record, const char *key, const char *value, char *storage)
 {
-	AUTO_FREE char *key_copy = strdup(key);
-	AUTO_FREE char *value_copy = strdup(value);
-	struct record_entry *entry = record_find(record, key), *entries;
+	const struct record_entry entry = {key, value, hash_text(key), storage};
+	struct record_entry *old = record_find(record, key, entry.hash), *entries;
 
-	if (!key_copy || !value_copy)
-		return -ENOMEM;
-	if (entry) {
-		free(entry->value);
-		entry->value = TAKE(value_copy);
+	if (old) {
+		free(old->storage);
+		*old = entry;
 		return 0;
 	}
 	if (!record->count ||
@@ -96,13 +97,27 @@ static int record_add(struct record *record, const char *key, const char *value)
 		entries = reallocarray(record->entries,
 				       record->count ? 2 * record->count : RECORD_ROOM,
 				       sizeof(*entries));
-		if (!entries)
+		if (!entries) {
+			free(storage);
 			return -ENOMEM;
+		}
 		record->entries = entries;
 	}
-	record->entries[record->count++] = (struct record_entry){TAKE(key_copy), TAKE(value_copy)};
-	record_note_key(record, key);
+	record->entries[record->count++] = entry;
+	record_index_last(record);
 	return 0;
+}
+
+static int record_put_copy(struct record *record, const char *key, const char *value)
+{
+	const size_t key_size = strlen(key) + 1, value_size = strlen(value) + 1;
+	char *storage = malloc(key_size + value_size);
+
+	if (!storage)
+		return -ENOMEM;
+	memcpy(storage, key, key_size);
+	memcpy(storage + key_size, value, value_size);
+	return record_put(record, storage, storage + key_size, storage);
 }
 
 int record_set(struct record *record, const char *key, const char *value)
@@ -112,8 +127,8 @@ int record_set(struct record *record, const char *key, const char *value)
 	if (!record_key_ok(key))
 		return -EINVAL;
 	if (value)
-		return record_add(record, key, value);
-	entry = record_find(record, key);
+		return record_put_copy(record, key, value);
+	entry = record_find(record, key, hash_text(key));
 	if (entry)
 		record_take_out(record, entry);
 	return 0;
@@ -128,8 +143,12 @@ void record_drop(struct record *record, const char *prefix)
 
 void record_release(struct record *record)
 {
-	while (record->count)
-		record_take_out(record, &record->entries[record->count - 1]);
+	for (size_t i = 0; i < record->count; i++)
+		free(record->entries[i].storage);
+	for (struct record_text *text = record->texts, *next; text; text = next) {
+		next = text->next;
+		free(text);
+	}
 	free(record->entries);
 	hash_index_release(&record->lookup);
 	*record = RECORD_INIT;
@@ -153,25 +172,25 @@ static void record_unescape(char *text)
 static int record_parse_line(struct record *record, char *line)
 {
 	char *equals = strchr(line, '=');
-	int r;
 
 	if (!equals)
 		return 0;
 	*equals = '\0';
 	record_unescape(equals + 1);
-	r = record_set(record, line, equals + 1);
-	return r == -EINVAL ? 0 : r;
+	return record_key_ok(line) ? record_put(record, line, equals + 1, NULL) : 0;
 }
 
 int record_parse(struct record *record, const char *text, size_t length)
 {
-	AUTO_FREE char *copy = malloc(length + 1);
-	char *line = copy, *end;
+	struct record_text *copy = malloc(sizeof(*copy) + length);
+	char *line, *end;
 	int r = 0;
 
 	if (!copy)
 		return -ENOMEM;
-	memcpy(copy, text, length);
+	copy->next = record->texts;
+	record->texts = copy;
+	line = memcpy(copy->bytes, text, length);
 	for (; !r && (end = memchr(line, '\n', length)); line = end + 1) {
 		*end = '\0';
 		length -= (size_t)(end + 1 - line);

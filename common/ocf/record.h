@@ -21,13 +21,16 @@
 #define RECORD_VERSION "version" /* key of the format's version, which earlier releases omit */
 
 struct record_entry {
-	char *key, *value;
+	const char *key, *value;
+	uint64_t hash; /* of the key */
+	char *storage; /* owned, and holds both strings; NULL if they are part of a parsed text */
 };
 
 struct record {
-	struct record_entry *entries; /* owned, with their strings */
+	struct record_entry *entries; /* owned */
 	size_t count;
-	struct hash_index lookup; /* index by key */
+	struct record_text *texts; /* owned list of the parsed texts */
+	struct hash_index lookup;  /* index by key */
 };
 
 #define RECORD_INIT ((struct record){.entries = NULL})
