@@ -236,7 +236,7 @@ static void test_conditions(void **state)
 	AUTO_INTENT struct intent intent = INTENT_INIT;
 	AUTO_BUF struct buf out = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	char host[256] = "", text[1200];
+	char host[256] = "", text[1300];
 
 	(void)gethostname(host, sizeof(host) - 1);
 	host[strcspn(host, ".")] = '\0';
