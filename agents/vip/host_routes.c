@@ -127,21 +127,38 @@ static int host_routes_report(struct call *call, const struct inet *network, con
 			 "%s has lost its route to %s", link, inet_text(network, text));
 }
 
-/* Returns whether the route may be one that a vip resource adds, and removes at its stop. */
+/* Returns whether the network is the subnet of one of the addresses, which therefore keeps its route. */
+static bool host_routes_is_subnet(const struct vip_config *config, const struct inet *network)
+{
+	for (size_t i = 0; network->prefix && i < config->ip.count; i++) {
+		const int bits = vip_prefix(config, &config->ip.items[i]);
+
+		if ((bits == INET_NO_PREFIX || bits == network->prefix) &&
+		    inet_in_net(&config->ip.items[i], network, network->prefix))
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether the stop of a vip resource may remove the route, directly or with an address. */
 static bool host_routes_is_managed(struct call *call, const struct vip_config *config,
 				   const struct route *route)
 {
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT; /* start needs its own unchanged */
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
+	const bool added = route->protocol == RTPROT_STATIC;
 
-	if (route->protocol != RTPROT_STATIC)
+	if (!added && (!route->to.prefix || host_routes_is_subnet(config, &route->to)))
 		return false;
-	if (config->routes || snapshot_take(&snapshot, call, config) ||
+	if ((added && config->routes) || snapshot_take(&snapshot, call, config) ||
 	    other_resources_active(call, config, &snapshot, &others))
 		return true;
-	for (size_t i = 0; i < others.count; i++)
-		if (((const struct vip_config *)others.items[i].started)->routes)
+	for (size_t i = 0; i < others.count; i++) {
+		const struct vip_config *other = others.items[i].started;
+
+		if ((added && other->routes) || inet_list_find(&other->ip, &route->source))
 			return true;
+	}
 	return false;
 }
 
@@ -164,22 +181,33 @@ static bool host_routes_uses(struct snapshot *snapshot, const struct route *rout
 static bool host_routes_note_one(struct call *call, const struct vip_config *config,
 				 struct snapshot *snapshot, const struct addr *addr, int bits)
 {
-	struct inet network = addr->inet;
+	const struct inet network = inet_subnet(&addr->inet, bits);
 	char key[INET_TEXT_MAX + sizeof(HOST_ROUTES_PREFIX)], text[INET_TEXT_MAX];
 	const struct link *link = snapshot_link(snapshot, addr->index);
 	struct route route;
 
 	if (!link || (bits && link->vrf))
 		return false;
-	network.prefix = bits;
-	for (int bit = bits; bit < inet_bits(network.family); bit++)
-		network.bytes[bit / 8] &= (unsigned char)~(0x80U >> (bit % 8));
 	(void)LINE_JOIN(key, HOST_ROUTES_PREFIX, inet_text(&network, text));
 	return !record_get(&call->record, key) &&
 	       host_routes_find(snapshot, &network, link, &route) && route.to.prefix == bits &&
 	       host_routes_uses(snapshot, &route, link->index) &&
 	       !host_routes_is_managed(call, config, &route) &&
 	       !record_set(&call->record, key, link->name);
+}
+
+/* Returns the prefix length of an IPv4 address's connected route. A /32 relies on a subnet of the host. */
+static int host_routes_subnet_bits(const struct snapshot *snapshot, const struct addr *addr)
+{
+	for (size_t i = 0; addr->inet.prefix == 32 && i < snapshot->addrs.count; i++) {
+		const struct addr *other = &snapshot->addrs.items[i];
+
+		if (other->index == addr->index && other->inet.prefix < 32 &&
+		    inet_in_net(&addr->inet, &other->inet, other->inet.prefix) &&
+		    !inet_list_find(&snapshot->config->ip, &other->inet))
+			return other->inet.prefix;
+	}
+	return addr->inet.prefix;
 }
 
 /* Replaces the routes in the in-memory run record with the present ones. */
@@ -202,7 +230,7 @@ static void host_routes_collect(struct call *call, const struct vip_config *conf
 		/* A lookup cannot verify an IPv6 subnet: with forwarding, its first address is local. */
 		if (!config->noprefixroute && addr->inet.family == AF_INET)
 			count += host_routes_note_one(call, config, snapshot, addr,
-						      addr->inet.prefix);
+						      host_routes_subnet_bits(snapshot, addr));
 	}
 }
 
@@ -259,7 +287,8 @@ void host_routes_expect(struct call *call, const struct vip_config *config,
  * Returns whether adding an address creates the connected route. IPv4 does so only for the first address
  * in a subnet.
  */
-static bool host_routes_start_adds(const struct snapshot *snapshot, const struct inet *network)
+static bool host_routes_start_adds(const struct vip_config *config, const struct snapshot *snapshot,
+				   const struct inet *network)
 {
 	for (size_t i = 0; i < snapshot->addrs.count; i++) {
 		const struct inet *other = &snapshot->addrs.items[i].inet;
@@ -268,7 +297,7 @@ static bool host_routes_start_adds(const struct snapshot *snapshot, const struct
 		    inet_in_net(other, network, network->prefix))
 			return false;
 	}
-	return network->prefix;
+	return host_routes_is_subnet(config, network);
 }
 
 int host_routes_verify_lost(struct call *call, const struct vip_config *config,
@@ -292,7 +321,7 @@ int host_routes_verify_lost(struct call *call, const struct vip_config *config,
 					 "%s is down, and has lost its default route", name);
 		/* Bringing it up restores a connected route, but in a cluster an intact node goes first. */
 		if (down ? call_cluster_node() != NULL :
-			   !host_routes_start_adds(snapshot, &network))
+			   !host_routes_start_adds(config, snapshot, &network))
 			r = host_routes_report(call, &network, name);
 	}
 	return r;
@@ -318,7 +347,7 @@ bool host_routes_lacks_waived(struct call *call, const struct vip_config *config
 	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
 	for (size_t next = 0; host_routes_next_missing(&waived, &snapshot, &next, &network);)
-		if (!network.prefix)
+		if (!host_routes_is_subnet(config, &network))
 			return true;
 	return false;
 }

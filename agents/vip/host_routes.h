@@ -46,5 +46,5 @@ int host_routes_verify_lost(struct call *call, const struct vip_config *config,
 /* Allows the resource to run without the lost routes, or requires them again. */
 void host_routes_waive(struct call *call, bool waived);
 
-/* Returns whether a default route that was waived is still missing. */
+/* Returns whether a waived route is still missing, other than one that the addresses create. */
 bool host_routes_lacks_waived(struct call *call, const struct vip_config *config);

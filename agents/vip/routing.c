@@ -165,13 +165,6 @@ int routing_check(const struct vip_config *config, struct fault *fault)
 	return routing_wanted(config) ? routing_check_given(config, fault) : 0;
 }
 
-int routing_check_tables(struct call *call, const void *config)
-{
-	struct routing_list list;
-
-	return routing_read(call, config, &list);
-}
-
 /*
  * Sets the route's interface: the configured device or, unless the kernel derives it from the gateway, the
  * interface of the addresses. Returns 0 or -errno.
@@ -267,6 +260,26 @@ static bool routing_same_key(const struct route *a, const struct route *b)
 	return inet_same(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
 	       (a->table ? a->table : RT_TABLE_MAIN) == (b->table ? b->table : RT_TABLE_MAIN) &&
 	       routing_metric(a) == routing_metric(b);
+}
+
+int routing_check_tables(struct call *call, const void *config)
+{
+	struct routing_list list;
+	char text[INET_TEXT_MAX];
+	const int r = routing_read(call, config, &list);
+
+	for (size_t i = 0; !r && i < list.route_count; i++)
+		for (size_t k = 0; k < i; k++) {
+			const struct route *a = &list.routes[i].route, *b = &list.routes[k].route;
+
+			if (routing_same_key(a, b) && a->gateway.family &&
+			    !inet_same(&a->gateway, &b->gateway))
+				return fault_set(
+					&call->fault, FAULT_CONFIGURED, -EINVAL,
+					"routes: two routes to %s have the same table and metric; give them different metrics",
+					inet_text(&a->to, text));
+		}
+	return r;
 }
 
 /* Run record key suffix for the route's expiry time, in seconds of the monotonic clock. */
@@ -437,6 +450,16 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 		inet_text(&wanted->route.to, text));
 }
 
+/* Records the interface of a route, so that stop finds it after a rename. */
+static void routing_note_link(struct call *call, struct snapshot *snapshot, int index)
+{
+	const struct link *link = snapshot_link(snapshot, index);
+	struct link noted;
+
+	if (link && !(placement_link_recall(call, link->name, &noted) && noted.index == index))
+		placement_link_update(call, link);
+}
+
 int routing_add(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
 {
 	const size_t noted = call->record.count;
@@ -447,6 +470,8 @@ int routing_add(struct call *call, const struct vip_config *config, struct snaps
 		r = call_save_record(call);
 	for (size_t i = 0; r >= 0 && i < list.route_count; i++) {
 		r = routing_resolve(call, config, snapshot, &list.routes[i]);
+		if (!r)
+			routing_note_link(call, snapshot, list.routes[i].route.index);
 		if (!r)
 			r = routing_add_route(call, snapshot, &list.routes[i]);
 	}
@@ -646,6 +671,29 @@ static int routing_remove_route(struct call *call, struct snapshot *snapshot,
 	return r;
 }
 
+/*
+ * Removes a route from the interface that its configuration selects now, and from the one that it selected
+ * at the start. Returns 0 or more, or -errno.
+ */
+static int routing_withdraw(struct call *call, const struct vip_config *config,
+			    struct snapshot *snapshot, const struct other_resources *others,
+			    struct routing_route *ours)
+{
+	const struct placement home = placement_of(call, &config->ip.items[0]);
+	struct link former;
+	int r = routing_resolve(call, config, snapshot, ours);
+
+	if (!r)
+		r = routing_remove_route(call, snapshot, others, &ours->route);
+	if ((r == -ENODEV || (r >= 0 && ours->route.index)) &&
+	    placement_link_recall(call, *ours->device ? ours->device : home.link, &former) &&
+	    former.index != ours->route.index) {
+		ours->route.index = former.index;
+		r = routing_remove_route(call, snapshot, others, &ours->route);
+	}
+	return r == -ENODEV ? 0 : r;
+}
+
 int routing_remove(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
@@ -665,13 +713,8 @@ int routing_remove(struct call *call, const struct vip_config *config, struct sn
 		r = other_resources_active(call, config, snapshot, &others);
 	for (size_t i = list.rule_count; r >= 0 && i-- > 0;)
 		r = routing_remove_rule(call, snapshot, &others, &list.rules[i]);
-	for (size_t i = list.route_count; r >= 0 && i-- > 0;) {
-		r = routing_resolve(call, config, snapshot, &list.routes[i]);
-		if (!r)
-			r = routing_remove_route(call, snapshot, &others, &list.routes[i].route);
-		if (r == -ENODEV)
-			r = 0;
-	}
+	for (size_t i = list.route_count; r >= 0 && i-- > 0;)
+		r = routing_withdraw(call, config, snapshot, &others, &list.routes[i]);
 	if (r >= 0)
 		routing_table_forget(call);
 	return r < 0 ? r : 0;

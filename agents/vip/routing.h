@@ -20,8 +20,8 @@ bool routing_wanted(const struct vip_config *config);
 int routing_check(const struct vip_config *config, struct fault *fault);
 
 /*
- * Checks that this node defines the table names in `routes` and `rules`. Returns 0, or -errno with the call's
- * fault set.
+ * Checks that this node defines the table names in `routes` and `rules`, and that no two routes in a table
+ * exclude each other. Returns 0, or -errno with the call's fault set.
  */
 int routing_check_tables(struct call *call, const void *config);
 

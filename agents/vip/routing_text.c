@@ -197,11 +197,20 @@ static unsigned char routing_default_scope(const struct route *route)
 static int routing_complete_route(struct routing_route *r, int family)
 {
 	struct route *route = &r->route;
+	const struct inet unspecified = {.family = route->gateway.family};
+	struct inet network;
 
 	if (!route->to.family)
 		route->to.family = route->gateway.family ? route->gateway.family : family;
 	if (route->gateway.family == AF_INET && route->to.family != AF_INET)
 		return -EINVAL; /* the reverse, IPv4 via IPv6, is valid (RFC 5549) */
+	/* The route must equal the one that the kernel lists, or monitor and stop cannot find it. */
+	if (inet_same(&route->gateway, &unspecified))
+		route->gateway.family = 0;
+	network = inet_subnet(&route->to, route->to.prefix);
+	if (network.family == AF_INET && !inet_same(&network, &route->to))
+		return -EINVAL;
+	route->to = network;
 	if (route->scope == RT_SCOPE_NOWHERE || route->to.family != AF_INET)
 		route->scope = routing_default_scope(route);
 	if (route->gateway.family ? route->type != RTN_UNICAST || route->scope >= RT_SCOPE_LINK :

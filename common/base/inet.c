@@ -137,6 +137,16 @@ bool inet_in_net(const struct inet *address, const struct inet *net, int bits)
 	return !rest || !((address->bytes[whole] ^ net->bytes[whole]) & mask);
 }
 
+struct inet inet_subnet(const struct inet *address, int bits)
+{
+	struct inet network = *address;
+
+	network.prefix = bits;
+	for (int bit = bits; bit < inet_bits(network.family); bit++)
+		network.bytes[bit / 8] &= (unsigned char)~(0x80U >> (bit % 8));
+	return network;
+}
+
 struct inet inet_broadcast(const struct inet *inet)
 {
 	struct inet broadcast = *inet;

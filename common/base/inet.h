@@ -61,6 +61,9 @@ bool inet_same(const struct inet *a, const struct inet *b);
 /* Returns whether both addresses have the same family and the same leading bits. */
 bool inet_in_net(const struct inet *address, const struct inet *net, int bits);
 
+/* Returns the network with this prefix length that contains the address. */
+struct inet inet_subnet(const struct inet *address, int bits);
+
 /* Returns the directed broadcast address. inet must be IPv4 with a prefix. */
 struct inet inet_broadcast(const struct inet *inet);
 
