@@ -12,6 +12,7 @@
 #include "cluster/node_attribute.h"
 #include "host/launch.h"
 #include "host/script_account.h"
+#include "host/script_shell.h"
 #include "notify/config.h"
 #include "notify/health.h"
 #include "ocf/agent.h"
@@ -85,7 +86,7 @@ static int notify_launch(const struct call *call, const char *command, const cha
 {
 	const struct deadline end = {.at = call->deadline.at - NOTIFY_RESERVE_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, wait);
-	const char *const argv[] = {"/bin/sh", "-c", command, NULL};
+	const char *const *argv = script_shell_prepare(command);
 	struct launch launch = LAUNCH_INIT;
 	struct script_account account;
 	AUTO_CLOSE int child = -1;
@@ -94,6 +95,8 @@ static int notify_launch(const struct call *call, const char *command, const cha
 
 	if (r)
 		return r;
+	if (!argv)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
 	launch.argv = argv;
 	launch.session = true;
 	launch.user = account.user;

@@ -10,6 +10,7 @@
 #include "base/num.h"
 #include "cluster/node_attribute.h"
 #include "host/script_account.h"
+#include "host/script_shell.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
@@ -44,7 +45,7 @@ static int track_run(const struct call *call, const struct track_config *config,
 {
 	const struct deadline end = {.at = call->deadline.at - TRACK_RESERVE_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, config->timeout);
-	const char *const argv[] = {"/bin/sh", "-c", config->script, NULL};
+	const char *const *argv = script_shell_prepare(config->script);
 	struct spawn_plan plan = {.argv = argv, .input = -1, .output = -1, .starts_services = true};
 	AUTO_BUF struct buf output = BUF_INIT;
 	struct script_account account;
@@ -52,6 +53,8 @@ static int track_run(const struct call *call, const struct track_config *config,
 
 	if (r)
 		return r;
+	if (!argv)
+		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
 	plan.user = account.user;
 	plan.group = account.group;
 	r = spawn_run_plan(&plan, &deadline, &output, &status);
