@@ -25,6 +25,7 @@ static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipadd
 /* Addresses that differ in these settings need separate resources. */
 struct address_kind {
 	const char *interface, *broadcast;
+	const char *label;    /* from its colon on, or "" */
 	const char *lifetime; /* preferred_lft; NULL for IPv4, which ignores it */
 	bool noprefixroute;
 };
@@ -59,17 +60,16 @@ static struct address_kind address_kind(const char *interface, const json_t *lin
 
 	if (!broadcast)
 		broadcast = block_after(line, "broadcast");
-	if (label && strchr(label, ':'))
-		device = label;
 	return (struct address_kind){device ? device : interface, broadcast ? broadcast : "",
-				     address_lifetime(line), address_has(line, "noprefixroute")};
+				     label ? strchrnul(label, ':') : "", address_lifetime(line),
+				     address_has(line, "noprefixroute")};
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
 static bool address_join(struct address_kind *kind, const struct address_kind *own)
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
-	    kind->noprefixroute != own->noprefixroute ||
+	    strcmp(kind->label, own->label) || kind->noprefixroute != own->noprefixroute ||
 	    (kind->lifetime && own->lifetime && strcmp(kind->lifetime, own->lifetime)))
 		return false;
 	if (own->lifetime)
@@ -183,6 +183,20 @@ static json_t *address_collect(struct plan *plan, const json_t *instance)
 	return valid;
 }
 
+/* keepalived accepts any label, while ocf:quorate:vip derives its first part from the interface. */
+static void address_check_label(struct plan *plan, const json_t *line, const char *device,
+				const char *suffix)
+{
+	const char *label = block_after(line, "label");
+	const char *now = plan_text(plan, "%s%s", *device ? device : "INTERFACE", suffix);
+
+	if (*suffix && strcmp(label, now))
+		account_report(
+			plan, line,
+			"label %s becomes %s: ocf:quorate:vip starts a label with the interface's name",
+			label, now);
+}
+
 /*
  * Creates a vip resource for the first address in `lines` and all others of the same kind,
  * and removes them from `lines`.
@@ -193,20 +207,26 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 	struct address_kind kind = address_kind(interface, json_array_get(lines, 0));
 	struct plan_resource *resource =
 		plan_add(plan, plan_id(plan, "%s-ip", block_word(instance, 1)), "ocf:quorate:vip");
+	const char *device = vrrp_routing_device(plan, instance, kind.interface);
 	AUTO_BUF struct buf addresses = BUF_INIT;
 
 	for (size_t i = 0; i < json_array_size(lines);) {
-		const struct address_kind own = address_kind(interface, json_array_get(lines, i));
+		const json_t *line = json_array_get(lines, i);
+		const struct address_kind own = address_kind(interface, line);
 
 		if (address_join(&kind, &own)) {
-			address_add(json_array_get(lines, i), &addresses);
+			address_check_label(plan, line, device, own.label);
+			address_add(line, &addresses);
 			(void)json_array_remove(lines, i);
 		} else {
 			i++;
 		}
 	}
 	plan_set(plan, resource, "ip", addresses.data);
-	plan_set(plan, resource, "nic", vrrp_routing_device(plan, instance, kind.interface));
+	if (*device)
+		plan_set(plan, resource, "nic", plan_text(plan, "%s%s", device, kind.label));
+	else if (*kind.label)
+		plan_set(plan, resource, "iflabel", kind.label + 1);
 	plan_set(plan, resource, "broadcast", kind.broadcast);
 	if (kind.lifetime && strcmp(kind.lifetime, "forever"))
 		plan_set(plan, resource, "preferred_lft", kind.lifetime);
