@@ -197,12 +197,27 @@ static void address_check_label(struct plan *plan, const json_t *line, const cha
 			label, now);
 }
 
+/* Returns a key for the line's IPv4 subnet, or NULL if it cannot contain a second address. */
+static const char *address_subnet(struct plan *plan, const json_t *line, const char *device)
+{
+	char text[INET_TEXT_MAX];
+	struct inet address, last;
+
+	if (inet_parse(block_word(line, 0), &address) || address.family != AF_INET ||
+	    address.prefix == INET_NO_PREFIX)
+		return NULL;
+	last = inet_broadcast(&address);
+	return plan_text(plan, "%s/%d %s", inet_text(&last, text), address.prefix, device);
+}
+
 /*
  * Creates a vip resource for the first address in `lines` and all others of the same kind,
- * and removes them from `lines`.
+ * and removes them from `lines`. The first IPv4 address of a subnet becomes its primary, so the others
+ * must not precede it: `pending` holds that line for each subnet, and JSON null once it is converted.
  */
 static struct plan_resource *address_add_resource(struct plan *plan, const json_t *instance,
-						  const char *interface, json_t *lines)
+						  const char *interface, json_t *lines,
+						  json_t *pending)
 {
 	struct address_kind kind = address_kind(interface, json_array_get(lines, 0));
 	struct plan_resource *resource =
@@ -213,8 +228,15 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 	for (size_t i = 0; i < json_array_size(lines);) {
 		const json_t *line = json_array_get(lines, i);
 		const struct address_kind own = address_kind(interface, line);
+		const char *subnet = address_subnet(plan, line, own.interface);
+		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
+		const bool joins = (!json_is_object(first) || first == line) &&
+				   address_join(&kind, &own);
 
-		if (address_join(&kind, &own)) {
+		if (subnet && (joins || !first) &&
+		    json_object_set(pending, subnet, joins ? json_null() : (json_t *)line))
+			plan->error = -ENOMEM;
+		if (joins) {
 			address_check_label(plan, line, device, own.label);
 			address_add(line, &addresses);
 			(void)json_array_remove(lines, i);
@@ -238,11 +260,11 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 const char *vrrp_address_convert(struct plan *plan, const json_t *instance, const char *interface,
 				 const char *group)
 {
-	AUTO_JSON json_t *lines = address_collect(plan, instance);
+	AUTO_JSON json_t *lines = address_collect(plan, instance), *pending = json_object();
 	struct plan_resource *resource = &plan->spare;
 
 	while (json_array_size(lines) && !plan->error) {
-		resource = address_add_resource(plan, instance, interface, lines);
+		resource = address_add_resource(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
 			group = plan_id(plan, "%s", block_word(instance, 1));
 		resource->group = group;
