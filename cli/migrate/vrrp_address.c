@@ -105,18 +105,40 @@ static bool address_is_listed(const json_t *block)
 	return block_is(block, address_blocks[0]) || block_is(block, address_blocks[1]);
 }
 
+static const char *address_device(struct plan *plan, const json_t *instance, const json_t *line)
+{
+	return vrrp_routing_device(plan, instance,
+				   block_after(line, "dev") ?:
+					   block_word(block_setting(instance, "interface"), 1));
+}
+
 json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
 {
+	const char *router = block_word(block_setting(instance, "virtual_router_id"), 1);
 	json_t *list = json_array();
 	char text[INET_TEXT_MAX];
 	struct inet address;
+	size_t global = 0;
+	int r = 0;
 
 	BLOCK_EACH(block, block_lines(instance))
-		BLOCK_EACH(line, address_is_listed(block) ? block_lines(block) : NULL)
-			if (!inet_parse(block_word(line, 0), &address) &&
-			    json_array_append_new(list,
-						  json_string(inet_host_text(&address, text))))
-				plan->error = -ENOMEM;
+		BLOCK_EACH(line, address_is_listed(block) ? block_lines(block) : NULL) {
+			if (inet_parse(block_word(line, 0), &address))
+				continue;
+			(void)inet_host_text(&address, text);
+			if (inet_is_link_local(&address))
+				r |= json_array_append_new(
+					list, json_string(plan_text(plan, "%s%%%s", text,
+								    address_device(plan, instance,
+										   line))));
+			else
+				r |= json_array_insert_new(list, global++, json_string(text));
+		}
+	if (!global && json_array_size(list))
+		r |= json_array_append_new(
+			list, json_string(plan_text(plan, "%s router %s", text, router)));
+	if (r)
+		plan->error = -ENOMEM;
 	return list;
 }
 

@@ -9,7 +9,10 @@
 
 struct plan;
 
-/* Returns a new array with the instance's valid addresses as text, without their prefix lengths. */
+/*
+ * Returns a new array of keys for the instance's valid addresses, the most distinctive first. A link-local
+ * address counts only with its interface, or with the router ID if the instance has no other kind.
+ */
 json_t *vrrp_address_list(struct plan *plan, const json_t *instance);
 
 /*
