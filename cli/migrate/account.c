@@ -64,6 +64,10 @@ static const struct {
 	{"weight", "the weight in the track_script or track_process block overrides it"},
 	{"script_user", "no converted script uses it"},
 	{"enable_script_security", "the agents do not check who can modify a script"},
+	{"dont_track_primary",
+	 "to keep the addresses without a carrier, set check_link_status=false on ocf:quorate:vip"},
+	{"net_namespace",
+	 "set network_namespace on each ocf:quorate:vip; checks, scripts and the load balancer run in the host's namespace"},
 	{"*track_file", "use ocf:quorate:track with a command that tests the file"},
 };
 

@@ -75,3 +75,11 @@ const char *block_after(const json_t *line, const char *word)
 			return block_word(line, i + 1);
 	return NULL;
 }
+
+bool block_has(const json_t *line, const char *flag)
+{
+	for (size_t i = 1; *block_word(line, i); i++)
+		if (!strcmp(block_word(line, i), flag))
+			return true;
+	return false;
+}

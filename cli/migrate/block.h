@@ -30,6 +30,9 @@ const json_t *block_setting(const json_t *parent, const char *keyword);
 /* Returns the word after an option such as "dev" or "weight", or NULL. */
 const char *block_after(const json_t *line, const char *word);
 
+/* Returns whether the flag appears after the first word. */
+bool block_has(const json_t *line, const char *flag);
+
 /* Returns the priority of a vrrp_instance, or keepalived's default if it is missing or invalid. */
 int block_priority(const json_t *instance);
 

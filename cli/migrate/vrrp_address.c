@@ -30,14 +30,6 @@ struct address_kind {
 	bool noprefixroute;
 };
 
-static bool address_has(const json_t *line, const char *flag)
-{
-	for (size_t i = 1; *block_word(line, i); i++)
-		if (!strcmp(block_word(line, i), flag))
-			return true;
-	return false;
-}
-
 /* keepalived deprecates an IPv6 host address by default, so that outgoing connections do not use it. */
 static const char *address_lifetime(const json_t *line)
 {
@@ -62,7 +54,7 @@ static struct address_kind address_kind(const char *interface, const json_t *lin
 		broadcast = block_after(line, "broadcast");
 	return (struct address_kind){device ? device : interface, broadcast ? broadcast : "",
 				     label ? strchrnul(label, ':') : "", address_lifetime(line),
-				     address_has(line, "noprefixroute")};
+				     block_has(line, "noprefixroute")};
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
@@ -140,6 +132,18 @@ json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
 	if (r)
 		plan->error = -ENOMEM;
 	return list;
+}
+
+void vrrp_address_devices(struct plan *plan, const json_t *instance, json_t *devices)
+{
+	char text[INET_TEXT_MAX];
+
+	BLOCK_EACH(block, block_lines(instance))
+		BLOCK_EACH(line, address_is_listed(block) ? block_lines(block) : NULL)
+			if (address_read(line, text) &&
+			    json_object_set_new(devices, address_device(plan, instance, line),
+						json_true()))
+				plan->error = -ENOMEM;
 }
 
 static bool address_knows(const char *const known[], const char *word)

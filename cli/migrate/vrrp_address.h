@@ -15,6 +15,9 @@ struct plan;
  */
 json_t *vrrp_address_list(struct plan *plan, const json_t *instance);
 
+/* Adds the interfaces of the instance's addresses to the keys of `devices`. */
+void vrrp_address_devices(struct plan *plan, const json_t *instance, json_t *devices);
+
 /*
  * Adds one resource for each combination of interface, label and address options. The instance
  * must have a valid address. `interface` is the default interface, or "". If `group` is NULL and

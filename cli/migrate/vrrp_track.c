@@ -12,6 +12,8 @@
 #include "cli/migrate/account.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
+#include "cli/migrate/vrrp_address.h"
+#include "cli/migrate/vrrp_routing.h"
 #include "cli/migrate/vrrp_script.h"
 #include "cli/migrate/vrrp_unit.h"
 #include "cluster/node_attribute.h"
@@ -127,13 +129,16 @@ static void track_set_poll(struct track *track, const char *format, const char *
 	track_set_command(track, command.data, TRACK_INTERVAL_MS, 10 * TRACK_INTERVAL_MS);
 }
 
-static const char *track_interface(struct track *track)
+static const char *track_device(struct track *track, const char *name)
 {
-	const char *name = block_word(track->line, 0);
-
 	track_set_poll(track, "grep -qx -e up -e unknown ",
 		       plan_text(track->plan, "/sys/class/net/%s/operstate", name));
 	return plan_text(track->plan, "%s-link", name);
+}
+
+static const char *track_interface(struct track *track)
+{
+	return track_device(track, block_word(track->line, 0));
 }
 
 static const char *track_process(struct track *track)
@@ -229,6 +234,16 @@ static bool track_has(const struct vrrp_side *side, const struct vrrp_tracker *t
 	return false;
 }
 
+static void track_add(const struct track *track, const struct vrrp_tracker *tracker)
+{
+	struct vrrp_side *side = track->side;
+
+	if (side->node)
+		plan_use(track->plan, tracker->id, side->node);
+	if (!track_has(side, tracker))
+		side->trackers[side->tracker_count++] = *tracker;
+}
+
 static void track_line(struct track *track, const struct track_kind *kind)
 {
 	struct vrrp_side *side = track->side;
@@ -252,7 +267,7 @@ static void track_line(struct track *track, const struct track_kind *kind)
 	account_carry(track->plan, track->line);
 	if (!kind->definition && !tracker.weight &&
 	    !strcmp(name, block_word(block_setting(track->owner, "interface"), 1)))
-		return; /* ocf:quorate:vip monitors its own link */
+		return; /* keepalived ignores the line; see track_implied() */
 	id = kind->convert(track);
 	if (!id) {
 		account_report(track->plan, track->line,
@@ -267,10 +282,7 @@ static void track_line(struct track *track, const struct track_kind *kind)
 			track->plan, track->line,
 			"%s has a reverse weight: its rule favors nodes where the check fails",
 			name);
-	if (side->node)
-		plan_use(track->plan, tracker.id, side->node);
-	if (!track_has(side, &tracker))
-		side->trackers[side->tracker_count++] = tracker;
+	track_add(track, &tracker);
 }
 
 static void track_owner(struct plan *plan, struct vrrp_side *side, const json_t *owner)
@@ -283,6 +295,64 @@ static void track_owner(struct plan *plan, struct vrrp_side *side, const json_t 
 						   .check = {.agent = TRACK_AGENT,
 							     .form = PLAN_CLONE}},
 				   &track_kinds[i]);
+	}
+}
+
+/* Requires the link that the line names after `option`, unless it is a key of `covered`. */
+static void track_require(const struct track *instance, const json_t *line, const char *option,
+			  json_t *covered)
+{
+	struct track track = *instance;
+	const char *name = block_after(line, option);
+
+	if (!name || block_has(line, "no_track"))
+		return;
+	name = vrrp_routing_device(track.plan, track.owner, name);
+	if (!strcmp(name, "lo") || json_object_get(covered, name))
+		return;
+	if (json_object_set_new(covered, name, json_true()))
+		track.plan->error = -ENOMEM;
+	if (track.side->tracker_count == VRRP_TRACKERS_MAX)
+		account_report(track.plan, line,
+			       "tracking of %s is not carried over: the limit is %d checks", name,
+			       VRRP_TRACKERS_MAX);
+	else
+		track_add(&track,
+			  &(struct vrrp_tracker){
+				  .id = track_resource(&track, track_device(&track, name))});
+}
+
+/*
+ * keepalived also tracks an instance's own interface, and those of its routes and rules. ocf:quorate:vip
+ * monitors only the links of its addresses, so the others need a check.
+ */
+static void track_implied(const struct vrrp_unit *unit, struct vrrp_side *side)
+{
+	AUTO_JSON json_t *covered = json_object();
+	struct plan *plan = unit->plan;
+
+	for (size_t i = 0; i < unit->member_count; i++)
+		vrrp_address_devices(plan, side->members[i], covered);
+	for (size_t i = 0; i < unit->member_count; i++) {
+		const json_t *owner = side->members[i], *own = block_setting(owner, "interface");
+		const json_t *untracked = block_setting(owner, "dont_track_primary");
+		const struct track track = {plan, side, owner,
+					    .check = {.agent = TRACK_AGENT, .form = PLAN_CLONE}};
+		AUTO_JSON json_t *routes = account_collect(plan, owner, "virtual_routes");
+		AUTO_JSON json_t *rules = account_collect(plan, owner, "virtual_rules");
+
+		BLOCK_EACH(line, routes) {
+			track_require(&track, line, "dev", covered);
+			track_require(&track, line, "oif", covered);
+		}
+		BLOCK_EACH(line, rules) {
+			track_require(&track, line, "dev", covered);
+			track_require(&track, line, "iif", covered);
+		}
+		if (!untracked)
+			track_require(&track, own, "interface", covered);
+		else if (!json_object_get(covered, block_word(own, 1)))
+			account_carry(plan, untracked);
 	}
 }
 
@@ -318,6 +388,7 @@ void vrrp_track_convert(struct vrrp_unit *unit)
 		for (size_t i = 0; i < unit->member_count; i++)
 			track_owner(unit->plan, side, side->members[i]);
 		track_owner(unit->plan, side, side->group);
+		track_implied(unit, side);
 	}
 	for (struct vrrp_side *side = unit->sides; side < end; side++)
 		for (size_t i = 0; i < side->tracker_count; i++)
