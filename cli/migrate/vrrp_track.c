@@ -206,6 +206,19 @@ static bool track_ignores_weights(const struct track *track)
 	       (group && track->owner != group && !allowed);
 }
 
+/* The weights of two definitions add up even if their commands are equal, so each needs its own rule. */
+static bool track_is_taken(const struct track *track, const char *id)
+{
+	for (size_t i = 0; i < track->side->tracker_count; i++) {
+		const struct vrrp_tracker *other = &track->side->trackers[i];
+
+		if (other->weight && other->definition != track->definition &&
+		    !strcmp(other->id, id))
+			return true;
+	}
+	return false;
+}
+
 /* Returns the id of the resource that runs this check, adding it if necessary. */
 static const char *track_resource(struct track *track, const char *name)
 {
@@ -213,7 +226,8 @@ static const char *track_resource(struct track *track, const char *name)
 	struct plan_resource *resource;
 
 	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan_same(&track->check, &plan->resources[i]))
+		if (plan_same(&track->check, &plan->resources[i]) &&
+		    !track_is_taken(track, plan->resources[i].id))
 			return plan->resources[i].id;
 	track->check.id = plan_id(plan, "%s", name);
 	if (node_attribute_is_reserved(track->check.id))
@@ -276,6 +290,7 @@ static void track_line(struct track *track, const struct track_kind *kind)
 		return;
 	}
 	account_carry(track->plan, track->definition);
+	tracker.definition = track->definition;
 	tracker.id = track_resource(track, id);
 	if (tracker.reverse)
 		account_report(

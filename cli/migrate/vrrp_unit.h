@@ -19,6 +19,7 @@ struct vrrp_tracker {
 	const char *id; /* id of the ocf:quorate:track resource, and name of its node attribute */
 	int weight;	/* 0: the check is mandatory */
 	bool reverse;
+	const json_t *definition; /* NULL for an interface */
 };
 
 struct vrrp_side {
