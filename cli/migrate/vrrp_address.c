@@ -288,7 +288,10 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 {
 	AUTO_JSON json_t *lines = address_collect(plan, instance), *pending = json_object();
 	struct plan_resource *resource = &plan->spare;
+	AUTO_BUF struct buf addresses = BUF_INIT;
 
+	BLOCK_EACH(line, lines)
+		address_add(line, &addresses);
 	while (json_array_size(lines) && !plan->error) {
 		resource = address_add_resource(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
@@ -298,7 +301,7 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	if (plan->error)
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
-	vrrp_routing_convert(plan, instance, resource);
+	vrrp_routing_convert(plan, instance, addresses.data, resource);
 	return plan_holder_of(resource);
 }
 

@@ -68,8 +68,10 @@ static const struct routing_option rule_options[] = {
 struct routing {
 	struct plan *plan;
 	const json_t *instance, *line;
-	size_t next; /* index of the next word */
+	const struct inet_list *addresses; /* of the instance */
+	size_t next;			   /* index of the next word */
 	const char *type, *net, *options;
+	const char *table, *metric, *via; /* NULL if absent */
 	bool has_hop;
 };
 
@@ -173,7 +175,14 @@ static void routing_take(struct routing *r, const struct routing_option *option,
 		routing_lose(r, word);
 		return;
 	}
-	r->options = plan_join(r->plan, r->options, option->name ? option->name : word);
+	word = option->name ? option->name : word;
+	if (!strcmp(word, "table"))
+		r->table = value;
+	else if (!strcmp(word, "metric"))
+		r->metric = value;
+	else if (!strcmp(word, "via"))
+		r->via = value;
+	r->options = plan_join(r->plan, r->options, word);
 	if (value)
 		r->options = plan_join(r->plan, r->options, value);
 }
@@ -191,6 +200,33 @@ static const char *routing_refuse_word(const struct routing *r, const char *what
 {
 	return routing_refuse(r, what,
 			      plan_text(r->plan, "ocf:quorate:vip does not support '%s'", word));
+}
+
+/* Returns whether a host usually has a route with the same destination, table and metric. */
+static bool routing_is_usual(const struct routing *r)
+{
+	const char *metric = r->metric ? r->metric : "0";
+	struct inet net;
+
+	if (inet_parse(r->net, &net) || net.prefix == INET_NO_PREFIX ||
+	    net.prefix == inet_bits(net.family) || !strcmp(r->type, "local") ||
+	    (r->table && strcmp(r->table, "main") && strcmp(r->table, "254")))
+		return false;
+	/* In IPv6, the default metric is 1024, and that of a connected route is 256. */
+	if (!net.prefix)
+		return !strcmp(metric, "0") || (net.family == AF_INET6 && !strcmp(metric, "1024"));
+	if (strcmp(metric, net.family == AF_INET6 ? "256" : "0"))
+		return false;
+	for (size_t i = 0; i < r->addresses->count; i++) {
+		const struct inet *address = &r->addresses->items[i];
+
+		/* The subnet of a host address is unknown, but it needs no gateway. */
+		if (inet_in_net(address, &net, net.prefix) &&
+		    (address->prefix == net.prefix ||
+		     (address->prefix == inet_bits(net.family) && !r->via && !*r->type)))
+			return true;
+	}
+	return false;
 }
 
 /* Returns the translation, or NULL. The destination may appear anywhere between the options. */
@@ -211,6 +247,14 @@ static const char *routing_route(struct routing *r)
 	}
 	if (!r->net)
 		return routing_refuse(r, "route", "it has no destination");
+	if (routing_is_usual(r)) {
+		const struct plan_place place = block_place(r->line);
+
+		plan_remark(
+			r->plan, &place,
+			"ocf:quorate:vip does not start on a node that already has a route to %s with the same metric, while keepalived adds a second one; give the route a different metric or, if it only selects the source address, replace it with the parameter src=%s",
+			r->net, r->net);
+	}
 	word = plan_join(r->plan, r->type, r->net);
 	return *r->options ? plan_join(r->plan, word, r->options) : word;
 }
@@ -235,7 +279,8 @@ static const char *routing_rule(struct routing *r)
 			  r->options;
 }
 
-static const char *routing_list(struct plan *plan, const json_t *instance, const char *keyword,
+static const char *routing_list(struct plan *plan, const json_t *instance,
+				const struct inet_list *addresses, const char *keyword,
 				const char *(*translate)(struct routing *r))
 {
 	AUTO_JSON json_t *lines = account_collect(plan, instance, keyword);
@@ -248,6 +293,7 @@ static const char *routing_list(struct plan *plan, const json_t *instance, const
 		item = translate(&(struct routing){.plan = plan,
 						   .instance = instance,
 						   .line = line,
+						   .addresses = addresses,
 						   .type = "",
 						   .options = ""});
 		if (item)
@@ -258,12 +304,19 @@ static const char *routing_list(struct plan *plan, const json_t *instance, const
 	return plan_text(plan, "%s", list.data);
 }
 
-void vrrp_routing_convert(struct plan *plan, const json_t *instance, struct plan_resource *resource)
+void vrrp_routing_convert(struct plan *plan, const json_t *instance, const char *addresses,
+			  struct plan_resource *resource)
 {
+	AUTO_INET_LIST struct inet_list list = INET_LIST_INIT;
+	const char *at;
+	size_t length;
+
+	if (inet_list_parse(addresses, &list, &at, &length) == -ENOMEM)
+		plan->error = -ENOMEM;
 	plan_set(plan, resource, "routes",
-		 routing_list(plan, instance, "virtual_routes", routing_route));
+		 routing_list(plan, instance, &list, "virtual_routes", routing_route));
 	plan_set(plan, resource, "rules",
-		 routing_list(plan, instance, "virtual_rules", routing_rule));
+		 routing_list(plan, instance, &list, "virtual_rules", routing_rule));
 }
 
 static void routing_number_block(struct plan *plan, const json_t *block, int priorities[2])

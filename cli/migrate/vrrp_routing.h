@@ -19,8 +19,8 @@ struct plan_resource;
  */
 void vrrp_routing_number(struct plan *plan, const json_t *lines);
 
-/* Sets `routes` and `rules` of the resource. */
-void vrrp_routing_convert(struct plan *plan, const json_t *instance,
+/* Sets `routes` and `rules` of the resource. `addresses` lists those of the whole instance. */
+void vrrp_routing_convert(struct plan *plan, const json_t *instance, const char *addresses,
 			  struct plan_resource *resource);
 
 /* Returns the instance's interface if `name` is that of its VMAC, which is not created; otherwise `name`. */
