@@ -221,6 +221,10 @@ static void balancer_add_addresses(struct plan *plan, const char *balancer)
 	place.file = resource->values[0].value;
 	vip = plan_add(plan, plan_id(plan, "%s-ip", balancer), "ocf:quorate:vip");
 	plan_set(plan, vip, "ip", addresses.data);
+	plan_remark(
+		plan, NULL,
+		"%s takes over the service addresses that the given files do not manage, and deletes them from every node except the active one; remove any that belongs to a host (its own address, or one on lo) or to another resource: %s",
+		vip->id, addresses.data);
 	plan_add_holder(plan, vip->id, vip->id, &place);
 }
 
