@@ -148,6 +148,10 @@ void balancer_read(struct plan *plan, const json_t *file, const char *path, bool
 	if (resource && (copied || strcmp(resource->values[0].value, path)))
 		resource->copied = true;
 	balancer_account(plan, lines, resource);
+	if ((!json_object_get(plan->nat, balancer) &&
+	     json_object_set_new(plan->nat, balancer, json_object())) ||
+	    json_object_update(json_object_get(plan->nat, balancer), json_object_get(file, "nat")))
+		plan->error = -ENOMEM;
 	BLOCK_EACH(service, services)
 		plan_serve(plan, balancer, json_string_value(json_object_get(service, "address")));
 }
@@ -228,6 +232,50 @@ static void balancer_add_addresses(struct plan *plan, const char *balancer)
 	plan_add_holder(plan, vip->id, vip->id, &place);
 }
 
+/* Returns whether one of the resource's addresses is on the subnet of one of the servers. */
+static bool balancer_is_gateway(const struct plan_resource *resource, json_t *servers)
+{
+	AUTO_INET_LIST struct inet_list list = plan_addresses(resource);
+	struct inet server;
+
+	for (void *at = json_object_iter(servers); at; at = json_object_iter_next(servers, at)) {
+		if (inet_parse(json_object_iter_key(at), &server))
+			continue;
+		for (size_t i = 0; i < list.count; i++)
+			if (list.items[i].prefix != INET_NO_PREFIX &&
+			    inet_in_net(&server, &list.items[i], list.items[i].prefix))
+				return true;
+	}
+	return false;
+}
+
+static bool balancer_is_bound(const struct plan *plan, const char *holder)
+{
+	for (size_t i = 0; i < plan->link_count; i++)
+		if (plan->links[i].kind == PLAN_WITH && !strcmp(plan->links[i].holder, holder) &&
+		    json_object_get(plan->nat, plan->links[i].with))
+			return true;
+	return false;
+}
+
+/* Replies from NAT servers must pass through the node that balances, so their gateway follows it. */
+static void balancer_link_gateways(struct plan *plan, const char *balancer, json_t *servers)
+{
+	for (size_t i = 0; i < plan->resource_count; i++) {
+		const char *holder = plan_holder_of(&plan->resources[i]);
+
+		if (!balancer_is_bound(plan, holder) &&
+		    balancer_is_gateway(&plan->resources[i], servers))
+			balancer_link(plan, holder, balancer);
+	}
+	for (size_t i = 0; i < plan->holder_count; i++)
+		if (!balancer_is_bound(plan, plan->holders[i].id))
+			plan_remark(
+				plan, &plan->holders[i].place,
+				"%s may run on another node than the load balancer; if it is the gateway of NAT real servers, colocate it with the promoted instance of %s-clone",
+				plan->holders[i].id, balancer);
+}
+
 void balancer_finish(struct plan *plan)
 {
 	for (size_t i = 0; i < plan->service_count; i++)
@@ -242,5 +290,11 @@ void balancer_finish(struct plan *plan)
 			balancer_link(plan, holder, service->balancer);
 		else if (!service->address)
 			balancer_link_all(plan, service->balancer);
+	}
+	for (size_t i = 0; i < plan->resource_count; i++) {
+		json_t *servers = json_object_get(plan->nat, plan->resources[i].id);
+
+		if (json_object_size(servers))
+			balancer_link_gateways(plan, plan->resources[i].id, servers);
 	}
 }

@@ -18,11 +18,12 @@ int plan_init(struct plan *plan)
 			      .files = json_array(),
 			      .marks = json_object(),
 			      .uses = json_object(),
+			      .nat = json_object(),
 			      .seen = json_object(),
 			      .names = json_object(),
 			      .owners = json_object(),
 			      .pinged = BUF_INIT};
-	return plan->texts && plan->files && plan->marks && plan->uses && plan->seen &&
+	return plan->texts && plan->files && plan->marks && plan->uses && plan->nat && plan->seen &&
 			       plan->names && plan->owners ?
 		       0 :
 		       -ENOMEM;
@@ -34,6 +35,7 @@ void plan_release(struct plan *plan)
 	json_decref(plan->files);
 	json_decref(plan->marks);
 	json_decref(plan->uses);
+	json_decref(plan->nat);
 	json_decref(plan->seen);
 	json_decref(plan->names);
 	json_decref(plan->owners);
@@ -227,8 +229,7 @@ const char *plan_holder_of(const struct plan_resource *resource)
 	return resource->group ? resource->group : resource->id;
 }
 
-/* Returns the addresses of an ocf:quorate:vip resource, or an empty list for any other agent. */
-static struct inet_list plan_addresses(const struct plan_resource *resource)
+struct inet_list plan_addresses(const struct plan_resource *resource)
 {
 	struct inet_list list = INET_LIST_INIT;
 	const char *at;

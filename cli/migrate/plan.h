@@ -13,6 +13,7 @@
 #include <stdbool.h>
 
 #include "base/buf.h"
+#include "base/inet.h"
 
 #define PLAN_RESOURCES_MAX 1000
 #define PLAN_VALUES_MAX 16
@@ -79,6 +80,7 @@ struct plan {
 	json_t *files;	/* parsed keepalived.conf files, each with a "node" member */
 	json_t *marks;	/* which input lines were carried over or reported (account.h) */
 	json_t *uses;	/* data of plan_use() */
+	json_t *nat;	/* by balancer: its real servers that use NAT, as keys */
 	json_t *seen;	/* the entries of the lists that omit duplicates */
 	json_t *names;	/* the ids in use, each with the last number that was appended to it */
 	json_t *owners; /* by IP address: the position of its resource; see plan_holder_with() */
@@ -124,6 +126,9 @@ bool plan_same(const struct plan_resource *resource, const struct plan_resource 
 /* Returns the id of this agent's resource whose first parameter is `value` (NULL: any), or NULL. */
 const char *plan_find(const struct plan *plan, const char *agent, const char *value);
 struct plan_resource *plan_resource(const struct plan *plan, const char *id); /* or NULL */
+
+/* Returns a new list with the addresses of an ocf:quorate:vip resource; empty for any other agent. */
+struct inet_list plan_addresses(const struct plan_resource *resource);
 
 /* Returns the id of the group or primitive that manages this IP address, or NULL. */
 const char *plan_holder_with(struct plan *plan, const char *address);

@@ -91,6 +91,26 @@ static json_t *blocks_services(const struct intent *intent)
 	return list;
 }
 
+static json_t *blocks_nat(const struct intent *intent)
+{
+	json_t *set = json_object();
+	char text[INET_TEXT_MAX];
+
+	for (size_t i = 0; i < intent->service_count; i++)
+		for (size_t n = 0; n < intent->services[i].server_count; n++) {
+			const struct intent_server *real = &intent->services[i].servers[n];
+
+			if (real->server.forward == IPVS_MASQ)
+				(void)json_object_set_new(
+					set,
+					real->unresolved ?
+						real->name :
+						inet_host_text(&real->server.address, text),
+					json_true());
+		}
+	return set;
+}
+
 static json_t *blocks_messages(const char **messages, size_t count)
 {
 	json_t *list = json_array();
@@ -111,12 +131,12 @@ int file_blocks_parse(const char *name, const char *text, const char *host, json
 	if (!reading.file || ka_lines_read(&reading, text, &lines) == -ENOMEM ||
 	    source_parse_on(host, name, text, &intent, &fault) == -ENOMEM)
 		return -ENOMEM;
-	*ret_file = json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "blocks",
+	*ret_file = json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "blocks",
 			      blocks_tree(&reading, &lines), "files",
 			      blocks_messages(lines.files, lines.file_count), "missing",
 			      blocks_messages(lines.missing, lines.missing_count), "syntax",
 			      blocks_messages(memory.remarks, memory.remark_count), "services",
-			      blocks_services(&intent), "remarks",
+			      blocks_services(&intent), "nat", blocks_nat(&intent), "remarks",
 			      blocks_messages(intent.remarks, intent.remark_count), "problems",
 			      blocks_messages(intent.problems, intent.problem_count));
 	return *ret_file ? 0 : -ENOMEM;

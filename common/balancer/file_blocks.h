@@ -6,6 +6,7 @@
  *	           {"file", "line", "words", "arguments", "block"}. arguments are the words under the
  *	           quoting rules for scripts; block holds the lines between the line's braces.
  *	services   the virtual services: {"file", "line", "address"}; address is null for a firewall mark
+ *	nat        an object whose keys are the addresses, or unresolved names, of the real servers that use NAT
  *	files      the files that were read, starting with this one, and the directories of wildcard includes
  *	syntax     "FILE:LINE: ..." messages from resolving the lines
  *	missing    the messages in "syntax" that name an included file which could not be found
