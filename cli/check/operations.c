@@ -112,7 +112,7 @@ static bool operation_suits_pcs(const struct operations *of, const char *name, c
 }
 
 static void operation_suggest_new(const struct operations *of, const char *name, const char *role,
-				  const char *interval, const char *timeout)
+				  const char *interval, const char *timeout, bool restart)
 {
 	const xmlNode *list = cib_resolve(of->cib, xml_first(of->resource->node, "operations"));
 	const xmlNode *owner = list ? list->parent : of->resource->node;
@@ -122,6 +122,8 @@ static void operation_suggest_new(const struct operations *of, const char *name,
 		findings_add_fix(
 			of->findings,
 			role ? "pcs resource op add %s %s interval=%s timeout=%s role=Promoted" :
+			restart ?
+			       "pcs resource op add %s %s interval=%s timeout=%s on-fail=restart" :
 			       "pcs resource op add %s %s interval=%s timeout=%s",
 			of->resource->id, name, interval, timeout);
 		return;
@@ -130,6 +132,8 @@ static void operation_suggest_new(const struct operations *of, const char *name,
 	cib_make_id_unique(of->cib, &id);
 	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"", id.data, name,
 		 interval, timeout);
+	if (restart)
+		buf_adds(&op, " on-fail=\"restart\"");
 	if (role)
 		buf_addf(&op, " role=\"%s\"", operation_promoted_name(of->cib));
 	findings_add_fix(
@@ -154,7 +158,7 @@ static void operation_add_monitor(const struct operations *of, const char *role)
 		of, duration_parse(strcmp(of->resource->class, "stonith") ? wanted : "60s"),
 		&interval);
 	operation_suggest_new(of, "monitor", role, interval.data,
-			      xml_get_or(recommended, "timeout", OPERATION_TIMEOUT));
+			      xml_get_or(recommended, "timeout", OPERATION_TIMEOUT), false);
 }
 
 static void operation_no_monitor(const struct operations *of)
@@ -299,7 +303,7 @@ static void operation_short(const struct operations *of)
 		if (op)
 			operation_suggest_change(of, op, "timeout", wanted);
 		else
-			operation_suggest_new(of, name, NULL, "0s", wanted);
+			operation_suggest_new(of, name, NULL, "0s", wanted, false);
 	}
 }
 
@@ -319,6 +323,30 @@ static void operation_no_notify(const struct operations *of)
 	else
 		fixes_add_setting(findings_remedy(of->findings), of->resource->clone,
 				  "meta_attributes", "notify", "true");
+}
+
+/* An operation that is not configured still runs, with the settings of op_defaults. */
+static void operation_inherits_on_fail(const struct operations *of, const char *name,
+				       const char *on_fail)
+{
+	const char *timeout = operation_timeout(of->cib, NULL);
+	const char *wanted = xml_get_or(agent_metadata_action(of->metadata, name, NULL), "timeout",
+					OPERATION_TIMEOUT);
+
+	if (!recovery_is_manual(on_fail) ||
+	    cib_is_conditional(of->cib, cib_section(of->cib, "op_defaults"), "meta_attributes",
+			       "on-fail"))
+		return;
+	CIB_EACH_OPERATION(op, of->cib, of->resource)
+		if (xml_has(op, "name", name))
+			return;
+	findings_add(
+		of->findings,
+		"%s inherits on-fail=%s from op_defaults for its %s operation: after a transient failure on every node, it stays down until a manual cleanup",
+		of->resource->id, on_fail, name);
+	if (timeout && duration_parse(timeout) > duration_parse(wanted))
+		wanted = timeout;
+	operation_suggest_new(of, name, NULL, "0s", wanted, true);
 }
 
 static void operation_stays_down(const struct operations *of)
@@ -344,6 +372,9 @@ static void operation_stays_down(const struct operations *of)
 		else
 			fixes_add_update(findings_remedy(of->findings), pair, "restart");
 	}
+	operation_inherits_on_fail(of, "start", xml_get(inherited, "value"));
+	if (of->resource->promotable)
+		operation_inherits_on_fail(of, "promote", xml_get(inherited, "value"));
 }
 
 static const char *operation_meta(const struct operations *of, const char *name)
@@ -390,13 +421,33 @@ static void operation_never_leaves(const struct operations *of)
 				  "meta_attributes", "failure-timeout", "10min");
 }
 
-/* These agents clear their transient failures (ocf/recovery.h), unless a setting prevents it. */
+/* The members of a group are adjacent in the list of resources. */
+static bool operation_precedes_address(const struct operations *of)
+{
+	const struct cib_resource *const end = of->cib->resources + of->cib->count;
+
+	for (const struct cib_resource *later = of->resource + 1;
+	     later < end && later->group && later->group == of->resource->group; later++)
+		if (cib_is(later, "ocf:quorate:vip"))
+			return true;
+	return false;
+}
+
+/*
+ * vip and ipvs clear their transient failures (ocf/recovery.h), unless a setting prevents it. An address
+ * also stays down with a check that it requires, or with an earlier member of its group.
+ */
 static void operation_check_recovery(const struct operations *of)
 {
-	if (!cib_is(of->resource, "ocf:quorate:vip") && !cib_is(of->resource, "ocf:quorate:ipvs"))
+	const bool moves = cib_is(of->resource, "ocf:quorate:vip") ||
+			   cib_is(of->resource, "ocf:quorate:ipvs") ||
+			   operation_precedes_address(of);
+
+	if (!moves && !cib_is(of->resource, "ocf:quorate:track"))
 		return;
 	operation_stays_down(of);
-	operation_never_leaves(of);
+	if (moves)
+		operation_never_leaves(of);
 	operation_never_expires(of);
 }
 

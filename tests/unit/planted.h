@@ -11,7 +11,7 @@
 
 struct fixes;
 
-#define PLANTED_CHANGES 6
+#define PLANTED_CHANGES 9
 
 struct planted {
 	char subject[32], rule[64]; /* the words after the @ */
