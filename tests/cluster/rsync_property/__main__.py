@@ -54,7 +54,9 @@ class Run:
 
     def await_batches(self) -> None:
         wanted = picture(self.source.tree)
-        wait_until_clear(lambda: difference('invariant 5: without a full pass', wanted, self.target.tree))
+        # A write through a name that is then deleted leaves no usable event for the file's other names.
+        linked = {name for name in wanted if os.lstat(self.source.tree / name).st_ino in self.work.linked}
+        wait_until_clear(lambda: difference('invariant 5: without a full pass', wanted, self.target.tree, linked))
 
     def upgrade(self, build: Path, source_first: bool) -> None:
         """Renews both daemons while files change. Under the earlier release, the target was the source before."""
@@ -119,8 +121,7 @@ class Run:
     def plain(self) -> None:
         inodes = self.archive_inodes()
         self.burst()
-        if self.profile != 'hardlinks':  # a write through a name that is then deleted leaves no usable event
-            self.await_batches()
+        self.await_batches()
         self.check()
         if inodes != self.archive_inodes():
             raise Violation('invariant 4: a renamed directory was transferred again')

@@ -65,6 +65,7 @@ class Workload:
         self.descriptors: list[int] = []
         self.mapping: Optional[mmap.mmap] = None
         self.stamps: collections.Counter[tuple[int, int]] = collections.Counter()  # size and time after each write
+        self.linked: set[int] = set()  # inodes that have had several names
         self.release = 0
         self.archive = 0
 
@@ -160,11 +161,11 @@ class Workload:
     def symlink(path: Path, destination: Path) -> None:
         path.symlink_to(destination.name)  # without "..", it stays inside wherever it is moved
 
-    @staticmethod
-    def hard_link(path: Path, new: Path) -> None:
+    def hard_link(self, path: Path, new: Path) -> None:
         if path.is_symlink():
             raise OSError('not a file')
         os.link(path, new)
+        self.linked.add(os.lstat(new).st_ino)
 
     def chmod(self, path: Path) -> None:
         os.lchown(path, self.random.choice([0, 33]), 0)

@@ -7,7 +7,7 @@ import stat
 import threading
 import zlib
 from pathlib import Path
-from typing import Iterator
+from typing import Container, Iterator
 
 Picture = dict[str, tuple[object, ...]]
 EXCLUDED = '.keep'
@@ -44,14 +44,15 @@ def picture(top: Path) -> Picture:
     return found
 
 
-def difference(title: str, wanted: Picture, top: Path) -> str:
+def difference(title: str, wanted: Picture, top: Path, ignored: Container[str] = ()) -> str:
     """Returns a description of the differences, or '' if there are none."""
     try:
         found = picture(top)
     except OSError as error:
         return f'{title}: {error}'
     lines = [f'\n  {name}: expected {wanted.get(name)}, found {found.get(name)}'
-             for name in sorted(wanted.keys() | found.keys()) if wanted.get(name) != found.get(name)]
+             for name in sorted(wanted.keys() | found.keys())
+             if name not in ignored and wanted.get(name) != found.get(name)]
     return title + ''.join(lines[:8]) if lines else ''
 
 
