@@ -121,7 +121,7 @@ measure_counts() {
 measure_monitor() {
 	local round who turns
 	act us start "${one4[@]}" "${fast[@]}" OCF_RESKEY_arp_count=1
-	for ((round = 0; round < rounds * 5; round++)); do
+	for ((round = 0; round < rounds * 40; round++)); do
 		in_turn "$round"
 		for who in peer "${turns[@]}"; do
 			line monitor "$who" monitor "${one4[@]}"

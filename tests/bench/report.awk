@@ -54,7 +54,7 @@ function quotient(a, b,    q) {
 function ratios(key, unit,    text) {
 	text = n[key, "peer"] ? quotient(median(key, "us"), median(key, "peer")) : "-"
 	if (n[key, "floor"] && unit != "count")
-		text = text ", " sprintf("%.1f", median(key, "us") / median(key, "floor")) " x " short
+		text = text ", " sprintf("%.2f", median(key, "us") / median(key, "floor")) " x " short
 	return text
 }
 

@@ -20,6 +20,8 @@ scene_set() {
 	mount -t sysfs sysfs /sys
 	WORK=/run/bench
 	mkdir /run/resource-agents "$WORK"
+	# Like the programs that it is compared with, vip is installed: the linker's own output is slower to map.
+	install -D "$BUILD/agents/vip" "$BUILD/bench.installed/vip"
 	ip link set lo up
 	ip netns add "$neighbour"
 	ip link add eth0 type veth peer name eth0 netns "$neighbour"
@@ -46,7 +48,7 @@ scene_settle() {
 program_of() {
 	case $1 in
 	peer) REPLY=/usr/lib/ocf/resource.d/heartbeat/IPaddr2 ;;
-	us) REPLY=$BUILD/agents/vip ;;
+	us) REPLY=$BUILD/bench.installed/vip ;;
 	floor) REPLY=/bin/true ;;
 	esac
 }
