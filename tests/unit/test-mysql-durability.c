@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include <cmocka.h>
@@ -23,6 +24,15 @@
 #define STATE "epoch=7 writer=a sync=a,b acks=a,b"
 
 SYNC_LOG_FUNCTIONS
+
+/* The file "table" can leave its directory only as a copy, as if the destination were another filesystem. */
+int renameat(int from, const char *old, int to, const char *new)
+{
+	if (strcmp(old, "table") != 0)
+		return renameat2(from, old, to, new, 0);
+	errno = EXDEV;
+	return -1;
+}
 
 static void test_node_state(void **state)
 {
@@ -91,15 +101,35 @@ static void test_full_copy(void **state)
 	assert_true(staging_is_complete(&config));
 }
 
+/* The original is deleted only after its copy and the copy's name are on disk. */
+static void test_move_between_filesystems(void **state)
+{
+	char datadirs[2][SCRATCH_PATH_MAX];
+	const struct mysql_config configs[] = {{.datadir = datadirs[0]}, {.datadir = datadirs[1]}};
+	AUTO_STAGING struct staging from = STAGING_INIT, to = STAGING_INIT;
+	struct scratch *scratch = *state;
+	struct call call = {.lock = -1};
+
+	for (int i = 0; i < 2; i++) {
+		(void)snprintf(datadirs[i], sizeof(datadirs[i]), "%s",
+			       scratch_path(scratch, i ? "to" : "from"));
+		assert_int_equal(mkdir(datadirs[i], 0700), 0);
+		assert_int_equal(staging_open(i ? &to : &from, &call, &configs[i]), 0);
+		assert_int_equal(staging_begin(i ? &to : &from), 0);
+	}
+	scratch_write(scratch, "from.copy/data/table", "rows");
+	sync_log_begin(scratch->directory, "from.copy/data/table");
+	assert_int_equal(staging_take(&to, &from), 0);
+	assert_string_equal(sync_log(), "fsync(to.copy/data/quorate.part)+ fsync(to.copy/data)+");
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_node_state),
-		TEST(test_replication_state),
-		TEST(test_watermark),
-		TEST(test_full_copy),
+		TEST(test_node_state), TEST(test_replication_state),	    TEST(test_watermark),
+		TEST(test_full_copy),  TEST(test_move_between_filesystems),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
