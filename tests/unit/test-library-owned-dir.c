@@ -19,7 +19,7 @@
 #include "base/owned_dir.h"
 #include "scratch.h"
 
-#define STRANGER 65534
+#define STRANGER (getuid() == 65534 ? 65533 : 65534)
 
 static int open_scratch(struct scratch *scratch)
 {
