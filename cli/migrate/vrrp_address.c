@@ -227,13 +227,13 @@ static void address_check_label(struct plan *plan, const json_t *line, const cha
 static const char *address_subnet(struct plan *plan, const json_t *line, const char *device)
 {
 	char text[INET_TEXT_MAX];
-	struct inet address, last;
+	struct inet address, subnet;
 
 	if (inet_parse(block_word(line, 0), &address) || address.family != AF_INET ||
 	    address.prefix == INET_NO_PREFIX)
 		return NULL;
-	last = inet_broadcast(&address);
-	return plan_text(plan, "%s/%d %s", inet_text(&last, text), address.prefix, device);
+	subnet = inet_subnet(&address, address.prefix);
+	return plan_text(plan, "%s %s", inet_text(&subnet, text), device);
 }
 
 /*
