@@ -41,9 +41,9 @@ cloud_up()
 {
 	export LAB_FENCES=$BUILD/fence
 	cluster_up
-	check "an emulated cloud is connected" lab cloud serve digitalocean
+	check "the emulated cloud API starts for the test cluster" lab cloud serve digitalocean
 	check "the fence device and the floating IP resource are created" configure_cloud
-	check "the cluster settles" rest
+	check "the cluster settles after the floating IP resource is created" rest
 	begin_asking
 	check "the floating IP answers the client" listen_for 20 all_answered
 	check "only the node that the cloud reports as owner has the floating IP" one_owner

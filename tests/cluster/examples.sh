@@ -242,7 +242,8 @@ run_row()
 	while IFS='|' read -r number where scene its nodes reason <&3; do
 		[[ $scene == "$2" && -z $reason && ($its == "$tool" || ($its == any && $tool == "$first")) ]] ||
 			continue
-		[[ -z $made || $its != any ]] || check "$where: the resources from earlier blocks are running" comes_to runs
+		[[ -z $made || $its != any ]] || check "$where: the resources created by the page's earlier examples are running" \
+			comes_to runs
 		run_block "$number" "$where" "$nodes"
 		[[ $its == any ]] || made=yes
 	done 3<"$work/index"

@@ -297,11 +297,11 @@ set_up_databases()
 	check "a database is initialized on each node" databases
 	[[ $fenced != yes ]] || check "the emulated cloud API for fencing starts" lab cloud serve digitalocean
 	check "pcs creates the database as a promotable clone" add_database
-	check "one node is promoted" eventually 180 writer_is
-	check "all database nodes are in sync" eventually 120 all_in_sync
+	check "one node of the new database cluster is promoted" eventually 180 writer_is
+	check "all nodes of the new database cluster are in sync" eventually 120 all_in_sync
 	[[ $fenced != yes ]] || check "fencing is configured" fences
 	start_writing
-	check "writes are accepted" eventually 60 acked_more 100
+	check "the new database cluster accepts writes" eventually 60 acked_more 100
 	acked_more 100
 }
 

@@ -187,8 +187,8 @@ rounds()
 		((fine)) || round_failed "$name" "$n" "$prepare" || break
 		((!fine || silent < long_silence)) || keep_evidence "$name" "$n"
 	done
-	check "$name: the tables of all nodes are the same" same_everywhere
-	check_is "$name: all $wanted rounds pass" "$good" "$wanted"
+	check "$name: all nodes have identical tables after the last round" same_everywhere
+	check_is "$name: the database recovers correctly in all $wanted rounds" "$good" "$wanted"
 	awk -f "$TOP/tests/cluster/mysql-table.awk" "$results" | tail -n 1 | sed 's/^/# /'
 }
 

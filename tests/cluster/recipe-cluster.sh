@@ -137,7 +137,7 @@ need()
 recipe_runs()
 {
 	need "the recipe's $tool.sh succeeds" on n1 bash "$recipe/$tool.sh"
-	check "the cluster settles" rest
+	check "the cluster settles after the recipe has run" rest
 	check_is "quorate check finds no problem after the recipe has run" "$(findings)" ""
 	check_is "no operation has failed after the recipe has run" "$(on n1 crm_mon -1 | sed -n '/^Failed /,$p')" ""
 	((check_failed == 0)) || recipe_done
@@ -151,7 +151,7 @@ by_hand()
 	while IFS='|' read -r number where scene its rest; do
 		[[ $its != "$tool" && $its != any ]] || ! grep -qF -- "$2" "$work/blocks/$number" || found+=("$number")
 	done < <(cd "$TOP" && python3 tests/cluster/examples.py blocks "$work/blocks" "docs/recipes/${recipe##*/}/README.md")
-	check_is "the page has one block with \"$2\"" "${#found[@]}" 1
+	check_is "the recipe's README has exactly one command block with \"$2\"" "${#found[@]}" 1
 	check "$1: the documented block with '$2' succeeds" on "$1" bash -ec "$hands"$'\n'"$(<"$work/blocks/${found[0]}")"
 }
 

@@ -34,7 +34,7 @@ installed()
 recipe_makes()
 {
 	cibadmin --empty >"$CIB_file"
-	check "${1##*/} runs" env "PATH=$work/bin:$PATH" bash "$1"
+	check "the recipe's ${1##*/} succeeds on an empty CIB" env "PATH=$work/bin:$PATH" bash "$1"
 	check_is "the recipe creates the expected resources" "$(crm_resource --list-raw | sort | xargs)" "$2"
 	check_is "quorate check finds no problem in the recipe's CIB" "$("$BUILD/libexec/quorate" check --cib "$CIB_file")" "Nothing is wrong."
 }

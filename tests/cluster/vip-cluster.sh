@@ -61,7 +61,7 @@ cluster_up()
 	"${1:-:}"
 	check "a cluster of three nodes starts" lab up 3
 	[[ -d /run/quorate-lab/$LAB ]] || exit 1
-	check "stickiness is set" \
+	check "a default resource-stickiness is set" \
 		at crm_attribute --type rsc_defaults --name resource-stickiness --update 1
 }
 
@@ -86,7 +86,7 @@ cluster_down()
 cluster_done()
 {
 	stop_asking
-	check "no node has lost a daemon to a crash" no_core
+	check "no Pacemaker daemon has left a core dump on any node" no_core
 	cluster_down
 	check_done
 }

@@ -53,7 +53,7 @@ start_database()
 	local before=$check_failed
 
 	initial_count=$1 replay=() damaged=''
-	check "$1 servers are in sync and accept writes" deploy "$1"
+	check "a new cluster of $1 database servers is in sync and accepts writes" deploy "$1"
 	((check_failed > before)) || return 0
 	save_evidence
 	admin_done
@@ -78,7 +78,7 @@ replace_cluster()
 	stop_outside_server
 	stop_writing
 	lab down
-	check "a new cluster starts" lab up 3
+	check "a new three-node test cluster starts" lab up 3
 	at crm_attribute --type rsc_defaults --name resource-stickiness --update 1
 	start_database "$1"
 }
