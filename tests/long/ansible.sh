@@ -111,7 +111,7 @@ state_of_nodes()
 
 check_unchanged()
 {
-	check_is "$1: no node has changed" "$(state_of_nodes | diff "$work/before" -)" ""
+	check_is "$1: the playbook has changed no node" "$(state_of_nodes | diff "$work/before" -)" ""
 }
 
 error_matches()

@@ -142,7 +142,7 @@ ours()
 	find / \( -path /proc -o -path /sys -o -path /dev -o -path "/tmp/${tests%%/*}" \) -prune -o -name '*quorate*' -print -prune | sort
 }
 
-check_is "no Quorate file is present" "$(ours)" ""
+check_is "the fresh machine has no Quorate file before the installation" "$(ours)" ""
 check "Pacemaker is installed" install_pacemaker
 check "the README's command installs the packages" readme_block 'apt install ./quorate'
 check "the packages pull in mariadb-backup and rsync" hash mariadb-backup rsync
@@ -156,12 +156,12 @@ check_is "an upgrade prints no warning" "$(warnings dpkg --install ./quorate_*.d
 check "the virtual IP stays up during a package upgrade" has_address
 check "maintenance mode is enabled" maintenance true
 check_is "removing the package warns about the running resource" "$(warnings dpkg --remove quorate)" web-ip
-check "the package is reinstalled" dpkg --install ./quorate_*.deb
+check "the package is reinstalled after its removal in maintenance mode" dpkg --install ./quorate_*.deb
 check "maintenance mode ends" maintenance false
 install -D -m 600 /dev/null /etc/quorate/cloud.token
-check "the address is removed" remove_address
+check "the virtual IP resource is deleted" remove_address
 check_is "removing the package without resources prints no warning" "$(warnings dpkg --remove quorate)" ""
-check "the package is reinstalled again" dpkg --install ./quorate_*.deb
+check "the package is reinstalled after its removal without resources" dpkg --install ./quorate_*.deb
 stop_cluster
 check "apt installs the manual" install_others
 check "the demo fails over addresses, with and without fencing" demo
@@ -172,5 +172,6 @@ check_is "ocf-tester has passed for all seven agents" "$(sed -n 's/^ok \(.*\): o
 install -D -m 600 /dev/null /var/lib/quorate/rsync/site
 check "apt removes the packages" apt-get purge -qy quorate quorate-fence-agents quorate-doc
 check "the purge keeps the replication state" test -e /var/lib/quorate/rsync/site
-check_is "only configuration and state remain on disk" "$(ours | grep -v ^/run/ | xargs)" "/etc/quorate /var/lib/quorate"
+check_is "only /etc/quorate and /var/lib/quorate remain after the purge" \
+	"$(ours | grep -v ^/run/ | xargs)" "/etc/quorate /var/lib/quorate"
 check_done

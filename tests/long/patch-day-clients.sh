@@ -84,8 +84,8 @@ phase()
 		refused=$(awk -v since="$phase_start" '$1 > since' "$work/$kind.refused")
 		echo "# $name: $kind paused for at most $pause ms; $(grep -c . <<<"$refused") requests failed"
 		[[ " ${*:2} " != *" $kind "* ]] || continue
-		check_is "$name: no request for $kind failed" "$refused" ""
-		check "$name: $kind did not stall" test "$pause" -lt "$longest_stall_ms"
+		check_is "$name: no client request to write $kind fails" "$refused" ""
+		check "$name: client writes of $kind never pause longer than the limit" test "$pause" -lt "$longest_stall_ms"
 	done
 	phase_start=$(now_ms)
 }

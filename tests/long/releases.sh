@@ -8,7 +8,7 @@
 need_root() {
 	local said status=0
 	said=$("$TOP/tests/release" "$@" true 2>&1) || status=$?
-	check_is "the root directory of ${*: -1} exists" "$status" 0
+	check_is "a root file system of the Debian release ${*: -1} is available" "$status" 0
 	((status != 0)) || return 0
 	printf '%s\n' "$said"
 	check_done
