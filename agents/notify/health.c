@@ -13,7 +13,7 @@
 #define NOTIFY_PRIORITY_MAX 254
 
 /* Copies the next entry of a list. Returns 1, 0 at the end, or -EINVAL if it is too long. */
-static int notify_next_entry(const char **rest, char entry[LIST_ENTRY_LENGTH_MAX])
+static int notify_next_list_entry(const char **rest, char entry[LIST_ENTRY_LENGTH_MAX])
 {
 	const char *start = *rest ? *rest + strspn(*rest, " \t\r\n,") : "";
 	const size_t length = strcspn(start, " \t\r\n,");
@@ -27,7 +27,7 @@ static int notify_next_entry(const char **rest, char entry[LIST_ENTRY_LENGTH_MAX
 
 int notify_tracker_next(const char **rest, struct notify_tracker *ret_tracker)
 {
-	const int r = notify_next_entry(rest, ret_tracker->attribute);
+	const int r = notify_next_list_entry(rest, ret_tracker->attribute);
 	char *fields = ret_tracker->attribute;
 	const char *text;
 	long long weight = 0;
@@ -51,7 +51,7 @@ int notify_base_priority(const char *list, const char *node)
 	long long found = NOTIFY_DEFAULT_PRIORITY, value;
 	int r;
 
-	while ((r = notify_next_entry(&list, entry)) > 0) {
+	while ((r = notify_next_list_entry(&list, entry)) > 0) {
 		char *equals = strchr(entry, '=');
 
 		if (num_parse(equals ? equals + 1 : entry, 1, NOTIFY_PRIORITY_MAX + 1, &value))
@@ -70,7 +70,7 @@ bool notify_runs_on_node(const char *list, const char *node)
 
 	if (!list)
 		return true;
-	while (notify_next_entry(&list, entry) > 0)
+	while (notify_next_list_entry(&list, entry) > 0)
 		if (!strcmp(entry, node))
 			return true;
 	return false;

@@ -18,8 +18,7 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 
-#define NOTIFY_STATE_KEY                                                                           \
-	"state" /* run record key: the last state that was reported to the scripts */
+#define NOTIFY_STATE_KEY "state" /* in the run record: the last one reported to the scripts */
 /* Part of the operation's timeout that is reserved for the steps after a script. */
 #define NOTIFY_DEADLINE_MARGIN_MS 2000
 #define ATTRIBUTE_QUERY_TIMEOUT_MS 3000
@@ -28,14 +27,12 @@
 static const char *const notify_states[NOTIFY_STATE_COUNT] = {"STOP", "BACKUP", "FAULT", "MASTER"};
 
 struct notify_observation {
-	enum notify_state state, wanted;
+	enum notify_state state, wanted_state;
 };
 
 static const char *notify_local_node_name(void)
 {
-	const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
-
-	return node ? node : "";
+	return call_cluster_node() ?: "";
 }
 
 static enum notify_state notify_recorded_state(const struct call *call)
@@ -88,21 +85,18 @@ static int notify_launch(const struct call *call, const char *command, const cha
 	const struct deadline end = {.at = call->deadline.at -
 					   NOTIFY_DEADLINE_MARGIN_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, wait);
-	const char *const *argv = script_shell_prepare(command);
 	struct launch launch = LAUNCH_INIT;
-	struct script_account account;
+	struct script_command script;
 	AUTO_CLOSE int child = -1;
-	int status = 0, r = script_account_find(user, &account, fault);
+	int status = 0, r = script_prepare(command, user, &script, fault);
 	pid_t pid;
 
 	if (r)
 		return r;
-	if (!argv)
-		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
-	launch.argv = argv;
+	launch.argv = script.argv;
 	launch.session = true;
-	launch.user = account.user;
-	launch.group = account.group;
+	launch.user = script.user;
+	launch.group = script.group;
 	r = launch_start(&launch, &pid, &child);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
@@ -115,9 +109,7 @@ static int notify_launch(const struct call *call, const char *command, const cha
 	return fault_set(fault, FAULT_GENERIC, -EIO, "exit status %d", WEXITSTATUS(status));
 }
 
-/*
- * As with keepalived, a failed script is only logged and does not affect the virtual IP addresses.
- */
+/* As with keepalived, a failed script is only logged and does not affect the virtual IPs. */
 static void notify_run_script(struct call *call, const struct notify_config *config,
 			      const char *command, const char *user)
 {
@@ -186,10 +178,10 @@ static int notify_observe(struct call *call, const void *config, void *observati
 {
 	struct notify_observation *observed = observation;
 
-	observed->state = observed->wanted = notify_recorded_state(call);
+	observed->state = observed->wanted_state = notify_recorded_state(call);
 	if ((observed->state == NOTIFY_BACKUP || observed->state == NOTIFY_FAULT) &&
 	    !strcmp(call->action, "monitor"))
-		observed->wanted = notify_standby_state(call, config, observed->state);
+		observed->wanted_state = notify_standby_state(call, config, observed->state);
 	return 0;
 }
 
@@ -201,12 +193,13 @@ static struct role_decision notify_decide(const void *config, const void *observ
 	const struct notify_observation *observed = observation;
 
 	return (struct role_decision){.state = roles[observed->state],
-				      .repair = observed->wanted != observed->state};
+				      .repair = observed->wanted_state != observed->state};
 }
 
 static int notify_reconcile(struct call *call, const void *config, void *observation)
 {
-	notify_enter_state(call, config, ((const struct notify_observation *)observation)->wanted);
+	notify_enter_state(call, config,
+			   ((const struct notify_observation *)observation)->wanted_state);
 	return 0;
 }
 

@@ -43,20 +43,17 @@ static int track_run_script(const struct call *call, const struct track_config *
 	const struct deadline end = {.at = call->deadline.at -
 					   TRACK_DEADLINE_MARGIN_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, config->timeout);
-	const char *const *argv = script_shell_prepare(config->script);
-	struct spawn_options plan = {
-		.argv = argv, .input = -1, .output = -1, .starts_services = true};
+	struct spawn_options options = {.input = -1, .output = -1, .starts_services = true};
 	AUTO_BUF struct buf output = BUF_INIT;
-	struct script_account account;
-	int status = 0, r = script_account_find(config->user, &account, fault);
+	struct script_command script;
+	int status = 0, r = script_prepare(config->script, config->user, &script, fault);
 
 	if (r)
 		return r;
-	if (!argv)
-		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
-	plan.user = account.user;
-	plan.group = account.group;
-	r = spawn_run_with(&plan, &deadline, &output, &status);
+	options.argv = script.argv;
+	options.user = script.user;
+	options.group = script.group;
+	r = spawn_run_with(&options, &deadline, &output, &status);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s",
 				 r == -ETIMEDOUT ? "the script timed out" : strerror(-r));
@@ -155,9 +152,9 @@ static int track_check_params(const void *config, struct fault *fault)
 static int track_check_host(struct call *call, const void *config)
 {
 	const struct track_config *c = config;
-	struct script_account account;
+	struct script_command script;
 
-	return script_account_find(c->user, &account, &call->fault);
+	return script_account_find(c->user, &script, &call->fault);
 }
 
 static const struct role_ops track_role = {

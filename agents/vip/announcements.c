@@ -15,7 +15,6 @@
 #include "neighbor/announce.h"
 #include "net/addr.h"
 #include "ocf/call.h"
-#include "ocf/params.h"
 #include "ocf/recovery.h"
 #include "vip/config.h"
 #include "vip/snapshot.h"
@@ -40,14 +39,10 @@ struct announcements {
 	size_t remaining;	 /* addresses that have not been deleted */
 	struct inet *addresses;	 /* space for the addresses of one interface */
 	int sent_to_routers;	 /* advertisements sent to the all-routers group so far */
-	struct deadline
-		next_router_announcement; /* earliest time for the next advertisement to routers */
+	struct deadline next_router_announcement; /* not before this time */
 };
 
-/*
- * Returns whether the next announcement is also sent to the IPv6 all-routers group, and counts it
- * if so.
- */
+/* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
 static bool router_announcement_is_due(struct announcements *announcements)
 {
 	if (announcements->sent_to_routers == ROUTER_ANNOUNCE_COUNT_MAX ||
@@ -66,7 +61,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 				   const struct deadline *deadline, struct fault *fault)
 {
 	const struct wanted_addr_list *wanted = announcements->wanted;
-	const bool sent_to_routers = router_announcement_is_due(announcements);
+	const bool to_routers = router_announcement_is_due(announcements);
 	struct link_list *links = announcements->links;
 	struct inet *addresses = announcements->addresses;
 	int r = 0;
@@ -84,7 +79,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 			(void)link_by_index(netlink, link->index, NULL,
 					    &links->items[link - links->items]);
 		r = announce_send(announcements->fd, link, addresses, count, deadline, fault);
-		if (!r && sent_to_routers)
+		if (!r && to_routers)
 			r = announce_send_to_routers(announcements->fd, link, addresses, count,
 						     deadline, fault);
 	}
@@ -141,16 +136,15 @@ static bool announcements_wait(struct announcements *announcements, const struct
  */
 static long announcements_count(const struct call *call, const struct vip_config *config)
 {
-	const char *given = params_getenv("arp_count", NULL);
-
-	if ((given && *given) || config->arp_interval != PARAM_UNSET || !recovery_is_pending(call))
+	if (call_has_param(call, "arp_count") || config->arp_interval != PARAM_UNSET ||
+	    !recovery_is_pending(call))
 		return config->arp_count;
 	return ANNOUNCE_COUNT_AFTER_FAILURE;
 }
 
-static void announcements_run(struct announcements *announcements, const struct vip_config *config,
-			      long count)
+static void announcements_send_repeats(struct announcements *announcements, long count)
 {
+	const struct vip_config *config = announcements->config;
 	const long long first = clock_ns(CLOCK_MONOTONIC);
 
 	for (long n = 1; n < count; n++) {
@@ -168,9 +162,9 @@ static void announcements_run(struct announcements *announcements, const struct 
 	}
 }
 
-static int announcements_repeat(struct announcements *announcements, struct call *call,
-				const struct vip_config *config)
+static int announcements_start_repeats(struct announcements *announcements, struct call *call)
 {
+	const struct vip_config *config = announcements->config;
 	const bool fits_timeout = announcement_delay_ms(config, config->arp_count - 1) <
 				  deadline_left(&call->deadline);
 	static const struct privileges no_privileges = {.seccomp = true};
@@ -181,7 +175,7 @@ static int announcements_repeat(struct announcements *announcements, struct call
 	if (announcements->watch < 0)
 		return announcements->watch;
 	if (!config->arp_bg && fits_timeout) {
-		announcements_run(announcements, config, config->arp_count);
+		announcements_send_repeats(announcements, config->arp_count);
 		return 0;
 	}
 	if (!config->arp_bg)
@@ -196,9 +190,8 @@ static int announcements_repeat(struct announcements *announcements, struct call
 	if (child)
 		return 0;
 	detach_child("vip-announce", announcements->fd, announcements->watch);
-	(void)privileges_limit(
-		&no_privileges); /* no privileges are needed once the sockets are open */
-	announcements_run(announcements, config, count);
+	(void)privileges_limit(&no_privileges); /* the sockets are already open */
+	announcements_send_repeats(announcements, count);
 	_exit(0);
 }
 
@@ -223,7 +216,7 @@ int announcements_send(struct call *call, struct snapshot *snapshot,
 		return announcements.fd;
 	r = announcements_send_once(&announcements, NULL, &call->deadline, &call->fault);
 	if (!r && snapshot->config->arp_count > 1)
-		r = announcements_repeat(&announcements, call, snapshot->config);
+		r = announcements_start_repeats(&announcements, call);
 	cleanup_close(&announcements.fd);
 	cleanup_close(&announcements.watch);
 	return r;

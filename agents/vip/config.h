@@ -54,7 +54,7 @@ extern const struct param vip_params[];
  * Copies the `nic` parameter without its ":label" suffix into `name`. Returns `name`, or NULL if
  * `nic` is not set.
  */
-const char *vip_nic(const struct vip_config *config, char name[128]);
+const char *vip_nic_name(const struct vip_config *config, char name[128]);
 
 /* Returns iflabel, or else the ":label" suffix of nic without the colon, or NULL. */
 const char *vip_label(const struct vip_config *config);
@@ -65,14 +65,14 @@ int vip_prefix(const struct vip_config *config, const struct inet *address);
 /* Returns preferred_lft in seconds, or UINT32_MAX for "forever". */
 uint32_t vip_preferred_lft(const struct vip_config *config);
 
-/*
- * Returns the routing protocol number that the `proto` parameter names, or -1 if it is unset or
- * unknown.
- */
-int vip_proto(const struct vip_config *config);
+/* Returns the number of the routing protocol in `proto`, or ROUTE_PROTOCOL_ANY if unset or unknown. */
+int vip_route_protocol(const struct vip_config *config);
 
 /* Returns whether one of the resource's addresses is in the list, not counting standby addresses on lo. */
 bool vip_is_active(const struct vip_config *config, const struct addr_list *addrs);
+
+/* Returns whether `routes`, `rules` or `src` is set. */
+bool vip_has_routing(const struct vip_config *config);
 
 /* Validates the parameters without inspecting the host. Returns 0, or -EINVAL with the fault set. */
 int vip_check_params(const void *config, struct fault *fault);

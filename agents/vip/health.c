@@ -211,9 +211,7 @@ static void health_report_missing(const struct vip_config *config, const struct 
 {
 	const int expected = health_expected_link(config, input, first);
 	const struct link *link = expected > 0 ? link_list_find(input->links, expected) : NULL;
-	const bool down = link && !link_is_up(link);
 	char text[INET_TEXT_MAX], nic[128];
-	const char *missing_link = NULL;
 
 	(void)inet_host_text(&config->ip.items[first], text);
 	if (config->ip.count == 1)
@@ -223,11 +221,10 @@ static void health_report_missing(const struct vip_config *config, const struct 
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%zu of %zu addresses are missing: %s%s",
 				missing, config->ip.count, text, missing > 1 ? " ..." : "");
 	if (expected < 0)
-		missing_link = input->nic < 0 ? vip_nic(config, nic) :
-						input->placements[first].link;
-	if (missing_link)
-		fault_prefix(fault, "%.40s no longer exists, and ", missing_link);
-	if (down)
+		fault_prefix(fault, "%.40s no longer exists, and ",
+			     input->nic < 0 ? vip_nic_name(config, nic) :
+					      input->placements[first].link);
+	if (link && !link_is_up(link))
 		fault_prefix(fault, "%s is down, and ", link->name);
 }
 

@@ -15,13 +15,8 @@ struct vip_config;
 struct health_input {
 	const struct addr_list *addrs;
 	const struct link_list *links; /* interfaces of the addresses, and their parent devices */
-	/*
-	 * Interface index of the `nic` parameter; 0 if it is not set, -1 if the interface does not
-	 * exist.
-	 */
-	int nic;
-	const struct placement
-		*placements;   /* one per address, as recorded by start; NULL: unknown */
+	int nic;		       /* as in struct snapshot */
+	const struct placement *placements; /* one per address; NULL: unknown */
 	bool loopback_standby; /* an address on lo is a standby address, not a misplaced one */
 	bool standby;	       /* the run record says that the instance is unpromoted */
 	bool promotable;       /* a promotable clone, which adds the addresses to lo itself */

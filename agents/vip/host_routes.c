@@ -23,21 +23,13 @@
 #define REQUIRED_ROUTES_SUFFIX ".lost"
 #define WAIVED_ROUTES_SUFFIX ".waived"
 
-static const char *host_routes_path(const struct call *call, const char *suffix,
-				    char path[HOST_ROUTES_PATH_MAX])
-{
-	(void)line_join(path, HOST_ROUTES_PATH_MAX,
-			(const char *const[]){call->record_path, suffix, NULL});
-	return path;
-}
-
 /* Leaves *routes empty if the file is missing or has another version. */
 static void host_routes_load(const struct call *call, const char *suffix, struct record *routes)
 {
 	char path[HOST_ROUTES_PATH_MAX];
 
-	if (record_load(routes, host_routes_path(call, suffix, path)) ||
-	    !record_has_version(routes, HOST_ROUTES_FORMAT_VERSION))
+	(void)LINE_JOIN(path, call->record_path, suffix);
+	if (record_load(routes, path) || !record_has_version(routes, HOST_ROUTES_FORMAT_VERSION))
 		record_release(routes);
 }
 
@@ -119,7 +111,7 @@ static int host_routes_report_lost(struct call *call, const struct inet *network
 }
 
 /* Returns whether the network is the subnet of one of the addresses, which therefore keeps its route. */
-static bool host_routes_is_subnet(const struct vip_config *config, const struct inet *network)
+static bool host_routes_is_vip_subnet(const struct vip_config *config, const struct inet *network)
 {
 	for (size_t i = 0; network->prefix && i < config->ip.count; i++) {
 		const int bits = vip_prefix(config, &config->ip.items[i]);
@@ -132,17 +124,17 @@ static bool host_routes_is_subnet(const struct vip_config *config, const struct 
 }
 
 /* Returns whether the stop of a vip resource may remove the route, directly or with an address. */
-static bool host_routes_is_managed(struct call *call, const struct vip_config *config,
-				   const struct route *route)
+static bool host_routes_is_vip_owned(struct call *call, const struct vip_config *config,
+				     const struct route *route)
 {
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT; /* start needs its own unchanged */
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	const bool added = route->protocol == RTPROT_STATIC;
 
-	if (!added && (!route->to.prefix || host_routes_is_subnet(config, &route->to)))
+	if (!added && (!route->to.prefix || host_routes_is_vip_subnet(config, &route->to)))
 		return false;
 	if ((added && config->routes) || snapshot_take(&snapshot, call, config) ||
-	    other_resources_list_active(call, config, &snapshot, &others))
+	    other_resources_list_active(call, &snapshot, &others))
 		return true;
 	for (size_t i = 0; i < others.count; i++) {
 		const struct vip_config *other = others.items[i].started;
@@ -169,8 +161,8 @@ static bool host_routes_uses_link(struct snapshot *snapshot, const struct route 
 }
 
 /* Records the route to the first `bits` of the address, if it uses its interface. Returns whether it does. */
-static bool host_routes_record_one(struct call *call, const struct vip_config *config,
-				   struct snapshot *snapshot, const struct addr *addr, int bits)
+static bool host_routes_record_route(struct call *call, struct snapshot *snapshot,
+				     const struct addr *addr, int bits)
 {
 	const struct inet network = inet_subnet(&addr->inet, bits);
 	char key[INET_TEXT_MAX + sizeof(ROUTE_KEY_PREFIX)], text[INET_TEXT_MAX];
@@ -183,13 +175,13 @@ static bool host_routes_record_one(struct call *call, const struct vip_config *c
 	return !record_get(&call->record, key) &&
 	       host_routes_find(snapshot, &network, link, &route) && route.to.prefix == bits &&
 	       host_routes_uses_link(snapshot, &route, link->index) &&
-	       !host_routes_is_managed(call, config, &route) &&
+	       !host_routes_is_vip_owned(call, snapshot->config, &route) &&
 	       !record_set(&call->record, key, link->name);
 }
 
 /* Returns the address that provides the connected route. A /32 or /128 relies on another one, if there is any. */
-static const struct addr *host_routes_subnet_addr(const struct snapshot *snapshot,
-						  const struct addr *addr)
+static const struct addr *host_routes_find_provider(const struct snapshot *snapshot,
+						    const struct addr *addr)
 {
 	const int full = inet_bits(addr->inet.family);
 
@@ -208,8 +200,8 @@ static const struct addr *host_routes_subnet_addr(const struct snapshot *snapsho
  * Records the IPv6 subnet of a host's address for the next start. The monitor's lookup cannot verify it: with
  * forwarding, its first address is local.
  */
-static void host_routes_record_ipv6(struct call *call, const struct vip_config *config,
-				    struct snapshot *snapshot, const struct addr *host)
+static void host_routes_record_ipv6(struct call *call, struct snapshot *snapshot,
+				    const struct addr *host)
 {
 	const struct route route = {.to = inet_subnet(&host->inet, host->inet.prefix),
 				    .source = host->inet};
@@ -219,20 +211,19 @@ static void host_routes_record_ipv6(struct call *call, const struct vip_config *
 
 	(void)LINE_JOIN(key, UNMONITORED_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
-	    !host_routes_is_managed(call, config, &route))
+	    !host_routes_is_vip_owned(call, snapshot->config, &route))
 		(void)record_set(&call->record, key, link->name);
 }
 
-/* Replaces the routes in the in-memory run record with the present ones. */
-static void host_routes_collect(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot, const struct wanted_addr_list *wanted)
+void host_routes_collect(struct call *call, struct snapshot *snapshot,
+			 const struct wanted_addr_list *wanted)
 {
 	size_t count = 0;
 
 	(void)record_set(&call->record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
 	record_remove_by_prefix(&call->record, ROUTE_KEY_PREFIX);
 	record_remove_by_prefix(&call->record, UNMONITORED_KEY_PREFIX);
-	for (size_t i = 0; config->check_link_status && i < wanted->count; i++) {
+	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
 
@@ -240,29 +231,30 @@ static void host_routes_collect(struct call *call, const struct vip_config *conf
 			first = wanted_addr_next_on_link(wanted, first);
 		if (first != i || count >= HOST_ROUTES_MAX)
 			continue;
-		count += host_routes_record_one(call, config, snapshot, addr, 0);
-		if (config->noprefixroute)
+		count += host_routes_record_route(call, snapshot, addr, 0);
+		if (snapshot->config->noprefixroute)
 			continue;
-		provider = host_routes_subnet_addr(snapshot, addr);
+		provider = host_routes_find_provider(snapshot, addr);
 		if (addr->inet.family == AF_INET)
-			count += host_routes_record_one(call, config, snapshot, addr,
-							provider->inet.prefix);
+			count += host_routes_record_route(call, snapshot, addr,
+							  provider->inet.prefix);
 		else if (provider != addr)
-			host_routes_record_ipv6(call, config, snapshot, provider);
+			host_routes_record_ipv6(call, snapshot, provider);
 	}
 }
 
-void host_routes_record(struct call *call, const struct vip_config *config,
-			struct snapshot *snapshot, const struct wanted_addr_list *wanted)
+void host_routes_record(struct call *call, struct snapshot *snapshot,
+			const struct wanted_addr_list *wanted)
 {
 	const struct fault fault = call->fault;
 	char path[HOST_ROUTES_PATH_MAX];
 
-	if (host_routes_verify_required(call, config, snapshot))
+	if (host_routes_verify_required(call, snapshot->config, snapshot))
 		host_routes_set_waived(call, true);
 	call->fault = fault;
-	file_remove(host_routes_path(call, REQUIRED_ROUTES_SUFFIX, path));
-	host_routes_collect(call, config, snapshot, wanted);
+	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_SUFFIX);
+	file_remove(path);
+	host_routes_collect(call, snapshot, wanted);
 }
 
 int host_routes_verify(struct call *call, struct snapshot *snapshot)
@@ -280,11 +272,12 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot)
  * Returns whether the next start requires a route that is still present, because it could not restore it. An
  * unpromoted instance checks these routes in every monitor, so it requires only default routes.
  */
-static bool host_routes_is_expected(const struct call *call, const struct vip_config *config,
-				    const struct inet *network)
+static bool host_routes_start_requires(const struct call *call, const struct vip_config *config,
+				       const struct inet *network)
 {
 	return call_cluster_node() &&
-	       (!network->prefix || (!call->promotable && !host_routes_is_subnet(config, network)));
+	       (!network->prefix ||
+		(!call->promotable && !host_routes_is_vip_subnet(config, network)));
 }
 
 void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
@@ -301,22 +294,16 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
 		if (!strncmp(key, UNMONITORED_KEY_PREFIX, strlen(UNMONITORED_KEY_PREFIX)))
 			key += strlen(UNMONITORED_KEY_PREFIX);
 		if (host_routes_parse_key(&call->record, key, &network) &&
-		    (host_routes_is_expected(call, snapshot->config, &network) ||
+		    (host_routes_start_requires(call, snapshot->config, &network) ||
 		     host_routes_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
+	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_SUFFIX);
 	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
-		(void)record_save(&lost, host_routes_path(call, REQUIRED_ROUTES_SUFFIX, path));
+		(void)record_save(&lost, path);
 	record_remove_by_prefix(&call->record, ROUTE_KEY_PREFIX);
 	record_remove_by_prefix(&call->record, UNMONITORED_KEY_PREFIX);
-}
-
-void host_routes_require_current(struct call *call, const struct vip_config *config,
-				 struct snapshot *snapshot, const struct wanted_addr_list *wanted)
-{
-	host_routes_collect(call, config, snapshot, wanted);
-	host_routes_save_at_stop(call, snapshot);
 }
 
 /*
@@ -334,7 +321,7 @@ static bool host_routes_created_by_start(const struct vip_config *config,
 		    inet_in_net(other, network, network->prefix))
 			return false;
 	}
-	return host_routes_is_subnet(config, network);
+	return host_routes_is_vip_subnet(config, network);
 }
 
 int host_routes_verify_required(struct call *call, const struct vip_config *config,
@@ -367,8 +354,8 @@ void host_routes_set_waived(struct call *call, bool waived)
 {
 	char required[HOST_ROUTES_PATH_MAX], optional[HOST_ROUTES_PATH_MAX];
 
-	(void)host_routes_path(call, REQUIRED_ROUTES_SUFFIX, required);
-	(void)host_routes_path(call, WAIVED_ROUTES_SUFFIX, optional);
+	(void)LINE_JOIN(required, call->record_path, REQUIRED_ROUTES_SUFFIX);
+	(void)LINE_JOIN(optional, call->record_path, WAIVED_ROUTES_SUFFIX);
 	(void)(waived ? rename(required, optional) : rename(optional, required));
 }
 
@@ -383,7 +370,7 @@ bool host_routes_waived_are_missing(struct call *call, const struct vip_config *
 	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
 	for (size_t next = 0; host_routes_next_missing(&waived, &snapshot, &next, &network);)
-		if (!host_routes_is_subnet(config, &network))
+		if (!host_routes_is_vip_subnet(config, &network))
 			return true;
 	return false;
 }

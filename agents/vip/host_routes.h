@@ -25,18 +25,18 @@ enum host_routes_outcome {
 };
 
 /* Stores the routes in the in-memory run record, and forgets the lost ones. Call it before a start. */
-void host_routes_record(struct call *call, const struct vip_config *config,
-			struct snapshot *snapshot, const struct wanted_addr_list *wanted);
+void host_routes_record(struct call *call, struct snapshot *snapshot,
+			const struct wanted_addr_list *wanted);
 
 /* Checks the routes of a running resource. Returns 0 or HOST_ROUTES_LOST. */
 int host_routes_verify(struct call *call, struct snapshot *snapshot);
 
-/* Lists the routes that the next start requires, and removes all from the in-memory run record. Call it in a stop. */
+/* Lists the routes that the next start requires, and removes all from the in-memory run record. For a stop or probe. */
 void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot);
 
-/* Adds the present routes to those that the next start requires. Call it only in a cluster. */
-void host_routes_require_current(struct call *call, const struct vip_config *config,
-				 struct snapshot *snapshot, const struct wanted_addr_list *wanted);
+/* Replaces the routes in the in-memory run record with the present ones. */
+void host_routes_collect(struct call *call, struct snapshot *snapshot,
+			 const struct wanted_addr_list *wanted);
 
 /*
  * Checks the routes that a start requires. Returns 0, HOST_ROUTES_LOST, or -ENETDOWN if the interface of a

@@ -16,20 +16,7 @@
 #include "base/attr.h"
 
 struct call;
-struct fault;
 struct snapshot;
-struct vip_config;
-
-/*
- * Checks whether another resource's run record lists one of our addresses, as happens when a
- * resource is copied without changing `ip`. The caller checks whether the address is also present
- * in the kernel. If so, it belongs to the other resource, and our resource counts as stopped,
- * refuses to start and deletes nothing.
- *
- * Returns 0, or -EADDRINUSE with the fault set. Reads no other record if our own lists the address.
- */
-int other_resource_check_owner(const struct call *call, const struct vip_config *config,
-			       struct fault *fault);
 
 struct other_resources {
 	/* Owned; only the members `instance`, `record`, `record_path` and `started` are loaded. */
@@ -43,8 +30,8 @@ struct other_resources {
  * Lists the other resources that are active in our network namespace, and rereads the snapshot's
  * addresses to do so. The caller holds the node lock. Returns 0, or -errno with the call's fault set.
  */
-int other_resources_list_active(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot, struct other_resources *others);
+int other_resources_list_active(struct call *call, struct snapshot *snapshot,
+				struct other_resources *others);
 void other_resources_release(struct other_resources *others);
 
 #define AUTO_OTHER_RESOURCES CLEANUP(other_resources_release)

@@ -13,10 +13,8 @@
 #include "net/addr.h"
 #include "net/link.h"
 #include "vip/config.h"
-#include "vip/routing.h"
+#include "vip/routing_text.h"
 #include "vip/snapshot.h"
-
-#define ONE_DAY_MS 86400000
 
 #define IN(kind, member) FIELD(kind, struct vip_config, member)
 
@@ -344,7 +342,7 @@ const struct param vip_params[] = {
 	{.name = NULL},
 };
 
-const char *vip_nic(const struct vip_config *config, char name[128])
+const char *vip_nic_name(const struct vip_config *config, char name[128])
 {
 	if (!config->nic)
 		return NULL;
@@ -382,7 +380,7 @@ uint32_t vip_preferred_lft(const struct vip_config *config)
 	return (uint32_t)seconds;
 }
 
-int vip_proto(const struct vip_config *config)
+int vip_route_protocol(const struct vip_config *config)
 {
 	static const struct {
 		const char *name;
@@ -398,7 +396,7 @@ int vip_proto(const struct vip_config *config)
 			return protocols[i].number;
 	if (config->proto && !num_parse(config->proto, 0, 255, &number))
 		return (int)number;
-	return -1;
+	return ROUTE_PROTOCOL_ANY;
 }
 
 bool vip_is_active(const struct vip_config *config, const struct addr_list *addrs)
@@ -416,8 +414,13 @@ bool vip_is_active(const struct vip_config *config, const struct addr_list *addr
 	return false;
 }
 
-static int invalid_param(struct fault *fault, const char *name, const char *wanted,
-			 const char *text)
+bool vip_has_routing(const struct vip_config *config)
+{
+	return config->routes || config->rules || config->src;
+}
+
+static int report_invalid(struct fault *fault, const char *name, const char *wanted,
+			  const char *text)
 {
 	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be %s, not '%.40s'", name,
 			 wanted, text);
@@ -438,15 +441,15 @@ static int check_netmask(const struct vip_config *c, struct fault *fault)
 				"cidr_netmask cannot apply to both IPv4 and IPv6: append /PREFIX to each address in ip");
 		family = address->family;
 		if (vip_prefix(c, address) == INET_NO_PREFIX)
-			return invalid_param(fault, "cidr_netmask",
-					     family == AF_INET ? "0 to 32 or a netmask" :
-								 "0 to 128",
-					     c->cidr_netmask);
+			return report_invalid(fault, "cidr_netmask",
+					      family == AF_INET ? "0 to 32 or a netmask" :
+								  "0 to 128",
+					      c->cidr_netmask);
 	}
 	if (c->cidr_netmask && inet_prefix_parse(c->cidr_netmask, AF_INET, &bits) &&
 	    inet_prefix_parse(c->cidr_netmask, AF_INET6, &bits))
-		return invalid_param(fault, "cidr_netmask", "a prefix length or a netmask",
-				     c->cidr_netmask);
+		return report_invalid(fault, "cidr_netmask", "a prefix length or a netmask",
+				      c->cidr_netmask);
 	return 0;
 }
 
@@ -458,13 +461,13 @@ static int check_label(const struct vip_config *c, struct fault *fault)
 	if (!label)
 		return 0;
 	if (!*label || strpbrk(label, "/: \t"))
-		return invalid_param(fault, "iflabel", "a name without spaces, colons or slashes",
-				     label);
+		return report_invalid(fault, "iflabel", "a name without spaces, colons or slashes",
+				      label);
 	/*
 	 * A `nic` that is too long for an interface name must be an alternative name. In that case
 	 * wanted_addr.c checks the length of the label against the primary name.
 	 */
-	if (vip_nic(c, nic) && strlen(nic) < LINK_NAME_MAX &&
+	if (vip_nic_name(c, nic) && strlen(nic) < LINK_NAME_MAX &&
 	    strlen(nic) + 1 + strlen(label) >= LINK_NAME_MAX)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "iflabel: '%.20s:%.40s' is longer than %d characters", nic, label,
@@ -472,26 +475,24 @@ static int check_label(const struct vip_config *c, struct fault *fault)
 	return 0;
 }
 
-static int check_other_params(const struct vip_config *c, struct fault *fault)
+static int check_simple_params(const struct vip_config *c, struct fault *fault)
 {
-	long long seconds;
 	struct inet inet;
 
 	if (c->broadcast && strcmp(c->broadcast, "+") && strcmp(c->broadcast, "-") &&
 	    (inet_parse(c->broadcast, &inet) || inet.family != AF_INET ||
 	     inet.prefix != INET_NO_PREFIX))
-		return invalid_param(fault, "broadcast", "an IPv4 address, + or -", c->broadcast);
-	if (strcmp(c->preferred_lft, "forever") &&
-	    num_parse(c->preferred_lft, 0, UINT32_MAX - 1, &seconds))
-		return invalid_param(fault, "preferred_lft", "seconds or forever",
-				     c->preferred_lft);
-	if (c->proto && vip_proto(c) < 0)
-		return invalid_param(fault, "proto", "kernel, boot, static, dhcp, ra or 0 to 255",
-				     c->proto);
+		return report_invalid(fault, "broadcast", "an IPv4 address, + or -", c->broadcast);
+	if (strcmp(c->preferred_lft, "forever") && vip_preferred_lft(c) == ADDR_FOREVER)
+		return report_invalid(fault, "preferred_lft", "seconds or forever",
+				      c->preferred_lft);
+	if (c->proto && vip_route_protocol(c) == ROUTE_PROTOCOL_ANY)
+		return report_invalid(fault, "proto", "kernel, boot, static, dhcp, ra or 0 to 255",
+				      c->proto);
 	/* strpbrk(3) would cost every monitor two page faults. */
 	if (c->nic && (!*c->nic || *c->nic == ':' || strchr(c->nic, '/') || strchr(c->nic, ' ') ||
 		       strchr(c->nic, '\t')))
-		return invalid_param(fault, "nic", "the name of a network interface", c->nic);
+		return report_invalid(fault, "nic", "the name of a network interface", c->nic);
 	if (c->tickle_ack && c->network_namespace)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
@@ -521,8 +522,8 @@ int vip_check_params(const void *config, struct fault *fault)
 	if (!r)
 		r = check_label(c, fault);
 	if (!r)
-		r = check_other_params(c, fault);
-	if (!r)
-		r = routing_check(c, fault);
+		r = check_simple_params(c, fault);
+	if (!r && vip_has_routing(c)) /* this check touches 26 KiB of stack */
+		r = routing_check_syntax(c, fault);
 	return r;
 }

@@ -2,6 +2,7 @@
 
 #include "vip/placement.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <string.h>
 
@@ -25,7 +26,7 @@ static const char *placement_key(const char *prefix, const char *name, char key[
 }
 
 /* Returns the recorded index, VRF and hardware address of an interface, or NULL. */
-static const char *placement_link_recorded(const struct record *record, const char *name)
+static const char *placement_get_link_entry(const struct record *record, const char *name)
 {
 	char key[PLACEMENT_KEY_MAX];
 
@@ -40,16 +41,18 @@ void placement_clear(struct call *call)
 	record_remove_by_prefix(&call->record, PLACEMENT_LINK_KEY_PREFIX);
 }
 
-static const char *placement_link_value(const struct link *link, char value[PLACEMENT_VALUE_MAX])
+static const char *placement_format_link(const struct link *link, char value[PLACEMENT_VALUE_MAX])
 {
 	char index[24], vrf[24], hardware[LINK_ADDRESS_TEXT_MAX];
+	const char *const pieces[] = {num_text((unsigned int)link->index, index),
+				      " ",
+				      num_text((unsigned int)link->vrf, vrf),
+				      " ",
+				      hardware,
+				      NULL};
 
-	(void)line_join(value, PLACEMENT_VALUE_MAX,
-			(const char *const[]){num_text((unsigned int)link->index, index), " ",
-					      num_text((unsigned int)link->vrf, vrf), " ",
-					      link_address_text(link->address, link->address_length,
-								hardware),
-					      NULL});
+	(void)link_address_text(link->address, link->address_length, hardware);
+	(void)line_join(value, PLACEMENT_VALUE_MAX, pieces);
 	return value;
 }
 
@@ -69,16 +72,16 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
 	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
 	(void)record_set(&call->record, placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
-			 placement_link_value(link, value));
+			 placement_format_link(link, value));
 	return 0;
 }
 
 bool placement_link_changed(const struct record *record, const struct link *link)
 {
 	char value[PLACEMENT_VALUE_MAX];
-	const char *known = placement_link_recorded(record, link->name);
+	const char *known = placement_get_link_entry(record, link->name);
 
-	return known && strcmp(known, placement_link_value(link, value)) != 0;
+	return known && strcmp(known, placement_format_link(link, value)) != 0;
 }
 
 void placement_link_update(struct call *call, const struct link *link)
@@ -86,7 +89,7 @@ void placement_link_update(struct call *call, const struct link *link)
 	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
 
 	(void)call_store(call, placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
-			 placement_link_value(link, value));
+			 placement_format_link(link, value));
 }
 
 bool placement_read_link(const struct record *record, const char *name, struct link *ret_link)
@@ -94,7 +97,7 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 	char value[PLACEMENT_VALUE_MAX], *rest = value;
 	long long index, vrf;
 
-	(void)LINE_JOIN(value, placement_link_recorded(record, name) ?: "");
+	(void)LINE_JOIN(value, placement_get_link_entry(record, name) ?: "");
 	if (num_parse(strsep(&rest, " "), 1, INT_MAX, &index) || !rest ||
 	    num_parse(strsep(&rest, " "), 0, INT_MAX, &vrf))
 		return false;
@@ -129,15 +132,17 @@ bool placement_is_on_link(const struct record *record, const struct inet *addres
 		recorded.index == link->index);
 }
 
-bool placement_load(const char *path, const struct vip_config *config, struct record *ret_record)
+/* Loads another resource's run record. Returns whether it belongs to our network namespace. */
+static bool placement_load_sibling(const char *path, const struct vip_config *config,
+				   struct record *ret_record)
 {
 	return !record_load(ret_record, path) &&
 	       !strcmp(record_get(ret_record, "param.network_namespace") ?: "",
 		       config->network_namespace ?: "");
 }
 
-bool placement_is_taken(const struct call *call, const struct vip_config *config,
-			const struct inet *address, const struct link *link)
+bool placement_held_by_other(const struct call *call, const struct vip_config *config,
+			     const struct inet *address, const struct link *link)
 {
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 	bool taken = false;
@@ -146,8 +151,46 @@ bool placement_is_taken(const struct call *call, const struct vip_config *config
 	for (size_t i = 0; !taken && i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
-		taken = placement_load(records.items[i].path, config, &other) &&
+		taken = placement_load_sibling(records.items[i].path, config, &other) &&
 			placement_is_on_link(&other, address, link);
 	}
 	return taken;
+}
+
+/* Returns whether a run record places one of our addresses on `nic`, or anywhere if that is NULL. */
+static bool record_lists_address(const struct record *record, const struct vip_config *config,
+				 const char *nic)
+{
+	for (size_t i = 0; i < config->ip.count; i++) {
+		const struct placement placement =
+			placement_of_address(record, &config->ip.items[i]);
+
+		if (*placement.link && (!nic || !strcmp(nic, placement.link)))
+			return true;
+	}
+	return false;
+}
+
+int placement_check_owner(const struct call *call, const struct vip_config *config,
+			  struct fault *fault)
+{
+	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	char nic[128], text[INET_TEXT_MAX];
+
+	if (record_lists_address(&call->record, config, NULL) ||
+	    siblings_list(call->record_path, &records, NULL))
+		return 0;
+	for (size_t i = 0; i < records.count; i++) {
+		AUTO_RECORD struct record record = RECORD_INIT;
+
+		if (placement_load_sibling(records.items[i].path, config, &record) &&
+		    record_lists_address(&record, config, vip_nic_name(config, nic)))
+			return fault_set(
+				fault, FAULT_GENERIC, -EADDRINUSE,
+				"ip: %s%s is already held on this node by resource %s; give each resource its own addresses",
+				inet_host_text(&config->ip.items[0], text),
+				config->ip.count > 1 ? " or another address in the list" : "",
+				records.items[i].name);
+	}
+	return 0;
 }

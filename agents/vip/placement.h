@@ -13,6 +13,7 @@
 
 struct addr;
 struct call;
+struct fault;
 struct inet;
 struct record;
 struct vip_config;
@@ -45,8 +46,8 @@ bool placement_is_on_link(const struct record *record, const struct inet *addres
 			  const struct link *link);
 
 /* Returns whether the run record of another resource in this network namespace does so. */
-bool placement_is_taken(const struct call *call, const struct vip_config *config,
-			const struct inet *address, const struct link *link);
+bool placement_held_by_other(const struct call *call, const struct vip_config *config,
+			     const struct inet *address, const struct link *link);
 
 /* Reads the index and the VRF that an interface had at the start. Returns whether they are recorded. */
 bool placement_read_link(const struct record *record, const char *name, struct link *ret_link);
@@ -57,5 +58,13 @@ bool placement_link_changed(const struct record *record, const struct link *link
 /* Records the current state of the interface, unless another operation holds the instance lock. */
 void placement_link_update(struct call *call, const struct link *link);
 
-/* Loads another resource's run record. Returns whether it belongs to our network namespace. */
-bool placement_load(const char *path, const struct vip_config *config, struct record *ret_record);
+/*
+ * Checks whether another resource's run record lists one of our addresses, as happens when a
+ * resource is copied without changing `ip`. The caller checks whether the address is also present
+ * in the kernel. If so, it belongs to the other resource, and our resource counts as stopped,
+ * refuses to start and deletes nothing.
+ *
+ * Returns 0, or -EADDRINUSE with the fault set. Reads no other record if our own lists the address.
+ */
+int placement_check_owner(const struct call *call, const struct vip_config *config,
+			  struct fault *fault);

@@ -51,18 +51,15 @@ struct tracker {
 	struct loop *loop;
 	struct server *server;
 	struct peers *peers;
-	struct loop_timer join_timeout, poll, tickle;
-	int lock;
-	bool ready;  /* the agent has been told that the start has succeeded */
-	bool active; /* the addresses were on this node at the last poll */
-	/*
-	 * The connections of the previous owner of the addresses; dropped after the last round of
-	 * tickle ACKs.
-	 */
+	struct loop_timer join_timeout, poll_timer, tickle_timer;
+	int lock_fd;
+	bool reported_ready; /* the agent has been told that the start has succeeded */
+	bool has_addresses;  /* the addresses were on this node at the last poll */
+	/* Those of the addresses' previous owner; dropped after the last round of tickle ACKs. */
 	struct connection_list inherited_connections;
-	size_t round;	      /* rounds of tickle ACKs sent since the takeover */
-	struct buf sent;      /* the last connection list sent; empty if it must be sent again */
-	struct fault problem; /* the error of the last poll, if any */
+	size_t tickle_round;	 /* rounds of tickle ACKs sent since the takeover */
+	struct buf sent_list;	 /* the last connection list sent; empty if it must be sent again */
+	struct fault poll_fault; /* the error of the last poll, if any */
 };
 
 /*
@@ -166,16 +163,12 @@ static int tickle_ack_send(const struct connection_list *connections, const stru
 }
 
 /* Reads the addresses, and the run record that tells which of them are this resource's. */
-static int tracker_read_addresses(struct call *call, struct snapshot *snapshot, struct fault *fault)
+static int tracker_read_addresses(struct call *call, struct snapshot *snapshot)
 {
-	int r;
-
 	call->deadline = deadline_in(TRACKER_NETLINK_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_record(call);
-	r = snapshot_take(snapshot, call, call->config);
-	*fault = call->fault;
-	return r;
+	return snapshot_take(snapshot, call, call->config);
 }
 
 static int tracker_add_connection(const struct socket_endpoints *connection, void *data)
@@ -186,7 +179,7 @@ static int tracker_add_connection(const struct socket_endpoints *connection, voi
 /*
  * Sends the local connections to the other nodes if they have changed. Includes the connections
  * inherited from the previous owner of the addresses, in case this node fails before its tickle
- * ACKs have reset them. Sets tracker->problem on failure.
+ * ACKs have reset them. Sets tracker->poll_fault on failure.
  */
 static void tracker_publish_connections(struct tracker *tracker)
 {
@@ -197,12 +190,12 @@ static void tracker_publish_connections(struct tracker *tracker)
 	AUTO_BUF struct buf message = BUF_INIT;
 	int r = 0;
 
-	if (netlink_open(&netlink, NETLINK_SOCK_DIAG, &deadline, &tracker->problem) ||
+	if (netlink_open(&netlink, NETLINK_SOCK_DIAG, &deadline, &tracker->poll_fault) ||
 	    sockets_each_tcp(&netlink, &config->ip, tracker_add_connection, &list,
-			     &tracker->problem))
+			     &tracker->poll_fault))
 		return;
 	if (list.dropped)
-		(void)fault_set(&tracker->problem, FAULT_GENERIC, 0,
+		(void)fault_set(&tracker->poll_fault, FAULT_GENERIC, 0,
 				"only the first %d TCP connections are tracked",
 				CONNECTION_LIST_MAX);
 	for (size_t i = 0; !r && i < tracker->inherited_connections.count; i++)
@@ -210,30 +203,30 @@ static void tracker_publish_connections(struct tracker *tracker)
 	connection_list_encode(&list, &message);
 	if (!r)
 		r = buf_error(&message);
-	if (!r && message.length == tracker->sent.length &&
-	    !memcmp(message.data, tracker->sent.data, message.length))
+	if (!r && message.length == tracker->sent_list.length &&
+	    !memcmp(message.data, tracker->sent_list.data, message.length))
 		return;
 	if (!r)
 		r = peers_send(tracker->peers, message.data, message.length);
-	buf_release(&tracker->sent);
+	buf_release(&tracker->sent_list);
 	if (r)
-		(void)fault_errno(&tracker->problem, r,
+		(void)fault_errno(&tracker->poll_fault, r,
 				  "cannot send the connection list to the other nodes");
 	else
-		buf_add(&tracker->sent, message.data, message.length);
+		buf_add(&tracker->sent_list, message.data, message.length);
 }
 
 static void tracker_send_tickle_acks(void *data)
 {
 	struct tracker *tracker = data;
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
-	struct fault fault = FAULT_INIT;
+	struct call *call = &tracker->call;
 
-	if (tracker_read_addresses(&tracker->call, &snapshot, &fault) ||
-	    tickle_ack_send(&tracker->inherited_connections, &snapshot.addrs, &fault))
-		log_line(&tracker->call.log, LOG_WARNING, "tickle_ack: %s", fault.reason);
-	if (tracker->round < ARRAY_SIZE(tickle_delays_ms))
-		loop_timer_set(&tracker->tickle, tickle_delays_ms[tracker->round++]);
+	if (tracker_read_addresses(call, &snapshot) ||
+	    tickle_ack_send(&tracker->inherited_connections, &snapshot.addrs, &call->fault))
+		log_line(&call->log, LOG_WARNING, "tickle_ack: %s", call->fault.reason);
+	if (tracker->tickle_round < ARRAY_SIZE(tickle_delays_ms))
+		loop_timer_set(&tracker->tickle_timer, tickle_delays_ms[tracker->tickle_round++]);
 	else
 		connection_list_release(&tracker->inherited_connections);
 }
@@ -244,28 +237,30 @@ static void tracker_poll(void *data)
 	struct tracker *tracker = data;
 	const struct vip_config *config = tracker->call.config;
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
-	const bool was_active = tracker->active;
+	const bool was_active = tracker->has_addresses;
 
-	loop_timer_set(&tracker->poll, config->tickle_interval);
-	tracker->problem = FAULT_INIT;
-	if (tracker_read_addresses(&tracker->call, &snapshot, &tracker->problem))
+	loop_timer_set(&tracker->poll_timer, config->tickle_interval);
+	tracker->poll_fault = FAULT_INIT;
+	if (tracker_read_addresses(&tracker->call, &snapshot)) {
+		tracker->poll_fault = tracker->call.fault;
 		return;
-	tracker->active = vip_is_active(config, &snapshot.addrs);
-	if (tracker->active && !was_active)
-		buf_release(&tracker->sent);
-	if (tracker->active && !was_active && tracker->inherited_connections.count) {
+	}
+	tracker->has_addresses = vip_is_active(config, &snapshot.addrs);
+	if (tracker->has_addresses && !was_active)
+		buf_release(&tracker->sent_list);
+	if (tracker->has_addresses && !was_active && tracker->inherited_connections.count) {
 		log_line(
 			&tracker->call.log, LOG_INFO,
 			"sending tickle ACKs for %zu connection%s of the node that previously held the addresses",
 			tracker->inherited_connections.count,
 			tracker->inherited_connections.count > 1 ? "s" : "");
-		tracker->round = 0;
+		tracker->tickle_round = 0;
 		tracker_send_tickle_acks(tracker);
 	}
-	if (!tracker->active)
-		loop_timer_clear(&tracker->tickle);
+	if (!tracker->has_addresses)
+		loop_timer_clear(&tracker->tickle_timer);
 	/* Sockets outlive their address, so the list sent after a demotion is complete. */
-	if (tracker->active || was_active)
+	if (tracker->has_addresses || was_active)
 		tracker_publish_connections(tracker);
 }
 
@@ -273,10 +268,10 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 {
 	struct tracker *tracker = data;
 
-	if (tracker->active && from.node != peers_self(tracker->peers).node)
+	if (tracker->has_addresses && from.node != peers_self(tracker->peers).node)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
-		buf_release(&tracker->sent);
-	else if (!tracker->active &&
+		buf_release(&tracker->sent_list);
+	else if (!tracker->has_addresses &&
 		 connection_list_decode(bytes, length, &tracker->inherited_connections))
 		log_line(&tracker->call.log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
@@ -286,16 +281,16 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 /* A node that joins the group lacks the connection list, so make the next poll send it again. */
 static void tracker_on_members_changed(const struct peers_change *changes, size_t count, void *data)
 {
-	buf_release(&((struct tracker *)data)->sent);
+	buf_release(&((struct tracker *)data)->sent_list);
 }
 
 static void tracker_report_ready(void *data)
 {
 	struct tracker *tracker = data;
 
-	if (!tracker->ready)
+	if (!tracker->reported_ready)
 		(void)notify_ready(NULL);
-	tracker->ready = true;
+	tracker->reported_ready = true;
 }
 
 static void tracker_on_group_changed(enum peers_state state, void *data)
@@ -324,8 +319,8 @@ static void tracker_handle_request(struct server_request *request, const char *l
 	(void)snprintf(text, sizeof(text), "inherited %zu\n", tracker->inherited_connections.count);
 	if (peers_state(tracker->peers) == PEERS_DISCONNECTED)
 		server_answer(request, -ENOTCONN, "quorate-vipd is not connected to Corosync");
-	else if (tracker->problem.kind != FAULT_NONE)
-		server_answer(request, -EIO, tracker->problem.reason);
+	else if (tracker->poll_fault.kind != FAULT_NONE)
+		server_answer(request, -EIO, tracker->poll_fault.reason);
 	else
 		server_answer(request, 0, text);
 }
@@ -358,13 +353,13 @@ static int tracker_open(struct tracker *tracker, const char *base)
 		r = privileges_limit(&needed);
 	if (r)
 		return fault_errno(fault, r, "cannot initialize quorate-vipd");
-	r = daemon_ctl_lock(&daemon_ctl, &tracker->lock, fault);
+	r = daemon_ctl_lock(&daemon_ctl, &tracker->lock_fd, fault);
 	if (!r)
 		r = loop_new(&tracker->loop, fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->poll, tracker->loop, tracker_poll, tracker);
-	loop_timer_init(&tracker->tickle, tracker->loop, tracker_send_tickle_acks, tracker);
+	loop_timer_init(&tracker->poll_timer, tracker->loop, tracker_poll, tracker);
+	loop_timer_init(&tracker->tickle_timer, tracker->loop, tracker_send_tickle_acks, tracker);
 	group_name("vip", tracker->call.instance, group);
 	r = peers_open(tracker->loop, group, &ops, tracker, &tracker->peers, fault);
 	if (r)
@@ -382,7 +377,7 @@ static int tracker_open(struct tracker *tracker, const char *base)
 
 int main(int argc, char **argv)
 {
-	struct tracker tracker = {.sent = BUF_INIT};
+	struct tracker tracker = {.sent_list = BUF_INIT};
 	int r;
 
 	if (argc == 2 && !strcmp(argv[1], "--version"))
@@ -399,12 +394,12 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "quorate-vipd: %s\n", tracker.call.fault.reason);
 	server_close(&tracker.server);
 	if (tracker.peers) {
-		loop_timer_clear(&tracker.poll);
-		loop_timer_clear(&tracker.tickle);
+		loop_timer_clear(&tracker.poll_timer);
+		loop_timer_clear(&tracker.tickle_timer);
 		peers_close(&tracker.peers);
 	}
 	connection_list_release(&tracker.inherited_connections);
-	buf_release(&tracker.sent);
+	buf_release(&tracker.sent_list);
 	loop_free(&tracker.loop);
 	call_release(&tracker.call);
 	return r ? 1 : 0;

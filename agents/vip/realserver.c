@@ -15,11 +15,9 @@
 #include "net/addr.h"
 #include "net/sysctl.h"
 #include "ocf/call.h"
-#include "ocf/params.h"
 #include "vip/config.h"
 #include "vip/other_resource.h"
 #include "vip/placement.h"
-#include "vip/secondaries.h"
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
 
@@ -61,40 +59,31 @@ static void arp_settings_load(const struct vip_config *config, char path[ARP_SET
 	(void)record_load(originals, path);
 }
 
-static int arp_settings_save(const struct vip_config *config, const char *name, const char *link,
-			     int value, struct fault *fault)
-{
-	AUTO_RECORD struct record originals = RECORD_INIT;
-	char path[ARP_SETTINGS_PATH_MAX], key[REALSERVER_KEY_MAX];
-	int r;
-
-	arp_settings_load(config, path, &originals);
-	(void)snprintf(key, sizeof(key), ARP_SETTINGS_PREFIX "%s:%s", name, link);
-	r = record_set_number(&originals, key, value);
-	if (!r)
-		r = record_save(&originals, path);
-	return fault_errno(fault, r, "cannot write %s", path);
-}
-
 /*
  * Raises arp_ignore and arp_announce of an interface where they are too low, after saving the
  * original values. Returns 0, or -errno with the call's fault set.
  */
 static int arp_settings_apply(struct call *call, const struct vip_config *config, const char *link)
 {
+	char path[ARP_SETTINGS_PATH_MAX], key[REALSERVER_KEY_MAX];
 	int r = 0;
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(arp_settings); i++) {
 		const struct arp_setting *setting = &arp_settings[i];
+		AUTO_RECORD struct record originals = RECORD_INIT;
 		int current = 0;
 
 		r = sysctl_link_read(AF_INET, link, setting->name, &call->fault, &current);
 		if (r || current >= setting->value)
 			continue;
-		r = arp_settings_save(config, setting->name, link, current, &call->fault);
+		arp_settings_load(config, path, &originals);
+		(void)snprintf(key, sizeof(key), ARP_SETTINGS_PREFIX "%s:%s", setting->name, link);
+		r = record_set_number(&originals, key, current);
 		if (!r)
-			r = sysctl_link_write(AF_INET, link, setting->name, setting->value,
-					      &call->fault);
+			r = record_save(&originals, path);
+		if (r)
+			return fault_errno(&call->fault, r, "cannot write %s", path);
+		r = sysctl_link_write(AF_INET, link, setting->name, setting->value, &call->fault);
 	}
 	return r;
 }
@@ -103,12 +92,11 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
  * Returns whether the ARP sysctls are still needed, by a standby address on lo or by another
  * promoted instance with lvs_support. Returns true if that cannot be determined.
  */
-static bool arp_settings_in_use(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot)
+static bool arp_settings_in_use(struct call *call, struct snapshot *snapshot)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 
-	if (other_resources_list_active(call, config, snapshot, &others))
+	if (other_resources_list_active(call, snapshot, &others))
 		return true;
 	for (size_t i = 0; i < snapshot->addrs.count; i++) {
 		const struct addr *addr = &snapshot->addrs.items[i];
@@ -126,10 +114,7 @@ static bool arp_settings_in_use(struct call *call, const struct vip_config *conf
 	return false;
 }
 
-/*
- * Restores the saved value of one sysctl, unless the administrator has changed the setting in the
- * meantime.
- */
+/* Restores the saved value of one sysctl, unless the administrator has changed it since. */
 static void arp_settings_restore(const struct record_entry *entry)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(arp_settings); i++) {
@@ -150,14 +135,13 @@ static void arp_settings_restore(const struct record_entry *entry)
 	}
 }
 
-void arp_settings_release(struct call *call, const struct vip_config *config,
-			  struct snapshot *snapshot)
+void arp_settings_release(struct call *call, struct snapshot *snapshot)
 {
 	AUTO_RECORD struct record originals = RECORD_INIT;
 	char path[ARP_SETTINGS_PATH_MAX];
 	int r;
 
-	arp_settings_load(config, path, &originals);
+	arp_settings_load(snapshot->config, path, &originals);
 	/* Earlier releases stored the original values in the instance's run record. */
 	for (size_t i = 0; i < call->record.count; i++) {
 		const struct record_entry *entry = &call->record.entries[i];
@@ -169,7 +153,7 @@ void arp_settings_release(struct call *call, const struct vip_config *config,
 	record_remove_by_prefix(&call->record, ARP_SETTINGS_PREFIX);
 	if (!originals.count)
 		return;
-	if (arp_settings_in_use(call, config, snapshot)) {
+	if (arp_settings_in_use(call, snapshot)) {
 		r = record_save(&originals, path);
 		if (r)
 			log_line(&call->log, LOG_WARNING,
@@ -182,10 +166,7 @@ void arp_settings_release(struct call *call, const struct vip_config *config,
 	file_remove(path);
 }
 
-/*
- * Checks arp_ignore and arp_announce of an interface. Returns 0, or 1 with the call's fault set if
- * one is too low.
- */
+/* Checks an interface's settings. Returns 0, or 1 with the call's fault set if one is too low. */
 static int arp_settings_verify(struct call *call, const char *link)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(arp_settings); i++) {
@@ -206,8 +187,8 @@ static int arp_settings_verify(struct call *call, const char *link)
 	return 0;
 }
 
-static const char *realserver_key(const char *kind, const struct inet *address,
-				  char key[REALSERVER_KEY_MAX])
+static const char *realserver_record_key(const char *kind, const struct inet *address,
+					 char key[REALSERVER_KEY_MAX])
 {
 	char text[INET_TEXT_MAX];
 
@@ -215,9 +196,9 @@ static const char *realserver_key(const char *kind, const struct inet *address,
 	return key;
 }
 
-int realserver_leave_loopback(struct call *call, const struct vip_config *config,
-			      struct snapshot *snapshot)
+int realserver_leave_loopback(struct call *call, struct snapshot *snapshot)
 {
+	const struct vip_config *config = snapshot->config;
 	AUTO_FREE bool *selected = NULL;
 	char key[REALSERVER_KEY_MAX];
 	bool recorded = false;
@@ -237,15 +218,15 @@ int realserver_leave_loopback(struct call *call, const struct vip_config *config
 		if (!a || call->promotable)
 			continue;
 		(void)record_set_number(&call->record,
-					realserver_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
+					realserver_record_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
 					a->inet.prefix);
-		(void)record_set_number(&call->record,
-					realserver_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key),
-					a->scope);
+		(void)record_set_number(
+			&call->record,
+			realserver_record_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key), a->scope);
 		recorded = true;
 	}
 	r = recorded ? record_save(&call->record, call->record_path) : 0;
-	return r ? r : secondaries_delete(snapshot, selected, &call->fault, NULL);
+	return r ? r : snapshot_delete_addrs(snapshot, selected, &call->fault, NULL);
 }
 
 /* Returns the address as an unpromoted instance holds it on lo. */
@@ -261,37 +242,37 @@ static struct addr realserver_standby_addr(const struct inet *address)
 	return addr;
 }
 
-int realserver_return_to_loopback(struct call *call, const struct vip_config *config,
-				  struct snapshot *snapshot)
+int realserver_return_to_loopback(struct call *call, struct snapshot *snapshot)
 {
 	char key[REALSERVER_KEY_MAX];
 	long long number;
 
-	for (size_t i = 0; i < config->ip.count; i++) {
-		const struct inet *address = &config->ip.items[i];
+	for (size_t i = 0; i < snapshot->config->ip.count; i++) {
+		const struct inet *address = &snapshot->config->ip.items[i];
 		struct addr addr = realserver_standby_addr(address);
 		int r;
 
 		if (record_get_number(&call->record,
-				      realserver_key(LOOPBACK_KEY_PREFIX, address, key), 0,
+				      realserver_record_key(LOOPBACK_KEY_PREFIX, address, key), 0,
 				      inet_bits(address->family), &number))
 			continue;
 		addr.inet.prefix = (int)number;
 		if (!record_get_number(&call->record,
-				       realserver_key(LOOPBACK_SCOPE_KEY_PREFIX, address, key), 0,
-				       RT_SCOPE_HOST, &number))
+				       realserver_record_key(LOOPBACK_SCOPE_KEY_PREFIX, address,
+							     key),
+				       0, RT_SCOPE_HOST, &number))
 			addr.scope = (unsigned char)number;
 		r = addr_add(&snapshot->netlink, &addr, &call->fault);
 		if (r < 0)
 			return r;
-		(void)record_set(&call->record, realserver_key(LOOPBACK_KEY_PREFIX, address, key),
-				 NULL);
+		(void)record_set(&call->record,
+				 realserver_record_key(LOOPBACK_KEY_PREFIX, address, key), NULL);
 	}
 	return 0;
 }
 
-int realserver_make_standby(struct call *call, const struct vip_config *config,
-			    struct snapshot *snapshot, const struct wanted_addr_list *wanted)
+int realserver_make_standby(struct call *call, struct snapshot *snapshot,
+			    const struct wanted_addr_list *wanted)
 {
 	AUTO_CLOSE int lock = -1;
 	int previous = 0;
@@ -302,20 +283,21 @@ int realserver_make_standby(struct call *call, const struct vip_config *config,
 
 		if (!link || wanted->items[i].inet.family != AF_INET || link->index == previous)
 			continue;
-		r = arp_settings_apply(call, config, link->name);
+		r = arp_settings_apply(call, snapshot->config, link->name);
 		previous = link->index;
 	}
-	for (size_t i = 0; r >= 0 && i < config->ip.count; i++) {
-		const struct addr addr = realserver_standby_addr(&config->ip.items[i]);
+	for (size_t i = 0; r >= 0 && i < wanted->count; i++) {
+		const struct addr addr = realserver_standby_addr(&wanted->items[i].inet);
 
 		r = addr_add(&snapshot->netlink, &addr, &call->fault);
 	}
 	return r < 0 ? r : 0;
 }
 
-int realserver_verify(struct call *call, const struct vip_config *config, struct snapshot *snapshot,
+int realserver_verify(struct call *call, struct snapshot *snapshot,
 		      const struct placement *placements)
 {
+	const struct vip_config *config = snapshot->config;
 	const struct link *nic = snapshot_link(snapshot, snapshot->nic);
 	const char *previous = "";
 
@@ -339,14 +321,16 @@ static bool source_label_is_ours(const struct call *call, const struct vip_confi
 	return address->family == AF_INET6 &&
 	       (config->lvs_ipv6_addrlabel ||
 		(config->lvs_support &&
-		 record_get(&call->record, realserver_key(SOURCE_LABEL_PREFIX, address, key))));
+		 record_get(&call->record,
+			    realserver_record_key(SOURCE_LABEL_PREFIX, address, key))));
 }
 
-static int source_label_set(struct call *call, const struct vip_config *config,
-			    struct netlink *netlink, struct inet address, bool add)
+static int source_label_set(struct call *call, struct snapshot *snapshot, struct inet address,
+			    bool add)
 {
 	address.prefix = inet_bits(AF_INET6);
-	return addr_label_set(netlink, &address, (uint32_t)config->lvs_ipv6_addrlabel_value, add,
+	return addr_label_set(&snapshot->netlink, &address,
+			      (uint32_t)snapshot->config->lvs_ipv6_addrlabel_value, add,
 			      &call->fault);
 }
 
@@ -354,44 +338,45 @@ static int source_label_set(struct call *call, const struct vip_config *config,
  * lvs_support enables labels by default. An LVS director must not use the virtual address as its
  * source: every real server also holds that address, and would deliver its reply to itself.
  */
-int source_label_add(struct call *call, const struct vip_config *config, struct netlink *netlink,
-		     const struct inet *address)
+int source_label_add(struct call *call, struct snapshot *snapshot, const struct inet *address)
 {
-	const char *given = params_getenv("lvs_ipv6_addrlabel", NULL);
-	const bool implied = config->lvs_support && (!given || !*given);
+	const struct vip_config *config = snapshot->config;
+	const bool implied = config->lvs_support && !call_has_param(call, "lvs_ipv6_addrlabel");
 	char key[REALSERVER_KEY_MAX];
 	int r;
 
 	if (address->family != AF_INET6 || !(config->lvs_ipv6_addrlabel || implied))
 		return 0;
-	r = source_label_set(call, config, netlink, *address, true);
+	r = source_label_set(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
-	r = record_set(&call->record, realserver_key(SOURCE_LABEL_PREFIX, address, key), "yes");
+	r = record_set(&call->record, realserver_record_key(SOURCE_LABEL_PREFIX, address, key),
+		       "yes");
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
 }
 
-void source_label_remove(struct call *call, const struct vip_config *config,
-			 struct netlink *netlink)
+void source_label_remove(struct call *call, struct snapshot *snapshot)
 {
+	const struct vip_config *config = snapshot->config;
+
 	for (size_t i = 0; i < config->ip.count; i++)
 		if (source_label_is_ours(call, config, &config->ip.items[i]) &&
-		    source_label_set(call, config, netlink, config->ip.items[i], false) < 0)
+		    source_label_set(call, snapshot, config->ip.items[i], false) < 0)
 			log_line(&call->log, LOG_WARNING, "lvs_ipv6_addrlabel: %s",
 				 call->fault.reason);
 	record_remove_by_prefix(&call->record, SOURCE_LABEL_PREFIX);
 }
 
-int source_label_verify(struct call *call, const struct vip_config *config, struct netlink *netlink)
+int source_label_verify(struct call *call, struct snapshot *snapshot)
 {
 	char text[INET_TEXT_MAX];
 	int r = 0;
 
-	for (size_t i = 0; !r && i < config->ip.count; i++) {
-		const struct inet *address = &config->ip.items[i];
+	for (size_t i = 0; !r && i < snapshot->config->ip.count; i++) {
+		const struct inet *address = &snapshot->config->ip.items[i];
 
-		if (source_label_is_ours(call, config, address))
-			r = addr_label_check(netlink, address, &call->fault);
+		if (source_label_is_ours(call, snapshot->config, address))
+			r = addr_label_check(&snapshot->netlink, address, &call->fault);
 		if (r == ADDR_ABSENT)
 			return fault_set(&call->fault, FAULT_GENERIC, 1,
 					 "lvs_ipv6_addrlabel: the address label of %s is missing",

@@ -8,7 +8,6 @@
 #include <linux/rtnetlink.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "base/buf.h"
 #include "base/deadline.h"
@@ -25,7 +24,6 @@
 #include "vip/routing_text.h"
 #include "vip/snapshot.h"
 
-#define ROUTING_ITEMS_MAX 64	 /* maximum number of routes, and of rules */
 #define IPV6_DEFAULT_METRIC 1024 /* what the kernel assigns to an IPv6 route without a metric */
 
 #define ROUTING_TABLE_PREFIX "table." /* table.isp1=100 */
@@ -36,32 +34,6 @@
 
 /* Run record key suffix for the route's expiry time, in seconds of the monotonic clock. */
 #define EXPIRY_KEY_SUFFIX ".end"
-
-struct routing_list {
-	struct routing_route routes[ROUTING_ITEMS_MAX];
-	size_t route_count;
-	struct rule rules[ROUTING_ITEMS_MAX];
-	size_t rule_count;
-};
-
-static int routing_syntax_error(struct fault *fault, const char *name, const char *at,
-				size_t length, const char *syntax)
-{
-	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s: '%.*s' is not of the form %s", name,
-			 (int)(length < 60 ? length : 60), at, syntax);
-}
-
-/*
- * Advances to the next item of a list. *length is the length of the previous item on input, and of the
- * new one on output. Returns the item, or NULL at the end.
- */
-static const char *routing_next_item(const char *text, const char *separators, size_t *length)
-{
-	text += *length;
-	text += strspn(text, ", \t\n");
-	*length = strcspn(text, separators);
-	return *length ? text : NULL;
-}
 
 static int routing_table_search(const char *name, uint32_t *ret_table)
 {
@@ -105,51 +77,9 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 	return 0;
 }
 
-/*
- * Parses `routes` and `rules`. An item with an undefined table is left out of the list. Returns 0, -EINVAL,
- * or -ENOENT if there is such an item.
- */
-static int routing_parse(const struct vip_config *config, const struct routing_context *context,
-			 struct routing_list *list, struct fault *fault)
-{
-	const char *at;
-	size_t length;
-	int r, outcome = 0;
-
-	list->route_count = list->rule_count = 0;
-	for (at = config->routes, length = 0; at && (at = routing_next_item(at, ",", &length));) {
-		r = list->route_count == ROUTING_ITEMS_MAX ?
-			    -EINVAL :
-			    routing_parse_route(at, length, context,
-						&list->routes[list->route_count]);
-		if (r == -EDOM)
-			return fault_set(
-				fault, FAULT_CONFIGURED, -EINVAL,
-				"routes: the destination of '%.*s' has host bits set; use the network's address, or /32",
-				(int)(length < 60 ? length : 60), at);
-		if (r == -EINVAL)
-			return routing_syntax_error(
-				fault, "routes", at, length,
-				"[TYPE] NET [via IP [onlink]] [dev NIC] [table TABLE] [metric N] [src IP] [scope SCOPE] [mtu N]");
-		list->route_count += !r;
-		outcome = r ? r : outcome;
-	}
-	for (at = config->rules, length = 0; at && (at = routing_next_item(at, ",", &length));) {
-		r = list->rule_count == ROUTING_ITEMS_MAX ?
-			    -EINVAL :
-			    routing_parse_rule(at, length, context, &list->rules[list->rule_count]);
-		if (r == -EINVAL)
-			return routing_syntax_error(fault, "rules", at, length,
-						    "[not] SELECTOR... table TABLE [priority N]");
-		list->rule_count += !r;
-		outcome = r ? r : outcome;
-	}
-	return outcome;
-}
-
 /* Parses `routes` and `rules` with the table numbers of the call's resource. */
-static int routing_read(struct call *call, const struct vip_config *config,
-			struct routing_list *list)
+static int routing_load_list(struct call *call, const struct vip_config *config,
+			     struct routing_list *list)
 {
 	const struct routing_context context = {config->ip.items[0].family, routing_resolve_table,
 						call};
@@ -158,96 +88,38 @@ static int routing_read(struct call *call, const struct vip_config *config,
 }
 
 /*
- * Parses the n-th destination in the `src` parameter into a route whose source is the resource's
- * first address of that family. Returns 0, -ENOENT after the last destination, or -EINVAL.
- */
-static int routing_read_source(const struct vip_config *config, size_t n,
-			       struct routing_route *ret_route)
-{
-	const struct routing_context context = {.family = config->ip.items[0].family};
-	const char *at = config->src;
-	size_t length = 0;
-
-	while (at && (at = routing_next_item(at, ", \t\n", &length)) && n)
-		n--;
-	if (!at)
-		return -ENOENT;
-	if (routing_parse_route(at, length, &context, ret_route))
-		return -EINVAL;
-	for (size_t i = 0; i < config->ip.count; i++) {
-		ret_route->route.source = config->ip.items[i];
-		ret_route->route.source.prefix = INET_NO_PREFIX;
-		if (config->ip.items[i].family == ret_route->route.to.family)
-			return 0;
-	}
-	return -EINVAL;
-}
-
-bool routing_is_configured(const struct vip_config *config)
-{
-	return config->routes || config->rules || config->src;
-}
-
-static int routing_check_syntax(const struct vip_config *config, struct fault *fault)
-{
-	const struct routing_context context = {.family = config->ip.items[0].family};
-	struct routing_list list;
-	struct routing_route route;
-	int r = routing_parse(config, &context, &list, fault);
-
-	for (size_t n = 0; !r && (r = routing_read_source(config, n, &route)) != -ENOENT; n++)
-		if (r)
-			return routing_syntax_error(
-				fault, "src", config->src, strlen(config->src),
-				"default or NET, in an address family that ip contains");
-	return r == -ENOENT ? 0 : r;
-}
-
-/*
- * Parsing the routes and rules needs 26 KiB of stack, so it is done in a separate function, and
- * only if `routes`, `rules` or `src` is set.
- */
-int routing_check(const struct vip_config *config, struct fault *fault)
-{
-	return routing_is_configured(config) ? routing_check_syntax(config, fault) : 0;
-}
-
-/*
  * Sets the route's interface: the configured device or, unless the kernel derives it from the gateway, the
  * interface of the addresses. Returns 0 or -errno.
  */
 static int routing_resolve_link(struct call *call, const struct vip_config *config,
-				struct snapshot *snapshot, struct routing_route *route)
+				struct snapshot *snapshot, struct configured_route *route)
 {
 	const struct placement placement =
 		placement_of_address(&call->record, &config->ip.items[0]);
+	const struct addr *assigned =
+		addr_list_next(&snapshot->addrs, &config->ip.items[0], 0, NULL);
 	char name[128];
+	const char *device = *route->device ? route->device : vip_nic_name(config, name);
 	struct link link;
-	const char *device = *route->device ? route->device : NULL;
-	const struct addr *assigned;
 	int r;
 
-	if (!routing_has_link(&route->route) ||
-	    (!device && route->route.gateway.family && !route->route.onlink))
+	if (!route_needs_link(&route->route) ||
+	    (!*route->device && route->route.gateway.family && !route->route.onlink))
 		return 0;
-	if (!device)
-		device = vip_nic(config, name);
-	assigned = addr_list_next(&snapshot->addrs, &config->ip.items[0], 0, NULL);
 	if (!device && assigned) {
 		route->route.index = assigned->index;
 		return 0;
 	}
-	if (!device && *placement.link)
-		device = placement.link;
-	if (!device) /* several interfaces may have such a route, and ours is unknown */
+	/* Several interfaces may have such a route, so ours must be known. */
+	if (!device && !*placement.link)
 		return -ENODEV;
-	r = link_by_name(&snapshot->netlink, device, &call->fault, &link);
+	r = link_by_name(&snapshot->netlink, device ? device : placement.link, &call->fault, &link);
 	if (!r)
 		route->route.index = link.index;
 	return r;
 }
 
-static bool routing_matches(const struct route *wanted, const struct route *existing)
+static bool route_matches_wanted(const struct route *wanted, const struct route *existing)
 {
 	uint32_t table = wanted->table ? wanted->table : RT_TABLE_MAIN;
 
@@ -259,10 +131,11 @@ static bool routing_matches(const struct route *wanted, const struct route *exis
 	       (!wanted->metric || wanted->metric == existing->metric);
 }
 
-static const struct route *routing_find(const struct route_list *list, const struct route *wanted)
+static const struct route *routing_find_route(const struct route_list *list,
+					      const struct route *wanted)
 {
 	for (size_t i = 0; i < list->count; i++)
-		if (routing_matches(wanted, &list->items[i]))
+		if (route_matches_wanted(wanted, &list->items[i]))
 			return &list->items[i];
 	return NULL;
 }
@@ -283,21 +156,21 @@ static int routing_verify_route(struct call *call, struct snapshot *snapshot,
 
 	if (pattern.table == RT_TABLE_MAIN &&
 	    !route_lookup(&snapshot->netlink, &wanted->to, &existing) &&
-	    routing_matches(wanted, &existing))
+	    route_matches_wanted(wanted, &existing))
 		return 0;
 	for (int round = 0; round < 2; round++) {
 		AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 		const int r =
 			route_list_matching(&snapshot->netlink, &pattern, &call->fault, &list);
 
-		if (r || routing_find(&list, wanted))
+		if (r || routing_find_route(&list, wanted))
 			return r;
 		pattern.protocol = 0;
 	}
 	return ROUTING_MISSING;
 }
 
-static uint32_t routing_metric(const struct route *route)
+static uint32_t route_effective_metric(const struct route *route)
 {
 	return !route->metric && route->to.family == AF_INET6 ? IPV6_DEFAULT_METRIC : route->metric;
 }
@@ -308,14 +181,14 @@ static bool routing_same_key(const struct route *a, const struct route *b)
 	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a list with entries is allocated */
 	return inet_same(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
 	       (a->table ? a->table : RT_TABLE_MAIN) == (b->table ? b->table : RT_TABLE_MAIN) &&
-	       routing_metric(a) == routing_metric(b);
+	       route_effective_metric(a) == route_effective_metric(b);
 }
 
 int routing_check_tables(struct call *call, const void *config)
 {
 	struct routing_list list;
 	char text[INET_TEXT_MAX];
-	const int r = routing_read(call, config, &list);
+	const int r = routing_load_list(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++)
 		for (size_t k = 0; k < i; k++) {
@@ -331,7 +204,7 @@ int routing_check_tables(struct call *call, const void *config)
 	return r;
 }
 
-static const char *routing_source_key(size_t n, const char *suffix, char key[32])
+static const char *routing_src_record_key(size_t n, const char *suffix, char key[32])
 {
 	(void)snprintf(key, 32, "src.%zu%s", n, suffix);
 	return key;
@@ -358,9 +231,9 @@ static int routing_save_original_route(struct call *call, size_t n,
 	route_snapshot_print(image, &text);
 	r = buf_error(&text);
 	if (!r)
-		r = record_set(&call->record, routing_source_key(n, "", key), text.data);
+		r = record_set(&call->record, routing_src_record_key(n, "", key), text.data);
 	if (!r)
-		r = record_set(&call->record, routing_source_key(n, EXPIRY_KEY_SUFFIX, key),
+		r = record_set(&call->record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
 			       lifetime ? num_text((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
 		   call_save_record(call);
@@ -380,12 +253,12 @@ static enum original_route routing_load_original_route(const struct call *call, 
 						       struct route_snapshot *ret_image)
 {
 	char key[32];
-	const char *text = record_get(&call->record, routing_source_key(n, "", key));
+	const char *text = record_get(&call->record, routing_src_record_key(n, "", key));
 	long long end;
 
 	if (!text || route_snapshot_parse(text, ret_image))
 		return ORIGINAL_ROUTE_UNKNOWN;
-	if (record_get_number(&call->record, routing_source_key(n, EXPIRY_KEY_SUFFIX, key), 0,
+	if (record_get_number(&call->record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key), 0,
 			      LLONG_MAX, &end))
 		return ORIGINAL_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
@@ -393,8 +266,8 @@ static enum original_route routing_load_original_route(const struct call *call, 
 	return end > 0 ? ORIGINAL_ROUTE_VALID : ORIGINAL_ROUTE_EXPIRED;
 }
 
-static int routing_add_source(struct call *call, struct snapshot *snapshot, size_t n,
-			      const struct routing_route *wanted)
+static int routing_set_source(struct call *call, struct snapshot *snapshot, size_t n,
+			      const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
@@ -403,10 +276,11 @@ static int routing_add_source(struct call *call, struct snapshot *snapshot, size
 	char text[INET_TEXT_MAX];
 	int r = route_list(&snapshot->netlink, any.to.family, RT_TABLE_MAIN, &call->fault, &list);
 
-	if (r || routing_find(&list, &wanted->route))
+	if (r || routing_find_route(&list, &wanted->route))
 		return r;
 	any.source.family = 0;
-	existing = routing_find(&list, &any); /* NULL if it was deleted with its source address */
+	existing = routing_find_route(&list,
+				      &any); /* NULL if it was deleted with its source address */
 	if (existing) {
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);
 		if (!r)
@@ -424,22 +298,21 @@ static int routing_add_source(struct call *call, struct snapshot *snapshot, size
 	return r;
 }
 
-int routing_claim_source_address(struct call *call, const struct vip_config *config,
-				 struct snapshot *snapshot, size_t n)
+int routing_claim_source_address(struct call *call, struct snapshot *snapshot, size_t n)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	AUTO_CLOSE int lock = -1;
-	struct routing_route wanted, theirs;
+	struct configured_route wanted, theirs;
 	char text[INET_TEXT_MAX];
 	int r;
 
-	if (routing_read_source(config, n, &wanted))
+	if (routing_parse_src(snapshot->config, n, &wanted))
 		return ROUTING_NO_MORE_DESTINATIONS;
 	r = node_lock_take(call, &lock);
 	if (!r)
-		r = other_resources_list_active(call, config, snapshot, &others);
+		r = other_resources_list_active(call, snapshot, &others);
 	for (size_t i = 0; !r && i < others.count; i++)
-		for (size_t k = 0; !r && !routing_read_source(others.items[i].started, k, &theirs);
+		for (size_t k = 0; !r && !routing_parse_src(others.items[i].started, k, &theirs);
 		     k++)
 			if (routing_same_key(&wanted.route, &theirs.route) &&
 			    !routing_verify_route(call, snapshot, &theirs.route))
@@ -448,12 +321,12 @@ int routing_claim_source_address(struct call *call, const struct vip_config *con
 					"src: cannot set the source address of the route to %s: resource %.100s already sets it on this node",
 					routing_destination_text(&theirs.route, text),
 					others.items[i].instance);
-	return r ? r : routing_add_source(call, snapshot, n, &wanted);
+	return r ? r : routing_set_source(call, snapshot, n, &wanted);
 }
 
 /* Adds a route, or accepts an existing one if it is equivalent. Returns 0 or -errno. */
 static int routing_add_route(struct call *call, struct snapshot *snapshot,
-			     const struct routing_route *wanted)
+			     const struct configured_route *wanted)
 {
 	const struct link *link = snapshot_link(snapshot, wanted->route.index);
 	char text[INET_TEXT_MAX];
@@ -476,16 +349,16 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 		inet_text(&wanted->route.to, text));
 }
 
-int routing_add(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
+int routing_add(struct call *call, struct snapshot *snapshot)
 {
 	const size_t recorded = call->record.count;
 	struct routing_list list;
-	int r = routing_read(call, config, &list);
+	int r = routing_load_list(call, snapshot->config, &list);
 
 	if (!r && call->record.count != recorded)
 		r = call_save_record(call);
 	for (size_t i = 0; r >= 0 && i < list.route_count; i++) {
-		r = routing_resolve_link(call, config, snapshot, &list.routes[i]);
+		r = routing_resolve_link(call, snapshot->config, snapshot, &list.routes[i]);
 		if (!r)
 			r = routing_add_route(call, snapshot, &list.routes[i]);
 	}
@@ -501,7 +374,7 @@ int routing_add(struct call *call, const struct vip_config *config, struct snaps
  * delete the route together with that address. Returns 0 or -errno.
  */
 static int routing_restore_source(struct call *call, struct snapshot *snapshot, size_t n,
-				  const struct routing_route *wanted)
+				  const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
@@ -513,7 +386,7 @@ static int routing_restore_source(struct call *call, struct snapshot *snapshot, 
 
 	if (r)
 		return r;
-	existing = routing_find(&list, &wanted->route);
+	existing = routing_find_route(&list, &wanted->route);
 	if (!existing && original != ORIGINAL_ROUTE_VALID)
 		return 0;
 	if (!original) {
@@ -541,18 +414,14 @@ static bool routing_rule_is_needed(const struct other_resources *others, struct 
 				   size_t i)
 {
 	const struct rule_list only = {.items = &kernel->items[i], .count = 1};
-	const struct rule_list before = {.items = kernel->items, .count = i};
-	const struct rule_list after = {.items = &kernel->items[i + 1],
-					.count = kernel->count - i - 1};
 	struct routing_list theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (routing_read(&others->items[k], others->items[k].started, &theirs))
+		if (routing_load_list(&others->items[k], others->items[k].started, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
-			if (rule_list_has(&only, &theirs.rules[n]) &&
-			    !rule_list_has(&before, &theirs.rules[n]) &&
-			    !rule_list_has(&after, &theirs.rules[n]))
+			if (rule_list_count(&only, &theirs.rules[n]) &&
+			    rule_list_count(kernel, &theirs.rules[n]) == 1)
 				return true;
 	}
 	return false;
@@ -571,7 +440,7 @@ static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
 	for (size_t i = 0; !r && i < kernel.count; i++) {
 		const struct rule_list only = {.items = &kernel.items[i], .count = 1};
 
-		if (rule_list_has(&only, ours) && !routing_rule_is_needed(others, &kernel, i))
+		if (rule_list_count(&only, ours) && !routing_rule_is_needed(others, &kernel, i))
 			return rule_delete(&snapshot->netlink, &kernel.items[i], &call->fault);
 	}
 	return r;
@@ -590,7 +459,7 @@ static bool routing_find_shared_route(const struct other_resources *others,
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (routing_read(other, other->started, &theirs))
+		if (routing_load_list(other, other->started, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
 			if (routing_same_key(ours, &theirs.routes[n].route) &&
@@ -614,7 +483,7 @@ static int routing_delete_route(struct call *call, struct snapshot *snapshot,
 	struct route exact = *ours;
 	int r;
 
-	exact.metric = routing_metric(ours);
+	exact.metric = route_effective_metric(ours);
 	if (exact.metric)
 		return route_delete(&snapshot->netlink, &exact, &call->fault);
 	/*
@@ -624,7 +493,7 @@ static int routing_delete_route(struct call *call, struct snapshot *snapshot,
 	exact.table = ours->table ? ours->table : RT_TABLE_MAIN;
 	r = route_list_matching(&snapshot->netlink, &exact, &call->fault, &list);
 	for (size_t i = 0; !r && i < list.count; i++)
-		if (!list.items[i].metric && routing_matches(&exact, &list.items[i]))
+		if (!list.items[i].metric && route_matches_wanted(&exact, &list.items[i]))
 			return route_delete(&snapshot->netlink, &exact, &call->fault);
 	return r;
 }
@@ -654,15 +523,14 @@ static int routing_remove_route(struct call *call, struct snapshot *snapshot,
  * Removes a route from the interface that its configuration selects now, and from the one that it selected
  * at the start. Returns 0 or more, or -errno.
  */
-static int routing_remove_from_links(struct call *call, const struct vip_config *config,
-				     struct snapshot *snapshot,
+static int routing_remove_from_links(struct call *call, struct snapshot *snapshot,
 				     const struct other_resources *others,
-				     struct routing_route *ours)
+				     struct configured_route *ours)
 {
 	const struct placement placement =
-		placement_of_address(&call->record, &config->ip.items[0]);
+		placement_of_address(&call->record, &snapshot->config->ip.items[0]);
 	struct link former;
-	int r = routing_resolve_link(call, config, snapshot, ours);
+	int r = routing_resolve_link(call, snapshot->config, snapshot, ours);
 
 	if (!r)
 		r = routing_remove_route(call, snapshot, others, &ours->route);
@@ -676,38 +544,39 @@ static int routing_remove_from_links(struct call *call, const struct vip_config 
 	return r == -ENODEV ? 0 : r;
 }
 
-int routing_remove(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
+int routing_remove(struct call *call, struct snapshot *snapshot)
 {
+	const struct vip_config *config = snapshot->config;
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	struct routing_list list;
-	struct routing_route source;
+	struct configured_route source;
 	size_t sources = 0;
 	char key[32];
 	int r;
 
-	while (!routing_read_source(config, sources, &source))
+	while (!routing_parse_src(config, sources, &source))
 		sources++;
 	while (sources-- > 0) {
-		(void)routing_read_source(config, sources, &source);
+		(void)routing_parse_src(config, sources, &source);
 		r = routing_restore_source(call, snapshot, sources, &source);
 		/* The addresses must still be removed. -ENODEV: the route went with its interface. */
 		if (r && r != -ENODEV)
 			log_line(&call->log, LOG_WARNING,
 				 "src: cannot restore the original route: %s", call->fault.reason);
 		call->fault = FAULT_INIT;
-		(void)record_set(&call->record, routing_source_key(sources, "", key), NULL);
-		(void)record_set(&call->record, routing_source_key(sources, EXPIRY_KEY_SUFFIX, key),
-				 NULL);
+		(void)record_set(&call->record, routing_src_record_key(sources, "", key), NULL);
+		(void)record_set(&call->record,
+				 routing_src_record_key(sources, EXPIRY_KEY_SUFFIX, key), NULL);
 	}
-	r = routing_read(call, config, &list);
+	r = routing_load_list(call, config, &list);
 	if (r == -ENOENT) /* nothing was added to a table that has no number */
 		call->fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
-		r = other_resources_list_active(call, config, snapshot, &others);
+		r = other_resources_list_active(call, snapshot, &others);
 	for (size_t i = list.rule_count; r >= 0 && i-- > 0;)
 		r = routing_remove_rule(call, snapshot, &others, &list.rules[i]);
 	for (size_t i = list.route_count; r >= 0 && i-- > 0;)
-		r = routing_remove_from_links(call, config, snapshot, &others, &list.routes[i]);
+		r = routing_remove_from_links(call, snapshot, &others, &list.routes[i]);
 	if (r >= 0)
 		record_remove_by_prefix(&call->record, ROUTING_TABLE_PREFIX);
 	return r < 0 ? r : 0;
@@ -720,20 +589,21 @@ static int routing_verify_rule(struct call *call, struct snapshot *snapshot,
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = rule_list(&snapshot->netlink, wanted->family, &call->fault, &list);
 
-	if (r || rule_list_has(&list, wanted))
+	if (r || rule_list_count(&list, wanted))
 		return r;
 	rule_print(wanted, &text);
-	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "rules: the rule %s is missing", text.data);
-	return ROUTING_MISSING;
+	return fault_set(&call->fault, FAULT_GENERIC, ROUTING_MISSING,
+			 "rules: the rule %s is missing", text.data);
 }
 
-int routing_verify(struct call *call, const struct vip_config *config, struct snapshot *snapshot)
+int routing_verify(struct call *call, struct snapshot *snapshot)
 {
+	const struct vip_config *config = snapshot->config;
 	struct routing_list list;
-	struct routing_route source;
+	struct configured_route source;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char to[INET_TEXT_MAX], from[INET_TEXT_MAX];
-	int r = routing_read(call, config, &list);
+	int r = routing_load_list(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve_link(call, config, snapshot, &list.routes[i]);
@@ -747,7 +617,7 @@ int routing_verify(struct call *call, const struct vip_config *config, struct sn
 	}
 	for (size_t i = 0; !r && i < list.rule_count; i++)
 		r = routing_verify_rule(call, snapshot, &list.rules[i]);
-	for (size_t n = 0; !r && !routing_read_source(config, n, &source); n++) {
+	for (size_t n = 0; !r && !routing_parse_src(config, n, &source); n++) {
 		r = routing_verify_route(call, snapshot, &source.route);
 		if (r == ROUTING_MISSING)
 			(void)fault_set(&call->fault, FAULT_GENERIC, 0,

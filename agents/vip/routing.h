@@ -6,24 +6,15 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct call;
-struct fault;
 struct snapshot;
-struct vip_config;
 
 enum routing_outcome {
 	ROUTING_MISSING = 1, /* the fault names the missing route, rule or source address */
 	ROUTING_NO_MORE_DESTINATIONS, /* `src` has no further destination */
 };
-
-/* Returns whether `routes`, `rules` or `src` is set. */
-bool routing_is_configured(const struct vip_config *config);
-
-/* Validates the syntax of `routes`, `rules` and `src`. Returns 0, or -EINVAL with the fault set. */
-int routing_check(const struct vip_config *config, struct fault *fault);
 
 /*
  * Checks that this node defines the table names in `routes` and `rules`, and that no two routes in a table
@@ -35,22 +26,21 @@ int routing_check_tables(struct call *call, const void *config);
  * Adds the routes and rules, after the addresses and under the node lock. Returns 0, or -errno with the
  * call's fault set; routing_remove() then rolls back.
  */
-int routing_add(struct call *call, const struct vip_config *config, struct snapshot *snapshot);
+int routing_add(struct call *call, struct snapshot *snapshot);
 
 /*
  * Sets the source address of the route to the n-th destination in `src`, and takes the node lock
  * for that. Fails if another active resource sets the source of the same route. Returns 0,
  * ROUTING_NO_MORE_DESTINATIONS, or -errno with the call's fault set.
  */
-int routing_claim_source_address(struct call *call, const struct vip_config *config,
-				 struct snapshot *snapshot, size_t n);
+int routing_claim_source_address(struct call *call, struct snapshot *snapshot, size_t n);
 
 /*
  * Restores the source addresses, and deletes the rules and routes that no other active resource uses.
  * Call it under the node lock, before deleting the addresses. Rereads the snapshot's addresses.
  * Returns 0, also if a route or rule is already missing, or -errno with the call's fault set.
  */
-int routing_remove(struct call *call, const struct vip_config *config, struct snapshot *snapshot);
+int routing_remove(struct call *call, struct snapshot *snapshot);
 
 /* Checks that all routes, rules and source addresses exist. Returns 0, ROUTING_MISSING or -errno. */
-int routing_verify(struct call *call, const struct vip_config *config, struct snapshot *snapshot);
+int routing_verify(struct call *call, struct snapshot *snapshot);

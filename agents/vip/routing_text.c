@@ -4,13 +4,14 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <linux/rtnetlink.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/buf.h"
+#include "base/fault.h"
 #include "base/num.h"
+#include "vip/config.h"
 
 #define ROUTING_TEXT_MAX 512
 #define ROUTING_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
@@ -154,12 +155,10 @@ static int parse_network(const char *word, struct inet *ret_net)
 
 static int parse_host(const char *word, struct inet *ret_host)
 {
-	if (inet_parse(word, ret_host) || ret_host->prefix != INET_NO_PREFIX)
-		return -EINVAL;
-	return 0;
+	return inet_parse(word, ret_host) || ret_host->prefix != INET_NO_PREFIX ? -EINVAL : 0;
 }
 
-static int parse_route_option(const struct routing_context *context, struct routing_route *r,
+static int parse_route_option(const struct routing_context *context, struct configured_route *r,
 			      const char *key, const char *value)
 {
 	if (!value)
@@ -194,7 +193,7 @@ static unsigned char routing_default_scope(const struct route *route)
 }
 
 /* Fills in the defaults. Returns 0, or -EINVAL or -EDOM for a route that no kernel accepts. */
-static int routing_complete_route(struct routing_route *r, int family)
+static int routing_apply_defaults(struct configured_route *r, int family)
 {
 	struct route *route = &r->route;
 	const struct inet unspecified = {.family = route->gateway.family};
@@ -218,18 +217,18 @@ static int routing_complete_route(struct routing_route *r, int family)
 		return -EINVAL;
 	if (route->type == RTN_LOCAL && !route->table)
 		route->table = RT_TABLE_LOCAL;
-	return *r->device && !routing_has_link(route) ? -EINVAL : 0;
+	return *r->device && !route_needs_link(route) ? -EINVAL : 0;
 }
 
-bool routing_has_link(const struct route *route)
+bool route_needs_link(const struct route *route)
 {
 	return route->type == RTN_UNICAST || route->type == RTN_LOCAL;
 }
 
 int routing_parse_route(const char *text, size_t length, const struct routing_context *context,
-			struct routing_route *ret_route)
+			struct configured_route *ret_route)
 {
-	struct routing_route route = {.route = ROUTE_INIT};
+	struct configured_route route = {.route = ROUTE_INIT};
 	char copy[ROUTING_TEXT_MAX], *rest = copy, *key;
 	int r = 0;
 
@@ -247,7 +246,7 @@ int routing_parse_route(const char *text, size_t length, const struct routing_co
 		else
 			r = parse_route_option(context, &route, key, next_word(&rest));
 	if (!r)
-		r = routing_complete_route(&route, context->family);
+		r = routing_apply_defaults(&route, context->family);
 	if (!r)
 		*ret_route = route;
 	return r;
@@ -262,7 +261,7 @@ static void routing_print_keyword(struct buf *text, const char *before,
 			buf_addf(text, "%s%s%s", before, keywords->name, after);
 }
 
-void routing_print_route(const struct routing_route *r, struct buf *text)
+void routing_print_route(const struct configured_route *r, struct buf *text)
 {
 	/* "default" takes its family from the gateway. Without one, write the explicit prefix. */
 	const bool plain = !r->route.to.prefix && r->route.gateway.family == r->route.to.family;
@@ -389,4 +388,97 @@ int routing_parse_rule(const char *text, size_t length, const struct routing_con
 		rule.family = context->family;
 	*ret_rule = rule;
 	return 0;
+}
+
+static int routing_syntax_error(struct fault *fault, const char *name, const char *at,
+				size_t length, const char *syntax)
+{
+	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s: '%.*s' is not of the form %s", name,
+			 (int)(length < 60 ? length : 60), at, syntax);
+}
+
+/*
+ * Advances to the next item of a list. *length is the length of the previous item on input, and of the
+ * new one on output. Returns the item, or NULL at the end.
+ */
+static const char *routing_next_item(const char *text, const char *separators, size_t *length)
+{
+	text += *length;
+	text += strspn(text, ", \t\n");
+	*length = strcspn(text, separators);
+	return *length ? text : NULL;
+}
+
+int routing_parse(const struct vip_config *config, const struct routing_context *context,
+		  struct routing_list *list, struct fault *fault)
+{
+	const char *at;
+	size_t length;
+	int r, outcome = 0;
+
+	list->route_count = list->rule_count = 0;
+	for (at = config->routes, length = 0; at && (at = routing_next_item(at, ",", &length));) {
+		r = list->route_count == ROUTING_ITEMS_MAX ?
+			    -EINVAL :
+			    routing_parse_route(at, length, context,
+						&list->routes[list->route_count]);
+		if (r == -EDOM)
+			return fault_set(
+				fault, FAULT_CONFIGURED, -EINVAL,
+				"routes: the destination of '%.*s' has host bits set; use the network's address, or /32",
+				(int)(length < 60 ? length : 60), at);
+		if (r == -EINVAL)
+			return routing_syntax_error(
+				fault, "routes", at, length,
+				"[TYPE] NET [via IP [onlink]] [dev NIC] [table TABLE] [metric N] [src IP] [scope SCOPE] [mtu N]");
+		list->route_count += !r;
+		outcome = r ? r : outcome;
+	}
+	for (at = config->rules, length = 0; at && (at = routing_next_item(at, ",", &length));) {
+		r = list->rule_count == ROUTING_ITEMS_MAX ?
+			    -EINVAL :
+			    routing_parse_rule(at, length, context, &list->rules[list->rule_count]);
+		if (r == -EINVAL)
+			return routing_syntax_error(fault, "rules", at, length,
+						    "[not] SELECTOR... table TABLE [priority N]");
+		list->rule_count += !r;
+		outcome = r ? r : outcome;
+	}
+	return outcome;
+}
+
+int routing_parse_src(const struct vip_config *config, size_t n, struct configured_route *ret_route)
+{
+	const struct routing_context context = {.family = config->ip.items[0].family};
+	const char *at = config->src;
+	size_t length = 0;
+
+	while (at && (at = routing_next_item(at, ", \t\n", &length)) && n)
+		n--;
+	if (!at)
+		return -ENOENT;
+	if (routing_parse_route(at, length, &context, ret_route))
+		return -EINVAL;
+	for (size_t i = 0; i < config->ip.count; i++) {
+		ret_route->route.source = config->ip.items[i];
+		ret_route->route.source.prefix = INET_NO_PREFIX;
+		if (config->ip.items[i].family == ret_route->route.to.family)
+			return 0;
+	}
+	return -EINVAL;
+}
+
+int routing_check_syntax(const struct vip_config *config, struct fault *fault)
+{
+	const struct routing_context context = {.family = config->ip.items[0].family};
+	struct routing_list list;
+	struct configured_route route;
+	int r = routing_parse(config, &context, &list, fault);
+
+	for (size_t n = 0; !r && (r = routing_parse_src(config, n, &route)) != -ENOENT; n++)
+		if (r)
+			return routing_syntax_error(
+				fault, "src", config->src, strlen(config->src),
+				"default or NET, in an address family that ip contains");
+	return r == -ENOENT ? 0 : r;
 }

@@ -9,13 +9,23 @@
 #include "net/rule.h"
 
 struct buf;
+struct fault;
+struct vip_config;
 
+#define ROUTING_ITEMS_MAX 64 /* maximum number of routes, and of rules */
 #define ROUTING_DEVICE_NAME_MAX 128
 #define ROUTING_TABLE_NAME_MAX 64 /* bytes of a table name, with its NUL */
 
-struct routing_route {
+struct configured_route {
 	struct route route;		      /* index is 0 until the device has been resolved */
 	char device[ROUTING_DEVICE_NAME_MAX]; /* "" if not specified */
+};
+
+struct routing_list {
+	struct configured_route routes[ROUTING_ITEMS_MAX];
+	size_t route_count;
+	struct rule rules[ROUTING_ITEMS_MAX];
+	size_t rule_count;
 };
 
 struct routing_context {
@@ -31,17 +41,34 @@ struct routing_context {
  * IPv4 destination has host bits set, or the error of context->table().
  */
 int routing_parse_route(const char *text, size_t length, const struct routing_context *context,
-			struct routing_route *ret_route);
+			struct configured_route *ret_route);
 
 /* Parses one rule, such as "from 192.0.2.10 table 100". Returns like routing_parse_route(). */
 int routing_parse_rule(const char *text, size_t length, const struct routing_context *context,
 		       struct rule *ret_rule);
 
 /* Returns whether the route leads to an interface, unlike a blackhole route, for example. */
-bool routing_has_link(const struct route *route);
+bool route_needs_link(const struct route *route);
 
 /* Appends a route in a form that routing_parse_route() parses to the same value. */
-void routing_print_route(const struct routing_route *route, struct buf *text);
+void routing_print_route(const struct configured_route *route, struct buf *text);
 
 /* Finds a name in text with the format of iproute2's rt_tables. Returns 0 or -ENOENT. */
 int routing_find_table(const char *text, const char *name, uint32_t *ret_table);
+
+/*
+ * Parses `routes` and `rules`. An item with an undefined table is left out of the list. Returns 0, -EINVAL,
+ * or -ENOENT if there is such an item.
+ */
+int routing_parse(const struct vip_config *config, const struct routing_context *context,
+		  struct routing_list *list, struct fault *fault);
+
+/*
+ * Parses the n-th destination in the `src` parameter into a route whose source is the resource's
+ * first address of that family. Returns 0, -ENOENT after the last destination, or -EINVAL.
+ */
+int routing_parse_src(const struct vip_config *config, size_t n,
+		      struct configured_route *ret_route);
+
+/* Validates the syntax of `routes`, `rules` and `src`. Returns 0, or -EINVAL with the fault set. */
+int routing_check_syntax(const struct vip_config *config, struct fault *fault);

@@ -3,22 +3,23 @@
 #include "vip/snapshot.h"
 
 #include <errno.h>
+#include <linux/if_addr.h>
 #include <string.h>
 
 #include "base/fault.h"
+#include "net/sysctl.h"
 #include "ocf/call.h"
 #include "vip/config.h"
 #include "vip/placement.h"
 
-static int snapshot_find_nic(struct snapshot *snapshot, struct call *call,
-			     const struct vip_config *config)
+static int snapshot_find_nic(struct snapshot *snapshot, struct call *call)
 {
 	struct fault fault = FAULT_INIT;
 	struct link link;
 	char name[128];
 	int r;
 
-	if (!vip_nic(config, name))
+	if (!vip_nic_name(snapshot->config, name))
 		return 0;
 	r = link_by_name(&snapshot->netlink, name, &fault, &link);
 	if (r == -ENODEV) {
@@ -50,7 +51,7 @@ static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct cal
 				     const struct addr *addr)
 {
 	const struct vip_config *config = snapshot->config;
-	struct link expected, link;
+	struct link expected = {.vrf = 0}, link;
 
 	if (addr->index == snapshot->nic || !inet_list_find(&config->ip, &addr->inet) ||
 	    (addr->index == LOOPBACK_LINK_INDEX && config->lvs_support) ||
@@ -59,14 +60,11 @@ static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct cal
 	link = *snapshot_link(snapshot, addr->index);
 	if (placement_is_on_link(&call->record, &addr->inet, &link))
 		return false;
-	if (snapshot_expected_link(snapshot, call, &addr->inet, &expected))
-		return inet_is_link_local(&addr->inet) || link.vrf != expected.vrf ||
-		       placement_is_taken(call, config, &addr->inet, &link);
 	/* Without `nic` and `table`, start selects no interface in a VRF. */
-	if (!snapshot->nic)
+	if (!snapshot_expected_link(snapshot, call, &addr->inet, &expected) && !snapshot->nic)
 		return link.vrf && config->table == PARAM_UNSET;
-	return inet_is_link_local(&addr->inet) || link.vrf ||
-	       placement_is_taken(call, config, &addr->inet, &link);
+	return inet_is_link_local(&addr->inet) || link.vrf != expected.vrf ||
+	       placement_held_by_other(call, config, &addr->inet, &link);
 }
 
 /* Reads the addresses, and moves the foreign ones to their own list. */
@@ -103,7 +101,7 @@ int snapshot_take(struct snapshot *snapshot, struct call *call, const struct vip
 		if (config->ip.items[i].family != family)
 			family = AF_UNSPEC;
 	if (!r)
-		r = snapshot_find_nic(snapshot, call, config);
+		r = snapshot_find_nic(snapshot, call);
 	return r ? r : snapshot_read_addrs(snapshot, call, family);
 }
 
@@ -146,6 +144,88 @@ const struct link *snapshot_link_named(struct snapshot *snapshot, const char *na
 	    link_list_add(&snapshot->links, &link))
 		return NULL;
 	return link_list_find(&snapshot->links, link.index);
+}
+
+static uint64_t subnet_hash(const struct addr *addr)
+{
+	const struct inet subnet = inet_subnet(&addr->inet, addr->inet.prefix);
+
+	return hash_update(inet_hash(&subnet), &addr->index, sizeof(addr->index));
+}
+
+/* Returns whether this primary address has secondaries that must remain. */
+static bool primary_has_secondaries(const struct addr_list *addrs, const bool *selected,
+				    const struct hash_index *subnets, const struct addr *addr)
+{
+	size_t i = hash_index_first(subnets, subnet_hash(addr));
+
+	for (; i < addrs->count; i = hash_index_next(subnets, i)) {
+		const struct addr *other = &addrs->items[i];
+
+		if (!selected[i] && other->index == addr->index &&
+		    other->inet.prefix == addr->inet.prefix &&
+		    inet_in_net(&other->inet, &addr->inet, addr->inet.prefix))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The first IPv4 address of a subnet on an interface is the primary, and the rest are secondaries. The kernel
+ * deletes them with it unless the sysctl promote_secondaries is set, so this sets it temporarily.
+ */
+static int snapshot_delete_primary(struct snapshot *snapshot, const struct addr *addr,
+				   struct fault *fault)
+{
+	const struct link *link = snapshot_link(snapshot, addr->index);
+	int all = 0, own = 0;
+	int r = link ? sysctl_link_read(AF_INET, "all", "promote_secondaries", fault, &all) : 0;
+	bool overridden;
+
+	if (!r && link)
+		r = sysctl_link_read(AF_INET, link->name, "promote_secondaries", fault, &own);
+	overridden = !r && link && !all && !own;
+	if (overridden)
+		r = sysctl_link_write(AF_INET, link->name, "promote_secondaries", 1, fault);
+	if (r)
+		return r;
+	r = addr_delete(&snapshot->netlink, addr, fault);
+	if (overridden)
+		(void)sysctl_link_write(AF_INET, link->name, "promote_secondaries", 0, NULL);
+	return r;
+}
+
+/*
+ * Primary addresses are deleted last. Otherwise each deletion would promote a secondary, and the kernel
+ * would recreate the routes of all remaining addresses in the subnet each time.
+ */
+int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struct fault *fault,
+			  size_t *count)
+{
+	const struct addr_list *addrs = &snapshot->addrs;
+	AUTO_HASH_INDEX struct hash_index subnets = HASH_INDEX_INIT; /* of those that remain */
+	int r = 0;
+
+	hash_index_open(&subnets, addrs->count);
+	for (size_t i = 0; i < addrs->count; i++)
+		if (!selected[i] && addrs->items[i].inet.family == AF_INET)
+			hash_index_add(&subnets, subnet_hash(&addrs->items[i]), i);
+	for (int primaries = 0; primaries <= 1; primaries++)
+		for (size_t i = 0; r >= 0 && i < addrs->count; i++) {
+			const struct addr *addr = &addrs->items[i];
+			const bool primary = addr->inet.family == AF_INET &&
+					     !(addr->flags & IFA_F_SECONDARY);
+
+			if (!selected[i] || primary != primaries)
+				continue;
+			if (primary && primary_has_secondaries(addrs, selected, &subnets, addr))
+				r = snapshot_delete_primary(snapshot, addr, fault);
+			else
+				r = addr_delete(&snapshot->netlink, addr, fault);
+			if (!r && count)
+				++*count;
+		}
+	return r < 0 ? r : 0;
 }
 
 void snapshot_release(struct snapshot *snapshot)

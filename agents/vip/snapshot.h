@@ -29,11 +29,7 @@ struct snapshot {
 	struct addr_list foreign;
 	struct link_list links;	  /* only the interfaces queried so far */
 	struct route_list v4, v6; /* read only by a start */
-	/*
-	 * Interface index of the `nic` parameter; 0 if it is not set, -1 if the interface does not
-	 * exist.
-	 */
-	int nic;
+	int nic; /* interface index of the `nic` parameter; 0: not set; -1: does not exist */
 };
 
 #define SNAPSHOT_INIT ((struct snapshot){.netlink = NETLINK_INIT})
@@ -44,10 +40,7 @@ int snapshot_take(struct snapshot *snapshot, struct call *call, const struct vip
 /* Rereads the addresses, of both families. This invalidates pointers into addrs. */
 int snapshot_reread_addrs(struct snapshot *snapshot, struct call *call);
 
-/*
- * Returns the interface with this index, querying the kernel if necessary, or NULL if it does not
- * exist.
- */
+/* Returns the interface with this index, or NULL if there is none. Queries the kernel only once. */
 const struct link *snapshot_link(struct snapshot *snapshot, int index);
 
 /*
@@ -62,6 +55,13 @@ const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int inde
 
 /* Like snapshot_link(), by name. */
 const struct link *snapshot_link_named(struct snapshot *snapshot, const char *name);
+
+/*
+ * Deletes exactly the addresses that the array parallel to `addrs` selects, and adds their number to
+ * *count unless that is NULL. The caller holds the node lock. Returns 0, or -errno with the fault set.
+ */
+int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struct fault *fault,
+			  size_t *count);
 
 void snapshot_release(struct snapshot *snapshot);
 

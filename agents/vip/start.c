@@ -14,7 +14,6 @@
 #include "neighbor/probe.h"
 #include "net/addr.h"
 #include "ocf/call.h"
-#include "ocf/params.h"
 #include "vip/announcements.h"
 #include "vip/config.h"
 #include "vip/health.h"
@@ -23,7 +22,6 @@
 #include "vip/placement.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
-#include "vip/secondaries.h"
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
 
@@ -37,8 +35,8 @@ struct start {
 	const struct vip_config *config;
 	struct snapshot snapshot;
 	struct wanted_addr_list wanted;
-	struct probe probe; /* closing it takes 16 ms, so that follows the announcement */
-	size_t source;	    /* the current destination in `src` */
+	struct probe probe;  /* closing it takes 16 ms, so that follows the announcement */
+	size_t src_position; /* the current destination in `src` */
 };
 
 static void start_release(struct start *start)
@@ -145,19 +143,12 @@ static int start_select_links(struct start *start)
 
 static int start_prepare(struct start *start, struct call *call, const struct vip_config *config)
 {
-	const char *unique = params_getenv("CRM_meta_globally_unique", NULL);
-
 	*start = START_INIT(call, config);
-	if (unique && !strcmp(unique, "true"))
+	if (!strcmp(call_meta("globally_unique") ?: "", "true"))
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
 			"globally-unique must be false: a cluster IP is not supported; to distribute load, use ocf:quorate:ipvs");
 	return start_wait_for_network(start, start_select_links);
-}
-
-static const struct link *start_get_link(struct start *start, size_t i)
-{
-	return snapshot_link(&start->snapshot, start->wanted.items[i].index);
 }
 
 /* Stores the placements in the in-memory run record. Returns 0 or -errno. */
@@ -168,22 +159,13 @@ static int start_record_placements(struct start *start)
 	placement_clear(start->call);
 	for (size_t i = 0; !r && i < start->wanted.count; i++)
 		r = placement_record(start->call, &start->wanted.items[i],
-				     start_get_link(start, i));
+				     snapshot_link(&start->snapshot, start->wanted.items[i].index));
 	return r;
 }
 
-static const struct addr *start_find_addr(const struct start *start, size_t i)
+static const struct addr *start_find_addr(const struct start *start, const struct addr *wanted)
 {
-	const struct addr *wanted = &start->wanted.items[i];
-
 	return addr_list_next(&start->snapshot.addrs, &wanted->inet, wanted->index, NULL);
-}
-
-static bool start_addr_matches(const struct start *start, size_t i)
-{
-	const struct addr *existing = start_find_addr(start, i);
-
-	return existing && wanted_addr_matches(&start->wanted.items[i], existing);
 }
 
 /*
@@ -225,7 +207,8 @@ static int start_bring_up_links(struct start *start)
 	if (r == HOST_ROUTES_LOST && !call->promotable)
 		return -ENETUNREACH;
 	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
-		const struct link *link = start_get_link(start, i);
+		const struct link *link =
+			snapshot_link(&start->snapshot, start->wanted.items[i].index);
 
 		if (link && wanted_addr_first_on_link(&start->wanted, i) == i && !link_is_up(link))
 			r = link_set_up(&start->snapshot.netlink, link, &call->fault);
@@ -246,10 +229,11 @@ static int start_check_conflicts(struct start *start)
 
 	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted.count; i++) {
 		const struct addr *wanted = &start->wanted.items[i];
+		const struct addr *existing = start_find_addr(start, wanted);
 		const bool enabled = wanted->inet.family == AF_INET ? config->run_arping :
 								      !config->nodad;
 
-		if (!enabled || start_addr_matches(start, i))
+		if (!enabled || (existing && wanted_addr_matches(wanted, existing)))
 			continue;
 		/* The probe needs all local hardware addresses, to ignore replies from this host. */
 		if (!probe->own) {
@@ -298,7 +282,7 @@ static int start_delete_mismatched_addrs(struct start *start)
 			wrong[a - addrs->items] = true;
 		}
 	}
-	return secondaries_delete(&start->snapshot, wrong, &call->fault, NULL);
+	return snapshot_delete_addrs(&start->snapshot, wrong, &call->fault, NULL);
 }
 
 static int start_add_addrs(struct start *start)
@@ -307,13 +291,12 @@ static int start_add_addrs(struct start *start)
 
 	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
 		const struct addr *wanted = &start->wanted.items[i];
+		const struct addr *existing = start_find_addr(start, wanted);
 
-		r = source_label_add(start->call, start->config, &start->snapshot.netlink,
-				     &wanted->inet);
-		if (r >= 0 && !start_addr_matches(start, i))
+		r = source_label_add(start->call, &start->snapshot, &wanted->inet);
+		if (r >= 0 && !(existing && wanted_addr_matches(wanted, existing)))
 			r = addr_add(&start->snapshot.netlink, wanted, &start->call->fault);
-		else if (r >= 0 &&
-			 !wanted_addr_lifetime_ok(start->config, start_find_addr(start, i)))
+		else if (r >= 0 && !wanted_addr_lifetime_ok(start->config, existing))
 			r = addr_renew(&start->snapshot.netlink, wanted, &start->call->fault);
 	}
 	return r < 0 ? r : 0;
@@ -333,12 +316,12 @@ static int start_recheck_owner(struct start *start)
 	start->snapshot.addrs = ADDR_LIST_INIT;
 	r = snapshot_reread_addrs(&start->snapshot, call);
 	for (size_t i = 0; !r && !appeared && i < start->wanted.count; i++)
-		appeared = start_find_addr(start, i) &&
+		appeared = start_find_addr(start, &start->wanted.items[i]) &&
 			   !addr_list_next(&before, &start->wanted.items[i].inet, 0, NULL);
 	if (!appeared)
 		return r;
 	placement_clear(call);
-	r = other_resource_check_owner(call, start->config, &call->fault);
+	r = placement_check_owner(call, start->config, &call->fault);
 	return r ? r : start_record_placements(start);
 }
 
@@ -352,21 +335,20 @@ static int start_add_addrs_and_routes(struct start *start)
 	if (!r)
 		r = start_recheck_owner(start);
 	if (!r)
-		r = realserver_leave_loopback(call, start->config, &start->snapshot);
+		r = realserver_leave_loopback(call, &start->snapshot);
 	if (!r)
 		r = start_delete_mismatched_addrs(start);
 	if (!r)
 		r = start_add_addrs(start);
-	if (r || !routing_is_configured(start->config))
+	if (r || !vip_has_routing(start->config))
 		return r;
 	r = snapshot_reread_addrs(&start->snapshot, call);
-	return r ? r : routing_add(call, start->config, &start->snapshot);
+	return r ? r : routing_add(call, &start->snapshot);
 }
 
 static int start_set_route_source(struct start *start)
 {
-	return routing_claim_source_address(start->call, start->config, &start->snapshot,
-					    start->source);
+	return routing_claim_source_address(start->call, &start->snapshot, start->src_position);
 }
 
 static int start_announce(struct start *start)
@@ -407,11 +389,11 @@ int start_addresses(struct call *call, const struct vip_config *config)
 		r = start_record_placements(&start);
 	if (r)
 		return r;
-	host_routes_record(call, config, &start.snapshot, &start.wanted);
+	host_routes_record(call, &start.snapshot, &start.wanted);
 	r = call_save_record(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
-	for (; !r; start.source++)
+	for (; !r; start.src_position++)
 		r = start_wait_for_network(&start, start_set_route_source);
 	if (r == ROUTING_NO_MORE_DESTINATIONS)
 		r = start_announce(&start);
@@ -442,8 +424,10 @@ void start_require_current_routes(struct call *call, const struct vip_config *co
 	AUTO_START struct start start = START_INIT(call, config);
 	const struct fault fault = call->fault;
 
-	if (!start_select_links(&start))
-		host_routes_require_current(call, config, &start.snapshot, &start.wanted);
+	if (!start_select_links(&start)) {
+		host_routes_collect(call, &start.snapshot, &start.wanted);
+		host_routes_save_at_stop(call, &start.snapshot);
+	}
 	call->fault = fault;
 }
 
@@ -461,9 +445,7 @@ int start_check_link_selection(struct call *call, const struct vip_config *confi
 	if (!r)
 		r = start_record_placements(&start);
 	/* The later steps of this start reuse the snapshot instead of querying the kernel again. */
-	if (!r)
-		call->host_cache = malloc(sizeof(start.snapshot));
-	if (!r && call->host_cache) {
+	if (!r && (call->host_cache = malloc(sizeof(start.snapshot)))) {
 		*(struct snapshot *)call->host_cache = start.snapshot;
 		call->release_host_cache = start_free_snapshot;
 		start.snapshot = SNAPSHOT_INIT;
@@ -476,7 +458,7 @@ int start_standby(struct call *call, const struct vip_config *config)
 	AUTO_START struct start start;
 	int r = start_prepare(&start, call, config);
 
-	return r ? r : realserver_make_standby(call, config, &start.snapshot, &start.wanted);
+	return r ? r : realserver_make_standby(call, &start.snapshot, &start.wanted);
 }
 
 int start_announce_again(struct call *call, const struct vip_config *config)

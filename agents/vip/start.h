@@ -28,5 +28,5 @@ int start_announce_again(struct call *call, const struct vip_config *config);
  */
 int start_check_network_ready(struct call *call, const void *config);
 
-/* Remembers the default routes that a later start on this node needs. Call it in a probe. */
+/* Remembers the default routes that a later start on this node needs. Call it only in a cluster's probe. */
 void start_require_current_routes(struct call *call, const struct vip_config *config);

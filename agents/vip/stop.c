@@ -11,16 +11,15 @@
 #include "vip/other_resource.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
-#include "vip/secondaries.h"
 #include "vip/snapshot.h"
 
 /*
  * Deletes every copy of the addresses. With lvs_support, a resource that is not a promotable clone
  * keeps the copies on lo, because the administrator configured them. Returns 0 or -errno.
  */
-static int stop_delete_addrs(struct call *call, const struct vip_config *config,
-			     struct snapshot *snapshot, size_t *count)
+static int stop_delete_addrs(struct call *call, struct snapshot *snapshot, size_t *count)
 {
+	const struct vip_config *config = snapshot->config;
 	const bool keep_loopback = config->lvs_support && !call->promotable &&
 				   snapshot->nic != LOOPBACK_LINK_INDEX;
 	const struct addr_list *addrs = &snapshot->addrs;
@@ -31,7 +30,7 @@ static int stop_delete_addrs(struct call *call, const struct vip_config *config,
 	for (size_t i = 0; i < addrs->count; i++)
 		selected[i] = inet_list_find(&config->ip, &addrs->items[i].inet) &&
 			      (!keep_loopback || addrs->items[i].index != LOOPBACK_LINK_INDEX);
-	return secondaries_delete(snapshot, selected, &call->fault, count);
+	return snapshot_delete_addrs(snapshot, selected, &call->fault, count);
 }
 
 /* Returns the device that distinguishes the sockets of an address from those of a foreign copy. */
@@ -55,12 +54,10 @@ static int stop_kill_connections(struct call *call, const struct vip_config *con
 	size_t total = 0, count = 0;
 	int r = netlink_open(&netlink, NETLINK_SOCK_DIAG, &call->deadline, &fault);
 
-	(void)snapshot_take(&snapshot, call,
-			    config); /* stop_delete_addrs_and_routes() reports a failure */
+	(void)snapshot_take(&snapshot, call, config); /* the next step reports a failure */
 	for (size_t i = 0; !r && i < config->ip.count; i++, total += count) {
 		const struct inet *address = &config->ip.items[i];
 
-		count = 0;
 		r = sockets_destroy(&netlink, address,
 				    socket_device_for_addr(call, &snapshot, address), &fault,
 				    &count);
@@ -82,7 +79,7 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 					size_t *count)
 {
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
-	struct fault routing_fault = FAULT_INIT;
+	struct fault routing_fault;
 	AUTO_CLOSE int lock = -1;
 	int r, routing_error;
 
@@ -96,18 +93,17 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 		return r;
 	host_routes_save_at_stop(call, &snapshot);
 	/* A route that cannot be deleted fails the stop, but the addresses are still removed. */
-	routing_error = routing_is_configured(config) ? routing_remove(call, config, &snapshot) : 0;
-	if (routing_error)
-		routing_fault = call->fault;
+	routing_error = vip_has_routing(config) ? routing_remove(call, &snapshot) : 0;
+	routing_fault = call->fault;
 	/* routing_remove() rereads the addresses, and leaves none in the snapshot if that fails. */
 	r = routing_error ? snapshot_reread_addrs(&snapshot, call) : 0;
 	if (!r)
-		r = stop_delete_addrs(call, config, &snapshot, count);
+		r = stop_delete_addrs(call, &snapshot, count);
 	if (r)
 		return r;
-	source_label_remove(call, config, &snapshot.netlink);
-	r = realserver_return_to_loopback(call, config, &snapshot);
-	arp_settings_release(call, config, &snapshot);
+	source_label_remove(call, &snapshot);
+	r = realserver_return_to_loopback(call, &snapshot);
+	arp_settings_release(call, &snapshot);
 	if (config->flush_routes) {
 		(void)file_write_existing("/proc/sys/net/ipv4/route/flush", "1");
 		(void)file_write_existing("/proc/sys/net/ipv6/route/flush", "1");

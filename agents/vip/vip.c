@@ -29,7 +29,6 @@
 #include "vip/config.h"
 #include "vip/health.h"
 #include "vip/host_routes.h"
-#include "vip/other_resource.h"
 #include "vip/placement.h"
 #include "vip/realserver.h"
 #include "vip/routing.h"
@@ -46,10 +45,10 @@
 
 #define CONFLICT_PROBE_CHECK_LEVEL 10 /* OCF_CHECK_LEVEL that enables the conflict probe */
 
-#define MONITOR_SCORE_ACTIVE 10
-#define MONITOR_SCORE_STANDBY 5
-#define MONITOR_SCORE_LAST_RESORT 1
-#define MONITOR_SCORE_NEVER (-1000000) /* -INFINITY */
+#define PROMOTION_SCORE_ACTIVE 10
+#define PROMOTION_SCORE_STANDBY 5
+#define PROMOTION_SCORE_LAST_RESORT 1
+#define PROMOTION_SCORE_NEVER (-1000000) /* -INFINITY */
 
 enum tracker_health {
 	TRACKER_HEALTHY,
@@ -128,9 +127,9 @@ static enum tracker_health tracker_client_health(const struct call *call, struct
  * Adds the interfaces that the health check needs to the snapshot: those that hold an address, their
  * parent devices, and the recorded interface of the first missing address.
  */
-static void monitor_add_links(struct snapshot *snapshot, const struct vip_config *config,
-			      const struct placement *placements)
+static void monitor_query_links(struct snapshot *snapshot, const struct placement *placements)
 {
+	const struct vip_config *config = snapshot->config;
 	bool skip_missing = snapshot->nic || !placements;
 
 	for (size_t i = 0; i < config->ip.count; i++) {
@@ -229,11 +228,13 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 			   enum role_state *ret_state, struct link_list *changed)
 {
 	AUTO_SNAPSHOT struct snapshot own = SNAPSHOT_INIT;
-	struct snapshot *snapshot = call->host_cache ?:
-					    &own; /* start_check_link_selection() leaves one */
+	/* start_check_link_selection() leaves a snapshot of the same configuration. */
+	struct snapshot *snapshot = call->host_cache ?: &own;
 	AUTO_FREE struct placement *placements = calloc(config->ip.count, sizeof(*placements));
 	const char *role = record_get(&call->record, "role");
 	struct health_input input = {
+		.addrs = &snapshot->addrs,
+		.links = &snapshot->links,
 		.loopback_standby = config->lvs_support,
 		.standby = role && call->promotable && !strcmp(role, "standby"),
 		.promotable = call->promotable,
@@ -246,20 +247,18 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 		return r;
 	for (size_t i = 0; placements && i < config->ip.count; i++)
 		placements[i] = placement_of_address(&call->record, &config->ip.items[i]);
-	monitor_add_links(snapshot, config, placements);
+	monitor_query_links(snapshot, placements);
 	input.nic = snapshot->nic;
-	input.addrs = &snapshot->addrs;
-	input.links = &snapshot->links;
 	state = health_state(config, &input, &call->fault);
 	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&
 	    (state == ROLE_ACTIVE || state == ROLE_DEGRADED) && monitor_needs_start(config, &input))
 		state = ROLE_BROKEN;
-	if (state == ROLE_STANDBY && realserver_verify(call, config, snapshot, placements))
+	if (state == ROLE_STANDBY && realserver_verify(call, snapshot, placements))
 		state = ROLE_BROKEN;
-	if (state == ROLE_ACTIVE && routing_is_configured(config))
-		r = routing_verify(call, config, snapshot);
+	if (state == ROLE_ACTIVE && vip_has_routing(config))
+		r = routing_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
-		r = source_label_verify(call, config, &snapshot->netlink);
+		r = source_label_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
 		r = host_routes_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE && host_routes_verify_required(call, config, snapshot))
@@ -286,12 +285,12 @@ struct vip_observation {
 static bool vip_needs_tracker(const struct call *call, const struct vip_config *config,
 			      enum role_state state)
 {
-	const char *role = config->tickle_ack ? record_get(&call->record, "role") : NULL;
-
 	/* A restarted daemon would inherit this monitor's parameters, so they must be valid. */
 	if (!config->tickle_ack || config != call->config || strcmp(call->action, "monitor") != 0)
 		return false;
-	return state == ROLE_ABSENT ? role && !strcmp(role, "standby") : state != ROLE_BROKEN;
+	if (state == ROLE_ABSENT)
+		return !strcmp(record_get(&call->record, "role") ?: "", "standby");
+	return state != ROLE_BROKEN;
 }
 
 static void vip_release_observation(void *observation)
@@ -306,7 +305,7 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 
 	if (r)
 		return r;
-	if (observed->state != ROLE_ABSENT && other_resource_check_owner(call, config, NULL)) {
+	if (observed->state != ROLE_ABSENT && placement_check_owner(call, config, NULL)) {
 		call->fault = FAULT_INIT;
 		observed->state = ROLE_ABSENT;
 	}
@@ -431,15 +430,15 @@ static int vip_score(struct call *call, const void *config, enum role_state stat
 	int readiness;
 
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
-		return impaired ? MONITOR_SCORE_LAST_RESORT : MONITOR_SCORE_ACTIVE;
+		return impaired ? PROMOTION_SCORE_LAST_RESORT : PROMOTION_SCORE_ACTIVE;
 	failed = state == ROLE_BROKEN || recovery_is_pending(call);
 	if (!failed && !impaired && monitor_links_usable(call, config))
-		return MONITOR_SCORE_STANDBY;
+		return PROMOTION_SCORE_STANDBY;
 	readiness = start_check_network_ready(call, config);
 	call->fault = fault;
 	if (!readiness)
-		return MONITOR_SCORE_STANDBY;
-	return readiness < 0 && failed ? MONITOR_SCORE_NEVER : MONITOR_SCORE_LAST_RESORT;
+		return PROMOTION_SCORE_STANDBY;
+	return readiness < 0 && failed ? PROMOTION_SCORE_NEVER : PROMOTION_SCORE_LAST_RESORT;
 }
 
 /*
@@ -451,7 +450,7 @@ static int vip_check_owner(struct call *call, const void *config, struct fault *
 {
 	enum role_state state = ROLE_ABSENT;
 	struct fault conflict = FAULT_INIT;
-	const bool taken = other_resource_check_owner(call, config, &conflict) &&
+	const bool taken = placement_check_owner(call, config, &conflict) &&
 			   !monitor_observe(call, config, &state, NULL) && state != ROLE_ABSENT;
 
 	call->fault = FAULT_INIT;

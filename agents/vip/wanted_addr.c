@@ -19,7 +19,7 @@
  * Derives the prefix length from another address on the interface. This is needed while the interface
  * is down, because it then has addresses but no routes. Returns the length or INET_NO_PREFIX.
  */
-static int wanted_addr_link_prefix(const struct snapshot *snapshot, const struct addr *wanted)
+static int wanted_addr_infer_prefix(const struct snapshot *snapshot, const struct addr *wanted)
 {
 	int bits = INET_NO_PREFIX;
 
@@ -40,7 +40,7 @@ static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struc
 {
 	wanted->index = LOOPBACK_LINK_INDEX;
 	if (wanted->inet.prefix == INET_NO_PREFIX)
-		wanted->inet.prefix = wanted_addr_link_prefix(snapshot, wanted);
+		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 	if (wanted->inet.prefix == INET_NO_PREFIX)
 		wanted->inet.prefix = wanted->inet.family == AF_INET ? WANTED_ADDR_LOOPBACK_PREFIX :
 								       inet_bits(AF_INET6);
@@ -53,7 +53,7 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 									   &snapshot->v6;
 	struct route_filter filter = {
 		.index = snapshot->nic,
-		.protocol = vip_proto(config) < 0 ? ROUTE_PROTOCOL_ANY : vip_proto(config),
+		.protocol = vip_route_protocol(config),
 		.metric = config->metric == PARAM_UNSET ? ROUTE_METRIC_ANY : config->metric,
 	};
 	struct route_choice choice;
@@ -61,7 +61,7 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 	int r = route_choose(routes, &wanted->inet, &filter, &choice);
 
 	if (r == ROUTE_NONE && snapshot->nic) {
-		wanted->inet.prefix = wanted_addr_link_prefix(snapshot, wanted);
+		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 		if (wanted->inet.prefix != INET_NO_PREFIX)
 			return 0;
 	}
@@ -108,9 +108,8 @@ static void wanted_addr_set_attributes(const struct vip_config *config, struct a
 		wanted->broadcast = inet_broadcast(&wanted->inet);
 }
 
-static int wanted_addr_choose_one(const struct vip_config *config, struct snapshot *snapshot,
-				  const struct inet *address, struct addr *wanted,
-				  struct fault *fault)
+static int wanted_addr_build(const struct vip_config *config, struct snapshot *snapshot,
+			     const struct inet *address, struct addr *wanted, struct fault *fault)
 {
 	const char *label = vip_label(config);
 	const struct link *link;
@@ -150,7 +149,7 @@ int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapsho
 {
 	AUTO_WANTED_ADDR_LIST struct wanted_addr_list list = {
 		.items = calloc(config->ip.count, sizeof(*list.items))};
-	int r;
+	int r = 0;
 
 	if (!list.items)
 		return fault_no_memory(fault);
@@ -158,12 +157,11 @@ int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapsho
 		return fault_set(fault, FAULT_GENERIC, -ENODEV,
 				 "nic: network interface '%.40s' does not exist on this node",
 				 config->nic);
-	for (; list.count < config->ip.count; list.count++) {
-		r = wanted_addr_choose_one(config, snapshot, &config->ip.items[list.count],
-					   &list.items[list.count], fault);
-		if (r)
-			return r;
-	}
+	for (; !r && list.count < config->ip.count; list.count++)
+		r = wanted_addr_build(config, snapshot, &config->ip.items[list.count],
+				      &list.items[list.count], fault);
+	if (r)
+		return r;
 	hash_index_open(&list.links, list.count);
 	for (size_t i = list.count; i-- > 0;)
 		hash_index_add(&list.links, (uint64_t)list.items[i].index, i);

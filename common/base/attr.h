@@ -15,7 +15,6 @@
 
 #define CLEANUP(function) __attribute__((cleanup(function)))
 #define PRINTF_LIKE(string, first) __attribute__((__format__(__printf__, string, first)))
-#define MUST_CHECK __attribute__((warn_unused_result))
 
 #define ARRAY_SIZE(array) (sizeof(array) / sizeof((array)[0]))
 

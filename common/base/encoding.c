@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -23,23 +24,14 @@ static uint32_t utf16_unit(const uint8_t *bytes, bool big_endian)
 	return big_endian ? (uint32_t)bytes[0] << 8 | bytes[1] : (uint32_t)bytes[1] << 8 | bytes[0];
 }
 
-static char *utf8_add(char *to, uint32_t code)
+static char *utf8_encode(char *to, uint32_t code)
 {
-	if (code < 0x80) {
-		*to++ = (char)code;
-		return to;
-	}
-	if (code < 0x800) {
-		*to++ = (char)(0xc0 | code >> 6);
-	} else if (code < 0x10000) {
-		*to++ = (char)(0xe0 | code >> 12);
-		*to++ = (char)(0x80 | (code >> 6 & 0x3f));
-	} else {
-		*to++ = (char)(0xf0 | code >> 18);
-		*to++ = (char)(0x80 | (code >> 12 & 0x3f));
-		*to++ = (char)(0x80 | (code >> 6 & 0x3f));
-	}
-	*to++ = (char)(0x80 | (code & 0x3f));
+	static const uint8_t first_byte_prefix[] = {0x00, 0xc0, 0xe0, 0xf0};
+	int continuation_bytes = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+
+	*to++ = (char)(first_byte_prefix[continuation_bytes] | code >> 6 * continuation_bytes);
+	while (continuation_bytes--)
+		*to++ = (char)(0x80 | (code >> 6 * continuation_bytes & 0x3f));
 	return to;
 }
 
@@ -69,7 +61,7 @@ static int utf16_decode(const uint8_t *bytes, size_t length, bool big_endian, ch
 
 		if (!code)
 			return -EILSEQ;
-		text = utf8_add(text, code);
+		text = utf8_encode(text, code);
 		bytes += used;
 		length -= used;
 	}
@@ -105,46 +97,6 @@ int encoding_decode(const void *bytes, size_t length, char *text)
 	if (!r)
 		encoding_convert_crlf(text);
 	return r;
-}
-
-/*
- * Returns the length of a valid UTF-8 sequence, or 0. The range of the second byte excludes
- * overlong forms, surrogates and code points above U+10FFFF (RFC 3629).
- */
-static size_t utf8_length(const uint8_t *bytes)
-{
-	const uint8_t first = bytes[0], second = first ? bytes[1] : 0;
-
-	if (first < 0x80)
-		return 1;
-	if (second < (first == 0xe0 ? 0xa0 :
-		      first == 0xf0 ? 0x90 :
-				      0x80) ||
-	    second > (first == 0xed ? 0x9f :
-		      first == 0xf4 ? 0x8f :
-				      0xbf))
-		return 0;
-	if (first >= 0xc2 && first <= 0xdf)
-		return 2;
-	if ((bytes[2] & 0xc0) != 0x80 || first < 0xe0)
-		return 0;
-	if (first <= 0xef)
-		return 3;
-	return first <= 0xf4 && (bytes[3] & 0xc0) == 0x80 ? 4 : 0;
-}
-
-bool encoding_is_utf8(const char *text)
-{
-	const uint8_t *at = (const uint8_t *)text;
-
-	while (*at) {
-		size_t length = utf8_length(at);
-
-		if (!length)
-			return false;
-		at += length;
-	}
-	return true;
 }
 
 static const char *const base64_digits[] = {

@@ -4,7 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Buffer size needed to decode length bytes, including the NUL. */
@@ -18,9 +17,6 @@
  * one. Text without a mark is not converted, because legacy code pages cannot be told apart.
  */
 int encoding_decode(const void *bytes, size_t length, char *text);
-
-/* Returns whether text is valid UTF-8 (RFC 3629). */
-bool encoding_is_utf8(const char *text);
 
 struct buf;
 

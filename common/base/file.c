@@ -43,15 +43,6 @@ const char *file_error_text(int error, size_t limit, char text[FILE_ERROR_TEXT_M
 	return text;
 }
 
-/* Converts classic Mac line endings (CR only) to LF. */
-static void file_convert_cr(char *text)
-{
-	if (strchr(text, '\n'))
-		return;
-	while ((text = strchr(text, '\r')))
-		*text = '\n';
-}
-
 int file_decode(const struct buf *raw, struct buf *buf)
 {
 	AUTO_FREE char *text = malloc(ENCODING_DECODED_SIZE(raw->length));
@@ -62,7 +53,9 @@ int file_decode(const struct buf *raw, struct buf *buf)
 	r = encoding_decode(raw->data, raw->length, text);
 	if (r)
 		return r;
-	file_convert_cr(text);
+	if (!strchr(text, '\n')) /* classic Mac line endings: CR only */
+		for (char *at = text; (at = strchr(at, '\r'));)
+			*at = '\n';
 	buf_adds(buf, text);
 	return buf_error(buf);
 }
@@ -78,10 +71,8 @@ int file_read_text(const char *path, size_t limit, struct buf *buf)
 int file_write_fd(int fd, const char *bytes, size_t length)
 {
 	while (length) {
-		ssize_t n = write(fd, bytes, length);
+		const ssize_t n = TEMP_FAILURE_RETRY(write(fd, bytes, length));
 
-		if (n < 0 && errno == EINTR)
-			continue;
 		if (n < 0)
 			return -errno;
 		bytes += n;
@@ -137,19 +128,13 @@ void file_remove(const char *path)
 int file_write_existing(const char *path, const char *text)
 {
 	AUTO_CLOSE int fd = open(path, O_WRONLY | O_CLOEXEC);
-	ssize_t n;
 
-	if (fd < 0)
-		return -errno;
-	n = write(fd, text, strlen(text));
-	return n < 0 ? -errno : 0;
+	return fd < 0 || write(fd, text, strlen(text)) < 0 ? -errno : 0;
 }
 
 int file_ensure_directory(const char *path)
 {
-	if (mkdir(path, 0755) < 0 && errno != EEXIST)
-		return -errno;
-	return 0;
+	return mkdir(path, 0755) < 0 && errno != EEXIST ? -errno : 0;
 }
 
 bool file_is_private(const struct stat *st)

@@ -36,7 +36,7 @@ void hash_index_release(struct hash_index *lookup)
 	*lookup = HASH_INDEX_INIT;
 }
 
-static uint32_t *hash_index_head(const struct hash_index *lookup, uint64_t hash)
+static uint32_t *hash_index_bucket(const struct hash_index *lookup, uint64_t hash)
 {
 	return &lookup->next[lookup->capacity + ((hash ^ hash >> 32) & (lookup->capacity - 1))];
 }
@@ -47,7 +47,7 @@ void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position)
 
 	if (!lookup->capacity)
 		return;
-	head = hash_index_head(lookup, hash);
+	head = hash_index_bucket(lookup, hash);
 	lookup->next[position] = *head;
 	*head = (uint32_t)position + 1;
 }
@@ -58,7 +58,7 @@ void hash_index_remove(struct hash_index *lookup, uint64_t hash, size_t position
 
 	if (!lookup->capacity)
 		return;
-	at = hash_index_head(lookup, hash);
+	at = hash_index_bucket(lookup, hash);
 	while (*at && *at != position + 1)
 		at = &lookup->next[*at - 1];
 	if (*at)
@@ -79,7 +79,7 @@ void hash_index_close_gap(struct hash_index *lookup, uint64_t hash, size_t posit
 
 size_t hash_index_first(const struct hash_index *lookup, uint64_t hash)
 {
-	return lookup->capacity ? (size_t)*hash_index_head(lookup, hash) - 1 : 0;
+	return lookup->capacity ? (size_t)*hash_index_bucket(lookup, hash) - 1 : 0;
 }
 
 size_t hash_index_next(const struct hash_index *lookup, size_t position)

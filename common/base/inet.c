@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/hash.h"
+#include "base/buf.h"
 #include "base/line.h"
 #include "base/num.h"
 
@@ -41,8 +41,6 @@ static int inet_parse_span(const char *text, size_t length, struct inet *ret_ine
 		return -EINVAL;
 	memcpy(copy, text, length);
 	copy[length] = '\0';
-	if (strlen(copy) != length)
-		return -EINVAL;
 	slash = strchr(copy, '/');
 	if (slash)
 		*slash = '\0';
@@ -70,23 +68,18 @@ int inet_list_parse(const char *text, struct inet_list *ret_list, const char **r
 	AUTO_INET_LIST struct inet_list list = INET_LIST_INIT;
 
 	for (size_t length; *text; text += length ?: 1) {
-		struct inet *items;
-
 		/* strcspn(3) would cost every monitor a page fault. */
 		for (length = 0; !strchr(" ,\t\n", text[length]);)
 			length++;
 		if (!length)
 			continue;
-		items = reallocarray(list.items, list.count + 1, sizeof(*items));
-		if (!items)
+		if (!ARRAY_APPEND(list.items, list.count))
 			return -ENOMEM;
-		list.items = items;
-		if (inet_parse_span(text, length, &items[list.count])) {
+		if (inet_parse_span(text, length, &list.items[list.count - 1])) {
 			*ret_at = text;
 			*ret_length = length;
 			return -EINVAL;
 		}
-		list.count++;
 	}
 	hash_index_open(&list.lookup, list.count);
 	for (size_t i = list.count; i-- > 0;)
@@ -149,14 +142,10 @@ struct inet inet_subnet(const struct inet *address, int bits)
 
 struct inet inet_broadcast(const struct inet *inet)
 {
-	struct inet broadcast = *inet;
-	uint32_t word;
+	struct inet broadcast = inet_from_bytes(AF_INET, inet->bytes);
 
-	memcpy(&word, inet->bytes, sizeof(word));
-	if (inet->prefix < 32)
-		word |= htonl(0xffffffffU >> inet->prefix);
-	memcpy(broadcast.bytes, &word, sizeof(word));
-	broadcast.prefix = INET_NO_PREFIX;
+	for (int bit = inet->prefix; bit < 32; bit++)
+		broadcast.bytes[bit / 8] |= (unsigned char)(0x80U >> (bit % 8));
 	return broadcast;
 }
 
@@ -168,11 +157,9 @@ bool inet_is_link_local(const struct inet *inet)
 
 bool inet_is_loopback(const struct inet *inet)
 {
-	static const unsigned char loopback6[16] = {[15] = 1};
+	static const struct inet loopback6 = {.family = AF_INET6, .bytes[15] = 1};
 
-	if (inet->family == AF_INET)
-		return inet->bytes[0] == 127;
-	return inet->family == AF_INET6 && !memcmp(inet->bytes, loopback6, sizeof(loopback6));
+	return inet->family == AF_INET ? inet->bytes[0] == 127 : inet_same(inet, &loopback6);
 }
 
 /* Formats an IPv4 address without inet_ntop(3), which calls sprintf(3); see line_join(). */

@@ -3,7 +3,6 @@
 #include "base/line.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 static bool utf8_is_continuation(unsigned char byte)
@@ -23,35 +22,25 @@ static size_t utf8_sequence_length(unsigned char first)
 	return first >= 0xf0 && first <= 0xf4 ? 4 : 0;
 }
 
-/* Rejects overlong forms, surrogates, code points above U+10FFFF (RFC 3629) and C1 controls. */
+/* Rejects overlong forms, surrogates and code points above U+10FFFF (RFC 3629). */
 static bool utf8_second_byte_is_valid(unsigned char first, unsigned char second)
 {
-	switch (first) {
-	case 0xc2:
-	case 0xe0:
-		return second >= 0xa0;
-	case 0xed:
-		return second < 0xa0;
-	case 0xf0:
-		return second >= 0x90;
-	case 0xf4:
-		return second < 0x90;
-	default:
-		return true;
-	}
+	return !(first == 0xe0 && second < 0xa0) && !(first == 0xf0 && second < 0x90) &&
+	       !(first == 0xed && second >= 0xa0) && !(first == 0xf4 && second >= 0x90);
 }
 
-/* Detects U+FFFE and U+FFFF, which XML forbids. */
-static bool utf8_is_noncharacter(const unsigned char *bytes)
+/* Returns whether a valid character is a C1 control, or U+FFFE or U+FFFF, which XML forbids. */
+static bool utf8_is_unwanted(const unsigned char *bytes)
 {
-	return bytes[0] == 0xef && bytes[1] == 0xbf && bytes[2] >= 0xbe;
+	return (bytes[0] == 0xc2 && bytes[1] < 0xa0) ||
+	       (bytes[0] == 0xef && bytes[1] == 0xbf && bytes[2] >= 0xbe);
 }
 
 /*
  * Returns the length of the character at text, or 0 if invalid. Sets *ret_truncated if the string ends
  * in the middle of the character.
  */
-static size_t line_character_length(const char *text, bool *ret_truncated)
+static size_t utf8_character_length(const char *text, bool *ret_truncated)
 {
 	const unsigned char *bytes = (const unsigned char *)text;
 	size_t expected = utf8_sequence_length(*bytes), n = 1;
@@ -59,10 +48,16 @@ static size_t line_character_length(const char *text, bool *ret_truncated)
 	while (n < expected && utf8_is_continuation(bytes[n]))
 		n++;
 	*ret_truncated = n < expected && !bytes[n];
-	if (n < expected || (n > 1 && !utf8_second_byte_is_valid(bytes[0], bytes[1])) ||
-	    (n == 3 && utf8_is_noncharacter(bytes)))
-		return 0;
-	return expected;
+	return n == expected && utf8_second_byte_is_valid(bytes[0], bytes[1]) ? n : 0;
+}
+
+bool line_is_utf8(const char *text)
+{
+	bool truncated;
+
+	for (size_t length; *text && (length = utf8_character_length(text, &truncated));)
+		text += length;
+	return !*text;
 }
 
 void line_sanitize(char *text)
@@ -71,11 +66,11 @@ void line_sanitize(char *text)
 
 	while (*at) {
 		bool truncated = false;
-		size_t length = line_character_length(at, &truncated);
+		size_t length = utf8_character_length(at, &truncated);
 
 		if (truncated)
 			*at = '\0';
-		else if (!length)
+		else if (!length || utf8_is_unwanted((unsigned char *)at))
 			*at++ = '?';
 		else if ((unsigned char)*at < ' ' || *at == 0x7f)
 			*at++ = ' ';

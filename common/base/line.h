@@ -7,8 +7,10 @@
 #pragma once
 
 #include <stdbool.h>
-
 #include <stddef.h>
+
+/* Returns whether text is valid UTF-8. */
+bool line_is_utf8(const char *text);
 
 /*
  * Sanitizes text in place: replaces control characters with spaces and invalid bytes with '?', and

@@ -20,19 +20,15 @@
 void log_init(struct log *log, const char *program, const char *instance)
 {
 	char name[LOG_INSTANCE_MAX + 1], pid[24];
-	const char *const named = instance && *instance ? instance : NULL;
 
-	if (named)
-		(void)LINE_JOIN(name, named);
-	if (named)
-		name[line_truncated_length(name, LOG_INSTANCE_MAX)] = '\0';
-	(void)num_text((unsigned long long)getpid(), pid);
-	(void)LINE_JOIN(log->tag, program, named ? "(" : "", named ? name : "", named ? ")[" : "[",
-			pid, "]");
+	(void)LINE_JOIN(name, instance ? instance : "");
+	name[line_truncated_length(name, LOG_INSTANCE_MAX)] = '\0';
+	(void)LINE_JOIN(log->tag, program, *name ? "(" : "", name, *name ? ")[" : "[",
+			num_text((unsigned long long)getpid(), pid), "]");
 	line_sanitize(log->tag);
 }
 
-static const char *log_setting(const char *name, const char *other)
+static const char *log_getenv(const char *name, const char *other)
 {
 	const char *value = getenv(name);
 
@@ -41,19 +37,8 @@ static const char *log_setting(const char *name, const char *other)
 	return value && *value ? value : NULL;
 }
 
-static const char *log_level_name(int level)
-{
-	switch (level) {
-	case LOG_ERR:
-		return "ERROR";
-	case LOG_WARNING:
-		return "WARNING";
-	case LOG_DEBUG:
-		return "DEBUG";
-	default:
-		return "INFO";
-	}
-}
+static const char *const log_level_names[LOG_DEBUG + 1] = {
+	[LOG_ERR] = "ERROR", [LOG_WARNING] = "WARNING", [LOG_DEBUG] = "DEBUG"};
 
 static int log_facility(const char *name)
 {
@@ -65,7 +50,7 @@ static int log_facility(const char *name)
 	return strcmp(name, "user") ? LOG_DAEMON : LOG_USER;
 }
 
-static void log_append(const char *path, const char *tag, const char *text)
+static void log_append_to_file(const char *path, const char *tag, const char *text)
 {
 	AUTO_CLOSE int fd =
 		open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0640);
@@ -79,13 +64,19 @@ static void log_append(const char *path, const char *tag, const char *text)
 	(void)dprintf(fd, "%s %s: %s\n", when, tag, text);
 }
 
-static void log_write(const struct log *log, int level, bool quiet, const char *text)
+PRINTF_LIKE(4, 0)
+static void log_write(const struct log *log, int level, bool quiet, const char *format,
+		      va_list args)
 {
-	const char *facility = log_setting("HA_LOGFACILITY", "HA_logfacility");
-	const char *file = log_setting("HA_LOGFILE", "HA_logfile");
-	const char *debug = log_setting("HA_debug", NULL);
-	const char *debug_file = log_setting("HA_DEBUGLOG", NULL);
+	const char *facility = log_getenv("HA_LOGFACILITY", "HA_logfacility");
+	const char *file = log_getenv("HA_LOGFILE", "HA_logfile");
+	const char *debug = log_getenv("HA_debug", NULL);
+	const char *debug_file = log_getenv("HA_DEBUGLOG", NULL);
+	char text[LOG_LINE_MAX];
+	const size_t used = LINE_JOIN(text, log_level_names[LOG_PRI(level)] ?: "INFO", ": ");
 
+	(void)vsnprintf(text + used, sizeof(text) - used, format, args);
+	line_sanitize(text);
 	if (level == LOG_DEBUG && (!debug || !strcmp(debug, "0")))
 		return;
 	if (isatty(STDERR_FILENO)) {
@@ -101,23 +92,11 @@ static void log_write(const struct log *log, int level, bool quiet, const char *
 		closelog();
 	}
 	if (file)
-		log_append(file, log->tag, text);
+		log_append_to_file(file, log->tag, text);
 	if (debug_file && level == LOG_DEBUG && (!file || strcmp(file, debug_file)))
-		log_append(debug_file, log->tag, text);
+		log_append_to_file(debug_file, log->tag, text);
 	if (!facility && !file && !quiet)
 		(void)fprintf(stderr, "%s: %s\n", log->tag, text);
-}
-
-PRINTF_LIKE(4, 0)
-static void log_format(const struct log *log, int level, bool quiet, const char *format,
-		       va_list args)
-{
-	char text[LOG_LINE_MAX];
-	size_t used = (size_t)snprintf(text, sizeof(text), "%s: ", log_level_name(level));
-
-	(void)vsnprintf(text + used, sizeof(text) - used, format, args);
-	line_sanitize(text);
-	log_write(log, level, quiet, text);
 }
 
 void log_line(const struct log *log, int level, const char *format, ...)
@@ -125,7 +104,7 @@ void log_line(const struct log *log, int level, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	log_format(log, level, false, format, args);
+	log_write(log, level, false, format, args);
 	va_end(args);
 }
 
@@ -134,6 +113,6 @@ void log_quiet_line(const struct log *log, int level, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	log_format(log, level, true, format, args);
+	log_write(log, level, true, format, args);
 	va_end(args);
 }

@@ -11,8 +11,6 @@
 #else
 #define OPENSSL_ABI "3"
 #endif
-#define OPENSSL_TLS_SONAME "libssl.so." OPENSSL_ABI
-#define OPENSSL_CRYPTO_SONAME "libcrypto.so." OPENSSL_ABI
 
 #define OPENSSL_SYMBOL(function) {#function, (void **)&table->function},
 
@@ -20,12 +18,12 @@ int openssl_load_tls(struct fault *fault, struct openssl_tls *table)
 {
 	const struct library_symbol symbols[] = {OPENSSL_TLS_FUNCTIONS(OPENSSL_SYMBOL)};
 
-	return library_load(OPENSSL_TLS_SONAME, symbols, ARRAY_SIZE(symbols), fault);
+	return library_load("libssl.so." OPENSSL_ABI, symbols, ARRAY_SIZE(symbols), fault);
 }
 
 int openssl_load_crypto(struct fault *fault, struct openssl_crypto *table)
 {
 	const struct library_symbol symbols[] = {OPENSSL_CRYPTO_FUNCTIONS(OPENSSL_SYMBOL)};
 
-	return library_load(OPENSSL_CRYPTO_SONAME, symbols, ARRAY_SIZE(symbols), fault);
+	return library_load("libcrypto.so." OPENSSL_ABI, symbols, ARRAY_SIZE(symbols), fault);
 }

@@ -94,15 +94,15 @@ int owned_dir_replace(int dir, const char *name, const void *bytes, size_t lengt
 
 struct owned_dir_removal {
 	dev_t device;
-	int top;    /* the directory that is being removed */
-	bool moved; /* a directory was moved into it */
+	int top_dir;	     /* the directory that is being removed */
+	bool moved_deep_dir; /* a directory was moved into it */
 };
 
 static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const char *name,
 			       int depth);
 
 /* Removes all that it can, and returns the first error. */
-static int owned_dir_empty(struct owned_dir_removal *removal, int fd, int depth)
+static int owned_dir_remove_contents(struct owned_dir_removal *removal, int fd, int depth)
 {
 	AUTO_DIR DIR *directory = fdopendir(fd);
 	int r = 0;
@@ -112,7 +112,7 @@ static int owned_dir_empty(struct owned_dir_removal *removal, int fd, int depth)
 		return -ENOMEM;
 	}
 	if (depth == 1)
-		removal->top = fd;
+		removal->top_dir = fd;
 	for (const struct dirent *entry; (entry = readdir(directory));) {
 		const bool dots = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..");
 		const int error = dots ? 0 : owned_dir_remove_at(removal, fd, entry->d_name, depth);
@@ -143,21 +143,20 @@ static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const
 		return -EXDEV;
 	if (depth == REMOVE_DEPTH_MAX) { /* the next round removes it from the top */
 		(void)snprintf(moved, sizeof(moved), ".deep-%llu", (unsigned long long)st.st_ino);
-		removal->moved = true;
-		return renameat(dir, name, removal->top, moved) < 0 ? -errno : 0;
+		removal->moved_deep_dir = true;
+		return renameat(dir, name, removal->top_dir, moved) < 0 ? -errno : 0;
 	}
-	r = owned_dir_empty(removal, TAKE_FD(fd), depth + 1);
+	r = owned_dir_remove_contents(removal, TAKE_FD(fd), depth + 1);
 	if (r || !unlinkat(dir, name, AT_REMOVEDIR))
 		return r;
-	return !depth && removal->moved ? -EAGAIN : -errno;
+	return !depth && removal->moved_deep_dir ? -EAGAIN : -errno;
 }
 
 int owned_dir_remove_files(int dir)
 {
-	AUTO_DIR DIR *directory = NULL;
-	int fd = openat(dir, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int fd = openat(dir, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	AUTO_DIR DIR *directory = fd < 0 ? NULL : fdopendir(fd);
 
-	directory = fd < 0 ? NULL : fdopendir(fd);
 	if (!directory) {
 		const int r = -errno;
 
@@ -180,7 +179,7 @@ int owned_dir_remove(int dir, const char *name)
 	do {
 		removal = (struct owned_dir_removal){.device = st.st_dev};
 		r = owned_dir_remove_at(&removal, dir, name, 0);
-	} while (r == -EAGAIN && removal.moved);
+	} while (r == -EAGAIN && removal.moved_deep_dir);
 	return r;
 }
 
@@ -229,9 +228,7 @@ static int open_with_credentials(const struct user_credentials *other, const cha
 		r = *ret_fd < 0 ? -errno : 0;
 	}
 	(void)switch_credentials(&own);
-	/*
-	 * Changing the identity resets the parent-death signal and the dumpable flag; restore them.
-	 */
+	/* Changing the identity has reset the parent-death signal and the dumpable flag. */
 	(void)prctl(PR_SET_PDEATHSIG, death_signal);
 	if (dumpable == 1)
 		(void)prctl(PR_SET_DUMPABLE, 1);
@@ -243,7 +240,7 @@ static int open_with_credentials(const struct user_credentials *other, const cha
  * checks every directory and link as it would for that user. Links such as /proc/self/fd/N are not
  * followed. A caller that is not root uses its own permissions. Returns 0 or -errno.
  */
-static int open_as(uid_t user, const char *path, int flags, int *ret_fd)
+static int open_as_user(uid_t user, const char *path, int flags, int *ret_fd)
 {
 	struct user_credentials other = {.user = user, .group = NOGROUP_GID};
 	struct passwd entry, *found = NULL;
@@ -274,7 +271,7 @@ int owned_file_open(const char *path, uid_t user, int *ret_fd)
 {
 	AUTO_CLOSE int fd = -1;
 	struct stat st = {.st_mode = 0};
-	int r = open_as(user, path, READ_OPEN_FLAGS, &fd);
+	int r = open_as_user(user, path, READ_OPEN_FLAGS, &fd);
 
 	if (!r)
 		r = owned_dir_check_regular(fd, &st);

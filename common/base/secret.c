@@ -13,8 +13,9 @@
 #include "base/encoding.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "base/line.h"
 
-static int secret_reserve(size_t length, struct fault *fault, struct secret *ret_secret)
+static int secret_allocate(size_t length, struct fault *fault, struct secret *ret_secret)
 {
 	size_t capacity = length + 1;
 	void *text =
@@ -29,7 +30,7 @@ static int secret_reserve(size_t length, struct fault *fault, struct secret *ret
 
 int secret_copy(const char *text, struct fault *fault, struct secret *ret_secret)
 {
-	int r = secret_reserve(strlen(text), fault, ret_secret);
+	int r = secret_allocate(strlen(text), fault, ret_secret);
 
 	if (!r)
 		memcpy(ret_secret->text, text, strlen(text));
@@ -77,27 +78,18 @@ int secret_check_permissions(const char *path, struct fault *fault)
 				     secret_check_private(path, &st, fault);
 }
 
-static int secret_read_fd(int fd, const char *path, struct fault *fault, struct secret *raw,
-			  size_t *ret_length)
+/* Reads the file into `bytes`, which has room for SECRET_MAX + 1, and adds to *length. */
+static int secret_read_fd(int fd, const char *path, struct fault *fault, char *bytes,
+			  size_t *length)
 {
-	size_t used = 0;
-	int r = secret_reserve(SECRET_MAX, fault, raw);
+	ssize_t n;
 
-	while (!r) {
-		ssize_t n = read(fd, raw->text + used, SECRET_MAX + 1 - used);
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0)
-			return secret_read_error(path, errno, fault);
-		if (!n)
-			break;
-		used += (size_t)n;
-		if (used > SECRET_MAX)
-			r = secret_too_long_error(path, fault);
+	while ((n = TEMP_FAILURE_RETRY(read(fd, bytes + *length, SECRET_MAX + 1 - *length))) > 0) {
+		*length += (size_t)n;
+		if (*length > SECRET_MAX)
+			return secret_too_long_error(path, fault);
 	}
-	*ret_length = used;
-	return r;
+	return n < 0 ? secret_read_error(path, errno, fault) : 0;
 }
 
 int secret_read(const char *path, struct fault *fault, struct secret *ret_secret)
@@ -111,11 +103,12 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return secret_read_error(path, errno, fault);
 	r = secret_check_private(path, &st, fault);
-	if (r)
-		return r;
-	r = secret_read_fd(fd, path, fault, &raw, &length);
 	if (!r)
-		r = secret_reserve(ENCODING_DECODED_SIZE(length), fault, &secret);
+		r = secret_allocate(SECRET_MAX, fault, &raw);
+	if (!r)
+		r = secret_read_fd(fd, path, fault, raw.text, &length);
+	if (!r)
+		r = secret_allocate(ENCODING_DECODED_SIZE(length), fault, &secret);
 	if (r)
 		return r;
 	r = encoding_decode(raw.text, length, secret.text);
@@ -161,25 +154,23 @@ const char *secret_warning(const char *password)
 		return "the quotes around the password are treated as part of it";
 	if (strchr(" \t", *password) || strchr(" \t", password[length - 1]))
 		return "the leading or trailing whitespace is treated as part of the password";
-	return encoding_is_utf8(password) ? NULL : "the password is not saved as UTF-8";
+	return line_is_utf8(password) ? NULL : "the password is not saved as UTF-8";
 }
 
 int secret_check_no_bom(const char *path, struct fault *fault)
 {
 	AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	char begin[4] = "";
-	const char *form = NULL;
+	bool utf16;
 
 	if (fd < 0 || read(fd, begin, sizeof(begin) - 1) < 0)
 		return secret_read_error(path, errno, fault);
-	if (!memcmp(begin, "\xff\xfe", 2) || !memcmp(begin, "\xfe\xff", 2))
-		form = "is saved as UTF-16";
-	else if (!memcmp(begin, "\xef\xbb\xbf", 3))
-		form = "begins with a byte-order mark";
-	if (!form)
+	utf16 = !memcmp(begin, "\xff\xfe", 2) || !memcmp(begin, "\xfe\xff", 2);
+	if (!utf16 && memcmp(begin, "\xef\xbb\xbf", 3))
 		return 0;
 	return fault_set(fault, FAULT_ARGS, -EILSEQ,
-			 "%s %s: save it as UTF-8 without a byte-order mark", path, form);
+			 "%s %s: save it as UTF-8 without a byte-order mark", path,
+			 utf16 ? "is saved as UTF-16" : "begins with a byte-order mark");
 }
 
 const char *secret_token(struct secret *secret)
@@ -225,7 +216,7 @@ int secret_value(const struct secret *secret, const char *name, struct secret *r
 			value++;
 			end -= 2;
 		}
-		r = secret_reserve(end, NULL, ret_value);
+		r = secret_allocate(end, NULL, ret_value);
 		if (!r)
 			memcpy(ret_value->text, value, end);
 		return r;

@@ -11,7 +11,7 @@
 #define SELINUX_PATH_MAX 32
 
 /* fgetxattr(2) and fsetxattr(2) reject O_PATH descriptors. */
-static const char *selinux_path(int fd, char path[SELINUX_PATH_MAX])
+static const char *selinux_proc_fd_path(int fd, char path[SELINUX_PATH_MAX])
 {
 	(void)snprintf(path, SELINUX_PATH_MAX, "/proc/self/fd/%d", fd);
 	return path;
@@ -21,8 +21,8 @@ static const char *selinux_path(int fd, char path[SELINUX_PATH_MAX])
 static bool selinux_read(int fd, char label[SELINUX_LABEL_MAX])
 {
 	char path[SELINUX_PATH_MAX];
-	const ssize_t n =
-		getxattr(selinux_path(fd, path), SELINUX_ATTRIBUTE, label, SELINUX_LABEL_MAX - 1);
+	const ssize_t n = getxattr(selinux_proc_fd_path(fd, path), SELINUX_ATTRIBUTE, label,
+				   SELINUX_LABEL_MAX - 1);
 
 	label[n < 0 ? 0 : n] = '\0';
 	return *label;
@@ -46,6 +46,6 @@ void selinux_copy_label(int fd, int model, const char *type)
 	(void)snprintf(wanted, sizeof(wanted), "%.*s:%s%s", (int)(colon - label), label,
 		       type ? type : "", type ? strchrnul(colon + 1, ':') : colon + 1);
 	if (!selinux_read(fd, label) || strcmp(label, wanted) != 0)
-		(void)setxattr(selinux_path(fd, path), SELINUX_ATTRIBUTE, wanted,
+		(void)setxattr(selinux_proc_fd_path(fd, path), SELINUX_ATTRIBUTE, wanted,
 			       strlen(wanted) + 1, 0);
 }

@@ -6,7 +6,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -15,37 +14,24 @@
 
 #define NODE_KEY_MAX 64
 
-static int node_error(cs_error_t error)
+static int node_list_fault(cs_error_t error, struct fault *fault)
 {
-	switch (error) {
-	case CS_OK:
-		return 0;
-	case CS_ERR_NO_MEMORY:
-		return -ENOMEM;
-	case CS_ERR_ACCESS:
-		return -EACCES;
-	case CS_ERR_NOT_EXIST:
-		return -ENOENT;
-	default:
-		return -ENOTCONN;
-	}
+	const bool missing = error == CS_ERR_NOT_EXIST;
+
+	if (error == CS_ERR_NO_MEMORY || error == CS_ERR_ACCESS)
+		return fault_errno(fault, error == CS_ERR_ACCESS ? -EACCES : -ENOMEM,
+				   "cannot read the corosync node list");
+	return fault_set(fault, FAULT_GENERIC, missing ? -ENOENT : -ENOTCONN,
+			 "cannot read the corosync node list: %s",
+			 missing ? "corosync.conf needs a nodelist with a nodeid for each node" :
+				   "corosync does not answer");
 }
 
-static void node_cmap_key(char key[NODE_KEY_MAX], unsigned index, const char *field)
+static void node_read_cmap_string(cmap_handle_t cmap, const char *key, char text[256])
 {
-	(void)snprintf(key, NODE_KEY_MAX, "nodelist.node.%u.%s", index, field);
-}
-
-static void node_read_cmap_string(cmap_handle_t cmap, unsigned index, const char *field,
-				  char text[256])
-{
-	char key[NODE_KEY_MAX];
 	AUTO_FREE char *value = NULL;
 
-	node_cmap_key(key, index, field);
-	text[0] = '\0';
-	if (cmap_get_string(cmap, key, &value) == CS_OK)
-		(void)snprintf(text, 256, "%s", value);
+	(void)snprintf(text, 256, "%s", cmap_get_string(cmap, key, &value) == CS_OK ? value : "");
 }
 
 /* Reads one nodelist entry. Returns false if there is none at this index. */
@@ -53,16 +39,15 @@ static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 {
 	char key[NODE_KEY_MAX];
 
-	node_cmap_key(key, index, "nodeid");
+	(void)snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", index);
 	if (cmap_get_uint32(cmap, key, &node->id) != CS_OK || !node->id)
 		return false;
-	node_read_cmap_string(cmap, index, "name", node->name);
-	node_read_cmap_string(cmap, index, "ring0_addr", node->address);
-	for (unsigned int link = 0; link < NODE_EXTRA_LINKS; link++) {
-		char name[sizeof("ring7_addr")];
-
-		(void)snprintf(name, sizeof(name), "ring%u_addr", link + 1);
-		node_read_cmap_string(cmap, index, name, node->extra_links[link]);
+	(void)snprintf(key, sizeof(key), "nodelist.node.%u.name", index);
+	node_read_cmap_string(cmap, key, node->name);
+	for (unsigned int link = 0; link <= NODE_EXTRA_LINKS; link++) {
+		(void)snprintf(key, sizeof(key), "nodelist.node.%u.ring%u_addr", index, link);
+		node_read_cmap_string(cmap, key,
+				      link ? node->extra_links[link - 1] : node->address);
 	}
 	return true;
 }
@@ -93,21 +78,14 @@ static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
 
 int node_list_read(struct node_list *list, struct fault *fault)
 {
-	struct node_list found = NODE_LIST_INIT;
-	const int r = node_error(cmap_session(node_list_fill, &found));
+	AUTO_NODE_LIST struct node_list found = NODE_LIST_INIT;
+	const cs_error_t error = cmap_session(node_list_fill, &found);
 
-	if (r) {
-		node_list_release(&found);
-		return fault_set(
-			fault, FAULT_GENERIC, r, "cannot read the corosync node list: %s",
-			r == -ENOTCONN ?
-				"corosync does not answer" :
-			r == -ENOENT ?
-				"corosync.conf needs a nodelist with a nodeid for each node" :
-				strerror(-r));
-	}
+	if (error != CS_OK)
+		return node_list_fault(error, fault);
 	node_list_release(list);
 	*list = found;
+	found = NODE_LIST_INIT;
 	return 0;
 }
 

@@ -20,8 +20,7 @@ struct node {
 	uint32_t id;	   /* never 0 */
 	char name[256];	   /* "" if not configured; the local node falls back to its host name */
 	char address[256]; /* ring0_addr: an address or a host name */
-	char extra_links[NODE_EXTRA_LINKS]
-			[256]; /* ring1_addr to ring7_addr; "" if not configured */
+	char extra_links[NODE_EXTRA_LINKS][256]; /* ring1_addr to ring7_addr, or "" */
 };
 
 struct node_list {

@@ -3,7 +3,6 @@
 #include "cluster/node_attribute.h"
 
 #include <fnmatch.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -25,11 +24,10 @@ bool node_attribute_is_reserved(const char *name)
 					       "resource-discovery-enabled",
 					       "fail-count-*",
 					       "last-failure-*",
-					       "master-*",
-					       NULL};
+					       "master-*"};
 
-	for (const char *const *pattern = patterns; *pattern; pattern++)
-		if (!fnmatch(*pattern, name, FNM_CASEFOLD))
+	for (size_t i = 0; i < ARRAY_SIZE(patterns); i++)
+		if (!fnmatch(patterns[i], name, FNM_CASEFOLD))
 			return true;
 	return false;
 }
@@ -51,11 +49,13 @@ void node_attribute_command(const char *name, const char *value,
  * attrd_updater rejects arguments that are not ASCII, whatever the locale. Apostrophes are replaced
  * too, because Pacemaker 2 and 3 calculate different digests for a CIB that contains one.
  */
-static void node_attribute_sanitize(char *value)
+static const char *node_attribute_sanitize(const char *value, char copy[FAULT_REASON_MAX])
 {
-	for (; *value; value++)
-		if (*value == '\'' || (unsigned char)*value > '~')
-			*value = *value == '\'' ? '"' : '?';
+	(void)line_join(copy, FAULT_REASON_MAX, (const char *const[]){value, NULL});
+	for (char *c = copy; *c; c++)
+		if (*c == '\'' || (unsigned char)*c > '~')
+			*c = *c == '\'' ? '"' : '?';
+	return copy;
 }
 
 /* Runs attrd_updater. Returns 0 if its exit status is 0 or `tolerated`, otherwise -errno. */
@@ -78,9 +78,7 @@ int node_attribute_set(const char *name, const char *value, const struct deadlin
 	AUTO_BUF struct buf output = BUF_INIT;
 	char sanitized[FAULT_REASON_MAX];
 
-	(void)LINE_JOIN(sanitized, value ? value : "");
-	node_attribute_sanitize(sanitized);
-	node_attribute_command(name, sanitized, argv);
+	node_attribute_command(name, node_attribute_sanitize(value, sanitized), argv);
 	return node_attribute_run(argv, 0, deadline, fault, &output);
 }
 
@@ -91,8 +89,7 @@ int node_attribute_set_private(const char *name, const char *value, const struct
 		NODE_ATTRIBUTE_PROGRAM, "--private", "-n", name, "-U", sanitized, NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
 
-	(void)LINE_JOIN(sanitized, value);
-	node_attribute_sanitize(sanitized);
+	(void)node_attribute_sanitize(value, sanitized);
 	return node_attribute_run(argv, 0, deadline, NULL, &output);
 }
 

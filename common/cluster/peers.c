@@ -31,9 +31,9 @@
 
 /* Every message starts with a header that identifies the protocol version and the message type. */
 #define PEERS_HEADER_SIZE 4
-static const char peers_data[PEERS_HEADER_SIZE] = {'Q', '1', 'd', 0};
-static const char peers_extension[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
-static const char peers_ping[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
+static const char peers_data_header[PEERS_HEADER_SIZE] = {'Q', '1', 'd', 0};
+static const char peers_extension_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
+static const char peers_ping_header[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
 
 struct queued_message {
 	struct queued_message *next;
@@ -49,7 +49,7 @@ struct peers {
 	void *listener_data;
 	struct cpg_name group;
 
-	struct blocking_job *job; /* set while joining */
+	struct blocking_job *join_job; /* set while joining */
 	struct retry retry;
 	cpg_handle_t handle;
 	int fd; /* -1 while disconnected */
@@ -60,16 +60,15 @@ struct peers {
 	uint64_t ring_seq;
 
 	struct queued_message *queue, **queue_end;
-	size_t queued; /* bytes */
-	struct loop_timer drain;
+	size_t queued_bytes; /* bytes */
+	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;
-	uint64_t ping_sent, ping_seen;
-	struct deadline ping_due; /* timeout of the oldest outstanding ping */
-	long long ping_at,
-		confirmed_at; /* send times of the last ping, and of the last that returned */
-	bool ping_overdue;    /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
-	/* a send failed; the connection is closed after the next cpg_dispatch() */
-	bool lost;
+	uint64_t ping_sent, ping_returned;
+	struct deadline ping_deadline; /* timeout of the oldest outstanding ping */
+	long long ping_sent_at;	       /* send time of the last ping */
+	long long confirmed_at;	       /* send time of the last ping that returned */
+	bool ping_overdue; /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
+	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
 };
 
 static void peers_notify_listener(struct peers *peers)
@@ -99,29 +98,29 @@ static void peers_drop_queue(struct peers *peers)
 		peers->queue = next;
 	}
 	peers->queue_end = &peers->queue;
-	peers->queued = 0;
-	loop_timer_clear(&peers->drain);
+	peers->queued_bytes = 0;
+	loop_timer_clear(&peers->flush_timer);
 }
 
 static void peers_flush_queue(void *data)
 {
 	struct peers *peers = data;
 
-	while (peers->queue && !peers->lost) {
+	while (peers->queue && !peers->send_failed) {
 		struct queued_message *first = peers->queue;
 		const struct iovec vector = {first->bytes, first->length};
 		cs_error_t error = cpg_mcast_joined(peers->handle, CPG_TYPE_AGREED, &vector, 1);
 
 		if (error == CS_ERR_TRY_AGAIN || error == CS_ERR_QUEUE_FULL) {
-			loop_timer_set(&peers->drain, PEERS_SEND_RETRY_DELAY_MS);
+			loop_timer_set(&peers->flush_timer, PEERS_SEND_RETRY_DELAY_MS);
 			return;
 		}
 		if (error != CS_OK) {
 			/* The next cpg_dispatch() fails too; peers_dispatch() then reconnects. */
-			peers->lost = true;
+			peers->send_failed = true;
 			return;
 		}
-		peers->queued -= first->length;
+		peers->queued_bytes -= first->length;
 		peers->queue = first->next;
 		if (!peers->queue)
 			peers->queue_end = &peers->queue;
@@ -141,8 +140,8 @@ static int peers_enqueue(struct peers *peers, const char *header, const void *by
 	memcpy(message->bytes + PEERS_HEADER_SIZE, bytes, length);
 	*peers->queue_end = message;
 	peers->queue_end = &message->next;
-	peers->queued += message->length;
-	if (!peers->drain.set)
+	peers->queued_bytes += message->length;
+	if (!peers->flush_timer.set)
 		peers_flush_queue(peers);
 	return 0;
 }
@@ -151,10 +150,10 @@ static void peers_send_ping(struct peers *peers)
 {
 	const uint64_t number = peers->ping_sent + 1;
 
-	if (peers->ping_seen == peers->ping_sent)
-		peers->ping_due = deadline_in(PEERS_PING_TIMEOUT_MS);
-	peers->ping_at = clock_ms(CLOCK_MONOTONIC);
-	if (!peers_enqueue(peers, peers_ping, &number, sizeof(number)))
+	if (peers->ping_returned == peers->ping_sent)
+		peers->ping_deadline = deadline_in(PEERS_PING_TIMEOUT_MS);
+	peers->ping_sent_at = clock_ms(CLOCK_MONOTONIC);
+	if (!peers_enqueue(peers, peers_ping_header, &number, sizeof(number)))
 		peers->ping_sent = number;
 }
 
@@ -172,12 +171,12 @@ static void peers_on_ping_timer(void *data)
 	struct peers *peers = data;
 
 	loop_timer_set(&peers->ping_timer, PEERS_PING_INTERVAL_MS);
-	if (peers->ping_seen == peers->ping_sent) {
+	if (peers->ping_returned == peers->ping_sent) {
 		peers_send_ping(peers);
 		return;
 	}
 	peers_set_ping_overdue(peers, true);
-	if (peers->state == PEERS_JOINED && deadline_passed(&peers->ping_due))
+	if (peers->state == PEERS_JOINED && deadline_passed(&peers->ping_deadline))
 		peers_set_state(peers, PEERS_UNCONFIRMED);
 }
 
@@ -214,10 +213,10 @@ static void peers_receive_ping(struct peers *peers, struct peer from, const char
 	    from.pid != peers->self.pid)
 		return;
 	memcpy(&number, bytes, sizeof(number));
-	peers->ping_seen = number;
+	peers->ping_returned = number;
 	if (number != peers->ping_sent)
 		return;
-	peers->confirmed_at = peers->ping_at;
+	peers->confirmed_at = peers->ping_sent_at;
 	peers_set_state(peers, PEERS_JOINED);
 	peers_set_ping_overdue(peers, false);
 }
@@ -231,11 +230,11 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 
 	if (!peers || length < PEERS_HEADER_SIZE)
 		return;
-	if (!memcmp(bytes, peers_ping, PEERS_HEADER_SIZE))
+	if (!memcmp(bytes, peers_ping_header, PEERS_HEADER_SIZE))
 		peers_receive_ping(peers, from, bytes + PEERS_HEADER_SIZE,
 				   length - PEERS_HEADER_SIZE);
-	else if (!memcmp(bytes, peers_data, PEERS_HEADER_SIZE) ||
-		 !memcmp(bytes, peers_extension, PEERS_HEADER_SIZE))
+	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
+		 !memcmp(bytes, peers_extension_header, PEERS_HEADER_SIZE))
 		peers->ops->message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
 				    peers->data);
 }
@@ -286,7 +285,8 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 	count += peers_copy_changes(changes + count, joined, joined_count);
 	if (peers->ops->changed)
 		peers->ops->changed(changes, count, peers->data);
-	if (member && peers->state == PEERS_DISCONNECTED && peers->ping_sent == peers->ping_seen)
+	if (member && peers->state == PEERS_DISCONNECTED &&
+	    peers->ping_sent == peers->ping_returned)
 		peers_send_ping(peers);
 }
 
@@ -315,7 +315,7 @@ struct peers_join {
 	unsigned int node;
 };
 
-static void peers_leave_run(void *data)
+static void peers_close_cpg_handle(void *data)
 {
 	const cpg_handle_t *handle = data;
 
@@ -325,7 +325,7 @@ static void peers_leave_run(void *data)
 /* Closes the connection in the background. */
 static void peers_leave(struct loop *loop, cpg_handle_t handle)
 {
-	static const struct blocking_job_ops ops = {peers_leave_run, free, free};
+	static const struct blocking_job_ops ops = {peers_close_cpg_handle, free, free};
 	cpg_handle_t *copy = malloc(sizeof(*copy));
 	struct blocking_job *job = NULL;
 
@@ -346,8 +346,8 @@ static void peers_disconnect(struct peers *peers)
 	peers_leave(peers->loop, peers->handle);
 	peers->self = (struct peer){0};
 	peers->member_count = 0;
-	peers->lost = false;
-	peers->ping_sent = peers->ping_seen = 0;
+	peers->send_failed = false;
+	peers->ping_sent = peers->ping_returned = 0;
 	peers->ping_overdue = false;
 	retry_reset(&peers->retry);
 	retry_later(&peers->retry);
@@ -359,7 +359,7 @@ static void peers_dispatch(int fd, short events, void *data)
 	struct peers *peers = data;
 	cs_error_t error = cpg_dispatch(peers->handle, CS_DISPATCH_ALL);
 
-	if (peers->lost || (error != CS_OK && error != CS_ERR_TRY_AGAIN))
+	if (peers->send_failed || (error != CS_OK && error != CS_ERR_TRY_AGAIN))
 		peers_disconnect(peers);
 }
 
@@ -371,6 +371,7 @@ static void peers_join_run(void *data)
 					 .cpg_confchg_fn = peers_on_cpg_confchg,
 					 .cpg_totem_confchg_fn = peers_on_new_ring,
 					 .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF};
+	int tries = 0;
 
 	join->error = cpg_model_initialize(&join->handle, CPG_MODEL_V1,
 					   (cpg_model_data_t *)&callbacks, NULL);
@@ -381,11 +382,9 @@ static void peers_join_run(void *data)
 		join->error = cpg_local_get(join->handle, &join->node);
 	if (join->error != CS_OK)
 		return;
-	join->error = cpg_join(join->handle, &join->group);
-	for (int i = 1; i < PEERS_JOIN_TRIES && join->error == CS_ERR_TRY_AGAIN; i++) {
+	while ((join->error = cpg_join(join->handle, &join->group)) == CS_ERR_TRY_AGAIN &&
+	       ++tries < PEERS_JOIN_TRIES)
 		(void)poll(NULL, 0, PEERS_JOIN_POLL_INTERVAL_MS);
-		join->error = cpg_join(join->handle, &join->group);
-	}
 }
 
 static void peers_join_abandon(void *data)
@@ -402,7 +401,7 @@ static void peers_join_done(void *data)
 	AUTO_FREE struct peers_join *join = data;
 	struct peers *peers = join->peers;
 
-	peers->job = NULL;
+	peers->join_job = NULL;
 	if (join->error != CS_OK ||
 	    loop_watch(peers->loop, join->fd, POLLIN, peers_dispatch, peers)) {
 		if (join->connected)
@@ -426,7 +425,7 @@ static void peers_try_join(void *data)
 
 	if (join)
 		*join = (struct peers_join){.peers = peers, .group = peers->group};
-	if (!join || blocking_job_start(peers->loop, &ops, join, &peers->job, NULL)) {
+	if (!join || blocking_job_start(peers->loop, &ops, join, &peers->join_job, NULL)) {
 		free(join);
 		retry_later(&peers->retry);
 	}
@@ -445,15 +444,12 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 		free(peers);
 		return fault_errno(fault, -ENOMEM, "cannot join the cpg group");
 	}
-	peers->loop = loop;
-	peers->ops = ops;
-	peers->data = data;
-	peers->fd = -1;
+	*peers = (struct peers){.loop = loop, .ops = ops, .data = data, .fd = -1};
 	peers->queue_end = &peers->queue;
 	peers->group.length = (uint32_t)LINE_JOIN(peers->group.value, group);
 	retry_init(&peers->retry, loop, PEERS_RETRY_DELAY_MS, PEERS_RETRY_DELAY_MAX_MS,
 		   peers_try_join, peers);
-	loop_timer_init(&peers->drain, loop, peers_flush_queue, peers);
+	loop_timer_init(&peers->flush_timer, loop, peers_flush_queue, peers);
 	loop_timer_init(&peers->ping_timer, loop, peers_on_ping_timer, peers);
 	peers_try_join(peers);
 	*ret_peers = peers;
@@ -466,7 +462,7 @@ void peers_close(struct peers **peers)
 
 	if (!self)
 		return;
-	blocking_job_abandon(&self->job);
+	blocking_job_abandon(&self->join_job);
 	loop_remove_stall_handler(self->loop, self);
 	loop_timer_clear(&self->retry.timer);
 	loop_timer_clear(&self->ping_timer);
@@ -484,19 +480,19 @@ static int peers_submit(struct peers *peers, const char *header, const void *byt
 		return -EMSGSIZE;
 	if (peers->state == PEERS_DISCONNECTED)
 		return -ENOTCONN;
-	if (peers->queued + length > PEERS_QUEUE_MAX)
+	if (peers->queued_bytes + length > PEERS_QUEUE_MAX)
 		return -ENOBUFS;
 	return peers_enqueue(peers, header, bytes, length);
 }
 
 int peers_send(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_submit(peers, peers_data, bytes, length);
+	return peers_submit(peers, peers_data_header, bytes, length);
 }
 
 int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_submit(peers, peers_extension, bytes, length);
+	return peers_submit(peers, peers_extension_header, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)

@@ -36,15 +36,14 @@ struct quorum {
 	struct peers *peers;
 	const struct quorum_ops *ops;
 	void *data;
-	struct blocking_job *job; /* set while connecting */
+	struct blocking_job *connect_job; /* set while connecting */
 	struct retry retry;
 	quorum_handle_t handle;
 	int fd; /* -1 while disconnected */
 	struct quorum_status status;
 	enum peers_state peers_state;
-	unsigned
-		quorum_events; /* enum quorum_event bits to report in the next changed() callback */
-	bool confirmed;	       /* quorum_is_confirmed() at the last changed() callback */
+	unsigned unreported_events; /* enum quorum_event bits for the next changed() callback */
+	bool was_confirmed;	    /* quorum_is_confirmed() at the last changed() callback */
 	struct quorum_expiry expiry;
 };
 
@@ -57,8 +56,6 @@ static bool quorum_holds_in_current_ring(const struct quorum *quorum)
 
 	if (!quorum->status.connected || !quorum->status.quorate)
 		return false;
-	if (!quorum->peers)
-		return true;
 	peers_ring(quorum->peers, &node, &seq);
 #ifndef LIBQUORUM_V0
 	if (node != quorum->status.ring_node)
@@ -105,10 +102,10 @@ const char *quorum_events_text(unsigned quorum_events, char text[128])
  */
 static void quorum_update_expiry(struct quorum *quorum)
 {
-	long long confirmed_at = 0;
-	const bool delivered = !quorum->peers || peers_ping_delivered(quorum->peers, &confirmed_at);
+	long long confirmed_at;
 
-	if (delivered && quorum_holds_in_current_ring(quorum))
+	if (peers_ping_delivered(quorum->peers, &confirmed_at) &&
+	    quorum_holds_in_current_ring(quorum))
 		quorum_expiry_end(&quorum->expiry);
 	else
 		quorum_expiry_begin(&quorum->expiry,
@@ -117,17 +114,17 @@ static void quorum_update_expiry(struct quorum *quorum)
 
 static void quorum_report_events(struct quorum *quorum)
 {
-	unsigned quorum_events = quorum->quorum_events;
+	unsigned quorum_events = quorum->unreported_events;
 	bool confirmed;
 
 	quorum_update_expiry(quorum);
 	confirmed = quorum_is_confirmed(quorum);
-	if (confirmed && !quorum->confirmed)
+	if (confirmed && !quorum->was_confirmed)
 		quorum_events |= QUORUM_CONFIRMED;
 	if (quorum_events & (QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED | QUORUM_CONFIRMED))
 		quorum_expiry_refresh_timing(&quorum->expiry);
-	quorum->quorum_events = 0;
-	quorum->confirmed = confirmed;
+	quorum->unreported_events = 0;
+	quorum->was_confirmed = confirmed;
 	if (quorum_events)
 		quorum->ops->changed(quorum_events, &quorum->status, quorum->data);
 }
@@ -143,21 +140,20 @@ static struct quorum *quorum_from_handle(quorum_handle_t handle)
 	return (struct quorum *)(uintptr_t)context;
 }
 
-static size_t quorum_copy_members(uint32_t *to, const uint32_t *from, uint32_t count)
+static void quorum_set_members(struct quorum_status *status, const uint32_t *members,
+			       uint32_t count)
 {
-	if (count > NODE_MAX)
-		count = NODE_MAX;
+	status->member_count = count < NODE_MAX ? count : NODE_MAX;
 	if (count)
-		memcpy(to, from, count * sizeof(*to));
-	return count;
+		memcpy(status->members, members, status->member_count * sizeof(*members));
 }
 
 static void quorum_set_state(struct quorum *quorum, uint32_t quorate, uint32_t count,
 			     const uint32_t *members)
 {
-	quorum->status.member_count = quorum_copy_members(quorum->status.members, members, count);
+	quorum_set_members(&quorum->status, members, count);
 	if (quorum->status.quorate && !quorate)
-		quorum->quorum_events |= QUORUM_LOST;
+		quorum->unreported_events |= QUORUM_LOST;
 	quorum->status.quorate = quorate != 0;
 	quorum->status.connected = true;
 }
@@ -180,7 +176,7 @@ static void quorum_on_notification(quorum_handle_t handle, uint32_t quorate, uin
 	if (!quorum)
 		return;
 	if (quorum->status.connected && seq != quorum->status.ring_seq)
-		quorum->quorum_events |= QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED;
+		quorum->unreported_events |= QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED;
 	quorum->status.ring_seq = seq;
 	quorum_set_state(quorum, quorate, count, members);
 }
@@ -199,7 +195,7 @@ static void quorum_set_ring(struct quorum *quorum, struct quorum_ring_id ring)
 	struct quorum_status *status = &quorum->status;
 
 	if (status->connected && ring.seq > status->ring_seq + RING_SEQ_INCREMENT)
-		quorum->quorum_events |= QUORUM_MEMBERS_LEFT;
+		quorum->unreported_events |= QUORUM_MEMBERS_LEFT;
 	status->ring_node = ring.nodeid;
 	status->ring_seq = ring.seq;
 }
@@ -225,11 +221,11 @@ static void quorum_on_nodelist(quorum_handle_t handle, struct quorum_ring_id rin
 	if (!quorum)
 		return;
 	quorum_set_ring(quorum, ring);
-	quorum->status.member_count = quorum_copy_members(quorum->status.members, members, count);
+	quorum_set_members(&quorum->status, members, count);
 	if (left_count)
-		quorum->quorum_events |= QUORUM_MEMBERS_LEFT;
+		quorum->unreported_events |= QUORUM_MEMBERS_LEFT;
 	if (joined_count)
-		quorum->quorum_events |= QUORUM_MEMBERS_JOINED;
+		quorum->unreported_events |= QUORUM_MEMBERS_JOINED;
 }
 
 static cs_error_t quorum_new_handle(quorum_handle_t *ret_handle, uint32_t *ret_type)
@@ -250,7 +246,7 @@ static void quorum_disconnect(struct quorum *quorum)
 	quorum->fd = -1;
 	(void)quorum_finalize(quorum->handle); /* does not block: it sends no request */
 	quorum->status = (struct quorum_status){.connected = false};
-	quorum->quorum_events |= QUORUM_DISCONNECTED;
+	quorum->unreported_events |= QUORUM_DISCONNECTED;
 	retry_reset(&quorum->retry);
 	retry_later(&quorum->retry);
 }
@@ -297,7 +293,7 @@ static void quorum_connect_done(void *data)
 	struct quorum_connect *connect = data;
 	struct quorum *quorum = connect->quorum;
 
-	quorum->job = NULL;
+	quorum->connect_job = NULL;
 	if (connect->error != CS_OK ||
 	    loop_watch(quorum->loop, connect->fd, POLLIN, quorum_on_readable, quorum)) {
 		retry_later(&quorum->retry);
@@ -319,7 +315,8 @@ static void quorum_try_connect(void *data)
 
 	if (connect)
 		connect->quorum = quorum;
-	if (!connect || blocking_job_start(quorum->loop, &ops, connect, &quorum->job, NULL)) {
+	if (!connect ||
+	    blocking_job_start(quorum->loop, &ops, connect, &quorum->connect_job, NULL)) {
 		free(connect);
 		retry_later(&quorum->retry);
 	}
@@ -331,8 +328,8 @@ static void quorum_on_stall(long long milliseconds, void *data)
 {
 	struct quorum *quorum = data;
 
-	quorum->quorum_events |= QUORUM_STALLED;
-	quorum_expiry_note_stall(&quorum->expiry, milliseconds);
+	quorum->unreported_events |= QUORUM_STALLED;
+	quorum_expiry_record_stall(&quorum->expiry, milliseconds);
 	quorum_report_events(quorum);
 }
 
@@ -340,7 +337,7 @@ static void quorum_on_expiry(void *data)
 {
 	struct quorum *quorum = data;
 
-	quorum->quorum_events |= QUORUM_EXPIRED;
+	quorum->unreported_events |= QUORUM_EXPIRED;
 	quorum_report_events(quorum);
 }
 
@@ -351,9 +348,9 @@ static void quorum_on_peers_changed(void *data)
 
 	quorum->peers_state = state;
 	if (state == PEERS_UNCONFIRMED && before == PEERS_JOINED)
-		quorum->quorum_events |= QUORUM_PING_TIMEOUT;
+		quorum->unreported_events |= QUORUM_PING_TIMEOUT;
 	if (state == PEERS_DISCONNECTED && before != PEERS_DISCONNECTED)
-		quorum->quorum_events |= QUORUM_DISCONNECTED;
+		quorum->unreported_events |= QUORUM_DISCONNECTED;
 	quorum_report_events(quorum);
 }
 
@@ -366,17 +363,11 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 		free(quorum);
 		return fault_errno(fault, -ENOMEM, "cannot track quorum");
 	}
-	quorum->loop = loop;
-	quorum->peers = peers;
-	quorum->ops = ops;
-	quorum->data = data;
-	quorum->fd = -1;
+	*quorum = (struct quorum){.loop = loop, .peers = peers, .ops = ops, .data = data, .fd = -1};
 	retry_init(&quorum->retry, loop, QUORUM_RETRY_DELAY_MS, QUORUM_RETRY_DELAY_MAX_MS,
 		   quorum_try_connect, quorum);
-	if (peers) {
-		quorum->peers_state = peers_state(peers);
-		peers_set_listener(peers, quorum_on_peers_changed, quorum);
-	}
+	quorum->peers_state = peers_state(peers);
+	peers_set_listener(peers, quorum_on_peers_changed, quorum);
 	quorum_expiry_init(&quorum->expiry, loop, quorum_on_expiry, quorum);
 	quorum_update_expiry(quorum);
 	quorum_try_connect(quorum);
@@ -390,12 +381,11 @@ void quorum_close(struct quorum **quorum)
 
 	if (!self)
 		return;
-	blocking_job_abandon(&self->job);
+	blocking_job_abandon(&self->connect_job);
 	loop_remove_stall_handler(self->loop, self);
 	loop_timer_clear(&self->retry.timer);
 	quorum_expiry_release(&self->expiry);
-	if (self->peers)
-		peers_set_listener(self->peers, NULL, NULL);
+	peers_set_listener(self->peers, NULL, NULL);
 	if (self->fd >= 0) {
 		loop_unwatch(self->loop, self->fd);
 		(void)quorum_finalize(self->handle);

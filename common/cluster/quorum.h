@@ -23,9 +23,9 @@
  * 	quorum_open(loop, peers, &ops, me, &me->quorum, &fault);	reconnects automatically
  * 	if (quorum_is_confirmed(me->quorum)) ...				sends no request
  *
- * No function here blocks: corosync calls that might are made in a blocking job. If a cpg group
- * (`peers`) is given, quorum counts only while this daemon's pings are delivered in the same ring.
- * Without one, a frozen corosync goes unnoticed. Do not call quorum_close() from its callback.
+ * No function here blocks: corosync calls that might are made in a blocking job. Quorum counts only
+ * while this daemon's pings to its cpg group (`peers`) are delivered in the same ring; otherwise a
+ * frozen corosync would go unnoticed. Do not call quorum_close() from its callback.
  */
 #pragma once
 
@@ -72,17 +72,14 @@ struct quorum_ops {
 
 /*
  * Starts connecting; QUORUM_CONFIRMED follows once quorum is confirmed. `peers` is the cpg group that is
- * watched for QUORUM_PING_TIMEOUT. It may be NULL, and must outlive the struct quorum. Returns 0, or
+ * watched for QUORUM_PING_TIMEOUT. It must outlive the struct quorum. Returns 0, or
  * -errno with the fault set.
  */
 int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops *ops, void *data,
 		struct quorum **ret_quorum, struct fault *fault);
 void quorum_close(struct quorum **quorum);
 
-/*
- * Returns whether the node is connected and quorate, and whether its cpg pings are delivered, if a
- * group was passed to quorum_open().
- */
+/* Returns whether the node is connected and quorate, and its cpg pings are delivered. */
 bool quorum_is_confirmed(const struct quorum *quorum);
 
 /* Returns true between QUORUM_EXPIRED and QUORUM_CONFIRMED. */

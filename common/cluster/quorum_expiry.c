@@ -2,8 +2,7 @@
 
 #include "cluster/quorum_expiry.h"
 
-#include <stdlib.h>
-
+#include "base/attr.h"
 #include "base/deadline.h"
 #include "daemon/blocking_job.h"
 
@@ -12,16 +11,26 @@
 #define EXPIRY_RETRY_DELAY_MS 1000 /* first retry delay after a failed read */
 #define EXPIRY_RETRY_DELAY_MAX_MS 30000
 
-struct corosync_ping_job {
+/* The data of a blocking job that pings corosync or reads its timeouts. */
+struct corosync_query {
 	struct quorum_expiry *expiry;
+	struct ring_timing timing;
 	bool answered;
 };
 
-struct timing_refresh_job {
-	struct quorum_expiry *expiry;
-	struct ring_timing timing;
-	int result;
-};
+/* Starts such a job. Returns whether it runs. */
+static bool corosync_query_start(struct quorum_expiry *expiry, const struct blocking_job_ops *ops,
+				 struct blocking_job **ret_job)
+{
+	struct corosync_query *query = calloc(1, sizeof(*query));
+
+	if (query)
+		query->expiry = expiry;
+	if (query && !blocking_job_start(expiry->end.loop, ops, query, ret_job, NULL))
+		return true;
+	free(query);
+	return false;
+}
 
 static void check_quorum_expired(void *data)
 {
@@ -45,12 +54,12 @@ static void check_quorum_expired(void *data)
 
 static void corosync_ping_run(void *data)
 {
-	((struct corosync_ping_job *)data)->answered = corosync_responds();
+	((struct corosync_query *)data)->answered = corosync_responds();
 }
 
 static void on_corosync_ping_done(void *data)
 {
-	struct corosync_ping_job *query = data;
+	AUTO_FREE struct corosync_query *query = data;
 	struct quorum_expiry *expiry = query->expiry;
 
 	expiry->query = NULL;
@@ -60,7 +69,6 @@ static void on_corosync_ping_done(void *data)
 			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.queried_at);
 		expiry->unconfirmed.queried_at = 0;
 	}
-	free(query);
 	loop_timer_set(&expiry->query_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
 }
@@ -70,16 +78,11 @@ static void corosync_ping_start(void *data)
 {
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};
 	struct quorum_expiry *expiry = data;
-	struct corosync_ping_job *query = calloc(1, sizeof(*query));
 
 	if (!expiry->unconfirmed.queried_at)
 		expiry->unconfirmed.queried_at = clock_ms(CLOCK_MONOTONIC);
-	if (query)
-		query->expiry = expiry;
-	if (!query || blocking_job_start(expiry->end.loop, &ops, query, &expiry->query, NULL)) {
-		free(query);
+	if (!corosync_query_start(expiry, &ops, &expiry->query))
 		loop_timer_set(&expiry->query_timer, COROSYNC_PING_INTERVAL_MS);
-	}
 	check_quorum_expired(expiry);
 }
 
@@ -87,26 +90,25 @@ static void corosync_ping_start(void *data)
 
 static void timing_refresh_run(void *data)
 {
-	struct timing_refresh_job *reading = data;
+	struct corosync_query *query = data;
 
-	reading->result = ring_timing_read(&reading->timing, NULL);
+	query->answered = ring_timing_read(&query->timing);
 }
 
 static void on_timing_refresh_done(void *data)
 {
-	struct timing_refresh_job *reading = data;
-	struct quorum_expiry *expiry = reading->expiry;
+	AUTO_FREE struct corosync_query *query = data;
+	struct quorum_expiry *expiry = query->expiry;
 
 	expiry->reading = NULL;
-	if (reading->result) {
+	if (!query->answered) {
 		retry_later(&expiry->read);
 	} else {
-		expiry->timing = reading->timing;
+		expiry->timing = query->timing;
 		retry_reset(&expiry->read);
 		loop_timer_set(&expiry->read.timer,
 			       expiry->outdated ? 0 : TIMING_REFRESH_INTERVAL_MS);
 	}
-	free(reading);
 	check_quorum_expired(expiry);
 }
 
@@ -115,19 +117,10 @@ static void timing_refresh_start(void *data)
 	static const struct blocking_job_ops ops = {timing_refresh_run, on_timing_refresh_done,
 						    free};
 	struct quorum_expiry *expiry = data;
-	struct timing_refresh_job *reading;
 
 	expiry->outdated = expiry->reading != NULL;
-	if (expiry->outdated)
-		return;
-	reading = calloc(1, sizeof(*reading));
-	if (reading)
-		reading->expiry = expiry;
-	if (!reading ||
-	    blocking_job_start(expiry->end.loop, &ops, reading, &expiry->reading, NULL)) {
-		free(reading);
+	if (!expiry->outdated && !corosync_query_start(expiry, &ops, &expiry->reading))
 		retry_later(&expiry->read);
-	}
 }
 
 void quorum_expiry_refresh_timing(struct quorum_expiry *expiry)
@@ -156,7 +149,7 @@ void quorum_expiry_end(struct quorum_expiry *expiry)
 	loop_timer_clear(&expiry->end);
 }
 
-void quorum_expiry_note_stall(struct quorum_expiry *expiry, long long milliseconds)
+void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds)
 {
 	expiry->unconfirmed.resumed = clock_ms(CLOCK_MONOTONIC);
 	expiry->unconfirmed.stalled |= ring_may_have_changed(&expiry->timing, milliseconds);

@@ -43,7 +43,7 @@ void quorum_expiry_begin(struct quorum_expiry *expiry, long long confirmed_at);
 void quorum_expiry_end(struct quorum_expiry *expiry);
 
 /* Records that this process was stalled for the given time. */
-void quorum_expiry_note_stall(struct quorum_expiry *expiry, long long milliseconds);
+void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds);
 
 /* Rereads corosync's timeouts, which depend on the membership. */
 void quorum_expiry_refresh_timing(struct quorum_expiry *expiry);

@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,53 +17,40 @@
 #include "base/library.h"
 
 #define LIBQUORUM_SONAME "libquorum.so.5"
-/*
- * Polling interval. Corosync returns "try again" while a membership forms, and sends no
- * event when it is ready.
- */
+/* Corosync returns "try again" while a membership forms, and sends no event when it is ready. */
 #define QUERY_POLL_INTERVAL_MS 50
 
 struct query_result {
 	int error;
-	bool quorate;
+	int quorate;
 	struct fault fault;
 };
 
-struct libquorum_functions {
-	cs_error_t (*initialize)(quorum_handle_t *, quorum_callbacks_t *, uint32_t *);
-	cs_error_t (*getquorate)(quorum_handle_t, int *);
-};
-
-static cs_error_t query_once(const struct libquorum_functions *calls, bool *ret_quorate)
+static int query_corosync(int *ret_quorate, struct fault *fault)
 {
-	quorum_callbacks_t none = {NULL};
+	__typeof__(quorum_initialize) *initialize;
+	__typeof__(quorum_getquorate) *getquorate;
+	const struct library_symbol symbols[] = {
+		{"quorum_initialize", (void **)&initialize},
+		{"quorum_getquorate", (void **)&getquorate},
+	};
+	quorum_callbacks_t no_callbacks = {NULL};
 	quorum_handle_t handle;
 	uint32_t type = QUORUM_FREE;
-	int quorate = 0;
-	cs_error_t error = calls->initialize(&handle, &none, &type);
-
-	if (error == CS_OK && type != QUORUM_SET)
-		return CS_ERR_NOT_SUPPORTED;
-	if (error == CS_OK)
-		error = calls->getquorate(handle, &quorate);
-	*ret_quorate = error == CS_OK && quorate;
-	return error;
-}
-
-static int query_corosync(bool *ret_quorate, struct fault *fault)
-{
-	struct libquorum_functions calls;
-	const struct library_symbol symbols[] = {
-		{"quorum_initialize", (void **)&calls.initialize},
-		{"quorum_getquorate", (void **)&calls.getquorate},
-	};
 	cs_error_t error;
 	int r = library_load(LIBQUORUM_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 
 	if (r)
 		return r;
-	while ((error = query_once(&calls, ret_quorate)) == CS_ERR_TRY_AGAIN)
+	for (;;) {
+		error = initialize(&handle, &no_callbacks, &type);
+		if (error == CS_OK)
+			error = type == QUORUM_SET ? getquorate(handle, ret_quorate) :
+						     CS_ERR_NOT_SUPPORTED;
+		if (error != CS_ERR_TRY_AGAIN)
+			break;
 		(void)poll(NULL, 0, QUERY_POLL_INTERVAL_MS);
+	}
 	if (error == CS_OK)
 		return 0;
 	if (error == CS_ERR_NOT_SUPPORTED)

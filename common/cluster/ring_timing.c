@@ -2,11 +2,7 @@
 
 #include "cluster/ring_timing.h"
 
-#include <errno.h>
-#include <string.h>
-
 #include "base/attr.h"
-#include "base/fault.h"
 #include "cluster/cmap_session.h"
 
 #define QDEVICE_SYNC_TIMEOUT_MS 30000 /* corosync's default for quorum.device.sync_timeout */
@@ -23,32 +19,17 @@ static long long corosync_response_timeout(const struct ring_timing *timing)
 								 COROSYNC_RESPONSE_TIMEOUT_MS;
 }
 
-static bool ring_stalled(const struct ring_timing *timing,
-			 const struct unconfirmed_quorum *unconfirmed, long long now)
-{
-	return unconfirmed->stalled ||
-	       (unconfirmed->queried_at &&
-		now - unconfirmed->queried_at >= corosync_response_timeout(timing));
-}
-
-static long long ring_expiry_time(const struct ring_timing *timing,
-				  const struct unconfirmed_quorum *unconfirmed, long long now)
-{
-	long long end = unconfirmed->confirmed_at + timing->ring;
-
-	if (!ring_stalled(timing, unconfirmed, now))
-		end += timing->ring + RING_FORMATION_MARGIN_MS + timing->device;
-	if (unconfirmed->resumed && end < unconfirmed->resumed + RING_STALL_GRACE_MS)
-		end = unconfirmed->resumed + RING_STALL_GRACE_MS;
-	return end;
-}
-
 bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quorum *unconfirmed,
 		  long long now, long long *ret_wait)
 {
 	const long long due = unconfirmed->queried_at + corosync_response_timeout(timing);
-	long long end = ring_expiry_time(timing, unconfirmed, now);
+	const bool stalled = unconfirmed->stalled || (unconfirmed->queried_at && now >= due);
+	long long end = unconfirmed->confirmed_at + timing->ring;
 
+	if (!stalled)
+		end += timing->ring + RING_FORMATION_MARGIN_MS + timing->device;
+	if (unconfirmed->resumed && end < unconfirmed->resumed + RING_STALL_GRACE_MS)
+		end = unconfirmed->resumed + RING_STALL_GRACE_MS;
 	*ret_wait = 0;
 	if (now >= end)
 		return true;
@@ -80,14 +61,9 @@ static cs_error_t ring_timing_read_cmap(cmap_handle_t cmap, void *data)
 	return CS_OK;
 }
 
-int ring_timing_read(struct ring_timing *timing, struct fault *fault)
+bool ring_timing_read(struct ring_timing *timing)
 {
-	const cs_error_t error = cmap_session(ring_timing_read_cmap, timing);
-
-	if (error == CS_OK)
-		return 0;
-	return fault_set(fault, FAULT_GENERIC, error == CS_ERR_NOT_EXIST ? -ENOENT : -ENOTCONN,
-			 "cannot read corosync's timeouts (libcmap error %d)", (int)error);
+	return cmap_session(ring_timing_read_cmap, timing) == CS_OK;
 }
 
 bool corosync_responds(void)

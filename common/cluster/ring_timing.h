@@ -15,8 +15,6 @@
 
 #include <stdbool.h>
 
-struct fault;
-
 struct ring_timing {
 	long long ring;	  /* ms to form a ring after losing a node: token + consensus */
 	long long device; /* ms that a quorum device may take to vote; 0 without one */
@@ -32,8 +30,7 @@ struct unconfirmed_quorum {
 	long long resumed;    /* when this process resumed after a stall; 0 if it did not stall */
 };
 
-#define COROSYNC_RESPONSE_TIMEOUT_MS                                                               \
-	1000			 /* a running corosync responds within this time, even under load */
+#define COROSYNC_RESPONSE_TIMEOUT_MS 1000 /* enough for a running corosync, even under load */
 #define RING_STALL_GRACE_MS 1000 /* extra time to confirm quorum after this process stalled */
 /* allowance for corosync's join and recovery phases, and for lost tokens */
 #define RING_FORMATION_MARGIN_MS 2000
@@ -50,9 +47,9 @@ bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quo
 
 /*
  * Reads the current timeouts. libcmap blocks while corosync is frozen, so call this only in a
- * blocking job (daemon/blocking_job.h). Returns 0, or -errno with the fault set.
+ * blocking job (daemon/blocking_job.h). Returns whether it succeeded.
  */
-int ring_timing_read(struct ring_timing *timing, struct fault *fault);
+bool ring_timing_read(struct ring_timing *timing);
 
 /*
  * Returns whether corosync accepts connections, which it does even while a ring is forming. May

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
 #include <linux/close_range.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -52,21 +51,16 @@ static int launch_redirect_streams(const struct launch *launch)
 	for (int i = 0; i < targets; i++)
 		if (dup2(sources[i], i) < 0)
 			return -errno;
-	if (syscall(SYS_close_range, targets, ~0U, CLOSE_RANGE_CLOEXEC) < 0)
-		return -errno;
-	return 0;
+	return syscall(SYS_close_range, targets, ~0U, CLOSE_RANGE_CLOEXEC) < 0 ? -errno : 0;
 }
 
 static int launch_switch_user(const struct launch *launch)
 {
 	if (!launch->user || geteuid() != 0)
 		return 0;
-	return (launch->groups ? setgroups(launch->group_count, launch->groups) :
-				 setgroups(1, &launch->group)) < 0 ||
-			       setresgid(launch->group, launch->group, launch->group) < 0 ||
-			       setresuid(launch->user, launch->user, launch->user) < 0 ?
-		       -errno :
-		       0;
+	if (!launch->groups)
+		return privileges_set_ids(launch->user, launch->group, &launch->group, 1);
+	return privileges_set_ids(launch->user, launch->group, launch->groups, launch->group_count);
 }
 
 /*
@@ -96,9 +90,8 @@ static int launch_exec(const struct launch *launch, int rules, pid_t parent)
 		r = landlock_enter(rules);
 	if (!r)
 		r = launch_redirect_streams(launch);
-	if (r)
-		return r;
-	r = launch->max_privileges ? privileges_limit(launch->max_privileges) : 0;
+	if (!r && launch->max_privileges)
+		r = privileges_limit(launch->max_privileges);
 	if (r)
 		return r;
 	(void)execve(launch->argv[0], (char *const *)launch->argv,

@@ -25,17 +25,11 @@ struct launch {
 	gid_t group;	      /* the child's primary group, if `user` is set */
 	const gid_t *groups;  /* all of its groups; NULL: only `group` */
 	size_t group_count;
-	const char *const
-		*writable_paths; /* writable paths (host/landlock.h); NULL: unrestricted */
+	const char *const *writable_paths;	 /* see host/landlock.h; NULL: unrestricted */
 	const struct privileges *max_privileges; /* privileges to keep; NULL: all */
 };
 
-#define LAUNCH_INIT                                                                                \
-	((struct launch){.input = -1,                                                              \
-			 .output = -1,                                                             \
-			 .errors = -1,                                                             \
-			 .extra_fd = -1,                                                           \
-			 .die_with_parent = false})
+#define LAUNCH_INIT ((struct launch){.input = -1, .output = -1, .errors = -1, .extra_fd = -1})
 
 /*
  * Starts the child. Returns 0 with its PID and a pidfd that the caller owns, or -errno, which

@@ -16,11 +16,15 @@
  */
 #define LOCKFILE_RETRY_DELAY_MS 20
 
-static int lockfile_wait(int fd, int watch, const struct deadline *deadline)
+static int lockfile_wait(int fd, const char *path, const struct deadline *deadline)
 {
+	/* If inotify is unavailable (a user gets 128 instances), the periodic retries suffice. */
+	AUTO_CLOSE int watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 	struct pollfd polled = {.fd = watch, .events = POLLIN};
 	char events[4096] __attribute__((aligned(__alignof__(struct inotify_event))));
 
+	if (watch >= 0)
+		(void)inotify_add_watch(watch, path, IN_CLOSE);
 	while (flock(fd, LOCK_EX | LOCK_NB) < 0) {
 		struct deadline retry = deadline_within(deadline, LOCKFILE_RETRY_DELAY_MS);
 
@@ -37,25 +41,11 @@ static int lockfile_wait(int fd, int watch, const struct deadline *deadline)
 int lockfile_take(const char *path, const struct deadline *deadline, int *ret_fd)
 {
 	AUTO_CLOSE int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	AUTO_CLOSE int watch = -1;
-	int r;
+	int r = fd < 0 ? -errno : 0;
 
-	if (fd < 0)
-		return -errno;
-	if (flock(fd, LOCK_EX | LOCK_NB) < 0) {
-		if (errno != EWOULDBLOCK)
-			return -errno;
-		/*
-		 * If inotify is unavailable (a user gets 128 instances), the periodic retries
-		 * suffice.
-		 */
-		watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
-		if (watch >= 0)
-			(void)inotify_add_watch(watch, path, IN_CLOSE);
-		r = lockfile_wait(fd, watch, deadline);
-		if (r)
-			return r;
-	}
-	*ret_fd = TAKE_FD(fd);
-	return 0;
+	if (!r && flock(fd, LOCK_EX | LOCK_NB) < 0)
+		r = errno == EWOULDBLOCK ? lockfile_wait(fd, path, deadline) : -errno;
+	if (!r)
+		*ret_fd = TAKE_FD(fd);
+	return r;
 }

@@ -41,7 +41,7 @@ static int privileges_limit_bounding_set(uint64_t capabilities)
 }
 
 /* Drops all current capabilities except these. */
-static int privileges_keep(uint64_t capabilities)
+static int privileges_keep_capabilities(uint64_t capabilities)
 {
 	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];
@@ -104,56 +104,47 @@ static int privileges_install_seccomp(void)
 	return 0;
 }
 
-static int privileges_lock_down(const struct privileges *max_privileges)
-{
-	if ((max_privileges->no_new_privs || max_privileges->seccomp) &&
-	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
-		return -errno;
-	return max_privileges->seccomp ? privileges_install_seccomp() : 0;
-}
-
 int privileges_limit(const struct privileges *max_privileges)
 {
 	int r = privileges_limit_bounding_set(max_privileges->capabilities);
 
 	if (!r)
-		r = privileges_keep(max_privileges->capabilities);
-	return r ? r : privileges_lock_down(max_privileges);
+		r = privileges_keep_capabilities(max_privileges->capabilities);
+	if (!r && (max_privileges->no_new_privs || max_privileges->seccomp) &&
+	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
+		r = -errno;
+	return r || !max_privileges->seccomp ? r : privileges_install_seccomp();
 }
 
-static int privileges_change_user(const struct passwd *user)
+int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t group_count)
 {
-	if (prctl(PR_SET_KEEPCAPS, 1) < 0 || setgroups(1, &user->pw_gid) < 0 ||
-	    setresgid(user->pw_gid, user->pw_gid, user->pw_gid) < 0 ||
-	    setresuid(user->pw_uid, user->pw_uid, user->pw_uid) < 0)
+	if (setgroups(group_count, groups) < 0 || setresgid(group, group, group) < 0)
 		return -errno;
-	return 0;
+	return setresuid(user, user, user) < 0 ? -errno : 0;
 }
 
 int privileges_switch_user(const char *user, const char *fallback_user,
 			   const struct privileges *max_privileges, struct fault *fault)
 {
-	const struct passwd *entry;
 	int r = 0;
 
 	if (!geteuid()) {
-		entry = getpwnam(user);
-		if (!entry)
-			entry = getpwnam(fallback_user);
+		const struct passwd *entry = getpwnam(user) ?: getpwnam(fallback_user);
+
 		if (!entry)
 			return fault_set(fault, FAULT_INSTALLED, -ENOENT,
 					 "cannot drop privileges: user %s does not exist",
 					 fallback_user);
-		r = privileges_limit_bounding_set(
-			max_privileges->capabilities); /* needs CAP_SETPCAP, so do it first */
+		/* This needs CAP_SETPCAP, so it comes first. */
+		r = privileges_limit_bounding_set(max_privileges->capabilities);
+		if (!r && prctl(PR_SET_KEEPCAPS, 1) < 0)
+			r = -errno;
 		if (!r)
-			r = privileges_change_user(entry);
+			r = privileges_set_ids(entry->pw_uid, entry->pw_gid, &entry->pw_gid, 1);
 	}
 	if (!r)
 		r = privileges_limit(max_privileges);
 	if (!r && prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) < 0)
 		r = -errno;
-	if (r)
-		return fault_set(fault, FAULT_PERM, r, "cannot drop privileges: %s", strerror(-r));
-	return 0;
+	return r ? fault_set(fault, FAULT_PERM, r, "cannot drop privileges: %s", strerror(-r)) : 0;
 }

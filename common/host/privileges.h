@@ -13,6 +13,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #include <linux/capability.h>
 
@@ -31,6 +32,9 @@ struct privileges {
  * the bounding set is left unchanged. Returns 0 or -errno.
  */
 int privileges_limit(const struct privileges *max_privileges);
+
+/* Sets all user and group IDs, and the supplementary groups. Returns 0 or -errno. */
+int privileges_set_ids(uid_t user, gid_t group, const gid_t *groups, size_t group_count);
 
 /*
  * Switches to the account `user` or, if that does not exist, to the account `fallback_user`, with only

@@ -30,17 +30,20 @@ bool systemd_scope_available(void)
  * shutdown. TimeoutStopUSec applies if Pacemaker has left the server running, as in maintenance
  * mode. Without TasksMax, systemd's default would limit the number of client threads.
  */
-static int systemd_scope_request(const char *pid, const char *name, const char *description,
-				 const struct deadline *deadline, struct buf *output,
-				 int *ret_status)
+int systemd_scope_enter(pid_t pid, const char *prefix, const char *description,
+			const struct deadline *deadline, struct fault *fault)
 {
+	const struct deadline limit = deadline_within(deadline, SCOPE_REQUEST_TIMEOUT_MS);
+	AUTO_BUF struct buf output = BUF_INIT;
+	char number[24], name[128];
+	int status = 0, r;
 	/* clang-format off */
 	const char *const argv[] = {
 		"/usr/bin/busctl", "call", "--quiet", "--",
 		"org.freedesktop.systemd1", "/org/freedesktop/systemd1",
 		"org.freedesktop.systemd1.Manager", "StartTransientUnit",
 		"ssa(sv)a(sa(sv))", name, "fail", "7",
-		"PIDs", "au", "1", pid,
+		"PIDs", "au", "1", num_text((unsigned)pid, number),
 		"Description", "s", description,
 		"Before", "as", "2", "pacemaker.service", "pacemaker_remote.service",
 		"After", "as", "3", "local-fs.target", "remote-fs.target", "network.target",
@@ -51,22 +54,10 @@ static int systemd_scope_request(const char *pid, const char *name, const char *
 	};
 	/* clang-format on */
 
-	return spawn_run(argv, deadline, output, ret_status);
-}
-
-int systemd_scope_enter(pid_t pid, const char *prefix, const char *description,
-			const struct deadline *deadline, struct fault *fault)
-{
-	const struct deadline limit = deadline_within(deadline, SCOPE_REQUEST_TIMEOUT_MS);
-	AUTO_BUF struct buf output = BUF_INIT;
-	char number[24], name[128];
-	int status = 0, r;
-
 	if (geteuid() != 0 || !systemd_scope_available())
 		return 0;
 	(void)snprintf(name, sizeof(name), "%s-%d.scope", prefix, pid);
-	r = systemd_scope_request(num_text((unsigned)pid, number), name, description, &limit,
-				  &output, &status);
+	r = spawn_run(argv, &limit, &output, &status);
 	r = spawn_check_exit_status("busctl", r, status, &output, fault);
 	if (r)
 		fault_prefix(fault, "cannot create systemd scope %s: ", name);

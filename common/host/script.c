@@ -11,7 +11,7 @@
 #include "base/attr.h"
 #include "base/fault.h"
 
-int script_account_find(const char *names, struct script_account *ret_account, struct fault *fault)
+int script_account_find(const char *names, struct script_command *script, struct fault *fault)
 {
 	AUTO_FREE char *copy = strdup(names ? names : SCRIPT_ACCOUNT_DEFAULT);
 	const char *user_name, *group_name;
@@ -19,7 +19,7 @@ int script_account_find(const char *names, struct script_account *ret_account, s
 	const struct group *group;
 	char *rest;
 
-	*ret_account = (struct script_account){0, 0};
+	*script = (struct script_command){.user = 0, .group = 0};
 	if (!copy)
 		return fault_no_memory(fault);
 	user_name = strtok_r(copy, " \t", &rest);
@@ -31,7 +31,7 @@ int script_account_find(const char *names, struct script_account *ret_account, s
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "user '%.40s' does not exist on this node; create the account",
 				 user_name ? user_name : names);
-	*ret_account = (struct script_account){user->pw_uid, user->pw_gid};
+	*script = (struct script_command){.user = user->pw_uid, .group = user->pw_gid};
 	if (!group_name)
 		return 0;
 	group = getgrnam(group_name);
@@ -40,15 +40,20 @@ int script_account_find(const char *names, struct script_account *ret_account, s
 			fault, FAULT_ARGS, -ENOENT,
 			"user: group '%.40s' does not exist on this node; create the group",
 			group_name);
-	ret_account->group = group->gr_gid;
+	script->group = group->gr_gid;
 	return 0;
 }
 
-const char *const *script_shell_prepare(const char *command)
+int script_prepare(const char *command, const char *names, struct script_command *script,
+		   struct fault *fault)
 {
 	/* The command may contain a password, which a service that it starts must not inherit. */
 	static const char *const argv[] = {"/bin/sh", "-c",
 					   "eval \"unset QUORATE_SH; $QUORATE_SH\"", NULL};
+	const int r = script_account_find(names, script, fault);
 
-	return setenv("QUORATE_SH", command, 1) ? NULL : argv;
+	script->argv = argv;
+	if (r || !setenv("QUORATE_SH", command, 1))
+		return r;
+	return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
 }

@@ -12,7 +12,8 @@ struct fault;
 
 #define SCRIPT_ACCOUNT_DEFAULT "keepalived_script"
 
-struct script_account {
+struct script_command {
+	const char *const *argv;
 	uid_t user;
 	gid_t group;
 };
@@ -21,11 +22,12 @@ struct script_account {
  * Looks up "USER" or "USER GROUP". NULL selects SCRIPT_ACCOUNT_DEFAULT if it exists and root otherwise,
  * so a script gains no privileges when it moves from keepalived. Returns 0, or -errno with the fault set.
  */
-int script_account_find(const char *names, struct script_account *ret_account, struct fault *fault);
+int script_account_find(const char *names, struct script_command *script, struct fault *fault);
 
 /*
- * Stores the command in this process's environment, so it is not thread-safe. Returns the argv that
- * runs it in a child, or NULL if memory is exhausted. In the shell's arguments, a command such as
+ * Like script_account_find(), and also sets the argv that runs the command in a child. Stores the command
+ * in this process's environment, so it is not thread-safe. In the shell's arguments, a command such as
  * `pgrep -f NAME` would match its own parent.
  */
-const char *const *script_shell_prepare(const char *command);
+int script_prepare(const char *command, const char *names, struct script_command *script,
+		   struct fault *fault);

@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
@@ -20,7 +19,7 @@
 #define SPAWN_READ_MAX 4096
 
 /* Reads the available output. Returns false at EOF. */
-static bool spawn_drain(int fd, struct buf *output)
+static bool spawn_read_output(int fd, struct buf *output)
 {
 	char bytes[SPAWN_READ_MAX];
 	ssize_t n = read(fd, bytes, sizeof(bytes));
@@ -48,22 +47,13 @@ static bool spawn_wait(int child, int fd, const struct deadline *deadline, struc
 		if (deadline_passed(deadline) ||
 		    (poll(polled, 2, deadline_left(deadline)) < 0 && errno != EINTR))
 			return false;
-		if (polled[1].revents && !spawn_drain(fd, output))
+		if (polled[1].revents && !spawn_read_output(fd, output))
 			polled[1].fd = -1;
 	}
 	(void)ioctl(fd, FIONREAD, &left);
-	while (left > 0 && spawn_drain(fd, output))
+	while (left > 0 && spawn_read_output(fd, output))
 		left -= SPAWN_READ_MAX;
 	return true;
-}
-
-static void spawn_terminate(pid_t pid, int child, int fd)
-{
-	struct deadline grace = deadline_in(SPAWN_TERM_GRACE_MS);
-
-	(void)kill(-pid, SIGTERM);
-	(void)spawn_wait(child, fd, &grace, NULL);
-	(void)kill(-pid, SIGKILL);
 }
 
 /*
@@ -81,7 +71,7 @@ static void spawn_discard_output(int fd, int gate)
 	(void)!read(STDOUT_FILENO, &byte, 1);
 	do
 		(void)poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, -1);
-	while (spawn_drain(STDIN_FILENO, NULL));
+	while (spawn_read_output(STDIN_FILENO, NULL));
 	_exit(0);
 }
 
@@ -105,47 +95,39 @@ static void spawn_release(struct spawn *spawn)
 {
 	struct pollfd pipe_end = {.fd = spawn->output};
 
-	if (spawn->gate >= 0)
-		(void)close(spawn->gate);
+	cleanup_close(&spawn->gate);
 	if (spawn->reader > 0 && poll(&pipe_end, 1, 0) > 0)
 		(void)waitpid(spawn->reader, NULL, 0);
 	(void)close(spawn->output);
 }
 
-static int spawn_launch(const struct spawn_options *options, int write_end, struct spawn *spawn)
-{
-	struct launch launch = LAUNCH_INIT;
-
-	/* Only the pipe's owner can open it as /dev/stdout. */
-	if (options->user)
-		(void)!fchown(write_end, options->user, options->group);
-	launch.argv = options->argv;
-	launch.environment = options->environment;
-	launch.input = options->input;
-	launch.output = options->output < 0 ? write_end : options->output;
-	launch.errors = write_end;
-	launch.user = options->user;
-	launch.group = options->group;
-	launch.groups = options->groups;
-	launch.group_count = options->group_count;
-	launch.die_with_parent = options->die_with_parent;
-	launch.session = options->starts_services;
-	return launch_start(&launch, &spawn->pid, &spawn->child);
-}
-
 static int spawn_start(const struct spawn_options *options, struct spawn *ret_spawn)
 {
+	struct launch launch = {.argv = options->argv,
+				.environment = options->environment,
+				.input = options->input,
+				.extra_fd = -1,
+				.session = options->starts_services,
+				.die_with_parent = options->die_with_parent,
+				.user = options->user,
+				.group = options->group,
+				.groups = options->groups,
+				.group_count = options->group_count};
 	int ends[2], r;
 
 	*ret_spawn = (struct spawn){.child = -1, .output = -1, .gate = -1};
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	ret_spawn->output = ends[0];
+	launch.output = options->output < 0 ? ends[1] : options->output;
+	launch.errors = ends[1];
+	if (options->user) /* only the pipe's owner can open it as /dev/stdout */
+		(void)!fchown(ends[1], options->user, options->group);
 	r = fcntl(ends[0], F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
 	if (!r && options->starts_services)
 		r = spawn_start_reader(ends[0], ret_spawn);
 	if (!r)
-		r = spawn_launch(options, ends[1], ret_spawn);
+		r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->child);
 	(void)close(ends[1]);
 	if (r)
 		spawn_release(ret_spawn);
@@ -166,8 +148,12 @@ int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct bu
 	int r = 0;
 
 	if (!spawn_wait(child, spawn->output, deadline, output)) {
+		const struct deadline grace = deadline_in(SPAWN_TERM_GRACE_MS);
+
+		(void)kill(-spawn->pid, SIGTERM);
+		(void)spawn_wait(child, spawn->output, &grace, NULL);
+		(void)kill(-spawn->pid, SIGKILL);
 		r = -ETIMEDOUT;
-		spawn_terminate(spawn->pid, child, spawn->output);
 	}
 	if (TEMP_FAILURE_RETRY(waitpid(spawn->pid, ret_status, 0)) < 0 && !r)
 		r = -errno;

@@ -329,12 +329,12 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct faul
 
 int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
 {
-	static const int done[] = {ESRCH, 0};
+	static const int absent[] = {ESRCH, 0};
 	const struct ipvs_sync sync = {.role = role};
 	int r;
 
 	ipvs_put_sync(begin_request(ipvs, IPVS_CMD_DEL_DAEMON), &sync);
-	r = netlink_request_idempotent(&ipvs->netlink, done, fault);
+	r = netlink_request_idempotent(&ipvs->netlink, absent, 0, fault);
 	if (r < 0)
 		fault_prefix(fault, "cannot stop the %s sync daemon: ", ipvs_role_text(role));
 	return r < 0 ? r : 0;

@@ -8,7 +8,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "base/deadline.h"
 #include "base/fault.h"
 #include "neighbor/packet.h"
 #include "net/link.h"
@@ -18,9 +17,9 @@ int announce_open(struct fault *fault)
 	/* With protocol 0 the socket receives nothing. */
 	const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
-	return fd >= 0 ?
-		       fd :
-		       packet_fault(NULL, fault, "open a packet socket for announcements", -errno);
+	if (fd < 0)
+		return packet_fault(NULL, fault, "open a packet socket for announcements", -errno);
+	return fd;
 }
 
 int announce_build(const struct link *link, const struct inet *address, enum announce_type type,

@@ -30,8 +30,7 @@ enum announce_type {
 };
 
 enum announce_outcome {
-	ANNOUNCE_SKIPPED =
-		1, /* nothing sent: the interface is loopback, NOARP or lacks an address */
+	ANNOUNCE_SKIPPED = 1, /* the interface is loopback, NOARP or lacks an address */
 };
 
 /* Opens a send-only socket for all interfaces. Returns it, or -errno with the fault set. */

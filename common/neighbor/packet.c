@@ -8,14 +8,12 @@
 #include <netinet/ip6.h>
 #include <linux/if_arp.h>
 #include <linux/if_ether.h>
-#include <linux/if_packet.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "base/inet.h"
 
 /* Milliseconds to wait when an interface's queue is full. No event signals that it has drained. */
 #define QUEUE_RETRY_DELAY_MS 1
@@ -26,7 +24,7 @@ bool packet_link_uses_arp(const struct link *link)
 }
 
 /* Appends bytes to a zeroed packet, or skips that many if `bytes` is NULL. */
-static void packet_add(struct packet *packet, const void *bytes, size_t length)
+static void packet_append(struct packet *packet, const void *bytes, size_t length)
 {
 	if (bytes)
 		memcpy(packet->bytes + packet->length, bytes, length);
@@ -43,16 +41,16 @@ void packet_build_arp(const struct link *link, const struct packet_arp *arp,
 				      .ar_op = htons(arp->operation)};
 
 	*ret_packet = (struct packet){.link = link, .target = arp->target, .protocol = ETH_P_ARP};
-	packet_add(ret_packet, &header, sizeof(header));
-	packet_add(ret_packet, link->address, header.ar_hln);
-	packet_add(ret_packet, arp->sender ? arp->sender->bytes : NULL, header.ar_pln);
-	packet_add(ret_packet, arp->target_is_us ? link->address : NULL, header.ar_hln);
-	packet_add(ret_packet, arp->target->bytes, header.ar_pln);
+	packet_append(ret_packet, &header, sizeof(header));
+	packet_append(ret_packet, link->address, header.ar_hln);
+	packet_append(ret_packet, arp->sender ? arp->sender->bytes : NULL, header.ar_pln);
+	packet_append(ret_packet, arp->target_is_us ? link->address : NULL, header.ar_hln);
+	packet_append(ret_packet, arp->target->bytes, header.ar_pln);
 	memcpy(ret_packet->to, link->broadcast, sizeof(ret_packet->to));
 }
 
 /* Adds bytes to an RFC 1071 checksum, padding an odd length with zero. Returns the new sum. */
-static uint32_t packet_sum(uint32_t sum, const unsigned char *bytes, size_t length)
+static uint32_t packet_checksum_add(uint32_t sum, const unsigned char *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++)
 		sum += i % 2 ? bytes[i] : (uint32_t)bytes[i] << 8;
@@ -65,15 +63,15 @@ uint16_t packet_checksum_payload(const struct inet *source, const struct inet *d
 	/* The pseudo-header contains both addresses, the payload's length and the protocol. */
 	uint32_t sum = (uint32_t)length + protocol;
 
-	sum = packet_sum(sum, source->bytes, inet_size(source->family));
-	sum = packet_sum(sum, destination->bytes, inet_size(destination->family));
-	sum = packet_sum(sum, payload, length);
+	sum = packet_checksum_add(sum, source->bytes, inet_size(source->family));
+	sum = packet_checksum_add(sum, destination->bytes, inet_size(destination->family));
+	sum = packet_checksum_add(sum, payload, length);
 	while (sum >> 16)
 		sum = (sum & 0xffff) + (sum >> 16);
 	return (uint16_t)~sum;
 }
 
-uint16_t packet_checksum(const unsigned char *packet, size_t length)
+uint16_t packet_icmp6_checksum(const unsigned char *packet, size_t length)
 {
 	const struct inet source =
 		inet_from_bytes(AF_INET6, packet + offsetof(struct ip6_hdr, ip6_src));
@@ -101,19 +99,19 @@ void packet_build_neighbor(const struct link *link, const struct packet_neighbor
 	const struct nd_opt_hdr option = {neighbor->option, (uint8_t)units};
 	struct packet packet = {.link = link, .target = neighbor->target, .protocol = ETH_P_IPV6};
 
-	packet_group_address(link, neighbor->to, packet.to);
-	packet_add(&packet, &ip, sizeof(ip));
-	packet_add(&packet, neighbor->source ? neighbor->source->bytes : NULL, 16);
-	packet_add(&packet, neighbor->to->bytes, 16);
-	packet_add(&packet, &icmp, sizeof(icmp));
-	packet_add(&packet, neighbor->target->bytes, 16);
+	packet_multicast_mac(link, neighbor->to, packet.to);
+	packet_append(&packet, &ip, sizeof(ip));
+	packet_append(&packet, neighbor->source ? neighbor->source->bytes : NULL, 16);
+	packet_append(&packet, neighbor->to->bytes, 16);
+	packet_append(&packet, &icmp, sizeof(icmp));
+	packet_append(&packet, neighbor->target->bytes, 16);
 	if (neighbor->option) {
-		packet_add(&packet, &option, sizeof(option));
-		packet_add(&packet, NULL, link->type == ARPHRD_INFINIBAND ? pad : 0);
-		packet_add(&packet, link->address, link->address_length);
+		packet_append(&packet, &option, sizeof(option));
+		packet_append(&packet, NULL, link->type == ARPHRD_INFINIBAND ? pad : 0);
+		packet_append(&packet, link->address, link->address_length);
 	}
 	packet.length = sizeof(struct ip6_hdr) + length;
-	icmp.icmp6_cksum = htons(packet_checksum(packet.bytes, packet.length));
+	icmp.icmp6_cksum = htons(packet_icmp6_checksum(packet.bytes, packet.length));
 	memcpy(packet.bytes + sizeof(struct ip6_hdr), &icmp, sizeof(icmp));
 	*ret_packet = packet;
 }
@@ -126,7 +124,7 @@ struct inet packet_solicited_node(const struct inet *address)
 	return inet_from_bytes(AF_INET6, bytes);
 }
 
-void packet_group_address(const struct link *link, const struct inet *group,
+void packet_multicast_mac(const struct link *link, const struct inet *group,
 			  unsigned char ret_address[LINK_ADDRESS_MAX])
 {
 	memcpy(ret_address, link->broadcast, LINK_ADDRESS_MAX);
@@ -238,8 +236,8 @@ static int claim_read_arp(const struct link *link, const struct claim_packet *pa
  * Sets the claim's hardware address from the option of the wanted type, or else from the frame's
  * sender. Returns 0 or -ENOMSG.
  */
-static int claim_read_option(const struct link *link, const struct claim_packet *packet,
-			     unsigned int wanted, size_t end, struct claim *claim)
+static int claim_read_linkaddr_option(const struct link *link, const struct claim_packet *packet,
+				      unsigned int wanted, size_t end, struct claim *claim)
 {
 	size_t at = sizeof(struct ip6_hdr) + sizeof(struct nd_neighbor_advert);
 	size_t pad = link->type == ARPHRD_INFINIBAND ? 2 : 0;
@@ -278,7 +276,7 @@ static int claim_read_neighbor(const struct link *link, const struct claim_packe
 	end = sizeof(ip) + ntohs(ip.ip6_plen);
 	if (ip.ip6_vfc >> 4 != 6 || ip.ip6_nxt != IPPROTO_ICMPV6 || ip.ip6_hlim != 255 ||
 	    end < sizeof(struct ip6_hdr) + sizeof(struct nd_neighbor_advert) ||
-	    end > packet->length || icmp[1] != 0 || packet_checksum(bytes, end) != 0)
+	    end > packet->length || icmp[1] != 0 || packet_icmp6_checksum(bytes, end) != 0)
 		return -ENOMSG;
 	if (icmp[0] == ND_NEIGHBOR_ADVERT) {
 		option = ND_OPT_TARGET_LINKADDR;
@@ -290,7 +288,7 @@ static int claim_read_neighbor(const struct link *link, const struct claim_packe
 	} else {
 		return -ENOMSG;
 	}
-	return claim_read_option(link, packet, option, end, claim);
+	return claim_read_linkaddr_option(link, packet, option, end, claim);
 }
 
 int claim_read(const struct link *link, const struct claim_packet *packet, struct claim *ret_claim)

@@ -62,7 +62,7 @@ void packet_build_neighbor(const struct link *link, const struct packet_neighbor
 struct inet packet_solicited_node(const struct inet *address);
 
 /* Maps an IPv6 multicast group to its hardware address on this interface (RFC 2464, RFC 4391). */
-void packet_group_address(const struct link *link, const struct inet *group,
+void packet_multicast_mac(const struct link *link, const struct inet *group,
 			  unsigned char ret_address[LINK_ADDRESS_MAX]);
 
 /* Returns the checksum of a TCP, UDP or ICMPv6 payload and its pseudo-header, in host byte order. */
@@ -73,7 +73,7 @@ uint16_t packet_checksum_payload(const struct inet *source, const struct inet *d
  * Returns the ICMPv6 checksum of an IPv6 packet without extension headers. The result is 0 if the
  * packet already contains a valid checksum.
  */
-uint16_t packet_checksum(const unsigned char *packet, size_t length);
+uint16_t packet_icmp6_checksum(const unsigned char *packet, size_t length);
 
 /* struct sockaddr_ll holds only 8 address bytes, but the kernel accepts longer addresses. */
 union packet_sockaddr {

@@ -7,7 +7,6 @@
 #include <linux/filter.h>
 #include <linux/if_arp.h>
 #include <linux/if_ether.h>
-#include <linux/if_packet.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +16,6 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/hash.h"
-#include "neighbor/packet.h"
 
 #define PACKETS_PER_READ_MAX 64 /* packets read between two checks of the deadline */
 #define MULTICAST_GROUPS_MAX 32 /* above this many groups, enable all-multicast mode instead */
@@ -90,13 +88,11 @@ static void probe_build_indexes(struct probe *probe)
 {
 	const struct link_list *own = probe->own;
 
-	hash_index_open(&probe->by_link, probe->count);
 	hash_index_open(&probe->by_address, probe->count);
 	for (size_t i = probe->count; i-- > 0;) {
 		const struct probe_target *target = &probe->items[i];
 
 		probe->unanswered += packet_link_uses_arp(target->link);
-		hash_index_add(&probe->by_link, (uint64_t)target->link->index, i);
 		hash_index_add(&probe->by_address,
 			       probe_target_hash(target->link->index, target->address), i);
 	}
@@ -142,7 +138,7 @@ static int probe_add_membership(struct probe *probe, const struct link *link, in
 	unsigned char address[LINK_ADDRESS_MAX];
 
 	if (group) {
-		packet_group_address(link, group, address);
+		packet_multicast_mac(link, group, address);
 		join.request.mr_alen = (unsigned short)link->address_length;
 		memcpy((unsigned char *)&join + offsetof(struct packet_mreq, mr_address), address,
 		       link->address_length);
@@ -201,23 +197,17 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 	return batch.error;
 }
 
-static bool probe_same_mac(const struct claim *claim, const struct link *link)
-{
-	return claim->address_length == link->address_length &&
-	       !memcmp(claim->address, link->address, link->address_length);
-}
-
-static bool probe_sender_is_local(const struct probe *probe, const struct link *link,
-				  const struct claim *claim)
+static bool probe_sender_is_local(const struct probe *probe, const struct claim *claim)
 {
 	const struct link_list *own = probe->own;
 	size_t i = hash_index_first(&probe->local_by_mac,
 				    hash_update(HASH_INIT, claim->address, claim->address_length));
 
 	for (; i < own->count; i = hash_index_next(&probe->local_by_mac, i))
-		if (probe_same_mac(claim, &own->items[i]))
+		if (claim->address_length == own->items[i].address_length &&
+		    !memcmp(claim->address, own->items[i].address, claim->address_length))
 			return true;
-	return probe_same_mac(claim, link);
+	return false;
 }
 
 static void probe_record_claim(struct probe *probe, const struct link *link,
@@ -226,7 +216,7 @@ static void probe_record_claim(struct probe *probe, const struct link *link,
 	size_t i =
 		hash_index_first(&probe->by_address, probe_target_hash(link->index, &claim->inet));
 
-	if ((claim->is_probe && probe->held) || probe_sender_is_local(probe, link, claim))
+	if ((claim->is_probe && probe->held) || probe_sender_is_local(probe, claim))
 		return;
 	for (; i < probe->count; i = hash_index_next(&probe->by_address, i)) {
 		struct probe_target *target = &probe->items[i];
@@ -239,17 +229,6 @@ static void probe_record_claim(struct probe *probe, const struct link *link,
 			probe->conflict = target;
 		probe->unanswered--;
 	}
-}
-
-/* Returns the interface with this index if an address is probed on it, otherwise NULL. */
-static const struct link *probe_link(const struct probe *probe, int index)
-{
-	size_t i = hash_index_first(&probe->by_link, (uint64_t)index);
-
-	for (; i < probe->count; i = hash_index_next(&probe->by_link, i))
-		if (probe->items[i].link->index == index)
-			return probe->items[i].link;
-	return NULL;
 }
 
 /*
@@ -270,11 +249,9 @@ static int probe_receive(struct probe *probe)
 
 		length = recvfrom(probe->fd, bytes, sizeof(bytes), MSG_DONTWAIT, &from.any,
 				  &from_size);
-		if (length < 0 && errno == EINTR)
-			continue;
 		if (length < 0)
-			return errno == EAGAIN ? 0 : -errno;
-		link = probe_link(probe, from.ll.sll_ifindex);
+			return errno == EAGAIN || errno == EINTR ? 0 : -errno;
+		link = link_list_find(probe->own, from.ll.sll_ifindex);
 		packet.length = (size_t)length;
 		packet.protocol = ntohs(from.ll.sll_protocol);
 		packet.from = from.bytes + offsetof(struct sockaddr_ll, sll_addr);
@@ -286,28 +263,15 @@ static int probe_receive(struct probe *probe)
 	return 0;
 }
 
-static int probe_receive_until(struct probe *probe, const struct deadline *until)
+/* Probes the addresses that have no owner yet, and listens until the round ends. Returns 0 or -errno. */
+static int probe_run_round(struct probe *probe, const struct deadline *end,
+			   const struct deadline *deadline)
 {
-	int error;
-
-	while (!(error = probe_receive(probe)) && probe->unanswered && !deadline_passed(until))
-		(void)deadline_poll(until, probe->fd, POLLIN);
-	return error;
-}
-
-static int probe_run_rounds(struct probe *probe, long long milliseconds,
-			    const struct deadline *deadline)
-{
-	const struct deadline half = deadline_within(deadline, milliseconds / 2);
-	const struct deadline end = deadline_within(deadline, milliseconds);
 	int error = probe_send(probe, deadline);
 
-	if (!error)
-		error = probe_receive_until(probe, &half);
-	if (!error && probe->unanswered)
-		error = probe_send(probe, deadline);
-	if (!error)
-		error = probe_receive_until(probe, &end);
+	while (!error && !(error = probe_receive(probe)) && probe->unanswered &&
+	       !deadline_passed(end))
+		(void)deadline_poll(end, probe->fd, POLLIN);
 	return error;
 }
 
@@ -326,6 +290,7 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 	      struct fault *fault)
 {
 	int error = probe->count ? probe_open(probe, fault) : PROBE_SKIPPED;
+	struct deadline half, end;
 
 	if (error)
 		return error;
@@ -335,8 +300,12 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 	error = probe_bind(probe);
 	if (!error && !probe->held)
 		error = probe_join_groups(probe);
+	half = deadline_within(deadline, milliseconds / 2);
+	end = deadline_within(deadline, milliseconds);
 	if (!error)
-		error = probe_run_rounds(probe, milliseconds, deadline);
+		error = probe_run_round(probe, &half, deadline);
+	if (!error && probe->unanswered)
+		error = probe_run_round(probe, &end, deadline);
 	return error ? packet_fault(probe->failed_link, fault, "probe addresses", error) : 0;
 }
 
@@ -344,7 +313,6 @@ void probe_close(struct probe *probe)
 {
 	cleanup_close(&probe->fd);
 	free(probe->items);
-	hash_index_release(&probe->by_link);
 	hash_index_release(&probe->by_address);
 	hash_index_release(&probe->local_by_mac);
 	*probe = PROBE_INIT;

@@ -28,7 +28,7 @@ struct fault;
 
 /* One address to probe on one interface. All pointers are borrowed. */
 struct probe_target {
-	const struct link *link;
+	const struct link *link;    /* an item of the probe's list of local interfaces */
 	const struct inet *address; /* must be unique per interface */
 	const struct inet *source;  /* IPv6 source address of the probe, or NULL for :: */
 	struct claim owner;	    /* the first claim received; zeroed if there was none */
@@ -44,8 +44,7 @@ struct probe {
 	size_t count;
 	const struct probe_target *conflict; /* the first of them that has an owner, or NULL */
 	size_t unanswered; /* addresses without an owner, except on interfaces without ARP */
-	struct hash_index by_link,
-		by_address; /* index them by interface, and by interface and address */
+	struct hash_index by_address; /* indexes them by interface and address */
 	struct hash_index local_by_mac;
 	const struct link *failed_link; /* the interface that caused an error, if known */
 };

@@ -15,7 +15,7 @@
 
 #define WATCH_BUFFER_SIZE 8192
 
-static const unsigned short addr_min_sizes[IFA_RT_PRIORITY + 1] = {
+static const unsigned short addr_attr_min_sizes[IFA_RT_PRIORITY + 1] = {
 	[IFA_CACHEINFO] = sizeof(struct ifa_cacheinfo),
 	[IFA_FLAGS] = 4,
 	[IFA_RT_PRIORITY] = 4,
@@ -29,7 +29,8 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 	struct inet peer = {.family = 0};
 
 	if ((message->nlmsg_type != RTM_NEWADDR && message->nlmsg_type != RTM_DELADDR) ||
-	    netlink_attributes(message, sizeof(*header), addr_min_sizes, IFA_RT_PRIORITY, table))
+	    netlink_attributes(message, sizeof(*header), addr_attr_min_sizes, IFA_RT_PRIORITY,
+			       table))
 		return -EBADMSG;
 	if (header->ifa_family != AF_INET && header->ifa_family != AF_INET6)
 		return -EBADMSG;
@@ -133,8 +134,10 @@ static int addr_request_error(struct fault *fault, const struct addr *addr, cons
 {
 	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
 
-	fault_prefix(fault, "%s: the kernel refused to %s %s: ", link_index_text(addr->index, link),
-		     operation, inet_text(&addr->inet, text));
+	if (error < 0)
+		fault_prefix(fault, "%s: the kernel refused to %s %s: ",
+			     link_index_text(addr->index, link), operation,
+			     inet_text(&addr->inet, text));
 	return error;
 }
 
@@ -158,9 +161,7 @@ static int addr_send_newaddr(struct netlink *netlink, const struct addr *addr, u
 		netlink_put(message, IFA_CACHEINFO, sizeof(lifetimes), &lifetimes);
 	if (addr->metric != ADDR_METRIC_UNSET)
 		NETLINK_PUT(message, IFA_RT_PRIORITY, uint32_t, addr->metric);
-	error = netlink_request_idempotent(netlink, exists, fault);
-	if (error == NETLINK_UNCHANGED)
-		return ADDR_EXISTS;
+	error = netlink_request_idempotent(netlink, exists, ADDR_EXISTS, fault);
 	/* The kernel only reports EACCES, which would suggest a missing privilege. */
 	if (error == -EACCES && addr->inet.family == AF_INET6)
 		(void)sysctl_link_read(AF_INET6, link_index_text(addr->index, link), "disable_ipv6",
@@ -170,7 +171,7 @@ static int addr_send_newaddr(struct netlink *netlink, const struct addr *addr, u
 			fault, FAULT_GENERIC, error,
 			"cannot add %s: IPv6 is disabled, net.ipv6.conf.%s.disable_ipv6 is %d",
 			inet_text(&addr->inet, text), link, disabled);
-	return error ? addr_request_error(fault, addr, "add", error) : 0;
+	return addr_request_error(fault, addr, "add", error);
 }
 
 int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fault)
@@ -189,10 +190,8 @@ int addr_delete(struct netlink *netlink, const struct addr *addr, struct fault *
 	int error;
 
 	addr_begin_request(netlink, RTM_DELADDR, 0, addr);
-	error = netlink_request_idempotent(netlink, absent, fault);
-	if (error == NETLINK_UNCHANGED)
-		return ADDR_ABSENT;
-	return error ? addr_request_error(fault, addr, "delete", error) : 0;
+	error = netlink_request_idempotent(netlink, absent, ADDR_ABSENT, fault);
+	return addr_request_error(fault, addr, "delete", error);
 }
 
 int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t label, bool add,
@@ -208,10 +207,9 @@ int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t
 	header->ifal_family = AF_INET6;
 	header->ifal_prefixlen = netlink_put_inet(netlink_message(netlink), IFAL_ADDRESS, network);
 	NETLINK_PUT(netlink_message(netlink), IFAL_LABEL, uint32_t, label);
-	error = netlink_request_idempotent(netlink, add ? exists : absent, fault);
-	if (error == NETLINK_UNCHANGED)
-		return add ? ADDR_EXISTS : ADDR_ABSENT;
-	if (error)
+	error = netlink_request_idempotent(netlink, add ? exists : absent,
+					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
+	if (error < 0)
 		fault_prefix(fault, "the kernel refused to %s the address label %u of %s: ",
 			     add ? "add" : "delete", label, inet_text(network, text));
 	return error;
@@ -264,14 +262,12 @@ int addr_watch_read(int fd, void (*deleted)(const struct addr *, void *), void *
 	for (;;) {
 		struct sockaddr_nl from = {.nl_family = AF_UNSPEC};
 		socklen_t from_length = sizeof(from);
-		ssize_t n = recvfrom(fd, bytes, sizeof(bytes), MSG_DONTWAIT,
-				     (struct sockaddr *)&from, &from_length);
+		ssize_t n = TEMP_FAILURE_RETRY(recvfrom(fd, bytes, sizeof(bytes), MSG_DONTWAIT,
+							(struct sockaddr *)&from, &from_length));
 		struct netlink_walk walk = {bytes, (size_t)n};
 		const struct nlmsghdr *message;
 		struct addr addr;
 
-		if (n < 0 && errno == EINTR)
-			continue;
 		if (n < 0)
 			return errno == EAGAIN ? 0 : -errno;
 		while (deleted && from.nl_pid == 0 && (message = netlink_next_message(&walk)))

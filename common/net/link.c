@@ -15,7 +15,7 @@
 #include "base/fault.h"
 #include "net/netlink.h"
 
-static const unsigned short link_min_sizes[IFLA_LINK_NETNSID + 1] = {
+static const unsigned short link_attr_min_sizes[IFLA_LINK_NETNSID + 1] = {
 	[IFLA_MTU] = 4,
 	[IFLA_LINK] = 4,
 	[IFLA_MASTER] = 4,
@@ -29,14 +29,13 @@ static int link_read_forwarding(const struct nlattr *families, bool *ret_forward
 		[IFLA_INET6_CONF] = (DEVCONF_FORWARDING + 1) * sizeof(int),
 	};
 	const struct nlattr *family[AF_INET6 + 1], *nested[IFLA_INET6_CONF + 1];
-	int error = netlink_nested(families, NULL, AF_INET6, family);
 
-	if (error || !family[AF_INET6])
-		return error;
-	error = netlink_nested(family[AF_INET6], min_sizes, IFLA_INET6_CONF, nested);
-	if (error || !nested[IFLA_INET6_CONF])
-		return error;
-	*ret_forwarding = ((const int *)NETLINK_DATA(nested[IFLA_INET6_CONF]))[DEVCONF_FORWARDING];
+	if (netlink_nested(families, NULL, AF_INET6, family) ||
+	    netlink_nested(family[AF_INET6], min_sizes, IFLA_INET6_CONF, nested))
+		return -EBADMSG;
+	if (nested[IFLA_INET6_CONF])
+		*ret_forwarding =
+			((const int *)NETLINK_DATA(nested[IFLA_INET6_CONF]))[DEVCONF_FORWARDING];
 	return 0;
 }
 
@@ -55,24 +54,20 @@ static int link_read_addresses(const struct nlattr *const *table, struct link *l
 	return 0;
 }
 
-static bool link_attribute_is(const struct nlattr *attribute, const char *value)
-{
-	char text[LINK_NAME_MAX] = "";
-
-	netlink_string(attribute, sizeof(text), text);
-	return !strcmp(text, value);
-}
-
 static int link_read_vrf(const struct nlattr *info, struct link *link)
 {
 	const struct nlattr *nested[IFLA_INFO_SLAVE_KIND + 1];
-	const int error = netlink_nested(info, NULL, IFLA_INFO_SLAVE_KIND, nested);
+	char kind[LINK_NAME_MAX], master_kind[LINK_NAME_MAX];
 
-	if (!error && link_attribute_is(nested[IFLA_INFO_KIND], "vrf"))
+	if (netlink_nested(info, NULL, IFLA_INFO_SLAVE_KIND, nested))
+		return -EBADMSG;
+	netlink_string(nested[IFLA_INFO_KIND], sizeof(kind), kind);
+	netlink_string(nested[IFLA_INFO_SLAVE_KIND], sizeof(master_kind), master_kind);
+	if (!strcmp(kind, "vrf"))
 		link->vrf = link->index;
-	else if (!error && link_attribute_is(nested[IFLA_INFO_SLAVE_KIND], "vrf"))
+	else if (!strcmp(master_kind, "vrf"))
 		link->vrf = link->master;
-	return error;
+	return 0;
 }
 
 int link_read(const struct nlmsghdr *message, struct link *ret_link)
@@ -82,7 +77,8 @@ int link_read(const struct nlmsghdr *message, struct link *ret_link)
 	struct link link = {.index = 0};
 
 	if (message->nlmsg_type != RTM_NEWLINK ||
-	    netlink_attributes(message, sizeof(*header), link_min_sizes, IFLA_LINK_NETNSID, table))
+	    netlink_attributes(message, sizeof(*header), link_attr_min_sizes, IFLA_LINK_NETNSID,
+			       table))
 		return -EBADMSG;
 	if (header->ifi_index <= 0)
 		return -EBADMSG;
@@ -95,10 +91,8 @@ int link_read(const struct nlmsghdr *message, struct link *ret_link)
 	link.lower_in_other_netns = table[IFLA_LINK_NETNSID];
 	if (!link.lower_in_other_netns)
 		link.lower = (int)netlink_u32(table[IFLA_LINK], 0);
-	if (link_read_addresses(table, &link) ||
-	    (table[IFLA_LINKINFO] && link_read_vrf(table[IFLA_LINKINFO], &link)) ||
-	    (table[IFLA_AF_SPEC] &&
-	     link_read_forwarding(table[IFLA_AF_SPEC], &link.ipv6_forwarding)))
+	if (link_read_addresses(table, &link) || link_read_vrf(table[IFLA_LINKINFO], &link) ||
+	    link_read_forwarding(table[IFLA_AF_SPEC], &link.ipv6_forwarding))
 		return -EBADMSG;
 	*ret_link = link;
 	return 0;

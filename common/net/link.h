@@ -46,10 +46,7 @@ struct link_list {
 
 #define LINK_LIST_INIT ((struct link_list){.items = NULL})
 
-/* Returns whether the interface is administratively up. */
-bool link_is_up(const struct link *link);
-
-/* Returns whether the interface has a carrier. */
+bool link_is_up(const struct link *link); /* administratively */
 bool link_has_carrier(const struct link *link);
 
 /*

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -33,20 +32,18 @@ int netlink_open(struct netlink *netlink, int protocol, const struct deadline *d
 {
 	int error;
 
-	*netlink = NETLINK_INIT;
-	netlink->deadline = deadline;
-	netlink->buffer = malloc(NETLINK_BUFFER_SIZE);
+	*netlink = (struct netlink){
+		.fd = -1, .deadline = deadline, .buffer = malloc(NETLINK_BUFFER_SIZE)};
 	if (!netlink->buffer)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
 	/* No bind(2) is needed: the kernel assigns a port on the first send. */
 	netlink->fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
-	if (netlink->fd < 0) {
-		error = netlink_fault(fault, -errno);
-		netlink_close(netlink);
-		fault_prefix(fault, "cannot open a netlink socket: ");
-		return error;
-	}
-	return 0;
+	if (netlink->fd >= 0)
+		return 0;
+	error = netlink_fault(fault, -errno);
+	netlink_close(netlink);
+	fault_prefix(fault, "cannot open a netlink socket: ");
+	return error;
 }
 
 void netlink_close(struct netlink *netlink)
@@ -112,6 +109,17 @@ void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest)
 	nest->nla_len = (uint16_t)((char *)message + message->nlmsg_len - (char *)nest);
 }
 
+int netlink_send(const struct netlink *netlink, const void *bytes, size_t length)
+{
+	struct sockaddr_nl kernel = {.nl_family = AF_NETLINK};
+
+	while (sendto(netlink->fd, bytes, length, 0, (struct sockaddr *)&kernel, sizeof(kernel)) <
+	       0)
+		if (errno != EINTR)
+			return -errno;
+	return 0;
+}
+
 int netlink_receive(struct netlink *netlink, size_t *ret_length)
 {
 	for (;;) {
@@ -124,14 +132,12 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length)
 				  MSG_DONTWAIT | MSG_TRUNC, (struct sockaddr *)&from, &from_size);
 		if (length > NETLINK_BUFFER_SIZE)
 			return -EMSGSIZE;
-		if (length >= 0) {
-			/* Other processes can also send to our port. */
-			if (from.nl_pid != 0)
-				continue;
+		if (length >= 0 &&
+		    from.nl_pid == 0) { /* other processes can also send to our port */
 			*ret_length = (size_t)length;
 			return 0;
 		}
-		if (errno == EINTR)
+		if (length >= 0 || errno == EINTR)
 			continue;
 		if (errno != EAGAIN)
 			return -errno;
@@ -176,7 +182,7 @@ static const char *netlink_ext_ack_text(const struct nlmsghdr *message, int *ret
 }
 
 /* NLMSG_ERROR and NLMSG_DONE both start with an error number. NLMSG_ERROR with 0 is an ACK. */
-static int netlink_read_end(const struct nlmsghdr *message, struct fault *fault)
+static int netlink_read_status(const struct nlmsghdr *message, struct fault *fault)
 {
 	size_t min_size = message->nlmsg_type == NLMSG_ERROR ? sizeof(struct nlmsgerr) :
 							       sizeof(int);
@@ -215,7 +221,7 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 		switch (message->nlmsg_type) {
 		case NLMSG_ERROR:
 		case NLMSG_DONE:
-			error = netlink_read_end(message, fault);
+			error = netlink_read_status(message, fault);
 			if (error)
 				return error;
 			return *interrupted ? NETLINK_INTERRUPTED : NETLINK_DONE;
@@ -237,28 +243,26 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 static int netlink_exchange(struct netlink *netlink, unsigned int flags,
 			    const struct netlink_reply_handler *sink, struct fault *fault)
 {
-	struct sockaddr_nl kernel = {.nl_family = AF_NETLINK};
 	struct nlmsghdr *message = netlink_message(netlink);
-	uint32_t sequence = netlink->sequence;
 	bool interrupted = false;
 	size_t length = 0;
 	int result;
 
 	message->nlmsg_flags |= (uint16_t)flags;
-	while (sendto(netlink->fd, message, message->nlmsg_len, 0, (struct sockaddr *)&kernel,
-		      sizeof(kernel)) < 0)
-		if (errno != EINTR)
-			return netlink_fault(fault, -errno);
+	result = netlink_send(netlink, message, message->nlmsg_len);
+	if (result)
+		return netlink_fault(fault, result);
 	do {
 		result = netlink_receive(netlink, &length);
 		if (result)
 			return netlink_fault(fault, result);
-		result = netlink_read(netlink->buffer, length, sequence, sink, &interrupted, fault);
+		result = netlink_read(netlink->buffer, length, netlink->sequence, sink,
+				      &interrupted, fault);
 	} while (result == NETLINK_MORE);
 	return result < 0 || (result == NETLINK_INTERRUPTED && flags == NLM_F_DUMP) ? result : 0;
 }
 
-static void netlink_enable(const struct netlink *netlink, int option, bool *enabled)
+static void netlink_enable_option(const struct netlink *netlink, int option, bool *enabled)
 {
 	const int on = 1;
 
@@ -269,18 +273,19 @@ static void netlink_enable(const struct netlink *netlink, int option, bool *enab
 
 int netlink_request(struct netlink *netlink, struct fault *fault)
 {
-	netlink_enable(netlink, NETLINK_EXT_ACK, &netlink->ext_ack);
+	netlink_enable_option(netlink, NETLINK_EXT_ACK, &netlink->ext_ack);
 	return netlink_exchange(netlink, NLM_F_ACK, NULL, fault);
 }
 
-int netlink_request_idempotent(struct netlink *netlink, const int *done, struct fault *fault)
+int netlink_request_idempotent(struct netlink *netlink, const int *tolerated, int outcome,
+			       struct fault *fault)
 {
 	struct fault local_fault = FAULT_INIT;
 	int error = netlink_request(netlink, &local_fault);
 
-	for (; error && *done; done++)
-		if (error == -*done)
-			return NETLINK_UNCHANGED;
+	for (; *tolerated; tolerated++)
+		if (error == -*tolerated)
+			return outcome;
 	if (error && fault)
 		*fault = local_fault;
 	return error;
@@ -348,7 +353,7 @@ int netlink_dump_array(struct netlink *netlink, struct netlink_array *array, str
 
 void netlink_filter_dumps(struct netlink *netlink)
 {
-	netlink_enable(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict);
+	netlink_enable_option(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict);
 }
 
 /* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
@@ -418,9 +423,10 @@ int netlink_attributes(const struct nlmsghdr *message, size_t header_size,
 int netlink_nested(const struct nlattr *attr, const unsigned short *min_sizes, unsigned int max,
 		   const struct nlattr **ret_table)
 {
-	return netlink_index_attributes((struct netlink_walk){NETLINK_DATA(attr),
-							      NETLINK_SIZE(attr)},
-					min_sizes, max, ret_table);
+	const struct netlink_walk walk = {attr ? NETLINK_DATA(attr) : NULL,
+					  attr ? NETLINK_SIZE(attr) : 0};
+
+	return netlink_index_attributes(walk, min_sizes, max, ret_table);
 }
 
 void netlink_string(const struct nlattr *attr, size_t size, char *ret_text)

@@ -83,13 +83,12 @@ void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest);
 /* Sends the request and waits for the ACK. Returns 0, or the kernel's error as -errno. */
 int netlink_request(struct netlink *netlink, struct fault *fault);
 
-#define NETLINK_UNCHANGED 1
-
 /*
- * Like netlink_request(), for a change that may already be in effect. `done` is a 0-terminated list
- * of positive error numbers. Returns NETLINK_UNCHANGED for these, without setting the fault.
+ * Like netlink_request(), for a change that may already be in effect. `tolerated` is a 0-terminated
+ * list of positive error numbers. Returns `outcome` for these, without setting the fault.
  */
-int netlink_request_idempotent(struct netlink *netlink, const int *done, struct fault *fault);
+int netlink_request_idempotent(struct netlink *netlink, const int *tolerated, int outcome,
+			       struct fault *fault);
 
 /* Sends the request and passes the single reply message to the sink. Returns 0 or -errno. */
 int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *sink,
@@ -122,6 +121,9 @@ int netlink_dump_array(struct netlink *netlink, struct netlink_array *array, str
  * everything, so callers must also filter the results.
  */
 void netlink_filter_dumps(struct netlink *netlink);
+
+/* Sends one datagram to the kernel. Returns 0 or -errno. */
+int netlink_send(const struct netlink *netlink, const void *bytes, size_t length);
 
 /* Waits for one datagram from the kernel and reads it into the buffer. Returns 0 or -errno. */
 int netlink_receive(struct netlink *netlink, size_t *ret_length);
@@ -173,7 +175,7 @@ int netlink_attributes(const struct nlmsghdr *message, size_t header_size,
 		       const unsigned short *min_sizes, unsigned int max,
 		       const struct nlattr **ret_table);
 
-/* Like netlink_attributes(), for the contents of a nested attribute. min_sizes may be NULL. */
+/* Like netlink_attributes(), for the contents of a nested attribute. attr and min_sizes may be NULL. */
 int netlink_nested(const struct nlattr *attr, const unsigned short *min_sizes, unsigned int max,
 		   const struct nlattr **ret_table);
 

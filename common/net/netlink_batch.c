@@ -5,9 +5,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-
-#include "base/fault.h"
 
 struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int type,
 				     unsigned int flags, size_t header_size, size_t attributes)
@@ -37,19 +34,6 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 		batch->first = message->nlmsg_seq;
 	batch->last = begin;
 	return message;
-}
-
-static int batch_transmit(struct netlink_batch *batch)
-{
-	struct sockaddr_nl kernel = {.nl_family = AF_NETLINK};
-	struct nlmsghdr *message = (struct nlmsghdr *)(batch->bytes + batch->last);
-
-	message->nlmsg_flags |= NLM_F_ACK;
-	while (sendto(batch->netlink->fd, batch->bytes, batch->last + message->nlmsg_len, 0,
-		      (struct sockaddr *)&kernel, sizeof(kernel)) < 0)
-		if (errno != EINTR)
-			return -errno;
-	return 0;
 }
 
 int netlink_batch_read(const void *bytes, size_t length, uint32_t first, unsigned int count,
@@ -82,16 +66,17 @@ int netlink_batch_read(const void *bytes, size_t length, uint32_t first, unsigne
 int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *ret_errors)
 {
 	struct netlink *netlink = batch->netlink;
-	unsigned int count = batch->count;
+	struct nlmsghdr *last = (struct nlmsghdr *)(batch->bytes + batch->last);
 	size_t length;
 	int r;
 
-	memset(ret_errors, 0, count * sizeof(ret_errors[0]));
-	r = batch_transmit(batch);
+	memset(ret_errors, 0, batch->count * sizeof(ret_errors[0]));
+	last->nlmsg_flags |= NLM_F_ACK;
+	r = netlink_send(netlink, batch->bytes, batch->last + last->nlmsg_len);
 	while (!r) {
 		r = netlink_receive(netlink, &length);
 		if (!r)
-			r = netlink_batch_read(netlink->buffer, length, batch->first, count,
+			r = netlink_batch_read(netlink->buffer, length, batch->first, batch->count,
 					       ret_errors);
 	}
 	batch->count = 0;

@@ -35,14 +35,12 @@ int netns_enter(const char *name, struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
 	char path[PATH_MAX];
-	int length;
+	const int length =
+		snprintf(path, sizeof(path), "%s%s", name[0] == '/' ? "" : "/run/netns/", name);
 
-	length = snprintf(path, sizeof(path), "%s%s", name[0] == '/' ? "" : "/run/netns/", name);
 	if (length >= (int)sizeof(path) || !name[0] ||
 	    (name[0] != '/' && (strchr(name, '/') || name[0] == '.')))
 		return netns_fault(fault, name, -EINVAL);
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	if (fd < 0 || setns(fd, CLONE_NEWNET) < 0)
-		return netns_fault(fault, name, -errno);
-	return 0;
+	return fd < 0 || setns(fd, CLONE_NEWNET) < 0 ? netns_fault(fault, name, -errno) : 0;
 }

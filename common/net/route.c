@@ -4,8 +4,6 @@
 
 #include <errno.h>
 #include <linux/nexthop.h>
-#include <linux/rtnetlink.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,10 +13,10 @@
 #include "net/link.h"
 #include "net/netlink.h"
 
-#define RESTORABLE_NEXTHOP_FLAGS                                                                   \
-	(RTNH_F_ONLINK | RTNH_F_PERVASIVE) /* only the kernel may set other flags */
+/* Only the kernel may set other flags. */
+#define RESTORABLE_NEXTHOP_FLAGS (RTNH_F_ONLINK | RTNH_F_PERVASIVE)
 
-static const unsigned short route_min_sizes[RTA_NH_ID + 1] = {
+static const unsigned short route_attr_min_sizes[RTA_NH_ID + 1] = {
 	[RTA_OIF] = 4,	 [RTA_PRIORITY] = 4,
 	[RTA_TABLE] = 4, [RTA_CACHEINFO] = sizeof(struct rta_cacheinfo),
 	[RTA_NH_ID] = 4,
@@ -37,11 +35,10 @@ static void route_read_lifetime(const struct nlattr *attr, struct route *route)
 
 static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 {
-	const struct rtvia *via;
+	const struct rtvia *via = attr ? NETLINK_DATA(attr) : NULL;
 
 	if (!attr)
 		return 0;
-	via = NETLINK_DATA(attr);
 	if (NETLINK_SIZE(attr) < sizeof(*via))
 		return -EBADMSG;
 	if (via->rtvia_family != AF_INET && via->rtvia_family != AF_INET6)
@@ -52,28 +49,24 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 	return 0;
 }
 
-static int route_read_hop(const struct nlattr *attr, int family, struct route *route)
+static int route_read_first_hop(const struct nlattr *attr, int family, struct route *route)
 {
 	size_t size = NETLINK_SIZE(attr);
 	const struct rtnexthop *hop = NETLINK_DATA(attr);
 	struct netlink_walk walk;
 	const struct nlattr *inner;
+	int error = 0;
 
 	if (size < sizeof(*hop) || hop->rtnh_len < sizeof(*hop) || hop->rtnh_len > size)
 		return -EBADMSG;
 	route->index = hop->rtnh_ifindex;
 	walk = (struct netlink_walk){hop + 1, hop->rtnh_len - sizeof(*hop)};
-	while ((inner = netlink_next_attribute(&walk))) {
-		int error = 0;
-
+	while (!error && (inner = netlink_next_attribute(&walk)))
 		if (NETLINK_TYPE(inner) == RTA_GATEWAY)
 			error = netlink_inet(inner, family, &route->gateway);
 		else if (NETLINK_TYPE(inner) == RTA_VIA)
 			error = route_read_via(inner, &route->gateway);
-		if (error)
-			return error;
-	}
-	return 0;
+	return error;
 }
 
 int route_read(const struct nlmsghdr *message, struct route *ret_route)
@@ -83,7 +76,7 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route)
 	struct route route = {.index = 0};
 
 	if (message->nlmsg_type != RTM_NEWROUTE ||
-	    netlink_attributes(message, sizeof(*header), route_min_sizes, RTA_NH_ID, table))
+	    netlink_attributes(message, sizeof(*header), route_attr_min_sizes, RTA_NH_ID, table))
 		return -EBADMSG;
 	if ((header->rtm_family != AF_INET && header->rtm_family != AF_INET6) ||
 	    header->rtm_dst_len > inet_bits(header->rtm_family))
@@ -104,13 +97,13 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route)
 	route.scope = header->rtm_scope;
 	route.type = header->rtm_type;
 	if (table[RTA_MULTIPATH] &&
-	    route_read_hop(table[RTA_MULTIPATH], header->rtm_family, &route))
+	    route_read_first_hop(table[RTA_MULTIPATH], header->rtm_family, &route))
 		return -EBADMSG;
 	*ret_route = route;
 	return 0;
 }
 
-static const unsigned short nexthop_min_sizes[NHA_GATEWAY + 1] = {
+static const unsigned short nexthop_attr_min_sizes[NHA_GATEWAY + 1] = {
 	[NHA_ID] = 4,
 	[NHA_OIF] = 4,
 };
@@ -122,7 +115,8 @@ int nexthop_read(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 	struct nexthop hop = {.id = 0};
 
 	if (message->nlmsg_type != RTM_NEWNEXTHOP ||
-	    netlink_attributes(message, sizeof(*header), nexthop_min_sizes, NHA_GATEWAY, table))
+	    netlink_attributes(message, sizeof(*header), nexthop_attr_min_sizes, NHA_GATEWAY,
+			       table))
 		return -EBADMSG;
 	hop.id = netlink_u32(table[NHA_ID], 0);
 	hop.index = (int)netlink_u32(table[NHA_OIF], 0);
@@ -179,7 +173,8 @@ static int route_list_parse(const struct nlmsghdr *message, const void *filter, 
  * Fills in the interface and gateway of routes that use a next hop object. With the sysctl
  * nexthop_compat_mode=0 the kernel reports only the object's ID.
  */
-static int route_list_resolve(struct netlink *netlink, struct route_list *list, struct fault *fault)
+static int route_resolve_nexthops(struct netlink *netlink, struct route_list *list,
+				  struct fault *fault)
 {
 	struct netlink_array array = {.item_size = sizeof(struct nexthop),
 				      .parse = nexthop_list_parse};
@@ -239,7 +234,7 @@ int route_list_matching(struct netlink *netlink, const struct route *pattern, st
 		return error;
 	}
 	*ret_list = (struct route_list){.items = array.items, .count = array.count};
-	error = route_list_resolve(netlink, ret_list, fault);
+	error = route_resolve_nexthops(netlink, ret_list, fault);
 	if (error)
 		route_list_release(ret_list);
 	return error;
@@ -309,16 +304,21 @@ static void route_put_gateway(struct nlmsghdr *message, const struct route *rout
 	netlink_put(message, RTA_VIA, sizeof(via) + size, bytes);
 }
 
-static struct rtmsg *route_begin_request(struct netlink *netlink, unsigned int type,
-					 unsigned int flags, const struct route *route)
+static int route_change(struct netlink *netlink, const struct route *route, bool add,
+			struct fault *fault)
 {
-	struct rtmsg *header = netlink_begin(netlink, type, flags, sizeof(*header));
+	static const int exists[] = {EEXIST, 0}, absent[] = {ESRCH, ENODEV, 0};
+	struct rtmsg *header = netlink_begin(netlink, add ? RTM_NEWROUTE : RTM_DELROUTE,
+					     add ? NLM_F_CREATE | NLM_F_EXCL : 0, sizeof(*header));
 	struct nlmsghdr *message = netlink_message(netlink);
+	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
+	int error;
 
 	header->rtm_family = (unsigned char)route->to.family;
 	header->rtm_protocol = route->protocol;
-	header->rtm_scope = route->scope;
+	header->rtm_scope = add || route->scope ? route->scope : RT_SCOPE_NOWHERE; /* matches any */
 	header->rtm_type = route->type;
+	header->rtm_flags = add && route->onlink ? RTNH_F_ONLINK : 0;
 	NETLINK_PUT(message, RTA_TABLE, uint32_t, route->table ? route->table : RT_TABLE_MAIN);
 	if (route->to.prefix)
 		header->rtm_dst_len = netlink_put_inet(message, RTA_DST, &route->to);
@@ -328,60 +328,36 @@ static struct rtmsg *route_begin_request(struct netlink *netlink, unsigned int t
 		NETLINK_PUT(message, RTA_OIF, uint32_t, route->index);
 	if (route->metric)
 		NETLINK_PUT(message, RTA_PRIORITY, uint32_t, route->metric);
-	return header;
-}
-
-static int route_request_error(struct fault *fault, const struct route *route,
-			       const char *operation, int error)
-{
-	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
-
-	fault_prefix(fault, "%s%sthe kernel refused to %s the route to %s: ",
-		     route->index ? link_index_text(route->index, link) : "",
-		     route->index ? ": " : "", operation, inet_text(&route->to, text));
-	return error;
-}
-
-int route_add(struct netlink *netlink, const struct route *route, struct fault *fault)
-{
-	static const int exists[] = {EEXIST, 0};
-	struct rtmsg *header =
-		route_begin_request(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, route);
-	struct nlmsghdr *message = netlink_message(netlink);
-	int error;
-
-	header->rtm_flags = route->onlink ? RTNH_F_ONLINK : 0;
-	if (route->mtu) {
+	if (add && route->mtu) {
 		struct nlattr *metrics = netlink_nest(message, RTA_METRICS);
 
 		NETLINK_PUT(message, RTAX_MTU, uint32_t, route->mtu);
 		netlink_nest_end(message, metrics);
 	}
-	error = netlink_request_idempotent(netlink, exists, fault);
-	if (error == NETLINK_UNCHANGED)
-		return ROUTE_EXISTS;
-	return error ? route_request_error(fault, route, "add", error) : 0;
+	error = netlink_request_idempotent(netlink, add ? exists : absent,
+					   add ? ROUTE_EXISTS : ROUTE_ABSENT, fault);
+	if (error < 0)
+		fault_prefix(fault, "%s%sthe kernel refused to %s the route to %s: ",
+			     route->index ? link_index_text(route->index, link) : "",
+			     route->index ? ": " : "", add ? "add" : "delete",
+			     inet_text(&route->to, text));
+	return error;
+}
+
+int route_add(struct netlink *netlink, const struct route *route, struct fault *fault)
+{
+	return route_change(netlink, route, true, fault);
 }
 
 int route_delete(struct netlink *netlink, const struct route *route, struct fault *fault)
 {
-	static const int absent[] = {ESRCH, ENODEV, 0};
-	struct rtmsg *header = route_begin_request(netlink, RTM_DELROUTE, 0, route);
-	int error;
-
-	if (!header->rtm_scope)
-		header->rtm_scope = RT_SCOPE_NOWHERE;
-	error = netlink_request_idempotent(netlink, absent, fault);
-	if (error == NETLINK_UNCHANGED)
-		return ROUTE_ABSENT;
-	return error ? route_request_error(fault, route, "delete", error) : 0;
+	return route_change(netlink, route, false, fault);
 }
 
 static bool route_is_connected(const struct route *route)
 {
-	if (route->type != RTN_UNICAST || !route->index || route->gateway.family)
-		return false;
-	if (route->to.prefix <= 0)
+	if (route->type != RTN_UNICAST || !route->index || route->gateway.family ||
+	    route->to.prefix <= 0)
 		return false;
 	if (route->to.family == AF_INET)
 		return route->scope == RT_SCOPE_LINK || route->nexthop_id;
@@ -510,19 +486,15 @@ static bool route_snapshot_omits(uint16_t type, bool has_nexthop_id, const struc
 }
 
 /* Clears the next hop flags that the kernel rejects in a request, such as dead and linkdown. */
-static void route_snapshot_clean_hops(void *bytes, size_t left)
+static void route_snapshot_clean_hops(unsigned char *bytes, size_t size)
 {
-	while (left >= sizeof(struct rtnexthop)) {
-		struct rtnexthop *hop = bytes;
-		size_t step = NLMSG_ALIGN(hop->rtnh_len);
+	for (size_t at = 0; at + sizeof(struct rtnexthop) <= size;) {
+		struct rtnexthop *hop = (struct rtnexthop *)(bytes + at);
 
 		if (hop->rtnh_len < sizeof(*hop))
 			return;
 		hop->rtnh_flags &= RESTORABLE_NEXTHOP_FLAGS;
-		if (step >= left)
-			return;
-		bytes = (unsigned char *)bytes + step;
-		left -= step;
+		at += NLMSG_ALIGN(hop->rtnh_len);
 	}
 }
 

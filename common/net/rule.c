@@ -10,7 +10,7 @@
 #include "base/fault.h"
 #include "net/netlink.h"
 
-static const unsigned short rule_min_sizes[FRA_MAX + 1] = {
+static const unsigned short rule_attr_min_sizes[FRA_MAX + 1] = {
 	[FRA_PRIORITY] = 4,
 	[FRA_TABLE] = 4,
 	[FRA_PROTOCOL] = 1,
@@ -35,7 +35,7 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 	return 0;
 }
 
-static void rule_read_bytes(const struct nlattr *attr, size_t size, void *ret_bytes)
+static void rule_copy_attribute(const struct nlattr *attr, size_t size, void *ret_bytes)
 {
 	if (attr)
 		memcpy(ret_bytes, NETLINK_DATA(attr), size);
@@ -55,10 +55,11 @@ static struct rule_selectors rule_read_selectors(const struct nlattr *const *tab
 
 	netlink_string(table[FRA_IIFNAME], sizeof(s.input), s.input);
 	netlink_string(table[FRA_OIFNAME], sizeof(s.output), s.output);
-	rule_read_bytes(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
-	rule_read_bytes(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
-	rule_read_bytes(table[FRA_DPORT_RANGE], sizeof(s.destination_ports), &s.destination_ports);
-	rule_read_bytes(table[FRA_UID_RANGE], sizeof(s.users), &s.users);
+	rule_copy_attribute(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
+	rule_copy_attribute(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
+	rule_copy_attribute(table[FRA_DPORT_RANGE], sizeof(s.destination_ports),
+			    &s.destination_ports);
+	rule_copy_attribute(table[FRA_UID_RANGE], sizeof(s.users), &s.users);
 	return s;
 }
 
@@ -69,7 +70,7 @@ int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
 	struct rule rule = {.priority = 0};
 
 	if (message->nlmsg_type != RTM_NEWRULE ||
-	    netlink_attributes(message, sizeof(*header), rule_min_sizes, FRA_MAX, table))
+	    netlink_attributes(message, sizeof(*header), rule_attr_min_sizes, FRA_MAX, table))
 		return -EBADMSG;
 	if ((header->family != AF_INET && header->family != AF_INET6) ||
 	    rule_read_inet(table[FRA_SRC], header->family, header->src_len, &rule.from) ||
@@ -210,10 +211,9 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 		NETLINK_PUT(message, FRA_PRIORITY, uint32_t, rule->priority);
 	if (rule->protocol)
 		NETLINK_PUT(message, FRA_PROTOCOL, uint8_t, rule->protocol);
-	error = netlink_request_idempotent(netlink, add ? exists : absent, fault);
-	if (error == NETLINK_UNCHANGED)
-		return add ? RULE_EXISTS : RULE_ABSENT;
-	if (error) {
+	error = netlink_request_idempotent(netlink, add ? exists : absent,
+					   add ? RULE_EXISTS : RULE_ABSENT, fault);
+	if (error < 0) {
 		rule_print(rule, &text);
 		fault_prefix(fault,
 			     "the kernel refused to %s the rule %s: ", add ? "add" : "delete",
@@ -257,8 +257,10 @@ static bool rule_same_selectors(const struct rule_selectors *a, const struct rul
 	       !memcmp(&a->users, &b->users, sizeof(a->users)) && a->min_prefix == b->min_prefix;
 }
 
-bool rule_list_has(const struct rule_list *list, const struct rule *rule)
+size_t rule_list_count(const struct rule_list *list, const struct rule *rule)
 {
+	size_t count = 0;
+
 	for (size_t i = 0; i < list->count; i++) {
 		const struct rule *item = &list->items[i];
 
@@ -269,7 +271,7 @@ bool rule_list_has(const struct rule_list *list, const struct rule *rule)
 		    rule_same_net(&item->to, &rule->to) &&
 		    (!rule->priority || item->priority == rule->priority) &&
 		    (!rule->protocol || item->protocol == rule->protocol))
-			return true;
+			count++;
 	}
-	return false;
+	return count;
 }

@@ -3,16 +3,12 @@
 #include "net/sockets.h"
 
 #include <errno.h>
-#include <linux/inet_diag.h>
-#include <linux/netlink.h>
 #include <linux/sock_diag.h>
-#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/fault.h"
-#include "base/inet.h"
 #include "net/netlink.h"
 
 /* The states of the sockets to close. An unconnected UDP socket is in TCP_CLOSE. */
@@ -21,11 +17,6 @@
 
 /* The states in which the remote end may be waiting for data. */
 #define TCP_OPEN_STATE_MASK (1U << TCP_ESTABLISHED | 1U << TCP_CLOSE_WAIT | 1U << TCP_FIN_WAIT1)
-
-struct sockets_kind {
-	unsigned char family, protocol;
-	uint32_t states;
-};
 
 int sockets_read(const struct nlmsghdr *message, struct socket_info *ret_found)
 {
@@ -86,16 +77,14 @@ static void sockets_put_filter(struct nlmsghdr *message, const struct inet *loca
 	netlink_put(message, INET_DIAG_REQ_BYTECODE, size, program);
 }
 
-static int sockets_find(struct netlink *netlink, const struct sockets_kind *kind,
+static int sockets_find(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
 			const struct inet_list *locals, struct fault *fault,
 			struct netlink_array *ret_sockets)
 {
 	struct inet_diag_req_v2 *request =
 		netlink_begin(netlink, SOCK_DIAG_BY_FAMILY, 0, sizeof(*request));
 
-	request->sdiag_family = kind->family;
-	request->sdiag_protocol = kind->protocol;
-	request->idiag_states = kind->states;
+	*request = *kind;
 	if (locals->count == 1)
 		sockets_put_filter(netlink_message(netlink), locals->items);
 	*ret_sockets = (struct netlink_array){
@@ -104,7 +93,7 @@ static int sockets_find(struct netlink *netlink, const struct sockets_kind *kind
 }
 
 /* Closes the sockets of one family and protocol. Returns 0, SOCKETS_UNSUPPORTED or -errno. */
-static int sockets_destroy_kind(struct netlink *netlink, const struct sockets_kind *kind,
+static int sockets_destroy_kind(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
 				struct inet local, int device, struct fault *fault, size_t *count)
 {
 	const struct inet_list locals = {.items = &local, .count = 1};
@@ -122,7 +111,7 @@ static int sockets_destroy_kind(struct netlink *netlink, const struct sockets_ki
 			continue;
 		request = netlink_begin(netlink, SOCK_DESTROY, 0, sizeof(*request));
 		request->sdiag_family = sockets[i].family;
-		request->sdiag_protocol = kind->protocol;
+		request->sdiag_protocol = kind->sdiag_protocol;
 		request->idiag_states = 1U << sockets[i].state;
 		request->id = sockets[i].id;
 		error = netlink_request(netlink, fault);
@@ -141,11 +130,11 @@ static int sockets_destroy_kind(struct netlink *netlink, const struct sockets_ki
 int sockets_destroy(struct netlink *netlink, const struct inet *local, int device,
 		    struct fault *fault, size_t *ret_count)
 {
-	static const struct sockets_kind kinds[] = {
-		{AF_INET, IPPROTO_TCP, TCP_STATE_MASK},
-		{AF_INET6, IPPROTO_TCP, TCP_STATE_MASK},
-		{AF_INET, IPPROTO_UDP, UDP_STATE_MASK},
-		{AF_INET6, IPPROTO_UDP, UDP_STATE_MASK},
+	static const struct inet_diag_req_v2 kinds[] = {
+		{AF_INET, IPPROTO_TCP, .idiag_states = TCP_STATE_MASK},
+		{AF_INET6, IPPROTO_TCP, .idiag_states = TCP_STATE_MASK},
+		{AF_INET, IPPROTO_UDP, .idiag_states = UDP_STATE_MASK},
+		{AF_INET6, IPPROTO_UDP, .idiag_states = UDP_STATE_MASK},
 	};
 	char text[INET_TEXT_MAX];
 	struct fault local_fault = FAULT_INIT;
@@ -155,7 +144,7 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 	*ret_count = 0;
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		/* An IPv6 socket can use an IPv4 address, but not the reverse. */
-		if (local->family == AF_INET6 && kinds[i].family == AF_INET)
+		if (local->family == AF_INET6 && kinds[i].sdiag_family == AF_INET)
 			continue;
 		error = sockets_destroy_kind(netlink, &kinds[i], *local, device, &local_fault,
 					     ret_count);
@@ -175,9 +164,9 @@ int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,
 		     int (*visit)(const struct socket_endpoints *, void *), void *data,
 		     struct fault *fault)
 {
-	static const struct sockets_kind kinds[] = {
-		{AF_INET, IPPROTO_TCP, TCP_OPEN_STATE_MASK},
-		{AF_INET6, IPPROTO_TCP, TCP_OPEN_STATE_MASK},
+	static const struct inet_diag_req_v2 kinds[] = {
+		{AF_INET, IPPROTO_TCP, .idiag_states = TCP_OPEN_STATE_MASK},
+		{AF_INET6, IPPROTO_TCP, .idiag_states = TCP_OPEN_STATE_MASK},
 	};
 	struct netlink_array list;
 	int error = 0;

@@ -38,8 +38,8 @@ struct socket_endpoints {
 };
 
 /*
- * Calls take() for each TCP connection of the addresses whose remote end may be waiting for data.
- * Returns 0, or -errno (also from take) with the fault set.
+ * Calls visit() for each TCP connection of the addresses whose remote end may be waiting for data.
+ * Returns 0, or -errno (also from visit) with the fault set.
  */
 int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,
 		     int (*visit)(const struct socket_endpoints *, void *), void *data,

@@ -18,10 +18,9 @@
 static int sysctl_path(int family, const char *link, const char *key, struct fault *fault,
 		       char path[SYSCTL_PATH_MAX])
 {
-	int length;
+	const int length = snprintf(path, SYSCTL_PATH_MAX, "/proc/sys/net/ipv%c/conf/%s/%s",
+				    family == AF_INET6 ? '6' : '4', link, key);
 
-	length = snprintf(path, SYSCTL_PATH_MAX, "/proc/sys/net/ipv%c/conf/%s/%s",
-			  family == AF_INET6 ? '6' : '4', link, key);
 	if (!*link || strchr(link, '/') || !strcmp(link, ".") || !strcmp(link, "..") ||
 	    length >= SYSCTL_PATH_MAX)
 		return fault_set(fault, FAULT_GENERIC, -EINVAL,
@@ -31,11 +30,10 @@ static int sysctl_path(int family, const char *link, const char *key, struct fau
 
 static int sysctl_fault(struct fault *fault, const char *operation, const char *path, int error)
 {
-	enum fault_kind kind = FAULT_GENERIC;
+	const bool denied = error == -EACCES || error == -EPERM || error == -EROFS;
 
-	if (error == -EACCES || error == -EPERM || error == -EROFS)
-		kind = FAULT_PERM;
-	return fault_set(fault, kind, error, "cannot %s %s: %s", operation, path, strerror(-error));
+	return fault_set(fault, denied ? FAULT_PERM : FAULT_GENERIC, error, "cannot %s %s: %s",
+			 operation, path, strerror(-error));
 }
 
 int sysctl_link_read(int family, const char *link, const char *key, struct fault *fault,
@@ -44,9 +42,8 @@ int sysctl_link_read(int family, const char *link, const char *key, struct fault
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[SYSCTL_PATH_MAX];
 	long long value;
-	int error;
+	int error = sysctl_path(family, link, key, fault, path);
 
-	error = sysctl_path(family, link, key, fault, path);
 	if (error)
 		return error;
 	error = file_read(path, 64, &text);
@@ -63,9 +60,8 @@ int sysctl_link_read(int family, const char *link, const char *key, struct fault
 int sysctl_link_write(int family, const char *link, const char *key, int value, struct fault *fault)
 {
 	char path[SYSCTL_PATH_MAX], text[16];
-	int error;
+	int error = sysctl_path(family, link, key, fault, path);
 
-	error = sysctl_path(family, link, key, fault, path);
 	if (error)
 		return error;
 	(void)snprintf(text, sizeof(text), "%d", value);

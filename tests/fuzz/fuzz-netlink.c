@@ -80,7 +80,7 @@ static void fuzz_mend(uint8_t *bytes, size_t size)
 		return;
 	bytes[42] = 0;
 	bytes[43] = 0;
-	checksum = packet_checksum(bytes, end);
+	checksum = packet_icmp6_checksum(bytes, end);
 	bytes[42] = (uint8_t)(checksum >> 8);
 	bytes[43] = (uint8_t)checksum;
 }

@@ -77,9 +77,9 @@ static void use(const struct vip_config *config)
 		demand(!inet_parse(inet_text(address, text), &again));
 		demand(inet_same(address, &again) && again.prefix == address->prefix);
 	}
-	demand(!config->nic == !vip_nic(config, name));
+	demand(!config->nic == !vip_nic_name(config, name));
 	demand(!vip_label(config) || *vip_label(config));
-	demand(vip_proto(config) >= -1 && vip_proto(config) <= 255);
+	demand(vip_route_protocol(config) >= -1 && vip_route_protocol(config) <= 255);
 	(void)vip_preferred_lft(config);
 }
 

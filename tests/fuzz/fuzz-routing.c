@@ -32,7 +32,7 @@ static const struct routing_context ipv4 = {AF_INET, find_table, NULL},
 static void fuzz_route(const char *text, size_t size, const struct routing_context *context)
 {
 	AUTO_BUF struct buf first = BUF_INIT, second = BUF_INIT;
-	struct routing_route route, again;
+	struct configured_route route, again;
 
 	if (routing_parse_route(text, size, context, &route))
 		return;
@@ -65,7 +65,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	buf_clear(&text);
 	rule_print(&rule, &text);
 	demand(!routing_parse_rule(text.data, text.length, &ipv4, &again));
-	demand(rule_list_has(&(struct rule_list){.items = &rule, .count = 1}, &again));
+	demand(rule_list_count(&(struct rule_list){.items = &rule, .count = 1}, &again));
 	demand(!rule.from.family || rule.from.family == rule.family);
 	demand(!rule.to.family || rule.to.family == rule.family);
 	return 0;

@@ -261,7 +261,7 @@ static int call_rule(struct scene *scene)
 		return rule_delete(&scene->netlink, &rule, &scene->fault);
 	r = rule_list(&scene->netlink, rule.family, &scene->fault, &list);
 	if (!r)
-		printf("%s\n", rule_list_has(&list, &rule) ? "yes" : "no");
+		printf("%s\n", rule_list_count(&list, &rule) ? "yes" : "no");
 	return r;
 }
 

@@ -11,6 +11,7 @@
 
 #include "base/attr.h"
 #include "base/encoding.h"
+#include "base/line.h"
 
 static const struct {
 	const char *bytes;
@@ -90,9 +91,9 @@ static void test_validates_utf8(void **state)
 					  "\xff"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(good); i++)
-		assert_true(encoding_is_utf8(good[i]));
+		assert_true(line_is_utf8(good[i]));
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
-		assert_false(encoding_is_utf8(bad[i]));
+		assert_false(line_is_utf8(bad[i]));
 }
 
 int main(void)

@@ -24,9 +24,9 @@
 #include "balancer/reader.h"
 #include "balancer/registry.h"
 #include "balancer/source.h"
-#include "base/encoding.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "base/line.h"
 #include "base/log.h"
 #include "cloud/variables.h"
 #include "ipvs/check/exchange.h"
@@ -193,7 +193,7 @@ static void test_cloud_templates_escape_special_characters(void **state)
 		assert_int_equal(strspn(url.data, "%-._~ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 						  "abcdefghijklmnopqrstuvwxyz0123456789"),
 				 url.length);
-		if (!encoding_is_utf8(awkward[i]))
+		if (!line_is_utf8(awkward[i]))
 			continue;
 		assert_int_equal(json_read(text.data, text.length, NULL, &json), 0);
 		assert_string_equal(json_string_value(json_object_get(json, "a")), awkward[i]);

@@ -168,7 +168,7 @@ static void mend(struct packet *packet)
 
 	packet->bytes[42] = 0;
 	packet->bytes[43] = 0;
-	checksum = packet_checksum(packet->bytes, 40 + packet->bytes[5]);
+	checksum = packet_icmp6_checksum(packet->bytes, 40 + packet->bytes[5]);
 	packet->bytes[42] = (unsigned char)(checksum >> 8);
 	packet->bytes[43] = (unsigned char)checksum;
 }

@@ -304,7 +304,7 @@ static void test_queued_reply_is_read_after_deadline(void **state)
 	/* An unknown request is rejected before privileges are checked. */
 	header = netlink_begin(&netlink, RTM_MAX + 100, 0, sizeof(*header));
 	assert_int_equal(header->rtgen_family, 0);
-	assert_int_equal(netlink_request_idempotent(&netlink, done, &fault), NETLINK_UNCHANGED);
+	assert_int_equal(netlink_request_idempotent(&netlink, done, 7, &fault), 7);
 	assert_int_equal(fault.kind, FAULT_NONE);
 	(void)netlink_begin(&netlink, RTM_MAX + 100, 0, sizeof(*header));
 	assert_int_equal(netlink_request(&netlink, &fault), -EOPNOTSUPP);

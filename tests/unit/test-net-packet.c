@@ -68,7 +68,7 @@ static void assert_announced(const struct link *link, const char *address, enum 
 	assert_hex(packet.bytes, packet.length, hex);
 	assert_hex(packet.to, link->address_length, to);
 	if (inet.family == AF_INET6)
-		assert_int_equal(packet_checksum(packet.bytes, packet.length), 0);
+		assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 }
 
 static void test_builds_gratuitous_arp(void **state)
@@ -209,14 +209,15 @@ static void test_computes_checksum_of_odd_lengths(void **state)
 	struct packet packet;
 
 	probe_build(&ethernet, &address, NULL, &packet);
-	assert_int_equal(packet_checksum(packet.bytes, packet.length), 0);
+	assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 	packet.bytes[47] ^= 1;
-	assert_int_not_equal(packet_checksum(packet.bytes, packet.length), 0);
+	assert_int_not_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 	/* An odd trailing byte counts as the upper half of a word. */
 	packet.bytes[47] ^= 1;
 	memcpy(longer, packet.bytes, packet.length);
 	longer[packet.length] = 0x01;
-	assert_int_equal(packet_checksum(longer, packet.length + 1), (uint16_t) ~(0x0100 + 1));
+	assert_int_equal(packet_icmp6_checksum(longer, packet.length + 1),
+			 (uint16_t) ~(0x0100 + 1));
 }
 
 static void test_detects_links_that_use_arp(void **state)
@@ -240,7 +241,7 @@ static void test_multicast_uses_broadcast_on_unknown_link_types(void **state)
 	unsigned char address[LINK_ADDRESS_MAX];
 	struct link link = {.type = ARPHRD_ARCNET, .address_length = 1, .broadcast = {0x00}};
 
-	packet_group_address(&link, &group, address);
+	packet_multicast_mac(&link, &group, address);
 	assert_hex(address, 1, "00");
 }
 
@@ -255,7 +256,7 @@ static void test_longest_hardware_address_fits_in_packet(void **state)
 	assert_int_equal(packet.length, 8 + 2 * (LINK_ADDRESS_MAX + 4));
 	assert_int_equal(announce_build(&link, &six, ANNOUNCE_NA, &packet), 0);
 	assert_int_equal(packet.length, PACKET_BYTES_MAX);
-	assert_int_equal(packet_checksum(packet.bytes, packet.length), 0);
+	assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 }
 
 int main(void)

@@ -125,20 +125,20 @@ static void test_second_begin_does_not_extend_the_limit(void **state)
 static void test_long_stall_leaves_only_the_grace_period(void **state)
 {
 	simulated_stall(RING_MS);
-	quorum_expiry_note_stall(&world.expiry, RING_MS);
+	quorum_expiry_record_stall(&world.expiry, RING_MS);
 	assert_expires_at(1000 + RING_MS + RING_STALL_GRACE_MS);
 }
 
 static void test_short_stall_changes_nothing(void **state)
 {
 	simulated_stall(1000);
-	quorum_expiry_note_stall(&world.expiry, 1000);
+	quorum_expiry_record_stall(&world.expiry, 1000);
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
 static void test_confirmation_resets_the_timer(void **state)
 {
-	quorum_expiry_note_stall(&world.expiry, RING_MS);
+	quorum_expiry_record_stall(&world.expiry, RING_MS);
 	quorum_expiry_end(&world.expiry);
 	run_until(2LL * HEALTHY_LIMIT_MS);
 	world.proof = simulated_now();

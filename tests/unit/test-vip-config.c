@@ -55,11 +55,11 @@ static void test_omitted_parameters_get_defaults(void **state)
 	char name[128];
 
 	assert_int_equal(config->ip.count, 1);
-	assert_null(vip_nic(config, name));
+	assert_null(vip_nic_name(config, name));
 	assert_null(vip_label(config));
 	assert_int_equal(vip_prefix(config, &config->ip.items[0]), INET_NO_PREFIX);
 	assert_true(vip_preferred_lft(config) == ADDR_FOREVER);
-	assert_int_equal(vip_proto(config), -1);
+	assert_int_equal(vip_route_protocol(config), -1);
 	assert_int_equal(config->arp_count, 5);
 	assert_true(config->arp_interval == PARAM_UNSET);
 	assert_true(config->table == PARAM_UNSET && config->metric == PARAM_UNSET);
@@ -112,7 +112,7 @@ static void test_parses_nic_and_label(void **state)
 		struct vip_config *config = good(VALUES("ip", "192.0.2.10", "nic", cases[i].nic,
 							"iflabel", cases[i].iflabel));
 
-		assert_string_equal(vip_nic(config, name) ? name : "",
+		assert_string_equal(vip_nic_name(config, name) ? name : "",
 				    cases[i].name ? cases[i].name : "");
 		assert_string_equal(vip_label(config) ? vip_label(config) : "",
 				    cases[i].label ? cases[i].label : "");
@@ -242,7 +242,7 @@ static void test_parses_proto_as_name_or_number(void **state)
 		struct vip_config *config =
 			good(VALUES("ip", "192.0.2.10", "proto", cases[i].text));
 
-		assert_int_equal(vip_proto(config), cases[i].number);
+		assert_int_equal(vip_route_protocol(config), cases[i].number);
 		params_release(&table, config);
 	}
 	refused(VALUES("ip", "192.0.2.10", "proto", "bgp"),

@@ -23,7 +23,7 @@ static int find_table(void *data, const char *name, uint32_t *ret_table)
 
 static const struct routing_context ipv4 = {AF_INET, find_table, NULL};
 
-static int read_route(const char *text, int family, struct routing_route *route)
+static int read_route(const char *text, int family, struct configured_route *route)
 {
 	return routing_parse_route(text, strlen(text),
 				   &(struct routing_context){family, find_table, NULL}, route);
@@ -31,7 +31,7 @@ static int read_route(const char *text, int family, struct routing_route *route)
 
 static void test_parses_route_with_options(void **state)
 {
-	struct routing_route r;
+	struct configured_route r;
 	char text[INET_TEXT_MAX];
 
 	assert_int_equal(read_route(" 198.51.100.0/24\tvia 192.0.2.1  table 100 metric 7 "
@@ -52,7 +52,7 @@ static void test_parses_route_with_options(void **state)
 
 static void test_bare_address_becomes_host_route(void **state)
 {
-	struct routing_route r;
+	struct configured_route r;
 
 	assert_int_equal(read_route("198.51.100.7", AF_INET, &r), 0);
 	assert_int_equal(r.route.to.prefix, 32);
@@ -65,7 +65,7 @@ static void test_bare_address_becomes_host_route(void **state)
 
 static void test_infers_address_family_of_default_route(void **state)
 {
-	struct routing_route r;
+	struct configured_route r;
 
 	assert_int_equal(read_route("default", AF_INET, &r), 0);
 	assert_int_equal(r.route.to.family, AF_INET);
@@ -94,7 +94,7 @@ static void test_resolves_routing_table_names(void **state)
 		{"default table isp1", 100},
 		{"default table isp-2", 500},
 	};
-	struct routing_route r;
+	struct configured_route r;
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		assert_int_equal(read_route(cases[i].text, AF_INET, &r), 0);
@@ -136,7 +136,7 @@ static void test_rejects_invalid_routes(void **state)
 		"default default",
 		"default via 192.0.2.1 192.0.2.2",
 	};
-	struct routing_route r = {.device = "untouched"};
+	struct configured_route r = {.device = "untouched"};
 	char text[700];
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
@@ -172,7 +172,7 @@ static void test_printed_route_can_be_parsed_again(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
-		struct routing_route r, again;
+		struct configured_route r, again;
 
 		assert_int_equal(read_route(cases[i][0], AF_INET, &r), 0);
 		routing_print_route(&r, &text);
@@ -232,8 +232,8 @@ static void test_parses_and_prints_rule_selectors(void **state)
 		assert_int_equal(read_rule(cases[i][0], &rules[i]), 0);
 		rule_print(&rules[i], &text);
 		assert_string_equal(text.data, cases[i][1]);
-		assert_false(rule_list_has(&(struct rule_list){rules, i}, &rules[i]));
-		assert_true(rule_list_has(&(struct rule_list){rules, i + 1}, &rules[i]));
+		assert_false(rule_list_count(&(struct rule_list){rules, i}, &rules[i]));
+		assert_true(rule_list_count(&(struct rule_list){rules, i + 1}, &rules[i]));
 	}
 }
 
