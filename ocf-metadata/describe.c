@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "describe.h"
-
 #include <ctype.h>
 #include <limits.h>
 #include <string.h>
@@ -9,71 +7,34 @@
 #include "base/secret.h"
 #include "ocf/agent.h"
 #include "ocf/params.h"
-
-#define BLANKS " \t\r\n"
-
-struct word next_word(const char **ret_rest)
-{
-	const char *at = *ret_rest;
-	int line_feeds = 0;
-
-	for (; *at && strchr(BLANKS, *at); at++)
-		line_feeds += *at == '\n';
-	if (!*at)
-		return (struct word){.at = NULL};
-	*ret_rest = at + strcspn(at, BLANKS);
-	return (struct word){
-		.at = at, .length = (size_t)(*ret_rest - at), .starts_paragraph = line_feeds > 1};
-}
+#include "render.h"
 
 const struct param *resolve_alias(const struct agent *agent, const struct param *param)
 {
-	const struct param *target = NULL;
-
-	if (param->support == PARAM_ALIAS)
-		target = params_find(agent, param->instead);
-	return target ? target : param;
+	return param->support == PARAM_ALIAS ? params_find(agent, param->instead) : param;
 }
 
-static const char *describe_type(const struct param *param)
-{
-	switch (param->type) {
-	case PARAM_STRING:
-		return "string";
-	case PARAM_INTEGER:
-		return "integer";
-	case PARAM_BOOLEAN:
-		return "boolean";
-	case PARAM_CHOICE:
-		return "choice";
-	case PARAM_DURATION:
-		return "duration";
-	case PARAM_ADDRESS:
-		return "address";
-	case PARAM_ADDRESSES:
-		return "list of addresses";
-	case PARAM_PORT:
-		return "port";
-	case PARAM_PATH:
-		return "path";
-	case PARAM_SECRET_FILE:
-		return "secret file";
-	}
-	return "string";
-}
+static const char *const type_names[] = {
+	[PARAM_STRING] = "string",
+	[PARAM_INTEGER] = "integer",
+	[PARAM_BOOLEAN] = "boolean",
+	[PARAM_CHOICE] = "choice",
+	[PARAM_DURATION] = "duration",
+	[PARAM_ADDRESS] = "address",
+	[PARAM_ADDRESSES] = "list of addresses",
+	[PARAM_PORT] = "port",
+	[PARAM_PATH] = "path",
+	[PARAM_SECRET_FILE] = "secret file",
+};
 
 const char *describe_shortdesc(const struct param *param)
 {
-	if (param->brief)
-		return param->brief;
-	switch (param->support) {
-	case PARAM_ALIAS:
-		return "Deprecated alias of another parameter";
-	case PARAM_IGNORED:
-		return "Accepted without effect";
-	default:
-		return "Not supported";
-	}
+	static const char *const deprecated[] = {[PARAM_ALIAS] =
+							 "Deprecated alias of another parameter",
+						 [PARAM_IGNORED] = "Accepted without effect",
+						 [PARAM_REFUSED] = "Not supported"};
+
+	return param->brief ?: deprecated[param->support];
 }
 
 /* Names the other parameters of the unique group: "unique together with nic". */
@@ -93,7 +54,7 @@ static void describe_unique(const struct agent *agent, const struct param *param
 
 void describe_properties(const struct agent *agent, const struct param *param, struct buf *text)
 {
-	buf_adds(text, describe_type(param));
+	buf_adds(text, type_names[param->type]);
 	if (param->required)
 		buf_adds(text, ", required");
 	else if (param->default_value && *param->default_value)
@@ -183,36 +144,22 @@ static void describe_syntax(const struct param *param, struct buf *text)
 
 void describe_deprecation(const struct param *param, struct buf *text)
 {
-	switch (param->support) {
-	case PARAM_CURRENT:
-		return;
-	case PARAM_ALIAS:
-		buf_addf(text, "Deprecated alias of %s.", param->instead);
-		return;
-	case PARAM_IGNORED:
-		buf_adds(text, "Ignored: ");
-		break;
-	case PARAM_REFUSED:
-		buf_adds(text, "Not supported: ");
-		break;
-	}
-	buf_adds(text, param->instead);
-	if (!strchr(".!?", param->instead[strlen(param->instead) - 1]))
-		buf_adds(text, ".");
+	const char *instead = param->instead;
+
+	if (param->support == PARAM_ALIAS)
+		buf_addf(text, "Deprecated alias of %s.", instead);
+	else if (param->support != PARAM_CURRENT)
+		buf_addf(text, "%s: %s%s",
+			 param->support == PARAM_IGNORED ? "Ignored" : "Not supported", instead,
+			 strchr(".!?", instead[strlen(instead) - 1]) ? "" : ".");
 }
 
 void describe_longdesc(const struct agent *agent, const struct param *param, struct buf *text)
 {
-	AUTO_BUF struct buf syntax = BUF_INIT;
-
 	describe_deprecation(param, text);
-	if (param->text)
-		buf_addf(text, " %s", param->text);
-	if (param->support == PARAM_IGNORED || param->support == PARAM_REFUSED)
-		return;
-	describe_syntax(resolve_alias(agent, param), &syntax);
-	if (syntax.length)
-		buf_addf(text, " %s", syntax.data);
+	buf_addf(text, " %s ", param->text ?: "");
+	if (param->support == PARAM_CURRENT || param->support == PARAM_ALIAS)
+		describe_syntax(resolve_alias(agent, param), text);
 }
 
 void describe_entry(const struct agent *agent, const struct param *param, struct buf *text)

@@ -7,14 +7,12 @@
  */
 
 #include <ctype.h>
-#include <stdbool.h>
+#include <libxml/xmlstring.h>
 #include <string.h>
 
-#include "describe.h"
 #include "ocf/agent.h"
 #include "ocf/exit.h"
 #include "ocf/fence.h"
-#include "ocf/fence_options.h"
 #include "render.h"
 
 #define ROFF_COLUMNS 78
@@ -24,33 +22,20 @@ static const char *const roff_escapes[0x80] = {
 	['^'] = "\\(ha", ['~'] = "\\(ti", ['"'] = "\\(dq",
 };
 
-/* Decodes a valid UTF-8 sequence. Returns the code point, and its size in *ret_length. */
-static unsigned long decode_utf8(const char *at, size_t left, size_t *ret_length)
-{
-	unsigned char first = (unsigned char)*at;
-	size_t length = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-	unsigned long point = first & (0xffu >> (length + 1));
-
-	if (length > left)
-		length = left;
-	for (size_t i = 1; i < length; i++)
-		point = point << 6 | ((unsigned char)at[i] & 0x3f);
-	*ret_length = length;
-	return point;
-}
-
 static void roff_escape(struct buf *page, const char *text, size_t length)
 {
-	for (size_t i = 0, step; i < length; i += step) {
-		const unsigned char c = (unsigned char)text[i];
+	for (size_t i = 0; i < length; i++) {
+		const xmlChar *c = (const xmlChar *)text + i;
+		int size = (int)(length - i);
 
-		step = 1;
-		if (c >= ARRAY_SIZE(roff_escapes))
-			buf_addf(page, "\\[u%04lX]", decode_utf8(text + i, length - i, &step));
-		else if (roff_escapes[c])
-			buf_adds(page, roff_escapes[c]);
-		else
-			buf_add(page, text + i, 1);
+		if (*c >= ARRAY_SIZE(roff_escapes)) {
+			buf_addf(page, "\\[u%04X]", (unsigned int)xmlGetUTF8Char(c, &size));
+			i += size > 1 ? (size_t)size - 1 : 0;
+		} else if (roff_escapes[*c]) {
+			buf_adds(page, roff_escapes[*c]);
+		} else {
+			buf_add(page, c, 1);
+		}
 	}
 }
 
@@ -68,20 +53,20 @@ static void roff_word(struct buf *page, const char *text, size_t length)
 
 static void roff_wrap(struct buf *page, const char *text, const char *paragraph_macro)
 {
-	size_t start = page->length;
-	struct word word;
+	for (size_t start = page->length, gap; text[gap = strspn(text, " \n")];) {
+		const size_t length = strcspn(text + gap, " \n");
 
-	while ((word = next_word(&text)).at) {
-		if (word.starts_paragraph && page->length > start) {
+		if (memmem(text, gap, "\n\n", 2) && page->length > start) {
 			buf_addf(page, "\n%s\n", paragraph_macro);
 			start = page->length;
-		} else if (page->length - start + word.length >= ROFF_COLUMNS) {
+		} else if (page->length - start + length >= ROFF_COLUMNS) {
 			buf_adds(page, "\n");
 			start = page->length;
 		} else if (page->length > start) {
 			buf_adds(page, " ");
 		}
-		roff_word(page, word.at, word.length);
+		roff_word(page, text + gap, length);
+		text += gap + length;
 	}
 	if (!roff_at_line_start(page))
 		buf_adds(page, "\n");
@@ -148,7 +133,7 @@ static void roff_example(struct buf *page, const char *lines)
 }
 
 /* Descriptions that apply to every agent. Specific behaviour belongs in DESCRIPTION. */
-static const struct {
+static const struct action_text {
 	const char *name, *text;
 } action_texts[] = {
 	{"start", "Starts the resource, and rolls back if a step fails. An instance of a "
@@ -166,16 +151,14 @@ static const struct {
 	{"validate-all", "Checks the parameters. With OCF_CHECK_LEVEL=10, also checks that this "
 			 "host meets their requirements."},
 	{"meta-data", "Prints the agent's metadata as XML."},
+	{NULL, ""},
 };
 
-static const char *action_text(const struct agent *agent, const struct action *action)
+static const char *find_action_text(const struct action_text *row, const char *name)
 {
-	if (table_find_action(agent, action->name) != action)
-		return "As above.";
-	for (size_t i = 0; i < ARRAY_SIZE(action_texts); i++)
-		if (!strcmp(action_texts[i].name, action->name))
-			return action_texts[i].text;
-	return "";
+	while (row->name && strcmp(row->name, name) != 0)
+		row++;
+	return row->text;
 }
 
 /* Appends SUPPORTED ACTIONS: each action with its timeout, interval and role. */
@@ -195,7 +178,10 @@ static void print_actions(const struct agent *agent, struct buf *page)
 		if (a->depth)
 			buf_addf(&remark, ", OCF_CHECK_LEVEL %s", a->depth);
 		buf_adds(&remark, ")");
-		roff_entry(page, a->name, remark.data, action_text(agent, a));
+		roff_entry(page, a->name, remark.data,
+			   agent_find_action(agent, a->name) == a ?
+				   find_action_text(action_texts, a->name) :
+				   "As above.");
 	}
 }
 
@@ -299,7 +285,7 @@ static void print_exit_codes(const struct agent *agent, struct buf *page)
 		{OCF_DEGRADED, false, "monitor: running, but degraded."},
 		{OCF_DEGRADED_PROMOTED, true, "monitor: running and promoted, but degraded."},
 	};
-	bool roles = table_find_action(agent, "promote");
+	bool roles = agent_find_action(agent, "promote");
 
 	roff_section(page, "EXIT CODES");
 	roff_paragraph(page, "On failure, the agent prints one line on standard error, which "
@@ -423,9 +409,7 @@ static void print_resource_agent_page(const struct agent *agent, struct buf *pag
 	buf_adds(page, ".BR crm (8),\n.BR crm_resource (8),\n.BR pacemakerd (8),\n.BR pcs (8)\n");
 }
 
-static const struct {
-	const char *name, *text;
-} fence_action_texts[] = {
+static const struct action_text fence_action_texts[] = {
 	{"on", "Powers the node on, and succeeds once the device reports that it is on."},
 	{"off", "Cuts the power without shutting down the operating system, and succeeds once the "
 		"device reports that the node is off."},
@@ -441,6 +425,7 @@ static const struct {
 	{"metadata", "Prints the agent's metadata as XML."},
 	{"manpage", "An alias of metadata."},
 	{"validate-all", "Checks the parameters without contacting the device."},
+	{NULL, ""},
 };
 
 static void print_fence_examples(const struct agent *agent, struct buf *page)
@@ -492,11 +477,8 @@ static void print_fence_agent_page(const struct agent *agent, struct buf *page)
 	print_parameters(agent, page);
 
 	roff_section(page, "ACTIONS");
-	for (size_t n = 0; (action = fence_action(agent->fence, n)); n++) {
-		for (size_t i = 0; i < ARRAY_SIZE(fence_action_texts); i++)
-			if (!strcmp(fence_action_texts[i].name, action))
-				roff_entry(page, action, "", fence_action_texts[i].text);
-	}
+	for (size_t n = 0; (action = fence_action(agent->fence, n)); n++)
+		roff_entry(page, action, "", find_action_text(fence_action_texts, action));
 	print_fence_examples(agent, page);
 
 	roff_section(page, "EXIT CODES");

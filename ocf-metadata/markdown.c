@@ -8,52 +8,43 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "describe.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"
-#include "ocf/fence_options.h"
 #include "ocf/params.h"
+#include "ocf/usage.h"
 #include "render.h"
 
 #define MARKDOWN_COLUMNS 110
 
-static bool markdown_is_special(const struct word *word, size_t i, bool line_start)
+/* Returns whether the character at `c`, in the line that starts at `line`, needs a backslash. */
+static bool markdown_is_special(const char *line, const char *c)
 {
-	const char *at = word->at;
-
 	/* An underscore inside a word is literal, and parameter names stay searchable. */
-	if (at[i] == '_')
-		return !i || i + 1 == word->length || !isalnum((unsigned char)at[i - 1]) ||
-		       !isalnum((unsigned char)at[i + 1]);
-	if (strchr("\\`*<[]&~$|", at[i]))
+	if (*c == '_')
+		return c == line || !isalnum((unsigned char)c[-1]) || !isalnum((unsigned char)c[1]);
+	if (strchr("\\`*<[]&~$|", *c))
 		return true;
-	if (!line_start)
-		return false;
 	/* These would start a heading, a quotation or a list. */
-	if (!i)
-		return strchr("#>+-=", at[i]) != NULL;
-	return strchr(".)", at[i]) && i + 1 == word->length && strspn(at, "0123456789") == i;
+	if (c == line)
+		return strchr("#>+-=", *c);
+	return strchr(".)", *c) && strchr(" \n", c[1]) && line + strspn(line, "0123456789") == c;
 }
 
 void markdown_paragraphs(struct buf *page, const char *text)
 {
-	size_t column = 0;
-	struct word word;
+	AUTO_BUF struct buf lines = BUF_INIT;
 
-	while ((word = next_word(&text)).at) {
-		bool line_start = !column || word.starts_paragraph ||
-				  column + word.length >= MARKDOWN_COLUMNS;
-
-		buf_adds(page, column && word.starts_paragraph ? "\n\n" : line_start ? "\n" : " ");
-		column = word.length + (line_start ? 0 : column + 1);
-		for (size_t i = 0; i < word.length; i++) {
-			if (markdown_is_special(&word, i, line_start))
-				buf_adds(page, "\\");
-			buf_add(page, word.at + i, 1);
-		}
+	usage_wrap(&lines, text, 0, MARKDOWN_COLUMNS);
+	page->error = buf_error(page) ?: buf_error(&lines);
+	if (!lines.length)
+		return;
+	buf_adds(page, "\n");
+	for (const char *line = lines.data, *c = line; *c; c++) {
+		buf_addf(page, "%s%c", markdown_is_special(line, c) ? "\\" : "", *c);
+		if (*c == '\n')
+			line = c + 1;
 	}
-	if (column)
-		buf_adds(page, "\n");
+	buf_adds(page, "\n");
 }
 
 static void print_parameter(const struct agent *agent, const struct param *param, struct buf *page)
@@ -103,8 +94,7 @@ static void print_actions(const struct agent *agent, struct buf *page)
 		       "|---|---|---|---|---|\n");
 	for (const struct action *a = agent->actions; a->name; a++)
 		buf_addf(page, "| `%s` | %s | %s | %s | %s |\n", a->name, a->timeout,
-			 a->interval ? a->interval : "", a->role ? a->role : "",
-			 a->depth ? a->depth : "");
+			 a->interval ?: "", a->role ?: "", a->depth ?: "");
 }
 
 /* Appends the section of one cloud provider's agent, with only what differs from the common table. */

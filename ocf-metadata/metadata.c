@@ -15,10 +15,9 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "describe.h"
 #include "ocf/agent.h"
 #include "ocf/fence.h"
-#include "ocf/fence_options.h"
+#include "ocf/usage.h"
 #include "render.h"
 
 /* After the first error, which is kept, all additions do nothing, so callers need not check them. */
@@ -29,6 +28,7 @@ struct document {
 };
 
 #define DOCUMENT_COLUMNS 78
+#define ATTRIBUTES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 static const xmlChar *checked_utf8(struct document *document, const char *text)
 {
@@ -38,9 +38,18 @@ static const xmlChar *checked_utf8(struct document *document, const char *text)
 	return (const xmlChar *)text;
 }
 
-/* Adds a child element; text may be NULL. Returns the element, or NULL after an error. */
+/* Adds ATTRIBUTES(NAME, VALUE, ...), except those whose value is NULL. */
+static void add_attributes(struct document *document, xmlNodePtr node, const char *const *pairs)
+{
+	for (; pairs && *pairs; pairs += 2)
+		if (checked_utf8(document, pairs[1]) && !document->error &&
+		    !xmlNewProp(node, (const xmlChar *)pairs[0], (const xmlChar *)pairs[1]))
+			document->error = -ENOMEM;
+}
+
+/* Adds a child element; text and attributes may be NULL. Returns the element, or NULL after an error. */
 static xmlNodePtr add_element(struct document *document, xmlNodePtr parent, const char *name,
-			      const char *text)
+			      const char *text, const char *const *attributes)
 {
 	const xmlChar *content = checked_utf8(document, text);
 	xmlNodePtr node;
@@ -50,56 +59,20 @@ static xmlNodePtr add_element(struct document *document, xmlNodePtr parent, cons
 	node = xmlNewTextChild(parent, NULL, (const xmlChar *)name, content);
 	if (!node)
 		document->error = -ENOMEM;
+	add_attributes(document, node, attributes);
 	return node;
 }
 
-/* Adds an attribute, unless value is NULL. */
-static void add_attribute(struct document *document, xmlNodePtr node, const char *name,
-			  const char *value)
-{
-	const xmlChar *content = checked_utf8(document, value);
-
-	if (value && !document->error && !xmlNewProp(node, (const xmlChar *)name, content))
-		document->error = -ENOMEM;
-}
-
-/* Wraps the text, because crmsh prints a longdesc unchanged. */
-static void wrap_text(const char *text, struct buf *lines)
-{
-	size_t column = 0;
-	struct word word;
-
-	while ((word = next_word(&text)).at) {
-		const char *gap = column ? " " : "";
-
-		if (word.starts_paragraph && column)
-			gap = "\n\n";
-		else if (column && column + 1 + word.length > DOCUMENT_COLUMNS)
-			gap = "\n";
-		column = *gap == ' ' ? column + 1 + word.length : word.length;
-		buf_adds(lines, gap);
-		buf_add(lines, word.at, word.length);
-	}
-}
-
-/* Like add_element(), with the text wrapped to the width of a terminal. */
-static xmlNodePtr add_word_wrapped_element(struct document *document, xmlNodePtr parent,
-					   const char *name, const char *text)
-{
-	AUTO_BUF struct buf lines = BUF_INIT;
-
-	wrap_text(text, &lines);
-	if (buf_error(&lines) && !document->error)
-		document->error = buf_error(&lines);
-	return add_element(document, parent, name, lines.data);
-}
-
-/* Like add_word_wrapped_element(), with the attribute lang="en". */
+/* Adds an element with wrapped text, because crmsh prints a longdesc unchanged. */
 static void add_description(struct document *document, xmlNodePtr parent, const char *name,
 			    const char *text)
 {
-	add_attribute(document, add_word_wrapped_element(document, parent, name, text), "lang",
-		      "en");
+	AUTO_BUF struct buf lines = BUF_INIT;
+
+	usage_wrap(&lines, text, 0, DOCUMENT_COLUMNS);
+	document->error = document->error ?: buf_error(&lines);
+	add_element(document, parent, name, lines.data,
+		    ATTRIBUTES("lang", document->agent->fence ? NULL : "en"));
 }
 
 static int serialize(xmlNodePtr root, const char *prolog, struct buf *xml)
@@ -134,23 +107,21 @@ static void add_deprecated(struct document *document, xmlNodePtr parent, const s
 
 	if (param->support == PARAM_CURRENT)
 		return;
-	node = add_element(document, parent, "deprecated", NULL);
-	if (param->support == PARAM_ALIAS) {
-		xmlNodePtr instead = add_element(document, node, "replaced-with", NULL);
-
-		add_attribute(document, instead, "name", param->instead);
-	} else {
-		describe_deprecation(param, &why);
+	node = add_element(document, parent, "deprecated", NULL, NULL);
+	describe_deprecation(param, &why);
+	if (param->support == PARAM_ALIAS)
+		add_element(document, node, "replaced-with", NULL,
+			    ATTRIBUTES("name", param->instead));
+	else
 		add_description(document, node, "desc", why.data);
-	}
 }
 
 /* Adds <content>. An alias has the type and the choices of its target. */
 static void add_content(struct document *document, xmlNodePtr parent, const struct param *target,
 			const char *default_value)
 {
-	xmlNodePtr node = add_element(document, parent, "content", NULL);
 	const char *type = "string";
+	xmlNodePtr node;
 
 	if (target->type == PARAM_INTEGER)
 		type = "integer";
@@ -160,13 +131,10 @@ static void add_content(struct document *document, xmlNodePtr parent, const stru
 		type = "select";
 	else if (target->type == PARAM_DURATION && document->agent->fence)
 		type = "second";
-	add_attribute(document, node, "type", type);
-	add_attribute(document, node, "default", default_value);
-	for (const char *const *choice = target->choices; choice && *choice; choice++) {
-		xmlNodePtr option = add_element(document, node, "option", NULL);
-
-		add_attribute(document, option, "value", *choice);
-	}
+	node = add_element(document, parent, "content", NULL,
+			   ATTRIBUTES("type", type, "default", default_value));
+	for (const char *const *choice = target->choices; choice && *choice; choice++)
+		add_element(document, node, "option", NULL, ATTRIBUTES("value", *choice));
 }
 
 static void add_ocf_parameter(struct document *document, xmlNodePtr parent,
@@ -174,17 +142,15 @@ static void add_ocf_parameter(struct document *document, xmlNodePtr parent,
 {
 	const struct param *target = resolve_alias(document->agent, param);
 	AUTO_BUF struct buf text = BUF_INIT;
-	xmlNodePtr node = add_element(document, parent, "parameter", NULL);
+	xmlNodePtr node = add_element(document, parent, "parameter", NULL,
+				      ATTRIBUTES("name", param->name, "unique-group", param->unique,
+						 "unique", param->unique ? "1" : "0", "required",
+						 param->required ? "1" : "0", "reloadable",
+						 target->reloadable ? "1" : "0"));
 
-	add_attribute(document, node, "name", param->name);
-	add_attribute(document, node, "unique-group", param->unique);
-	add_attribute(document, node, "unique", param->unique ? "1" : "0");
-	add_attribute(document, node, "required", param->required ? "1" : "0");
-	add_attribute(document, node, "reloadable", target->reloadable ? "1" : "0");
 	add_deprecated(document, node, param);
 	describe_longdesc(document->agent, param, &text);
-	if (buf_error(&text) && !document->error)
-		document->error = buf_error(&text);
+	document->error = document->error ?: buf_error(&text);
 	add_description(document, node, "longdesc", text.data);
 	add_description(document, node, "shortdesc", describe_shortdesc(param));
 	add_content(document, node, target, param->default_value);
@@ -195,32 +161,27 @@ static void add_resource_agent(struct document *document, xmlNodePtr root)
 	const struct agent *a = document->agent;
 	xmlNodePtr list;
 
-	add_attribute(document, root, "name", a->name);
-	add_attribute(document, root, "version", VERSION_PLACEHOLDER);
-	add_element(document, root, "version", "1.1");
+	add_attributes(document, root, ATTRIBUTES("name", a->name, "version", VERSION_PLACEHOLDER));
+	add_element(document, root, "version", "1.1", NULL);
 	add_description(document, root, "longdesc", a->text);
 	add_description(document, root, "shortdesc", a->brief);
-	list = add_element(document, root, "parameters", NULL);
+	list = add_element(document, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
 		add_ocf_parameter(document, list, p);
-	list = add_element(document, root, "actions", NULL);
-	for (const struct action *action = a->actions; action->name; action++) {
-		xmlNodePtr node = add_element(document, list, "action", NULL);
-
-		add_attribute(document, node, "name", action->name);
-		add_attribute(document, node, "timeout", action->timeout);
-		add_attribute(document, node, "interval", action->interval);
-		add_attribute(document, node, "role", action->role);
-		add_attribute(document, node, "depth", action->depth);
-	}
+	list = add_element(document, root, "actions", NULL, NULL);
+	for (const struct action *action = a->actions; action->name; action++)
+		add_element(document, list, "action", NULL,
+			    ATTRIBUTES("name", action->name, "timeout", action->timeout, "interval",
+				       action->interval, "role", action->role, "depth",
+				       action->depth));
 }
 
 /* Returns the first alias of a parameter, or NULL. "obsoletes" can name only one. */
-static const struct param *first_alias(const struct agent *agent, const struct param *param)
+static const char *first_alias(const struct agent *agent, const struct param *param)
 {
 	for (const struct param *p = agent->params; p->name; p++)
 		if (p->support == PARAM_ALIAS && !strcmp(p->instead, param->name))
-			return p;
+			return p->name;
 	return NULL;
 }
 
@@ -228,21 +189,16 @@ static void add_fence_parameter(struct document *document, xmlNodePtr parent,
 				const struct param *param)
 {
 	const struct param *target = resolve_alias(document->agent, param);
-	const struct param *alias = first_alias(document->agent, param);
 	AUTO_BUF struct buf words = BUF_INIT;
-	xmlNodePtr node = add_element(document, parent, "parameter", NULL), child;
+	xmlNodePtr node = add_element(document, parent, "parameter", NULL,
+				      ATTRIBUTES("name", param->name, "unique", "0", "required",
+						 param->required ? "1" : "0", "deprecated",
+						 param->support != PARAM_CURRENT ? "1" : NULL,
+						 "obsoletes", first_alias(document->agent, param)));
 	char option[128];
 
-	add_attribute(document, node, "name", param->name);
-	add_attribute(document, node, "unique", "0");
-	add_attribute(document, node, "required", param->required ? "1" : "0");
-	if (param->support != PARAM_CURRENT)
-		add_attribute(document, node, "deprecated", "1");
-	else if (alias)
-		add_attribute(document, node, "obsoletes", alias->name);
-	child = add_element(document, node, "getopt", NULL);
 	fence_usage_option(target, option);
-	add_attribute(document, child, "mixed", option);
+	add_element(document, node, "getopt", NULL, ATTRIBUTES("mixed", option));
 	add_content(document, node, target, target->default_value);
 	/* This format has no longdesc, so shortdesc contains the whole description. */
 	if (target->support == PARAM_CURRENT)
@@ -250,8 +206,7 @@ static void add_fence_parameter(struct document *document, xmlNodePtr parent,
 			 target->brief + 1, target->text);
 	else
 		describe_deprecation(target, &words);
-	child = add_element(document, node, "shortdesc", words.data);
-	add_attribute(document, child, "lang", "en");
+	add_element(document, node, "shortdesc", words.data, ATTRIBUTES("lang", "en"));
 }
 
 /* Sorts alphabetically, with the names fence_quorate_* last. */
@@ -279,42 +234,27 @@ static bool next_variant(const struct agent *agent, const char *name,
 	return found;
 }
 
-static void add_symlinks(struct document *document, xmlNodePtr root)
-{
-	struct agent_variant variant;
-	const char *name = "";
-
-	while (next_variant(document->agent, name, &variant)) {
-		xmlNodePtr node = add_element(document, root, "symlink", NULL);
-
-		add_attribute(document, node, "name", variant.agent.name);
-		add_attribute(document, node, "shortdesc", variant.agent.brief);
-		name = variant.agent.name;
-	}
-}
-
 static void add_fence_agent(struct document *document, xmlNodePtr root)
 {
 	const struct agent *a = document->agent;
+	struct agent_variant link;
 	const char *action;
 	xmlNodePtr list;
 
-	add_attribute(document, root, "name", a->name);
-	add_attribute(document, root, "shortdesc", a->brief);
-	add_symlinks(document, root);
-	add_word_wrapped_element(document, root, "longdesc", a->text);
-	add_element(document, root, "vendor-url", a->url);
-	list = add_element(document, root, "parameters", NULL);
+	add_attributes(document, root, ATTRIBUTES("name", a->name, "shortdesc", a->brief));
+	for (const char *name = ""; next_variant(a, name, &link); name = link.agent.name)
+		add_element(document, root, "symlink", NULL,
+			    ATTRIBUTES("name", link.agent.name, "shortdesc", link.agent.brief));
+	add_description(document, root, "longdesc", a->text);
+	add_element(document, root, "vendor-url", a->url, NULL);
+	list = add_element(document, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
 		add_fence_parameter(document, list, p);
-	list = add_element(document, root, "actions", NULL);
-	for (size_t n = 0; (action = fence_action(a->fence, n)); n++) {
-		xmlNodePtr node = add_element(document, list, "action", NULL);
-
-		add_attribute(document, node, "name", action);
-		if (!strcmp(action, "on"))
-			add_attribute(document, node, "automatic", "0");
-	}
+	list = add_element(document, root, "actions", NULL, NULL);
+	for (size_t n = 0; (action = fence_action(a->fence, n)); n++)
+		add_element(document, list, "action", NULL,
+			    ATTRIBUTES("name", action, "automatic",
+				       strcmp(action, "on") ? NULL : "0"));
 }
 
 int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fault)

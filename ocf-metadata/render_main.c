@@ -13,17 +13,6 @@
 
 #define EXIT_USAGE 2
 
-/* Returns the table with this name, or NULL. A fence agent can have several names. */
-static const struct agent *find_agent(const char *name, struct agent_variant *variant)
-{
-	if (!name || !strcmp(agent.name, name))
-		return &agent;
-	for (size_t n = 0; agent.variant && agent.variant(n, variant); n++)
-		if (!strcmp(variant->agent.name, name))
-			return &variant->agent;
-	return NULL;
-}
-
 static int render(const struct agent *table, const char *format, struct buf *text,
 		  struct fault *fault)
 {
@@ -43,7 +32,9 @@ int main(int argc, char **argv)
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	struct agent_variant variant;
-	const struct agent *table = find_agent(argc > 2 ? argv[2] : NULL, &variant);
+	const struct agent *table = argc > 2 && strcmp(argv[2], agent.name) ?
+					    agent_find_variant(argv[2], &variant) :
+					    &agent;
 	int r;
 
 	if (argc < 2 || argc > 3 || !table ||

@@ -36,14 +36,6 @@ static bool is_valid_name(const char *name, bool allow_hyphens)
 	       strspn(name, "0123456789_-") == 0 && (allow_hyphens || !strchr(name, '-'));
 }
 
-const struct action *table_find_action(const struct agent *agent, const char *name)
-{
-	for (const struct action *a = agent->actions; a && a->name; a++)
-		if (!strcmp(a->name, name))
-			return a;
-	return NULL;
-}
-
 static const char *current_param_error(const struct agent *agent, const struct param *p)
 {
 	if (p->instead)
@@ -58,7 +50,7 @@ static const char *current_param_error(const struct agent *agent, const struct p
 		return ".choices is empty";
 	if ((p->type == PARAM_INTEGER || p->type == PARAM_DURATION) && p->min >= p->max)
 		return ".min must be less than .max";
-	if (p->reloadable && !table_find_action(agent, "reload-agent"))
+	if (p->reloadable && !agent_find_action(agent, "reload-agent"))
 		return "reloadable, but there is no action reload-agent";
 	return NULL;
 }
@@ -71,10 +63,8 @@ static const char *deprecated_param_error(const struct agent *agent, const struc
 		return ".instead is missing";
 	if (p->required || p->default_value)
 		return "a deprecated parameter cannot be required or have a default";
-	if (p->support != PARAM_ALIAS)
-		return NULL;
-	target = params_find(agent, p->instead);
-	if (!target || target->support != PARAM_CURRENT)
+	target = resolve_alias(agent, p);
+	if (p->support == PARAM_ALIAS && (!target || target->support != PARAM_CURRENT))
 		return ".instead is not the name of a current parameter";
 	return NULL;
 }
@@ -137,8 +127,8 @@ static bool same_interval(const struct action *a, const struct action *b)
 
 static int table_check_roles(const struct agent *agent, struct fault *fault)
 {
-	bool promote = table_find_action(agent, "promote"),
-	     demote = table_find_action(agent, "demote");
+	bool promote = agent_find_action(agent, "promote"),
+	     demote = agent_find_action(agent, "demote");
 	bool plain = false, promoted = false;
 
 	for (const struct action *a = agent->actions; a->name; a++) {
@@ -173,7 +163,7 @@ static int table_check_actions(const struct agent *agent, struct fault *fault)
 			return table_error(fault, "action", a->name, why);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
-		if (!table_find_action(agent, needed[i]))
+		if (!agent_find_action(agent, needed[i]))
 			return table_error(fault, "action", needed[i], "this action is required");
 	return table_check_roles(agent, fault);
 }

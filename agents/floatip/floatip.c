@@ -9,6 +9,7 @@
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
@@ -64,21 +65,29 @@ static void floatip_close(struct floatip *f)
 
 /* The address on a host interface, for providers that do not translate it (NAT). */
 
+/* Opens `netlink` and looks up the interface. Without a configured one, link->index is 0. */
+static int local_interface_get(const struct call *call, const struct floatip_config *config,
+			       struct netlink *netlink, struct fault *fault, struct link *link)
+{
+	int r;
+
+	*link = (struct link){.index = 0};
+	if (!floatip_interface(config))
+		return 0;
+	r = netlink_open(netlink, NETLINK_ROUTE, &call->deadline, fault);
+	return r ? r : link_by_name(netlink, floatip_interface(config), fault, link);
+}
+
 /* Adds the address, if an interface is configured. Returns 0, or -errno with the fault set. */
 static int local_address_add(struct call *call, const struct floatip_config *config)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	struct link link = {.index = 0};
 	struct addr addr = ADDR_INIT;
-	int r;
+	struct link link;
+	int r = local_interface_get(call, config, &netlink, &call->fault, &link);
 
-	if (!floatip_interface(config))
-		return 0;
-	r = netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, &call->fault);
-	if (!r)
-		r = link_by_name(&netlink, floatip_interface(config), &call->fault, &link);
-	if (r)
-		return r < 0 ? r : 0;
+	if (r || !link.index)
+		return r;
 	addr.index = link.index;
 	addr.inet = config->ip;
 	addr.inet.prefix = inet_bits(config->ip.family);
@@ -94,17 +103,12 @@ static int local_address_add(struct call *call, const struct floatip_config *con
 static int local_address_check(struct call *call, const struct floatip_config *config)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	struct link link = {.index = 0};
-	int r;
+	struct link link;
+	int r = local_interface_get(call, config, &netlink, &call->fault, &link);
 
-	if (!floatip_interface(config))
-		return 0;
-	r = netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, &call->fault);
-	if (!r)
-		r = link_by_name(&netlink, floatip_interface(config), &call->fault, &link);
 	if (r)
 		fault_prefix(&call->fault, "interface: ");
-	else if (!(link.flags & IFF_UP))
+	else if (link.index && !(link.flags & IFF_UP))
 		r = fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
 			      "interface %s is down, so traffic for the address cannot arrive",
 			      link.name);
@@ -117,12 +121,9 @@ static const char *local_address_mac(const struct call *call, const struct float
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct fault fault = FAULT_INIT;
-	struct link link = {.index = 0};
+	struct link link;
 
-	if (!floatip_interface(config) ||
-	    netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, &fault) ||
-	    link_by_name(&netlink, floatip_interface(config), &fault, &link) ||
-	    !link.address_length)
+	if (local_interface_get(call, config, &netlink, &fault, &link) || !link.address_length)
 		return NULL;
 	(void)link_address_text(link.address, link.address_length, mac);
 	return mac[strspn(mac, "0:")] ? mac : NULL;
@@ -252,10 +253,8 @@ static void floatip_load_ids(struct floatip *f, const struct call *call)
 	c->nic = record_get(&call->record, "nic");
 	c->zone = record_get(&call->record, "zone");
 	c->region = record_get(&call->record, "region");
-	if (!c->network)
-		c->network = record_get(&call->record, "network");
-	if (!c->project)
-		c->project = record_get(&call->record, "project");
+	c->network = c->network ?: record_get(&call->record, "network");
+	c->project = c->project ?: record_get(&call->record, "project");
 }
 
 static void floatip_save_ids(const struct floatip *f, struct call *call)
@@ -422,17 +421,13 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 {
 	const bool stopping = floatip_is_action(call, "stop", "demote");
 	const bool stopped = floatip_is_known_absent(call, config);
+	const struct metadata_query *query = &f->cloud.address->assignment_query;
 	const struct deadline outer = f->deadline;
 	bool unassigned = stopped || (stopping && floatip_is_unassigned(call, config));
 	int r = open_result;
 
-	if (unassigned && address_query_metadata(&f->cloud, &f->cloud.address->assignment_query) !=
-				  ADDRESS_HELD) {
-		const int third = deadline_left(&outer) / 3;
-
-		f->deadline =
-			deadline_in(third < STOP_QUERY_TIMEOUT_MS ? third : STOP_QUERY_TIMEOUT_MS);
-	}
+	if (unassigned && address_query_metadata(&f->cloud, query) != ADDRESS_HELD)
+		f->deadline = deadline_in(MIN(deadline_left(&outer) / 3, STOP_QUERY_TIMEOUT_MS));
 	if (!r)
 		r = floatip_resolve_ids(f, call, config);
 	if (!r)
@@ -449,8 +444,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	if (!floatip_record_get(call, config, RECORD_KEY_OWNER))
 		unassigned = unassigned || open_result || call->fault.kind == FAULT_ARGS ||
 			     call->fault.kind == FAULT_CONFIGURED;
-	if (!unassigned ||
-	    address_query_metadata(&f->cloud, &f->cloud.address->assignment_query) == ADDRESS_HELD)
+	if (!unassigned || address_query_metadata(&f->cloud, query) == ADDRESS_HELD)
 		return r;
 	log_line(
 		&call->log, LOG_WARNING,
@@ -659,11 +653,6 @@ static int floatip_activate(struct call *call, const void *config)
 	return 0;
 }
 
-static void floatip_release_host_cache(void *host_cache)
-{
-	(void)host_cache; /* the configuration is borrowed */
-}
-
 /* Releases the address and records that. `ours` is set if the last read has shown it here. */
 static int floatip_release(struct floatip *f, struct call *call,
 			   const struct floatip_config *config, bool ours)
@@ -681,8 +670,7 @@ static int floatip_release(struct floatip *f, struct call *call,
 		unassigned_marker_create(call, config);
 	}
 	call->fault = FAULT_INIT;
-	call->host_cache = (void *)config;
-	call->release_host_cache = floatip_release_host_cache;
+	call->host_cache = (void *)config; /* borrowed */
 	return 0;
 }
 

@@ -21,9 +21,8 @@ struct health_observation {
 	enum health_api api;
 	/* the API last reported the address here, or this node has since requested it */
 	bool was_assigned_here;
-	long long
-		last_response_age_ms; /* age of the API's last response in ms; -1 if there is none */
-	long long grace;	      /* the api_grace parameter, in milliseconds */
+	long long last_response_age_ms; /* of the API; -1 if there was none */
+	long long grace;		/* the api_grace parameter, in milliseconds */
 };
 
 /*
@@ -38,9 +37,7 @@ bool health_needs_api(const struct health_observation *observed, long long inter
  */
 bool health_expects_assigned_here(const struct health_observation *observed);
 
-enum health_outcome {
-	HEALTH_UNKNOWN = 1, /* the API has been failing for longer than api_grace */
-};
+#define HEALTH_UNKNOWN 1 /* the API has been failing for longer than api_grace */
 
 /*
  * Returns 0 with ROLE_ACTIVE, ROLE_ABSENT or ROLE_DEGRADED (the API is failing, but its last

@@ -306,8 +306,7 @@ const struct cloud_address_api *floatip_address_api(const struct floatip_config 
 
 	if (mode != CLOUD_FLOATING)
 		return mode == CLOUD_PRIVATE ? provider->private_address : provider->route;
-	return config->ip.family == AF_INET6 && provider->ipv6 ? provider->ipv6 :
-								 &provider->address;
+	return config->ip.family == AF_INET6 && provider->ipv6 ? provider->ipv6 : provider->address;
 }
 
 const char *floatip_interface(const struct floatip_config *config)
@@ -324,8 +323,7 @@ struct cloud_config floatip_cloud_config(const struct floatip_config *config)
 {
 	struct cloud_config cloud = config->cloud;
 
-	if (config->routing_table || config->route_name)
-		cloud.ip_id = config->routing_table ? config->routing_table : config->route_name;
+	cloud.ip_id = config->routing_table ?: config->route_name ?: cloud.ip_id;
 	return cloud;
 }
 

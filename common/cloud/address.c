@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -16,8 +17,7 @@
 
 #define ADDRESS_PAGES_MAX 100
 #define STALE_READ_RETRIES 2
-#define ADDRESS_RESEND_DELAY_MS                                                                    \
-	4000 /* a change without visible effect is repeated after this time */
+#define ADDRESS_RESEND_DELAY_MS 4000 /* until a change without visible effect is repeated */
 /*
  * How long the API must fail, beyond its usual response time, before it counts as unreachable. The
  * first limit outlasts one dead connection. The second applies at the deadline, which may have cut an
@@ -48,8 +48,7 @@ static int address_find(struct cloud *cloud, struct fault *fault)
 	char id[VARIABLE_MAX];
 	int r = 0;
 
-	(void)variables_set_page(&cloud->variables,
-				 api->find_first_page ? api->find_first_page : "");
+	(void)variables_set_page(&cloud->variables, api->find_first_page);
 	for (int page = 0; page < ADDRESS_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
@@ -72,21 +71,13 @@ static int address_find(struct cloud *cloud, struct fault *fault)
 	return r < 0 ? r : address_not_found(cloud, fault);
 }
 
-/* Returns whether all host bits are zero. */
-static bool address_is_net(const struct inet *ip)
-{
-	for (int bit = ip->prefix; bit < inet_bits(ip->family); bit++)
-		if (bit < 0 || ip->bytes[bit / 8] & 0x80 >> bit % 8)
-			return false;
-	return true;
-}
-
 void address_set_variables(struct cloud *cloud, const struct inet *ip)
 {
 	struct variables *v = &cloud->variables;
+	const struct inet network = inet_subnet(ip, MAX(ip->prefix, 0));
 	struct inet range = *ip;
 
-	if (!address_is_net(ip))
+	if (ip->prefix == INET_NO_PREFIX || !inet_same(&network, ip))
 		range.prefix = inet_bits(ip->family);
 	(void)inet_host_text(ip, v->ip);
 	(void)inet_text(&range, v->range);
@@ -137,7 +128,7 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 {
 	const char *owner = cloud->variables.owner, *missing = NULL;
 	AUTO_BUF struct buf self = BUF_INIT;
-	int r = variables_fill(&cloud->variables, cloud->address->local_owner_value,
+	int r = variables_fill(&cloud->variables, cloud->address->local_owner_value ?: "{server}",
 			       VARIABLES_ESCAPE_NONE, &self, &missing);
 
 	if (r == -ENODATA) {
@@ -214,7 +205,7 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
 		owner = after + strlen(api->owner_prefix);
-	r = variables_set(v->owner, owner ? owner : "");
+	r = variables_set(v->owner, owner);
 	if (!r && api->read)
 		r = api->read(cloud, response, fault);
 	if (!r)
@@ -230,17 +221,16 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 	char text[VARIABLE_MAX];
 	const char *shown = cloud_text_at(cloud, response, cloud->address->address_path, text);
 	struct inet ours, reported;
-	int bits;
 
 	if (!shown || !strcmp(shown, cloud->variables.ip))
 		return shown != NULL;
 	if (inet_parse(cloud->variables.ip, &ours) || inet_parse(shown, &reported))
 		return false;
-	bits = reported.family == AF_INET6 ? cloud->address->ipv6_prefix : 0;
-	return inet_in_net(&ours, &reported,
-			   reported.prefix != INET_NO_PREFIX ? reported.prefix :
-			   bits				     ? bits :
-							       inet_bits(reported.family));
+	if (reported.prefix == INET_NO_PREFIX)
+		reported.prefix = reported.family == AF_INET  ? 32 :
+				  cloud->address->ipv6_prefix ?:
+								128;
+	return inet_in_net(&ours, &reported, reported.prefix);
 }
 
 /*
@@ -311,8 +301,7 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 
 /* The state of an assign or unassign request that may have to be repeated. */
 struct address_change {
-	long long
-		sent_at; /* clock_ns(CLOCK_MONOTONIC) when it was last sent or accepted; 0: send it now */
+	long long sent_at; /* CLOCK_MONOTONIC ns when last sent or accepted; 0: send it now */
 	unsigned int refusals;
 	bool aborted; /* the last request was accepted, but its operation failed */
 	struct fault error;
@@ -424,9 +413,7 @@ static int address_test_precondition(struct cloud *cloud, struct fault *fault)
 				 "%s does not show the interface %.40s on this server",
 				 cloud->provider->title, v->nic);
 	if (!cloud_text_at(cloud, response, precondition->json_path, v->found))
-		(void)variables_set(v->found, precondition->value_if_omitted ?
-						      precondition->value_if_omitted :
-						      "");
+		(void)variables_set(v->found, precondition->value_if_omitted);
 	return *v->found && !variables_expand(v, precondition->expected, &expected) &&
 	       strcasecmp(v->found, expected.data) != 0;
 }
@@ -525,7 +512,7 @@ static int address_acquire_one(struct cloud *cloud, struct fault *fault)
 			      address_change_is_pending(&unassign);
 		if (r || (owner == ADDRESS_OURS && cloud->traffic == TRAFFIC_OK && !unassigning))
 			return r;
-		detach = owner == ADDRESS_OTHER && cloud->address->move == CLOUD_MOVE_DETACH_FIRST;
+		detach = owner == ADDRESS_OTHER && cloud->address->detach_first;
 		change = detach ? &unassign : &assign;
 		wait = owner == ADDRESS_OURS && cloud->traffic != TRAFFIC_BROKEN;
 		if (wait || !address_change_is_due(change, cloud->locked))
@@ -651,18 +638,16 @@ static enum address_metadata address_read_metadata(struct cloud *cloud,
 	    metadata_get(cloud, &m->mac, NULL, cloud->variables.mac))
 		return ADDRESS_UNKNOWN;
 	r = metadata_get(cloud, query, NULL, value);
-	if (r)
-		return r == -ENOENT ? ADDRESS_NOT_HELD : ADDRESS_UNKNOWN;
-	if (api->assigned_value &&
+	if (!r && api->assigned_value &&
 	    (variables_expand(&cloud->variables, api->assigned_value, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return ADDRESS_NOT_HELD;
-	if (!api->active.path)
-		return ADDRESS_HELD;
-	r = metadata_get(cloud, &api->active, NULL, value);
-	if (r)
-		return r == -ENOENT ? ADDRESS_NOT_HELD : ADDRESS_UNKNOWN;
-	return strcmp(value, "true") ? ADDRESS_NOT_HELD : ADDRESS_HELD;
+	if (!r && api->active.path) {
+		r = metadata_get(cloud, &api->active, NULL, value);
+		if (!r && strcmp(value, "true"))
+			return ADDRESS_NOT_HELD;
+	}
+	return !r ? ADDRESS_HELD : r == -ENOENT ? ADDRESS_NOT_HELD : ADDRESS_UNKNOWN;
 }
 
 enum address_metadata address_query_metadata(struct cloud *cloud,

@@ -16,6 +16,7 @@
 #include "text/json.h"
 #include "text/xml.h"
 
+#define API_TRY_AGAIN (API_ABORTED + 1) /* the outcome of an attempt that is to be repeated */
 #define API_BACKOFF_MS 250
 #define API_BACKOFF_MAX_MS 5000
 #define API_RATE_LIMIT_DELAY_MS 1000 /* wait after a rate limit that states no duration */
@@ -158,16 +159,10 @@ static bool api_is_ok(const struct cloud_request *request, long status)
 	return !request->ok[0] && status == 200;
 }
 
-/* The outcome of one attempt: a result for the caller, or the delay before the next attempt. */
-struct api_attempt {
-	int result;
-	bool retry;
-	long long wait; /* milliseconds */
-};
-
-static struct api_attempt api_handle_error(struct cloud *cloud, const struct cloud_request *request,
-					   const struct http_response *response, unsigned int tries,
-					   struct fault *fault)
+/* Reacts to an error response. Returns like api_run_once(). */
+static int api_handle_error(struct cloud *cloud, const struct cloud_request *request,
+			    const struct http_response *response, struct fault *fault,
+			    long long *delay_ms)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	AUTO_JSON json_t *json = NULL;
@@ -187,30 +182,28 @@ static struct api_attempt api_handle_error(struct cloud *cloud, const struct clo
 		class = CLOUD_RETRY;
 	switch (class) {
 	case CLOUD_NOT_FOUND:
-		return (struct api_attempt){.result = API_NOT_FOUND};
+		return API_NOT_FOUND;
 	case CLOUD_MAYBE_APPLIED:
-		return (struct api_attempt){.result = API_UNCONFIRMED};
+		return API_UNCONFIRMED;
 	case CLOUD_DENIED:
+		*delay_ms = 0;
 		if (auth_renew(cloud))
-			return (struct api_attempt){.retry = true};
+			return API_TRY_AGAIN;
 		fault->kind = FAULT_PERM;
-		return (struct api_attempt){.result = -EACCES};
+		return -EACCES;
 	case CLOUD_BAD_REQUEST:
 		fault->kind = FAULT_ARGS;
-		return (struct api_attempt){.result = -EINVAL};
+		return -EINVAL;
 	case CLOUD_LOCKED:
-		if (api_is_write(request))
-			return (struct api_attempt){.result = API_BUSY};
-		return (struct api_attempt){.retry = true, .wait = provider->poll_ms};
+		*delay_ms = provider->poll_ms;
+		return api_is_write(request) ? API_BUSY : API_TRY_AGAIN;
 	case CLOUD_RATE_LIMITED:
-		return (struct api_attempt){.retry = true,
-					    .wait = api_rate_limit_ms(cloud, response)};
+		*delay_ms = api_rate_limit_ms(cloud, response);
+		return API_TRY_AGAIN;
 	case CLOUD_RETRY:
 		break;
 	}
-	if (api_is_write(request))
-		return (struct api_attempt){.result = API_UNCONFIRMED};
-	return (struct api_attempt){.retry = true, .wait = api_backoff(tries)};
+	return api_is_write(request) ? API_UNCONFIRMED : API_TRY_AGAIN;
 }
 
 /*
@@ -233,8 +226,10 @@ static void api_save_operation(struct cloud *cloud, const struct http_response *
 	memmove(url, path, strlen(path) + 1);
 }
 
-static struct api_attempt api_run_once(struct cloud *cloud, const struct cloud_request *request,
-				       unsigned int tries, struct fault *fault, json_t **ret_json)
+/* Returns like api_run(), or API_TRY_AGAIN. Sets *delay_ms if the usual backoff does not apply. */
+static int api_run_once(struct cloud *cloud, const struct cloud_request *request,
+			unsigned int tries, struct fault *fault, json_t **ret_json,
+			long long *delay_ms)
 {
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 	AUTO_JSON json_t *json = NULL;
@@ -249,7 +244,7 @@ static struct api_attempt api_run_once(struct cloud *cloud, const struct cloud_r
 	if (changes && cloud->provider->operation_header)
 		api_save_operation(cloud, &response);
 	if (!r && !api_is_ok(request, response.status))
-		return api_handle_error(cloud, request, &response, tries, fault);
+		return api_handle_error(cloud, request, &response, fault, delay_ms);
 	if (!r)
 		r = api_parse(&response, fault, &json);
 	if (!r) {
@@ -257,30 +252,32 @@ static struct api_attempt api_run_once(struct cloud *cloud, const struct cloud_r
 		*fault = FAULT_INIT;
 		if (ret_json)
 			*ret_json = TAKE(json);
-		return (struct api_attempt){.result = 0};
+		return 0;
 	}
 	if (r == -EPROTO || r == -EINVAL || r == -ENOENT || r == -EACCES || r == -ENOMEM ||
 	    r == -EAGAIN)
-		return (struct api_attempt){.result = r};
+		return r;
 	if (changes && r != -ECONNREFUSED && r != -EHOSTUNREACH)
-		return (struct api_attempt){.result = API_UNCONFIRMED};
+		return API_UNCONFIRMED;
 	if (r == -EMSGSIZE && tries) /* an oversized response will not shrink on a third try */
-		return (struct api_attempt){.result = r};
+		return r;
 	/* After a timeout the request is still open, and its response may arrive at any moment. */
-	return (struct api_attempt){.retry = true,
-				    .wait = r == -ETIMEDOUT ? 0 : api_backoff(tries)};
+	if (r == -ETIMEDOUT)
+		*delay_ms = 0;
+	return API_TRY_AGAIN;
 }
 
 int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
 	    json_t **ret_json)
 {
 	for (unsigned int tries = 0;; tries++) {
-		struct api_attempt attempt = api_run_once(cloud, request, tries, fault, ret_json);
+		long long delay_ms = -1;
+		const int r = api_run_once(cloud, request, tries, fault, ret_json, &delay_ms);
 
-		if (!attempt.retry)
-			return attempt.result;
+		if (r != API_TRY_AGAIN)
+			return r;
 		if ((cloud->stop_retrying && cloud->stop_retrying(cloud)) ||
-		    cloud_sleep(cloud, attempt.wait, fault))
+		    cloud_sleep(cloud, delay_ms < 0 ? api_backoff(tries) : delay_ms, fault))
 			return -ETIMEDOUT;
 	}
 }

@@ -17,10 +17,9 @@
 
 enum api_outcome {
 	API_NOT_FOUND = 1, /* CLOUD_NOT_FOUND: the object does not exist */
-	API_UNCONFIRMED =
-		2, /* CLOUD_MAYBE_APPLIED, or the response to a change was lost: read the state */
-	API_BUSY = 3,	 /* CLOUD_LOCKED: the change was refused; read the state and retry */
-	API_ABORTED = 4, /* the change was accepted, and its operation has failed */
+	API_UNCONFIRMED, /* CLOUD_MAYBE_APPLIED, or a change's response was lost: read the state */
+	API_BUSY,	 /* CLOUD_LOCKED: the change was refused; read the state and retry */
+	API_ABORTED,	 /* the change was accepted, and its operation has failed */
 };
 
 /*

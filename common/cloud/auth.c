@@ -285,7 +285,7 @@ int auth_fetch_identity(struct cloud *cloud, const struct metadata_query *query,
 		   auth_copy_secret(response, "access_token", fault, &cloud->session);
 }
 
-static int auth_prepare_identity(struct cloud *cloud, struct fault *fault)
+static int auth_prepare_session(struct cloud *cloud, struct fault *fault)
 {
 	int r = LOGIN_NOT_NEEDED;
 
@@ -300,21 +300,8 @@ static int auth_prepare_identity(struct cloud *cloud, struct fault *fault)
 		       auth_fetch_identity(cloud, &cloud->provider->metadata.identity, fault);
 }
 
-static int auth_obtain_credentials(struct cloud *cloud, struct fault *fault)
+static int auth_check_token(struct cloud *cloud, struct fault *fault)
 {
-	switch (cloud->provider->auth) {
-	case CLOUD_SIGV4:
-		return auth_prepare_keys(cloud, fault);
-	case CLOUD_KEYSTONE:
-		return cloud->session.text || session_load(cloud) ?
-			       0 :
-			       cloud->provider->login(cloud, fault);
-	case CLOUD_INSTANCE_IDENTITY:
-		return auth_prepare_identity(cloud, fault);
-	case CLOUD_BEARER:
-	case CLOUD_TOKEN_HEADER:
-		break;
-	}
 	if (!secret_token(&cloud->secret) && cloud->config->token_file)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file: %s is empty",
 				 cloud->config->token_file);
@@ -340,7 +327,12 @@ int auth_prepare(struct cloud *cloud, struct fault *fault)
 	int r;
 
 	cloud->metadata_retry_ms = METADATA_RETRY_UNTIL_DEADLINE;
-	r = auth_obtain_credentials(cloud, fault);
+	if (cloud->provider->auth == CLOUD_SIGV4)
+		r = auth_prepare_keys(cloud, fault);
+	else if (cloud->provider->login)
+		r = auth_prepare_session(cloud, fault);
+	else
+		r = auth_check_token(cloud, fault);
 	cloud->metadata_retry_ms = saved_retry_ms;
 	return r;
 }
@@ -365,23 +357,17 @@ void auth_apply(const struct cloud *cloud, struct http_request *request, struct 
 	const struct cloud_provider *provider = cloud->provider;
 	const char *token = cloud->session.text ? cloud->session.text : cloud->secret.text;
 
-	switch (provider->auth) {
-	case CLOUD_BEARER:
-	case CLOUD_INSTANCE_IDENTITY:
-		buf_addf(header, "Authorization: Bearer %s", token);
-		break;
-	case CLOUD_TOKEN_HEADER:
-	case CLOUD_KEYSTONE:
-		buf_addf(header, "%s: %s", provider->auth_header, token);
-		break;
-	case CLOUD_SIGV4:
+	if (provider->auth == CLOUD_SIGV4) {
 		buf_addf(signature, "%s/ec2", cloud->variables.region);
 		request->sigv4 = signature->data;
 		request->user = cloud->key_id.text;
 		request->password = cloud->key.text;
 		if (cloud->session.text)
 			buf_addf(header, "X-Amz-Security-Token: %s", cloud->session.text);
-		break;
+	} else if (provider->auth_header) {
+		buf_addf(header, "%s: %s", provider->auth_header, token);
+	} else {
+		buf_addf(header, "Authorization: Bearer %s", token);
 	}
 }
 

@@ -81,8 +81,8 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 		fault_prefix(fault, "ec2:DescribeRegions: ");
 		return r > 0 ? -EIO : r;
 	}
-	for (size_t i = 0; i < json_array_size(regions); i++)
-		if (json_text_at(json_array_get(regions, i), "regionName", name, sizeof(name)))
+	JSON_EACH(region, regions)
+		if (json_text_at(region, "regionName", name, sizeof(name)))
 			buf_addf(names, "%s\n", name);
 	return names->length ? 0 :
 			       fault_set(fault, FAULT_GENERIC, -EBADMSG,
@@ -124,8 +124,7 @@ static int aws_route_read(struct cloud *cloud, const json_t *response, struct fa
 
 	if (inet_parse(cloud->variables.range, &range))
 		return 0;
-	for (size_t i = 0; i < json_array_size(routes); i++) {
-		const json_t *route = json_array_get(routes, i);
+	JSON_EACH(route, routes) {
 		const char *destination = json_string_at(route, "destinationCidrBlock");
 		const char *target = json_string_at(route, "networkInterfaceId");
 
@@ -170,6 +169,67 @@ static const struct cloud_address_api aws_route = {
 	.required_params = "routing_table",
 };
 
+static const struct cloud_address_api aws_address = {
+	.find = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
+	.find_id_path = ADDRESS_XML_PATH ".allocationId",
+	.find_required_path = "DescribeAddressesResponse.requestId",
+	.show = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
+	.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS),
+	.assign_private_ip =
+		EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS "&PrivateIpAddress={private_ip}"),
+	.precondition =
+		{
+			.request = EC2_REQUEST("DescribeAddresses", INTERFACE_FILTER_ARGS),
+			.json_path = ADDRESS_LIST_XML_PATH
+			"[privateIpAddress={private_ip}].publicIp",
+			.expected = "{ip}",
+			.text = "{ip} would replace {found} on this server; set private_ip to another address",
+		},
+	.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={action}"),
+	.address_path = ADDRESS_XML_PATH ".publicIp",
+	.owner = ADDRESS_XML_PATH ".networkInterfaceId",
+	.local_owner_value = "{nic}",
+	.target = ADDRESS_XML_PATH ".privateIpAddress",
+	.detach_id = ADDRESS_XML_PATH ".associationId",
+	.assignment_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
+};
+
+static const struct cloud_power_api aws_power = {
+	.id = CLOUD_ID_AWS,
+	.find = EC2_REQUEST("DescribeInstances",
+			    "&Filter.1.Name=tag%3AName"
+			    "&Filter.1.Value.1={name}&Filter.2.Name=instance-state-name"
+			    "&Filter.2.Value.1=pending&Filter.2.Value.2=running"
+			    "&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
+			    "&Filter.2.Value.5=shutting-down"),
+	.list = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
+	.list_next_request = EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page}"),
+	.list_next_page = "DescribeInstancesResponse.nextToken",
+	.list_items = "DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
+	.list_id = "instanceId",
+	.list_name = "tagSet.item[key=Name].value",
+	.list_required_path = "DescribeInstancesResponse.requestId",
+	.check = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
+	.status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
+	.on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
+	.off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
+					    "&InstanceId.1={server}"),
+	.server_path = INSTANCE_XML_PATH,
+	.state = "instanceState.name",
+	.off_state = "StopInstancesResponse.instancesSet.item[0].currentState.name",
+	.on_values = CLOUD_STRING_LIST("running"),
+	.off_values = CLOUD_STRING_LIST("stopped", "terminated"),
+	.paused_values = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
+	.stop_reason = "stateReason.code",
+	/* Only a start discards the memory image of a hibernated instance. */
+	.unpause = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
+	.stopping_values = CLOUD_STRING_LIST("stopping", "shutting-down"),
+	.scope = CLOUD_SCOPE_REGION,
+	.own_location = {.path = "/latest/meta-data/placement/region"},
+	.locations = aws_list_regions,
+	.required_params = "region",
+};
+
 const struct cloud_provider cloud_aws = {
 	.name = "aws",
 	.title = "Amazon EC2",
@@ -189,74 +249,10 @@ const struct cloud_provider cloud_aws = {
 			.nic_by_mac = {.path = NIC_METADATA_PATH "interface-id"},
 			.private_ip = {.path = NIC_METADATA_PATH "local-ipv4s"},
 		},
-	.address =
-		{
-			.find = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
-			.find_id_path = ADDRESS_XML_PATH ".allocationId",
-			.find_required_path = "DescribeAddressesResponse.requestId",
-			.show = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
-			.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS),
-			.assign_private_ip = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS
-							 "&PrivateIpAddress={private_ip}"),
-			.precondition =
-				{
-					.request = EC2_REQUEST("DescribeAddresses",
-							       INTERFACE_FILTER_ARGS),
-					.json_path = ADDRESS_LIST_XML_PATH
-					"[privateIpAddress={private_ip}].publicIp",
-					.expected = "{ip}",
-					.text = "{ip} would replace {found} on this server; set private_ip to another address",
-				},
-			.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={action}"),
-			.address_path = ADDRESS_XML_PATH ".publicIp",
-			.owner = ADDRESS_XML_PATH ".networkInterfaceId",
-			.local_owner_value = "{nic}",
-			.target = ADDRESS_XML_PATH ".privateIpAddress",
-			.detach_id = ADDRESS_XML_PATH ".associationId",
-			.assignment_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
-		},
+	.address = &aws_address,
 	.private_address = &aws_private_address,
 	.route = &aws_route,
-	.power =
-		{
-			.id = CLOUD_ID_AWS,
-			.find = EC2_REQUEST(
-				"DescribeInstances",
-				"&Filter.1.Name=tag%3AName"
-				"&Filter.1.Value.1={name}&Filter.2.Name=instance-state-name"
-				"&Filter.2.Value.1=pending&Filter.2.Value.2=running"
-				"&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
-				"&Filter.2.Value.5=shutting-down"),
-			.list = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
-			.list_next_request = EC2_REQUEST("DescribeInstances",
-							 "&MaxResults=500&NextToken={page}"),
-			.list_next_page = "DescribeInstancesResponse.nextToken",
-			.list_items =
-				"DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
-			.list_id = "instanceId",
-			.list_name = "tagSet.item[key=Name].value",
-			.list_state = "instanceState.name",
-			.list_required_path = "DescribeInstancesResponse.requestId",
-			.check = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
-			.status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
-			.on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
-			.off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
-							    "&InstanceId.1={server}"),
-			.state = INSTANCE_XML_PATH ".instanceState.name",
-			.off_state = "StopInstancesResponse.instancesSet.item[0].currentState.name",
-			.on_values = CLOUD_STRING_LIST("running"),
-			.off_values = CLOUD_STRING_LIST("stopped", "terminated"),
-			.paused_values = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
-			.stop_reason = INSTANCE_XML_PATH ".stateReason.code",
-			.list_stop_reason = "stateReason.code",
-			/* Only a start discards the memory image of a hibernated instance. */
-			.unpause = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
-			.stopping_values = CLOUD_STRING_LIST("stopping", "shutting-down"),
-			.scope = CLOUD_SCOPE_REGION,
-			.own_location = {.path = "/latest/meta-data/placement/region"},
-			.locations = aws_list_regions,
-			.required_params = "region",
-		},
+	.power = &aws_power,
 	.fence =
 		{
 			.name = "fence_quorate_aws",

@@ -149,23 +149,21 @@ static int azure_search_vm(struct cloud *cloud, struct fault *fault)
 
 	for (int page = 0; page < PAGES_MAX && r >= 0; page++) {
 		AUTO_JSON json_t *response = NULL;
-		const json_t *all;
 
 		r = api_run(cloud, page ? &more : &first, fault, &response);
-		all = json_at(response, "value");
 		if (r)
 			return r;
-		if (!json_is_array(all))
+		if (!json_is_array(json_at(response, "value")))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 					 "Azure: the response is not a list of machines");
-		for (size_t i = 0; i < json_array_size(all); i++) {
-			const char *name = json_string_at(json_array_get(all, i), "name");
-			const char *id = json_string_at(json_array_get(all, i), "id");
+		JSON_EACH(machine, json_at(response, "value")) {
+			const char *name = json_string_at(machine, "name");
+			const char *id = json_string_at(machine, "id");
 			const char *group = id ? strcasestr(id, "resourceGroups/") : NULL;
 
 			if (name && !strcasecmp(name, cloud->variables.name))
 				return variables_set(cloud->variables.found,
-						     group ? group : "another resource group");
+						     group ?: "another resource group");
 		}
 		r = page_next(cloud, response, "nextLink", fault);
 		if (!r)
@@ -178,12 +176,10 @@ static int azure_search_vm(struct cloud *cloud, struct fault *fault)
 
 static bool azure_allows_read(const json_t *patterns)
 {
-	for (size_t i = 0; i < json_array_size(patterns); i++) {
-		const char *pattern = json_string_value(json_array_get(patterns, i));
-
-		if (pattern && !fnmatch(pattern, VM_READ_PERMISSION, FNM_CASEFOLD))
+	JSON_EACH(pattern, patterns)
+		if (json_is_string(pattern) &&
+		    !fnmatch(json_string_value(pattern), VM_READ_PERMISSION, FNM_CASEFOLD))
 			return true;
-	}
 	return false;
 }
 
@@ -200,9 +196,9 @@ static int azure_check_access(struct cloud *cloud, struct fault *fault)
 
 	if (r != -EACCES && (r || !roles)) /* an API without this request shows no restriction */
 		return r;
-	for (size_t i = 0; i < json_array_size(roles); i++)
-		if (azure_allows_read(json_at(json_array_get(roles, i), "actions")) &&
-		    !azure_allows_read(json_at(json_array_get(roles, i), "notActions")))
+	JSON_EACH(role, roles)
+		if (azure_allows_read(json_at(role, "actions")) &&
+		    !azure_allows_read(json_at(role, "notActions")))
 			return 0;
 	return fault_set(fault, FAULT_PERM, -EACCES,
 			 "Azure: the identity needs " VM_READ_PERMISSION
@@ -325,7 +321,7 @@ static int azure_find_nic(struct cloud *cloud, struct fault *fault)
 	char id[VARIABLE_MAX];
 	int r = 0;
 
-	(void)variables_set(v->private_ip, wanted ? wanted : "");
+	(void)variables_set(v->private_ip, wanted);
 	if (!*v->nic)
 		r = api_run(cloud, &machine, fault, &response);
 	if (r >= 0 && !*v->nic)
@@ -353,13 +349,11 @@ static int azure_find_nic(struct cloud *cloud, struct fault *fault)
 static json_t *azure_ip_config_properties(const json_t *interface, const char *configuration)
 {
 	const char *name = strcasestr(configuration, IP_CONFIGS_SEGMENT);
-	const json_t *all = json_at(interface, "properties.ipConfigurations");
 
-	for (size_t i = 0; name && i < json_array_size(all); i++) {
-		const json_t *item = json_array_get(all, i);
+	JSON_EACH(item, json_at(interface, "properties.ipConfigurations")) {
 		const char *item_name = json_string_at(item, "name");
 
-		if (item_name && !strcasecmp(item_name, name + strlen(IP_CONFIGS_SEGMENT)))
+		if (name && item_name && !strcasecmp(item_name, name + strlen(IP_CONFIGS_SEGMENT)))
 			return json_object_get(item, "properties");
 	}
 	return NULL;
@@ -489,6 +483,74 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 	return r ? r : azure_update_interface(cloud, configuration, interface, fault);
 }
 
+static const struct cloud_address_api azure_address = {
+	.find = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
+	.find_next_request = {"GET",
+			      .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION "&$skiptoken={page}"},
+	.find_id_path = "value[properties.ipAddress={ip}].name",
+	.find_required_path = "value",
+	.find_next_page = "nextLink",
+	.show = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
+	.find_nic = azure_find_nic,
+	.check_assign = azure_check_assign,
+	.change = azure_change_assignment,
+	.address_path = "properties.ipAddress",
+	.owner = "properties.ipConfiguration.id",
+	.read = azure_shorten_owner_id,
+	.verify = azure_check_provisioning_state,
+	.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
+	.status = "properties.provisioningState",
+	.status_pending = "Updating",
+	.status_failed = "Failed",
+	.detail = "location",
+	.reports_unapplied_changes = true,
+	.local_owner_value = "{nic}",
+	.release_query =
+		{.path = "/metadata/loadbalancer?api-version=2020-10-01",
+		 .json_path =
+			 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
+	.detach_first = true,
+	.required_params = "project group",
+};
+
+static const struct cloud_power_api azure_power = {
+	.id = CLOUD_ID_NAME,
+	.ignore_case = true,
+	.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
+	.list_next_request = {"GET",
+			      .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION "&$skiptoken={page}"},
+	.list_items = "value",
+	.list_next_page = "nextLink",
+	.list_id = "name",
+	.list_name = "name",
+	.check = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
+	.status = {"GET", .path = GROUP_VMS_PATH "/{server}/instanceView?" COMPUTE_API_VERSION},
+	.on = {"POST", .path = GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
+	       .ok = {200, 202}},
+	.off = {"POST",
+		.path = GROUP_VMS_PATH "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
+		.ok = {200, 202}},
+	.state = "statuses[code=PowerState/*].code",
+	.on_values = CLOUD_STRING_LIST("PowerState/running"),
+	.off_values = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
+	.paused_values = CLOUD_STRING_LIST("HibernationState/Hibernated"),
+	.stop_reason = "statuses[code=HibernationState/*].code",
+	.unpause = {"POST", .path = GROUP_VMS_PATH "/{server}/deallocate?" COMPUTE_API_VERSION,
+		    .ok = {200, 202}},
+	.stopping_values = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
+	.busy = "statuses[code=ProvisioningState/updating].code",
+	/* Per machine, Azure refills 12 reads and 4 changes a minute. */
+	.read_interval_ms = 6000,
+	.change_interval_ms = 15000,
+	.scope = CLOUD_SCOPE_GROUP,
+	.own_location = {.path = COMPUTE_METADATA("resourceGroupName")},
+	.own_project = {.path = COMPUTE_METADATA("subscriptionId")},
+	.search = azure_search_vm,
+	.check_access = azure_check_access,
+	.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
+	.required_params = "project group",
+};
+
 const struct cloud_provider cloud_azure = {
 	.name = "azure",
 	.title = "Azure",
@@ -501,81 +563,8 @@ const struct cloud_provider cloud_azure = {
 			.server = {.path = COMPUTE_METADATA("name")},
 			.identity = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
 		},
-	.address =
-		{
-			.find = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
-			.find_next_request = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION
-									     "&$skiptoken={page}"},
-			.find_id_path = "value[properties.ipAddress={ip}].name",
-			.find_required_path = "value",
-			.find_next_page = "nextLink",
-			.show = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
-			.find_nic = azure_find_nic,
-			.check_assign = azure_check_assign,
-			.change = azure_change_assignment,
-			.address_path = "properties.ipAddress",
-			.owner = "properties.ipConfiguration.id",
-			.read = azure_shorten_owner_id,
-			.verify = azure_check_provisioning_state,
-			.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
-			.status = "properties.provisioningState",
-			.status_pending = "Updating",
-			.status_failed = "Failed",
-			.detail = "location",
-			.reports_unapplied_changes = true,
-			.local_owner_value = "{nic}",
-			.release_query =
-				{.path = "/metadata/loadbalancer?api-version=2020-10-01",
-				 .json_path =
-					 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
-			.move = CLOUD_MOVE_DETACH_FIRST,
-			.required_params = "project group",
-		},
-	.power =
-		{
-			.id = CLOUD_ID_NAME,
-			.ignore_case = true,
-			.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-			.list_next_request = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION
-									    "&$skiptoken={page}"},
-			.list_items = "value",
-			.list_next_page = "nextLink",
-			.list_id = "name",
-			.list_name = "name",
-			.check = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-			.status = {"GET", .path = GROUP_VMS_PATH
-					  "/{server}/instanceView?" COMPUTE_API_VERSION},
-			.on = {"POST",
-			       .path = GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
-			       .ok = {200, 202}},
-			.off = {"POST",
-				.path = GROUP_VMS_PATH
-				"/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
-				.ok = {200, 202}},
-			.state = "statuses[code=PowerState/*].code",
-			.on_values = CLOUD_STRING_LIST("PowerState/running"),
-			.off_values =
-				CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
-			.paused_values = CLOUD_STRING_LIST("HibernationState/Hibernated"),
-			.stop_reason = "statuses[code=HibernationState/*].code",
-			.unpause = {"POST",
-				    .path = GROUP_VMS_PATH
-				    "/{server}/deallocate?" COMPUTE_API_VERSION,
-				    .ok = {200, 202}},
-			.stopping_values =
-				CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
-			.busy = "statuses[code=ProvisioningState/updating].code",
-			/* Per machine, Azure refills 12 reads and 4 changes a minute. */
-			.read_interval_ms = 6000,
-			.change_interval_ms = 15000,
-			.scope = CLOUD_SCOPE_GROUP,
-			.own_location = {.path = COMPUTE_METADATA("resourceGroupName")},
-			.own_project = {.path = COMPUTE_METADATA("subscriptionId")},
-			.search = azure_search_vm,
-			.check_access = azure_check_access,
-			.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
-			.required_params = "project group",
-		},
+	.address = &azure_address,
+	.power = &azure_power,
 	.fence =
 		{
 			.name = "fence_quorate_azure",

@@ -76,7 +76,7 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	       const struct cloud_config *config, const struct deadline *deadline,
 	       struct fault *fault)
 {
-	const char *host = config->metadata_host ? config->metadata_host : provider->metadata.host;
+	const char *host = config->metadata_host ?: provider->metadata.host;
 	int r = 0;
 
 	*cloud = (struct cloud){.provider = provider,
@@ -94,10 +94,10 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 		r = cloud_read_openrc(cloud, fault);
 	if (r)
 		return r;
-	if (variables_set(cloud->variables.zone, config->zone ? config->zone : "") ||
-	    variables_set(cloud->variables.region, config->region ? config->region : "") ||
-	    variables_set(cloud->variables.project, config->project ? config->project : "") ||
-	    variables_set(cloud->variables.group, config->group ? config->group : ""))
+	if (variables_set(cloud->variables.zone, config->zone) ||
+	    variables_set(cloud->variables.region, config->region) ||
+	    variables_set(cloud->variables.project, config->project) ||
+	    variables_set(cloud->variables.group, config->group))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "zone, region, project or group is too long");
 	cloud_set_audience(cloud);

@@ -83,9 +83,8 @@ struct cloud {
 	bool assigned;	   /* the provider may have accepted a request to assign the address here */
 	bool renewed;	   /* a rejected login has already been discarded once */
 	long long latency; /* how many milliseconds the API's last response took */
-	long long
-		last_response_at; /* clock_ns(CLOCK_MONOTONIC) of the API's last successful response */
-	bool locked;		  /* the last read showed an operation on the address */
+	long long last_response_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
+	bool locked;		    /* the last read showed an operation on the address */
 	struct cloud_release release;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*stop_retrying)(struct cloud *cloud);

@@ -28,8 +28,7 @@
 #include "text/json.h"
 
 #define PROJECT_PATH "/projects/{project}"
-#define INSTANCE_METADATA_PATH                                                                     \
-	"/computeMetadata/v1/instance"		      /* path prefix in the metadata server */
+#define INSTANCE_METADATA_PATH "/computeMetadata/v1/instance"
 #define LOCAL_INSTANCE_ID "{zone}/instances/{server}" /* this server, in the form of {owner} */
 #define ZONE_PATH PROJECT_PATH "/zones/{zone}"
 #define INSTANCE_PATH ZONE_PATH "/instances/{server}"
@@ -146,9 +145,7 @@ static int google_login(struct cloud *cloud, struct fault *fault)
 /* Returns the string at a path, or "". */
 static const char *gcp_json_string(const json_t *json, const char *path)
 {
-	const char *text = json_string_at(json, path);
-
-	return text ? text : "";
+	return json_string_at(json, path) ?: "";
 }
 
 /* Reads a resource, retrying while the response lacks "kind". Returns as api_run(). */
@@ -317,7 +314,6 @@ static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fa
 {
 	struct variables *v = &cloud->variables;
 	AUTO_JSON json_t *holder = NULL;
-	const json_t *nics;
 	int r;
 
 	if (assign)
@@ -325,14 +321,10 @@ static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fa
 	r = gcp_get(cloud, PROJECT_PATH "/zones/{owner}", fault, &holder);
 	if (r < 0)
 		return r;
-	nics = json_at(holder, "networkInterfaces");
-	for (size_t i = 0; i < json_array_size(nics); i++) {
-		const json_t *nic = json_array_get(nics, i);
-
+	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
 		if (cloud_text_at(cloud, nic, "accessConfigs[natIP={ip}].name", v->action) &&
 		    !variables_set(v->owner_nic, gcp_json_string(nic, "name")))
 			return api_run(cloud, &cloud->address->unassign, fault, ret_json);
-	}
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
 			 "Google Compute Engine does not show %s on %.100s", v->ip, v->owner);
 }
@@ -398,35 +390,24 @@ static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_JSON json_t *all = NULL;
 	const int r = gcp_list(cloud, INSTANCE_LIST_PATH, fault, &all);
-	const json_t *items = json_at(all, "items");
 	char range[VARIABLE_MAX];
 
-	for (size_t i = 0; i < json_array_size(items); i++) {
-		const json_t *nics = json_at(json_array_get(items, i), "networkInterfaces");
-
-		for (size_t k = 0; k < json_array_size(nics); k++) {
-			const json_t *nic = json_array_get(nics, k);
-
+	JSON_EACH(instance, json_at(all, "items"))
+		JSON_EACH(nic, json_at(instance, "networkInterfaces"))
 			if (!strcmp(gcp_json_string(nic, "network"), cloud->variables.detail) &&
 			    cloud_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".ipCidrRange", range))
-				return gcp_set_alias_owner(cloud, json_array_get(items, i), nic);
-		}
-	}
+				return gcp_set_alias_owner(cloud, instance, nic);
 	return r > 0 ? -EIO : r;
 }
 
 /* Returns the interface's alias ranges with ours either removed or appended. */
 static json_t *gcp_build_alias_ranges(const struct cloud *cloud, const json_t *nic, bool assign)
 {
-	const json_t *old = json_at(nic, "aliasIpRanges");
 	json_t *ranges = json_array();
 
-	for (size_t i = 0; i < json_array_size(old); i++) {
-		json_t *item = json_array_get(old, i);
-
+	JSON_EACH(item, json_at(nic, "aliasIpRanges"))
 		if (strcmp(gcp_json_string(item, "ipCidrRange"), cloud->variables.range) != 0)
-			(void)json_array_append(ranges, item);
-	}
+			(void)json_array_append(ranges, (json_t *)item);
 	if (assign)
 		(void)json_array_append_new(
 			ranges, json_pack("{s:s,s:s*}", "ipCidrRange", cloud->variables.range,
@@ -488,7 +469,7 @@ static const struct cloud_address_api gcp_private_address = {
 	.owner = "selfLink",
 	.owner_prefix = "/zones/",
 	.local_owner_value = LOCAL_INSTANCE_ID,
-	.move = CLOUD_MOVE_DETACH_FIRST,
+	.detach_first = true,
 	.assignment_query = {.path = INSTANCE_METADATA_PATH
 			     "/network-interfaces/{slot}/?recursive=true",
 			     .json_path = "ipAliases[={range}]"},
@@ -499,7 +480,6 @@ static int gcp_find_network(struct cloud *cloud, struct fault *fault)
 {
 	struct variables *v = &cloud->variables;
 	AUTO_JSON json_t *instance = NULL;
-	const json_t *nics;
 	int r;
 
 	if (cloud->config->network_project)
@@ -511,14 +491,12 @@ static int gcp_find_network(struct cloud *cloud, struct fault *fault)
 	}
 	if (r < 0)
 		return r;
-	nics = json_at(instance, "networkInterfaces");
-	for (size_t i = 0; i < json_array_size(nics); i++) {
-		const char *url = gcp_json_string(json_array_get(nics, i), "network");
+	JSON_EACH(nic, json_at(instance, "networkInterfaces")) {
+		const char *url = gcp_json_string(nic, "network");
 		const char *project = gcp_url_suffix(url, "projects/");
 
 		if (strcmp(gcp_url_suffix(url, "/networks/"), v->network) != 0 ||
-		    (*v->network_project &&
-		     strcmp(gcp_json_string(json_array_get(nics, i), "name"), v->nic) != 0))
+		    (*v->network_project && strcmp(gcp_json_string(nic, "name"), v->nic) != 0))
 			continue;
 		(void)snprintf(v->network_project, sizeof(v->network_project), "%.*s",
 			       (int)strcspn(project, "/"), project);
@@ -566,21 +544,18 @@ static void gcp_rank_routes(const struct cloud *cloud, const json_t *routes, con
 {
 	const struct variables *v = &cloud->variables;
 
-	for (int pass = 0; pass < 2; pass++)
-		for (size_t i = 0; i < json_array_size(routes); i++) {
-			const json_t *route = json_array_get(routes, i);
-
-			if (strcmp(gcp_json_string(route, "destRange"), v->range) != 0 ||
-			    gcp_next_hop_is_self(cloud, route) == pass)
-				continue;
-			if (!pass && (!*ours || gcp_priority(route) < gcp_priority(*ours)))
-				*ours = route;
-			if (pass &&
-			    (gcp_priority(route) <= gcp_priority(*ours) ||
-			     (!*ours && !strcmp(gcp_json_string(route, "name"), v->ip_id))) &&
-			    (!*conflict || *gcp_json_string(*conflict, "nextHopInstance")))
-				*conflict = route;
-		}
+	JSON_EACH(route, routes)
+		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
+		    gcp_next_hop_is_self(cloud, route) &&
+		    (!*ours || gcp_priority(route) < gcp_priority(*ours)))
+			*ours = route;
+	JSON_EACH(route, routes)
+		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
+		    !gcp_next_hop_is_self(cloud, route) &&
+		    (gcp_priority(route) <= gcp_priority(*ours) ||
+		     (!*ours && !strcmp(gcp_json_string(route, "name"), v->ip_id))) &&
+		    (!*conflict || *gcp_json_string(*conflict, "nextHopInstance")))
+			*conflict = route;
 }
 
 /*
@@ -673,7 +648,7 @@ static const struct cloud_address_api gcp_route = {
 	.show_required_path = "kind",
 	.unlisted_is_unassigned = true,
 	.local_owner_value = LOCAL_INSTANCE_ID,
-	.move = CLOUD_MOVE_DETACH_FIRST,
+	.detach_first = true,
 	.network = {.path = INSTANCE_METADATA_PATH "/network-interfaces/{slot}/network",
 		    .after = "/networks/"},
 	.interface = "eth0",
@@ -689,10 +664,8 @@ static int gcp_search_instance(struct cloud *cloud, struct fault *fault)
 			     "items/*/warning,"
 			     "items/*/instances(name,id,selfLink)",
 		fault, &all);
-	const json_t *items = json_at(all, "items");
 
-	for (size_t i = 0; i < json_array_size(items); i++) {
-		const json_t *item = json_array_get(items, i);
+	JSON_EACH(item, json_at(all, "items")) {
 		const char *zone = strstr(gcp_json_string(item, "selfLink"), "zones/");
 
 		if (!strcasecmp(gcp_json_string(item, "name"), name) ||
@@ -701,6 +674,68 @@ static int gcp_search_instance(struct cloud *cloud, struct fault *fault)
 	}
 	return r ? r : gcp_check_list_complete(all, fault);
 }
+
+static const struct cloud_address_api gcp_address = {
+	.show = {"GET", .path = PROJECT_PATH "/regions/{region}/addresses?filter=address%3D{ip}"},
+	.assign = {"POST", .path = INSTANCE_PATH "/addAccessConfig?networkInterface={nic}",
+		   .body = "{\"name\":\"External NAT\",\"type\":\"ONE_TO_ONE_NAT\","
+			   "\"natIP\":\"{ip}\",\"networkTier\":\"{detail}\"}"},
+	.precondition =
+		{
+			.request = {"GET", .path = INSTANCE_PATH},
+			.json_path = NIC_JSON_PATH ".accessConfigs[0].natIP",
+			.expected = "{ip}",
+			.nic_path = NIC_JSON_PATH ".name",
+			.text = "{ip} would replace {found} on this server; remove that address, because an interface can have only one",
+		},
+	.unassign = {"POST", .path = PROJECT_PATH
+			     "/zones/{owner}/deleteAccessConfig"
+			     "?accessConfig={action}&networkInterface={owner_nic}"},
+	.fetch = gcp_fetch_address,
+	.read = gcp_read_address,
+	.change = gcp_change_address,
+	.detail = ADDRESS_JSON_PATH ".networkTier",
+	.poll = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
+	.address_path = ADDRESS_JSON_PATH ".address",
+	.show_required_path = "kind",
+	.owner = ADDRESS_JSON_PATH ".users[0]",
+	.owner_prefix = "/zones/",
+	.local_owner_value = LOCAL_INSTANCE_ID,
+	.detach_first = true,
+	.assignment_query = {.path = INSTANCE_METADATA_PATH
+			     "/network-interfaces/{slot}/access-configs/0/external-ip"},
+	.assigned_value = "{ip}",
+};
+
+static const struct cloud_power_api gcp_power = {
+	.id = CLOUD_ID_NAME,
+	.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
+	.list_next_request = {"GET",
+			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page}"},
+	.list_required_path = "kind",
+	.list_next_page = "nextPageToken",
+	.check = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
+	.list_items = "items",
+	.list_id = "name",
+	.list_name = "name",
+	.status = {"GET", .path = INSTANCE_PATH},
+	.on = {"POST", .path = INSTANCE_PATH "/start"},
+	.off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
+	.reset = {"POST", .path = INSTANCE_PATH "/reset"},
+	.poll = {"GET", .path = ZONE_PATH "/operations/{action}"},
+	.state = "status",
+	.off_is_idempotent = true,
+	.on_values = CLOUD_STRING_LIST("RUNNING"),
+	.off_values = CLOUD_STRING_LIST("TERMINATED", "STOPPED"),
+	.paused_values = CLOUD_STRING_LIST("SUSPENDED"),
+	.stopping_values =
+		CLOUD_STRING_LIST("PENDING_STOP", "STOPPING", "SUSPENDING", "DEPROVISIONING"),
+	.scope = CLOUD_SCOPE_ZONE,
+	.own_location = {.path = INSTANCE_METADATA_PATH "/zone", .after = "/zones/"},
+	.own_project = {.path = "/computeMetadata/v1/project/project-id"},
+	.search = gcp_search_instance,
+	.required_params = "project zone",
+};
 
 const struct cloud_provider cloud_gcp = {
 	.name = "gcp",
@@ -718,76 +753,10 @@ const struct cloud_provider cloud_gcp = {
 			.project = {.path = "/computeMetadata/v1/project/project-id"},
 			.derive = gcp_derive_variables,
 		},
-	.address =
-		{
-			.show = {"GET", .path = PROJECT_PATH
-					"/regions/{region}/addresses?filter=address%3D{ip}"},
-			.assign = {"POST",
-				   .path = INSTANCE_PATH "/addAccessConfig?networkInterface={nic}",
-				   .body = "{\"name\":\"External NAT\",\"type\":\"ONE_TO_ONE_NAT\","
-					   "\"natIP\":\"{ip}\",\"networkTier\":\"{detail}\"}"},
-			.precondition =
-				{
-					.request = {"GET", .path = INSTANCE_PATH},
-					.json_path = NIC_JSON_PATH ".accessConfigs[0].natIP",
-					.expected = "{ip}",
-					.nic_path = NIC_JSON_PATH ".name",
-					.text = "{ip} would replace {found} on this server; remove that address, because an interface can have only one",
-				},
-			.unassign = {"POST", .path = PROJECT_PATH
-					     "/zones/{owner}/deleteAccessConfig"
-					     "?accessConfig={action}&networkInterface={owner_nic}"},
-			.fetch = gcp_fetch_address,
-			.read = gcp_read_address,
-			.change = gcp_change_address,
-			.detail = ADDRESS_JSON_PATH ".networkTier",
-			.poll = {"GET",
-				 .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
-			.address_path = ADDRESS_JSON_PATH ".address",
-			.show_required_path = "kind",
-			.owner = ADDRESS_JSON_PATH ".users[0]",
-			.owner_prefix = "/zones/",
-			.local_owner_value = LOCAL_INSTANCE_ID,
-			.move = CLOUD_MOVE_DETACH_FIRST,
-			.assignment_query =
-				{.path = INSTANCE_METADATA_PATH
-				 "/network-interfaces/{slot}/access-configs/0/external-ip"},
-			.assigned_value = "{ip}",
-		},
+	.address = &gcp_address,
 	.private_address = &gcp_private_address,
 	.route = &gcp_route,
-	.power =
-		{
-			.id = CLOUD_ID_NAME,
-			.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
-			.list_next_request = {"GET", .path = ZONE_PATH
-						     "/instances?maxResults=500&pageToken={page}"},
-			.list_required_path = "kind",
-			.list_next_page = "nextPageToken",
-			.check = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
-			.list_items = "items",
-			.list_id = "name",
-			.list_name = "name",
-			.list_state = "status",
-			.status = {"GET", .path = INSTANCE_PATH},
-			.on = {"POST", .path = INSTANCE_PATH "/start"},
-			.off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
-			.reset = {"POST", .path = INSTANCE_PATH "/reset"},
-			.poll = {"GET", .path = ZONE_PATH "/operations/{action}"},
-			.state = "status",
-			.off_is_idempotent = true,
-			.on_values = CLOUD_STRING_LIST("RUNNING"),
-			.off_values = CLOUD_STRING_LIST("TERMINATED", "STOPPED"),
-			.paused_values = CLOUD_STRING_LIST("SUSPENDED"),
-			.stopping_values = CLOUD_STRING_LIST("PENDING_STOP", "STOPPING",
-							     "SUSPENDING", "DEPROVISIONING"),
-			.scope = CLOUD_SCOPE_ZONE,
-			.own_location = {.path = INSTANCE_METADATA_PATH "/zone",
-					 .after = "/zones/"},
-			.own_project = {.path = "/computeMetadata/v1/project/project-id"},
-			.search = gcp_search_instance,
-			.required_params = "project zone",
-		},
+	.power = &gcp_power,
 	.fence =
 		{
 			.name = "fence_quorate_gcp",

@@ -19,6 +19,46 @@ static const struct cloud_error errors[] = {
 	{0, NULL, CLOUD_RETRY},
 };
 
+static const struct cloud_address_api hetzner_address = {
+	.find = {"GET", .path = "/floating_ips?per_page=50&page={page}"},
+	.find_id_path = "floating_ips[ip={ip}].id",
+	.find_required_path = "floating_ips",
+	.find_first_page = "1",
+	.find_next_page = "meta.pagination.next_page",
+	.show = {"GET", .path = "/floating_ips/{ip_id}"},
+	.assign = {"POST", .path = "/floating_ips/{ip_id}/actions/assign",
+		   .body = "{\"server\":{server}}", .ok = {201}},
+	.unassign = {"POST", .path = "/floating_ips/{ip_id}/actions/unassign", .ok = {201}},
+	.poll = {"GET", .path = "/actions/{action}"},
+	.address_path = "floating_ip.ip",
+	.blocked = "floating_ip.blocked",
+	.owner = "floating_ip.server",
+};
+
+static const struct cloud_power_api hetzner_power = {
+	.id = CLOUD_ID_NUMBER,
+	.find = {"GET", .path = "/servers?name={name}"},
+	.list = {"GET", .path = "/servers?per_page=50&page={page}"},
+	.list_items = "servers",
+	.list_id = "id",
+	.list_name = "name",
+	.list_first_page = "1",
+	.list_total_path = "meta.pagination.total_entries",
+	.list_next_page = "meta.pagination.next_page",
+	.check = {"GET", .path = "/servers?per_page=1"},
+	.status = {"GET", .path = "/servers/{server}"},
+	.on = {"POST", .path = "/servers/{server}/actions/poweron", .ok = {201}},
+	.off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok = {201}},
+	.reset = {"POST", .path = "/servers/{server}/actions/reset", .ok = {201}},
+	.poll = {"GET", .path = "/actions/{action}"},
+	.server_path = "server",
+	.state = "status",
+	.on_values = CLOUD_STRING_LIST("running"),
+	.off_values = CLOUD_STRING_LIST("off"),
+	.stopping_values = CLOUD_STRING_LIST("stopping", "deleting"),
+	.busy = "locked",
+};
+
 const struct cloud_provider cloud_hetzner = {
 	.name = "hetzner",
 	.title = "Hetzner Cloud",
@@ -28,49 +68,8 @@ const struct cloud_provider cloud_hetzner = {
 			.server = {.path = "/hetzner/v1/metadata/instance-id"},
 			.region = {.path = "/hetzner/v1/metadata/region"},
 		},
-	.address =
-		{
-			.find = {"GET", .path = "/floating_ips?per_page=50&page={page}"},
-			.find_id_path = "floating_ips[ip={ip}].id",
-			.find_required_path = "floating_ips",
-			.find_first_page = "1",
-			.find_next_page = "meta.pagination.next_page",
-			.show = {"GET", .path = "/floating_ips/{ip_id}"},
-			.assign = {"POST", .path = "/floating_ips/{ip_id}/actions/assign",
-				   .body = "{\"server\":{server}}", .ok = {201}},
-			.unassign = {"POST", .path = "/floating_ips/{ip_id}/actions/unassign",
-				     .ok = {201}},
-			.poll = {"GET", .path = "/actions/{action}"},
-			.address_path = "floating_ip.ip",
-			.blocked = "floating_ip.blocked",
-			.owner = "floating_ip.server",
-			.local_owner_value = "{server}",
-		},
-	.power =
-		{
-			.id = CLOUD_ID_NUMBER,
-			.find = {"GET", .path = "/servers?name={name}"},
-			.list = {"GET", .path = "/servers?per_page=50&page={page}"},
-			.list_items = "servers",
-			.list_id = "id",
-			.list_name = "name",
-			.list_state = "status",
-			.list_first_page = "1",
-			.list_total_path = "meta.pagination.total_entries",
-			.list_next_page = "meta.pagination.next_page",
-			.check = {"GET", .path = "/servers?per_page=1"},
-			.status = {"GET", .path = "/servers/{server}"},
-			.on = {"POST", .path = "/servers/{server}/actions/poweron", .ok = {201}},
-			.off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok = {201}},
-			.reset = {"POST", .path = "/servers/{server}/actions/reset", .ok = {201}},
-			.poll = {"GET", .path = "/actions/{action}"},
-			.state = "server.status",
-			.on_values = CLOUD_STRING_LIST("running"),
-			.off_values = CLOUD_STRING_LIST("off"),
-			.stopping_values = CLOUD_STRING_LIST("stopping", "deleting"),
-			.busy = "server.locked",
-			.list_busy = "locked",
-		},
+	.address = &hetzner_address,
+	.power = &hetzner_power,
 	.fence =
 		{
 			.name = "fence_hetzner",
@@ -88,6 +87,6 @@ const struct cloud_provider cloud_hetzner = {
 	.error_code = "error.code",
 	.error_text = "error.message",
 	.errors = errors,
-	.ipv6 = &cloud_hetzner.address, /* the provider assigns a whole /64 */
+	.ipv6 = &hetzner_address, /* the provider assigns a whole /64 */
 	.ipv6_needs_id = true,
 };

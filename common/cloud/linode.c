@@ -30,6 +30,36 @@ static int linode_check_access(struct cloud *cloud, struct fault *fault)
 		"Linode: the token belongs to a restricted user, who may not see all servers");
 }
 
+static const struct cloud_address_api linode_address = {
+	.show = {"GET", .path = "/networking/ips/{ip}"},
+	.assign = {"POST", .path = "/networking/ips/assign",
+		   .body = "{\"region\":\"{region}\",\"assignments\":"
+			   "[{\"address\":\"{ip}\",\"linode_id\":{server}}]}"},
+	.address_path = "address",
+	.owner = "linode_id",
+};
+
+static const struct cloud_power_api linode_power = {
+	.id = CLOUD_ID_NUMBER,
+	.find = {"GET", .path = "/linode/instances", .header = "X-Filter: {\"label\":\"{name}\"}"},
+	.list = {"GET", .path = "/linode/instances?page_size=500&page={page}"},
+	.list_items = "data",
+	.list_id = "id",
+	.list_name = "label",
+	.list_first_page = "1",
+	.list_total_path = "results",
+	.check_access = linode_check_access,
+	.check = {"GET", .path = "/linode/instances?page_size=25"},
+	.status = {"GET", .path = "/linode/instances/{server}"},
+	.on = {"POST", .path = "/linode/instances/{server}/boot"},
+	.off = {"POST", .path = "/linode/instances/{server}/shutdown"},
+	.state = "status",
+	.on_values = CLOUD_STRING_LIST("running"),
+	/* "stopped" is not off: the server restarts after maintenance */
+	.off_values = CLOUD_STRING_LIST("offline"),
+	.stopping_values = CLOUD_STRING_LIST("shutting_down", "rebooting", "deleting"),
+};
+
 const struct cloud_provider cloud_linode = {
 	.name = "linode",
 	.title = "Linode (Akamai)",
@@ -43,40 +73,8 @@ const struct cloud_provider cloud_linode = {
 			.server = {.path = "/v1/instance", .json_path = "id"},
 			.region = {.path = "/v1/instance", .json_path = "region"},
 		},
-	.address =
-		{
-			.show = {"GET", .path = "/networking/ips/{ip}"},
-			.assign = {"POST", .path = "/networking/ips/assign",
-				   .body = "{\"region\":\"{region}\",\"assignments\":"
-					   "[{\"address\":\"{ip}\",\"linode_id\":{server}}]}"},
-			.address_path = "address",
-			.owner = "linode_id",
-			.local_owner_value = "{server}",
-		},
-	.power =
-		{
-			.id = CLOUD_ID_NUMBER,
-			.find = {"GET", .path = "/linode/instances",
-				 .header = "X-Filter: {\"label\":\"{name}\"}"},
-			.list = {"GET", .path = "/linode/instances?page_size=500&page={page}"},
-			.list_items = "data",
-			.list_id = "id",
-			.list_name = "label",
-			.list_state = "status",
-			.list_first_page = "1",
-			.list_total_path = "results",
-			.check_access = linode_check_access,
-			.check = {"GET", .path = "/linode/instances?page_size=25"},
-			.status = {"GET", .path = "/linode/instances/{server}"},
-			.on = {"POST", .path = "/linode/instances/{server}/boot"},
-			.off = {"POST", .path = "/linode/instances/{server}/shutdown"},
-			.state = "status",
-			.on_values = CLOUD_STRING_LIST("running"),
-			/* "stopped" is not off: the server restarts after maintenance */
-			.off_values = CLOUD_STRING_LIST("offline"),
-			.stopping_values =
-				CLOUD_STRING_LIST("shutting_down", "rebooting", "deleting"),
-		},
+	.address = &linode_address,
+	.power = &linode_power,
 	.fence =
 		{
 			.name = "fence_linode",

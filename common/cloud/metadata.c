@@ -211,7 +211,7 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 		r = 0;
 	}
 	if (m->mac.path && (!c->nic || (cloud->address->network.path && !c->network)))
-		r = metadata_resolve(cloud, NULL, &m->mac, fault, v->mac);
+		r = metadata_get(cloud, &m->mac, fault, v->mac);
 	return r ? r : metadata_resolve(cloud, c->nic, &m->nic, fault, v->nic);
 }
 

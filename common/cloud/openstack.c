@@ -127,19 +127,11 @@ static int keystone_save_catalog(struct cloud *cloud, const json_t *response)
 {
 	AUTO_BUF struct buf services = BUF_INIT;
 	AUTO_BUF struct buf regions = BUF_INIT;
-	const json_t *catalog = json_at(response, "token.catalog");
 	char type[64], interface[32], id[128], url[512];
-	const char *wanted = cloud->config->region;
+	const char *wanted = cloud->config->region ?: openrc_get(cloud->openrc, "OS_REGION_NAME");
 
-	if (!wanted)
-		wanted = openrc_get(cloud->openrc, "OS_REGION_NAME");
-	for (size_t i = 0; i < json_array_size(catalog); i++) {
-		const json_t *service = json_array_get(catalog, i);
-		const json_t *endpoints = json_object_get(service, "endpoints");
-
-		for (size_t k = 0; k < json_array_size(endpoints); k++) {
-			const json_t *e = json_array_get(endpoints, k);
-
+	JSON_EACH(service, json_at(response, "token.catalog")) {
+		JSON_EACH(e, json_object_get(service, "endpoints")) {
 			if (!json_text_at(service, "type", type, sizeof(type)) ||
 			    !json_text_at(e, "interface", interface, sizeof(interface)) ||
 			    !json_text_at(e, "url", url, sizeof(url)))
@@ -219,7 +211,7 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must be an openrc file or clouds.yaml with OS_AUTH_URL and an application credential or a user");
-	buf_adds(&url, cloud->config->api_url ? cloud->config->api_url : auth_url);
+	buf_adds(&url, cloud->config->api_url ?: auth_url);
 	url_trim_suffix(&url, "/");
 	url_trim_suffix(&url, "/v2.0");
 	if (url.length < 3 || strcmp(url.data + url.length - 3, "/v3"))
@@ -287,12 +279,69 @@ static int keystone_endpoint(const struct cloud *cloud, const char *type, struct
  */
 static int openstack_list_regions(struct cloud *cloud, struct fault *fault, struct buf *names)
 {
-	const int r = api_run(cloud, &cloud->provider->power.check, fault, NULL);
+	const int r = api_run(cloud, &cloud->provider->power->check, fault, NULL);
 
 	if (!r && cloud->regions)
 		buf_adds(names, cloud->regions);
 	return r > 0 ? -EIO : r;
 }
+
+static const struct cloud_address_api openstack_address = {
+	.find = {"GET", .service = "network", .path = "/v2.0/floatingips?floating_ip_address={ip}"},
+	.find_id_path = "floatingips[floating_ip_address={ip}].id",
+	.find_required_path = "floatingips",
+	.show = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
+	.assign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
+		   .body = "{\"floatingip\":{\"port_id\":\"{nic}\"}}"},
+	.assign_private_ip = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
+			      .body = "{\"floatingip\":{\"port_id\":\"{nic}\","
+				      "\"fixed_ip_address\":\"{private_ip}\"}}"},
+	.unassign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
+		     .body = "{\"floatingip\":{\"port_id\":null}}",
+		     .header = "If-Match: revision_number={action}"},
+	.detach_id = "floatingip.revision_number",
+	.status = "floatingip.status",
+	.status_pending = "DOWN",
+	.status_failed = "ERROR",
+	.target = "floatingip.fixed_ip_address",
+	.address_path = "floatingip.floating_ip_address",
+	.owner = "floatingip.port_id",
+	.local_owner_value = "{nic}",
+	.release_query = {.path = "/latest/meta-data/public-ipv4", .line = "{ip}"},
+};
+
+static const struct cloud_power_api openstack_power = {
+	.id = CLOUD_ID_UUID,
+	.find = {"GET", .path = "/servers/detail?name=%5E{name}%24"},
+	.list = {"GET", .path = "/servers/detail?limit=500"},
+	.list_next_request = {"GET", .path = "/servers/detail?limit=500&marker={page}"},
+	/* Only without filters, limit and marker does Nova list the servers of a down cell. */
+	.list_all = {"GET", .path = "/servers/detail",
+		     .header = "OpenStack-API-Version: compute 2.69"},
+	.list_items = "servers",
+	.list_next_page = "servers_links[rel=next].href",
+	.list_id = "id",
+	.list_name = "name",
+	.check = {"GET", .path = "/servers?limit=1"},
+	.status = {"GET", .path = "/servers/{server}"},
+	.on = {"POST", .path = "/servers/{server}/action", .body = "{\"os-start\":null}",
+	       .ok = {202}},
+	.off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",
+		.ok = {202}},
+	/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
+	.unpause = {"POST", .path = "/servers/{server}/action",
+		    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok = {202}},
+	.server_path = "server",
+	.state = "status",
+	.on_values = CLOUD_STRING_LIST("ACTIVE"),
+	.off_values = CLOUD_STRING_LIST("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED"),
+	.paused_values = CLOUD_STRING_LIST("PAUSED", "SUSPENDED"),
+	.stopping_values = CLOUD_STRING_LIST("powering-off", "deleting", "shelving", "suspending",
+					     "pausing", "rebooting_hard", "reboot_started_hard"),
+	.busy = "OS-EXT-STS:task_state",
+	.scope = CLOUD_SCOPE_REGION,
+	.locations = openstack_list_regions,
+};
 
 const struct cloud_provider cloud_openstack = {
 	.name = "openstack",
@@ -309,69 +358,8 @@ const struct cloud_provider cloud_openstack = {
 			.nic_by_mac = {.path = "/openstack/latest/network_data.json",
 				       .json_path = "links[ethernet_mac_address={mac}].vif_id"},
 		},
-	.address =
-		{
-			.find = {"GET", .service = "network",
-				 .path = "/v2.0/floatingips?floating_ip_address={ip}"},
-			.find_id_path = "floatingips[floating_ip_address={ip}].id",
-			.find_required_path = "floatingips",
-			.show = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
-			.assign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
-				   .body = "{\"floatingip\":{\"port_id\":\"{nic}\"}}"},
-			.assign_private_ip = {"PUT", .service = "network",
-					      .path = "/v2.0/floatingips/{ip_id}",
-					      .body = "{\"floatingip\":{\"port_id\":\"{nic}\","
-						      "\"fixed_ip_address\":\"{private_ip}\"}}"},
-			.unassign = {"PUT", .service = "network",
-				     .path = "/v2.0/floatingips/{ip_id}",
-				     .body = "{\"floatingip\":{\"port_id\":null}}",
-				     .header = "If-Match: revision_number={action}"},
-			.detach_id = "floatingip.revision_number",
-			.status = "floatingip.status",
-			.status_pending = "DOWN",
-			.status_failed = "ERROR",
-			.target = "floatingip.fixed_ip_address",
-			.address_path = "floatingip.floating_ip_address",
-			.owner = "floatingip.port_id",
-			.local_owner_value = "{nic}",
-			.release_query = {.path = "/latest/meta-data/public-ipv4", .line = "{ip}"},
-		},
-	.power =
-		{
-			.id = CLOUD_ID_UUID,
-			.find = {"GET", .path = "/servers/detail?name=%5E{name}%24"},
-			.list = {"GET", .path = "/servers/detail?limit=500"},
-			.list_next_request = {"GET",
-					      .path = "/servers/detail?limit=500&marker={page}"},
-			/* Only without filters, limit and marker does Nova list the servers of a down cell. */
-			.list_all = {"GET", .path = "/servers/detail",
-				     .header = "OpenStack-API-Version: compute 2.69"},
-			.list_items = "servers",
-			.list_next_page = "servers_links[rel=next].href",
-			.list_id = "id",
-			.list_name = "name",
-			.list_state = "status",
-			.check = {"GET", .path = "/servers?limit=1"},
-			.status = {"GET", .path = "/servers/{server}"},
-			.on = {"POST", .path = "/servers/{server}/action",
-			       .body = "{\"os-start\":null}", .ok = {202}},
-			.off = {"POST", .path = "/servers/{server}/action",
-				.body = "{\"os-stop\":null}", .ok = {202}},
-			/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
-			.unpause = {"POST", .path = "/servers/{server}/action",
-				    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok = {202}},
-			.state = "server.status",
-			.on_values = CLOUD_STRING_LIST("ACTIVE"),
-			.off_values = CLOUD_STRING_LIST("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED"),
-			.paused_values = CLOUD_STRING_LIST("PAUSED", "SUSPENDED"),
-			.stopping_values = CLOUD_STRING_LIST(
-				"powering-off", "deleting", "shelving", "suspending", "pausing",
-				"rebooting_hard", "reboot_started_hard"),
-			.busy = "server.OS-EXT-STS:task_state",
-			.list_busy = "OS-EXT-STS:task_state",
-			.scope = CLOUD_SCOPE_REGION,
-			.locations = openstack_list_regions,
-		},
+	.address = &openstack_address,
+	.power = &openstack_power,
 	.fence =
 		{
 			.name = "fence_quorate_openstack",

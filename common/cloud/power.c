@@ -37,14 +37,13 @@ static bool power_state_in(const char *const *values, const char *status)
 	return false;
 }
 
-static enum power_state power_parse_state(const struct cloud *cloud, const json_t *server,
-					  const char *status, bool listed)
+static enum power_state power_parse_state(const struct cloud *cloud, const json_t *server)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
-	char text[VARIABLE_MAX], reason[VARIABLE_MAX];
-	const char *task = cloud_text_at(cloud, server, listed ? api->list_busy : api->busy, text);
-	const char *stop_reason = cloud_text_at(
-		cloud, server, listed ? api->list_stop_reason : api->stop_reason, reason);
+	const struct cloud_power_api *api = cloud->provider->power;
+	char texts[3][VARIABLE_MAX];
+	const char *status = cloud_text_at(cloud, server, api->state, texts[0]);
+	const char *task = cloud_text_at(cloud, server, api->busy, texts[1]);
+	const char *stop_reason = cloud_text_at(cloud, server, api->stop_reason, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
 	if (power_state_in(api->paused_values, status) ||
@@ -65,7 +64,7 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 {
 	const size_t length = strlen(plug);
 
-	switch (cloud->provider->power.id) {
+	switch (cloud->provider->power->id) {
 	case CLOUD_ID_NUMBER:
 		return length && strspn(plug, "0123456789") == length;
 	case CLOUD_ID_UUID:
@@ -83,7 +82,7 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 /* Returns whether the missing server could be among those that `list_all` shows without a name. */
 static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *walk)
 {
-	return walk->missing && walk->request == &cloud->provider->power.list_all &&
+	return walk->missing && walk->request == &cloud->provider->power->list_all &&
 	       !plug_is_server_id(cloud, walk->missing);
 }
 
@@ -94,19 +93,16 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
 static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 				  struct server_scan *walk)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	const char *star = strstr(api->list_items, "[*]");
-	char id[VARIABLE_MAX], name[VARIABLE_MAX], status[VARIABLE_MAX], path[VARIABLE_MAX];
-	size_t groups = 1, count = 0;
+	char id[VARIABLE_MAX], name[VARIABLE_MAX], path[VARIABLE_MAX];
+	size_t count = 0;
 	const json_t *outer;
 
-	(void)snprintf(path, sizeof(path), "%.*s",
-		       (int)(star ? star - api->list_items : (int)strlen(api->list_items)),
+	(void)snprintf(path, sizeof(path), "%.*s", (int)strcspn(api->list_items, "["),
 		       api->list_items);
 	outer = json_at(response, path);
-	if (star)
-		groups = json_array_size(outer);
-	for (size_t g = 0; g < groups; g++) {
+	for (size_t g = 0; g < (star ? json_array_size(outer) : 1); g++) {
 		const json_t *items = star ? json_at(json_array_get(outer, g), star + 4) : outer;
 
 		for (size_t i = 0; i < json_array_size(items); i++, count++) {
@@ -122,11 +118,7 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 			if (!count)
 				(void)snprintf(walk->first, VARIABLE_MAX, "%s", id);
 			walk->callback(id, item_name && *item_name ? item_name : id,
-				       power_parse_state(cloud, item,
-							 cloud_text_at(cloud, item, api->list_state,
-								       status),
-							 true),
-				       walk->data);
+				       power_parse_state(cloud, item), walk->data);
 		}
 	}
 	return count;
@@ -136,7 +128,7 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 static int power_next_page(struct cloud *cloud, struct server_scan *walk, const json_t *response,
 			   size_t items, struct fault *fault)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	char next[24];
 
 	if (walk->request != &api->find && api->list_next_request.method)
@@ -155,7 +147,7 @@ static int power_next_page(struct cloud *cloud, struct server_scan *walk, const 
 static int power_read_page(struct cloud *cloud, struct server_scan *walk, int page,
 			   struct fault *fault)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	AUTO_JSON json_t *response = NULL;
 	char previous_first[VARIABLE_MAX], total[VARIABLE_MAX];
 	const bool needs_names = scan_needs_server_names(cloud, walk);
@@ -194,10 +186,10 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 /* Reads all pages for one {kind}. Fails if a list that must prove a server's absence is incomplete. */
 static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, struct fault *fault)
 {
-	const char *first = cloud->provider->power.list_first_page, *title = cloud->provider->title;
+	const char *title = cloud->provider->title;
 	int r = 1;
 
-	(void)variables_set_page(&cloud->variables, first ? first : "");
+	(void)variables_set_page(&cloud->variables, cloud->provider->power->list_first_page);
 	for (int page = 0; r > 0 && page < POWER_PAGES_MAX; page++)
 		r = power_read_page(cloud, &walk, page, fault);
 	if (r > 0)
@@ -219,7 +211,7 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 /* Calls `callback` for each server that the request lists, across all server kinds and pages. */
 static int server_scan(struct cloud *cloud, const struct server_scan *walk, struct fault *fault)
 {
-	const char *const *kind = cloud->provider->power.kinds;
+	const char *const *kind = cloud->provider->power->kinds;
 	int r;
 
 	do {
@@ -232,7 +224,7 @@ static int server_scan(struct cloud *cloud, const struct server_scan *walk, stru
 int power_list_servers(struct cloud *cloud, const char *missing, struct fault *fault,
 		       power_list_fn callback, void *data)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	const struct server_scan walk = {missing && api->list_all.method ? &api->list_all :
 									   &api->list,
 					 .callback = callback, .data = data, .missing = missing};
@@ -242,13 +234,13 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 
 int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 
 	do {
 		AUTO_JSON json_t *response = NULL;
 		char text[VARIABLE_MAX];
-		const char *status;
 		int r = api_run(cloud, &api->status, fault, &response);
+		const json_t *server = json_at(response, api->server_path ?: "");
 
 		if (r < 0 || r == API_UNCONFIRMED)
 			return r < 0 ? r : -EIO;
@@ -257,12 +249,11 @@ int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret
 			*ret_state = POWER_ABSENT;
 			return 0;
 		}
-		status = cloud_text_at(cloud, response, api->state, text);
-		if (status && *status) {
-			*ret_state = power_parse_state(cloud, response, status, false);
+		if (cloud_text_at(cloud, server, api->state, text) && *text) {
+			*ret_state = power_parse_state(cloud, server);
 			/* Google Cloud also accepts an instance's number, but identifies it by name. */
 			if (api->id == CLOUD_ID_NAME &&
-			    cloud_text_at(cloud, response, api->list_id, text))
+			    cloud_text_at(cloud, server, api->list_id, text))
 				return variables_set(cloud->variables.server, text);
 			return 0;
 		}
@@ -306,7 +297,7 @@ static void match_listed_server(const char *id, const char *name, enum power_sta
 static int power_find_server(struct cloud *cloud, bool by_id, struct fault *fault,
 			     enum power_state *ret_state)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	struct server_match match = {
 		.name = cloud->variables.name, .by_id = by_id, .ignore_case = api->ignore_case};
 	const struct server_scan walk = {by_id ? &api->list : &api->find,
@@ -358,7 +349,7 @@ enum api_progress power_progress(struct cloud *cloud, const struct power_action 
 	memcpy(v->action, action->id, sizeof(v->action));
 	memcpy(v->operation, action->operation, sizeof(v->operation));
 	cloud->deadline = &limit;
-	if (!api_run(cloud, &cloud->provider->power.poll, &ignored, &response))
+	if (!api_run(cloud, &cloud->provider->power->poll, &ignored, &response))
 		progress = api_progress(cloud, response, fault);
 	cloud->deadline = outer;
 	return progress;
@@ -367,7 +358,7 @@ enum api_progress power_progress(struct cloud *cloud, const struct power_action 
 int power_request(struct cloud *cloud, enum power_state wanted, struct power_action *ret_action,
 		  struct fault *fault)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	AUTO_JSON json_t *response = NULL;
 	int r = api_run(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
 	char text[VARIABLE_MAX];
@@ -382,7 +373,7 @@ int power_request(struct cloud *cloud, enum power_state wanted, struct power_act
 
 int power_unpause(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_request *request = &cloud->provider->power.unpause;
+	const struct cloud_request *request = &cloud->provider->power->unpause;
 	int r;
 
 	if (!request->method)
@@ -397,7 +388,7 @@ int power_unpause(struct cloud *cloud, struct fault *fault)
 
 int power_cycle(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_power_api *api = &cloud->provider->power;
+	const struct cloud_power_api *api = cloud->provider->power;
 	enum power_state state;
 	int r;
 
@@ -421,11 +412,4 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 			return -ENOTSUP;
 	} while (!cloud_sleep(cloud, cloud->provider->poll_ms, fault));
 	return -ETIMEDOUT;
-}
-
-int power_check_credentials(struct cloud *cloud, struct fault *fault)
-{
-	int r = api_run(cloud, &cloud->provider->power.check, fault, NULL);
-
-	return r > 0 ? -EIO : r;
 }

@@ -62,9 +62,6 @@ enum api_progress power_progress(struct cloud *cloud, const struct power_action 
  */
 int power_cycle(struct cloud *cloud, struct fault *fault);
 
-/* Verifies the credentials with one request. Returns 0 or -errno. */
-int power_check_credentials(struct cloud *cloud, struct fault *fault);
-
 typedef void (*power_list_fn)(const char *id, const char *name, enum power_state state, void *data);
 
 /*

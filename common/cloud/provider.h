@@ -65,11 +65,6 @@ enum cloud_mode {
 	CLOUD_ROUTE,	/* an address outside all subnets, routed to a server */
 };
 
-enum cloud_move {
-	CLOUD_MOVE_DIRECT,	 /* the assign request takes the address from its owner */
-	CLOUD_MOVE_DETACH_FIRST, /* the address must be unassigned first */
-};
-
 /*
  * A precondition that is checked before the address is assigned to this server. The check is
  * skipped if the credentials lack the permission to read the value.
@@ -153,14 +148,13 @@ struct cloud_address_api {
 	 * moved; or NULL.
 	 */
 	const char *primary_ip_owner_path;
-	const char *owner; /* path of the owner; null or "" means unassigned */
-	const char *
-		local_owner_value; /* value of the owner if it is this server: "{server}" or "{nic}" */
-	const char *owner_prefix; /* the owner's name follows this prefix, or NULL */
-	const char *locked;	  /* path of a flag for an operation in progress, or NULL */
+	const char *owner;	       /* path of the owner; null or "" means unassigned */
+	const char *local_owner_value; /* the owner if it is this server; NULL: "{server}" */
+	const char *owner_prefix;      /* the owner's name follows this prefix, or NULL */
+	const char *locked;	       /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {action} variable */
 	const char *detach_id;
-	enum cloud_move move;
+	bool detach_first; /* the `assign` request does not take the address from its owner */
 
 	/* metadata query for this server's {network}, if requests need it */
 	struct metadata_query network;
@@ -179,10 +173,9 @@ struct cloud_address_api {
 };
 
 enum cloud_auth {
-	CLOUD_BEARER,	    /* Authorization: Bearer TOKEN; the default */
-	CLOUD_TOKEN_HEADER, /* auth_header: TOKEN */
-	CLOUD_SIGV4,	/* AWS signature version 4, with keys from a file or the instance's role */
-	CLOUD_KEYSTONE, /* OpenStack: token from an application credential or password */
+	CLOUD_API_TOKEN, /* a fixed token; the default */
+	CLOUD_SIGV4,	 /* AWS signature version 4, with keys from a file or the instance's role */
+	CLOUD_KEYSTONE,	 /* OpenStack: token from an application credential or password */
 	CLOUD_INSTANCE_IDENTITY, /* a bearer token from the instance's identity, or from login() */
 };
 
@@ -230,8 +223,8 @@ struct cloud_power_api {
 	/* server kinds; `find` and `list` are sent once for each {kind}; or NULL */
 	const char *const *kinds;
 	bool ignore_case; /* the `find` request ignores case in names */
-	/* JSON paths of the array of servers, and of the ID, name and state within each server */
-	const char *list_items, *list_id, *list_name, *list_state;
+	/* JSON paths of the array of servers, and of the ID and name within each server */
+	const char *list_items, *list_id, *list_name;
 	const char *list_required_path; /* path that every valid list contains; NULL: list_items */
 	const char *list_first_page;	/* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
@@ -244,23 +237,22 @@ struct cloud_power_api {
 	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
 	 */
 	bool off_is_idempotent;
-	const char *state; /* path of the state in the response to `status` */
+	const char *
+		server_path; /* of the server in the response to `status`; NULL: the whole response */
+	const char *state;   /* path of the state within a server, there and in a list */
 	/* path of the state in the response to the `off` request, or NULL */
 	const char *off_state;
 	const char *const *on_values, *const *off_values; /* any other state counts as changing */
 	/* values at the `state` or `busy` path that indicate a power-off in progress, or NULL */
 	const char *const *stopping_values;
-	/*
-	 * Paths of a flag or state that indicates an operation in progress, in the response to
-	 * `status` and in a list item respectively. Either may be NULL.
-	 */
-	const char *busy, *list_busy;
+	/* path within a server of a flag or state that indicates an operation in progress, or NULL */
+	const char *busy;
 	/*
 	 * States in which the server does not run, but keeps its memory. They are compared with the
-	 * state and, for a server that is off, with the reason at `stop_reason` or `list_stop_reason`. May be NULL.
+	 * state and, for a server that is off, with the reason at `stop_reason`. May be NULL.
 	 */
 	const char *const *paused_values;
-	const char *stop_reason, *list_stop_reason;
+	const char *stop_reason;
 	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
 	struct cloud_request unpause;
 	/*
@@ -268,7 +260,7 @@ struct cloud_power_api {
 	 */
 	int read_interval_ms, change_interval_ms;
 
-	/* For searching other locations (cloud/instance.h). Not needed if the provider's lists are global. */
+	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
 	enum cloud_scope scope;
 	struct metadata_query own_location; /* this instance's zone, region or group */
 	struct metadata_query own_project;  /* its project, if the IDs are names */
@@ -305,17 +297,17 @@ struct cloud_provider {
 	const char *base;  /* may contain {region}; NULL: taken from a parameter */
 	const char *(*domain)(const char *region); /* returns {domain} for base; or NULL */
 	enum cloud_auth auth;
-	const char *auth_header;
-	bool form_bodies; /* request bodies are URL-encoded forms instead of JSON */
+	const char *auth_header; /* carries the token; NULL: "Authorization: Bearer" */
+	bool form_bodies;	 /* request bodies are URL-encoded forms instead of JSON */
 	/* Logs in. Returns 0, LOGIN_NOT_NEEDED if the credentials already are a token, or -errno. */
 	int (*login)(struct cloud *cloud, struct fault *fault);
 	/* Appends the URL of a service from the login's catalog. Replaces `base`; may be NULL. */
 	int (*endpoint)(const struct cloud *cloud, const char *service, struct fault *fault,
 			struct buf *url);
 	struct cloud_metadata metadata;
-	struct cloud_address_api address;			 /* for CLOUD_FLOATING */
-	const struct cloud_address_api *private_address, *route; /* or NULL */
-	struct cloud_power_api power;
+	const struct cloud_address_api *address, *private_address,
+		*route; /* by enum cloud_mode; or NULL */
+	const struct cloud_power_api *power;
 	struct cloud_fence_agent fence;
 	const char *action_id, *action_state, *action_error; /* paths in the response to a change */
 	const char *action_zone; /* path of the URL of an action's zone, or NULL */

@@ -10,6 +10,36 @@ static const struct cloud_error errors[] = {
 	{0, NULL, CLOUD_RETRY},
 };
 
+static const struct cloud_address_api upcloud_address = {
+	.show = {"GET", .path = "/ip_address/{ip}"},
+	.assign = {"PATCH", .path = "/ip_address/{ip}",
+		   .body = "{\"ip_address\":{\"mac\":\"{nic}\"}}", .ok = {200, 202}},
+	.unassign = {"PATCH", .path = "/ip_address/{ip}", .body = "{\"ip_address\":{\"mac\":null}}",
+		     .ok = {200, 202}},
+	.address_path = "ip_address.address",
+	.owner = "ip_address.mac",
+	.local_owner_value = "{nic}",
+};
+
+static const struct cloud_power_api upcloud_power = {
+	.id = CLOUD_ID_UUID,
+	.find = {"GET", .path = "/server"},
+	.list = {"GET", .path = "/server"},
+	.list_items = "servers.server",
+	.list_id = "uuid",
+	.list_name = "hostname",
+	.check = {"GET", .path = "/server?limit=1"},
+	.status = {"GET", .path = "/server/{server}"},
+	.on = {"POST", .path = "/server/{server}/start",
+	       .body = "{\"server\":{\"start_type\":\"async\"}}"},
+	.off = {"POST", .path = "/server/{server}/stop",
+		.body = "{\"stop_server\":{\"stop_type\":\"hard\",\"timeout\":\"1\"}}"},
+	.server_path = "server",
+	.state = "state",
+	.on_values = CLOUD_STRING_LIST("started"),
+	.off_values = CLOUD_STRING_LIST("stopped"),
+};
+
 const struct cloud_provider cloud_upcloud = {
 	.name = "upcloud",
 	.title = "UpCloud",
@@ -22,37 +52,8 @@ const struct cloud_provider cloud_upcloud = {
 			.nic_by_mac = {.path = "/metadata/v1.json",
 				       .json_path = "network.interfaces[mac={mac}].mac"},
 		},
-	.address =
-		{
-			.show = {"GET", .path = "/ip_address/{ip}"},
-			.assign = {"PATCH", .path = "/ip_address/{ip}",
-				   .body = "{\"ip_address\":{\"mac\":\"{nic}\"}}",
-				   .ok = {200, 202}},
-			.unassign = {"PATCH", .path = "/ip_address/{ip}",
-				     .body = "{\"ip_address\":{\"mac\":null}}", .ok = {200, 202}},
-			.address_path = "ip_address.address",
-			.owner = "ip_address.mac",
-			.local_owner_value = "{nic}",
-		},
-	.power =
-		{
-			.id = CLOUD_ID_UUID,
-			.find = {"GET", .path = "/server"},
-			.list = {"GET", .path = "/server"},
-			.list_items = "servers.server",
-			.list_id = "uuid",
-			.list_name = "hostname",
-			.list_state = "state",
-			.check = {"GET", .path = "/server?limit=1"},
-			.status = {"GET", .path = "/server/{server}"},
-			.on = {"POST", .path = "/server/{server}/start",
-			       .body = "{\"server\":{\"start_type\":\"async\"}}"},
-			.off = {"POST", .path = "/server/{server}/stop",
-				.body = "{\"stop_server\":{\"stop_type\":\"hard\",\"timeout\":\"1\"}}"},
-			.state = "server.state",
-			.on_values = CLOUD_STRING_LIST("started"),
-			.off_values = CLOUD_STRING_LIST("stopped"),
-		},
+	.address = &upcloud_address,
+	.power = &upcloud_power,
 	.fence =
 		{
 			.name = "fence_upcloud",

@@ -8,17 +8,15 @@
 
 #include "base/encoding.h"
 
-struct variable {
-	const char *name;
-	size_t offset;
-};
-
 #define VARIABLE(member)                                                                           \
 	{                                                                                          \
 #member, offsetof(struct variables, member)                                        \
 	}
 
-static const struct variable variable_table[] = {
+static const struct variable {
+	const char *name;
+	size_t offset;
+} variable_table[] = {
 	VARIABLE(ip),	     VARIABLE(ip_id),	    VARIABLE(server),
 	VARIABLE(name),	     VARIABLE(nic),	    VARIABLE(mac),
 	VARIABLE(zone),	     VARIABLE(region),	    VARIABLE(project),
@@ -108,10 +106,10 @@ static int variable_copy(char *value, size_t size, const char *text)
 
 int variables_set(char value[VARIABLE_MAX], const char *text)
 {
-	return variable_copy(value, VARIABLE_MAX, text);
+	return variable_copy(value, VARIABLE_MAX, text ?: "");
 }
 
 int variables_set_page(struct variables *variables, const char *text)
 {
-	return variable_copy(variables->page, sizeof(variables->page), text);
+	return variable_copy(variables->page, sizeof(variables->page), text ?: "");
 }

@@ -61,6 +61,6 @@ int variables_fill(const struct variables *variables, const char *template,
 /* Like variables_fill(), without escaping. */
 int variables_expand(const struct variables *variables, const char *template, struct buf *text);
 
-/* Sets a value. Returns 0, or -EMSGSIZE if it is too long or contains a control character. */
+/* Sets a value; NULL clears it. Returns 0, or -EMSGSIZE if it is too long or contains a control character. */
 int variables_set(char value[VARIABLE_MAX], const char *text);
 int variables_set_page(struct variables *variables, const char *text);

@@ -11,6 +11,51 @@ static const struct cloud_error errors[] = {
 	{0, NULL, CLOUD_RETRY},
 };
 
+static const struct cloud_address_api vultr_address = {
+	.find = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page}"},
+	.find_id_path = "reserved_ips[subnet={ip}].id",
+	.find_required_path = "reserved_ips",
+	.find_next_page = "meta.links.next",
+	.show = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
+	.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
+		   .body = "{\"instance_id\":\"{server}\"}", .ok = {204}},
+	.unassign = {"POST", .path = "/v2/reserved-ips/{ip_id}/detach", .ok = {204}},
+	.precondition =
+		{
+			.request = {"GET", .path = "/v2/instances/{server}"},
+			.json_path = "instance.region",
+			.expected = "{detail}",
+			.text = "cannot attach {ip}: it is reserved in {detail}, and this server is in {found}",
+		},
+	.detail = "reserved_ip.region",
+	.address_path = "reserved_ip.subnet",
+	.owner = "reserved_ip.instance_id",
+	.ipv6_prefix = 64,
+	.detach_first = true,
+};
+
+static const struct cloud_power_api vultr_power = {
+	.id = CLOUD_ID_UUID,
+	.find = {"GET", .path = "/v2/instances?label={name}&per_page=500"},
+	.list = {"GET", .path = "/v2/instances?per_page=500"},
+	.list_next_request = {"GET", .path = "/v2/instances?per_page=500&cursor={page}"},
+	.list_items = "instances",
+	.list_id = "id",
+	.list_name = "label",
+	.list_total_path = "meta.total",
+	.list_next_page = "meta.links.next",
+	.check = {"GET", .path = "/v2/instances?per_page=1"},
+	.status = {"GET", .path = "/v2/instances/{server}"},
+	.on = {"POST", .path = "/v2/instances/{server}/start", .ok = {204}},
+	.never_repeat_on = true,
+	.off = {"POST", .path = "/v2/instances/{server}/halt", .ok = {204}},
+	.server_path = "instance",
+	.state = "power_status",
+	.off_is_idempotent = true,
+	.on_values = CLOUD_STRING_LIST("running"),
+	.off_values = CLOUD_STRING_LIST("stopped"),
+};
+
 const struct cloud_provider cloud_vultr = {
 	.name = "vultr",
 	.title = "Vultr",
@@ -20,54 +65,8 @@ const struct cloud_provider cloud_vultr = {
 			.server = {.path = "/v1/instance-v2-id"},
 			.region = {.path = "/v1/region/regioncode"},
 		},
-	.address =
-		{
-			.find = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page}"},
-			.find_id_path = "reserved_ips[subnet={ip}].id",
-			.find_required_path = "reserved_ips",
-			.find_next_page = "meta.links.next",
-			.show = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
-			.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
-				   .body = "{\"instance_id\":\"{server}\"}", .ok = {204}},
-			.unassign = {"POST", .path = "/v2/reserved-ips/{ip_id}/detach",
-				     .ok = {204}},
-			.precondition =
-				{
-					.request = {"GET", .path = "/v2/instances/{server}"},
-					.json_path = "instance.region",
-					.expected = "{detail}",
-					.text = "cannot attach {ip}: it is reserved in {detail}, and this server is in {found}",
-				},
-			.detail = "reserved_ip.region",
-			.address_path = "reserved_ip.subnet",
-			.owner = "reserved_ip.instance_id",
-			.local_owner_value = "{server}",
-			.ipv6_prefix = 64,
-			.move = CLOUD_MOVE_DETACH_FIRST,
-		},
-	.power =
-		{
-			.id = CLOUD_ID_UUID,
-			.find = {"GET", .path = "/v2/instances?label={name}&per_page=500"},
-			.list = {"GET", .path = "/v2/instances?per_page=500"},
-			.list_next_request = {"GET",
-					      .path = "/v2/instances?per_page=500&cursor={page}"},
-			.list_items = "instances",
-			.list_id = "id",
-			.list_name = "label",
-			.list_state = "power_status",
-			.list_total_path = "meta.total",
-			.list_next_page = "meta.links.next",
-			.check = {"GET", .path = "/v2/instances?per_page=1"},
-			.status = {"GET", .path = "/v2/instances/{server}"},
-			.on = {"POST", .path = "/v2/instances/{server}/start", .ok = {204}},
-			.never_repeat_on = true,
-			.off = {"POST", .path = "/v2/instances/{server}/halt", .ok = {204}},
-			.state = "instance.power_status",
-			.off_is_idempotent = true,
-			.on_values = CLOUD_STRING_LIST("running"),
-			.off_values = CLOUD_STRING_LIST("stopped"),
-		},
+	.address = &vultr_address,
+	.power = &vultr_power,
 	.fence =
 		{
 			.name = "fence_vultr",
@@ -78,6 +77,6 @@ const struct cloud_provider cloud_vultr = {
 	.poll_ms = 1000,
 	.error_text = "error",
 	.errors = errors,
-	.ipv6 = &cloud_vultr.address,
+	.ipv6 = &vultr_address,
 	.ipv6_needs_id = true,
 };

@@ -10,7 +10,6 @@
 
 #include "base/line.h"
 #include "base/num.h"
-#include "text/json.h"
 
 static const struct command_argument *find_last_option(const struct command_line *line,
 						       const char *name)
@@ -113,14 +112,6 @@ int command_print(const struct command_line *line, const struct buf *text)
 	if (fputs(text->data, stdout) < 0 || fflush(stdout))
 		return command_fail(line, "cannot write to standard output: %s", strerror(errno));
 	return COMMAND_OK;
-}
-
-int command_print_json(const struct command_line *line, json_t *json, size_t flags)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	json_print_and_free(json_incref(json), flags, &text);
-	return command_print(line, &text);
 }
 
 int command_watch(const struct command_line *line, long long default_ms, int stop_status,

@@ -64,8 +64,8 @@ struct command {
 	const struct command_option *options;
 	command_completer *complete;		     /* for operands */
 	int (*run)(const struct command_line *line); /* returns the exit status */
-	const char *
-		delegate; /* instead of run: a program in the same directory that gets all arguments */
+	const char
+		*delegate; /* instead of run: a program next to this one that gets all arguments */
 };
 
 struct command_program {
@@ -112,9 +112,8 @@ int command_usage_error(const struct command_line *line, const char *format, ...
 /* Prints "PROGRAM: MESSAGE" to standard error. Returns COMMAND_FAILED. */
 int command_fail(const struct command_line *line, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Write to standard output and flush it. Return COMMAND_OK, or COMMAND_FAILED after printing the error. */
+/* Writes to standard output and flushes it. Returns COMMAND_OK, or COMMAND_FAILED after printing the error. */
 int command_print(const struct command_line *line, const struct buf *text);
-int command_print_json(const struct command_line *line, json_t *json, size_t flags);
 
 /*
  * Implements COMMAND_WATCH_OPTION: calls show once, or with --watch repeatedly until it returns stop_status or COMMAND_USAGE, or

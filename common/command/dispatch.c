@@ -39,29 +39,6 @@ static void help_print_program(const struct command_program *program, struct buf
 					    "show this help, or after COMMAND its help", NULL, 'h'},
 					   {.name = "version", .text = "show the version"}),
 			   text);
-	if (program->details)
-		buf_addf(text, "\n%s\n", program->details);
-}
-
-/* Appends the help of line->command, or of the program if that is NULL. */
-static void help_print(const struct command_line *line, struct buf *text)
-{
-	const struct command *command = line->command;
-
-	command_synopsis(line, text);
-	if (!command) {
-		help_print_program(line->program, text);
-	} else {
-		buf_addf(text, "\n%s: %s\n", command->name,
-			 command->summary ? command->summary : "for internal use");
-		if (command->options || line->program->options)
-			buf_adds(text, "\nOptions:\n");
-		help_print_options(command->options, text);
-		help_print_options(line->program->options, text);
-		if (command->details)
-			buf_addf(text, "\n%s\n", command->details);
-	}
-	buf_addf(text, "\nSee %s(8).\n", line->program->name);
 }
 
 static void complete_options(const struct command_option *option, struct buf *candidates)
@@ -142,13 +119,29 @@ static int dispatch_complete(struct command_line *line, int argc, char **argv)
 	return command_print(line, &candidates);
 }
 
+/* Prints the help of line->command, or of the program if that is NULL. */
 static int dispatch_help(const struct command_line *line)
 {
+	const struct command *command = line->command;
+	const char *details = command ? command->details : line->program->details;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (line->command && line->command->delegate)
+	if (command && command->delegate)
 		return dispatch_delegate(line, "--help", NULL);
-	help_print(line, &text);
+	command_synopsis(line, &text);
+	if (!command) {
+		help_print_program(line->program, &text);
+	} else {
+		buf_addf(&text, "\n%s: %s\n", command->name,
+			 command->summary ?: "for internal use");
+		if (command->options || line->program->options)
+			buf_adds(&text, "\nOptions:\n");
+		help_print_options(command->options, &text);
+		help_print_options(line->program->options, &text);
+	}
+	if (details)
+		buf_addf(&text, "\n%s\n", details);
+	buf_addf(&text, "\nSee %s(8).\n", line->program->name);
 	return command_print(line, &text);
 }
 

@@ -10,9 +10,8 @@
 #include "base/fault.h"
 
 #define PARSE_OPTIONS_MAX 32
-#define GETOPT_OPERAND 1 /* what getopt_long returns for an operand */
-#define PARSE_LONG_OPTION_BASE                                                                     \
-	256 /* getopt_long returns this plus the option's index for a long option */
+#define GETOPT_OPERAND 1	   /* what getopt_long returns for an operand */
+#define PARSE_LONG_OPTION_BASE 256 /* getopt_long returns this plus a long option's index */
 
 static const struct command_option parse_help = {.name = "help", .letter = 'h'};
 static const struct command_option parse_version = {.name = "version"};

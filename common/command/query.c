@@ -90,26 +90,16 @@ void query_print_versions(const struct command_line *line)
 
 static int fail_not_responding(const struct command_line *line, const struct local_daemon *daemon)
 {
-	(void)fflush(stdout);
 	return command_fail(
 		line, "cannot determine the state of %s on all nodes: a node is not responding",
 		daemon->name);
-}
-
-static bool query_has_stale_node(const json_t *status)
-{
-	const json_t *nodes = json_object_get(status, "nodes");
-
-	for (size_t i = 0; i < json_array_size(nodes); i++)
-		if (json_is_true(json_object_get(json_array_get(nodes, i), "stale")))
-			return true;
-	return false;
 }
 
 static int query_print_json(const struct command_line *line, const struct local_daemon *daemon,
 			    const struct buf *answer)
 {
 	AUTO_JSON json_t *status = NULL, *json = NULL;
+	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	char version[VERSION_TEXT_MAX];
 
@@ -122,9 +112,13 @@ static int query_print_json(const struct command_line *line, const struct local_
 	if (json_object_update(json, status))
 		return command_fail(line, "cannot parse the status of %s: not a JSON object",
 				    daemon->name);
-	if (command_print_json(line, json, line->program->kind->json_flags))
+	json_print_and_free(TAKE(json), line->program->kind->json_flags, &text);
+	if (command_print(line, &text))
 		return COMMAND_FAILED;
-	return query_has_stale_node(status) ? fail_not_responding(line, daemon) : COMMAND_OK;
+	JSON_EACH(node, json_object_get(status, "nodes"))
+		if (json_is_true(json_object_get(node, "stale")))
+			return fail_not_responding(line, daemon);
+	return COMMAND_OK;
 }
 
 int query_status(const struct command_line *line, const struct local_daemon *daemon)

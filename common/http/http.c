@@ -30,6 +30,26 @@
 #define SIGV4_ALGORITHM "AWS4-HMAC-SHA256"
 #define SIGV4_DIGEST_SIZE 32 /* bytes */
 
+/* The functions of libcurl, without their prefix "curl_". */
+#define LIBCURL_FUNCTIONS(FUNCTION)                                                                \
+	FUNCTION(easy_init)                                                                        \
+	FUNCTION(easy_cleanup)                                                                     \
+	FUNCTION(easy_setopt)                                                                      \
+	FUNCTION(easy_getinfo)                                                                     \
+	FUNCTION(easy_strerror)                                                                    \
+	FUNCTION(slist_append)                                                                     \
+	FUNCTION(slist_free_all)                                                                   \
+	FUNCTION(multi_init)                                                                       \
+	FUNCTION(multi_cleanup)                                                                    \
+	FUNCTION(multi_add_handle)                                                                 \
+	FUNCTION(multi_remove_handle)                                                              \
+	FUNCTION(multi_perform)                                                                    \
+	FUNCTION(multi_poll)                                                                       \
+	FUNCTION(multi_info_read)                                                                  \
+	FUNCTION(version_info)
+#define LIBCURL_MEMBER(name) __typeof__(curl_##name) *(name);
+#define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->curl.name},
+
 /* One copy of a request. */
 struct http_transfer {
 	CURL *easy;   /* NULL: this slot is free */
@@ -50,21 +70,7 @@ struct http_transfer {
 
 struct http {
 	struct {
-		__typeof__(curl_easy_init) *init;
-		__typeof__(curl_easy_cleanup) *cleanup;
-		__typeof__(curl_easy_setopt) *setopt;
-		__typeof__(curl_easy_getinfo) *getinfo;
-		__typeof__(curl_easy_strerror) *strerror;
-		__typeof__(curl_slist_append) *append;
-		__typeof__(curl_slist_free_all) *free_list;
-		__typeof__(curl_multi_init) *multi_init;
-		__typeof__(curl_multi_cleanup) *multi_cleanup;
-		__typeof__(curl_multi_add_handle) *add;
-		__typeof__(curl_multi_remove_handle) *remove;
-		__typeof__(curl_multi_perform) *perform;
-		__typeof__(curl_multi_poll) *poll;
-		__typeof__(curl_multi_info_read) *next_message;
-		__typeof__(curl_version_info) *version;
+		LIBCURL_FUNCTIONS(LIBCURL_MEMBER)
 	} curl;
 	struct openssl_crypto crypto; /* loaded for signed requests */
 	CURLM *multi;
@@ -78,23 +84,7 @@ struct http {
 
 static int http_load_libcurl(struct http *http, struct fault *fault)
 {
-	const struct library_symbol symbols[] = {
-		{"curl_easy_init", (void **)&http->curl.init},
-		{"curl_easy_cleanup", (void **)&http->curl.cleanup},
-		{"curl_easy_setopt", (void **)&http->curl.setopt},
-		{"curl_easy_getinfo", (void **)&http->curl.getinfo},
-		{"curl_easy_strerror", (void **)&http->curl.strerror},
-		{"curl_slist_append", (void **)&http->curl.append},
-		{"curl_slist_free_all", (void **)&http->curl.free_list},
-		{"curl_multi_init", (void **)&http->curl.multi_init},
-		{"curl_multi_cleanup", (void **)&http->curl.multi_cleanup},
-		{"curl_multi_add_handle", (void **)&http->curl.add},
-		{"curl_multi_remove_handle", (void **)&http->curl.remove},
-		{"curl_multi_perform", (void **)&http->curl.perform},
-		{"curl_multi_poll", (void **)&http->curl.poll},
-		{"curl_multi_info_read", (void **)&http->curl.next_message},
-		{"curl_version_info", (void **)&http->curl.version},
-	};
+	const struct library_symbol symbols[] = {LIBCURL_FUNCTIONS(LIBCURL_SYMBOL)};
 
 	return library_load(HTTP_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 }
@@ -105,7 +95,7 @@ static int http_load_libcurl(struct http *http, struct fault *fault)
  */
 static const char *http_system_ca_bundle(const struct http *http)
 {
-	const curl_version_info_data *version = http->curl.version(CURLVERSION_NOW);
+	const curl_version_info_data *version = http->curl.version_info(CURLVERSION_NOW);
 	const char *bundle = version->age >= CURLVERSION_SEVENTH ? version->cainfo : NULL;
 	glob_t links = {.gl_pathc = 0};
 	const bool hashed = !glob(HTTP_CA_DIRECTORY "/*.0", GLOB_NOSORT, NULL, &links) &&
@@ -143,10 +133,10 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
  */
 static void http_abandon_transfer(struct http *http, CURL *easy)
 {
-	(void)http->curl.setopt(easy, CURLOPT_OPENSOCKETDATA, NULL);
-	(void)http->curl.setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, NULL);
-	(void)http->curl.setopt(easy, CURLOPT_ERRORBUFFER, NULL);
-	(void)http->curl.setopt(easy, CURLOPT_HTTPHEADER, NULL);
+	(void)http->curl.easy_setopt(easy, CURLOPT_OPENSOCKETDATA, NULL);
+	(void)http->curl.easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, NULL);
+	(void)http->curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, NULL);
+	(void)http->curl.easy_setopt(easy, CURLOPT_HTTPHEADER, NULL);
 	http->abandoned = true;
 }
 
@@ -158,10 +148,10 @@ static void http_drop_transfer(struct http *http, struct http_transfer *t)
 	if (t->resolving && !t->has_socket && !t->done) {
 		http_abandon_transfer(http, t->easy);
 	} else {
-		(void)http->curl.remove(http->multi, t->easy);
-		http->curl.cleanup(t->easy);
+		(void)http->curl.multi_remove_handle(http->multi, t->easy);
+		http->curl.easy_cleanup(t->easy);
 	}
-	http->curl.free_list(t->headers);
+	http->curl.slist_free_all(t->headers);
 	explicit_bzero(t->body.data, t->body.length);
 	buf_release(&t->body);
 	http_response_release(&t->response);
@@ -182,28 +172,25 @@ void http_close(struct http **session)
 	free(http);
 }
 
-static size_t http_append(char *bytes, size_t size, size_t count, struct buf *to, size_t limit)
+static size_t http_append(struct buf *to, const char *bytes, size_t length, size_t limit)
 {
-	if (size * count > limit - to->length)
+	if (length > limit - to->length)
 		return 0;
-	buf_add(to, bytes, size * count);
-	return buf_error(to) ? 0 : size * count;
+	buf_add(to, bytes, length);
+	return buf_error(to) ? 0 : length;
 }
 
-static size_t http_on_body(char *bytes, size_t size, size_t count, void *response)
+static size_t http_on_body(char *bytes, size_t size, size_t count, void *body)
 {
-	return http_append(bytes, size, count, &((struct http_response *)response)->body,
-			   HTTP_BODY_MAX);
+	return http_append(body, bytes, size * count, HTTP_BODY_MAX);
 }
 
 /* Collects a header line. A new status line discards the headers of an interim response (100). */
-static size_t http_on_header(char *bytes, size_t size, size_t count, void *response)
+static size_t http_on_header(char *bytes, size_t size, size_t count, void *headers)
 {
-	struct buf *headers = &((struct http_response *)response)->headers;
-
 	if (size * count > 5 && !memcmp(bytes, "HTTP/", 5))
 		buf_clear(headers);
-	return http_append(bytes, size, count, headers, HTTP_HEADERS_MAX);
+	return http_append(headers, bytes, size * count, HTTP_HEADERS_MAX);
 }
 
 static int http_errno(CURLcode code)
@@ -352,7 +339,7 @@ static int sigv4_sign(const struct openssl_crypto *crypto, const struct http_req
 
 static bool http_add_header(struct http *http, struct http_transfer *t, const char *line)
 {
-	struct curl_slist *list = http->curl.append(t->headers, line);
+	struct curl_slist *list = http->curl.slist_append(t->headers, line);
 
 	if (list)
 		t->headers = list;
@@ -395,18 +382,18 @@ static int http_on_resolve(void *resolver, void *reserved, void *transfer)
 static void http_prepare_resolver(struct http *http, struct http_transfer *t)
 {
 #if LIBCURL_VERSION_NUM >= 0x075700
-	if (http->curl.setopt(t->easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
+	if (http->curl.easy_setopt(t->easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
 		return;
 #endif
-	(void)http->curl.setopt(t->easy, CURLOPT_RESOLVER_START_FUNCTION, http_on_resolve);
-	(void)http->curl.setopt(t->easy, CURLOPT_RESOLVER_START_DATA, t);
+	(void)http->curl.easy_setopt(t->easy, CURLOPT_RESOLVER_START_FUNCTION, http_on_resolve);
+	(void)http->curl.easy_setopt(t->easy, CURLOPT_RESOLVER_START_DATA, t);
 }
 
 static void http_prepare(struct http *http, const struct http_request *request,
 			 struct http_transfer *t)
 {
 	const struct http_options *o = &http->options;
-	__typeof__(curl_easy_setopt) *setopt = http->curl.setopt;
+	__typeof__(curl_easy_setopt) *setopt = http->curl.easy_setopt;
 	CURL *easy = t->easy;
 
 	(void)setopt(easy, CURLOPT_URL, request->url);
@@ -425,9 +412,9 @@ static void http_prepare(struct http *http, const struct http_request *request,
 	(void)setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	http_prepare_resolver(http, t);
 	(void)setopt(easy, CURLOPT_WRITEFUNCTION, http_on_body);
-	(void)setopt(easy, CURLOPT_WRITEDATA, &t->response);
+	(void)setopt(easy, CURLOPT_WRITEDATA, &t->response.body);
 	(void)setopt(easy, CURLOPT_HEADERFUNCTION, http_on_header);
-	(void)setopt(easy, CURLOPT_HEADERDATA, &t->response);
+	(void)setopt(easy, CURLOPT_HEADERDATA, &t->response.headers);
 	(void)setopt(easy, CURLOPT_USERAGENT, "quorate");
 	(void)setopt(easy, CURLOPT_SSL_VERIFYPEER, o->insecure ? 0L : 1L);
 	(void)setopt(easy, CURLOPT_SSL_VERIFYHOST, o->insecure ? 0L : 2L);
@@ -465,7 +452,7 @@ static int http_fault(struct http *http, const struct http_request *request, CUR
 			 request->method, (int)strcspn(request->url, "?"), request->url,
 			 r == -EMSGSIZE ? too_large :
 			 *error		? error :
-					  http->curl.strerror(code));
+					  http->curl.easy_strerror(code));
 }
 
 static void http_trace(const struct http *http, const struct http_request *request, long status,
@@ -532,7 +519,7 @@ static struct http_transfer *http_start(struct http *http, const struct http_req
 		if (!http->transfers[i].easy || http->transfers[i].started_at > t->started_at)
 			t = &http->transfers[i];
 	http_drop_transfer(http, t);
-	*t = (struct http_transfer){.easy = http->curl.init(),
+	*t = (struct http_transfer){.easy = http->curl.easy_init(),
 				    .key = http_request_hash(request),
 				    .changes = request->changes,
 				    .started_at = clock_ns(CLOCK_MONOTONIC),
@@ -544,8 +531,9 @@ static struct http_transfer *http_start(struct http *http, const struct http_req
 	complete = http_add_headers(http, request, t);
 	buf_adds(&t->body, request->body ? request->body : "");
 	http_prepare(http, request, t);
-	(void)http->curl.setopt(t->easy, CURLOPT_FRESH_CONNECT, (long)repeated);
-	if (complete && !buf_error(&t->body) && http->curl.add(http->multi, t->easy) == CURLM_OK)
+	(void)http->curl.easy_setopt(t->easy, CURLOPT_FRESH_CONNECT, (long)repeated);
+	if (complete && !buf_error(&t->body) &&
+	    http->curl.multi_add_handle(http->multi, t->easy) == CURLM_OK)
 		return t;
 	http_drop_transfer(http, t);
 	return NULL;
@@ -561,8 +549,8 @@ static struct http_transfer *http_poll_transfers(struct http *http, uint64_t key
 	const CURLMsg *message;
 	int count;
 
-	(void)http->curl.perform(http->multi, &count);
-	while ((message = http->curl.next_message(http->multi, &count)))
+	(void)http->curl.multi_perform(http->multi, &count);
+	while ((message = http->curl.multi_info_read(http->multi, &count)))
 		for (struct http_transfer *t = http->transfers;
 		     t < http->transfers + HTTP_TRANSFERS_MAX; t++)
 			if (t->easy == message->easy_handle) {
@@ -587,7 +575,7 @@ static struct deadline http_timeout(const struct http *http, const struct http_t
 	long long max_ms = o->request_timeout_ms ? o->request_timeout_ms : HTTP_REQUEST_TIMEOUT_MS;
 	curl_off_t connected = 0;
 
-	(void)http->curl.getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected);
+	(void)http->curl.easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected);
 	if (!connected)
 		max_ms = MIN(max_ms, o->connect_timeout_ms ? o->connect_timeout_ms :
 							     HTTP_CONNECT_TIMEOUT_MS);
@@ -605,7 +593,7 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
 
 		if (ended || deadline_passed(&until))
 			return ended;
-		(void)http->curl.poll(http->multi, NULL, 0, deadline_left(&until), NULL);
+		(void)http->curl.multi_poll(http->multi, NULL, 0, deadline_left(&until), NULL);
 	}
 }
 
@@ -660,9 +648,9 @@ int http_run(struct http *http, const struct http_request *request, const struct
 		return http_fault(http, request, CURLE_OPERATION_TIMEDOUT,
 				  "timed out waiting for a response", fault);
 	}
-	(void)http->curl.getinfo(t->easy, CURLINFO_RESPONSE_CODE, &t->response.status);
-	http_trace(http, request, t->response.status, t->code ? http->curl.strerror(t->code) : "",
-		   t->started_at);
+	(void)http->curl.easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &t->response.status);
+	http_trace(http, request, t->response.status,
+		   t->code ? http->curl.easy_strerror(t->code) : "", t->started_at);
 	if (t->code)
 		r = http_fault(http, request, t->code, t->error, fault);
 	else

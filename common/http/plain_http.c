@@ -171,16 +171,13 @@ int plain_http_parse(const char *bytes, size_t length, int *ret_status, size_t *
 {
 	const char *end = memmem(bytes, length, "\r\n\r\n", 4);
 	const char *line = memmem(bytes, length, "\r\n", 2);
-	char status[4];
 	long long number;
 
 	/* "HTTP/1.x NNN" */
 	if (!end || !line || line - bytes < 12 || memcmp(bytes, "HTTP/1.", 7) || bytes[8] != ' ' ||
 	    (line - bytes > 12 && bytes[12] != ' '))
 		return -EBADMSG;
-	memcpy(status, bytes + 9, 3);
-	status[3] = '\0';
-	if (num_parse(status, 100, 599, &number))
+	if (num_parse((const char[]){bytes[9], bytes[10], bytes[11], '\0'}, 100, 599, &number))
 		return -EBADMSG;
 	*ret_status = (int)number;
 	*ret_body = (size_t)(end + 4 - bytes);

@@ -10,6 +10,8 @@
  */
 #pragma once
 
+#include <string.h>
+
 #include "ocf/param.h"
 
 struct agent_variant;
@@ -112,3 +114,22 @@ struct agent_variant {
 extern const struct agent agent;
 
 #define QUORATE_PROVIDER "quorate"
+
+/* Returns the first action with this name, or NULL. */
+static inline const struct action *agent_find_action(const struct agent *table, const char *name)
+{
+	for (const struct action *a = table->actions; a && a->name; a++)
+		if (!strcmp(a->name, name))
+			return a;
+	return NULL;
+}
+
+/* Returns the table for another name of the executable, stored in `variant`; or NULL. */
+static inline const struct agent *agent_find_variant(const char *name,
+						     struct agent_variant *variant)
+{
+	for (size_t n = 0; agent.variant && agent.variant(n, variant); n++)
+		if (!strcmp(variant->agent.name, name))
+			return &variant->agent;
+	return NULL;
+}

@@ -36,7 +36,6 @@ static char main_alarm_text[256];
  */
 static void on_deadline_alarm(int signal_number)
 {
-	(void)signal_number;
 	(void)!write(STDERR_FILENO, main_alarm_text, strlen(main_alarm_text));
 	_exit(OCF_ERR_GENERIC);
 }
@@ -81,15 +80,7 @@ static int main_print_metadata(void)
 	return OCF_SUCCESS;
 }
 
-static const struct action *main_find_action(const char *name)
-{
-	for (const struct action *a = agent.actions; a->name; a++)
-		if (!strcmp(a->name, name))
-			return a;
-	return NULL;
-}
-
-/* Prints an error about the command line. Returns code. */
+/* Prints an error about the command line, which may quote control characters. Returns code. */
 static int main_usage_error(int code, const struct fault *fault)
 {
 	(void)fprintf(stderr, "%s: %s\n", agent.name, fault->reason);
@@ -176,7 +167,7 @@ int main(int argc, char **argv)
 		return printf("%s %s\n", agent.name, version_text) < 0;
 	if (!strcmp(argv[1], "meta-data"))
 		return main_print_metadata();
-	action = main_find_action(argv[1]);
+	action = agent_find_action(&agent, argv[1]);
 	if (!action) {
 		(void)fault_set(&fault, FAULT_ARGS, 0, "unknown action '%.60s': see %s --help",
 				argv[1], agent.name);

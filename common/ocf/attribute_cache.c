@@ -8,7 +8,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sched.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -32,8 +31,7 @@ struct attribute_cache {
 static void attribute_cache_close(struct attribute_cache *cache)
 {
 	record_release(&cache->entries);
-	if (cache->lock >= 0)
-		(void)close(cache->lock);
+	cleanup_close(&cache->lock);
 }
 
 #define AUTO_CACHE CLEANUP(attribute_cache_close)
@@ -114,8 +112,7 @@ int cached_attribute_set(struct call *call, const char *name, const char *value)
 	AUTO_BUF struct buf entry = BUF_INIT;
 	const char *cached = record_get(&cache.entries, cache.key);
 
-	if (call->original_netns >= 0)
-		(void)setns(call->original_netns, CLONE_NEWNET);
+	call_leave_namespace(call);
 	if (!value || !*value)
 		return cached ? cached_attribute_send(call, &cache, name, NULL, NULL) : 0;
 	buf_addf(&entry, "%d %s", (int)node_attribute_attrd_pid(), value);

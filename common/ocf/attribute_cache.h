@@ -15,9 +15,7 @@
 
 struct call;
 
-enum cached_attribute_outcome {
-	CACHED_ATTRIBUTE_SENT = 1, /* attrd_updater ran and succeeded */
-};
+#define CACHED_ATTRIBUTE_SENT 1 /* attrd_updater ran and succeeded */
 
 /*
  * Sets the attribute, or deletes it if the value is NULL or empty. Switches the process back to its

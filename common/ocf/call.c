@@ -4,8 +4,10 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <sched.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/buf.h"
 #include "base/file.h"
@@ -47,17 +49,6 @@ const char *call_cluster_node(void)
 	return call_meta("on_node");
 }
 
-static long long call_advertised_timeout(const struct call *call)
-{
-	long long milliseconds = CALL_TIMEOUT_MS;
-
-	for (const struct action *a = call->agent->actions; a->name; a++)
-		if (!strcmp(a->name, call->action) &&
-		    !num_parse_duration(a->timeout, &milliseconds))
-			break;
-	return milliseconds;
-}
-
 bool call_tolerates_invalid_params(const struct call *call)
 {
 	return !strcmp(call->action, "stop") || !strcmp(call->action, "demote") ||
@@ -78,17 +69,17 @@ static int call_invalid_variable(struct call *call, const char *name, const char
 static int call_set_deadline(struct call *call)
 {
 	const char *text = call_meta("timeout");
-	long long timeout = 0, margin;
+	const struct action *action = agent_find_action(call->agent, call->action);
+	long long timeout = 0;
 
 	if (text && num_parse(text, 0, CALL_TIMEOUT_MAX_MS, &timeout) &&
 	    call_invalid_variable(call, "CRM_meta_timeout", "milliseconds", text))
 		return -EINVAL;
-	if (!timeout) /* unset, or 0, which means no limit to Pacemaker */
-		timeout = call_advertised_timeout(call);
-	margin = timeout / TIMEOUT_MARGIN_DIVISOR;
-	if (margin > TIMEOUT_MARGIN_MS)
-		margin = TIMEOUT_MARGIN_MS;
-	call->deadline = deadline_in(timeout - margin);
+	/* It is unset, or 0, which means no limit to Pacemaker. */
+	if (!timeout && (!action || num_parse_duration(action->timeout, &timeout)))
+		timeout = CALL_TIMEOUT_MS;
+	call->deadline =
+		deadline_in(timeout - MIN(timeout / TIMEOUT_MARGIN_DIVISOR, TIMEOUT_MARGIN_MS));
 	return 0;
 }
 
@@ -148,9 +139,8 @@ static void call_file_name(const char *instance, char name[CALL_FILE_NAME_MAX])
 		else
 			to += snprintf(to, 4, "%%%02X", (unsigned char)*c);
 	*to = '\0';
-	if (!*c)
-		return;
-	(void)snprintf(to - 3, 20, "-%016" PRIx64, hash_text(instance));
+	if (*c)
+		(void)snprintf(to - 3, 20, "-%016" PRIx64, hash_text(instance));
 }
 
 static int call_set_paths(struct call *call, const char *instance)
@@ -169,22 +159,10 @@ static int call_set_paths(struct call *call, const char *instance)
 			 "the path of the run directory is too long: %.60s...", directory);
 }
 
-/*
- * Pacemaker's executor sets promoted_max or master_max; crm_resource --force-* sets only
- * promotable.
- */
-static bool call_is_promotable(void)
-{
-	const char *value = call_meta("promotable");
-
-	return (value && !strcmp(value, "true")) || call_meta("promoted_max") ||
-	       call_meta("master_max");
-}
-
 int call_init(struct call *call, const struct agent *agent, const char *action)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
-	const char *interval;
+	const char *interval = call_meta("interval"), *promotable = call_meta("promotable");
 	int r;
 
 	*call = (struct call){.agent = agent,
@@ -194,9 +172,10 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 			      .start_time = clock_ns(CLOCK_MONOTONIC),
 			      .lock = -1,
 			      .original_netns = -1};
-	interval = call_meta("interval");
 	call->probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
-	call->promotable = call_is_promotable();
+	/* Pacemaker's executor sets promoted_max or master_max; crm_resource --force-* sets only promotable. */
+	call->promotable = (promotable && !strcmp(promotable, "true")) ||
+			   call_meta("promoted_max") || call_meta("master_max");
 	call_build_instance_name(agent, &name);
 	if (buf_error(&name))
 		return fault_no_memory(&call->fault);
@@ -253,40 +232,30 @@ static const char *call_param_value(const struct call *call, const struct param 
 	return !text && p->type == PARAM_BOOLEAN ? "false" : text;
 }
 
-static bool call_param_differs(const struct call *call, const struct param *p)
+/* Returns the first parameter that differs from the run record; secrets are not recorded. */
+static const struct param *call_find_changed_param(const struct call *call, bool skip_reloadable)
 {
-	const char *now = call_param_value(call, p, call_current_param, call);
-	const char *then = call_param_value(call, p, call_recorded_param, &call->record);
+	for (const struct param *p = call->agent->params; p->name; p++) {
+		const char *now, *then;
 
-	return p->support == PARAM_CURRENT && !p->secret &&
-	       (!now != !then || (now && strcmp(now, then)));
-}
-
-static const struct param *call_param_needing_restart(const struct call *call)
-{
-	for (const struct param *p = call->agent->params; p->name; p++)
-		if (!p->reloadable && call_param_differs(call, p))
+		if (p->support != PARAM_CURRENT || p->secret || (skip_reloadable && p->reloadable))
+			continue;
+		now = call_param_value(call, p, call_current_param, call);
+		then = call_param_value(call, p, call_recorded_param, &call->record);
+		if (!now != !then || (now && strcmp(now, then)))
 			return p;
+	}
 	return NULL;
 }
 
 const struct param *call_changed_param(const struct call *call)
 {
-	return call->started ? call_param_needing_restart(call) : NULL;
+	return call->started ? call_find_changed_param(call, true) : NULL;
 }
 
 bool call_params_differ(const struct call *call)
 {
-	for (const struct param *p = call->agent->params; p->name; p++)
-		if (call_param_differs(call, p))
-			return true;
-	return false;
-}
-
-static void call_free_start_config(struct call *call)
-{
-	params_release(call->agent, call->started);
-	call->started = NULL;
+	return call_find_changed_param(call, false);
 }
 
 static void call_parse_start_config(struct call *call)
@@ -298,7 +267,7 @@ static void call_parse_start_config(struct call *call)
 
 void call_load_record(struct call *call)
 {
-	call_free_start_config(call);
+	params_release(call->agent, TAKE(call->started));
 	record_release(&call->record);
 	(void)record_load(&call->record, call->record_path);
 	call_parse_start_config(call);
@@ -320,7 +289,7 @@ static int call_load_defaults(struct call *call)
 			(void)record_set(&call->defaults, entry->key + strlen(DEFAULT_KEY_PREFIX),
 					 entry->value);
 	}
-	if (record_get(&call->record, "role") && !call_param_needing_restart(call))
+	if (record_get(&call->record, "role") && !call_find_changed_param(call, true))
 		return 0;
 	record_release(&call->defaults);
 	if (params_read(call->agent, params_getenv, NULL, &config, NULL))
@@ -364,7 +333,7 @@ int call_save_record(struct call *call)
 
 void call_forget_record(struct call *call)
 {
-	call_free_start_config(call);
+	params_release(call->agent, TAKE(call->started));
 	record_release(&call->record);
 	file_remove(call->record_path);
 }
@@ -373,7 +342,7 @@ int call_record_params(struct call *call)
 {
 	int r = 0;
 
-	call_free_start_config(call);
+	params_release(call->agent, TAKE(call->started));
 	record_remove_by_prefix(&call->record, PARAM_KEY_PREFIX);
 	record_remove_by_prefix(&call->record, DEFAULT_KEY_PREFIX);
 	for (size_t i = 0; !r && i < call->defaults.count; i++) {
@@ -423,9 +392,15 @@ void call_hide_secrets(const struct call *call)
 	}
 }
 
+void call_leave_namespace(const struct call *call)
+{
+	if (call->original_netns >= 0)
+		(void)setns(call->original_netns, CLONE_NEWNET);
+}
+
 void call_drop_host_cache(struct call *call)
 {
-	if (call->host_cache)
+	if (call->host_cache && call->release_host_cache)
 		call->release_host_cache(call->host_cache);
 	call->host_cache = NULL;
 }

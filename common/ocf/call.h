@@ -46,7 +46,7 @@ struct call {
 	int original_netns; /* the namespace that enter() left, or -1; closed by call_release() */
 
 	void *host_cache; /* results of check_host, reused by observe and activate in the same start */
-	void (*release_host_cache)(void *host_cache);
+	void (*release_host_cache)(void *host_cache); /* may be NULL */
 };
 
 /*
@@ -124,6 +124,9 @@ int call_store(struct call *call, const char *key, const char *value);
 void call_drop_host_cache(struct call *call);
 
 void call_release(struct call *call);
+
+/* Returns to the original network namespace, if the agent's enter() has left it. */
+void call_leave_namespace(const struct call *call);
 
 /* Removes secret parameters from the environment, so that child processes do not inherit them. */
 void call_hide_secrets(const struct call *call);

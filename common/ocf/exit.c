@@ -11,49 +11,25 @@
 #include "base/line.h"
 #include "ocf/call.h"
 
-static int exit_code_of(enum fault_kind kind)
-{
-	switch (kind) {
-	case FAULT_ARGS:
-		return OCF_ERR_ARGS;
-	case FAULT_CONFIGURED:
-		return OCF_ERR_CONFIGURED;
-	case FAULT_PERM:
-		return OCF_ERR_PERM;
-	case FAULT_INSTALLED:
-		return OCF_ERR_INSTALLED;
-	default:
-		return OCF_ERR_GENERIC;
-	}
-}
-
-static bool exit_validates_configuration(const char *action)
-{
-	return !strcmp(action, "start") || !strcmp(action, "promote") ||
-	       !strcmp(action, "validate-all");
-}
+static const enum ocf_code exit_codes[] = {
+	[FAULT_NONE] = OCF_ERR_GENERIC,
+	[FAULT_GENERIC] = OCF_ERR_GENERIC,
+	[FAULT_TIMEOUT] = OCF_ERR_GENERIC,
+	[FAULT_ARGS] = OCF_ERR_ARGS,
+	[FAULT_PERM] = OCF_ERR_PERM,
+	[FAULT_INSTALLED] = OCF_ERR_INSTALLED,
+	[FAULT_CONFIGURED] = OCF_ERR_CONFIGURED,
+};
 
 int exit_code(const struct call *call, int result)
 {
-	const int code = result < 0 ? exit_code_of(call->fault.kind) : result;
+	const int code = result < 0 ? (int)exit_codes[call->fault.kind] : result;
+	const bool validates = !strcmp(call->action, "start") || !strcmp(call->action, "promote") ||
+			       !strcmp(call->action, "validate-all");
 
-	if (code < OCF_ERR_ARGS || code > OCF_ERR_CONFIGURED ||
-	    exit_validates_configuration(call->action))
+	if (code < OCF_ERR_ARGS || code > OCF_ERR_CONFIGURED || validates)
 		return code;
 	return call->probe && !call->record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
-}
-
-static int exit_log_level(int code)
-{
-	switch (code) {
-	case OCF_NOT_RUNNING:
-		return LOG_INFO;
-	case OCF_DEGRADED:
-	case OCF_DEGRADED_PROMOTED:
-		return LOG_WARNING;
-	default:
-		return LOG_ERR;
-	}
 }
 
 void exit_reason(const struct log *log, const struct fault *fault, int code)
@@ -61,6 +37,9 @@ void exit_reason(const struct log *log, const struct fault *fault, int code)
 	const char *prefix = getenv("OCF_EXIT_REASON_PREFIX");
 	char sanitized[OCF_REASON_MAX * 3];
 	const char *reason = fault->reason;
+	const int level = code == OCF_NOT_RUNNING				? LOG_INFO :
+			  code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED ? LOG_WARNING :
+										  LOG_ERR;
 
 	if (fault->kind == FAULT_NONE || code == OCF_SUCCESS || code == OCF_RUNNING_PROMOTED)
 		return;
@@ -74,5 +53,5 @@ void exit_reason(const struct log *log, const struct fault *fault, int code)
 	}
 	(void)fprintf(stderr, "%s%.*s\n", prefix,
 		      (int)line_truncated_length(reason, OCF_REASON_MAX), reason);
-	log_quiet_line(log, exit_log_level(code), "%s", fault->reason);
+	log_quiet_line(log, level, "%s", fault->reason);
 }

@@ -22,9 +22,9 @@
 struct agent;
 struct buf;
 struct fence_map;
+struct param;
 
-#define FENCE_PENDING_ON_TIMEOUT_MS                                                                \
-	45000 /* after this time, a power-on is assumed to have been dropped */
+#define FENCE_PENDING_ON_TIMEOUT_MS 45000 /* then a power-on is assumed to have been dropped */
 #define FENCE_DEADLINE_GRACE_MS 10000 /* time allowed after the deadline for power-on and logout */
 
 enum fence_code {
@@ -145,6 +145,12 @@ struct fence_ops {
 /* Returns the name of the n-th action that these callbacks support, or NULL. */
 const char *fence_action(const struct fence_ops *ops, size_t n);
 
+/* Formats a parameter's options, such as "-n, --plug=[plug]"; "" if it has none. */
+void fence_usage_option(const struct param *param, char text[128]);
+
+/* Prints the --help output. */
+void fence_usage_print(const struct agent *agent);
+
 static inline const struct fence_config *fence_config(const struct fence *fence)
 {
 	return fence->config;
@@ -155,9 +161,6 @@ static inline const struct fence_config *fence_config(const struct fence *fence)
  * exit code. The fault holds the error, or a warning if the action succeeded.
  */
 int fence_run(struct fence *fence);
-
-/* Sleeps. Returns 0, or immediately -ETIMEDOUT with the fault set if the deadline would pass. */
-int fence_sleep(struct fence *fence, long long milliseconds);
 
 /* Writes a line to the verbose output and to debug_file. Never pass it a secret. */
 void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -104,8 +104,7 @@ int fence_input_parse(struct fence_input *input, const char *text, size_t length
 
 		r = input_parse_line(input, text, (size_t)(stop - text));
 		if (r == -EINVAL) {
-			input->malformed_line = input->malformed_line ? input->malformed_line :
-									number;
+			input->malformed_line = input->malformed_line ?: number;
 			r = 0;
 		}
 		text = stop + 1;
@@ -183,13 +182,9 @@ static bool input_is_known(const struct agent *agent, const char *name)
 const char *fence_input_find_unknown(const struct fence_input *input, const struct agent *agent,
 				     size_t n)
 {
-	for (size_t at = 0; at < input->used;) {
-		const char *key = input->pairs + at, *value = key + strlen(key) + 1;
-
+	FOR_EACH_PACKED_STRING(key, input->pairs, input->used, 2)
 		if (!input_is_known(agent, key) && !n--)
 			return key;
-		at = (size_t)(value + strlen(value) + 1 - input->pairs);
-	}
 	return NULL;
 }
 
@@ -200,13 +195,9 @@ const char *fence_input_get(const char *name, const void *context)
 
 	if (strchr(name, '-'))
 		return NULL;
-	for (size_t at = 0; at < input->used;) {
-		const char *key = input->pairs + at, *value = key + strlen(key) + 1;
-
+	FOR_EACH_PACKED_STRING(key, input->pairs, input->used, 2)
 		if (!strcmp(key, name))
-			found = value;
-		at = (size_t)(value + strlen(value) + 1 - input->pairs);
-	}
+			found = skip_packed_strings(key, 1);
 	return found;
 }
 

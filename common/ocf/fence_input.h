@@ -10,7 +10,7 @@
  */
 #pragma once
 
-#include <stddef.h>
+#include <string.h>
 
 #include "base/attr.h"
 
@@ -27,6 +27,18 @@ struct fence_input {
 };
 
 #define FENCE_INPUT_INIT ((struct fence_input){.pairs = NULL})
+
+static inline const char *skip_packed_strings(const char *item, int count)
+{
+	while (count--)
+		item += strlen(item) + 1;
+	return item;
+}
+
+/* Iterates over a sequence of NUL-terminated strings, or over every `step`-th of them. */
+#define FOR_EACH_PACKED_STRING(item, bytes, size, step)                                            \
+	for (const char *(item) = (bytes); (item) && (item) < (bytes) + (size);                    \
+	     (item) = skip_packed_strings(item, step))
 
 /*
  * Adds a pair; `length` is that of the value. Returns 0, -EINVAL (empty or overlong name) or

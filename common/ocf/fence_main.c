@@ -18,7 +18,6 @@
 #include "ocf/fence.h"
 #include "ocf/fence_input.h"
 #include "ocf/fence_map.h"
-#include "ocf/fence_options.h"
 #include "ocf/params.h"
 
 #define STDIN_TIMEOUT_MS 10000
@@ -29,10 +28,7 @@
 #define LOGGED_FAILURES_MAX 10
 #define FAILURE_REPORT_DELAY_MS 3000 /* earlier failures of single requests are often transient */
 
-/*
- * The rendered metadata for all names of the program, embedded byte for byte
- * (ocf/fence_metadata.S).
- */
+/* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
 extern const char fence_metadata[];
 
 static char main_alarm_text[128];
@@ -44,26 +40,15 @@ static void on_deadline_alarm(int signal_number)
 }
 
 /* Sets an alarm in case a system call hangs. Normal waits end at the deadline. */
-static void main_set_alarm(const struct fence *fence, long long after)
+static void main_set_alarm(const struct fence *fence, long long timeout_ms)
 {
-	long long left = deadline_left(&fence->deadline) + after + DEADLINE_ALARM_DELAY_MS;
+	long long left = timeout_ms + DEADLINE_ALARM_DELAY_MS;
 	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
 
 	(void)snprintf(main_alarm_text, sizeof(main_alarm_text), "%.20s timed out\n",
 		       fence->action);
 	(void)signal(SIGALRM, on_deadline_alarm);
 	(void)setitimer(ITIMER_REAL, &timer, NULL);
-}
-
-/* Returns the table for the name under which the program was invoked, or the default table. */
-static const struct agent *main_select_agent(const char *path, struct agent_variant *variant)
-{
-	const char *name = path ? basename(path) : "";
-
-	for (size_t n = 0; agent.variant && agent.variant(n, variant); n++)
-		if (!strcmp(variant->agent.name, name))
-			return &variant->agent;
-	return &agent;
 }
 
 static int main_print_metadata(const char *name)
@@ -100,16 +85,12 @@ static const char *main_param_value(const struct fence_input *input, const char 
 /* Returns the requested action (the `action` parameter or its alias `option`), or NULL. */
 static const char *main_requested_action(const struct fence_input *input)
 {
-	const char *action = main_param_value(input, "action");
-
-	return action ? action : main_param_value(input, "option");
+	return main_param_value(input, "action") ?: main_param_value(input, "option");
 }
 
 static void main_set_action(struct fence *fence, const struct fence_input *input, char text[32])
 {
-	const char *requested = main_requested_action(input);
-
-	(void)snprintf(text, 32, "%s", requested ? requested : "reboot");
+	(void)snprintf(text, 32, "%s", main_requested_action(input) ?: "reboot");
 	for (char *c = text; *c; c++)
 		*c = *c >= 'A' && *c <= 'Z' ? (char)(*c - 'A' + 'a') : *c;
 	fence->action = strcmp(text, "meta-data") && strcmp(text, "manpage") ? text : "metadata";
@@ -155,16 +136,6 @@ static long long main_timeout_ms(const struct fence *fence, const struct fence_i
 	return MAX(c->login_timeout + c->shell_timeout, QUERY_TIMEOUT_MIN_MS);
 }
 
-static int main_apply_fence_delay(struct fence *fence)
-{
-	const struct fence_config *c = fence_config(fence);
-
-	if (!c->delay || (strcmp(fence->action, "off") && strcmp(fence->action, "reboot")))
-		return 0;
-	fence->deadline = deadline_in(c->delay + 1000);
-	return fence_sleep(fence, c->delay);
-}
-
 static int main_validate(struct fence *fence, const struct fence_input *input)
 {
 	for (const struct param *p = fence->agent->params; p->name; p++)
@@ -205,6 +176,7 @@ static int main_check_param_names(struct fence *fence, const struct fence_input 
 static int main_run(struct fence *fence, const struct fence_input *input)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	struct deadline delay_end;
 	int r = main_check_param_names(fence, input);
 
 	if (r)
@@ -216,10 +188,10 @@ static int main_run(struct fence *fence, const struct fence_input *input)
 		return FENCE_FAILED;
 	if (!strcmp(fence->action, "validate-all"))
 		return main_validate(fence, input);
-	fence->deadline = deadline_in(0);
 	main_set_alarm(fence, fence_config(fence)->delay + main_timeout_ms(fence, input));
-	if (main_apply_fence_delay(fence))
-		return FENCE_FAILED;
+	delay_end = deadline_in(fence_config(fence)->delay);
+	if (!strcmp(fence->action, "off") || !strcmp(fence->action, "reboot"))
+		(void)deadline_poll(&delay_end, -1, 0); /* only sleeps */
 	fence->deadline = deadline_in(main_timeout_ms(fence, input));
 	fence->failures_to_log = main_timeout_is_disabled(fence, input) ? LOGGED_FAILURES_MAX : 0;
 	/* Only a node that the action takes down must be verified. */
@@ -230,9 +202,7 @@ static int main_run(struct fence *fence, const struct fence_input *input)
 	fence->map = &map;
 	r = fence_run(fence);
 	fence->map = NULL;
-	if (fflush(stdout))
-		return FENCE_FAILED;
-	return r;
+	return fflush(stdout) ? FENCE_FAILED : r;
 }
 
 /* Reports the fault. Pacemaker recognizes a timeout by the words "timed out". */
@@ -275,7 +245,8 @@ int main(int argc, char **argv)
 	static const struct rlimit no_core = {0, 0};
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
 	struct agent_variant variant;
-	struct fence fence = {.agent = main_select_agent(argv[0], &variant), .fault = FAULT_INIT};
+	struct fence fence = {.agent = agent_find_variant(basename(argv[0] ?: ""), &variant) ?:
+					       &agent};
 	int code = FENCE_FAILED;
 	char action[32];
 
@@ -284,7 +255,7 @@ int main(int argc, char **argv)
 	log_init(&fence.log, fence.agent->name, NULL);
 	if (!main_read_input(&fence, argc, argv, &input)) {
 		if (argc > 1 && fence_input_get("help", &input)) {
-			fence_usage_print(fence.agent, stdout);
+			fence_usage_print(fence.agent);
 			return FENCE_DONE;
 		}
 		if (argc > 1 && fence_input_get("version", &input))

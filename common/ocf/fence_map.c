@@ -19,8 +19,7 @@
 #define CIB_QUERY_TIMEOUT_MS 5000
 #define CIBADMIN_EXIT_NOT_FOUND 105 /* cibadmin's exit code: no such object */
 #define HOST_MAP_SEPARATORS "; \t"
-#define HOST_MAP_NO_ESCAPES_VERSION                                                                \
-	"3.0.2" /* this Pacemaker splits at the first colon, and has no escapes */
+#define HOST_MAP_NO_ESCAPES_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
 #define PLUG_INDEPENDENT_PARAMS                                                                    \
 	"plug port delay method missing_as_off power_timeout power_wait shell_timeout "            \
@@ -32,11 +31,6 @@
 	"(@rsc | */resource_ref/@id)=//resources//primitive[@class='stonith']/@id] | "             \
 	"//resources//primitive[@type='remote' or @class='stonith' and @type='%s']"
 
-/* Iterates over a sequence of NUL-terminated strings, or over every `step`-th of them. */
-#define FOR_EACH_PACKED_STRING(item, list, step)                                                   \
-	for (const char *(item) = (list)->data; (item) < (list)->data + (list)->length;            \
-	     (item) = skip_packed_strings(item, step))
-
 /* The parts of the CIB that are needed only to derive the mappings. */
 struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
@@ -46,13 +40,6 @@ struct fencing_constraints {
 	bool opt_in;	 /* the same applies to all devices */
 	bool no_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
-
-static const char *skip_packed_strings(const char *item, int count)
-{
-	while (count--)
-		item += strlen(item) + 1;
-	return item;
-}
 
 /* Returns whether a list that is separated by commas or spaces contains the word. */
 static bool map_list_contains(const char *list, const char *word)
@@ -77,10 +64,8 @@ const char *fence_device_get(const struct fence_device *device, const char *name
 
 const char *fence_device_host_argument(const struct fence_device *device)
 {
-	const char *argument = fence_device_get(device, "pcmk_host_argument");
+	const char *argument = fence_device_get(device, "pcmk_host_argument") ?: "port";
 
-	if (!argument)
-		argument = "port";
 	return !strcasecmp(argument, "none") || fence_device_get(device, argument) ? NULL :
 										     argument;
 }
@@ -127,7 +112,7 @@ const char *fence_map_node(const struct fence_map *map, const char *name)
 	const char *similar = NULL;
 	size_t count = 0;
 
-	FOR_EACH_PACKED_STRING(node, &map->nodes, 1) {
+	FOR_EACH_PACKED_STRING(node, map->nodes.data, map->nodes.length, 1) {
 		if (!strcasecmp(node, name))
 			return node;
 		if (map_is_short_name(node, name) || map_is_short_name(name, node)) {
@@ -150,13 +135,12 @@ static const char *device_effective_plug(const struct fence_device *device, cons
 {
 	const char *argument = fence_device_host_argument(device);
 	const char *plug = fence_device_get(device, "plug");
-	const char *port = fence_device_get(device, "port");
 
 	if (plug)
 		return plug;
 	if (argument && map_list_contains("plug port", argument))
 		return mapped;
-	return port ? port : "";
+	return fence_device_get(device, "port") ?: "";
 }
 
 /*
@@ -265,7 +249,7 @@ static int map_add_device_mappings(struct fence_map *map, struct fence_device *d
 		r = node ? map_add_mapping(map, device, node, NULL, true) : -ENOMEM;
 		list += strcspn(list, ",\n" HOST_MAP_SEPARATORS);
 	}
-	FOR_EACH_PACKED_STRING(node, &map->nodes, 1)
+	FOR_EACH_PACKED_STRING(node, map->nodes.data, map->nodes.length, 1)
 		if (!r && !is_static)
 			r = map_add_mapping(map, device, node, NULL, false);
 	return r ? r : buf_error(&device->params);
@@ -292,7 +276,7 @@ static bool fencing_levels_allow(const struct fencing_constraints *cluster,
 {
 	bool restricted = false;
 
-	FOR_EACH_PACKED_STRING(target, &cluster->levels, 3) {
+	FOR_EACH_PACKED_STRING(target, cluster->levels.data, cluster->levels.length, 3) {
 		const char *pattern = skip_packed_strings(target, 1);
 		const bool used =
 			map_list_contains(skip_packed_strings(target, 2), mapping->device->id.data);
@@ -312,7 +296,8 @@ static bool fencing_levels_allow(const struct fencing_constraints *cluster,
 static bool device_has_complex_placement(const struct fencing_constraints *cluster,
 					 const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, &cluster->complex_placements, 2) {
+	FOR_EACH_PACKED_STRING(id, cluster->complex_placements.data,
+			       cluster->complex_placements.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
@@ -333,12 +318,12 @@ static bool location_bans_allow(const struct fence_map *map,
 {
 	size_t others = 0, users = 0;
 
-	FOR_EACH_PACKED_STRING(node, &map->nodes, 1) {
+	FOR_EACH_PACKED_STRING(node, map->nodes.data, map->nodes.length, 1) {
 		bool banned = false;
 
 		if (!strcasecmp(node, mapping->node))
 			continue;
-		FOR_EACH_PACKED_STRING(ban, &cluster->bans, 2)
+		FOR_EACH_PACKED_STRING(ban, cluster->bans.data, cluster->bans.length, 2)
 			banned = banned || (!strcmp(ban, mapping->device->id.data) &&
 					    !strcasecmp(skip_packed_strings(ban, 1), node));
 		users += !banned;
@@ -472,6 +457,7 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 {
 	const bool primitive = map_is_element(tag, "primitive");
 	const bool location = map_is_element(tag, "rsc_location");
+	const bool nvpair = map_is_element(tag, "nvpair");
 
 	if (primitive && xml_attribute_equals(tag, "class", "stonith")) {
 		struct fence_device *device = map_add_device(map);
@@ -495,11 +481,9 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	} else if (location && map_is_ban(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
-	} else if (map_is_element(tag, "nvpair") &&
-		   xml_attribute_equals(tag, "name", "symmetric-cluster")) {
+	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
 		cluster->opt_in = nvpair_is_false(tag);
-	} else if (map_is_element(tag, "nvpair") &&
-		   xml_attribute_equals(tag, "name", "dc-version")) {
+	} else if (nvpair && xml_attribute_equals(tag, "name", "dc-version")) {
 		AUTO_BUF struct buf version = BUF_INIT;
 
 		read_xml_attribute(tag, "value", &version);
@@ -546,11 +530,9 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 /* "lrm://", the placeholder for a cibsecret value, matches any value. */
 static bool device_matches_input(const struct fence_device *device, const struct fence_input *input)
 {
-	const struct buf given = input->used ? (struct buf){input->pairs, input->used, 0, 0} :
-					       BUF_INIT;
 	const char *argument = fence_device_host_argument(device);
 
-	FOR_EACH_PACKED_STRING(name, &device->params, 2) {
+	FOR_EACH_PACKED_STRING(name, device->params.data, device->params.length, 2) {
 		const char *value = skip_packed_strings(name, 1),
 			   *passed = fence_input_get(name, input);
 
@@ -558,7 +540,7 @@ static bool device_matches_input(const struct fence_device *device, const struct
 		    (!passed || (strcmp(value, passed) != 0 && strcmp(value, "lrm://") != 0)))
 			return false;
 	}
-	FOR_EACH_PACKED_STRING(name, &given, 2)
+	FOR_EACH_PACKED_STRING(name, input->pairs, input->used, 2)
 		if (param_is_passed_to_agent(name) && *skip_packed_strings(name, 1) &&
 		    !fence_device_get(device, name) && (!argument || strcmp(name, argument) != 0))
 			return false;
@@ -574,7 +556,6 @@ void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input 
 /* Without a CIB, each name is a node, unless it differs from an earlier one only by a domain. */
 static int map_read_input(struct fence_map *map, const struct fence_input *input)
 {
-	const struct buf given = {.data = input->pairs, .length = input->used};
 	const bool has_target = fence_input_get("nodename", input);
 	int r = map_reserve(map);
 	struct fence_device *device = r ? NULL : map_add_device(map);
@@ -582,7 +563,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 	if (!device)
 		return -ENOMEM;
 	device->own = true;
-	FOR_EACH_PACKED_STRING(name, &given, 2)
+	FOR_EACH_PACKED_STRING(name, input->pairs, input->used, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
 			map_add_param(device, name, skip_packed_strings(name, 1));
 	r = map_add_device_mappings(map, device, false);

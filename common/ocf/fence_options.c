@@ -13,12 +13,10 @@
 #include "ocf/agent.h"
 #include "ocf/fence.h"
 #include "ocf/fence_input.h"
-#include "ocf/fence_options.h"
 
 #define OPTIONS_MAX 64
 #define OPTION_NAME_MAX 48
-#define LONG_OPTION_BASE                                                                           \
-	256 /* getopt value of the first parameter; smaller values are short options */
+#define LONG_OPTION_BASE 256 /* getopt value of the first parameter; short options are below it */
 #define USAGE_OPTION_WIDTH 42
 
 struct options {
@@ -32,7 +30,6 @@ struct options {
 static const struct param options_extra[] = {
 	{.name = "help", .type = PARAM_BOOLEAN, .letter = 'h'},
 	{.name = "version", .type = PARAM_BOOLEAN, .letter = 'V'},
-	{.name = NULL},
 };
 
 static void options_add(struct options *options, const struct param *param)
@@ -93,8 +90,8 @@ int fence_input_parse_args(struct fence_input *input, const struct agent *agent,
 
 	for (const struct param *p = agent->params; p->name; p++)
 		options_add(&options, p);
-	for (const struct param *p = options_extra; p->name; p++)
-		options_add(&options, p);
+	for (size_t i = 0; i < ARRAY_SIZE(options_extra); i++)
+		options_add(&options, &options_extra[i]);
 	optind = 0;
 	while ((value = getopt_long(argc, argv, options.short_options, options.long_options,
 				    NULL)) >= 0) {
@@ -116,68 +113,53 @@ int fence_input_parse_args(struct fence_input *input, const struct agent *agent,
 	return 0;
 }
 
-static const char *usage_value(const struct param *param)
-{
-	switch (param->type) {
-	case PARAM_INTEGER:
-		return "number";
-	case PARAM_DURATION:
-		return "seconds";
-	case PARAM_PATH:
-	case PARAM_SECRET_FILE:
-		return "path";
-	case PARAM_PORT:
-		return "port";
-	default:
-		return param->name;
-	}
-}
-
 void fence_usage_option(const struct param *param, char text[128])
 {
-	size_t used;
+	static const char *const placeholders[] = {[PARAM_INTEGER] = "number",
+						   [PARAM_DURATION] = "seconds",
+						   [PARAM_PORT] = "port",
+						   [PARAM_PATH] = "path",
+						   [PARAM_SECRET_FILE] = "path"};
+	int used;
 
 	text[0] = '\0';
 	if (strchr(param->name, '-'))
 		return;
-	if (param->letter)
-		(void)snprintf(text, 128, "-%c, ", param->letter);
-	used = strlen(text);
-	(void)snprintf(text + used, 128 - used, "--%.40s", param->name);
-	for (char *c = text + used + 2; *c; c++)
+	used = param->letter ? snprintf(text, 128, "-%c, ", param->letter) : 0;
+	used += snprintf(text + used, 128 - used, "--%.40s", param->name);
+	for (char *c = text; *c; c++)
 		*c = *c == '_' ? '-' : *c;
-	used = strlen(text);
 	if (param->type != PARAM_BOOLEAN)
-		(void)snprintf(text + used, 128 - used, "=[%.40s]", usage_value(param));
+		(void)snprintf(text + used, 128 - used, "=[%.40s]",
+			       placeholders[param->type] ?: param->name);
 }
 
-void fence_usage_print(const struct agent *agent, FILE *to)
+void fence_usage_print(const struct agent *agent)
 {
 	const char *action;
 
-	(void)fprintf(to,
-		      "%s %s - %s\n\n"
-		      "Usage: %s [OPTION ...]\n"
-		      "       (without options: NAME=VALUE lines on standard input)\n\n"
-		      "Actions:",
-		      agent->name, version_text, agent->brief, agent->name);
+	(void)printf("%s %s - %s\n\n"
+		     "Usage: %s [OPTION ...]\n"
+		     "       (without options: NAME=VALUE lines on standard input)\n\n"
+		     "Actions:",
+		     agent->name, version_text, agent->brief, agent->name);
 	for (size_t n = 0; (action = fence_action(agent->fence, n)); n++)
-		(void)fprintf(to, " %s", action);
-	(void)fputs("\n\nOptions:\n", to);
+		(void)printf(" %s", action);
+	(void)printf("\n\nOptions:\n");
 	for (const struct param *p = agent->params; p->name; p++) {
 		char option[128];
 
 		if (p->support != PARAM_CURRENT)
 			continue;
 		fence_usage_option(p, option);
-		(void)fprintf(to, "  %-*s %s", USAGE_OPTION_WIDTH, option, p->brief);
+		(void)printf("  %-*s %s", USAGE_OPTION_WIDTH, option, p->brief);
 		if (p->required)
-			(void)fputs(" (required)", to);
+			(void)printf(" (required)");
 		else if (p->default_value)
-			(void)fprintf(to, " (default %s)", p->default_value);
-		(void)fputs("\n", to);
+			(void)printf(" (default %s)", p->default_value);
+		(void)printf("\n");
 	}
-	(void)fprintf(to, "  %-*s print this help\n  %-*s print the version\n\nManual: man 8 %s\n",
-		      USAGE_OPTION_WIDTH, "-h, --help", USAGE_OPTION_WIDTH, "-V, --version",
-		      agent->name);
+	(void)printf("  %-*s print this help\n  %-*s print the version\n\nManual: man 8 %s\n",
+		     USAGE_OPTION_WIDTH, "-h, --help", USAGE_OPTION_WIDTH, "-V, --version",
+		     agent->name);
 }

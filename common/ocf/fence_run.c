@@ -46,8 +46,7 @@
  * another operation may be pending.
  */
 #define POWER_OFF_CONFIRM_DELAY_MS 10000
-#define POWER_ON_TIMEOUT_MIN_MS                                                                    \
-	5000 /* minimum time for a reboot's power-on, even past the deadline */
+#define POWER_ON_TIMEOUT_MIN_MS 5000  /* for a reboot's power-on, even past the deadline */
 #define POWER_ON_TIMEOUT_MAX_MS 10000 /* its maximum time, unless the device is slower */
 
 static const char *const run_state_names[] = {
@@ -254,52 +253,47 @@ static int target_verify_local(struct fence *fence, const char *node, const char
  */
 static int fence_target_verify(struct fence *fence, const char *plug, bool only_plug)
 {
-	const char *node = fence_map_node(fence->map, fence->node);
-	int r;
+	const char *node = fence_map_node(fence->map, fence->node) ?: fence->node;
+	const int r = target_verify_exclusive(fence, node, plug);
 
-	if (!node)
-		node = fence->node;
-	r = target_verify_exclusive(fence, node, plug);
 	return r ? r : target_verify_local(fence, node, plug, only_plug);
 }
 
-int fence_sleep(struct fence *fence, long long milliseconds)
+/* Sleeps. Returns false immediately if the deadline would pass. */
+static bool fence_sleep(const struct fence *fence, long long milliseconds)
 {
 	const struct deadline until = deadline_in(milliseconds);
 
 	if (deadline_left(&fence->deadline) <= milliseconds)
-		return fault_set(&fence->fault, FAULT_TIMEOUT, -ETIMEDOUT, "timed out");
+		return false;
 	while (!deadline_passed(&until))
 		(void)poll(NULL, 0, deadline_left(&until));
-	return 0;
+	return true;
 }
 
 /* Splits a list such as "p3,p4" into run->plugs, trimming whitespace. text may be NULL. */
 static int run_parse_plugs(struct run *run, const char *text)
 {
-	const struct fence_config *c = fence_config(run->fence);
-	const char *separators = c->plug_separator ? c->plug_separator : ",";
+	const char *separators = fence_config(run->fence)->plug_separator ?: ",";
 
 	run->count = 0;
 	while (text && *text) {
-		size_t length = strcspn(text, separators), skip;
+		const char *name = text + strspn(text, " \t"),
+			   *end = text + strcspn(text, separators);
 		struct plug_progress *plug = &run->plugs[run->count];
 
-		skip = length + (text[length] != '\0');
-		for (; length && strchr(" \t", *text); length--, skip--)
-			text++;
-		while (length && strchr(" \t", text[length - 1]))
-			length--;
-		if (length && (run->count == PLUGS_MAX || length >= PLUG_NAME_MAX))
+		text = end + (*end != '\0');
+		while (end > name && strchr(" \t", end[-1]))
+			end--;
+		if (end <= name)
+			continue;
+		if (run->count == PLUGS_MAX || end - name >= PLUG_NAME_MAX)
 			return fault_set(
 				&run->fence->fault, FAULT_ARGS, -EINVAL,
 				"plug lists too many machines, or one of its names is too long");
-		if (length) {
-			*plug = (struct plug_progress){.verified = false};
-			(void)snprintf(plug->name, PLUG_NAME_MAX, "%.*s", (int)length, text);
-			run->count++;
-		}
-		text += skip;
+		*plug = (struct plug_progress){.verified = false};
+		(void)snprintf(plug->name, PLUG_NAME_MAX, "%.*s", (int)(end - name), name);
+		run->count++;
 	}
 	if (run->count)
 		return 0;
@@ -547,11 +541,9 @@ static int run_timeout_error(struct run *run, enum fence_state wanted)
 {
 	const char *name = "the machine";
 
-	for (size_t i = 0; i < run->count; i++)
-		if (!run->plugs[i].reached && *run->plugs[i].name) {
+	for (size_t i = run->count; i-- > 0;) /* the first plug that is left */
+		if (!run->plugs[i].reached && *run->plugs[i].name)
 			name = run->plugs[i].name;
-			break;
-		}
 	return fault_set(&run->fence->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 			 "timed out waiting for %.60s to go %s%s%.150s", name,
 			 run_state_names[wanted], run->last_error.kind ? ": " : "",
@@ -595,7 +587,7 @@ static int run_until_goal(struct run *run, enum power_goal goal)
 		/* poll again immediately: recovery waits for this action */
 		if (goal == GOAL_REBOOT_ON && !polls)
 			continue;
-		if (fence_sleep(run->fence, run_poll_interval_ms(run, polls, sent)))
+		if (!fence_sleep(run->fence, run_poll_interval_ms(run, polls, sent)))
 			return run_timeout_error(run, power_goal_state(goal));
 	}
 }
@@ -604,10 +596,8 @@ static int run_set_power(struct run *run)
 {
 	const enum power_goal goal = strcmp(run->fence->action, "on") ? GOAL_POWER_OFF :
 									GOAL_POWER_ON;
-	int r = run_parse_plugs(run, fence_config(run->fence)->plug);
+	const int r = run_until_goal(run, goal);
 
-	if (!r)
-		r = run_until_goal(run, goal);
 	if (!r)
 		(void)printf("Success: Powered %s\n", goal == GOAL_POWER_OFF ? "OFF" : "ON");
 	return r;
@@ -649,48 +639,39 @@ static void run_power_back_on(struct run *run)
 
 static int run_reboot(struct run *run)
 {
-	int r = run_parse_plugs(run, fence_config(run->fence)->plug);
+	const bool cycle = fence_config(run->fence)->method == FENCE_CYCLE && run->ops->cycle;
+	int r = cycle ? run_each_plug(run, run->ops->cycle) : -ENOTSUP;
 
-	if (r)
-		return r;
-	if (fence_config(run->fence)->method == FENCE_CYCLE && run->ops->cycle) {
-		r = run_each_plug(run, run->ops->cycle);
-		if (r != -ENOTSUP) {
-			if (!r)
-				(void)printf("Success: Rebooted\n");
-			return r;
-		}
+	if (r == -ENOTSUP) {
 		run->fence->fault = FAULT_INIT;
+		r = run_until_goal(run, GOAL_REBOOT_OFF);
+		if (!r)
+			run_power_back_on(run);
 	}
-	r = run_until_goal(run, GOAL_REBOOT_OFF);
-	if (r)
-		return r;
-	run_power_back_on(run);
-	(void)printf("Success: Rebooted\n");
-	return 0;
+	if (!r)
+		(void)printf("Success: Rebooted\n");
+	return r;
 }
 
 /* Reports "on" if any of the plugs is on. */
 static int run_status(struct run *run)
 {
-	enum fence_state all = FENCE_OFF;
-	int r = run_parse_plugs(run, fence_config(run->fence)->plug);
+	bool any_on = false;
 
-	for (size_t i = 0; !r && i < run->count; i++) {
+	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
 		enum fence_state state;
+		const int r = run_read_state(run, p, &state);
 
-		r = run_read_state(run, &run->plugs[i], &state);
-		if (!r && state == FENCE_CHANGING)
-			r = fault_set(&run->fence->fault, FAULT_GENERIC, -EBUSY, "%.60s is %s",
-				      *run->plugs[i].name ? run->plugs[i].name : "the machine",
-				      run_state_names[state]);
-		if (!r && state != FENCE_OFF)
-			all = FENCE_ON;
+		if (r)
+			return r;
+		if (state == FENCE_CHANGING)
+			return fault_set(&run->fence->fault, FAULT_GENERIC, -EBUSY, "%.60s is %s",
+					 *p->name ? p->name : "the machine",
+					 run_state_names[state]);
+		any_on = any_on || state != FENCE_OFF;
 	}
-	if (r)
-		return r;
-	(void)printf("Status: %s\n", all == FENCE_ON ? "ON" : "OFF");
-	return all == FENCE_ON ? FENCE_DONE : FENCE_IS_OFF;
+	(void)printf("Status: %s\n", any_on ? "ON" : "OFF");
+	return any_on ? FENCE_DONE : FENCE_IS_OFF;
 }
 
 static int run_find_plugs(struct run *run, const char *text)
@@ -759,17 +740,14 @@ static int run_monitor(struct run *run)
 
 static int run_diag(struct run *run)
 {
-	int r = run_parse_plugs(run, fence_config(run->fence)->plug);
-
-	return r ? r : run_each_plug(run, run->ops->diag);
+	return run_each_plug(run, run->ops->diag);
 }
 
 static void print_listed_plug(const char *plug, const char *alias, enum fence_state state,
 			      void *data)
 {
 	const struct run *run = data;
-	const struct fence_config *c = fence_config(run->fence);
-	const char *separator = c->separator ? c->separator : ",";
+	const char *separator = fence_config(run->fence)->separator ?: ",";
 	char left[256], right[256];
 
 	(void)snprintf(left, sizeof(left), "%s", plug);
@@ -820,11 +798,11 @@ int fence_run(struct fence *fence)
 	struct run run = {.fence = fence, .ops = ops};
 	int r = ops->open ? ops->open(fence) : 0;
 
+	if (!r && strcmp(fence->action, "monitor") != 0 && strncmp(fence->action, "list", 4) != 0)
+		r = run_parse_plugs(&run, fence_config(fence)->plug);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(run_actions); i++)
-		if (!strcmp(run_actions[i].name, fence->action)) {
+		if (!strcmp(run_actions[i].name, fence->action))
 			r = run_actions[i].run(&run);
-			break;
-		}
 	if (ops->close)
 		ops->close(fence);
 	if (r == -ETIMEDOUT)

@@ -21,7 +21,6 @@ const char *params_getenv(const char *name, const void *context)
 	char key[128];
 	size_t length = strlen(name) + 1;
 
-	(void)context;
 	if (length > sizeof(key) - (sizeof(prefix) - 1))
 		return NULL;
 	memcpy(key, prefix, sizeof(prefix) - 1);
@@ -62,31 +61,18 @@ static int param_invalid(const struct param *p, const char *text, struct fault *
 			 wanted, QUOTED_VALUE_LENGTH_MAX, text);
 }
 
-static int param_parse_boolean_with(int (*compare)(const char *, const char *), const char *text,
-				    bool *ret_value)
+static bool param_parse_boolean(int (*compare)(const char *, const char *), const char *text,
+				bool *ret_value)
 {
 	static const char *const yes[] = {"yes", "true", "1", "on", "ja", "y", "t"};
 	static const char *const no[] = {"no", "false", "0", "off", "nein", "n", "f"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(yes); i++) {
-		if (!compare(text, yes[i])) {
-			*ret_value = true;
-			return 0;
-		}
-		if (!compare(text, no[i])) {
-			*ret_value = false;
-			return 0;
-		}
+		*ret_value = !compare(text, yes[i]);
+		if (*ret_value || !compare(text, no[i]))
+			return true;
 	}
-	return -EINVAL;
-}
-
-/* Tries strcmp() first: defaults are lowercase, and strcasecmp() has to load locale tables. */
-static int param_parse_boolean(const char *text, bool *ret_value)
-{
-	return param_parse_boolean_with(strcmp, text, ret_value) ?
-		       param_parse_boolean_with(strcasecmp, text, ret_value) :
-		       0;
+	return false;
 }
 
 static int param_parse_choice(const struct param *p, const char *text, int *ret_index,
@@ -105,42 +91,29 @@ static int param_parse_choice(const struct param *p, const char *text, int *ret_
 	return param_invalid(p, text, fault, wanted.data);
 }
 
-static int param_invalid_number(const struct param *p, const char *text, struct fault *fault)
-{
-	char wanted[128];
-
-	if (p->type == PARAM_PORT)
-		return param_invalid(p, text, fault, "a port from 1 to 65535");
-	(void)snprintf(wanted, sizeof(wanted),
-		       p->type == PARAM_DURATION ?
-			       "a duration from %ldms to %ldms (for example 10s or 500ms)" :
-			       "a whole number from %ld to %ld",
-		       p->min, p->max);
-	return param_invalid(p, text, fault, wanted);
-}
-
+/* Parses a PARAM_INTEGER or a PARAM_DURATION. */
 static int param_parse_number(const struct param *p, const char *text, void *field,
 			      struct fault *fault)
 {
+	const bool duration = p->type == PARAM_DURATION;
+	char wanted[128];
 	long long value = 0;
-	int r;
+	const int r = duration ? num_parse_duration(text, &value) :
+				 num_parse(text, p->min, p->max, &value);
 
-	if (p->type == PARAM_DURATION) {
-		r = num_parse_duration(text, &value);
-		if (!r && (value < p->min || value > p->max))
-			r = -ERANGE;
-		if (!r)
-			*(long long *)field = value;
-	} else if (p->type == PARAM_PORT) {
-		r = num_parse(text, 1, 65535, &value);
-		if (!r)
-			*(int *)field = (int)value;
-	} else {
-		r = num_parse(text, p->min, p->max, &value);
-		if (!r)
-			*(long *)field = (long)value;
+	if (r || value < p->min || value > p->max) {
+		(void)snprintf(wanted, sizeof(wanted),
+			       duration ?
+				       "a duration from %ldms to %ldms (for example 10s or 500ms)" :
+				       "a whole number from %ld to %ld",
+			       p->min, p->max);
+		return param_invalid(p, text, fault, wanted);
 	}
-	return r ? param_invalid_number(p, text, fault) : 0;
+	if (duration)
+		*(long long *)field = value;
+	else
+		*(long *)field = (long)value;
+	return 0;
 }
 
 static int param_parse_addresses(const struct param *p, const char *text, struct inet_list *list,
@@ -166,38 +139,28 @@ static int param_parse_addresses(const struct param *p, const char *text, struct
 	return 0;
 }
 
-/* Stores the value that represents an unset parameter. */
-static void param_unset(const struct param *p, void *field)
-{
-	switch (p->type) {
-	case PARAM_INTEGER:
-		*(long *)field = PARAM_UNSET;
-		break;
-	case PARAM_DURATION:
-		*(long long *)field = PARAM_UNSET;
-		break;
-	case PARAM_CHOICE:
-		*(int *)field = PARAM_UNSET_CHOICE;
-		break;
-	default: /* the configuration is zero-initialized */
-		break;
-	}
-}
-
 static int param_set(const struct param *p, const char *text, void *field, struct fault *fault)
 {
+	long long port;
+
 	switch (p->type) {
 	case PARAM_STRING:
 		*(const char **)field = text;
 		return 0;
 	case PARAM_INTEGER:
 	case PARAM_DURATION:
-	case PARAM_PORT:
 		return param_parse_number(p, text, field, fault);
+	case PARAM_PORT:
+		if (num_parse(text, 1, 65535, &port))
+			return param_invalid(p, text, fault, "a port from 1 to 65535");
+		*(int *)field = (int)port;
+		return 0;
 	case PARAM_BOOLEAN:
-		return param_parse_boolean(text, field) ?
-			       param_invalid(p, text, fault, "true or false") :
-			       0;
+		/* strcmp() first: defaults are lowercase, and strcasecmp() has to load locale tables. */
+		if (param_parse_boolean(strcmp, text, field) ||
+		    param_parse_boolean(strcasecmp, text, field))
+			return 0;
+		return param_invalid(p, text, fault, "true or false");
 	case PARAM_CHOICE:
 		return param_parse_choice(p, text, field, fault);
 	case PARAM_ADDRESS:
@@ -229,7 +192,13 @@ static int param_read(const struct agent *agent, const struct param *p, param_so
 	if (p->required)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be given: %s", p->name,
 				 p->brief);
-	param_unset(p, config + p->offset);
+	/* The other types are unset if they are zero. */
+	if (p->type == PARAM_INTEGER)
+		*(long *)(config + p->offset) = PARAM_UNSET;
+	else if (p->type == PARAM_DURATION)
+		*(long long *)(config + p->offset) = PARAM_UNSET;
+	else if (p->type == PARAM_CHOICE)
+		*(int *)(config + p->offset) = PARAM_UNSET_CHOICE;
 	return 0;
 }
 
@@ -330,34 +299,32 @@ int params_read_valid(const struct agent *agent, param_source source, const void
 		      void **ret_config)
 {
 	struct param_subset param_subset = {agent, source, context, NULL};
-	const struct param *row = agent->params;
 	AUTO_FREE bool *included = NULL;
 	void *config = NULL, *extended;
+	size_t count = 0;
 	int r;
 
-	while (row->name)
-		row++;
-	included = calloc((size_t)(row - agent->params) + 1, sizeof(*included));
+	while (agent->params[count].name)
+		count++;
+	param_subset.included = included = calloc(count + 1, sizeof(*included));
 	if (!included)
 		return -ENOMEM;
-	param_subset.included = included;
-	for (row = agent->params; row->name; row++)
-		included[row - agent->params] = param_identifies_resource(agent, row);
+	for (size_t i = 0; i < count; i++)
+		included[i] = param_identifies_resource(agent, &agent->params[i]);
 	r = params_read(agent, param_subset_get, &param_subset, &config, NULL);
-	for (row = agent->params; !r && row->name; row++) {
-		bool *include = &included[row - agent->params];
-
-		if (*include || !source(row->name, context))
+	if (r)
+		return r;
+	for (size_t i = 0; i < count; i++) {
+		if (included[i] || !source(agent->params[i].name, context))
 			continue;
-		*include = true;
+		included[i] = true;
 		if (params_read(agent, param_subset_get, &param_subset, &extended, NULL)) {
-			*include = false;
+			included[i] = false;
 			continue;
 		}
 		params_release(agent, config);
 		config = extended;
 	}
-	if (!r)
-		*ret_config = config;
-	return r;
+	*ret_config = config;
+	return 0;
 }

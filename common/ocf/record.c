@@ -53,12 +53,11 @@ bool record_has_version(const struct record *record, const char *version)
 
 static bool record_key_ok(const char *key)
 {
-	if (!*key)
-		return false;
-	for (; *key; key++)
-		if (*key <= ' ' || *key > '~' || *key == '=')
-			return false;
-	return true;
+	const char *end = key;
+
+	while (*end > ' ' && *end <= '~' && *end != '=')
+		end++;
+	return end > key && !*end;
 }
 
 /* Removes an entry by moving the last one into its slot. */

@@ -5,10 +5,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -28,8 +28,7 @@
 
 #define RECOVERY_HEADER "version=1\n" /* the first line of each file */
 #define RECOVERY_PATH_MAX 540
-#define RECOVERY_ATTRIBUTE                                                                         \
-	"-recovered-v1" /* follows the resource; the time at which a fault ended */
+#define RECOVERY_ATTRIBUTE "-recovered-v1" /* follows the resource; when a fault ended */
 
 #define RECOVERY_POLL_INTERVAL_MS 250	   /* between calls of role_ops.ready */
 #define RECOVERY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
@@ -67,12 +66,12 @@ static void recovery_create_file(const char *path)
 	(void)file_create(path, RECOVERY_HEADER, strlen(RECOVERY_HEADER));
 }
 
-/* Returns the file that exists from the retry of a hard error until the action succeeds. */
-static const char *recovery_retry_marker_path(const struct call *call, char path[RECOVERY_PATH_MAX])
+/* Returns the path of a marker file, whose name consists of the action and the suffix. */
+static const char *recovery_marker_path(const struct call *call, const char *action,
+					const char *suffix, char path[RECOVERY_PATH_MAX])
 {
 	(void)line_join(path, RECOVERY_PATH_MAX,
-			(const char *const[]){call->recovery_path, ".", call->action, "-retried",
-					      NULL});
+			(const char *const[]){call->recovery_path, ".", action, suffix, NULL});
 	return path;
 }
 
@@ -245,7 +244,7 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 		recovery_set_last_resort(recovery, true);
 	}
 	if (recovery->hard)
-		recovery_create_file(recovery_retry_marker_path(call, path));
+		recovery_create_file(recovery_marker_path(call, call->action, "-retried", path));
 	recovery_clear_failures(recovery, "no other node provides the service");
 	return true;
 }
@@ -261,19 +260,8 @@ static int recovery_readiness(struct call *call)
 	r = call->agent->enter ? call->agent->enter(call, call->config) : 0;
 	if (!r)
 		r = call->agent->role->ready(call, call->config);
-	if (call->original_netns >= 0)
-		(void)setns(call->original_netns, CLONE_NEWNET);
+	call_leave_namespace(call);
 	return r;
-}
-
-/* Returns the milliseconds to wait after a call of role_ops.ready that took this many nanoseconds. */
-static int recovery_poll_delay_ms(long long duration)
-{
-	const long long pause = duration * POLL_DELAY_TO_RUNTIME_RATIO / 1000000;
-
-	if (pause < RECOVERY_POLL_INTERVAL_MS)
-		return RECOVERY_POLL_INTERVAL_MS;
-	return pause < RECOVERY_POLL_INTERVAL_MAX_MS ? (int)pause : RECOVERY_POLL_INTERVAL_MAX_MS;
 }
 
 static void recovery_wait(struct recovery *recovery)
@@ -286,10 +274,10 @@ static void recovery_wait(struct recovery *recovery)
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
 		const int readiness = recovery_readiness(recovery->call);
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
-		const int pause =
-			readiness < 0 && previous < 0 ?
-				recovery_poll_delay_ms(clock_ns(CLOCK_MONOTONIC) - start_time) :
-				RECOVERY_POLL_INTERVAL_MS;
+		const long long runtime_ns =
+			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
+		const long long pause = MAX(runtime_ns * POLL_DELAY_TO_RUNTIME_RATIO / 1000000,
+					    RECOVERY_POLL_INTERVAL_MS);
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
 		if (readiness != previous)
@@ -302,19 +290,20 @@ static void recovery_wait(struct recovery *recovery)
 		    (deadline_passed(&recovery->next_query) &&
 		     !recovery_poll_pacemaker(recovery, readiness)))
 			break;
-		(void)poll(NULL, 0, pause);
+		(void)poll(NULL, 0, (int)MIN(pause, RECOVERY_POLL_INTERVAL_MAX_MS));
 	}
 	if (!fstat(recovery->file, &st) && st.st_nlink)
 		(void)unlink(recovery->call->recovery_path);
 }
 
 /* Starts the process that clears the failure of `action`. */
-static void recovery_start(struct call *call, const char *node, const char *action, bool hard)
+static void recovery_start(struct call *call, const char *action, bool hard)
 {
 	char path[RECOVERY_PATH_MAX];
-	const bool retried = hard && !access(recovery_retry_marker_path(call, path), F_OK);
+	const bool retried =
+		hard && !access(recovery_marker_path(call, call->action, "-retried", path), F_OK);
 	struct recovery recovery = {.call = call,
-				    .node = node,
+				    .node = call_cluster_node(),
 				    .fail_count_deadline = deadline_in(RECOVERY_TIMEOUT_MS),
 				    .next_query = deadline_in(RECOVERY_QUERY_INTERVAL_MS),
 				    .yield_until = deadline_in(0),
@@ -323,8 +312,7 @@ static void recovery_start(struct call *call, const char *node, const char *acti
 				    .hard = hard};
 	pid_t child;
 
-	if (call->original_netns >= 0)
-		(void)setns(call->original_netns, CLONE_NEWNET);
+	call_leave_namespace(call);
 	recovery_create_file(call->recovery_path);
 	recovery.file = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
 	child = recovery.file < 0 ? -1 : fork();
@@ -354,20 +342,13 @@ static bool recovery_applies(const struct call *call)
 	return call->agent->role && call->agent->role->ready && call->config && call_cluster_node();
 }
 
-static const char *recovery_start_marker_path(const struct call *call, char path[RECOVERY_PATH_MAX])
-{
-	(void)line_join(path, RECOVERY_PATH_MAX,
-			(const char *const[]){call->recovery_path, ".start", NULL});
-	return path;
-}
-
 void recovery_prepare(const struct call *call)
 {
 	char path[RECOVERY_PATH_MAX];
 
 	if (!strcmp(call->action, "start") && recovery_applies(call) &&
 	    !recovery_is_manual(call_meta("on_fail")))
-		recovery_create_file(recovery_start_marker_path(call, path));
+		recovery_create_file(recovery_marker_path(call, "start", "", path));
 }
 
 void recovery_on_action_exit(struct call *call, int code)
@@ -381,20 +362,20 @@ void recovery_on_action_exit(struct call *call, int code)
 	    !recovery_applies(call))
 		return;
 	if (stop) {
-		if (code == OCF_SUCCESS && !unlink(recovery_start_marker_path(call, path)))
-			recovery_start(call, call_cluster_node(), "start", false);
+		if (code == OCF_SUCCESS && !unlink(recovery_marker_path(call, "start", "", path)))
+			recovery_start(call, "start", false);
 		return;
 	}
 	if (start)
-		(void)unlink(recovery_start_marker_path(call, path));
+		(void)unlink(recovery_marker_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
 		(void)file_write_existing(call->recovery_path, RECOVERY_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
-		(void)unlink(recovery_retry_marker_path(call, path));
+		(void)unlink(recovery_marker_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
 	    !recovery_is_manual(call_meta("on_fail")))
-		recovery_start(call, call_cluster_node(), call->action, hard);
+		recovery_start(call, call->action, hard);
 }
 
 bool recovery_is_pending(const struct call *call)

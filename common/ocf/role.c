@@ -158,14 +158,6 @@ static int role_record(struct call *call, enum role_state role)
 	return call_save_record(call);
 }
 
-static int role_wanted_score(struct call *call, const void *config, enum role_state state)
-{
-	if (call->agent->role->score)
-		return call->agent->role->score(call, config, state);
-	return state == ROLE_ACTIVE || state == ROLE_DEGRADED ? ROLE_SCORE_ACTIVE :
-								ROLE_SCORE_STANDBY;
-}
-
 /*
  * Sets the node attribute RESOURCE-degraded to `reason`, or deletes it if `reason` is NULL. Returns
  * whether an update was attempted.
@@ -189,6 +181,7 @@ static bool role_publish_warning(struct call *call, const char *reason)
  */
 static void role_publish_score(struct call *call, const void *config, enum role_state state)
 {
+	const struct role_ops *ops = call->agent->role;
 	char name[ROLE_ATTRIBUTE_NAME_MAX], text[16] = "";
 	const char *last;
 	int r;
@@ -196,7 +189,10 @@ static void role_publish_score(struct call *call, const void *config, enum role_
 	if (state != ROLE_ABSENT && !call->promotable)
 		return;
 	if (state != ROLE_ABSENT)
-		(void)snprintf(text, sizeof(text), "%d", role_wanted_score(call, config, state));
+		(void)snprintf(text, sizeof(text), "%d",
+			       ops->score ? ops->score(call, config, state) :
+			       state == ROLE_ACTIVE || state == ROLE_DEGRADED ? ROLE_SCORE_ACTIVE :
+										ROLE_SCORE_STANDBY);
 	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
 	last = record_get(&call->record, "score");
 	if (last && strcmp(last, text) != 0)
@@ -276,20 +272,21 @@ static int role_stop_previous(struct call *call)
 	return r;
 }
 
-/* Rolls back a failed start by stopping the resource, and preserves the start's error message. */
-static void role_roll_back_start(struct call *call)
+/* Returns to the state before a failed start or promote, and preserves its error message. */
+static void role_roll_back(struct call *call, enum role_state before)
 {
-	struct fault fault = call->fault;
+	const struct fault fault = call->fault;
 
-	if (!role_halt(call, call->config))
+	if (before == ROLE_ABSENT && !role_halt(call, call->config))
 		call_forget_record(call);
+	if (before == ROLE_STANDBY && !call->agent->role->make_standby(call, call->config))
+		(void)role_record(call, ROLE_STANDBY);
 	call->fault = fault;
 }
 
 static int role_activate(struct call *call, enum role_state before)
 {
 	enum role_state state = ROLE_ABSENT;
-	struct fault fault;
 	int r = role_get_state(call, call->config, &state);
 
 	if (r)
@@ -299,16 +296,8 @@ static int role_activate(struct call *call, enum role_state before)
 	if (r || state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return r;
 	r = call->agent->role->activate(call, call->config);
-	if (!r)
-		return 0;
-	if (before != ROLE_STANDBY) {
-		role_roll_back_start(call);
-		return r;
-	}
-	fault = call->fault;
-	if (!call->agent->role->make_standby(call, call->config))
-		(void)role_record(call, ROLE_STANDBY);
-	call->fault = fault;
+	if (r)
+		role_roll_back(call, before);
 	return r;
 }
 
@@ -334,7 +323,7 @@ int role_start(struct call *call)
 	call_drop_host_cache(call);
 	r = call->agent->role->make_standby(call, call->config);
 	if (r)
-		role_roll_back_start(call);
+		role_roll_back(call, ROLE_ABSENT);
 	else
 		role_publish_score(call, call->config, ROLE_STANDBY);
 	return r;

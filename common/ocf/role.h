@@ -40,15 +40,13 @@ struct role_decision {
 	bool repair;	       /* call `reconcile`; this is possible in any state */
 
 	/*
-	 * If set, a DEGRADED or LAGGING state is reported only in the node attribute
+	 * If set, a DEGRADED state is reported only in the node attribute
 	 * RESOURCE-degraded, and the monitor exits with 0 or 8 instead of 190 or 191.
 	 */
 	bool warning_only;
 };
 
-enum role_readiness {
-	ROLE_IMPAIRED = 1, /* the node should serve only if no other node does */
-};
+#define ROLE_IMPAIRED 1 /* the node should serve only if no other node does */
 
 struct role_ops {
 	/*
@@ -69,7 +67,7 @@ struct role_ops {
 
 	/*
 	 * Derives the resource's state from the observation, without I/O. On entry the fault is as
-	 * `observe` left it. On return it must be set for LAGGING, DEGRADED and BROKEN, and may be
+	 * `observe` left it. On return it must be set for the DEGRADED states and BROKEN, and may be
 	 * set for ABSENT. Return ABSENT for a standby that leaves no trace on the host; ocf/role.c
 	 * recognizes it by the run record.
 	 *

@@ -4,81 +4,67 @@
 
 #include <string.h>
 
+#include "base/buf.h"
 #include "base/version.h"
 #include "ocf/agent.h"
 
 #define USAGE_WIDTH 96
 
-/* Prints text indented and word-wrapped. Blank lines separate paragraphs. */
-static void usage_text(FILE *to, const char *text, int indent)
+void usage_wrap(struct buf *lines, const char *text, size_t indent, size_t width)
 {
-	int column = 0;
+	for (size_t column = 0, gap; text[gap = strspn(text, " \n")];) {
+		const bool paragraph = column && memmem(text, gap, "\n\n", 2);
+		const size_t length = strcspn(text + gap, " \n");
 
-	while (*text) {
-		size_t blank = strspn(text, " \n"), word = strcspn(text + blank, " \n");
-		bool paragraph = strnlen(text, 2) == 2 && text[0] == '\n' && text[1] == '\n';
-
-		text += blank;
-		if (!word)
-			break;
-		if (column && (paragraph || column + 1 + (int)word > USAGE_WIDTH)) {
-			(void)fputs(paragraph ? "\n\n" : "\n", to);
-			column = 0;
+		if (column && !paragraph && column + 1 + length <= width) {
+			buf_adds(lines, " ");
+			column += 1 + length;
+		} else {
+			buf_addf(lines, "%s%*s",
+				 paragraph ? "\n\n" :
+				 column	   ? "\n" :
+					     "",
+				 (int)indent, "");
+			column = indent + length;
 		}
-		if (column)
-			column += fprintf(to, " ");
-		else
-			column = fprintf(to, "%*s", indent, "");
-		column += fprintf(to, "%.*s", (int)word, text);
-		text += word;
+		buf_add(lines, text + gap, length);
+		text += gap + length;
 	}
-	(void)fputs("\n", to);
 }
 
-static void usage_actions(const struct agent *agent, FILE *to)
+static void usage_add_param(struct buf *text, const struct param *p)
 {
-	const char *last = "";
-
-	(void)fputs("Actions:", to);
-	for (const struct action *a = agent->actions; a->name; a++) {
-		if (strcmp(a->name, last))
-			(void)fprintf(to, " %s", a->name);
-		last = a->name;
-	}
-	(void)fputs("\n", to);
-}
-
-static void usage_param(const struct param *p, FILE *to)
-{
-	(void)fprintf(to, "  %s", p->name);
+	buf_addf(text, "  %s", p->name);
 	if (p->required)
-		(void)fputs(" (required)", to);
+		buf_adds(text, " (required)");
 	else if (p->default_value)
-		(void)fprintf(to, " (default %s)", p->default_value);
-	if (p->choices) {
-		(void)fputs(" one of", to);
-		for (int i = 0; p->choices[i]; i++)
-			(void)fprintf(to, " %s", p->choices[i]);
-	}
-	(void)fputs("\n", to);
-	usage_text(to, p->text, 6);
+		buf_addf(text, " (default %s)", p->default_value);
+	for (int i = 0; p->choices && p->choices[i]; i++)
+		buf_addf(text, "%s %s", i ? "" : " one of", p->choices[i]);
+	buf_adds(text, "\n");
+	usage_wrap(text, p->text, 6, USAGE_WIDTH);
+	buf_adds(text, "\n");
 }
 
 void usage_print(const struct agent *agent, FILE *to)
 {
-	(void)fprintf(
-		to,
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	buf_addf(
+		&text,
 		"%s %s - %s\n\n"
 		"Usage: %s ACTION [PARAMETER=VALUE ...]\n"
 		"       (Pacemaker gives parameters as OCF_RESKEY_PARAMETER in the environment)\n\n",
 		agent->name, version_text, agent->brief, agent->name);
-	usage_text(to, agent->text, 0);
-	(void)fputs("\n", to);
-	usage_actions(agent, to);
-	(void)fputs("\nParameters:\n", to);
+	usage_wrap(&text, agent->text, 0, USAGE_WIDTH);
+	buf_adds(&text, "\n\nActions:");
+	for (const struct action *a = agent->actions; a->name; a++)
+		if (agent_find_action(agent, a->name) == a)
+			buf_addf(&text, " %s", a->name);
+	buf_adds(&text, "\n\nParameters:\n");
 	for (const struct param *p = agent->params; p->name; p++)
 		if (p->support == PARAM_CURRENT)
-			usage_param(p, to);
-	(void)fprintf(to, "\nExample: %s start %s\nManual: man 7 ocf_%s_%s\n", agent->name,
-		      agent->example, QUORATE_PROVIDER, agent->name);
+			usage_add_param(&text, p);
+	(void)fprintf(to, "%s\nExample: %s start %s\nManual: man 7 ocf_%s_%s\n", text.data,
+		      agent->name, agent->example, QUORATE_PROVIDER, agent->name);
 }

@@ -34,39 +34,18 @@ void json_release(json_t **json)
 	*json = NULL;
 }
 
-/* Copies length bytes of path into piece. Returns false if they do not fit. */
-static bool json_copy_segment(const char *path, size_t length, char segment[JSON_NAME_MAX])
-{
-	if (length >= JSON_NAME_MAX)
-		return false;
-	memcpy(segment, path, length);
-	segment[length] = '\0';
-	return true;
-}
-
 static const char *json_scalar(const json_t *json, char *text, size_t size)
 {
-	int length;
+	int length = -1;
 
-	switch (json ? json_typeof(json) : JSON_OBJECT) {
-	case JSON_STRING:
-		if (strlen(json_string_value(json)) != json_string_length(json))
-			return NULL;
+	if (json_is_string(json) && strlen(json_string_value(json)) == json_string_length(json))
 		length = snprintf(text, size, "%s", json_string_value(json));
-		break;
-	case JSON_INTEGER:
+	else if (json_is_integer(json))
 		length = snprintf(text, size, "%lld", (long long)json_integer_value(json));
-		break;
-	case JSON_TRUE:
-	case JSON_FALSE:
+	else if (json_is_boolean(json))
 		length = snprintf(text, size, "%s", json_is_true(json) ? "true" : "false");
-		break;
-	case JSON_NULL:
+	else if (json_is_null(json))
 		length = snprintf(text, size, "%s", "");
-		break;
-	default:
-		return NULL;
-	}
 	return length >= 0 && (size_t)length < size ? text : NULL;
 }
 
@@ -85,15 +64,12 @@ static const json_t *json_select(const json_t *json, char *selector)
 	char *equals = strchr(selector, '='), text[JSON_NAME_MAX];
 	long long index;
 
-	if (!json_is_array(json))
-		return NULL;
 	if (!equals)
 		return num_parse(selector, 0, INT32_MAX, &index) ?
 			       NULL :
 			       json_array_get(json, (size_t)index);
 	*equals = '\0';
-	for (size_t i = 0; i < json_array_size(json); i++) {
-		const json_t *element = json_array_get(json, i);
+	JSON_EACH(element, json) {
 		const char *value = json_scalar(json_at(element, selector), text, sizeof(text));
 
 		if (value && json_pattern_matches(value, equals + 1))
@@ -107,22 +83,17 @@ const json_t *json_at(const json_t *json, const char *path)
 	char segment[JSON_NAME_MAX];
 
 	while (json && *path) {
+		const bool is_selector = *path == '[';
 		size_t length;
 
-		if (*path == '[') {
-			length = strcspn(++path, "]");
-			if (!path[length] || !json_copy_segment(path, length, segment))
-				return NULL;
-			json = json_select(json, segment);
-			path += length + 1;
-		} else {
-			path += *path == '.';
-			length = strcspn(path, ".[");
-			if (!length || !json_copy_segment(path, length, segment))
-				return NULL;
-			json = json_object_get(json, segment);
-			path += length;
-		}
+		path += is_selector || *path == '.';
+		length = strcspn(path, is_selector ? "]" : ".[");
+		if (length >= sizeof(segment) || (is_selector ? path[length] != ']' : !length))
+			return NULL;
+		memcpy(segment, path, length);
+		segment[length] = '\0';
+		json = is_selector ? json_select(json, segment) : json_object_get(json, segment);
+		path += length + is_selector;
 	}
 	return json;
 }

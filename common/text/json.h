@@ -43,3 +43,8 @@ json_t *json_sanitized_string(const char *text);
 void json_print_and_free(json_t *json, size_t flags, struct buf *text);
 
 #define AUTO_JSON CLEANUP(json_release)
+
+/* Iterates over the elements of an array, which may be NULL. */
+#define JSON_EACH(item, array)                                                                     \
+	for (const json_t *(item) = json_array_get(array, 0); item; (item) = NULL)                 \
+		for (size_t item##_index = 0; item; (item) = json_array_get(array, ++item##_index))

@@ -17,16 +17,17 @@
 #define XML_DEPTH_MAX 64
 #define XML_TEXT_MAX 65536 /* maximum size of one element's text */
 
-struct xml_library {
-	__typeof__(XML_ParserCreate) *create;
-	__typeof__(XML_ParserFree) *release;
-	__typeof__(XML_SetUserData) *set_data;
-	__typeof__(XML_SetElementHandler) *on_element;
-	__typeof__(XML_SetCharacterDataHandler) *on_text;
-	__typeof__(XML_SetStartDoctypeDeclHandler) *on_doctype;
-	__typeof__(XML_StopParser) *stop;
-	__typeof__(XML_Parse) *parse;
-};
+#define EXPAT_FUNCTIONS(FUNCTION)                                                                  \
+	FUNCTION(XML_ParserCreate)                                                                 \
+	FUNCTION(XML_ParserFree)                                                                   \
+	FUNCTION(XML_SetUserData)                                                                  \
+	FUNCTION(XML_SetElementHandler)                                                            \
+	FUNCTION(XML_SetCharacterDataHandler)                                                      \
+	FUNCTION(XML_SetStartDoctypeDeclHandler)                                                   \
+	FUNCTION(XML_StopParser)                                                                   \
+	FUNCTION(XML_Parse)
+#define EXPAT_MEMBER(name) __typeof__(name) *(name);
+#define EXPAT_SYMBOL(name) {#name, (void **)&reader.name},
 
 /* An element whose end tag has not been read. The bottom of the stack holds the root. */
 struct xml_element {
@@ -35,33 +36,17 @@ struct xml_element {
 };
 
 struct xml_reader {
-	struct xml_library library;
+	EXPAT_FUNCTIONS(EXPAT_MEMBER)
 	XML_Parser parser;
 	struct xml_element open[XML_DEPTH_MAX + 2];
 	size_t depth;
 	bool failed;
 };
 
-static int xml_load(struct xml_library *library, struct fault *fault)
-{
-	const struct library_symbol symbols[] = {
-		{"XML_ParserCreate", (void **)&library->create},
-		{"XML_ParserFree", (void **)&library->release},
-		{"XML_SetUserData", (void **)&library->set_data},
-		{"XML_SetElementHandler", (void **)&library->on_element},
-		{"XML_SetCharacterDataHandler", (void **)&library->on_text},
-		{"XML_SetStartDoctypeDeclHandler", (void **)&library->on_doctype},
-		{"XML_StopParser", (void **)&library->stop},
-		{"XML_Parse", (void **)&library->parse},
-	};
-
-	return library_load(XML_SONAME, symbols, ARRAY_SIZE(symbols), fault);
-}
-
 static void xml_fail(struct xml_reader *reader)
 {
 	reader->failed = true;
-	(void)reader->library.stop(reader->parser, XML_FALSE);
+	(void)reader->XML_StopParser(reader->parser, XML_FALSE);
 }
 
 /* Adds a child to its parent's object, taking ownership of value, which may be NULL. */
@@ -69,20 +54,12 @@ static bool xml_add_child(json_t *object, const char *name, json_t *value)
 {
 	bool is_list_item = !strcmp(name, "item") || !strcmp(name, "member");
 	json_t *existing = json_object_get(object, name);
-	json_t *list;
 
-	if (!value || (!existing && !is_list_item))
-		return value && !json_object_set_new(object, name, value);
-	if (!json_is_array(existing)) {
-		list = json_array();
-		if (!list || (existing && json_array_append(list, existing)) ||
-		    json_object_set_new(object, name, list)) {
-			json_decref(value);
-			return false;
-		}
-		existing = list;
-	}
-	return !json_array_append_new(existing, value);
+	if (json_is_array(existing))
+		return !json_array_append_new(existing, value);
+	if (existing || is_list_item)
+		value = json_pack("[O*o]", existing, value);
+	return !json_object_set_new(object, name, value);
 }
 
 static void xml_on_start_element(void *data, const XML_Char *name, const XML_Char **attributes)
@@ -139,27 +116,27 @@ static void xml_release(struct xml_reader *reader)
 		buf_release(&reader->open[i].text);
 	}
 	if (reader->parser)
-		reader->library.release(reader->parser);
+		reader->XML_ParserFree(reader->parser);
 }
 
 int xml_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
 {
 	CLEANUP(xml_release)
 	struct xml_reader reader = {.open[0].text = BUF_INIT};
-	const struct xml_library *library = &reader.library;
-	int r = xml_load(&reader.library, fault);
+	const struct library_symbol symbols[] = {EXPAT_FUNCTIONS(EXPAT_SYMBOL)};
+	const int r = library_load(XML_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 
 	if (r)
 		return r;
-	reader.parser = library->create(NULL);
+	reader.parser = reader.XML_ParserCreate(NULL);
 	if (!reader.parser)
 		return fault_no_memory(fault);
-	library->set_data(reader.parser, &reader);
-	library->on_element(reader.parser, xml_on_start_element, xml_on_end_element);
-	library->on_text(reader.parser, xml_on_text);
-	library->on_doctype(reader.parser, xml_on_doctype);
+	reader.XML_SetUserData(reader.parser, &reader);
+	reader.XML_SetElementHandler(reader.parser, xml_on_start_element, xml_on_end_element);
+	reader.XML_SetCharacterDataHandler(reader.parser, xml_on_text);
+	reader.XML_SetStartDoctypeDeclHandler(reader.parser, xml_on_doctype);
 	if (length > INT32_MAX ||
-	    library->parse(reader.parser, bytes, (int)length, XML_TRUE) != XML_STATUS_OK ||
+	    reader.XML_Parse(reader.parser, bytes, (int)length, XML_TRUE) != XML_STATUS_OK ||
 	    reader.failed)
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the response is malformed or unsupported XML");

@@ -15,23 +15,31 @@
 #include "base/line.h"
 #include "base/num.h"
 #include "cloud/api.h"
-#include "cloud/instance.h"
+#include "cloud/metadata.h"
 #include "cloud/power.h"
 #include "fence_cloud/config.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
 
 #define SESSION_PLUGS_MAX 32
-#define LOCAL_STATE_TIMEOUT_MS                                                                     \
-	5000 /* for reading this node's own state, beyond the API's response time */
+#define LOCAL_STATE_TIMEOUT_MS 5000   /* for reading this node's state, beyond the API's latency */
 #define ALIAS_LOOKUP_TIMEOUT_MS 5000  /* the same for resolving the names of the other nodes */
-#define REGION_SEARCH_TIMEOUT_MS 5000 /* for a monitor's search of the other regions */
+#define REGION_SEARCH_TIMEOUT_MS 5000 /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define LOCAL_BUSY_FENCE_DELAY_MS 10000
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define POLL_INTERVAL_STEP_MS 200
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
 #define SESSION_FAST_RETRIES 5
+
+/* The server on which the agent runs. */
+struct local_instance {
+	char id[VARIABLE_MAX]; /* "" if unknown */
+	/* The rest is read only if the provider's IDs are names. */
+	char own_location[VARIABLE_MAX], project[VARIABLE_MAX];
+	bool other_project; /* it is in another project than the configured one */
+	bool elsewhere;	    /* it is in another project, zone or resource group */
+};
 
 /* A plug whose server has been found. */
 struct session_plug {
@@ -62,6 +70,218 @@ struct session {
 };
 
 /*
+ * Two questions that fencing must answer before it trusts the power state of its target: whether this
+ * node's own server is being stopped, and whether a server that was not found really does not exist.
+ */
+
+/*
+ * Opens a second API connection, to the zone, region or resource group `location`, or to the
+ * configured one if that is NULL. It does not use or change the cached login.
+ */
+static int connect_to_location(const struct cloud *cloud, const char *location,
+			       struct cloud_config *config, struct cloud *other,
+			       struct fault *fault)
+{
+	const enum cloud_scope scope = cloud->provider->power->scope;
+
+	*config = *cloud->config;
+	config->session_file = NULL;
+	if (location)
+		*(scope == CLOUD_SCOPE_ZONE   ? &config->zone :
+		  scope == CLOUD_SCOPE_REGION ? &config->region :
+						&config->group) = location;
+	return cloud_open(other, cloud->provider, config, cloud->deadline, fault);
+}
+
+/* Returns whether a metadata value is known, and differs from the parameter. */
+static bool differs_from_configured(const char *own, const char *configured)
+{
+	return *own && configured && strcasecmp(own, configured) != 0;
+}
+
+/* Reads the location and the project, without which a name does not identify a server. */
+static int local_instance_read_location(struct cloud *cloud, struct fault *fault,
+					struct local_instance *self)
+{
+	const struct cloud_power_api *api = cloud->provider->power;
+	const struct cloud_config *c = cloud->config;
+	/* Google Cloud also accepts a project's number, which cannot be compared with its ID. */
+	const bool is_number = c->project && !c->project[strspn(c->project, "0123456789")];
+	int r = metadata_get(cloud, &api->own_location, fault, self->own_location);
+
+	if ((!r || r == -ENOENT) && !is_number)
+		r = metadata_get(cloud, &api->own_project, fault, self->project);
+	self->other_project = differs_from_configured(self->project, c->project);
+	self->elsewhere =
+		self->other_project ||
+		differs_from_configured(self->own_location,
+					api->scope == CLOUD_SCOPE_ZONE ? c->zone : c->group);
+	return r == -ENOENT ? 0 : r;
+}
+
+/*
+ * Reads this instance's identity from the metadata service. Returns 0, or -errno if that fails,
+ * for example because this node does not run at this provider.
+ */
+static int local_instance_read(struct cloud *cloud, struct fault *fault,
+			       struct local_instance *ret_self)
+{
+	struct local_instance self = {.elsewhere = false};
+	int r;
+
+	cloud->metadata_retry_ms = METADATA_SHORT_TIMEOUT_MS;
+	r = metadata_get(cloud, &cloud->provider->metadata.server, fault, self.id);
+	if (!r && (!*self.id || !plug_is_server_id(cloud, self.id)))
+		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
+			      "the metadata service returned an invalid server ID");
+	if (!r && cloud->provider->power->id == CLOUD_ID_NAME)
+		r = local_instance_read_location(cloud, fault, &self);
+	if (!r)
+		*ret_self = self;
+	return r;
+}
+
+/* Returns whether a server of the configured location is this instance. */
+static bool local_instance_matches(const struct local_instance *self, const char *server)
+{
+	return !self->elsewhere && !strcasecmp(self->id, server);
+}
+
+/* Reads the state of this instance, even outside the configured location. Returns 0 or -errno. */
+static int local_instance_power_state(struct cloud *cloud, const struct local_instance *self,
+				      struct fault *fault, enum power_state *ret_state)
+{
+	char target[VARIABLE_MAX], own_location[VARIABLE_MAX];
+	AUTO_CLOUD struct cloud other = {.provider = NULL};
+	struct cloud_config config;
+	int r;
+
+	memcpy(own_location, self->own_location, sizeof(own_location));
+	if (!self->elsewhere) {
+		memcpy(target, cloud->variables.server, sizeof(target));
+		(void)variables_set(cloud->variables.server, self->id);
+		r = power_status(cloud, fault, ret_state);
+		memcpy(cloud->variables.server, target, sizeof(target));
+		if ((r && r != -EACCES) || (!r && *ret_state != POWER_ABSENT) || *own_location ||
+		    metadata_get(cloud, &cloud->provider->power->own_location, NULL, own_location))
+			return r;
+	}
+	r = connect_to_location(cloud, *own_location ? own_location : NULL, &config, &other, fault);
+	(void)variables_set(other.variables.server, self->id);
+	if (self->other_project)
+		(void)variables_set(other.variables.project, self->project);
+	return r ? r : power_status(&other, fault, ret_state);
+}
+
+struct instance_search {
+	const char *plug;
+	const char *except; /* a server's ID; NULL if the search must prove that there is none */
+	bool found;
+};
+
+static void match_listed_instance(const char *id, const char *name, enum power_state state,
+				  void *data)
+{
+	struct instance_search *match = data;
+
+	if (match->except && !strcasecmp(id, match->except))
+		return;
+	if (state != POWER_OFF && (!strcasecmp(id, match->plug) || !strcasecmp(name, match->plug)))
+		match->found = true;
+}
+
+/*
+ * Searches one location for a server that matches the plug and is not off, and sets {found} if
+ * there is one. It reads the whole list, because a provider's name filter may miss a server.
+ */
+static int instance_search_location(struct cloud *cloud, struct instance_search match,
+				    const char *location, struct fault *fault)
+{
+	AUTO_CLOUD struct cloud other = {.provider = NULL};
+	struct cloud_config config;
+	int r = location ? connect_to_location(cloud, location, &config, &other, fault) : 0;
+
+	if (!r)
+		r = power_list_servers(location ? &other : cloud, match.except ? NULL : match.plug,
+				       fault, match_listed_instance, &match);
+	if (r && location)
+		fault_prefix(fault, "%.40s: ", location);
+	if (match.found)
+		(void)variables_set(cloud->variables.found,
+				    location ? location :
+					       "this account, with a different spelling");
+	return r;
+}
+
+static int instance_search_all_locations(struct cloud *cloud, struct instance_search match,
+					 struct fault *fault)
+{
+	AUTO_CLOUD struct cloud fresh = {.provider = NULL};
+	AUTO_BUF struct buf names = BUF_INIT;
+	struct cloud_config config;
+	char *rest = NULL;
+	int r = connect_to_location(cloud, NULL, &config, &fresh, fault);
+
+	if (!r)
+		r = cloud->provider->power->locations(&fresh, fault, &names);
+	if (r || buf_error(&names))
+		return r ? r : -ENOMEM;
+	if (!names.length)
+		return instance_search_location(cloud, match, NULL, fault);
+	for (const char *name = strtok_r(names.data, "\n", &rest);
+	     name && !r && !*cloud->variables.found; name = strtok_r(NULL, "\n", &rest))
+		r = instance_search_location(cloud, match, name, fault);
+	return r;
+}
+
+static int instance_check_account(struct cloud *cloud, const struct local_instance *self,
+				  struct fault *fault)
+{
+	enum power_state state = self->other_project ? POWER_ABSENT : POWER_ON;
+	int r = *self->id && !self->other_project ?
+			local_instance_power_state(cloud, self, fault, &state) :
+			0;
+
+	if (!r && state == POWER_ABSENT)
+		return fault_set(
+			fault, FAULT_ARGS, -EINVAL,
+			"this node's own server (%.60s) is not found in the account either; check the credentials and the project",
+			self->id);
+	return r;
+}
+
+/*
+ * If no region is configured, OpenStack's first region is used. Returns -EEXIST with the fault set
+ * if a server named `plug` is also running in another region, otherwise 0. A region that does not
+ * respond does not prevent fencing.
+ */
+static int instance_require_unique_name(struct fence *fence, const char *plug)
+{
+	struct session *session = fence->session;
+	struct cloud *cloud = &session->cloud;
+	const struct instance_search match = {.plug = plug, .except = cloud->variables.server};
+	const char *first = cloud->services ? strstr(cloud->services, "compute=") : NULL;
+	struct fault ignored = FAULT_INIT;
+
+	/* monitor searches for all of its nodes within one time limit. */
+	if (!session->regions_deadline.at || strcmp(fence->action, "monitor") != 0)
+		session->regions_deadline =
+			deadline_within(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
+	if (!first || !strstr(first, "\ncompute=") || plug_is_server_id(cloud, plug))
+		return 0;
+	*cloud->variables.found = '\0';
+	cloud->deadline = &session->regions_deadline;
+	(void)instance_search_all_locations(cloud, match, &ignored);
+	cloud->deadline = &fence->deadline;
+	if (!*cloud->variables.found)
+		return 0;
+	return fault_set(
+		&fence->fault, FAULT_ARGS, -EEXIST,
+		"another server named '%.60s' is running in region %.60s; set region, or use the ID as plug",
+		plug, cloud->variables.found);
+}
+
+/*
  * Pacemaker monitors a device periodically, so the login is cached in a file named after the parameters that
  * it depends on. Without a run directory each call logs in.
  */
@@ -71,8 +291,7 @@ static void session_cache_login(struct session *session, const struct fence *fen
 	const char *directory = call_run_directory();
 	char key[1024], hash[24];
 
-	(void)LINE_JOIN(key, c->token_file ? c->token_file : "", " ", c->api_url ? c->api_url : "",
-			" ", c->region ? c->region : "");
+	(void)LINE_JOIN(key, c->token_file ?: "", " ", c->api_url ?: "", " ", c->region ?: "");
 	(void)num_text(hash_text(key), hash);
 	if (!file_ensure_directory(directory) &&
 	    LINE_JOIN(session->login, directory, "/", fence->agent->name, "-", hash, ".login") <
@@ -109,25 +328,16 @@ static void session_close(struct fence *fence)
 	fence->session = NULL;
 }
 
-static enum fence_state fence_state_from_power(enum power_state state)
-{
-	switch (state) {
-	case POWER_ON:
-	case POWER_ON_BUSY:
-		return FENCE_ON;
-	case POWER_OFF:
-		return FENCE_OFF;
-	case POWER_CHANGING:
-	case POWER_STOPPING:
-	case POWER_OFF_BUSY:
-		return FENCE_CHANGING;
-	case POWER_PAUSED:
-		return FENCE_PAUSED;
-	case POWER_ABSENT:
-		break;
-	}
-	return FENCE_ABSENT;
-}
+static const enum fence_state fence_states[] = {
+	[POWER_ON] = FENCE_ON,
+	[POWER_ON_BUSY] = FENCE_ON,
+	[POWER_OFF] = FENCE_OFF,
+	[POWER_OFF_BUSY] = FENCE_CHANGING,
+	[POWER_CHANGING] = FENCE_CHANGING,
+	[POWER_STOPPING] = FENCE_CHANGING,
+	[POWER_PAUSED] = FENCE_PAUSED,
+	[POWER_ABSENT] = FENCE_ABSENT,
+};
 
 static struct session_plug *session_find(struct session *session, const char *name)
 {
@@ -147,22 +357,6 @@ static void session_add_plug(struct session *session, const char *name)
 	session->count++;
 }
 
-/* monitor searches the other regions for all of its nodes within one time limit. */
-static int session_require_unique_name(struct fence *fence, const char *name)
-{
-	struct session *session = fence->session;
-	int r;
-
-	if (!session->regions_deadline.at)
-		session->regions_deadline =
-			deadline_within(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
-	if (!strcmp(fence->action, "monitor"))
-		session->cloud.deadline = &session->regions_deadline;
-	r = instance_require_unique_name(&session->cloud, name, &fence->fault);
-	session->cloud.deadline = &fence->deadline;
-	return r;
-}
-
 static int session_status(struct fence *fence, const char *name, enum fence_state *ret_state)
 {
 	struct session *session = fence->session;
@@ -175,12 +369,12 @@ static int session_status(struct fence *fence, const char *name, enum fence_stat
 		r = power_status(&session->cloud, &fence->fault, &state);
 		plug->reads++;
 		fence->min_poll_ms = MIN((long long)plug->reads * POLL_INTERVAL_STEP_MS,
-					 session->cloud.provider->power.read_interval_ms);
+					 session->cloud.provider->power->read_interval_ms);
 	}
 	if (!r && state == POWER_ABSENT)
 		r = power_select_server(&session->cloud, name, &fence->fault, &state);
 	if (!r && state != POWER_ABSENT && !plug && strcmp(fence->action, "status"))
-		r = session_require_unique_name(fence, name);
+		r = instance_require_unique_name(fence, name);
 	if (!r && state != POWER_ABSENT && !plug)
 		session_add_plug(session, name);
 	else if (!r && state != POWER_ABSENT)
@@ -190,9 +384,9 @@ static int session_status(struct fence *fence, const char *name, enum fence_stat
 	if (state == POWER_OFF_BUSY && plug && plug->requested == FENCE_OFF && plug->done)
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
 	else if (state == POWER_OFF && plug && plug->requested == FENCE_OFF && plug->refusals &&
-		 !plug->accepted && session->cloud.provider->power.off_is_idempotent)
+		 !plug->accepted && session->cloud.provider->power->off_is_idempotent)
 		state = POWER_OFF_BUSY;
-	*ret_state = fence_state_from_power(state);
+	*ret_state = fence_states[state];
 	return r;
 }
 
@@ -280,9 +474,9 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	 */
 	fence->operation_may_be_pending = r == API_UNCONFIRMED || r == -ETIMEDOUT ||
 					  (!r && plug->action.changing) ||
-					  (r == API_BUSY && !session->cloud.provider->power.busy);
+					  (r == API_BUSY && !session->cloud.provider->power->busy);
 	if (r == API_BUSY) {
-		const long long gap = session->cloud.provider->power.change_interval_ms;
+		const long long gap = session->cloud.provider->power->change_interval_ms;
 		const long long wait = cloud_backoff_ms(&session->cloud, plug->refusals++);
 
 		plug->retry_at =
@@ -301,7 +495,7 @@ static enum fence_progress session_progress(struct fence *fence, const char *nam
 
 	if (!plug || plug->done)
 		return FENCE_UNKNOWN;
-	if (plug->requested == FENCE_ON && session->cloud.provider->power.never_repeat_on)
+	if (plug->requested == FENCE_ON && session->cloud.provider->power->never_repeat_on)
 		return FENCE_RUNNING;
 	progress = power_progress(&session->cloud, &plug->action, &fence->fault);
 	plug->done = progress == API_DONE;
@@ -359,12 +553,36 @@ static int session_is_local(struct fence *fence, const char *name)
 	return local_instance_matches(session_local_instance(fence), plug->server);
 }
 
-static int session_confirm_absent(struct fence *fence, const char *name)
+/*
+ * Searches every location for a server that power_select_server() did not find, ignoring case.
+ * Returns 0 if there is none; -EEXIST if there is one; -errno if the search is incomplete, or if the
+ * credentials do not show this instance and so may belong to another account.
+ */
+static int session_confirm_absent(struct fence *fence, const char *plug)
 {
-	struct session *session = fence->session;
+	struct cloud *cloud = &((struct session *)fence->session)->cloud;
+	struct fault *fault = &fence->fault;
+	const struct cloud_power_api *api = cloud->provider->power;
+	const struct instance_search match = {.plug = plug};
+	struct variables *v = &cloud->variables;
+	int r = instance_check_account(cloud, session_local_instance(fence), fault);
 
-	return instance_confirm_absent(&session->cloud, name, session_local_instance(fence),
-				       &fence->fault);
+	*v->found = '\0';
+	(void)variables_set(v->name, plug);
+	if (!r)
+		r = api->search	   ? api->search(cloud, fault) :
+		    api->locations ? instance_search_all_locations(cloud, match, fault) :
+				     instance_search_location(cloud, match, NULL, fault);
+	if (*v->found)
+		return fault_set(
+			fault, FAULT_ARGS, -EEXIST,
+			"missing_as_off does not apply: '%.60s' exists in %.80s; correct the device's parameters",
+			plug, v->found);
+	if (!r && api->check_access)
+		r = api->check_access(cloud, fault);
+	if (r)
+		fault_prefix(fault, "cannot confirm that '%.60s' does not exist: ", plug);
+	return r > 0 ? -EIO : r;
 }
 
 static int session_cycle(struct fence *fence, const char *name)
@@ -384,8 +602,10 @@ static int session_cycle(struct fence *fence, const char *name)
 static int session_check_access(struct fence *fence)
 {
 	struct session *session = fence->session;
+	const int r = api_run(&session->cloud, &session->cloud.provider->power->check,
+			      &fence->fault, NULL);
 
-	return power_check_credentials(&session->cloud, &fence->fault);
+	return r > 0 ? -EIO : r;
 }
 
 struct session_list {
@@ -397,7 +617,7 @@ static void session_list_item(const char *id, const char *name, enum power_state
 {
 	const struct session_list *list = data;
 
-	list->callback(id, name, fence_state_from_power(state), list->data);
+	list->callback(id, name, fence_states[state], list->data);
 }
 
 static int session_list(struct fence *fence, fence_list_fn callback, void *data)

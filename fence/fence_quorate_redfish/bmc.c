@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/num.h"
@@ -136,22 +137,18 @@ static int bmc_post_login(struct bmc *bmc, const char *sessions, struct fault *f
 	AUTO_JSON json_t *body = json_pack("{s:s,s:s}", "UserName", bmc->connection.user,
 					   "Password", bmc->connection.password);
 	AUTO_FREE char *text = body ? json_dumps(body, JSON_COMPACT) : NULL;
-	int r;
+	int r = 0;
 
 	if (!text)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "username or password is not valid UTF-8");
-	for (unsigned int tries = 0;; tries++) {
+	for (unsigned int tries = 0; !r; tries++) {
 		r = connection_send(&bmc->connection, "POST", sessions, text, fault, ret_response);
 		if (!r || r == -EPROTO || r == -EINTR)
 			break;
 		r = connection_sleep(&bmc->connection,
-				     r == -ETIMEDOUT ? 0 :
-						       (long long)BMC_RETRY_DELAY_MS
-							       << (tries < 3 ? tries : 3),
+				     r == -ETIMEDOUT ? 0 : BMC_RETRY_DELAY_MS << MIN(tries, 3),
 				     fault);
-		if (r)
-			break;
 	}
 	explicit_bzero(text, strlen(text));
 	return r;
@@ -206,7 +203,6 @@ static int bmc_prepare(struct bmc *bmc, struct fault *fault)
 {
 	AUTO_JSON json_t *root = NULL;
 	char systems[CONNECTION_URI_MAX], sessions[CONNECTION_URI_MAX];
-	const json_t *links;
 	int r;
 
 	if (bmc->ready)
@@ -217,8 +213,7 @@ static int bmc_prepare(struct bmc *bmc, struct fault *fault)
 	r = connection_get(&bmc->connection, bmc->config->redfish_uri, fault, &root);
 	if (r)
 		return r;
-	links = json_object_get(json_object_get(root, "Links"), "Sessions");
-	if (!links || bmc_read_odata_uri(bmc, links, NULL, sessions))
+	if (bmc_read_odata_uri(bmc, json_at(root, "Links.Sessions"), NULL, sessions))
 		bmc->connection.basic = true;
 	else
 		r = bmc_login(bmc, sessions, fault);
@@ -235,8 +230,8 @@ static void bmc_save_reset_types(struct bmc *bmc, const json_t *types)
 	size_t used = 0;
 
 	bmc->types[0] = '\0';
-	for (size_t i = 0; i < json_array_size(types); i++) {
-		const char *type = json_string_value(json_array_get(types, i));
+	JSON_EACH(item, types) {
+		const char *type = json_string_value(item);
 
 		if (!type || used + strlen(type) + 3 > sizeof(bmc->types))
 			continue;

@@ -36,10 +36,9 @@ struct bmc {
 	struct fault refusal;	  /* the response that set retry_at */
 	struct logout session;
 	char system[CONNECTION_URI_MAX];
-	char uuid[40];			 /* of the system; "" if unknown */
-	char target[CONNECTION_URI_MAX]; /* URI of the reset action */
-	char types
-		[BMC_RESET_TYPES_SIZE]; /* supported reset types, " On ForceOff "; "" if unknown */
+	char uuid[40];			  /* of the system; "" if unknown */
+	char target[CONNECTION_URI_MAX];  /* URI of the reset action */
+	char types[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
 };
 
 /* Prepares the connection without sending a request. The password is borrowed. Returns 0 or -errno. */

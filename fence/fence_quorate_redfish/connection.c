@@ -130,19 +130,15 @@ static int connection_send_once(struct connection *connection, const char *metho
 	return r;
 }
 
-/* Returns whether the status is a redirect. Unlike a browser, the agent keeps the method after 301 and 302. */
-static bool connection_is_redirect(long status)
-{
-	return status == 301 || status == 302 || status == 307 || status == 308;
-}
-
+/* Unlike a browser, the agent keeps the method after 301 and 302. */
 int connection_send(struct connection *connection, const char *method, const char *uri,
 		    const char *body, struct fault *fault, struct http_response *ret_response)
 {
 	char location[CONNECTION_BASE_URL_MAX + CONNECTION_URI_MAX], other[CONNECTION_URI_MAX];
 	const int r = connection_send_once(connection, method, uri, body, fault, ret_response);
+	const long status = r ? 0 : ret_response->status;
 
-	if (r || !connection_is_redirect(ret_response->status) ||
+	if ((status != 301 && status != 302 && status != 307 && status != 308) ||
 	    !http_header(ret_response, "location", location, sizeof(location)) ||
 	    connection_parse_uri(connection, location, other))
 		return r;
@@ -151,7 +147,7 @@ int connection_send(struct connection *connection, const char *method, const cha
 }
 
 /* Returns whether a message ID, "REGISTRY.VERSION.KEY", or a message's text says to retry later. */
-static bool connection_is_retry_message(const json_t *id, const json_t *text)
+static bool connection_is_retry_message(const char *id, const char *text)
 {
 	static const char *const keys[] = {
 		/* DMTF's Base registry */
@@ -167,52 +163,45 @@ static bool connection_is_retry_message(const json_t *id, const json_t *text)
 		"SYS518",
 		"RAC0508",
 	};
-	const char *dot = json_is_string(id) ? strrchr(json_string_value(id), '.') : NULL;
+	const char *dot = id ? strrchr(id, '.') : NULL;
 
-	for (size_t i = 0; json_is_string(id) && i < ARRAY_SIZE(keys); i++)
-		if (!strcmp(dot ? dot + 1 : json_string_value(id), keys[i]))
+	for (size_t i = 0; id && i < ARRAY_SIZE(keys); i++)
+		if (!strcmp(dot ? dot + 1 : id, keys[i]))
 			return true;
-	return json_is_string(text) && strcasestr(json_string_value(text), "not ready");
+	return text && strcasestr(text, "not ready");
 }
 
 bool connection_is_not_ready(const struct http_response *response)
 {
 	AUTO_JSON json_t *json = NULL;
-	const json_t *error, *messages;
 
 	if (response->status == 429 || response->status == 503)
 		return true;
 	if (json_read(response->body.data, response->body.length, NULL, &json))
 		return false;
-	error = json_object_get(json, "error");
-	messages = json_object_get(error, "@Message.ExtendedInfo");
-	for (size_t i = 0; i < json_array_size(messages); i++)
-		if (connection_is_retry_message(json_at(json_array_get(messages, i), "MessageId"),
-						json_at(json_array_get(messages, i), "Message")))
+	JSON_EACH(info, json_object_get(json_at(json, "error"), "@Message.ExtendedInfo"))
+		if (connection_is_retry_message(json_string_at(info, "MessageId"),
+						json_string_at(info, "Message")))
 			return true;
-	return connection_is_retry_message(json_at(error, "code"), json_at(error, "message"));
+	return connection_is_retry_message(json_string_at(json, "error.code"),
+					   json_string_at(json, "error.message"));
 }
 
 void connection_set_error(const struct http_response *response, struct fault *fault)
 {
 	AUTO_JSON json_t *json = NULL;
-	char text[160] = "";
+	const json_t *info;
+	const char *message;
 
-	if (!json_read(response->body.data, response->body.length, NULL, &json)) {
-		const json_t *error = json_object_get(json, "error");
-		const json_t *first =
-			json_array_get(json_object_get(error, "@Message.ExtendedInfo"), 0);
-		const json_t *message = json_object_get(first, "Message");
-
-		if (!message) /* iLO sends only the ID */
-			message = json_object_get(first, "MessageId");
-		if (!message)
-			message = json_object_get(error, "message");
-		if (json_is_string(message))
-			(void)snprintf(text, sizeof(text), ": %s", json_string_value(message));
-	}
+	(void)json_read(response->body.data, response->body.length, NULL, &json);
+	info = json_at(json_object_get(json_at(json, "error"), "@Message.ExtendedInfo"), "[0]");
+	/* iLO sends only the ID. */
+	message = json_string_value(json_at(info, "Message")	       ?:
+					    json_at(info, "MessageId") ?:
+					    json_at(json, "error.message"));
 	(void)fault_set(fault, response->status == 403 ? FAULT_PERM : FAULT_GENERIC, 0,
-			"the BMC returned HTTP %ld%s", response->status, text);
+			"the BMC returned HTTP %ld%s%.157s", response->status, message ? ": " : "",
+			message ?: "");
 }
 
 /* Returns the milliseconds to wait before retrying a read, or -errno if a retry cannot succeed. */
@@ -227,18 +216,14 @@ static long long connection_retry_ms(struct connection *connection,
 	connection_set_error(response, fault);
 	if (connection_is_not_ready(response))
 		return wait;
-	switch (response->status) {
-	case 401:
+	if (response->status == 401) {
 		fault->kind = FAULT_PERM;
 		return connection->token.text ? -EKEYEXPIRED : -EACCES;
-	case 403:
-		return -EACCES;
-	case 404:
-	case 410:
-		return -ENOENT;
-	default:
-		break;
 	}
+	if (response->status == 403)
+		return -EACCES;
+	if (response->status == 404 || response->status == 410)
+		return -ENOENT;
 	/* iLO reports a state that will pass as InvalidOperationForSystemState. */
 	return response->status == 408 || response->status == 409 || response->status >= 500 ||
 			       seconds >= 0 ||

@@ -9,7 +9,11 @@
 
 #define CONFIG_FIELD(kind, member) FIELD(kind, struct redfish_config, member)
 
-#define SCRIPT_UNSUPPORTED_TEXT "scripts are not supported; use password_file"
+#define SCRIPT_PARAM(row, letter_)                                                                 \
+	{                                                                                          \
+		.name = (row), .letter = (letter_), .support = PARAM_REFUSED,                      \
+		.instead = "scripts are not supported; use password_file",                         \
+	}
 
 const struct param redfish_params[] = {
 	FENCE_PARAMS("50", "5", "10"),
@@ -55,19 +59,8 @@ const struct param redfish_params[] = {
 			"line. Quotes and spaces are part of the password; line endings and a "
 			"byte-order mark are not.",
 	},
-	{
-		.name = "password_script",
-		.type = PARAM_STRING,
-		.letter = 'S',
-		.support = PARAM_REFUSED,
-		.instead = SCRIPT_UNSUPPORTED_TEXT,
-	},
-	{
-		.name = "passwd_script",
-		.type = PARAM_STRING,
-		.support = PARAM_REFUSED,
-		.instead = SCRIPT_UNSUPPORTED_TEXT,
-	},
+	SCRIPT_PARAM("password_script", 'S'),
+	SCRIPT_PARAM("passwd_script", '\0'),
 	{
 		.name = "systems_uri",
 		CONFIG_FIELD(PARAM_STRING, systems_uri),

@@ -9,22 +9,24 @@ static const struct cloud_address_api private_address = {
 	.interface = "net0",
 };
 
+static const struct cloud_address_api address = {
+	.show = {"GET", .path = "/ips/{ip}", .ok = {200}},
+	.required_params = "project",
+};
+
+static const struct cloud_power_api power = {
+	.status = {"GET", .path = "/servers/{server}", .ok = {200}},
+	.required_params = "zone",
+};
+
 const struct cloud_provider new_provider = {
 	.name = "newcloud",
 	.title = "New Cloud",
 	.base = "https://api.newcloud.example",
-	.auth = CLOUD_BEARER,
-	.address =
-		{
-			.show = {"GET", .path = "/ips/{ip}", .ok = {200}},
-			.required_params = "project",
-		},
+	.auth = CLOUD_API_TOKEN,
+	.address = &address,
 	.private_address = &private_address,
-	.power =
-		{
-			.status = {"GET", .path = "/servers/{server}", .ok = {200}},
-			.required_params = "zone",
-		},
+	.power = &power,
 	.fence =
 		{
 			.name = "fence_newcloud",

@@ -289,7 +289,7 @@ static void test_detects_owner_of_azure_address(void **state)
 {
 	const struct cloud_config config = {.ip_id = "web"};
 	struct cloud cloud = {
-		.provider = &cloud_azure, .address = &cloud_azure.address, .config = &config};
+		.provider = &cloud_azure, .address = cloud_azure.address, .config = &config};
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
@@ -357,7 +357,7 @@ static void test_releases_gcp_alias_address(void **state)
 static void test_linode_address_can_be_assigned_but_not_released(void **state)
 {
 	const struct cloud_config config = {.ip_id = NULL};
-	struct cloud cloud = with(&cloud_linode, &cloud_linode.address, &config, "203.0.113.7");
+	struct cloud cloud = with(&cloud_linode, cloud_linode.address, &config, "203.0.113.7");
 
 	assert_false(address_can_release(cloud.address));
 	(void)variables_set(cloud.variables.server, "42");

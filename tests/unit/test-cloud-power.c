@@ -505,7 +505,7 @@ static void test_recognizes_server_id_formats(void **state)
 static void test_every_provider_sets_required_table_fields(void **state)
 {
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++) {
-		const struct cloud_power_api *api = &(*p)->power;
+		const struct cloud_power_api *api = (*p)->power;
 
 		assert_non_null(api->status.method);
 		assert_non_null(api->on.method);
@@ -534,7 +534,7 @@ static void test_registry_marks_address_providers(void **state)
 	const char *const *name = cloud_address_names;
 
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++)
-		if ((*p)->address.show.method)
+		if ((*p)->address && (*p)->address->show.method)
 			assert_string_equal(*name++, (*p)->name);
 	assert_null(*name);
 }
