@@ -44,7 +44,7 @@ static void describe_unique(const struct agent *agent, const struct param *param
 
 	buf_adds(text, ", unique");
 	for (const struct param *p = agent->params; p->name; p++) {
-		if (p == param || p->support != PARAM_CURRENT || !p->unique ||
+		if (p == param || p->support != PARAM_SUPPORTED || !p->unique ||
 		    strcmp(p->unique, param->unique) != 0)
 			continue;
 		buf_addf(text, "%s%s", before, p->name);
@@ -148,7 +148,7 @@ void describe_deprecation(const struct param *param, struct buf *text)
 
 	if (param->support == PARAM_ALIAS)
 		buf_addf(text, "Deprecated alias of %s.", instead);
-	else if (param->support != PARAM_CURRENT)
+	else if (param->support != PARAM_SUPPORTED)
 		buf_addf(text, "%s: %s%s",
 			 param->support == PARAM_IGNORED ? "Ignored" : "Not supported", instead,
 			 strchr(".!?", instead[strlen(instead) - 1]) ? "" : ".");
@@ -158,13 +158,13 @@ void describe_longdesc(const struct agent *agent, const struct param *param, str
 {
 	describe_deprecation(param, text);
 	buf_addf(text, " %s ", param->text ?: "");
-	if (param->support == PARAM_CURRENT || param->support == PARAM_ALIAS)
+	if (param->support == PARAM_SUPPORTED || param->support == PARAM_ALIAS)
 		describe_syntax(resolve_alias(agent, param), text);
 }
 
-void describe_entry(const struct agent *agent, const struct param *param, struct buf *text)
+void describe_manual_entry(const struct agent *agent, const struct param *param, struct buf *text)
 {
-	if (param->support == PARAM_CURRENT) {
+	if (param->support == PARAM_SUPPORTED) {
 		buf_addf(text, "%c%s.", toupper((unsigned char)*param->brief), param->brief + 1);
 		describe_longdesc(agent, param, text);
 	} else {

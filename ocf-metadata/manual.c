@@ -186,7 +186,7 @@ static void print_actions(const struct agent *agent, struct buf *page)
 }
 
 /* Returns true if the example, a primitive or a clone, needs an operation for this action. */
-static bool needs_operation(const struct action *action, bool clone)
+static bool example_needs_operation(const struct action *action, bool clone)
 {
 	static const char *const always[] = {"start", "stop", "monitor"};
 	static const char *const clone_only[] = {"promote", "demote", "notify"};
@@ -204,7 +204,7 @@ static bool needs_operation(const struct action *action, bool clone)
 static void print_crmsh_operations(const struct agent *agent, bool clone, struct buf *lines)
 {
 	for (const struct action *a = agent->actions; a->name; a++) {
-		if (!needs_operation(a, clone))
+		if (!example_needs_operation(a, clone))
 			continue;
 		buf_addf(lines, " \\\n    op %s timeout=%s", a->name, a->timeout);
 		if (a->interval)
@@ -325,12 +325,12 @@ static void print_deprecated_parameters(const struct agent *agent, struct buf *p
 	for (const struct param *p = agent->params; p->name; p++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		if (p->support == PARAM_CURRENT)
+		if (p->support == PARAM_SUPPORTED)
 			continue;
 		if (first)
 			buf_adds(page, ".SS \"" DEPRECATED_HEADING "\"\n");
 		first = false;
-		describe_entry(agent, p, &text);
+		describe_manual_entry(agent, p, &text);
 		roff_entry(page, p->name, "", text.data);
 	}
 }
@@ -342,14 +342,14 @@ static void print_parameters(const struct agent *agent, struct buf *page)
 		AUTO_BUF struct buf text = BUF_INIT;
 		char option[128] = "";
 
-		if (p->support != PARAM_CURRENT)
+		if (p->support != PARAM_SUPPORTED)
 			continue;
 		if (agent->fence)
-			fence_usage_option(p, option);
+			fence_format_option(p, option);
 		buf_addf(&remark, "%s%s(", option, *option ? " " : "");
 		describe_properties(agent, p, &remark);
 		buf_adds(&remark, ")");
-		describe_entry(agent, p, &text);
+		describe_manual_entry(agent, p, &text);
 		roff_entry(page, p->name, remark.data, text.data);
 	}
 	print_deprecated_parameters(agent, page);
@@ -477,7 +477,7 @@ static void print_fence_agent_page(const struct agent *agent, struct buf *page)
 	print_parameters(agent, page);
 
 	roff_section(page, "ACTIONS");
-	for (size_t n = 0; (action = fence_action(agent->fence, n)); n++)
+	for (size_t n = 0; (action = fence_action_name(agent->fence, n)); n++)
 		roff_entry(page, action, "", find_action_text(fence_action_texts, action));
 	print_fence_examples(agent, page);
 

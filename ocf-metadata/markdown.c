@@ -56,11 +56,11 @@ static void print_parameter(const struct agent *agent, const struct param *param
 	buf_adds(&text, "Type: ");
 	describe_properties(agent, param, &text);
 	if (agent->fence) {
-		fence_usage_option(param, option);
+		fence_format_option(param, option);
 		buf_addf(&text, ". Command line: %s", option);
 	}
 	buf_adds(&text, ".\n\n");
-	describe_entry(agent, param, &text);
+	describe_manual_entry(agent, param, &text);
 	markdown_paragraphs(page, text.data);
 }
 
@@ -71,11 +71,11 @@ static void print_deprecated_parameters(const struct agent *agent, struct buf *p
 	for (const struct param *p = agent->params; p->name; p++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		if (p->support == PARAM_CURRENT)
+		if (p->support == PARAM_SUPPORTED)
 			continue;
 		buf_addf(page, "%s\n### %s\n", heading, p->name);
 		heading = "";
-		describe_entry(agent, p, &text);
+		describe_manual_entry(agent, p, &text);
 		markdown_paragraphs(page, text.data);
 	}
 }
@@ -86,7 +86,7 @@ static void print_actions(const struct agent *agent, struct buf *page)
 
 	buf_adds(page, "\n## Actions\n\n");
 	if (agent->fence) {
-		for (size_t n = 0; (action = fence_action(agent->fence, n)); n++)
+		for (size_t n = 0; (action = fence_action_name(agent->fence, n)); n++)
 			buf_addf(page, "- `%s`\n", action);
 		return;
 	}
@@ -139,7 +139,7 @@ int markdown_render(const struct agent *agent, struct buf *page)
 				    "The sections after the actions describe the differences.");
 	buf_adds(page, "\n## Parameters\n\nSee the [syntax of values](README.md#values).\n");
 	for (const struct param *p = agent->params; p->name; p++)
-		if (p->support == PARAM_CURRENT)
+		if (p->support == PARAM_SUPPORTED)
 			print_parameter(agent, p, page);
 	print_deprecated_parameters(agent, page);
 	print_actions(agent, page);

@@ -30,7 +30,7 @@ struct document {
 #define DOCUMENT_COLUMNS 78
 #define ATTRIBUTES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-static const xmlChar *checked_utf8(struct document *document, const char *text)
+static const xmlChar *validate_utf8(struct document *document, const char *text)
 {
 	if (text && !xmlCheckUTF8((const xmlChar *)text) && !document->error)
 		document->error = fault_set(document->fault, FAULT_CONFIGURED, -EILSEQ,
@@ -42,7 +42,7 @@ static const xmlChar *checked_utf8(struct document *document, const char *text)
 static void add_attributes(struct document *document, xmlNodePtr node, const char *const *pairs)
 {
 	for (; pairs && *pairs; pairs += 2)
-		if (checked_utf8(document, pairs[1]) && !document->error &&
+		if (validate_utf8(document, pairs[1]) && !document->error &&
 		    !xmlNewProp(node, (const xmlChar *)pairs[0], (const xmlChar *)pairs[1]))
 			document->error = -ENOMEM;
 }
@@ -51,7 +51,7 @@ static void add_attributes(struct document *document, xmlNodePtr node, const cha
 static xmlNodePtr add_element(struct document *document, xmlNodePtr parent, const char *name,
 			      const char *text, const char *const *attributes)
 {
-	const xmlChar *content = checked_utf8(document, text);
+	const xmlChar *content = validate_utf8(document, text);
 	xmlNodePtr node;
 
 	if (document->error)
@@ -105,7 +105,7 @@ static void add_deprecated(struct document *document, xmlNodePtr parent, const s
 	AUTO_BUF struct buf why = BUF_INIT;
 	xmlNodePtr node;
 
-	if (param->support == PARAM_CURRENT)
+	if (param->support == PARAM_SUPPORTED)
 		return;
 	node = add_element(document, parent, "deprecated", NULL, NULL);
 	describe_deprecation(param, &why);
@@ -193,15 +193,15 @@ static void add_fence_parameter(struct document *document, xmlNodePtr parent,
 	xmlNodePtr node = add_element(document, parent, "parameter", NULL,
 				      ATTRIBUTES("name", param->name, "unique", "0", "required",
 						 param->required ? "1" : "0", "deprecated",
-						 param->support != PARAM_CURRENT ? "1" : NULL,
+						 param->support != PARAM_SUPPORTED ? "1" : NULL,
 						 "obsoletes", first_alias(document->agent, param)));
 	char option[128];
 
-	fence_usage_option(target, option);
+	fence_format_option(target, option);
 	add_element(document, node, "getopt", NULL, ATTRIBUTES("mixed", option));
 	add_content(document, node, target, target->default_value);
 	/* This format has no longdesc, so shortdesc contains the whole description. */
-	if (target->support == PARAM_CURRENT)
+	if (target->support == PARAM_SUPPORTED)
 		buf_addf(&words, "%c%s. %s", toupper((unsigned char)*target->brief),
 			 target->brief + 1, target->text);
 	else
@@ -219,8 +219,8 @@ static int compare_fence_names(const char *one, const char *two)
 }
 
 /* Finds the variant that sorts next after name. Returns false if there is none. */
-static bool next_variant(const struct agent *agent, const char *name,
-			 struct agent_variant *ret_next)
+static bool next_sorted_variant(const struct agent *agent, const char *name,
+				struct agent_variant *ret_next)
 {
 	struct agent_variant variant;
 	bool found = false;
@@ -242,7 +242,7 @@ static void add_fence_agent(struct document *document, xmlNodePtr root)
 	xmlNodePtr list;
 
 	add_attributes(document, root, ATTRIBUTES("name", a->name, "shortdesc", a->brief));
-	for (const char *name = ""; next_variant(a, name, &link); name = link.agent.name)
+	for (const char *name = ""; next_sorted_variant(a, name, &link); name = link.agent.name)
 		add_element(document, root, "symlink", NULL,
 			    ATTRIBUTES("name", link.agent.name, "shortdesc", link.agent.brief));
 	add_description(document, root, "longdesc", a->text);
@@ -251,7 +251,7 @@ static void add_fence_agent(struct document *document, xmlNodePtr root)
 	for (const struct param *p = a->params; p->name; p++)
 		add_fence_parameter(document, list, p);
 	list = add_element(document, root, "actions", NULL, NULL);
-	for (size_t n = 0; (action = fence_action(a->fence, n)); n++)
+	for (size_t n = 0; (action = fence_action_name(a->fence, n)); n++)
 		add_element(document, list, "action", NULL,
 			    ATTRIBUTES("name", action, "automatic",
 				       strcmp(action, "on") ? NULL : "0"));

@@ -46,4 +46,4 @@ void describe_deprecation(const struct param *param, struct buf *text);
 void describe_longdesc(const struct agent *agent, const struct param *param, struct buf *text);
 
 /* Appends the parameter's entry in a man page or reference page. */
-void describe_entry(const struct agent *agent, const struct param *param, struct buf *text);
+void describe_manual_entry(const struct agent *agent, const struct param *param, struct buf *text);

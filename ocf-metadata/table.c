@@ -64,7 +64,7 @@ static const char *deprecated_param_error(const struct agent *agent, const struc
 	if (p->required || p->default_value)
 		return "a deprecated parameter cannot be required or have a default";
 	target = resolve_alias(agent, p);
-	if (p->support == PARAM_ALIAS && (!target || target->support != PARAM_CURRENT))
+	if (p->support == PARAM_ALIAS && (!target || target->support != PARAM_SUPPORTED))
 		return ".instead is not the name of a current parameter";
 	return NULL;
 }
@@ -82,8 +82,8 @@ static int table_check_params(const struct agent *agent, struct fault *fault)
 	const struct param *p;
 
 	for (p = agent->params; p->name; p++) {
-		const char *why = p->support == PARAM_CURRENT ? current_param_error(agent, p) :
-								deprecated_param_error(agent, p);
+		const char *why = p->support == PARAM_SUPPORTED ? current_param_error(agent, p) :
+								  deprecated_param_error(agent, p);
 
 		if (short_option_is_taken(agent, p))
 			why = "duplicate short option";
@@ -125,7 +125,7 @@ static bool same_interval(const struct action *a, const struct action *b)
 	       !num_parse_duration(b->interval, &second) && first == second;
 }
 
-static int table_check_roles(const struct agent *agent, struct fault *fault)
+static int table_check_promotable(const struct agent *agent, struct fault *fault)
 {
 	bool promote = agent_find_action(agent, "promote"),
 	     demote = agent_find_action(agent, "demote");
@@ -165,7 +165,7 @@ static int table_check_actions(const struct agent *agent, struct fault *fault)
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!agent_find_action(agent, needed[i]))
 			return table_error(fault, "action", needed[i], "this action is required");
-	return table_check_roles(agent, fault);
+	return table_check_promotable(agent, fault);
 }
 
 /* A param_source whose context is the words of an example, each with its "=" replaced by a NUL. */

@@ -8,20 +8,20 @@
 #include "cloud/cloud.h"
 #include "ocf/param.h"
 
-enum floatip_stop {
+enum floatip_stop_mode {
 	FLOATIP_STOP_RELEASE,
 	FLOATIP_STOP_LEAVE_ASSIGNED,
 };
 
 struct floatip_config {
-	int provider; /* index into cloud_address_names */
-	int mode;     /* enum cloud_mode or PARAM_UNSET_CHOICE; see floatip_mode() */
+	int provider; /* index into floatip_provider_names */
+	int mode;     /* enum cloud_address_mode or PARAM_UNSET_CHOICE; see floatip_mode() */
 	struct inet ip;
 	struct cloud_config cloud;
 	const char *routing_table, *route_name; /* identify the routes, in place of ip_id */
 	long long api_interval;			/* milliseconds between API queries in monitors */
 	long long api_grace;   /* milliseconds for which an API outage is tolerated */
-	int stop;	       /* enum floatip_stop */
+	int stop;	       /* enum floatip_stop_mode */
 	const char *interface; /* as configured, or NULL; see floatip_interface() */
 	const char *iflabel;   /* label for the address, or NULL */
 };
@@ -34,7 +34,7 @@ int floatip_check_config(const void *config, struct fault *fault);
 const struct cloud_provider *floatip_provider(const struct floatip_config *config);
 
 /* Returns the configured mode, or the one that the other parameters imply. */
-enum cloud_mode floatip_mode(const struct floatip_config *config);
+enum cloud_address_mode floatip_mode(const struct floatip_config *config);
 
 /* Returns the provider's API table for this mode, or NULL if it is not supported. */
 const struct cloud_address_api *floatip_address_api(const struct floatip_config *config);

@@ -45,7 +45,7 @@
  * Time limit of the API query with which stop confirms that the address is elsewhere, if this node
  * never assigned the address to itself.
  */
-#define STOP_QUERY_TIMEOUT_MS 8000
+#define STOP_API_QUERY_TIMEOUT_MS 8000
 
 /* State shared by the requests of one action. It borrows the configuration's strings. */
 struct floatip {
@@ -100,7 +100,7 @@ static int local_address_add(struct call *call, const struct floatip_config *con
 }
 
 /* Checks that the interface exists and is up. Returns 0, or -errno with the fault set. */
-static int local_address_check(struct call *call, const struct floatip_config *config)
+static int local_interface_check_up(struct call *call, const struct floatip_config *config)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct link link;
@@ -116,8 +116,8 @@ static int local_address_check(struct call *call, const struct floatip_config *c
 }
 
 /* Returns the MAC address of the interface, or NULL if there is no interface or it has none. */
-static const char *local_address_mac(const struct call *call, const struct floatip_config *config,
-				     char mac[LINK_ADDRESS_TEXT_MAX])
+static const char *local_interface_mac(const struct call *call, const struct floatip_config *config,
+				       char mac[LINK_ADDRESS_TEXT_MAX])
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct fault fault = FAULT_INIT;
@@ -150,8 +150,8 @@ static int local_address_remove(struct call *call, const struct floatip_config *
  * Sets *ret_present to whether the address is configured on this host. Without a configured interface
  * it is always true. Returns 0 or -errno.
  */
-static int local_address_find(struct call *call, const struct floatip_config *config,
-			      bool *ret_present)
+static int local_address_is_present(struct call *call, const struct floatip_config *config,
+				    bool *ret_present)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list list = ADDR_LIST_INIT;
@@ -274,7 +274,7 @@ static void floatip_save_ids(const struct floatip *f, struct call *call)
 	call_store(call, "server", v->server);
 }
 
-static bool floatip_is_action(const struct call *call, const char *one, const char *other)
+static bool action_is_either(const struct call *call, const char *one, const char *other)
 {
 	return !strcmp(call->action, one) || !strcmp(call->action, other);
 }
@@ -285,7 +285,7 @@ static bool floatip_is_action(const struct call *call, const char *one, const ch
  */
 static int floatip_metadata_timeout_ms(const struct call *call)
 {
-	if (floatip_is_action(call, "stop", "demote"))
+	if (action_is_either(call, "stop", "demote"))
 		return METADATA_RETRY_UNTIL_DEADLINE;
 	return call->probe ? METADATA_SHORT_TIMEOUT_MS : FLOATIP_METADATA_TIMEOUT_MS;
 }
@@ -297,11 +297,11 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 	f->deadline.at = call->deadline.at - DEADLINE_MARGIN_MS * 1000000LL;
 	f->config = floatip_cloud_config(config);
 	if (!config->cloud.nic && !record_get(&call->record, "server"))
-		f->config.mac = local_address_mac(call, config, f->mac);
+		f->config.mac = local_interface_mac(call, config, f->mac);
 	floatip_load_ids(f, call);
 	/* A probe or validate-all of a stopped resource does not cache its login. */
 	if ((record_get(&call->record, "role") ||
-	     !floatip_is_action(call, "monitor", "validate-all")) &&
+	     !action_is_either(call, "monitor", "validate-all")) &&
 	    floatip_state_file_path(call, "login", f->session_file))
 		f->config.session_file = f->session_file;
 	r = cloud_open(&f->cloud, floatip_provider(config), &f->config, &f->deadline, &call->fault);
@@ -320,7 +320,7 @@ static int floatip_resolve_ids(struct floatip *f, struct call *call,
 {
 	char key[RECORD_KEY_SIZE];
 	bool known;
-	int r = metadata_resolve_self(&f->cloud, &call->fault);
+	int r = metadata_resolve_server_ids(&f->cloud, &call->fault);
 
 	if (!f->config.ip_id)
 		f->config.ip_id = floatip_record_get(call, config, RECORD_KEY_IP_ID);
@@ -368,9 +368,9 @@ static void floatip_load_owner(const struct call *call, const struct floatip_con
  * An address that was deleted from the account has no owner, so stop and demote succeed. After a failed
  * stop Pacemaker would fence the node.
  */
-static bool floatip_is_deleted(struct call *call, int result)
+static bool floatip_accept_deleted_address(struct call *call, int result)
 {
-	if (result != -EADDRNOTAVAIL || !floatip_is_action(call, "stop", "demote"))
+	if (result != -EADDRNOTAVAIL || !action_is_either(call, "stop", "demote"))
 		return false;
 	log_line(&call->log, LOG_WARNING, "nothing to release: %s", call->fault.reason);
 	call->fault = FAULT_INIT;
@@ -397,9 +397,9 @@ static bool floatip_is_unassigned(const struct call *call, const struct floatip_
  * Returns whether the "unassigned" marker may stand in for the API outside stop and demote: in
  * the rollback of a start or promote, and in a monitor of the stopped resource.
  */
-static bool floatip_is_known_absent(const struct call *call, const struct floatip_config *config)
+static bool unassigned_marker_applies(const struct call *call, const struct floatip_config *config)
 {
-	return (floatip_is_action(call, "start", "promote") ||
+	return (action_is_either(call, "start", "promote") ||
 		(!strcmp(call->action, "monitor") && !record_get(&call->record, "role"))) &&
 	       unassigned_marker_exists(call, config);
 }
@@ -413,21 +413,22 @@ static bool floatip_is_known_absent(const struct call *call, const struct floati
  * A failed stop or demote gets the node fenced. For these actions it therefore returns
  * FLOATIP_NOT_ASSIGNED_HERE instead of an error if the address cannot be on this server: the account has no
  * such address, this node has not moved it here, or no start can have succeeded with these
- * parameters. The same applies if floatip_is_known_absent().
+ * parameters. The same applies if unassigned_marker_applies().
  */
 static int floatip_read_owner(struct floatip *f, struct call *call,
 			      const struct floatip_config *config, int open_result,
 			      bool expect_ours, enum address_owner *ret_owner)
 {
-	const bool stopping = floatip_is_action(call, "stop", "demote");
-	const bool stopped = floatip_is_known_absent(call, config);
+	const bool stopping = action_is_either(call, "stop", "demote");
+	const bool stopped = unassigned_marker_applies(call, config);
 	const struct metadata_query *query = &f->cloud.address->assignment_query;
 	const struct deadline outer = f->deadline;
 	bool unassigned = stopped || (stopping && floatip_is_unassigned(call, config));
 	int r = open_result;
 
-	if (unassigned && address_query_metadata(&f->cloud, query) != ADDRESS_HELD)
-		f->deadline = deadline_in(MIN(deadline_left(&outer) / 3, STOP_QUERY_TIMEOUT_MS));
+	if (unassigned && address_query_metadata(&f->cloud, query) != METADATA_LISTS_IP)
+		f->deadline =
+			deadline_in(MIN(deadline_left(&outer) / 3, STOP_API_QUERY_TIMEOUT_MS));
 	if (!r)
 		r = floatip_resolve_ids(f, call, config);
 	if (!r)
@@ -437,14 +438,14 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	f->deadline = outer;
 	if (!r || !(stopping || stopped))
 		return r;
-	if (floatip_is_deleted(call, r)) {
+	if (floatip_accept_deleted_address(call, r)) {
 		unassigned_marker_remove(call, config);
 		return FLOATIP_NOT_ASSIGNED_HERE;
 	}
 	if (!floatip_record_get(call, config, RECORD_KEY_OWNER))
 		unassigned = unassigned || open_result || call->fault.kind == FAULT_ARGS ||
 			     call->fault.kind == FAULT_CONFIGURED;
-	if (!unassigned || address_query_metadata(&f->cloud, query) == ADDRESS_HELD)
+	if (!unassigned || address_query_metadata(&f->cloud, query) == METADATA_LISTS_IP)
 		return r;
 	log_line(
 		&call->log, LOG_WARNING,
@@ -458,7 +459,7 @@ static void floatip_query_api(struct floatip *f, struct call *call,
 			      const struct floatip_config *config, int open_result,
 			      struct health_observation *observed)
 {
-	enum address_owner owner = ADDRESS_OTHER;
+	enum address_owner owner = ADDRESS_ELSEWHERE;
 	const int r = floatip_read_owner(f, call, config, open_result,
 					 health_expects_assigned_here(observed), &owner);
 
@@ -486,7 +487,7 @@ static enum role_state floatip_assigned_state(const struct floatip *f, struct ca
 	 * For start and promote, ROLE_BROKEN makes floatip_activate() run, which waits for the
 	 * assignment, repairs it or fails.
 	 */
-	if (floatip_is_action(call, "start", "promote"))
+	if (action_is_either(call, "start", "promote"))
 		return cloud->traffic == TRAFFIC_OK && !cloud->address->verify ? ROLE_ACTIVE :
 										 ROLE_BROKEN;
 	if (cloud->traffic < TRAFFIC_BROKEN)
@@ -501,7 +502,7 @@ static enum role_state floatip_assigned_state(const struct floatip *f, struct ca
 		       ROLE_BROKEN;
 }
 
-static int floatip_owner_unknown(struct call *call)
+static int owner_unknown_error(struct call *call)
 {
 	fault_prefix(&call->fault, "the owner of the address is unknown: ");
 	/*
@@ -514,17 +515,17 @@ static int floatip_owner_unknown(struct call *call)
 	return -EIO;
 }
 
-static int floatip_check_cloud(struct call *call, const struct floatip_config *config,
-			       enum role_state *ret_state)
+static int floatip_observe_cloud(struct call *call, const struct floatip_config *config,
+				 enum role_state *ret_state)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	struct health_observation observed = {.grace = config->api_grace,
-					      .metadata = ADDRESS_UNKNOWN};
+					      .metadata = METADATA_UNKNOWN};
 	const bool recurring = !strcmp(call->action, "monitor") && !call->probe;
 	int r = floatip_open(&f, call, config);
 
 	if (r && recurring)
-		return floatip_owner_unknown(call);
+		return owner_unknown_error(call);
 	floatip_load_owner(call, config, &observed);
 	if (recurring)
 		observed.metadata =
@@ -532,11 +533,11 @@ static int floatip_check_cloud(struct call *call, const struct floatip_config *c
 	if (!recurring || health_needs_api(&observed, config->api_interval))
 		floatip_query_api(&f, call, config, r, &observed);
 	if (r && observed.api == HEALTH_API_FAILED)
-		return floatip_owner_unknown(call);
+		return owner_unknown_error(call);
 	r = health_state(&observed, ret_state);
 	if (observed.api == HEALTH_API_ASSIGNED_HERE)
 		*ret_state = floatip_assigned_state(&f, call);
-	return r == HEALTH_UNKNOWN ? floatip_owner_unknown(call) : 0;
+	return r == HEALTH_UNKNOWN ? owner_unknown_error(call) : 0;
 }
 
 /* Returns whether stop leaves the address assigned until another server takes it over. */
@@ -557,7 +558,7 @@ static bool floatip_counts_as_stopped(const struct call *call, const struct floa
 	const char *role = record_get(&call->record, "role");
 
 	return floatip_stays_assigned(config) &&
-	       (floatip_is_action(call, "stop", "demote") ||
+	       (action_is_either(call, "stop", "demote") ||
 		(role ? !strcmp(role, "standby") : !(floatip_interface(config) && present)));
 }
 
@@ -575,7 +576,7 @@ static bool floatip_can_skip_query(const struct call *call, const struct floatip
 	if (!strcmp(call->action, "demote")) /* floatip_halt() follows */
 		return observed.was_assigned_here && record_get(&call->record, "role");
 	/* floatip_activate() follows, or floatip_halt() has just rolled it back */
-	return floatip_is_action(call, "start", "promote") && !observed.was_assigned_here;
+	return action_is_either(call, "start", "promote") && !observed.was_assigned_here;
 }
 
 static int floatip_observe(struct call *call, const void *config, void *observation)
@@ -585,7 +586,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	const char *interface = floatip_interface(c);
 	char ip[INET_TEXT_MAX], login[PATH_MAX];
 	bool present, stopped;
-	int r = local_address_find(call, c, &present);
+	int r = local_address_is_present(call, c, &present);
 
 	if (r)
 		return r;
@@ -595,7 +596,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 	else if (floatip_can_skip_query(call, c))
 		*ret_state = ROLE_ABSENT;
 	else
-		r = floatip_check_cloud(call, c, ret_state);
+		r = floatip_observe_cloud(call, c, ret_state);
 	if (!r && *ret_state == ROLE_ABSENT && !strcmp(call->action, "stop") &&
 	    floatip_state_file_path(call, "login", login))
 		file_remove(login);
@@ -615,7 +616,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 				"%s is assigned to this server, but not on interface %s", ip,
 				interface);
-	} else if (*ret_state == ROLE_ACTIVE && local_address_check(call, c)) {
+	} else if (*ret_state == ROLE_ACTIVE && local_interface_check_up(call, c)) {
 		*ret_state = ROLE_BROKEN;
 	}
 	return 0;
@@ -629,7 +630,7 @@ static int floatip_activate(struct call *call, const void *config)
 	const char *known = floatip_record_get(call, c, RECORD_KEY_OWNER);
 	AUTO_FREE char *before = known ? strdup(known) : NULL;
 	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE];
-	int r = local_address_check(call, c);
+	int r = local_interface_check_up(call, c);
 
 	if (!r)
 		r = floatip_open(&f, call, c);
@@ -678,7 +679,7 @@ static int floatip_halt(struct call *call, const void *config)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	struct health_observation observed = {.metadata = ADDRESS_UNKNOWN};
+	struct health_observation observed = {.metadata = METADATA_UNKNOWN};
 	enum address_owner owner = ADDRESS_OURS;
 	int r = local_address_remove(call, c);
 
@@ -699,7 +700,7 @@ static int floatip_halt(struct call *call, const void *config)
 	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
 	if (!r && !strcmp(call->action, "start"))
 		unassigned_marker_create(call, c);
-	return floatip_is_deleted(call, r) ? 0 : r;
+	return floatip_accept_deleted_address(call, r) ? 0 : r;
 }
 
 /*
@@ -713,7 +714,7 @@ static int floatip_make_standby(struct call *call, const void *config)
 	enum address_owner owner;
 	int r;
 
-	if (floatip_is_action(call, "demote", "promote"))
+	if (action_is_either(call, "demote", "promote"))
 		return floatip_halt(call, config);
 	r = floatip_open(&f, call, c);
 	if (!r)
@@ -731,17 +732,17 @@ static int floatip_make_standby(struct call *call, const void *config)
 static int floatip_check_host(struct call *call, const void *config)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
-	int r = local_address_check(call, config);
+	int r = local_interface_check_up(call, config);
 
 	if (!strcmp(call->action, "start") && !floatip_stays_assigned(config) &&
 	    !floatip_record_get(call, config, RECORD_KEY_OWNER))
 		unassigned_marker_create(call, config);
 	if (!r)
 		r = floatip_open(&f, call, config);
-	return r ? r : metadata_resolve_self(&f.cloud, &call->fault);
+	return r ? r : metadata_resolve_server_ids(&f.cloud, &call->fault);
 }
 
-static const struct role_ops floatip_role = {
+static const struct role_ops floatip_role_ops = {
 	.observe = floatip_observe,
 	.activate = floatip_activate,
 	.make_standby = floatip_make_standby,
@@ -775,7 +776,7 @@ const struct agent agent = {
 	.params = floatip_params,
 	.actions = floatip_actions,
 	.config_size = sizeof(struct floatip_config),
-	.role = &floatip_role,
+	.role = &floatip_role_ops,
 	.check = floatip_check_config,
 	.check_host = floatip_check_host,
 };

@@ -4,16 +4,16 @@
 
 bool health_needs_api(const struct health_observation *observed, long long interval)
 {
-	if (observed->metadata != ADDRESS_UNKNOWN &&
-	    (observed->metadata == ADDRESS_HELD) != observed->was_assigned_here)
+	if (observed->metadata != METADATA_UNKNOWN &&
+	    (observed->metadata == METADATA_LISTS_IP) != observed->was_assigned_here)
 		return true;
 	return observed->last_response_age_ms < 0 || observed->last_response_age_ms >= interval;
 }
 
 bool health_expects_assigned_here(const struct health_observation *observed)
 {
-	if (observed->metadata != ADDRESS_UNKNOWN)
-		return observed->metadata == ADDRESS_HELD;
+	if (observed->metadata != METADATA_UNKNOWN)
+		return observed->metadata == METADATA_LISTS_IP;
 	return observed->was_assigned_here;
 }
 
@@ -23,7 +23,7 @@ int health_state(const struct health_observation *observed, enum role_state *ret
 		*ret_state = observed->was_assigned_here ? ROLE_ACTIVE : ROLE_ABSENT;
 	else if (observed->api != HEALTH_API_FAILED)
 		*ret_state = observed->api == HEALTH_API_ASSIGNED_HERE ? ROLE_ACTIVE : ROLE_ABSENT;
-	else if (observed->metadata == ADDRESS_HELD)
+	else if (observed->metadata == METADATA_LISTS_IP)
 		*ret_state = ROLE_ACTIVE;
 	else if (observed->grace && observed->last_response_age_ms >= 0 &&
 		 observed->last_response_age_ms <= observed->grace)

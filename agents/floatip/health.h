@@ -9,7 +9,7 @@
 #include "cloud/address.h"
 #include "ocf/role.h"
 
-enum health_api {
+enum health_api_result {
 	HEALTH_API_NOT_QUERIED,
 	HEALTH_API_ASSIGNED_HERE,
 	HEALTH_API_NOT_ASSIGNED_HERE,
@@ -17,8 +17,8 @@ enum health_api {
 };
 
 struct health_observation {
-	enum address_metadata metadata;
-	enum health_api api;
+	enum metadata_listing metadata;
+	enum health_api_result api;
 	/* the API last reported the address here, or this node has since requested it */
 	bool was_assigned_here;
 	long long last_response_age_ms; /* of the API; -1 if there was none */

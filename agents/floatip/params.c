@@ -23,9 +23,9 @@
 		.instead = (reason), .brief = "not needed",                                        \
 		.text = "Accepted from configurations of other agents.",                           \
 	}
-#define CLI_UNUSED_REASON "the agent calls the API directly"
+#define NO_CLI_TOOL_REASON "the agent calls the API directly"
 
-/* In the order of enum cloud_mode. */
+/* In the order of enum cloud_address_mode. */
 static const char *const floatip_modes[] = {"floating", "private", "route", NULL};
 
 static const char *const floatip_stop_modes[] = {"release", "leave", NULL};
@@ -34,7 +34,7 @@ const struct param floatip_params[] = {
 	{
 		.name = "provider",
 		CONFIG_FIELD(PARAM_CHOICE, provider),
-		.choices = cloud_address_names,
+		.choices = floatip_provider_names,
 		.required = true,
 		.brief = "cloud provider",
 		.text = "The provider whose API moves the address.",
@@ -260,11 +260,11 @@ const struct param floatip_params[] = {
 	ALIAS_PARAM("allocation_id", "ip_id"),
 	ALIAS_PARAM("private_ip_address", "private_ip"),
 	ALIAS_PARAM("serviceaccount", "token_file"),
-	IGNORED_PARAM("awscli", CLI_UNUSED_REASON),
+	IGNORED_PARAM("awscli", NO_CLI_TOOL_REASON),
 	IGNORED_PARAM("auth_type", "the credentials come from token_file or the instance's role"),
 	IGNORED_PARAM("api_delay", "the agent waits as long as the API requires"),
-	IGNORED_PARAM("curl_retries", CLI_UNUSED_REASON),
-	IGNORED_PARAM("curl_sleep", CLI_UNUSED_REASON),
+	IGNORED_PARAM("curl_retries", NO_CLI_TOOL_REASON),
+	IGNORED_PARAM("curl_sleep", NO_CLI_TOOL_REASON),
 	IGNORED_PARAM("monapi", "monitor queries the API once per api_interval"),
 	IGNORED_PARAM("lookup_type", "the agent compares network interfaces"),
 	IGNORED_PARAM("hostlist", "the agent finds the owner of the address automatically"),
@@ -281,7 +281,7 @@ const struct param floatip_params[] = {
 	{.name = NULL},
 };
 
-enum cloud_mode floatip_mode(const struct floatip_config *config)
+enum cloud_address_mode floatip_mode(const struct floatip_config *config)
 {
 	static const char *const private_ranges[] = {"10.0.0.0/8", "172.16.0.0/12",
 						     "192.168.0.0/16", "100.64.0.0/10"};
@@ -289,23 +289,23 @@ enum cloud_mode floatip_mode(const struct floatip_config *config)
 	struct inet net;
 
 	if (config->mode != PARAM_UNSET_CHOICE)
-		return (enum cloud_mode)config->mode;
+		return (enum cloud_address_mode)config->mode;
 	if (config->routing_table || config->route_name || config->cloud.network)
-		return CLOUD_ROUTE;
+		return CLOUD_MODE_ROUTE;
 	for (size_t i = 0; provider->private_address && i < ARRAY_SIZE(private_ranges); i++)
 		if (!inet_parse(private_ranges[i], &net) &&
 		    inet_in_net(&config->ip, &net, net.prefix))
-			return CLOUD_PRIVATE;
-	return CLOUD_FLOATING;
+			return CLOUD_MODE_PRIVATE;
+	return CLOUD_MODE_FLOATING;
 }
 
 const struct cloud_address_api *floatip_address_api(const struct floatip_config *config)
 {
 	const struct cloud_provider *provider = floatip_provider(config);
-	const enum cloud_mode mode = floatip_mode(config);
+	const enum cloud_address_mode mode = floatip_mode(config);
 
-	if (mode != CLOUD_FLOATING)
-		return mode == CLOUD_PRIVATE ? provider->private_address : provider->route;
+	if (mode != CLOUD_MODE_FLOATING)
+		return mode == CLOUD_MODE_PRIVATE ? provider->private_address : provider->route;
 	return config->ip.family == AF_INET6 && provider->ipv6 ? provider->ipv6 : provider->address;
 }
 
@@ -316,7 +316,7 @@ const char *floatip_interface(const struct floatip_config *config)
 
 const struct cloud_provider *floatip_provider(const struct floatip_config *config)
 {
-	return cloud_provider_find(cloud_address_names[config->provider]);
+	return cloud_provider_find(floatip_provider_names[config->provider]);
 }
 
 struct cloud_config floatip_cloud_config(const struct floatip_config *config)

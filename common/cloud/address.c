@@ -28,7 +28,7 @@
 /* The last query of the metadata service follows the deadline, within the margin of the action. */
 #define RELEASE_METADATA_TIMEOUT_MS 200
 
-static int address_not_found(const struct cloud *cloud, struct fault *fault)
+static int address_not_found_error(const struct cloud *cloud, struct fault *fault)
 {
 	const char *table = cloud->address->unlisted_is_unassigned ? cloud->variables.ip_id : "";
 
@@ -41,7 +41,7 @@ static int address_not_found(const struct cloud *cloud, struct fault *fault)
 }
 
 /* Looks up the provider's ID for the address in all pages of the provider's `find` request. */
-static int address_find(struct cloud *cloud, struct fault *fault)
+static int address_find_id(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address;
 	const struct cloud_request *request = &api->find;
@@ -52,23 +52,24 @@ static int address_find(struct cloud *cloud, struct fault *fault)
 	for (int page = 0; page < ADDRESS_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
-		r = api_run(cloud, request, fault, &response);
+		r = api_request(cloud, request, fault, &response);
 		if (r)
 			break;
 		if (!json_at(response, api->find_required_path))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 					 "%s: the API's list of addresses lacks the field %s",
 					 cloud->provider->title, api->find_required_path);
-		if (cloud_text_at(cloud, response, api->find_id_path, id) && *id)
+		if (cloud_json_text(cloud, response, api->find_id_path, id) && *id)
 			return variables_set(cloud->variables.ip_id, id);
-		r = api->find_next_page ? page_next(cloud, response, api->find_next_page, fault) :
-					  0;
+		r = api->find_next_page ?
+			    page_advance(cloud, response, api->find_next_page, fault) :
+			    0;
 		if (r <= 0)
 			break;
 		if (api->find_next_request.method)
 			request = &api->find_next_request;
 	}
-	return r < 0 ? r : address_not_found(cloud, fault);
+	return r < 0 ? r : address_not_found_error(cloud, fault);
 }
 
 void address_set_variables(struct cloud *cloud, const struct inet *ip)
@@ -115,7 +116,7 @@ int address_resolve_id(struct cloud *cloud, struct fault *fault)
 	r = api->find_nic ? api->find_nic(cloud, fault) : 0;
 	if (r || id || !api->find.method)
 		return r;
-	return address_find(cloud, fault);
+	return address_find_id(cloud, fault);
 }
 
 /*
@@ -128,8 +129,9 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 {
 	const char *owner = cloud->variables.owner, *missing = NULL;
 	AUTO_BUF struct buf self = BUF_INIT;
-	int r = variables_fill(&cloud->variables, cloud->address->local_owner_value ?: "{server}",
-			       VARIABLES_ESCAPE_NONE, &self, &missing);
+	int r = variables_expand_escaped(&cloud->variables,
+					 cloud->address->local_owner_value ?: "{server}",
+					 VARIABLES_ESCAPE_NONE, &self, &missing);
 
 	if (r == -ENODATA) {
 		(void)fault_set(
@@ -140,8 +142,8 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 	}
 	if (r)
 		return r;
-	*ret_owner = !*owner			  ? ADDRESS_FREE :
-		     strcasecmp(owner, self.data) ? ADDRESS_OTHER :
+	*ret_owner = !*owner			  ? ADDRESS_UNASSIGNED :
+		     strcasecmp(owner, self.data) ? ADDRESS_ELSEWHERE :
 						    ADDRESS_OURS;
 	return 0;
 }
@@ -151,12 +153,12 @@ static bool address_field_equals(const struct cloud *cloud, const json_t *respon
 {
 	char text[VARIABLE_MAX];
 
-	return value && cloud_text_at(cloud, response, path, text) && !strcasecmp(text, value);
+	return value && cloud_json_text(cloud, response, path, text) && !strcasecmp(text, value);
 }
 
 /* Sets cloud->traffic from the status fields that the provider's table names. */
-static void address_check_traffic(struct cloud *cloud, const json_t *response,
-				  enum address_owner owner)
+static void address_update_traffic_state(struct cloud *cloud, const json_t *response,
+					 enum address_owner owner)
 {
 	const struct cloud_address_api *api = cloud->address;
 	const char *ip = cloud->variables.ip, *title = cloud->provider->title,
@@ -171,7 +173,7 @@ static void address_check_traffic(struct cloud *cloud, const json_t *response,
 		(void)cloud_set_traffic(cloud, TRAFFIC_BROKEN,
 					"%s reports the state %s for address %s", title,
 					api->status_failed, ip);
-	else if (wanted && cloud_text_at(cloud, response, api->target, target) && *target &&
+	else if (wanted && cloud_json_text(cloud, response, api->target, target) && *target &&
 		 strcmp(target, wanted) != 0)
 		(void)cloud_set_traffic(cloud, TRAFFIC_BROKEN,
 					"%s is translated to %.50s, not to private_ip %.50s", ip,
@@ -192,15 +194,16 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 	const struct cloud_address_api *api = cloud->address;
 	struct variables *v = &cloud->variables;
 	char text[VARIABLE_MAX];
-	const char *owner = shown ? cloud_text_at(cloud, response, api->owner, text) : NULL, *after;
+	const char *owner = shown ? cloud_json_text(cloud, response, api->owner, text) : NULL,
+		   *after;
 	int r;
 
 	cloud->locked = address_field_equals(cloud, response, api->locked, "true");
 	cloud->traffic = TRAFFIC_OK;
 	cloud->listed = shown;
-	if (!cloud_text_at(cloud, response, api->detach_id, v->action))
+	if (!cloud_json_text(cloud, response, api->detach_id, v->action))
 		*v->action = '\0';
-	if (!cloud_text_at(cloud, response, api->detail, v->detail))
+	if (!cloud_json_text(cloud, response, api->detail, v->detail))
 		*v->detail = '\0';
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
@@ -211,7 +214,7 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 	if (!r)
 		r = address_classify_owner(cloud, fault, ret_owner);
 	if (!r && cloud->traffic == TRAFFIC_OK)
-		address_check_traffic(cloud, response, *ret_owner);
+		address_update_traffic_state(cloud, response, *ret_owner);
 	return r;
 }
 
@@ -219,7 +222,7 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 static bool address_is_in_response(const struct cloud *cloud, const json_t *response)
 {
 	char text[VARIABLE_MAX];
-	const char *shown = cloud_text_at(cloud, response, cloud->address->address_path, text);
+	const char *shown = cloud_json_text(cloud, response, cloud->address->address_path, text);
 	struct inet ours, reported;
 
 	if (!shown || !strcmp(shown, cloud->variables.ip))
@@ -247,13 +250,13 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 		char server[VARIABLE_MAX];
 		AUTO_JSON json_t *response = NULL;
 		int r = api->fetch ? api->fetch(cloud, fault, &response) :
-				     api_run(cloud, &api->show, fault, &response);
+				     api_request(cloud, &api->show, fault, &response);
 
 		if (r > 0)
-			return address_not_found(cloud, fault);
+			return address_not_found_error(cloud, fault);
 		if (r)
 			return r;
-		if (cloud_text_at(cloud, response, api->primary_ip_owner_path, server) && *server)
+		if (cloud_json_text(cloud, response, api->primary_ip_owner_path, server) && *server)
 			return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
 					 "%s is the primary address of %.80s and cannot be moved",
 					 cloud->variables.ip, server);
@@ -264,7 +267,7 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 		omissions += api->show_required_path &&
 			     json_at(response, api->show_required_path) != NULL;
 		if (omissions > STALE_READ_RETRIES)
-			return address_not_found(cloud, fault);
+			return address_not_found_error(cloud, fault);
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response does not contain %s",
 				cloud->provider->title, cloud->variables.ip);
 		if (cloud_sleep(cloud, cloud->provider->poll_ms, fault))
@@ -310,7 +313,7 @@ struct address_change {
 /* Records the result of an unassign request in cloud->release. */
 static void address_record_release(struct cloud *cloud, int result)
 {
-	struct cloud_release *release = &cloud->release;
+	struct release_progress *release = &cloud->release;
 
 	release->ineffective = release->ineffective || release->accepted;
 	if (result && result != API_UNCONFIRMED)
@@ -330,7 +333,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 	const struct cloud_address_api *api = cloud->address;
 	AUTO_JSON json_t *response = NULL;
 	int r = api->change ? api->change(cloud, request != &api->unassign, fault, &response) :
-			      api_run(cloud, request, fault, &response);
+			      api_request(cloud, request, fault, &response);
 
 	change->error = *fault;
 	if (!r || r == API_UNCONFIRMED)
@@ -349,7 +352,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 		return r < 0 ? r : 0;
 	change->sent_at = clock_ns(CLOCK_MONOTONIC);
 	r = api_await_operation(cloud, &api->poll, response, fault);
-	change->aborted = r == API_ABORTED;
+	change->aborted = r == API_OPERATION_FAILED;
 	if (change->aborted) {
 		change->error = *fault;
 		cloud->release.ineffective = true;
@@ -398,7 +401,7 @@ static int address_test_precondition(struct cloud *cloud, struct fault *fault)
 	struct variables *v = &cloud->variables;
 	AUTO_JSON json_t *response = NULL;
 	AUTO_BUF struct buf expected = BUF_INIT;
-	int r = api_run(cloud, &precondition->request, fault, &response);
+	int r = api_request(cloud, &precondition->request, fault, &response);
 
 	if (r == API_NOT_FOUND) {
 		fault_prefix(fault, "cannot find this node's server or interface: ");
@@ -408,11 +411,11 @@ static int address_test_precondition(struct cloud *cloud, struct fault *fault)
 	if (r) /* the credentials need not permit this read */
 		return r > 0 || r == -EACCES ? 0 : r;
 	if (precondition->nic_path &&
-	    !cloud_text_at(cloud, response, precondition->nic_path, v->found))
+	    !cloud_json_text(cloud, response, precondition->nic_path, v->found))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "%s does not show the interface %.40s on this server",
 				 cloud->provider->title, v->nic);
-	if (!cloud_text_at(cloud, response, precondition->json_path, v->found))
+	if (!cloud_json_text(cloud, response, precondition->json_path, v->found))
 		(void)variables_set(v->found, precondition->value_if_omitted);
 	return *v->found && !variables_expand(v, precondition->expected, &expected) &&
 	       strcasecmp(v->found, expected.data) != 0;
@@ -476,7 +479,8 @@ static int address_poll_move(struct cloud *cloud, bool first, const struct addre
 	    (*owner != ADDRESS_OURS || cloud->traffic == TRAFFIC_BROKEN ||
 	     api->precondition.always))
 		r = address_check_assign(cloud, fault);
-	if (!r && cloud->traffic != TRAFFIC_BLOCKED && *owner == ADDRESS_FREE && api->find_owner) {
+	if (!r && cloud->traffic != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
+	    api->find_owner) {
 		/* The search may still find this server, if an assignment has just completed. */
 		r = api->find_owner(cloud, fault);
 		if (!r)
@@ -494,9 +498,9 @@ static int address_poll_move(struct cloud *cloud, bool first, const struct addre
 	return api->verify ? api->verify(cloud, fault) : 0;
 }
 
-static int address_acquire_one(struct cloud *cloud, struct fault *fault)
+static int address_move_here(struct cloud *cloud, struct fault *fault)
 {
-	enum address_owner owner = ADDRESS_OTHER;
+	enum address_owner owner = ADDRESS_ELSEWHERE;
 	struct address_change assign = {.sent_at = 0}, unassign = {.sent_at = 0}, *change;
 	bool detach, unassigning, wait;
 
@@ -512,7 +516,7 @@ static int address_acquire_one(struct cloud *cloud, struct fault *fault)
 			      address_change_is_pending(&unassign);
 		if (r || (owner == ADDRESS_OURS && cloud->traffic == TRAFFIC_OK && !unassigning))
 			return r;
-		detach = owner == ADDRESS_OTHER && cloud->address->detach_first;
+		detach = owner == ADDRESS_ELSEWHERE && cloud->address->detach_first;
 		change = detach ? &unassign : &assign;
 		wait = owner == ADDRESS_OURS && cloud->traffic != TRAFFIC_BROKEN;
 		if (wait || !address_change_is_due(change, cloud->locked))
@@ -562,7 +566,7 @@ int address_acquire(struct cloud *cloud, struct fault *fault)
 	cloud->acquiring = true;
 	while (!r) {
 		(void)address_next_route_table(cloud, &route_tables);
-		r = address_acquire_one(cloud, fault);
+		r = address_move_here(cloud, fault);
 		if (!*route_tables)
 			break;
 	}
@@ -586,7 +590,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 		struct fault error = FAULT_INIT;
 		int r = just_read && !polls ? 0 : address_read_owner(cloud, fault, &owner);
 
-		if (!r && owner == ADDRESS_FREE && change.aborted &&
+		if (!r && owner == ADDRESS_UNASSIGNED && change.aborted &&
 		    cloud->address->reports_unapplied_changes) {
 			owner = ADDRESS_OURS;
 			r = variables_set(cloud->variables.owner, cloud->variables.nic);
@@ -621,7 +625,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 }
 
 /* Queries the metadata service for whether this server has the address. */
-static enum address_metadata address_read_metadata(struct cloud *cloud,
+static enum metadata_listing address_read_metadata(struct cloud *cloud,
 						   const struct metadata_query *query)
 {
 	const struct cloud_address_api *api = cloud->address;
@@ -631,30 +635,30 @@ static enum address_metadata address_read_metadata(struct cloud *cloud,
 	int r;
 
 	if (!query->path)
-		return ADDRESS_UNKNOWN;
+		return METADATA_UNKNOWN;
 	if (cloud->config->mac && !*cloud->variables.mac)
 		(void)variables_set(cloud->variables.mac, cloud->config->mac);
 	if (m->mac.path && !*cloud->variables.mac &&
 	    metadata_get(cloud, &m->mac, NULL, cloud->variables.mac))
-		return ADDRESS_UNKNOWN;
+		return METADATA_UNKNOWN;
 	r = metadata_get(cloud, query, NULL, value);
 	if (!r && api->assigned_value &&
 	    (variables_expand(&cloud->variables, api->assigned_value, &wanted) ||
 	     strcmp(value, wanted.data)))
-		return ADDRESS_NOT_HELD;
+		return METADATA_LACKS_IP;
 	if (!r && api->active.path) {
 		r = metadata_get(cloud, &api->active, NULL, value);
 		if (!r && strcmp(value, "true"))
-			return ADDRESS_NOT_HELD;
+			return METADATA_LACKS_IP;
 	}
-	return !r ? ADDRESS_HELD : r == -ENOENT ? ADDRESS_NOT_HELD : ADDRESS_UNKNOWN;
+	return !r ? METADATA_LISTS_IP : r == -ENOENT ? METADATA_LACKS_IP : METADATA_UNKNOWN;
 }
 
-enum address_metadata address_query_metadata(struct cloud *cloud,
+enum metadata_listing address_query_metadata(struct cloud *cloud,
 					     const struct metadata_query *query)
 {
 	const int saved_retry_ms = cloud->metadata_retry_ms;
-	enum address_metadata response;
+	enum metadata_listing response;
 
 	cloud->metadata_retry_ms = 0;
 	response = address_read_metadata(cloud, query);
@@ -662,12 +666,12 @@ enum address_metadata address_query_metadata(struct cloud *cloud,
 	return response;
 }
 
-static enum address_metadata release_query_metadata(struct cloud *cloud)
+static enum metadata_listing release_query_metadata(struct cloud *cloud)
 {
 	const struct cloud_address_api *api = cloud->address;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at = outer->at + RELEASE_METADATA_TIMEOUT_MS * 1000000LL};
-	enum address_metadata response;
+	enum metadata_listing response;
 
 	cloud->deadline = &limit;
 	response = address_query_metadata(cloud, api->release_query.path ? &api->release_query :
@@ -676,39 +680,39 @@ static enum address_metadata release_query_metadata(struct cloud *cloud)
 	return response;
 }
 
-bool address_appears_released(const struct cloud *cloud, enum address_metadata metadata, bool last)
+bool address_appears_released(const struct cloud *cloud, enum metadata_listing metadata, bool last)
 {
-	const struct cloud_release *release = &cloud->release;
+	const struct release_progress *release = &cloud->release;
 	/* After a permanent error, the API counts as silent for the remaining time. */
 	const long long silence = (clock_ns(CLOCK_MONOTONIC) - cloud->last_response_at) / 1000000 -
 				  2 * cloud->latency + (last ? deadline_left(cloud->deadline) : 0);
 
-	if (!release->sent || metadata == ADDRESS_HELD ||
-	    (metadata == ADDRESS_UNKNOWN && release->still_listed))
+	if (!release->sent || metadata == METADATA_LISTS_IP ||
+	    (metadata == METADATA_UNKNOWN && release->still_listed))
 		return false;
 	/* An API that still responds would have confirmed the release. */
 	if (last && cloud->last_response_at != release->last_response_at &&
 	    silence < API_UNREACHABLE_FINAL_TIMEOUT_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */
-	if (release->was_listed && metadata == ADDRESS_NOT_HELD)
+	if (release->was_listed && metadata == METADATA_LACKS_IP)
 		return true;
 	return release->accepted && !release->ineffective &&
 	       silence >= (last ? API_UNREACHABLE_FINAL_TIMEOUT_MS : API_UNREACHABLE_TIMEOUT_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */
-static bool release_stop_retrying(struct cloud *cloud)
+static bool release_can_stop_retrying(struct cloud *cloud)
 {
-	struct cloud_release *release = &cloud->release;
+	struct release_progress *release = &cloud->release;
 
 	if (release->sent && !release->appears_released) {
-		const enum address_metadata metadata = release_query_metadata(cloud);
+		const enum metadata_listing metadata = release_query_metadata(cloud);
 
-		if (metadata != ADDRESS_UNKNOWN)
-			release->still_listed = metadata == ADDRESS_HELD;
+		if (metadata != METADATA_UNKNOWN)
+			release->still_listed = metadata == METADATA_LISTS_IP;
 		/* The service has shown that it knows the address, so a single failure of it decides nothing. */
-		if (metadata != ADDRESS_UNKNOWN || !release->was_listed)
+		if (metadata != METADATA_UNKNOWN || !release->was_listed)
 			release->appears_released =
 				address_appears_released(cloud, metadata, false);
 	}
@@ -719,9 +723,9 @@ int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fa
 {
 	int r;
 
-	cloud->release =
-		(struct cloud_release){.was_listed = release_query_metadata(cloud) == ADDRESS_HELD};
-	cloud->stop_retrying = release_stop_retrying;
+	cloud->release = (struct release_progress){.was_listed = release_query_metadata(cloud) ==
+								 METADATA_LISTS_IP};
+	cloud->stop_retrying = release_can_stop_retrying;
 	r = address_release(cloud, just_read, fault);
 	cloud->stop_retrying = NULL;
 	if (r && (cloud->release.appears_released ||

@@ -14,8 +14,8 @@
 
 enum address_owner {
 	ADDRESS_OURS,
-	ADDRESS_FREE,
-	ADDRESS_OTHER, /* assigned to the server named in {owner} */
+	ADDRESS_UNASSIGNED,
+	ADDRESS_ELSEWHERE, /* assigned to the server named in {owner} */
 };
 
 /*
@@ -31,7 +31,7 @@ void address_set_variables(struct cloud *cloud, const struct inet *ip);
 int address_resolve_id(struct cloud *cloud, struct fault *fault);
 
 /*
- * Reads the owner and sets cloud->traffic. Call metadata_resolve_self() and address_resolve_id() first. Returns
+ * Reads the owner and sets cloud->traffic. Call metadata_resolve_server_ids() and address_resolve_id() first. Returns
  * like address_resolve_id().
  */
 int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);
@@ -60,14 +60,14 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault);
 /* Returns whether the API can unassign the address without assigning it to another server. */
 bool address_can_release(const struct cloud_address_api *api);
 
-enum address_metadata {
-	ADDRESS_HELD,	  /* the address is assigned to this server */
-	ADDRESS_NOT_HELD, /* it is not assigned to this server */
-	ADDRESS_UNKNOWN,  /* the metadata service does not list addresses or does not respond */
+enum metadata_listing {
+	METADATA_LISTS_IP, /* the address is assigned to this server */
+	METADATA_LACKS_IP, /* it is not assigned to this server */
+	METADATA_UNKNOWN,  /* the metadata service does not list addresses or does not respond */
 };
 
 /* Queries only the metadata service, without libcurl. Each request is sent once, for at most a second. */
-enum address_metadata address_query_metadata(struct cloud *cloud,
+enum metadata_listing address_query_metadata(struct cloud *cloud,
 					     const struct metadata_query *query);
 
 #define ADDRESS_RELEASE_UNCONFIRMED 1
@@ -84,4 +84,4 @@ int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fa
  * Returns whether cloud->release and the metadata service's current response show that the address is
  * released. `last` is set if the API will not be tried again. No I/O.
  */
-bool address_appears_released(const struct cloud *cloud, enum address_metadata metadata, bool last);
+bool address_appears_released(const struct cloud *cloud, enum metadata_listing metadata, bool last);

@@ -16,13 +16,14 @@
 #include "text/json.h"
 #include "text/xml.h"
 
-#define API_TRY_AGAIN (API_ABORTED + 1) /* the outcome of an attempt that is to be repeated */
+#define API_TRY_AGAIN                                                                              \
+	(API_OPERATION_FAILED + 1) /* the outcome of an attempt that is to be repeated */
 #define API_BACKOFF_MS 250
 #define API_BACKOFF_MAX_MS 5000
 #define API_RATE_LIMIT_DELAY_MS 1000 /* wait after a rate limit that states no duration */
 
 /* Returns an exponential backoff with jitter: between half and all of a delay that doubles with each try. */
-static long long api_backoff(unsigned int tries)
+static long long api_backoff_ms(unsigned int tries)
 {
 	const long long max_ms = MIN(API_BACKOFF_MS << MIN(tries, 5), API_BACKOFF_MAX_MS);
 	unsigned int random = 0;
@@ -43,7 +44,7 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 	const struct cloud_error *e = cloud->provider->errors;
 
 	if (status >= 500 && !code)
-		return CLOUD_RETRY;
+		return CLOUD_TRANSIENT;
 	for (; e->http || e->code; e++) {
 		if (e->http && e->http != status)
 			continue;
@@ -55,7 +56,7 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 	for (size_t i = 0; i < ARRAY_SIZE(api_default_errors); i++)
 		if (api_default_errors[i].http == status)
 			return api_default_errors[i].class;
-	return CLOUD_RETRY;
+	return CLOUD_TRANSIENT;
 }
 
 /* Returns how long a rate limit lasts: Retry-After, the time of its reset, or one second. */
@@ -83,14 +84,14 @@ static int api_build_request(struct cloud *cloud, const struct cloud_request *re
 	int r = auth_base_url(cloud, request->service, fault, url);
 
 	if (!r)
-		r = variables_fill(&cloud->variables, request->path, VARIABLES_ESCAPE_URL, url,
-				   &missing);
+		r = variables_expand_escaped(&cloud->variables, request->path, VARIABLES_ESCAPE_URL,
+					     url, &missing);
 	if (!r && request->body && request->literal_body)
 		buf_adds(body, request->body);
 	else if (!r && request->body)
-		r = variables_fill(&cloud->variables, request->body,
-				   form ? VARIABLES_ESCAPE_URL : VARIABLES_ESCAPE_JSON, body,
-				   &missing);
+		r = variables_expand_escaped(&cloud->variables, request->body,
+					     form ? VARIABLES_ESCAPE_URL : VARIABLES_ESCAPE_JSON,
+					     body, &missing);
 	if (r == -ENODATA)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
@@ -121,7 +122,7 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 
 	if (r)
 		return r;
-	auth_apply(cloud, &http, &header, &signature);
+	auth_add_to_request(cloud, &http, &header, &signature);
 	if (header.length)
 		headers[count++] = header.data;
 	/* Even without a body, for which libcurl would send a form's type. */
@@ -129,18 +130,20 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 		headers[count++] = cloud->provider->form_bodies ?
 					   "Content-Type: application/x-www-form-urlencoded" :
 					   "Content-Type: application/json";
-	if (request->header && !variables_fill(&cloud->variables, request->header,
-					       VARIABLES_ESCAPE_JSON, &extra_header, &missing))
+	if (request->header &&
+	    !variables_expand_escaped(&cloud->variables, request->header, VARIABLES_ESCAPE_JSON,
+				      &extra_header, &missing))
 		headers[count++] = extra_header.data;
 	http.url = url.data;
 	http.body = request->body ? body.data : NULL;
-	r = http_run(cloud->http, &http, cloud->deadline, fault, response);
-	cloud->latency = http_latency(cloud->http);
+	r = http_send_request(cloud->http, &http, cloud->deadline, fault, response);
+	cloud->latency = http_latency_ms(cloud->http);
 	explicit_bzero(header.data, header.length);
 	return r;
 }
 
-static int api_parse(const struct http_response *response, struct fault *fault, json_t **ret_json)
+static int api_parse_response(const struct http_response *response, struct fault *fault,
+			      json_t **ret_json)
 {
 	const char *bytes = response->body.data;
 
@@ -151,7 +154,7 @@ static int api_parse(const struct http_response *response, struct fault *fault, 
 	return json_read(bytes, response->body.length, fault, ret_json);
 }
 
-static bool api_is_ok(const struct cloud_request *request, long status)
+static bool api_status_is_ok(const struct cloud_request *request, long status)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(request->ok); i++)
 		if (request->ok[i] && request->ok[i] == status)
@@ -159,7 +162,7 @@ static bool api_is_ok(const struct cloud_request *request, long status)
 	return !request->ok[0] && status == 200;
 }
 
-/* Reacts to an error response. Returns like api_run_once(). */
+/* Reacts to an error response. Returns like api_request_once(). */
 static int api_handle_error(struct cloud *cloud, const struct cloud_request *request,
 			    const struct http_response *response, struct fault *fault,
 			    long long *delay_ms)
@@ -170,16 +173,16 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 	const char *error_code, *message;
 	enum cloud_error_class class;
 
-	(void)api_parse(response, NULL, &json);
-	error_code = cloud_text_at(cloud, json, provider->error_code, code);
-	message = cloud_text_at(cloud, json, provider->error_text, text);
+	(void)api_parse_response(response, NULL, &json);
+	error_code = cloud_json_text(cloud, json, provider->error_code, code);
+	message = cloud_json_text(cloud, json, provider->error_text, text);
 	class = api_classify_error(cloud, response->status, error_code, message);
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s returned HTTP %ld%s%.40s%s%.120s",
 			provider->title, response->status, error_code ? " " : "",
 			error_code ? error_code : "", message ? ": " : "", message ? message : "");
 	/* An HTML error page comes from a gateway and does not prove that the object is gone. */
 	if (class == CLOUD_NOT_FOUND && strcasestr(response->body.data, "<html"))
-		class = CLOUD_RETRY;
+		class = CLOUD_TRANSIENT;
 	switch (class) {
 	case CLOUD_NOT_FOUND:
 		return API_NOT_FOUND;
@@ -187,7 +190,7 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 		return API_UNCONFIRMED;
 	case CLOUD_DENIED:
 		*delay_ms = 0;
-		if (auth_renew(cloud))
+		if (auth_discard_login(cloud))
 			return API_TRY_AGAIN;
 		fault->kind = FAULT_PERM;
 		return -EACCES;
@@ -200,7 +203,7 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 	case CLOUD_RATE_LIMITED:
 		*delay_ms = api_rate_limit_ms(cloud, response);
 		return API_TRY_AGAIN;
-	case CLOUD_RETRY:
+	case CLOUD_TRANSIENT:
 		break;
 	}
 	return api_is_write(request) ? API_UNCONFIRMED : API_TRY_AGAIN;
@@ -210,7 +213,7 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
  * Stores the status URL of an asynchronous operation in {operation}, without its host, so that the
  * token is sent only to the API's host.
  */
-static void api_save_operation(struct cloud *cloud, const struct http_response *response)
+static void api_save_operation_url(struct cloud *cloud, const struct http_response *response)
 {
 	char *url = cloud->variables.operation;
 	const char *base = cloud->variables.audience, *path = NULL;
@@ -226,10 +229,10 @@ static void api_save_operation(struct cloud *cloud, const struct http_response *
 	memmove(url, path, strlen(path) + 1);
 }
 
-/* Returns like api_run(), or API_TRY_AGAIN. Sets *delay_ms if the usual backoff does not apply. */
-static int api_run_once(struct cloud *cloud, const struct cloud_request *request,
-			unsigned int tries, struct fault *fault, json_t **ret_json,
-			long long *delay_ms)
+/* Returns like api_request(), or API_TRY_AGAIN. Sets *delay_ms if the usual backoff does not apply. */
+static int api_request_once(struct cloud *cloud, const struct cloud_request *request,
+			    unsigned int tries, struct fault *fault, json_t **ret_json,
+			    long long *delay_ms)
 {
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 	AUTO_JSON json_t *json = NULL;
@@ -242,11 +245,11 @@ static int api_run_once(struct cloud *cloud, const struct cloud_request *request
 	if (!r)
 		r = api_send(cloud, request, fault, &response);
 	if (changes && cloud->provider->operation_header)
-		api_save_operation(cloud, &response);
-	if (!r && !api_is_ok(request, response.status))
+		api_save_operation_url(cloud, &response);
+	if (!r && !api_status_is_ok(request, response.status))
 		return api_handle_error(cloud, request, &response, fault, delay_ms);
 	if (!r)
-		r = api_parse(&response, fault, &json);
+		r = api_parse_response(&response, fault, &json);
 	if (!r) {
 		cloud->last_response_at = clock_ns(CLOCK_MONOTONIC);
 		*fault = FAULT_INIT;
@@ -267,22 +270,22 @@ static int api_run_once(struct cloud *cloud, const struct cloud_request *request
 	return API_TRY_AGAIN;
 }
 
-int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
-	    json_t **ret_json)
+int api_request(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
+		json_t **ret_json)
 {
 	for (unsigned int tries = 0;; tries++) {
 		long long delay_ms = -1;
-		const int r = api_run_once(cloud, request, tries, fault, ret_json, &delay_ms);
+		const int r = api_request_once(cloud, request, tries, fault, ret_json, &delay_ms);
 
 		if (r != API_TRY_AGAIN)
 			return r;
 		if ((cloud->stop_retrying && cloud->stop_retrying(cloud)) ||
-		    cloud_sleep(cloud, delay_ms < 0 ? api_backoff(tries) : delay_ms, fault))
+		    cloud_sleep(cloud, delay_ms < 0 ? api_backoff_ms(tries) : delay_ms, fault))
 			return -ETIMEDOUT;
 	}
 }
 
-static bool api_state_in(const char *const *states, const char *state)
+static bool state_is_one_of(const char *const *states, const char *state)
 {
 	for (; states && *states; states++)
 		if (!strcmp(*states, state))
@@ -296,19 +299,19 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	const struct cloud_provider *provider = cloud->provider;
 	char state[VARIABLE_MAX], error[VARIABLE_MAX];
 
-	if (!cloud_text_at(cloud, response, provider->action_state, state))
+	if (!cloud_json_text(cloud, response, provider->action_state, state))
 		return API_UNKNOWN;
-	if (!cloud_text_at(cloud, response, provider->action_error, error))
+	if (!cloud_json_text(cloud, response, provider->action_error, error))
 		*error = '\0';
-	if (*error || api_state_in(provider->action_failed, state)) {
+	if (*error || state_is_one_of(provider->action_failed, state)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
 				"%s: the API operation failed (status '%.40s')%s%.120s",
 				provider->title, state, *error ? ": " : "", error);
 		return API_FAILED;
 	}
-	return api_state_in(provider->action_done, state)    ? API_DONE :
-	       api_state_in(provider->action_running, state) ? API_RUNNING :
-							       API_UNKNOWN;
+	return state_is_one_of(provider->action_done, state)	? API_DONE :
+	       state_is_one_of(provider->action_running, state) ? API_RUNNING :
+								  API_UNKNOWN;
 }
 
 bool api_track_operation(struct cloud *cloud, const json_t *response)
@@ -320,10 +323,10 @@ bool api_track_operation(struct cloud *cloud, const json_t *response)
 
 	if (provider->operation_header)
 		return *v->operation != '\0';
-	zone = cloud_text_at(cloud, response, provider->action_zone, url) ? strrchr(url, '/') :
-									    NULL;
+	zone = cloud_json_text(cloud, response, provider->action_zone, url) ? strrchr(url, '/') :
+									      NULL;
 	(void)variables_set(v->action_zone, zone ? zone + 1 : v->zone);
-	return cloud_text_at(cloud, response, provider->action_id, url) && *url &&
+	return cloud_json_text(cloud, response, provider->action_id, url) && *url &&
 	       !variables_set(v->action, url);
 }
 
@@ -343,10 +346,12 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 		if (r)
 			return r;
 		json_release(&latest);
-		r = api_run(cloud, poll_request, fault, &latest);
+		r = api_request(cloud, poll_request, fault, &latest);
 		if (r) /* an operation that cannot be found or read may have succeeded or failed */
 			return r == -ETIMEDOUT ? r : API_UNCONFIRMED;
 		progress = api_progress(cloud, latest, fault);
 	}
-	return progress == API_DONE ? 0 : progress == API_FAILED ? API_ABORTED : API_UNCONFIRMED;
+	return progress == API_DONE   ? 0 :
+	       progress == API_FAILED ? API_OPERATION_FAILED :
+					API_UNCONFIRMED;
 }

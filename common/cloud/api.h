@@ -2,7 +2,7 @@
 /*
  * Sends the requests of a provider's table, and returns the responses as JSON.
  *
- * Transient errors are retried until the deadline: CLOUD_RETRY backs off with jitter, CLOUD_RATE_LIMITED
+ * Transient errors are retried until the deadline: CLOUD_TRANSIENT backs off with jitter, CLOUD_RATE_LIMITED
  * obeys Retry-After and the limit's reset time, and CLOUD_LOCKED waits one poll interval. A request
  * that changes something is not repeated here if it may have taken effect. If its response was lost
  * (API_UNCONFIRMED) or it was refused as busy (API_BUSY), the caller reads the state first, because the
@@ -19,7 +19,7 @@ enum api_outcome {
 	API_NOT_FOUND = 1, /* CLOUD_NOT_FOUND: the object does not exist */
 	API_UNCONFIRMED, /* CLOUD_MAYBE_APPLIED, or a change's response was lost: read the state */
 	API_BUSY,	 /* CLOUD_LOCKED: the change was refused; read the state and retry */
-	API_ABORTED,	 /* the change was accepted, and its operation has failed */
+	API_OPERATION_FAILED, /* the change was accepted, and its operation has failed */
 };
 
 /*
@@ -28,14 +28,14 @@ enum api_outcome {
  * error), -EAGAIN (the rate limit outlasts the deadline), -ETIMEDOUT (the fault contains the last
  * error).
  */
-int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
-	    json_t **ret_json);
+int api_request(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
+		json_t **ret_json);
 
 /* Sets the variables for polling the operation in this response. Returns false if it names none. */
 bool api_track_operation(struct cloud *cloud, const json_t *response);
 
 /*
- * Waits for the operation in this response, if there is one. Returns 0 when it has completed, API_ABORTED if
+ * Waits for the operation in this response, if there is one. Returns 0 when it has completed, API_OPERATION_FAILED if
  * it failed, API_UNCONFIRMED if its result is unknown, or -ETIMEDOUT.
  */
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,

@@ -18,13 +18,13 @@
 #include "http/http.h"
 #include "text/json.h"
 
-#define AUTH_ROLE_PATH "/latest/meta-data/iam/security-credentials/"
+#define IAM_ROLE_METADATA_PATH "/latest/meta-data/iam/security-credentials/"
 #define SESSION_SERVICES_HEADER "services:\n"
 #define SESSION_MIN_LIFETIME_S 60 /* minimum remaining lifetime of a cached login, in seconds */
 #define PROFILE_BLANKS " \t"
 
 /* Includes the terminating NUL, so that ("ab", "c") and ("a", "bc") hash differently. */
-static uint64_t session_hash(uint64_t hash, const char *text)
+static uint64_t hash_add_text(uint64_t hash, const char *text)
 {
 	return hash_update(hash, text ? text : "", strlen(text ? text : "") + 1);
 }
@@ -32,12 +32,12 @@ static uint64_t session_hash(uint64_t hash, const char *text)
 /* Hashes the credentials and the endpoint, so that a change of either invalidates the cached login. */
 static void session_fingerprint(const struct cloud *cloud, char fingerprint[17])
 {
-	uint64_t hash = session_hash(HASH_INIT, cloud->secret.text);
+	uint64_t hash = hash_add_text(HASH_INIT, cloud->secret.text);
 
-	hash = session_hash(hash, cloud->config->api_url);
-	hash = session_hash(hash, cloud->config->region);
+	hash = hash_add_text(hash, cloud->config->api_url);
+	hash = hash_add_text(hash, cloud->config->region);
 	if (cloud->config->profile)
-		hash = session_hash(hash, cloud->config->profile);
+		hash = hash_add_text(hash, cloud->config->profile);
 	(void)snprintf(fingerprint, 17, "%016" PRIx64, hash);
 }
 
@@ -86,8 +86,8 @@ void session_save(const struct cloud *cloud, long long until)
 	explicit_bzero(text, (size_t)length);
 }
 
-int auth_login_failed(const struct cloud *cloud, const struct http_response *response,
-		      bool permanent, const char *message, struct fault *fault)
+int auth_login_error(const struct cloud *cloud, const struct http_response *response,
+		     bool permanent, const char *message, struct fault *fault)
 {
 	const long seconds = http_retry_after(response, time(NULL));
 
@@ -138,7 +138,7 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 		r = fault_set(fault, FAULT_ARGS, -EINVAL,
 			      "the OAuth login URL must begin with https://");
 	if (!r)
-		r = http_run(cloud->http, &request, cloud->deadline, fault, &response);
+		r = http_send_request(cloud->http, &request, cloud->deadline, fault, &response);
 	explicit_bzero(form->data, form->length);
 	if (r)
 		return r;
@@ -149,7 +149,7 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 	    !json_text_at(json, "error", message, sizeof(message)))
 		*message = '\0';
 	permanent = response.status / 100 == 4 && response.status != 408 && response.status != 429;
-	return auth_login_failed(cloud, &response, permanent, message, fault);
+	return auth_login_error(cloud, &response, permanent, message, fault);
 }
 
 /* Returns whether the text is visible ASCII, and so cannot break out of an HTTP header. */
@@ -179,11 +179,11 @@ static int auth_metadata_error(int error, struct fault *fault)
 }
 
 /* Fetches the temporary keys of the instance's IAM role from the metadata service. */
-static int auth_fetch_role_keys(struct cloud *cloud, struct fault *fault)
+static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_JSON json_t *response = NULL;
-	struct metadata_query query = {.path = AUTH_ROLE_PATH};
+	struct metadata_query query = {.path = IAM_ROLE_METADATA_PATH};
 	char role[VARIABLE_MAX];
 	int r = metadata_get(cloud, &query, fault, role);
 
@@ -192,7 +192,7 @@ static int auth_fetch_role_keys(struct cloud *cloud, struct fault *fault)
 				 "token_file must be given: this instance has no IAM role");
 	if (r)
 		return auth_metadata_error(r, fault);
-	buf_addf(&path, AUTH_ROLE_PATH "%s", role);
+	buf_addf(&path, IAM_ROLE_METADATA_PATH "%s", role);
 	query.path = path.data;
 	r = metadata_get_json(cloud, &query, fault, &response);
 	if (r)
@@ -257,12 +257,12 @@ int profile_select(struct secret *credentials, const char *name)
 	return 0;
 }
 
-static int auth_prepare_keys(struct cloud *cloud, struct fault *fault)
+static int auth_prepare_aws_keys(struct cloud *cloud, struct fault *fault)
 {
 	if (cloud->key.text)
 		return 0;
 	if (!cloud->secret.text)
-		return auth_fetch_role_keys(cloud, fault);
+		return auth_fetch_iam_role_keys(cloud, fault);
 	if (profile_select(&cloud->secret, cloud->config->profile))
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file contains no profile '%.60s'", cloud->config->profile);
@@ -275,8 +275,8 @@ static int auth_prepare_keys(struct cloud *cloud, struct fault *fault)
 	return 0;
 }
 
-int auth_fetch_identity(struct cloud *cloud, const struct metadata_query *query,
-			struct fault *fault)
+int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *query,
+			      struct fault *fault)
 {
 	AUTO_JSON json_t *response = NULL;
 	int r = metadata_get_json(cloud, query, fault, &response);
@@ -297,7 +297,7 @@ static int auth_prepare_session(struct cloud *cloud, struct fault *fault)
 		return r;
 	return secret_token(&cloud->secret) ?
 		       0 :
-		       auth_fetch_identity(cloud, &cloud->provider->metadata.identity, fault);
+		       auth_fetch_instance_token(cloud, &cloud->provider->metadata.identity, fault);
 }
 
 static int auth_check_token(struct cloud *cloud, struct fault *fault)
@@ -328,7 +328,7 @@ int auth_prepare(struct cloud *cloud, struct fault *fault)
 
 	cloud->metadata_retry_ms = METADATA_RETRY_UNTIL_DEADLINE;
 	if (cloud->provider->auth == CLOUD_SIGV4)
-		r = auth_prepare_keys(cloud, fault);
+		r = auth_prepare_aws_keys(cloud, fault);
 	else if (cloud->provider->login)
 		r = auth_prepare_session(cloud, fault);
 	else
@@ -337,7 +337,7 @@ int auth_prepare(struct cloud *cloud, struct fault *fault)
 	return r;
 }
 
-bool auth_renew(struct cloud *cloud)
+bool auth_discard_login(struct cloud *cloud)
 {
 	if (!cloud->session.text || cloud->renewed ||
 	    (cloud->provider->auth == CLOUD_SIGV4 && cloud->secret.text))
@@ -351,8 +351,8 @@ bool auth_renew(struct cloud *cloud)
 	return true;
 }
 
-void auth_apply(const struct cloud *cloud, struct http_request *request, struct buf *header,
-		struct buf *signature)
+void auth_add_to_request(const struct cloud *cloud, struct http_request *request,
+			 struct buf *header, struct buf *signature)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	const char *token = cloud->session.text ? cloud->session.text : cloud->secret.text;
@@ -396,8 +396,8 @@ int auth_base_url(struct cloud *cloud, const char *service, struct fault *fault,
 	if (cloud->provider->domain)
 		(void)variables_set(cloud->variables.domain,
 				    cloud->provider->domain(cloud->variables.region));
-	r = variables_fill(&cloud->variables, cloud->provider->base, VARIABLES_ESCAPE_URL, url,
-			   &missing);
+	r = variables_expand_escaped(&cloud->variables, cloud->provider->base, VARIABLES_ESCAPE_URL,
+				     url, &missing);
 	if (r == -ENODATA)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must be given", missing);
 	return r;

@@ -18,21 +18,21 @@
 int auth_prepare(struct cloud *cloud, struct fault *fault);
 
 /* Obtains the access token of an identity from the metadata service. Returns 0 or -errno. */
-int auth_fetch_identity(struct cloud *cloud, const struct metadata_query *query,
-			struct fault *fault);
+int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *query,
+			      struct fault *fault);
 
 /*
  * Discards a login that the API has rejected. Returns true if the caller should log in again, which
  * happens at most once per action.
  */
-bool auth_renew(struct cloud *cloud);
+bool auth_discard_login(struct cloud *cloud);
 
 /*
  * Adds the credentials to a request: a header line, stored in header, or signing options, stored in
  * signature.
  */
-void auth_apply(const struct cloud *cloud, struct http_request *request, struct buf *header,
-		struct buf *signature);
+void auth_add_to_request(const struct cloud *cloud, struct http_request *request,
+			 struct buf *header, struct buf *signature);
 
 /*
  * Appends the base URL of a service (NULL: the default). Returns 0, or -ENOENT if the service catalog lacks
@@ -51,8 +51,8 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
  * Reports a failed login with the server's message, which may be empty. Returns -EACCES if it is
  * `permanent`. Otherwise obeys Retry-After and returns -EIO, or -EAGAIN if that exceeds the deadline.
  */
-int auth_login_failed(const struct cloud *cloud, const struct http_response *response,
-		      bool permanent, const char *message, struct fault *fault);
+int auth_login_error(const struct cloud *cloud, const struct http_response *response,
+		     bool permanent, const char *message, struct fault *fault);
 
 /* Caches the current login. The expiry time is in seconds since the epoch. */
 void session_save(const struct cloud *cloud, long long until);

@@ -47,7 +47,7 @@ static const struct cloud_error errors[] = {
 	{0, "Resource.AlreadyAssociated", CLOUD_MAYBE_APPLIED},
 	{0, "IncorrectInstanceState", CLOUD_LOCKED},
 	{0, "IncorrectState", CLOUD_LOCKED},
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /*
@@ -73,7 +73,7 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 {
 	static const struct cloud_request request = EC2_REQUEST("DescribeRegions", "");
 	AUTO_JSON json_t *response = NULL;
-	const int r = api_run(cloud, &request, fault, &response);
+	const int r = api_request(cloud, &request, fault, &response);
 	const json_t *regions = json_at(response, "DescribeRegionsResponse.regionInfo.item");
 	char name[VARIABLE_MAX];
 
@@ -117,7 +117,8 @@ static const struct cloud_address_api aws_private_address = {
  * Reports the address as blocked if a more specific route sends part of its range elsewhere. Such a
  * route takes precedence, and the agent must not replace a route that it does not own.
  */
-static int aws_route_read(struct cloud *cloud, const json_t *response, struct fault *fault)
+static int aws_check_specific_routes(struct cloud *cloud, const json_t *response,
+				     struct fault *fault)
 {
 	const json_t *routes = json_at(response, ROUTE_TABLE_XML_PATH ".routeSet.item");
 	struct inet range, part;
@@ -157,7 +158,7 @@ static const struct cloud_address_api aws_route = {
 			.text = "cannot route {ip} to this server: disable the source/destination check of {nic}",
 			.always = true,
 		},
-	.read = aws_route_read,
+	.read = aws_check_specific_routes,
 	.status = ROUTE_XML_PATH ".state",
 	.status_failed = "blackhole",
 	.address_path = ROUTE_XML_PATH ".destinationCidrBlock",

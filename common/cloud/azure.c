@@ -47,10 +47,10 @@
 static const struct cloud_error errors[] = {
 	{409, NULL, CLOUD_LOCKED}, /* "OperationNotAllowed", "AttachDiskWhileBeingDetached" ... */
 	{412, NULL, CLOUD_LOCKED}, /* the ETag has changed */
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
-static const char *azure_authority(const struct cloud *cloud)
+static const char *azure_login_url(const struct cloud *cloud)
 {
 	const char *api = cloud->variables.audience;
 
@@ -65,8 +65,8 @@ static const char *azure_authority(const struct cloud *cloud)
  * Reads a setting from token_file: a line with the variable that Azure's tools use, or a member of
  * the JSON that `az ad sp create-for-rbac` prints, without or with --json-auth.
  */
-static bool azure_setting(const struct cloud *cloud, const char *variable, const char *member,
-			  const char *sdk_member, struct secret *ret_value)
+static bool azure_read_setting(const struct cloud *cloud, const char *variable, const char *member,
+			       const char *sdk_member, struct secret *ret_value)
 {
 	AUTO_JSON json_t *json = NULL;
 	const char *text = cloud->secret.text;
@@ -80,7 +80,8 @@ static bool azure_setting(const struct cloud *cloud, const char *variable, const
 }
 
 /* A client ID without a secret selects one of the machine's user-assigned managed identities. */
-static int azure_login_managed(struct cloud *cloud, const char *client, struct fault *fault)
+static int azure_login_managed_identity(struct cloud *cloud, const char *client,
+					struct fault *fault)
 {
 	static const struct metadata_query chosen = {
 		.path = IDENTITY_TOKEN_PATH "&client_id={client}", .retry_not_found = true};
@@ -89,7 +90,7 @@ static int azure_login_managed(struct cloud *cloud, const char *client, struct f
 	if (r)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file: AZURE_CLIENT_ID is too long");
-	r = auth_fetch_identity(cloud, &chosen, fault);
+	r = auth_fetch_instance_token(cloud, &chosen, fault);
 	if (r)
 		fault_prefix(
 			fault,
@@ -105,23 +106,23 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
 	AUTO_BUF struct buf url = BUF_INIT;
 	AUTO_BUF struct buf form = BUF_INIT;
 	const bool has_tenant =
-		azure_setting(cloud, "AZURE_TENANT_ID", "tenant", "tenantId", &tenant);
+		azure_read_setting(cloud, "AZURE_TENANT_ID", "tenant", "tenantId", &tenant);
 	const bool has_client =
-		azure_setting(cloud, "AZURE_CLIENT_ID", "appId", "clientId", &client);
-	const bool has_secret =
-		azure_setting(cloud, "AZURE_CLIENT_SECRET", "password", "clientSecret", &secret);
-	const bool has_authority = azure_setting(cloud, "AZURE_AUTHORITY_HOST", NULL,
-						 "activeDirectoryEndpointUrl", &authority);
+		azure_read_setting(cloud, "AZURE_CLIENT_ID", "appId", "clientId", &client);
+	const bool has_secret = azure_read_setting(cloud, "AZURE_CLIENT_SECRET", "password",
+						   "clientSecret", &secret);
+	const bool has_authority = azure_read_setting(cloud, "AZURE_AUTHORITY_HOST", NULL,
+						      "activeDirectoryEndpointUrl", &authority);
 
 	if (!has_tenant && !has_client && !has_secret)
 		return LOGIN_NOT_NEEDED;
 	if (has_client && !has_secret)
-		return azure_login_managed(cloud, client.text, fault);
+		return azure_login_managed_identity(cloud, client.text, fault);
 	if (!has_tenant || !has_client)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must contain AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET");
-	buf_adds(&url, has_authority ? authority.text : azure_authority(cloud));
+	buf_adds(&url, has_authority ? authority.text : azure_login_url(cloud));
 	url_trim_suffix(&url, "/");
 	buf_adds(&url, "/");
 	percent_encode(&url, tenant.text, "");
@@ -150,7 +151,7 @@ static int azure_search_vm(struct cloud *cloud, struct fault *fault)
 	for (int page = 0; page < PAGES_MAX && r >= 0; page++) {
 		AUTO_JSON json_t *response = NULL;
 
-		r = api_run(cloud, page ? &more : &first, fault, &response);
+		r = api_request(cloud, page ? &more : &first, fault, &response);
 		if (r)
 			return r;
 		if (!json_is_array(json_at(response, "value")))
@@ -165,7 +166,7 @@ static int azure_search_vm(struct cloud *cloud, struct fault *fault)
 				return variables_set(cloud->variables.found,
 						     group ?: "another resource group");
 		}
-		r = page_next(cloud, response, "nextLink", fault);
+		r = page_advance(cloud, response, "nextLink", fault);
 		if (!r)
 			return 0;
 	}
@@ -191,7 +192,7 @@ static int azure_check_access(struct cloud *cloud, struct fault *fault)
 		.path = "/subscriptions/{project}/providers/Microsoft.Authorization/permissions?api-version=2022-04-01",
 		.ok = {200, 404}};
 	AUTO_JSON json_t *response = NULL;
-	const int r = api_run(cloud, &request, fault, &response);
+	const int r = api_request(cloud, &request, fault, &response);
 	const json_t *roles = json_at(response, "value");
 
 	if (r != -EACCES && (r || !roles)) /* an API without this request shows no restriction */
@@ -246,7 +247,7 @@ static int azure_send_interface_request(struct cloud *cloud, const char *configu
 	request.path = path.data;
 	if (*configuration != '/')
 		r = buf_error(&path) ? buf_error(&path) :
-				       api_run(cloud, &request, fault, ret_interface);
+				       api_request(cloud, &request, fault, ret_interface);
 	if (r == API_NOT_FOUND)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "Azure: this resource group has no network interface %.160s",
@@ -296,7 +297,8 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 		if (r)
 			return r;
 		if (c->private_ip ?
-			    cloud_text_at(cloud, interface, IP_CONFIG_ID_JSON_PATH, text) != NULL :
+			    cloud_json_text(cloud, interface, IP_CONFIG_ID_JSON_PATH, text) !=
+				    NULL :
 			    azure_mac_equals(json_string_at(interface, "properties.macAddress"),
 					     c->mac))
 			chosen = id;
@@ -323,7 +325,7 @@ static int azure_find_nic(struct cloud *cloud, struct fault *fault)
 
 	(void)variables_set(v->private_ip, wanted);
 	if (!*v->nic)
-		r = api_run(cloud, &machine, fault, &response);
+		r = api_request(cloud, &machine, fault, &response);
 	if (r >= 0 && !*v->nic)
 		r = azure_choose_interface(
 			cloud, json_at(response, "properties.networkProfile.networkInterfaces"),
@@ -335,10 +337,10 @@ static int azure_find_nic(struct cloud *cloud, struct fault *fault)
 				&interface);
 	if (r)
 		return r;
-	if (!cloud_text_at(cloud, interface,
-			   wanted ? IP_CONFIG_ID_JSON_PATH :
-				    "properties.ipConfigurations[properties.primary=true].id",
-			   id))
+	if (!cloud_json_text(cloud, interface,
+			     wanted ? IP_CONFIG_ID_JSON_PATH :
+				      "properties.ipConfigurations[properties.primary=true].id",
+			     id))
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "private_ip: the interface %.80s has no address %s", v->nic,
 				 wanted ? wanted : "that is marked as primary");
@@ -363,7 +365,7 @@ static json_t *azure_ip_config_properties(const json_t *interface, const char *c
  * Returns the name of the IP configuration's public address if that is not the floating address of
  * this resource, otherwise NULL.
  */
-static const char *azure_other_address(const struct cloud *cloud, const json_t *properties)
+static const char *azure_other_public_ip(const struct cloud *cloud, const json_t *properties)
 {
 	const char *name = azure_relative_id(
 		cloud, json_string_at(properties, "publicIPAddress.id"), PUBLIC_IPS_PATH "/");
@@ -377,7 +379,7 @@ static int azure_check_attachable(const struct cloud *cloud, const json_t *inter
 {
 	const struct variables *v = &cloud->variables;
 	const json_t *properties = azure_ip_config_properties(interface, v->nic);
-	const char *other = azure_other_address(cloud, properties);
+	const char *other = azure_other_public_ip(cloud, properties);
 	const char *location = json_string_at(interface, "location");
 
 	if (!properties)
@@ -467,7 +469,7 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 	if (azure_is_in_state(interface, "Updating")) /* a write would cancel that update */
 		return fault_set(fault, FAULT_GENERIC, API_BUSY, "Azure is still updating %.160s",
 				 configuration);
-	if (!properties || (!assign && azure_other_address(cloud, properties)))
+	if (!properties || (!assign && azure_other_public_ip(cloud, properties)))
 		return fault_set(fault, FAULT_GENERIC, API_BUSY, "Azure does not show %s on %.160s",
 				 v->ip, configuration);
 	if (!assign) {
@@ -542,7 +544,7 @@ static const struct cloud_power_api azure_power = {
 	/* Per machine, Azure refills 12 reads and 4 changes a minute. */
 	.read_interval_ms = 6000,
 	.change_interval_ms = 15000,
-	.scope = CLOUD_SCOPE_GROUP,
+	.scope = CLOUD_SCOPE_RESOURCE_GROUP,
 	.own_location = {.path = COMPUTE_METADATA("resourceGroupName")},
 	.own_project = {.path = COMPUTE_METADATA("subscriptionId")},
 	.search = azure_search_vm,

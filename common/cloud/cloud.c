@@ -49,7 +49,7 @@ int cloud_check_config(const struct cloud_provider *provider, const struct cloud
  * Sets {audience} to the API's base URL. An access token is valid for one API only, and a sovereign
  * cloud has its own URL.
  */
-static void cloud_set_audience(struct cloud *cloud)
+static void cloud_set_token_audience(struct cloud *cloud)
 {
 	const char *url = cloud->config->api_url ? cloud->config->api_url : cloud->provider->base;
 	char *audience = cloud->variables.audience;
@@ -100,7 +100,7 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	    variables_set(cloud->variables.group, config->group))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "zone, region, project or group is too long");
-	cloud_set_audience(cloud);
+	cloud_set_token_audience(cloud);
 	(void)variables_set(cloud->variables.slot,
 			    config->nic && !strncmp(config->nic, "nic", 3) ? config->nic + 3 : "0");
 	return 0;
@@ -147,8 +147,8 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 	return 0;
 }
 
-const char *cloud_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			  char text[VARIABLE_MAX])
+const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
+			    char text[VARIABLE_MAX])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 

@@ -32,14 +32,14 @@ struct cloud_config {
 	const char *private_ip; /* the private address that the floating one is translated to */
 	const char *zone, *region, *project, *group, *network;
 	const char *ip_id; /* the address's ID, or a comma-separated list of route tables */
-	/* name of the subnet range that a CLOUD_PRIVATE address belongs to */
+	/* name of the subnet range that a CLOUD_MODE_PRIVATE address belongs to */
 	const char *subnet_range;
 	const char *session_file; /* caches a login between calls (auth.h), or NULL */
 	struct http_options http; /* for the API; the metadata service never uses the proxy */
 };
 
 /* Whether traffic for an address reaches the server to which it is assigned. */
-enum cloud_traffic {
+enum cloud_traffic_state {
 	TRAFFIC_OK,
 	TRAFFIC_PENDING, /* the provider is still applying the assignment */
 	TRAFFIC_BROKEN,	 /* the assignment has failed or is wrong; assigning again may fix it */
@@ -47,7 +47,7 @@ enum cloud_traffic {
 };
 
 /* What address_release() has achieved so far. */
-struct cloud_release {
+struct release_progress {
 	bool sent;		    /* the provider may have received an unassign request */
 	bool accepted;		    /* it has accepted one */
 	long long last_response_at; /* cloud->last_response_at right after the last one */
@@ -75,9 +75,9 @@ struct cloud {
 	char *regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
-	int metadata_retry_ms;	    /* how long a metadata request is retried; 0: it is sent once */
-	enum cloud_traffic traffic; /* as of the last read of the address */
-	struct fault traffic_problem; /* why traffic does not arrive; unused for TRAFFIC_OK */
+	int metadata_retry_ms; /* how long a metadata request is retried; 0: it is sent once */
+	enum cloud_traffic_state traffic; /* as of the last read of the address */
+	struct fault traffic_problem;	  /* why traffic does not arrive; unused for TRAFFIC_OK */
 	bool listed;	   /* the last read listed the address, with or without an owner */
 	bool acquiring;	   /* the address is being read in order to move it here */
 	bool assigned;	   /* the provider may have accepted a request to assign the address here */
@@ -85,7 +85,7 @@ struct cloud {
 	long long latency; /* how many milliseconds the API's last response took */
 	long long last_response_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
 	bool locked;		    /* the last read showed an operation on the address */
-	struct cloud_release release;
+	struct release_progress release;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*stop_retrying)(struct cloud *cloud);
 };
@@ -129,7 +129,7 @@ long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls);
 long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals);
 
 /* Like json_text_at(), for a path that may contain variables. */
-const char *cloud_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			  char text[VARIABLE_MAX]);
+const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
+			    char text[VARIABLE_MAX]);
 
 #define AUTO_CLOUD CLEANUP(cloud_close)

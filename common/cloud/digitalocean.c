@@ -6,7 +6,7 @@
 static const struct cloud_error errors[] = {
 	{409, NULL, CLOUD_LOCKED},
 	{422, NULL, CLOUD_LOCKED}, /* "already has a pending event" */
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /* IPv6 addresses use separate requests, and their actions cannot be polled. */

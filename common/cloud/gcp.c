@@ -48,8 +48,8 @@
 #define API_BASE_URL "https://www.googleapis.com/compute/v1"
 #define NETWORK_URL API_BASE_URL "/projects/{network_project}/global/networks/{network}"
 #define ROUTES_PATH "/projects/{network_project}/global/routes"
-#define ROUTE_PRIORITY 1000 /* default priority of a route; a lower number wins */
-#define NAME_LENGTH_MAX 63
+#define DEFAULT_ROUTE_PRIORITY 1000 /* default priority of a route; a lower number wins */
+#define ROUTE_NAME_LENGTH_MAX 63
 
 static const struct cloud_error errors[] = {
 	{0, "rateLimitExceeded", CLOUD_RATE_LIMITED},
@@ -58,7 +58,7 @@ static const struct cloud_error errors[] = {
 	{409, NULL, CLOUD_MAYBE_APPLIED},
 	{412, NULL, CLOUD_LOCKED}, /* the fingerprint has changed since the read */
 	{400, NULL, CLOUD_MAYBE_APPLIED},
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /* Appends the text's signature to the text. */
@@ -148,18 +148,18 @@ static const char *gcp_json_string(const json_t *json, const char *path)
 	return json_string_at(json, path) ?: "";
 }
 
-/* Reads a resource, retrying while the response lacks "kind". Returns as api_run(). */
+/* Reads a resource, retrying while the response lacks "kind". Returns as api_request(). */
 static int gcp_get(struct cloud *cloud, const char *path, struct fault *fault, json_t **ret_json)
 {
 	const struct cloud_request request = {"GET", .path = path};
 
-	return page_read(cloud, &request, "kind",
-			 "the response is not a valid API resource (it has no 'kind' field)", fault,
-			 ret_json);
+	return page_read_valid(cloud, &request, "kind",
+			       "the response is not a valid API resource (it has no 'kind' field)",
+			       fault, ret_json);
 }
 
 /* Returns whether a list, or a zone's part of one, has a warning that it is incomplete. */
-static bool gcp_is_partial(const json_t *list)
+static bool gcp_list_is_partial(const json_t *list)
 {
 	const char *code = gcp_json_string(list, "warning.code");
 
@@ -181,10 +181,10 @@ static int gcp_merge_page(json_t *all, json_t *page)
 	{
 		if (json_is_array(json_object_get(zone, "instances")))
 			r = r ? r : json_array_extend(items, json_object_get(zone, "instances"));
-		if (gcp_is_partial(zone))
+		if (gcp_list_is_partial(zone))
 			r = r ? r : json_object_set_new(all, "unreachable", json_string(name));
 	}
-	if (!r && gcp_is_partial(page))
+	if (!r && gcp_list_is_partial(page))
 		r = json_object_set_new(all, "unreachable", json_string("a part of the project"));
 	if (!r && *gcp_json_string(page, "unreachables[0]"))
 		r = json_object_set_new(all, "unreachable",
@@ -194,7 +194,7 @@ static int gcp_merge_page(json_t *all, json_t *page)
 
 /*
  * Reads all pages of a list, whose path has a query, into one array "items". For an aggregated list of
- * instances, "unreachable" names a zone that did not respond. Returns as api_run().
+ * instances, "unreachable" names a zone that did not respond. Returns as api_request().
  */
 static int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, json_t **ret_json)
 {
@@ -213,7 +213,7 @@ static int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, 
 			r = gcp_merge_page(all, page);
 		if (r)
 			return r;
-		r = page_next(cloud, page, "nextPageToken", fault);
+		r = page_advance(cloud, page, "nextPageToken", fault);
 		if (!r)
 			*ret_json = TAKE(all);
 		if (r <= 0)
@@ -281,7 +281,7 @@ static int gcp_derive_variables(struct cloud *cloud, struct fault *fault)
 }
 
 /* Rejects an address that no access configuration of this instance can take over. */
-static int gcp_read_address(struct cloud *cloud, const json_t *response, struct fault *fault)
+static int gcp_check_address(struct cloud *cloud, const json_t *response, struct fault *fault)
 {
 	struct variables *v = &cloud->variables;
 	const size_t length = strlen(v->region);
@@ -289,7 +289,7 @@ static int gcp_read_address(struct cloud *cloud, const json_t *response, struct 
 
 	if (!*v->detail)
 		(void)variables_set(v->detail, "PREMIUM");
-	if (cloud_text_at(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
+	if (cloud_json_text(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
 	    !strcmp(type, "INTERNAL"))
 		return cloud_set_traffic(cloud, TRAFFIC_BLOCKED,
 					 "%s is an internal address; use mode=private", v->ip);
@@ -317,14 +317,14 @@ static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fa
 	int r;
 
 	if (assign)
-		return api_run(cloud, &cloud->address->assign, fault, ret_json);
+		return api_request(cloud, &cloud->address->assign, fault, ret_json);
 	r = gcp_get(cloud, PROJECT_PATH "/zones/{owner}", fault, &holder);
 	if (r < 0)
 		return r;
 	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
-		if (cloud_text_at(cloud, nic, "accessConfigs[natIP={ip}].name", v->action) &&
+		if (cloud_json_text(cloud, nic, "accessConfigs[natIP={ip}].name", v->action) &&
 		    !variables_set(v->owner_nic, gcp_json_string(nic, "name")))
-			return api_run(cloud, &cloud->address->unassign, fault, ret_json);
+			return api_request(cloud, &cloud->address->unassign, fault, ret_json);
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
 			 "Google Compute Engine does not show %s on %.100s", v->ip, v->owner);
 }
@@ -343,11 +343,11 @@ static const char *gcp_url_suffix(const char *url, const char *marker)
 }
 
 /* Records the network and subnet of this server's interface. Alias ranges in other networks are unrelated. */
-static int gcp_read_alias(struct cloud *cloud, const json_t *response, struct fault *fault)
+static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, struct fault *fault)
 {
 	struct variables *v = &cloud->variables;
 
-	if (!cloud_text_at(cloud, response, NIC_JSON_PATH ".subnetwork", v->subnet))
+	if (!cloud_json_text(cloud, response, NIC_JSON_PATH ".subnetwork", v->subnet))
 		*v->subnet = '\0';
 	if (!*v->detail)
 		return cloud_set_traffic(
@@ -368,7 +368,7 @@ static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, cons
 	struct variables *v = &cloud->variables;
 	char range[VARIABLE_MAX];
 
-	if (!cloud_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
+	if (!cloud_json_text(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
 		*range = '\0';
 	if (*subnet && *v->subnet && strcmp(subnet, v->subnet) != 0)
 		return cloud_set_traffic(cloud, TRAFFIC_BLOCKED,
@@ -395,7 +395,8 @@ static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 	JSON_EACH(instance, json_at(all, "items"))
 		JSON_EACH(nic, json_at(instance, "networkInterfaces"))
 			if (!strcmp(gcp_json_string(nic, "network"), cloud->variables.detail) &&
-			    cloud_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".ipCidrRange", range))
+			    cloud_json_text(cloud, nic, ALIAS_RANGE_JSON_PATH ".ipCidrRange",
+					    range))
 				return gcp_set_alias_owner(cloud, instance, nic);
 	return r > 0 ? -EIO : r;
 }
@@ -453,12 +454,12 @@ static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *faul
 			      gcp_json_string(nic, "fingerprint"));
 	text = interface ? json_dumps(interface, JSON_COMPACT) : NULL;
 	update.body = text;
-	return text ? api_run(cloud, &update, fault, ret_json) : -ENOMEM;
+	return text ? api_request(cloud, &update, fault, ret_json) : -ENOMEM;
 }
 
 static const struct cloud_address_api gcp_private_address = {
 	.show = {"GET", .path = INSTANCE_PATH},
-	.read = gcp_read_alias,
+	.read = gcp_read_nic_subnet,
 	.find_owner = gcp_find_alias_owner,
 	.change = gcp_change_alias,
 	.poll = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
@@ -509,11 +510,11 @@ static int gcp_find_network(struct cloud *cloud, struct fault *fault)
 		v->server, v->network);
 }
 
-static long long gcp_priority(const json_t *route)
+static long long gcp_route_priority(const json_t *route)
 {
 	const json_t *priority = json_object_get(route, "priority");
 
-	return json_is_integer(priority) ? json_integer_value(priority) : ROUTE_PRIORITY;
+	return json_is_integer(priority) ? json_integer_value(priority) : DEFAULT_ROUTE_PRIORITY;
 }
 
 /*
@@ -547,12 +548,12 @@ static void gcp_rank_routes(const struct cloud *cloud, const json_t *routes, con
 	JSON_EACH(route, routes)
 		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
 		    gcp_next_hop_is_self(cloud, route) &&
-		    (!*ours || gcp_priority(route) < gcp_priority(*ours)))
+		    (!*ours || gcp_route_priority(route) < gcp_route_priority(*ours)))
 			*ours = route;
 	JSON_EACH(route, routes)
 		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
 		    !gcp_next_hop_is_self(cloud, route) &&
-		    (gcp_priority(route) <= gcp_priority(*ours) ||
+		    (gcp_route_priority(route) <= gcp_route_priority(*ours) ||
 		     (!*ours && !strcmp(gcp_json_string(route, "name"), v->ip_id))) &&
 		    (!*conflict || *gcp_json_string(*conflict, "nextHopInstance")))
 			*conflict = route;
@@ -576,7 +577,7 @@ static int gcp_read_routes(struct cloud *cloud, const json_t *response, struct f
 		(void)cloud_set_traffic(
 			cloud, removable ? TRAFFIC_BROKEN : TRAFFIC_BLOCKED,
 			"the route %.63s (priority %lld) sends traffic for %s elsewhere",
-			gcp_json_string(conflict, "name"), gcp_priority(conflict), v->ip);
+			gcp_json_string(conflict, "name"), gcp_route_priority(conflict), v->ip);
 	if (route && route == ours)
 		(void)snprintf(v->owner, sizeof(v->owner), "%.100s/instances/%.100s", v->zone,
 			       v->server);
@@ -597,7 +598,7 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 	char range[VARIABLE_MAX], network[VARIABLE_MAX];
 	int r;
 
-	if (!length || length > NAME_LENGTH_MAX ||
+	if (!length || length > ROUTE_NAME_LENGTH_MAX ||
 	    strspn(v->ip_id, "abcdefghijklmnopqrstuvwxyz0123456789-") != length ||
 	    strchr("0123456789-", *v->ip_id) || v->ip_id[length - 1] == '-')
 		return fault_set(
@@ -609,9 +610,9 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 	r = gcp_list(cloud, ROUTES_PATH "?filter=name%3D{ip_id}", fault, &routes);
 	if (r)
 		return r > 0 ? -EIO : r;
-	if (cloud_text_at(cloud, routes, "items[name={ip_id}].destRange", range) &&
+	if (cloud_json_text(cloud, routes, "items[name={ip_id}].destRange", range) &&
 	    (strcmp(range, v->range) != 0 ||
-	     (cloud_text_at(cloud, routes, "items[name={ip_id}].network", network) &&
+	     (cloud_json_text(cloud, routes, "items[name={ip_id}].network", network) &&
 	      strcmp(gcp_url_suffix(network, "/networks/"), v->network) != 0)))
 		return fault_set(
 			fault, FAULT_ARGS, -EADDRINUSE,
@@ -692,7 +693,7 @@ static const struct cloud_address_api gcp_address = {
 			     "/zones/{owner}/deleteAccessConfig"
 			     "?accessConfig={action}&networkInterface={owner_nic}"},
 	.fetch = gcp_fetch_address,
-	.read = gcp_read_address,
+	.read = gcp_check_address,
 	.change = gcp_change_address,
 	.detail = ADDRESS_JSON_PATH ".networkTier",
 	.poll = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},

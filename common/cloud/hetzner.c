@@ -16,7 +16,7 @@ static const struct cloud_error errors[] = {
 	{409, NULL, CLOUD_LOCKED},
 	{423, NULL, CLOUD_LOCKED},
 	{422, NULL, CLOUD_MAYBE_APPLIED},
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 static const struct cloud_address_api hetzner_address = {

@@ -12,7 +12,7 @@
 
 static const struct cloud_error errors[] = {
 	{400, NULL, CLOUD_LOCKED}, /* "Linode busy." */
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /* Lists show a restricted user only the Linodes that were granted. Other users have no grants. */
@@ -21,7 +21,7 @@ static int linode_check_access(struct cloud *cloud, struct fault *fault)
 	static const struct cloud_request request = {"GET", .path = "/profile/grants",
 						     .ok = {200, 204, 404}};
 	AUTO_JSON json_t *grants = NULL;
-	const int r = api_run(cloud, &request, fault, &grants);
+	const int r = api_request(cloud, &request, fault, &grants);
 
 	if (r || !(json_at(grants, "global") || json_at(grants, "linode")))
 		return r;

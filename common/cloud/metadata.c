@@ -13,7 +13,7 @@
 
 #define METADATA_BACKOFF_MS 200 /* delay before the first retry; it doubles four times */
 
-static int metadata_failed(const char *path, int status, struct fault *fault)
+static int metadata_http_error(const char *path, int status, struct fault *fault)
 {
 	const bool transient = status == 401 || status == 408 || status == 410 || status == 429 ||
 			       status >= 500;
@@ -43,11 +43,12 @@ static int metadata_login(struct cloud *cloud, int timeout_ms, struct fault *fau
 
 	if (!m->token_path || cloud->metadata_token.text)
 		return 0;
-	r = plain_http_run(&request, cloud->deadline, fault, &status, &body);
+	r = plain_http_send_request(&request, cloud->deadline, fault, &status, &body);
 	if (r)
 		return r;
 	if (status != 200) /* a 404 here does not mean that the requested value is missing */
-		return metadata_failed(m->token_path, status, fault) == -EAGAIN ? -EAGAIN : -EIO;
+		return metadata_http_error(m->token_path, status, fault) == -EAGAIN ? -EAGAIN :
+										      -EIO;
 	r = secret_copy(body.data, fault, &response);
 	if (!r && !secret_token(&response))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
@@ -70,9 +71,10 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 	int count = 0, status = 0, r = metadata_login(cloud, timeout_ms, fault);
 
 	if (!r)
-		r = variables_fill(&cloud->variables, query->path,
-				   has_url_query ? VARIABLES_ESCAPE_URL : VARIABLES_ESCAPE_NONE,
-				   &path, &missing);
+		r = variables_expand_escaped(&cloud->variables, query->path,
+					     has_url_query ? VARIABLES_ESCAPE_URL :
+							     VARIABLES_ESCAPE_NONE,
+					     &path, &missing);
 	if (r)
 		return r;
 	if (cloud->metadata_token.text) {
@@ -83,12 +85,12 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 		headers[count++] = m->header;
 	request.path = path.data;
 	buf_clear(body);
-	r = plain_http_run(&request, cloud->deadline, fault, &status, body);
+	r = plain_http_send_request(&request, cloud->deadline, fault, &status, body);
 	if (r || status == 200)
 		return r;
 	if (status == 401)
 		secret_wipe(&cloud->metadata_token);
-	r = metadata_failed(path.data, status, fault);
+	r = metadata_http_error(path.data, status, fault);
 	return r == -ENOENT && query->retry_not_found ? -EAGAIN : r;
 }
 
@@ -162,7 +164,7 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 		r = json_read(body.data, body.length, fault, &json);
 	if (r)
 		return r;
-	found = query->json_path ? cloud_text_at(cloud, json, query->json_path, text) :
+	found = query->json_path ? cloud_json_text(cloud, json, query->json_path, text) :
 		query->line	 ? metadata_select_line(cloud, query->line, body.data) :
 				   body.data;
 	if (!found)
@@ -178,9 +180,9 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 }
 
 /* Sets a variable from the configuration, or else from the metadata service if the provider offers it. */
-static int metadata_resolve(struct cloud *cloud, const char *configured,
-			    const struct metadata_query *query, struct fault *fault,
-			    char value[VARIABLE_MAX])
+static int metadata_resolve_variable(struct cloud *cloud, const char *configured,
+				     const struct metadata_query *query, struct fault *fault,
+				     char value[VARIABLE_MAX])
 {
 	if (configured && variables_set(value, configured))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "'%.40s...' is too long",
@@ -202,7 +204,7 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 
 	if (c->mac && m->nic_by_mac.path && !variables_set(v->mac, c->mac)) {
 		if (c->nic)
-			return metadata_resolve(cloud, c->nic, &m->nic, fault, v->nic);
+			return metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
 		r = metadata_get(cloud, &m->nic_by_mac, fault, v->nic);
 		if (r != -ENOENT)
 			return r;
@@ -212,29 +214,29 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 	}
 	if (m->mac.path && (!c->nic || (cloud->address->network.path && !c->network)))
 		r = metadata_get(cloud, &m->mac, fault, v->mac);
-	return r ? r : metadata_resolve(cloud, c->nic, &m->nic, fault, v->nic);
+	return r ? r : metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
 }
 
-int metadata_resolve_self(struct cloud *cloud, struct fault *fault)
+int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_metadata *m = &cloud->provider->metadata;
 	const struct cloud_config *c = cloud->config;
 	struct variables *v = &cloud->variables;
-	int r = metadata_resolve(cloud, c->server, &m->server, fault, v->server);
+	int r = metadata_resolve_variable(cloud, c->server, &m->server, fault, v->server);
 
 	if (!r)
 		r = metadata_resolve_nic(cloud, fault);
 	if (!r)
-		r = metadata_resolve(cloud, c->zone, &m->zone, fault, v->zone);
+		r = metadata_resolve_variable(cloud, c->zone, &m->zone, fault, v->zone);
 	if (!r)
-		r = metadata_resolve(cloud, c->region, &m->region, fault, v->region);
+		r = metadata_resolve_variable(cloud, c->region, &m->region, fault, v->region);
 	if (!r)
-		r = metadata_resolve(cloud, c->project, &m->project, fault, v->project);
+		r = metadata_resolve_variable(cloud, c->project, &m->project, fault, v->project);
 	if (!r && m->derive)
 		r = m->derive(cloud, fault);
 	if (!r)
-		r = metadata_resolve(cloud, c->network, &cloud->address->network, fault,
-				     v->network);
+		r = metadata_resolve_variable(cloud, c->network, &cloud->address->network, fault,
+					      v->network);
 	return r;
 }
 

@@ -17,7 +17,7 @@
  * Sets this server's ID, interface, zone and region from the configuration or the metadata service. Returns
  * 0 or -errno.
  */
-int metadata_resolve_self(struct cloud *cloud, struct fault *fault);
+int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault);
 
 /* Sets {private_ip} to the configured value, or to the first address of {nic}. It stays empty if unknown. */
 void metadata_resolve_private_ip(struct cloud *cloud);

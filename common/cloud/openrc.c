@@ -38,7 +38,7 @@ static void openrc_set(json_t *settings, const char *prefix, const char *name, s
 }
 
 /* Appends the value of the variable that follows a "$". Returns the rest, or NULL if it has none. */
-static const char *openrc_expand(const json_t *settings, const char *at, struct buf *value)
+static const char *openrc_expand_variable(const json_t *settings, const char *at, struct buf *value)
 {
 	const bool braced = *at == '{';
 	const size_t length = strspn(at + braced, OPENRC_NAME_CHARS);
@@ -67,8 +67,9 @@ static bool openrc_parse_shell_word(const json_t *settings, const char *at, stru
 	char quote = '\0';
 
 	while (*at && (quote || !strchr(quoted ? OPENRC_BLANKS ";" : OPENRC_BLANKS, *at))) {
-		const char *rest =
-			*at == '$' && quote != '\'' ? openrc_expand(settings, at + 1, value) : NULL;
+		const char *rest = *at == '$' && quote != '\'' ?
+					   openrc_expand_variable(settings, at + 1, value) :
+					   NULL;
 
 		if (rest) {
 			at = rest;

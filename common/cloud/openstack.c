@@ -28,7 +28,7 @@
 static const struct cloud_error errors[] = {
 	{409, NULL, CLOUD_LOCKED},	{412, NULL, CLOUD_LOCKED}, {413, NULL, CLOUD_RATE_LIMITED},
 	{406, NULL, CLOUD_BAD_REQUEST}, /* the microversion is not supported */
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /* Returns the setting `name`, or else `other`, as a new JSON string; or NULL. */
@@ -166,9 +166,9 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 	int r;
 
 	if (response->status != 201)
-		return auth_login_failed(cloud, response,
-					 response->status == 401 || response->status == 403, "",
-					 fault);
+		return auth_login_error(cloud, response,
+					response->status == 401 || response->status == 403, "",
+					fault);
 	if (!token || !http_header(response, "x-subject-token", token, KEYSTONE_TOKEN_MAX))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "OpenStack: the login response contains no token");
@@ -222,7 +222,7 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 				 cloud->config->api_url ? "api_url" : "token_file: OS_AUTH_URL");
 	request.url = url.data;
 	request.body = text;
-	r = http_run(cloud->http, &request, cloud->deadline, fault, &response);
+	r = http_send_request(cloud->http, &request, cloud->deadline, fault, &response);
 	explicit_bzero(text, strlen(text));
 	return r ? r : keystone_save_login(cloud, &response, fault);
 }
@@ -279,7 +279,7 @@ static int keystone_endpoint(const struct cloud *cloud, const char *type, struct
  */
 static int openstack_list_regions(struct cloud *cloud, struct fault *fault, struct buf *names)
 {
-	const int r = api_run(cloud, &cloud->provider->power->check, fault, NULL);
+	const int r = api_request(cloud, &cloud->provider->power->check, fault, NULL);
 
 	if (!r && cloud->regions)
 		buf_adds(names, cloud->regions);

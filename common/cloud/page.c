@@ -33,7 +33,7 @@ static void page_percent_decode(char *text)
  * Extracts the pagination token from a next-page URL, in place. Returns the input if it is not a URL, and
  * NULL if the URL contains no token.
  */
-static const char *page_token(char *next)
+static const char *page_extract_token(char *next)
 {
 	static const char *const names[] = {"page=", "marker=", "$skiptoken=", "%24skiptoken="};
 
@@ -50,7 +50,7 @@ static const char *page_token(char *next)
 	return NULL;
 }
 
-int page_next(struct cloud *cloud, const json_t *response, const char *path, struct fault *fault)
+int page_advance(struct cloud *cloud, const json_t *response, const char *path, struct fault *fault)
 {
 	char next[VARIABLE_PAGE_MAX] = "";
 	const char *token;
@@ -59,7 +59,7 @@ int page_next(struct cloud *cloud, const json_t *response, const char *path, str
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "%s: the list's pagination token is too long",
 				 cloud->provider->title);
-	token = page_token(next);
+	token = page_extract_token(next);
 	if (!token)
 		return fault_set(
 			fault, FAULT_GENERIC, -EBADMSG,
@@ -75,12 +75,13 @@ int page_next(struct cloud *cloud, const json_t *response, const char *path, str
 	return variables_set_page(&cloud->variables, token) ? -EMSGSIZE : 1;
 }
 
-int page_read(struct cloud *cloud, const struct cloud_request *request, const char *required_path,
-	      const char *error, struct fault *fault, json_t **ret_json)
+int page_read_valid(struct cloud *cloud, const struct cloud_request *request,
+		    const char *required_path, const char *error, struct fault *fault,
+		    json_t **ret_json)
 {
 	do {
 		AUTO_JSON json_t *response = NULL;
-		const int r = api_run(cloud, request, fault, &response);
+		const int r = api_request(cloud, request, fault, &response);
 
 		if (r)
 			return r;

@@ -29,7 +29,7 @@ struct server_scan {
 	bool unidentified;	  /* an item could be the missing server */
 };
 
-static bool power_state_in(const char *const *values, const char *status)
+static bool state_is_one_of(const char *const *values, const char *status)
 {
 	for (; status && values && *values; values++)
 		if (!strcasecmp(*values, status))
@@ -41,23 +41,23 @@ static enum power_state power_parse_state(const struct cloud *cloud, const json_
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	char texts[3][VARIABLE_MAX];
-	const char *status = cloud_text_at(cloud, server, api->state, texts[0]);
-	const char *task = cloud_text_at(cloud, server, api->busy, texts[1]);
-	const char *stop_reason = cloud_text_at(cloud, server, api->stop_reason, texts[2]);
+	const char *status = cloud_json_text(cloud, server, api->state, texts[0]);
+	const char *task = cloud_json_text(cloud, server, api->busy, texts[1]);
+	const char *stop_reason = cloud_json_text(cloud, server, api->stop_reason, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
-	if (power_state_in(api->paused_values, status) ||
-	    (power_state_in(api->off_values, status) &&
-	     power_state_in(api->paused_values, stop_reason)))
-		return busy ? POWER_CHANGING : POWER_PAUSED;
-	if (power_state_in(api->off_values, status))
+	if (state_is_one_of(api->paused_values, status) ||
+	    (state_is_one_of(api->off_values, status) &&
+	     state_is_one_of(api->paused_values, stop_reason)))
+		return busy ? POWER_IN_TRANSITION : POWER_PAUSED;
+	if (state_is_one_of(api->off_values, status))
 		return busy ? POWER_OFF_BUSY : POWER_OFF;
-	if (power_state_in(api->stopping_values, status) ||
-	    power_state_in(api->stopping_values, task))
+	if (state_is_one_of(api->stopping_values, status) ||
+	    state_is_one_of(api->stopping_values, task))
 		return POWER_STOPPING;
-	if (power_state_in(api->on_values, status))
+	if (state_is_one_of(api->on_values, status))
 		return busy ? POWER_ON_BUSY : POWER_ON;
-	return POWER_CHANGING;
+	return POWER_IN_TRANSITION;
 }
 
 bool plug_is_server_id(const struct cloud *cloud, const char *plug)
@@ -107,9 +107,9 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 
 		for (size_t i = 0; i < json_array_size(items); i++, count++) {
 			const json_t *item = json_array_get(items, i);
-			const char *item_name = cloud_text_at(cloud, item, api->list_name, name);
+			const char *item_name = cloud_json_text(cloud, item, api->list_name, name);
 
-			if (!cloud_text_at(cloud, item, api->list_id, id) || !*id) {
+			if (!cloud_json_text(cloud, item, api->list_id, id) || !*id) {
 				walk->unidentified = true;
 				continue;
 			}
@@ -137,7 +137,7 @@ static int power_next_page(struct cloud *cloud, struct server_scan *walk, const 
 	    !(walk->request->body && strstr(walk->request->body, "{page}")))
 		return 0;
 	if (api->list_next_page)
-		return page_next(cloud, response, api->list_next_page, fault);
+		return page_advance(cloud, response, api->list_next_page, fault);
 	if (!items)
 		return 0;
 	(void)snprintf(next, sizeof(next), "%ld", strtol(cloud->variables.page, NULL, 10) + 1);
@@ -152,9 +152,9 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	char previous_first[VARIABLE_MAX], total[VARIABLE_MAX];
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
-	int r = page_read(cloud, walk->request,
-			  api->list_required_path ? api->list_required_path : api->list_items,
-			  "the response is not a list of servers", fault, &response);
+	int r = page_read_valid(cloud, walk->request,
+				api->list_required_path ? api->list_required_path : api->list_items,
+				"the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
 	if (r == API_NOT_FOUND && page && !api->list_next_page &&
@@ -167,7 +167,7 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	(void)snprintf(previous_first, sizeof(previous_first), "%s", walk->first);
 	items = power_visit_servers(cloud, response, walk);
 	walk->seen += (long long)items;
-	if (!page && cloud_text_at(cloud, response, api->list_total_path, total))
+	if (!page && cloud_json_text(cloud, response, api->list_total_path, total))
 		(void)num_parse(total, 0, LLONG_MAX, &walk->total);
 	if (items && !strcmp(previous_first, walk->first))
 		return fault_set(
@@ -232,28 +232,28 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 	return server_scan(cloud, &walk, fault);
 }
 
-int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
+int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 
 	do {
 		AUTO_JSON json_t *response = NULL;
 		char text[VARIABLE_MAX];
-		int r = api_run(cloud, &api->status, fault, &response);
+		int r = api_request(cloud, &api->status, fault, &response);
 		const json_t *server = json_at(response, api->server_path ?: "");
 
 		if (r < 0 || r == API_UNCONFIRMED)
 			return r < 0 ? r : -EIO;
 		if (r == API_NOT_FOUND) {
 			*fault = FAULT_INIT;
-			*ret_state = POWER_ABSENT;
+			*ret_state = POWER_NOT_FOUND;
 			return 0;
 		}
-		if (cloud_text_at(cloud, server, api->state, text) && *text) {
+		if (cloud_json_text(cloud, server, api->state, text) && *text) {
 			*ret_state = power_parse_state(cloud, server);
 			/* Google Cloud also accepts an instance's number, but identifies it by name. */
 			if (api->id == CLOUD_ID_NAME &&
-			    cloud_text_at(cloud, server, api->list_id, text))
+			    cloud_json_text(cloud, server, api->list_id, text))
 				return variables_set(cloud->variables.server, text);
 			return 0;
 		}
@@ -310,7 +310,7 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 		return fault_set(fault, FAULT_ARGS, -EEXIST,
 				 "%s: several servers are named '%.60s'; use the ID as plug",
 				 cloud->provider->title, match.name);
-	*ret_state = match.found ? match.state : POWER_ABSENT;
+	*ret_state = match.found ? match.state : POWER_NOT_FOUND;
 	if (match.found)
 		(void)variables_set(cloud->variables.server, match.id);
 	return 0;
@@ -326,15 +326,15 @@ int power_select_server(struct cloud *cloud, const char *plug, struct fault *fau
 	    variables_set(cloud->variables.name, plug))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "plug is too long");
 	if (is_id) {
-		r = power_status(cloud, fault, ret_state);
-		if (r || *ret_state != POWER_ABSENT)
+		r = power_read_state(cloud, fault, ret_state);
+		if (r || *ret_state != POWER_NOT_FOUND)
 			return r;
 	}
 	return power_find_server(cloud, is_id, fault, ret_state);
 }
 
-enum api_progress power_progress(struct cloud *cloud, const struct power_action *action,
-				 struct fault *fault)
+enum api_progress power_query_progress(struct cloud *cloud, const struct power_action *action,
+				       struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit =
@@ -349,22 +349,22 @@ enum api_progress power_progress(struct cloud *cloud, const struct power_action 
 	memcpy(v->action, action->id, sizeof(v->action));
 	memcpy(v->operation, action->operation, sizeof(v->operation));
 	cloud->deadline = &limit;
-	if (!api_run(cloud, &cloud->provider->power->poll, &ignored, &response))
+	if (!api_request(cloud, &cloud->provider->power->poll, &ignored, &response))
 		progress = api_progress(cloud, response, fault);
 	cloud->deadline = outer;
 	return progress;
 }
 
-int power_request(struct cloud *cloud, enum power_state wanted, struct power_action *ret_action,
-		  struct fault *fault)
+int power_request_state(struct cloud *cloud, enum power_state wanted,
+			struct power_action *ret_action, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	AUTO_JSON json_t *response = NULL;
-	int r = api_run(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
+	int r = api_request(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
 	char text[VARIABLE_MAX];
-	const char *state = cloud_text_at(cloud, response, api->off_state, text);
+	const char *state = cloud_json_text(cloud, response, api->off_state, text);
 
-	ret_action->changing = state && !power_state_in(api->off_values, state);
+	ret_action->changing = state && !state_is_one_of(api->off_values, state);
 	ret_action->tracked = !r && api->poll.method && api_track_operation(cloud, response);
 	memcpy(ret_action->id, cloud->variables.action, sizeof(ret_action->id));
 	memcpy(ret_action->operation, cloud->variables.operation, sizeof(ret_action->operation));
@@ -378,7 +378,7 @@ int power_unpause(struct cloud *cloud, struct fault *fault)
 
 	if (!request->method)
 		return 0;
-	r = api_run(cloud, request, fault, NULL);
+	r = api_request(cloud, request, fault, NULL);
 	if (r)
 		return r < 0 ? r : API_BUSY;
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
@@ -397,13 +397,13 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 	do {
 		AUTO_JSON json_t *response = NULL;
 
-		r = power_status(cloud, fault, &state);
+		r = power_read_state(cloud, fault, &state);
 		if (r)
 			return r;
 		if (state == POWER_OFF || state == POWER_OFF_BUSY || state == POWER_PAUSED ||
-		    state == POWER_ABSENT)
+		    state == POWER_NOT_FOUND)
 			return -ENOTSUP;
-		r = api_run(cloud, &api->reset, fault, &response);
+		r = api_request(cloud, &api->reset, fault, &response);
 		if (!r)
 			r = api_await_operation(cloud, &api->poll, response, fault);
 		if (r <= 0)

@@ -13,12 +13,12 @@
 enum power_state {
 	POWER_ON,
 	POWER_OFF,
-	POWER_CHANGING, /* starting, migrating, or an unknown state */
+	POWER_IN_TRANSITION, /* starting, migrating, or an unknown state */
 	POWER_STOPPING,
-	POWER_ON_BUSY,	/* on, but an operation is in progress, which may be a power-off */
-	POWER_OFF_BUSY, /* off, but an operation is in progress, which may be a power-on */
-	POWER_ABSENT,	/* the account is readable and has no such server */
-	POWER_PAUSED,	/* paused, suspended or hibernated: it would resume with its memory */
+	POWER_ON_BUSY,	 /* on, but an operation is in progress, which may be a power-off */
+	POWER_OFF_BUSY,	 /* off, but an operation is in progress, which may be a power-on */
+	POWER_NOT_FOUND, /* the account is readable and has no such server */
+	POWER_PAUSED,	 /* paused, suspended or hibernated: it would resume with its memory */
 };
 
 /* The provider's operation for an accepted request. */
@@ -40,11 +40,11 @@ int power_select_server(struct cloud *cloud, const char *plug, struct fault *fau
 			enum power_state *ret_state);
 
 /* Reads the state of {server}. Returns 0 or -errno; a response without a state is an error. */
-int power_status(struct cloud *cloud, struct fault *fault, enum power_state *ret_state);
+int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state);
 
 /* Requests POWER_ON or POWER_OFF once. Returns 0; API_BUSY or API_UNCONFIRMED with the fault set; or -errno. */
-int power_request(struct cloud *cloud, enum power_state wanted, struct power_action *ret_action,
-		  struct fault *fault);
+int power_request_state(struct cloud *cloud, enum power_state wanted,
+			struct power_action *ret_action, struct fault *fault);
 
 /*
  * Prepares a paused server for a power-off. Returns 0 if the provider needs no preparation; API_BUSY
@@ -53,8 +53,8 @@ int power_request(struct cloud *cloud, enum power_state wanted, struct power_act
 int power_unpause(struct cloud *cloud, struct fault *fault);
 
 /* Polls the operation briefly. The fault is set only for API_FAILED. */
-enum api_progress power_progress(struct cloud *cloud, const struct power_action *action,
-				 struct fault *fault);
+enum api_progress power_query_progress(struct cloud *cloud, const struct power_action *action,
+				       struct fault *fault);
 
 /*
  * Requests the provider's reset and waits for it. Returns 0; -ENOTSUP if its completion cannot be verified

@@ -34,7 +34,7 @@ struct cloud_request {
 
 /* What an error response means for the caller. */
 enum cloud_error_class {
-	CLOUD_RETRY,	     /* a transient error: back off and retry */
+	CLOUD_TRANSIENT,     /* a transient error: back off and retry */
 	CLOUD_LOCKED,	     /* another operation is in progress: wait and read the state again */
 	CLOUD_RATE_LIMITED,  /* too many requests: obey Retry-After or the limit's reset */
 	CLOUD_NOT_FOUND,     /* the object does not exist */
@@ -59,10 +59,10 @@ struct metadata_query {
 };
 
 /* The kinds of addresses, in the order of floatip's mode parameter. */
-enum cloud_mode {
-	CLOUD_FLOATING, /* a public address that is translated or routed to a server */
-	CLOUD_PRIVATE,	/* a secondary address in the server's subnet */
-	CLOUD_ROUTE,	/* an address outside all subnets, routed to a server */
+enum cloud_address_mode {
+	CLOUD_MODE_FLOATING, /* a public address that is translated or routed to a server */
+	CLOUD_MODE_PRIVATE,  /* a secondary address in the server's subnet */
+	CLOUD_MODE_ROUTE,    /* an address outside all subnets, routed to a server */
 };
 
 /*
@@ -207,11 +207,11 @@ enum cloud_id_format {
 };
 
 /* The parameter that limits which servers the requests see. */
-enum cloud_scope {
+enum cloud_list_scope {
 	CLOUD_SCOPE_ACCOUNT,
 	CLOUD_SCOPE_ZONE,
 	CLOUD_SCOPE_REGION,
-	CLOUD_SCOPE_GROUP,
+	CLOUD_SCOPE_RESOURCE_GROUP,
 };
 
 struct cloud_power_api {
@@ -261,7 +261,7 @@ struct cloud_power_api {
 	int read_interval_ms, change_interval_ms;
 
 	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
-	enum cloud_scope scope;
+	enum cloud_list_scope scope;
 	struct metadata_query own_location; /* this instance's zone, region or group */
 	struct metadata_query own_project;  /* its project, if the IDs are names */
 	/* one per line */
@@ -306,7 +306,7 @@ struct cloud_provider {
 			struct buf *url);
 	struct cloud_metadata metadata;
 	const struct cloud_address_api *address, *private_address,
-		*route; /* by enum cloud_mode; or NULL */
+		*route; /* by enum cloud_address_mode; or NULL */
 	const struct cloud_power_api *power;
 	struct cloud_fence_agent fence;
 	const char *action_id, *action_state, *action_error; /* paths in the response to a change */
@@ -317,7 +317,7 @@ struct cloud_provider {
 	const char *const *action_running, *const *action_done, *const *action_failed;
 	int poll_ms;
 	const char *error_code, *error_text; /* paths in an error's body */
-	/* They override api_default_errors in cloud/api.c. The last row is {0, NULL, CLOUD_RETRY}. */
+	/* They override api_default_errors in cloud/api.c. The last row is {0, NULL, CLOUD_TRANSIENT}. */
 	const struct cloud_error *errors;
 	const char *rate_reset_header;	      /* header with the rate limit's reset time, or NULL */
 	const struct cloud_address_api *ipv6; /* replaces `address` for IPv6; NULL: unsupported */
@@ -345,10 +345,10 @@ CLOUD_PROVIDERS(CLOUD_DECLARE_PROVIDER, CLOUD_DECLARE_PROVIDER)
 
 /* All providers, and their names in the same order. Both arrays end with NULL. */
 extern const struct cloud_provider *const cloud_providers[];
-extern const char *const cloud_names[];
+extern const char *const cloud_provider_names[];
 
 /* The names of the providers that support floating addresses. */
-extern const char *const cloud_address_names[];
+extern const char *const floatip_provider_names[];
 
 /* Returns the provider with this name, or NULL. */
 const struct cloud_provider *cloud_provider_find(const char *name);

@@ -11,10 +11,11 @@
 const struct cloud_provider *const cloud_providers[] = {
 	CLOUD_PROVIDERS(PROVIDER_POINTER_ENTRY, PROVIDER_POINTER_ENTRY) NULL};
 
-const char *const cloud_names[] = {CLOUD_PROVIDERS(PROVIDER_NAME_ENTRY, PROVIDER_NAME_ENTRY) NULL};
+const char *const cloud_provider_names[] = {
+	CLOUD_PROVIDERS(PROVIDER_NAME_ENTRY, PROVIDER_NAME_ENTRY) NULL};
 
-const char *const cloud_address_names[] = {CLOUD_PROVIDERS(PROVIDER_NAME_ENTRY, SKIP_PROVIDER)
-						   NULL};
+const char *const floatip_provider_names[] = {CLOUD_PROVIDERS(PROVIDER_NAME_ENTRY, SKIP_PROVIDER)
+						      NULL};
 
 const struct cloud_provider *cloud_provider_find(const char *name)
 {

@@ -20,7 +20,7 @@ static const struct cloud_error errors[] = {
 	{409, NULL, CLOUD_LOCKED},
 	{412, NULL, CLOUD_MAYBE_APPLIED},
 	{423, NULL, CLOUD_LOCKED},
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /* The Instance API has no request that lists its zones. */

@@ -7,7 +7,7 @@ static const struct cloud_error errors[] = {
 	{402, NULL, CLOUD_BAD_REQUEST},
 	{409, NULL, CLOUD_LOCKED},
 	{423, NULL, CLOUD_LOCKED},
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 static const struct cloud_address_api upcloud_address = {

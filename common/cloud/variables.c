@@ -54,8 +54,9 @@ static void variable_append(const struct variable *variable, const char *value,
 			buf_add(text, c, 1);
 }
 
-int variables_fill(const struct variables *variables, const char *template,
-		   enum variables_escaping escaping, struct buf *text, const char **missing)
+int variables_expand_escaped(const struct variables *variables, const char *template,
+			     enum variables_escaping escaping, struct buf *text,
+			     const char **missing)
 {
 	while (*template) {
 		size_t plain = strcspn(template, "{"), length;
@@ -88,7 +89,7 @@ int variables_expand(const struct variables *variables, const char *template, st
 {
 	const char *missing;
 
-	return variables_fill(variables, template, VARIABLES_ESCAPE_NONE, text, &missing);
+	return variables_expand_escaped(variables, template, VARIABLES_ESCAPE_NONE, text, &missing);
 }
 
 static int variable_copy(char *value, size_t size, const char *text)

@@ -55,10 +55,11 @@ enum variables_escaping {
  * JSON bodies stay readable. Returns 0; -ENODATA with the name in missing if a variable is empty; or
  * -ENOMEM.
  */
-int variables_fill(const struct variables *variables, const char *template,
-		   enum variables_escaping escaping, struct buf *text, const char **missing);
+int variables_expand_escaped(const struct variables *variables, const char *template,
+			     enum variables_escaping escaping, struct buf *text,
+			     const char **missing);
 
-/* Like variables_fill(), without escaping. */
+/* Like variables_expand_escaped(), without escaping. */
 int variables_expand(const struct variables *variables, const char *template, struct buf *text);
 
 /* Sets a value; NULL clears it. Returns 0, or -EMSGSIZE if it is too long or contains a control character. */

@@ -8,7 +8,7 @@ static const struct cloud_error errors[] = {
 	{400, "*currently locked", CLOUD_LOCKED},
 	{400, NULL,
 	 CLOUD_MAYBE_APPLIED}, /* "already attached", even while a detach is in progress */
-	{0, NULL, CLOUD_RETRY},
+	{0, NULL, CLOUD_TRANSIENT},
 };
 
 static const struct cloud_address_api vultr_address = {

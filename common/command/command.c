@@ -37,7 +37,7 @@ bool command_has_choices(const struct command_option *option)
 	return option->value && strchr(option->value, '|');
 }
 
-static void command_list_options(const struct command_option *option, struct buf *text)
+static void synopsis_add_options(const struct command_option *option, struct buf *text)
 {
 	for (; option && option->name; option++) {
 		if (!option->text)
@@ -56,13 +56,13 @@ void command_synopsis(const struct command_line *line, struct buf *text)
 	const struct command *command = line->command;
 
 	buf_addf(text, "usage: %s", line->program->name);
-	command_list_options(line->program->options, text);
+	synopsis_add_options(line->program->options, text);
 	if (!command) {
 		buf_adds(text, " COMMAND [ARGUMENT]...\n");
 		return;
 	}
 	buf_addf(text, " %s", command->name);
-	command_list_options(command->options, text);
+	synopsis_add_options(command->options, text);
 	if (command->operands)
 		buf_addf(text, " %s", command->operands);
 	buf_adds(text, "\n");
@@ -70,7 +70,8 @@ void command_synopsis(const struct command_line *line, struct buf *text)
 
 /* A message may quote an argument, which may contain terminal control sequences. */
 PRINTF_LIKE(2, 0)
-static void command_report(const struct command_line *line, const char *format, va_list arguments)
+static void command_print_error(const struct command_line *line, const char *format,
+				va_list arguments)
 {
 	char message[1024];
 
@@ -85,7 +86,7 @@ int command_usage_error(const struct command_line *line, const char *format, ...
 	va_list arguments;
 
 	va_start(arguments, format);
-	command_report(line, format, arguments);
+	command_print_error(line, format, arguments);
 	va_end(arguments);
 	command_synopsis(line, &usage);
 	(void)fprintf(stderr, "%sRun '%s%s%s --help' for more information.\n", usage.data,
@@ -99,7 +100,7 @@ int command_fail(const struct command_line *line, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	command_report(line, format, arguments);
+	command_print_error(line, format, arguments);
 	va_end(arguments);
 	return COMMAND_FAILED;
 }

@@ -85,7 +85,8 @@ void complete_word(const struct command_line *line, const char *previous, const 
  * Replaces this process with the command's delegate program. Its arguments are `first`, the
  * operands and `last`; `first` and `last` may be NULL.
  */
-static int dispatch_delegate(const struct command_line *line, const char *first, const char *last)
+static int exec_delegate_program(const struct command_line *line, const char *first,
+				 const char *last)
 {
 	AUTO_FREE const char **argv = calloc(line->operand_count + 4, sizeof(*argv));
 	char path[COMMAND_PATH_MAX];
@@ -114,7 +115,7 @@ static int dispatch_complete(struct command_line *line, int argc, char **argv)
 	if (parse_command_line(line, argc - 1, argv, NULL) == -ENOMEM)
 		return COMMAND_FAILED;
 	if (line->command && line->command->delegate)
-		return dispatch_delegate(line, COMPLETION_SUBCOMMAND, word);
+		return exec_delegate_program(line, COMPLETION_SUBCOMMAND, word);
 	complete_word(line, argv[argc - 2], word, &candidates);
 	return command_print(line, &candidates);
 }
@@ -127,7 +128,7 @@ static int dispatch_help(const struct command_line *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command && command->delegate)
-		return dispatch_delegate(line, "--help", NULL);
+		return exec_delegate_program(line, "--help", NULL);
 	command_synopsis(line, &text);
 	if (!command) {
 		help_print_program(line->program, &text);
@@ -162,7 +163,7 @@ int dispatch_main(const struct command_program *program, int argc, char **argv)
 		return dispatch_complete(&line, argc - 1, argv + 1);
 	switch (parse_command_line(&line, argc, argv, &fault)) {
 	case PARSE_RUN:
-		return line.command->delegate ? dispatch_delegate(&line, NULL, NULL) :
+		return line.command->delegate ? exec_delegate_program(&line, NULL, NULL) :
 						line.command->run(&line);
 	case PARSE_HELP:
 		return dispatch_help(&line);

@@ -89,8 +89,8 @@ static int on_daemon_found(const char *rest, void *data)
 
 int lookup_all_daemons(const struct daemon_kind *kind, struct local_daemons *ret_daemons)
 {
-	return instances_each(call_run_directory(), kind->prefix, on_daemon_found,
-			      &(struct daemon_scan){kind, ret_daemons});
+	return for_each_instance_file(call_run_directory(), kind->prefix, on_daemon_found,
+				      &(struct daemon_scan){kind, ret_daemons});
 }
 
 static bool matches_exactly(const char *name, const char *resource)
@@ -101,7 +101,7 @@ static bool matches_exactly(const char *name, const char *resource)
 /*
  * Returns whether `numbered` is `plain` followed by a clone instance number, as "db:0" is for "db".
  */
-static bool lookup_is_instance_of(const char *numbered, const char *plain)
+static bool is_clone_instance_of(const char *numbered, const char *plain)
 {
 	const char *colon = strrchr(numbered, ':');
 
@@ -112,7 +112,7 @@ static bool lookup_is_instance_of(const char *numbered, const char *plain)
 
 static bool matches_clone_instance(const char *name, const char *resource)
 {
-	return lookup_is_instance_of(name, resource) || lookup_is_instance_of(resource, name);
+	return is_clone_instance_of(name, resource) || is_clone_instance_of(resource, name);
 }
 
 /*

@@ -13,11 +13,11 @@
 #define GETOPT_OPERAND 1	   /* what getopt_long returns for an operand */
 #define PARSE_LONG_OPTION_BASE 256 /* getopt_long returns this plus a long option's index */
 
-static const struct command_option parse_help = {.name = "help", .letter = 'h'};
-static const struct command_option parse_version = {.name = "version"};
+static const struct command_option help_option = {.name = "help", .letter = 'h'};
+static const struct command_option version_option = {.name = "version"};
 
 /* The options that are valid at one position of the command line, in getopt's notation. */
-struct parse_table {
+struct option_table {
 	const struct command_option *options[PARSE_OPTIONS_MAX];
 	struct option long_options[PARSE_OPTIONS_MAX + 1];
 	char letters[2 * PARSE_OPTIONS_MAX + 3];
@@ -29,7 +29,7 @@ static bool has_optional_value(const struct command_option *option)
 	return option->value && *option->value == '[';
 }
 
-static void parse_table_add(struct parse_table *table, const struct command_option *option)
+static void option_table_add(struct option_table *table, const struct command_option *option)
 {
 	const int value = !option->value	     ? no_argument :
 			  has_optional_value(option) ? optional_argument :
@@ -51,21 +51,21 @@ static void parse_table_add(struct parse_table *table, const struct command_opti
  * A leading "+" makes getopt stop at the command's name. After the command, a leading "-" makes it
  * return options and operands in their original order.
  */
-static void parse_table_init(struct parse_table *table, const struct command_line *line)
+static void option_table_init(struct option_table *table, const struct command_line *line)
 {
 	const struct command_option *const lists[] = {line->command ? line->command->options : NULL,
 						      line->program->options};
 
-	*table = (struct parse_table){.letters = {line->command ? '-' : '+', ':'}};
-	parse_table_add(table, &parse_help);
+	*table = (struct option_table){.letters = {line->command ? '-' : '+', ':'}};
+	option_table_add(table, &help_option);
 	if (!line->command)
-		parse_table_add(table, &parse_version);
+		option_table_add(table, &version_option);
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
 		for (const struct command_option *o = lists[i]; o && o->name; o++)
-			parse_table_add(table, o);
+			option_table_add(table, o);
 }
 
-static const struct command_option *parse_table_find(const struct parse_table *table, int code)
+static const struct command_option *option_table_find(const struct option_table *table, int code)
 {
 	for (int i = 0; code && i < table->count; i++)
 		if (code == PARSE_LONG_OPTION_BASE + i || code == table->options[i]->letter)
@@ -75,11 +75,11 @@ static const struct command_option *parse_table_find(const struct parse_table *t
 
 const struct command_option *parse_find_option(const struct command_line *line, const char *word)
 {
-	struct parse_table table;
+	struct option_table table;
 
-	parse_table_init(&table, line);
+	option_table_init(&table, line);
 	if (word[0] == '-' && word[1] && !word[2])
-		return parse_table_find(&table, word[1]);
+		return option_table_find(&table, word[1]);
 	for (int i = 0; !strncmp(word, "--", 2) && i < table.count; i++)
 		if (!strcmp(word + 2, table.options[i]->name))
 			return table.options[i];
@@ -114,10 +114,10 @@ static bool is_valid_choice(const char *choices, const char *word)
 }
 
 /* code is what getopt_long returned for the rejected word. */
-static int reject_option(const struct parse_table *table, int code, const char *word,
+static int reject_option(const struct option_table *table, int code, const char *word,
 			 struct fault *fault)
 {
-	const struct command_option *option = parse_table_find(table, optopt);
+	const struct command_option *option = option_table_find(table, optopt);
 
 	if (option && code == ':')
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "option --%s requires a value: %s",
@@ -131,15 +131,15 @@ static int reject_option(const struct parse_table *table, int code, const char *
 /* Leaves optind at the first word that getopt_long did not consume. */
 static int parse_options(struct command_line *line, int argc, char **argv, struct fault *fault)
 {
-	struct parse_table table;
+	struct option_table table;
 
-	parse_table_init(&table, line);
+	option_table_init(&table, line);
 	optind = 0;
 	opterr = 0;
 	for (;;) {
 		const char *word = argv[optind ? optind : 1];
 		const int code = getopt_long(argc, argv, table.letters, table.long_options, NULL);
-		const struct command_option *option = parse_table_find(&table, code);
+		const struct command_option *option = option_table_find(&table, code);
 
 		if (code < 0)
 			return PARSE_RUN;
@@ -149,8 +149,8 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 		}
 		if (!option)
 			return reject_option(&table, code, word, fault);
-		if (option == &parse_help || option == &parse_version)
-			return option == &parse_help ? PARSE_HELP : PARSE_VERSION;
+		if (option == &help_option || option == &version_option)
+			return option == &help_option ? PARSE_HELP : PARSE_VERSION;
 		if (optarg && command_has_choices(option) &&
 		    !is_valid_choice(option->value, optarg))
 			return fault_set(fault, FAULT_ARGS, -EINVAL,

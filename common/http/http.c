@@ -24,7 +24,7 @@
 
 #define HTTP_SONAME "libcurl.so.4"
 #define HTTP_CA_DIRECTORY "/etc/ssl/certs"
-#define HTTP_CA_LINKS_MIN 50   /* there are more than 100 public CAs */
+#define HASHED_CA_LINKS_MIN 50 /* there are more than 100 public CAs */
 #define HTTP_HEADERS_MAX 65536 /* bytes */
 #define HTTP_TRANSFERS_MAX 12
 #define SIGV4_ALGORITHM "AWS4-HMAC-SHA256"
@@ -78,7 +78,7 @@ struct http {
 	const char *ca_bundle; /* or NULL */
 	struct proxy proxy;
 	struct http_transfer transfers[HTTP_TRANSFERS_MAX];
-	long long latency; /* see http_latency() */
+	long long latency; /* see http_latency_ms() */
 	bool abandoned;	   /* see http_abandon_transfer() */
 };
 
@@ -99,7 +99,7 @@ static const char *http_system_ca_bundle(const struct http *http)
 	const char *bundle = version->age >= CURLVERSION_SEVENTH ? version->cainfo : NULL;
 	glob_t links = {.gl_pathc = 0};
 	const bool hashed = !glob(HTTP_CA_DIRECTORY "/*.0", GLOB_NOSORT, NULL, &links) &&
-			    links.gl_pathc >= HTTP_CA_LINKS_MIN;
+			    links.gl_pathc >= HASHED_CA_LINKS_MIN;
 
 	globfree(&links);
 	return hashed || !bundle || access(bundle, R_OK) ? NULL : bundle;
@@ -172,7 +172,7 @@ void http_close(struct http **session)
 	free(http);
 }
 
-static size_t http_append(struct buf *to, const char *bytes, size_t length, size_t limit)
+static size_t append_within_limit(struct buf *to, const char *bytes, size_t length, size_t limit)
 {
 	if (length > limit - to->length)
 		return 0;
@@ -182,7 +182,7 @@ static size_t http_append(struct buf *to, const char *bytes, size_t length, size
 
 static size_t http_on_body(char *bytes, size_t size, size_t count, void *body)
 {
-	return http_append(body, bytes, size * count, HTTP_BODY_MAX);
+	return append_within_limit(body, bytes, size * count, HTTP_BODY_MAX);
 }
 
 /* Collects a header line. A new status line discards the headers of an interim response (100). */
@@ -190,7 +190,7 @@ static size_t http_on_header(char *bytes, size_t size, size_t count, void *heade
 {
 	if (size * count > 5 && !memcmp(bytes, "HTTP/", 5))
 		buf_clear(headers);
-	return http_append(headers, bytes, size * count, HTTP_HEADERS_MAX);
+	return append_within_limit(headers, bytes, size * count, HTTP_HEADERS_MAX);
 }
 
 static int http_errno(CURLcode code)
@@ -389,8 +389,8 @@ static void http_prepare_resolver(struct http *http, struct http_transfer *t)
 	(void)http->curl.easy_setopt(t->easy, CURLOPT_RESOLVER_START_DATA, t);
 }
 
-static void http_prepare(struct http *http, const struct http_request *request,
-			 struct http_transfer *t)
+static void http_set_curl_options(struct http *http, const struct http_request *request,
+				  struct http_transfer *t)
 {
 	const struct http_options *o = &http->options;
 	__typeof__(curl_easy_setopt) *setopt = http->curl.easy_setopt;
@@ -437,8 +437,8 @@ static void http_prepare(struct http *http, const struct http_request *request,
 }
 
 /* Sets the fault from libcurl's error. Omits the URL's query, which might contain a secret. */
-static int http_fault(struct http *http, const struct http_request *request, CURLcode code,
-		      const char *error, struct fault *fault)
+static int http_set_fault(struct http *http, const struct http_request *request, CURLcode code,
+			  const char *error, struct fault *fault)
 {
 	const int r = http_errno(code);
 	char too_large[64];
@@ -470,18 +470,18 @@ static void http_trace(const struct http *http, const struct http_request *reque
 			    http->options.trace_data);
 }
 
-static uint64_t http_hash(uint64_t hash, const char *text)
+static uint64_t hash_add_text(uint64_t hash, const char *text)
 {
 	return text ? hash_update(hash, text, strlen(text) + 1) : hash;
 }
 
 static uint64_t http_request_hash(const struct http_request *request)
 {
-	uint64_t hash = http_hash(http_hash(HASH_INIT, request->method), request->url);
+	uint64_t hash = hash_add_text(hash_add_text(HASH_INIT, request->method), request->url);
 
 	for (const char *const *h = request->headers; h && *h; h++)
-		hash = http_hash(hash, *h);
-	return http_hash(hash, request->body_varies ? NULL : request->body);
+		hash = hash_add_text(hash, *h);
+	return hash_add_text(hash, request->body_varies ? NULL : request->body);
 }
 
 static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
@@ -509,8 +509,9 @@ static bool http_drop_stale_transfers(struct http *http, const struct http_reque
 }
 
 /* Starts a copy of the request. If no slot is free, the newest transfer gives way. Returns it, or NULL. */
-static struct http_transfer *http_start(struct http *http, const struct http_request *request,
-					const struct deadline *deadline, bool repeated)
+static struct http_transfer *http_start_transfer(struct http *http,
+						 const struct http_request *request,
+						 const struct deadline *deadline, bool repeated)
 {
 	struct http_transfer *t = http->transfers;
 	bool complete;
@@ -530,7 +531,7 @@ static struct http_transfer *http_start(struct http *http, const struct http_req
 		return NULL;
 	complete = http_add_headers(http, request, t);
 	buf_adds(&t->body, request->body ? request->body : "");
-	http_prepare(http, request, t);
+	http_set_curl_options(http, request, t);
 	(void)http->curl.easy_setopt(t->easy, CURLOPT_FRESH_CONNECT, (long)repeated);
 	if (complete && !buf_error(&t->body) &&
 	    http->curl.multi_add_handle(http->multi, t->easy) == CURLM_OK)
@@ -568,8 +569,8 @@ static struct http_transfer *http_poll_transfers(struct http *http, uint64_t key
 }
 
 /* Returns the time until which to wait for a transfer. It is later once the server is connected. */
-static struct deadline http_timeout(const struct http *http, const struct http_transfer *t,
-				    bool repeated)
+static struct deadline http_transfer_deadline(const struct http *http,
+					      const struct http_transfer *t, bool repeated)
 {
 	const struct http_options *o = &http->options;
 	long long max_ms = o->request_timeout_ms ? o->request_timeout_ms : HTTP_REQUEST_TIMEOUT_MS;
@@ -589,7 +590,7 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
 {
 	for (;;) {
 		struct http_transfer *ended = http_poll_transfers(http, current->key, current);
-		const struct deadline until = http_timeout(http, current, repeated);
+		const struct deadline until = http_transfer_deadline(http, current, repeated);
 
 		if (ended || deadline_passed(&until))
 			return ended;
@@ -619,8 +620,9 @@ static void http_take_response(struct http *http, struct http_transfer *ended,
 	}
 }
 
-int http_run(struct http *http, const struct http_request *request, const struct deadline *deadline,
-	     struct fault *fault, struct http_response *ret_response)
+int http_send_request(struct http *http, const struct http_request *request,
+		      const struct deadline *deadline, struct fault *fault,
+		      struct http_response *ret_response)
 {
 	const uint64_t key = http_request_hash(request);
 	const bool repeated = http_drop_stale_transfers(http, request, key, deadline);
@@ -636,7 +638,7 @@ int http_run(struct http *http, const struct http_request *request, const struct
 				 (int)strcspn(request->url, "?"), request->url);
 	t = repeated ? http_poll_transfers(http, key, NULL) : NULL;
 	if (!t) {
-		t = http_start(http, request, deadline, repeated);
+		t = http_start_transfer(http, request, deadline, repeated);
 		if (!t)
 			return fault_set(
 				fault, FAULT_GENERIC, -ENOMEM,
@@ -645,21 +647,21 @@ int http_run(struct http *http, const struct http_request *request, const struct
 	}
 	if (!t) {
 		http_trace(http, request, 0, "no response yet", started_at);
-		return http_fault(http, request, CURLE_OPERATION_TIMEDOUT,
-				  "timed out waiting for a response", fault);
+		return http_set_fault(http, request, CURLE_OPERATION_TIMEDOUT,
+				      "timed out waiting for a response", fault);
 	}
 	(void)http->curl.easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &t->response.status);
 	http_trace(http, request, t->response.status,
 		   t->code ? http->curl.easy_strerror(t->code) : "", t->started_at);
 	if (t->code)
-		r = http_fault(http, request, t->code, t->error, fault);
+		r = http_set_fault(http, request, t->code, t->error, fault);
 	else
 		http_take_response(http, t, ret_response);
 	http_drop_transfer(http, t);
 	return r;
 }
 
-long long http_latency(const struct http *http)
+long long http_latency_ms(const struct http *http)
 {
 	return http ? http->latency : 0;
 }

@@ -75,12 +75,13 @@ void http_close(struct http **session);
  * -ETIMEDOUT, -ECONNREFUSED (connection or TLS handshake failed), -EHOSTUNREACH (name not
  * resolved), -EPROTO (bad certificate), -EMSGSIZE, -ECONNRESET (connection lost) or -EIO.
  */
-int http_run(struct http *http, const struct http_request *request, const struct deadline *deadline,
-	     struct fault *fault, struct http_response *ret_response);
+int http_send_request(struct http *http, const struct http_request *request,
+		      const struct deadline *deadline, struct fault *fault,
+		      struct http_response *ret_response);
 void http_response_release(struct http_response *response);
 
 /* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */
-long long http_latency(const struct http *http);
+long long http_latency_ms(const struct http *http);
 
 /*
  * Copies a header's value; name is case-insensitive. Returns text, or NULL if absent or too long.

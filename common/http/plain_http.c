@@ -184,8 +184,9 @@ int plain_http_parse(const char *bytes, size_t length, int *ret_status, size_t *
 	return 0;
 }
 
-int plain_http_run(const struct plain_http_request *request, const struct deadline *deadline,
-		   struct fault *fault, int *ret_status, struct buf *body)
+int plain_http_send_request(const struct plain_http_request *request,
+			    const struct deadline *deadline, struct fault *fault, int *ret_status,
+			    struct buf *body)
 {
 	struct deadline limit = deadline_within(
 		deadline, request->timeout_ms ? request->timeout_ms : PLAIN_HTTP_TIMEOUT_MS);

@@ -26,8 +26,9 @@ struct plain_http_request {
  * seconds, and the first response on any of them counts. Returns 0 with the status and the body appended, or -errno with the fault set,
  * such as -ETIMEDOUT, -ECONNREFUSED, -EBADMSG (not HTTP) or -EMSGSIZE.
  */
-int plain_http_run(const struct plain_http_request *request, const struct deadline *deadline,
-		   struct fault *fault, int *ret_status, struct buf *body);
+int plain_http_send_request(const struct plain_http_request *request,
+			    const struct deadline *deadline, struct fault *fault, int *ret_status,
+			    struct buf *body);
 
 /* Parses a response's status and the offset of its body. Returns 0 or -EBADMSG. */
 int plain_http_parse(const char *bytes, size_t length, int *ret_status, size_t *ret_body);

@@ -44,7 +44,7 @@ struct agent {
 	const char *example; /* parameters of the man page's example: "ip=192.0.2.10" */
 	/* clone options of the example ("" if none); NULL for a primitive */
 	const char *example_clone;
-	const struct param *params; /* PARAM_CURRENT rows fill the configuration struct */
+	const struct param *params; /* PARAM_SUPPORTED rows fill the configuration struct */
 	const struct action *actions;
 	size_t config_size; /* bytes of the agent's configuration struct */
 	/* callbacks for ocf/role.h; NULL if the agent does not use it */

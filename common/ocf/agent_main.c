@@ -28,7 +28,7 @@
 /* The rendered metadata, embedded byte for byte (ocf/metadata.S). */
 extern const char agent_metadata[], agent_metadata_end[];
 
-static char main_alarm_text[256];
+static char alarm_exit_reason[256];
 
 /*
  * Normal waits end at the deadline. If a system call blocks beyond it, this handler reports an exit
@@ -36,7 +36,7 @@ static char main_alarm_text[256];
  */
 static void on_deadline_alarm(int signal_number)
 {
-	(void)!write(STDERR_FILENO, main_alarm_text, strlen(main_alarm_text));
+	(void)!write(STDERR_FILENO, alarm_exit_reason, strlen(alarm_exit_reason));
 	_exit(OCF_ERR_GENERIC);
 }
 
@@ -46,7 +46,7 @@ static void main_set_alarm(const struct call *call)
 	long long left = deadline_left(&call->deadline) + DEADLINE_ALARM_DELAY_MS;
 	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
 
-	(void)LINE_JOIN(main_alarm_text,
+	(void)LINE_JOIN(alarm_exit_reason,
 			prefix && *prefix ? prefix : "ocf-exit-reason:", call->action,
 			" timed out in a blocked system call\n");
 	(void)signal(SIGALRM, on_deadline_alarm);
@@ -58,7 +58,7 @@ static void main_set_alarm(const struct call *call)
  * receive the agent's messages. Also ignores SIGPIPE, so that a parent that stops reading cannot
  * abort an action. A monitor skips these system calls, because it writes only when it exits.
  */
-static void main_reopen_streams(void)
+static void reopen_closed_std_streams(void)
 {
 	struct pollfd streams[] = {
 		{STDIN_FILENO, 0, 0}, {STDOUT_FILENO, 0, 0}, {STDERR_FILENO, 0, 0}};
@@ -132,7 +132,7 @@ static int main_validate(struct call *call)
 	return r;
 }
 
-static int main_run(struct call *call, const struct action *action)
+static int main_run_action(struct call *call, const struct action *action)
 {
 	int r = call_init(call, &agent, action->name);
 
@@ -144,7 +144,7 @@ static int main_run(struct call *call, const struct action *action)
 		return r;
 	if (!strcmp(action->name, "validate-all"))
 		return main_validate(call);
-	recovery_prepare(call);
+	recovery_note_start_action(call);
 	return action->run(call);
 }
 
@@ -177,9 +177,9 @@ int main(int argc, char **argv)
 		if (main_export_argument(argv[i]))
 			return OCF_ERR_ARGS;
 	if (strcmp(action->name, "monitor"))
-		main_reopen_streams();
-	code = exit_code(&call, main_run(&call, action));
-	exit_reason(&call.log, &call.fault, code);
+		reopen_closed_std_streams();
+	code = exit_code(&call, main_run_action(&call, action));
+	exit_reason_print(&call.log, &call.fault, code);
 	recovery_on_action_exit(&call, code);
 	call_release(&call);
 	return code;

@@ -21,7 +21,7 @@
 #define CALL_RUN_DIRECTORY "/run/quorate"
 #define TIMEOUT_MARGIN_MS 2000LL /* part of the timeout reserved for reporting an error */
 #define TIMEOUT_MARGIN_DIVISOR 4 /* the margin is at most a quarter of the timeout */
-#define CALL_TIMEOUT_MS 20000LL
+#define DEFAULT_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
 #define PARAM_KEY_PREFIX "param."     /* prefix of parameter keys in the run record */
 #define DEFAULT_KEY_PREFIX "default." /* prefix of the defaults that were chosen for this host */
@@ -55,8 +55,8 @@ bool call_tolerates_invalid_params(const struct call *call)
 	       !strcmp(call->action, "monitor");
 }
 
-static int call_invalid_variable(struct call *call, const char *name, const char *wanted,
-				 const char *text)
+static int call_report_invalid_variable(struct call *call, const char *name, const char *wanted,
+					const char *text)
 {
 	if (!call_tolerates_invalid_params(call))
 		return fault_set(&call->fault, FAULT_ARGS, -EINVAL, "%s must be %s, not '%.40s'",
@@ -73,11 +73,11 @@ static int call_set_deadline(struct call *call)
 	long long timeout = 0;
 
 	if (text && num_parse(text, 0, CALL_TIMEOUT_MAX_MS, &timeout) &&
-	    call_invalid_variable(call, "CRM_meta_timeout", "milliseconds", text))
+	    call_report_invalid_variable(call, "CRM_meta_timeout", "milliseconds", text))
 		return -EINVAL;
 	/* It is unset, or 0, which means no limit to Pacemaker. */
 	if (!timeout && (!action || num_parse_duration(action->timeout, &timeout)))
-		timeout = CALL_TIMEOUT_MS;
+		timeout = DEFAULT_TIMEOUT_MS;
 	call->deadline =
 		deadline_in(timeout - MIN(timeout / TIMEOUT_MARGIN_DIVISOR, TIMEOUT_MARGIN_MS));
 	return 0;
@@ -91,7 +91,7 @@ static int call_set_check_level(struct call *call)
 	if (strcmp(call->action, "monitor") && strcmp(call->action, "validate-all"))
 		return 0;
 	if (text && *text && num_parse(text, 0, 1000, &level) &&
-	    call_invalid_variable(call, "OCF_CHECK_LEVEL", "a whole number", text))
+	    call_report_invalid_variable(call, "OCF_CHECK_LEVEL", "a whole number", text))
 		return -EINVAL;
 	call->check_level = (int)level;
 	return 0;
@@ -112,7 +112,7 @@ static void call_build_instance_name(const struct agent *agent, struct buf *name
 	for (const struct param *p = agent->params; p->name; p++) {
 		const char *text;
 
-		if (!p->unique || p->support != PARAM_CURRENT)
+		if (!p->unique || p->support != PARAM_SUPPORTED)
 			continue;
 		text = params_text(agent, p, params_getenv, NULL);
 		if (text)
@@ -126,7 +126,7 @@ static void call_build_instance_name(const struct agent *agent, struct buf *name
  * Converts the instance name to a file name, escaping unsafe characters as %XX. An overlong name is
  * truncated and ends in a hash of the full name, so that it stays unique.
  */
-static void call_file_name(const char *instance, char name[CALL_FILE_NAME_MAX])
+static void instance_to_file_name(const char *instance, char name[CALL_FILE_NAME_MAX])
 {
 	static const char harmless[] =
 		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
@@ -148,7 +148,7 @@ static int call_set_paths(struct call *call, const char *instance)
 	char name[CALL_FILE_NAME_MAX];
 	const char *directory = call_run_directory(), *agent = call->agent->name;
 
-	call_file_name(instance, name);
+	instance_to_file_name(instance, name);
 	(void)LINE_JOIN(call->lock_path, directory, "/", agent, "-", name, ".lock");
 	(void)LINE_JOIN(call->attributes_path, directory, "/", agent, "-", name, ".attrs");
 	(void)LINE_JOIN(call->recovery_path, directory, "/", agent, "-", name, ".recovery");
@@ -238,7 +238,8 @@ static const struct param *call_find_changed_param(const struct call *call, bool
 	for (const struct param *p = call->agent->params; p->name; p++) {
 		const char *now, *then;
 
-		if (p->support != PARAM_CURRENT || p->secret || (skip_reloadable && p->reloadable))
+		if (p->support != PARAM_SUPPORTED || p->secret ||
+		    (skip_reloadable && p->reloadable))
 			continue;
 		now = call_param_value(call, p, call_current_param, call);
 		then = call_param_value(call, p, call_recorded_param, &call->record);
@@ -248,12 +249,12 @@ static const struct param *call_find_changed_param(const struct call *call, bool
 	return NULL;
 }
 
-const struct param *call_changed_param(const struct call *call)
+const struct param *call_param_needing_restart(const struct call *call)
 {
 	return call->started ? call_find_changed_param(call, true) : NULL;
 }
 
-bool call_params_differ(const struct call *call)
+bool call_params_differ_from_record(const struct call *call)
 {
 	return call_find_changed_param(call, false);
 }
@@ -356,7 +357,7 @@ int call_record_params(struct call *call)
 		char key[128];
 
 		(void)LINE_JOIN(key, PARAM_KEY_PREFIX, p->name);
-		if (p->support == PARAM_CURRENT && !p->secret && text)
+		if (p->support == PARAM_SUPPORTED && !p->secret && text)
 			r = record_set(&call->record, key, text);
 	}
 	return r;

@@ -93,10 +93,10 @@ void call_load_valid_params(struct call *call);
  * Returns the first non-reloadable parameter that has changed since the start, or NULL if none has
  * or there is no run record.
  */
-const struct param *call_changed_param(const struct call *call);
+const struct param *call_param_needing_restart(const struct call *call);
 
 /* Returns whether any parameter, reloadable or not, differs from its value in the run record. */
-bool call_params_differ(const struct call *call);
+bool call_params_differ_from_record(const struct call *call);
 
 /*
  * call_record_params() copies the current parameters, except secrets, into the run record and

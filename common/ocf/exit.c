@@ -32,7 +32,7 @@ int exit_code(const struct call *call, int result)
 	return call->probe && !call->record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
 }
 
-void exit_reason(const struct log *log, const struct fault *fault, int code)
+void exit_reason_print(const struct log *log, const struct fault *fault, int code)
 {
 	const char *prefix = getenv("OCF_EXIT_REASON_PREFIX");
 	char sanitized[OCF_REASON_MAX * 3];

@@ -50,4 +50,4 @@ int exit_code(const struct call *call, int result);
  * Reports the fault's message, if any, as the exit reason on stderr (without the prefix on a
  * terminal) and in the log. Prints nothing on success (0 or 8).
  */
-void exit_reason(const struct log *log, const struct fault *fault, int code);
+void exit_reason_print(const struct log *log, const struct fault *fault, int code);

@@ -27,17 +27,17 @@ struct param;
 #define FENCE_PENDING_ON_TIMEOUT_MS 45000 /* then a power-on is assumed to have been dropped */
 #define FENCE_DEADLINE_GRACE_MS 10000 /* time allowed after the deadline for power-on and logout */
 
-enum fence_code {
-	FENCE_DONE = 0,	  /* success; for status, the plug is on */
-	FENCE_FAILED = 1, /* failed, or could not be verified */
-	FENCE_IS_OFF = 2, /* only for status: the plug is off */
+enum fence_exit_code {
+	FENCE_EXIT_OK = 0,     /* success; for status, the plug is on */
+	FENCE_EXIT_FAILED = 1, /* failed, or could not be verified */
+	FENCE_EXIT_IS_OFF = 2, /* only for status: the plug is off */
 };
 
 enum fence_state {
 	FENCE_ON,
 	FENCE_OFF,
-	FENCE_CHANGING, /* neither on nor off */
-	FENCE_ABSENT,	/* the device answered, and does not know this plug */
+	FENCE_IN_TRANSITION, /* neither on nor off */
+	FENCE_NOT_FOUND,     /* the device answered, and does not know this plug */
 	FENCE_PAUSED, /* not running, but it would resume with its memory; status reports it as on */
 };
 
@@ -70,7 +70,7 @@ struct fence {
 	unsigned int failures_to_log; /* see fence_trace_request() */
 	const struct fence_map *map;  /* the cluster's devices and their nodes, or NULL */
 	const char *node;	      /* the node that the plugs must belong to, or NULL */
-	/* The target for fence_report(): "*" for no particular node, NULL to report nothing. */
+	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
 	const char *reported_node;
 	struct deadline report_after; /* a request that fails later is reported, once */
 };
@@ -84,9 +84,9 @@ enum fence_request_result {
 
 /* What the device reports about a request that it has accepted. */
 enum fence_progress {
-	FENCE_UNKNOWN,
-	FENCE_RUNNING,
-	FENCE_ABORTED, /* the request failed; the fault gives the reason */
+	FENCE_PROGRESS_UNKNOWN,
+	FENCE_IN_PROGRESS,
+	FENCE_REQUEST_FAILED, /* the request failed; the fault gives the reason */
 };
 
 typedef void (*fence_list_fn)(const char *plug, const char *alias, enum fence_state state,
@@ -143,10 +143,10 @@ struct fence_ops {
 };
 
 /* Returns the name of the n-th action that these callbacks support, or NULL. */
-const char *fence_action(const struct fence_ops *ops, size_t n);
+const char *fence_action_name(const struct fence_ops *ops, size_t n);
 
 /* Formats a parameter's options, such as "-n, --plug=[plug]"; "" if it has none. */
-void fence_usage_option(const struct param *param, char text[128]);
+void fence_format_option(const struct param *param, char text[128]);
 
 /* Prints the --help output. */
 void fence_usage_print(const struct agent *agent);
@@ -160,7 +160,7 @@ static inline const struct fence_config *fence_config(const struct fence *fence)
  * Runs an action other than metadata or validate-all and prints its result to stdout. Returns the
  * exit code. The fault holds the error, or a warning if the action succeeded.
  */
-int fence_run(struct fence *fence);
+int fence_run_action(struct fence *fence);
 
 /* Writes a line to the verbose output and to debug_file. Never pass it a secret. */
 void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -175,4 +175,4 @@ void fence_trace_request(const char *line, bool failed, void *data);
  * Makes an error known on all nodes, for `quorate status`, `why` and `timeline`. Pacemaker's fencing history
  * omits an agent's output, and only the node that ran the agent logs it.
  */
-void fence_report(const struct fence *fence, const char *error);
+void fence_publish_error(const struct fence *fence, const char *error);

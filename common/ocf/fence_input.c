@@ -18,7 +18,7 @@
 #define FENCE_BLANKS " \t\r\f\v"
 #define FENCE_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
 
-static int input_reserve(struct fence_input *input)
+static int input_allocate(struct fence_input *input)
 {
 	void *pairs;
 
@@ -41,7 +41,7 @@ int fence_input_add(struct fence_input *input, const char *name, const char *val
 
 	if (!name_length || name_length >= FENCE_NAME_MAX)
 		return -EINVAL;
-	r = input_reserve(input);
+	r = input_allocate(input);
 	if (r)
 		return r;
 	if (length > FENCE_INPUT_MAX - 2 ||
@@ -147,7 +147,7 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 	size_t length = 0;
 	int r;
 
-	if (input_reserve(&raw) || input_reserve(&text))
+	if (input_allocate(&raw) || input_allocate(&text))
 		return fault_no_memory(fault);
 	r = input_read_all(raw.pairs, fd, deadline, fault, &length);
 	if (r)
@@ -160,7 +160,7 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 	return 0;
 }
 
-static bool input_is_known(const struct agent *agent, const char *name)
+static bool is_known_param_name(const struct agent *agent, const char *name)
 {
 	static const char *const passed[] = {"agent",  "name",		"nodename",
 					     "nodeid", "pcmk_host_map", "pcmk_host_list"};
@@ -183,7 +183,7 @@ const char *fence_input_find_unknown(const struct fence_input *input, const stru
 				     size_t n)
 {
 	FOR_EACH_PACKED_STRING(key, input->pairs, input->used, 2)
-		if (!input_is_known(agent, key) && !n--)
+		if (!is_known_param_name(agent, key) && !n--)
 			return key;
 	return NULL;
 }

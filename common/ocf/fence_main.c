@@ -31,12 +31,12 @@
 /* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
 extern const char fence_metadata[];
 
-static char main_alarm_text[128];
+static char alarm_exit_reason[128];
 
 static void on_deadline_alarm(int signal_number)
 {
-	(void)!write(STDERR_FILENO, main_alarm_text, strlen(main_alarm_text));
-	_exit(FENCE_FAILED);
+	(void)!write(STDERR_FILENO, alarm_exit_reason, strlen(alarm_exit_reason));
+	_exit(FENCE_EXIT_FAILED);
 }
 
 /* Sets an alarm in case a system call hangs. Normal waits end at the deadline. */
@@ -45,7 +45,7 @@ static void main_set_alarm(const struct fence *fence, long long timeout_ms)
 	long long left = timeout_ms + DEADLINE_ALARM_DELAY_MS;
 	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
 
-	(void)snprintf(main_alarm_text, sizeof(main_alarm_text), "%.20s timed out\n",
+	(void)snprintf(alarm_exit_reason, sizeof(alarm_exit_reason), "%.20s timed out\n",
 		       fence->action);
 	(void)signal(SIGALRM, on_deadline_alarm);
 	(void)setitimer(ITIMER_REAL, &timer, NULL);
@@ -57,18 +57,19 @@ static int main_print_metadata(const char *name)
 		const char *document = at + strlen(at) + 1;
 
 		if (!strcmp(at, name))
-			return fputs(document, stdout) == EOF || fflush(stdout) ? FENCE_FAILED :
-										  FENCE_DONE;
+			return fputs(document, stdout) == EOF || fflush(stdout) ?
+				       FENCE_EXIT_FAILED :
+				       FENCE_EXIT_OK;
 		at = document + strlen(document) + 1;
 	}
-	return FENCE_FAILED;
+	return FENCE_EXIT_FAILED;
 }
 
 static bool main_supports_action(const struct fence *fence)
 {
 	const char *name;
 
-	for (size_t n = 0; (name = fence_action(fence->agent->fence, n)); n++)
+	for (size_t n = 0; (name = fence_action_name(fence->agent->fence, n)); n++)
 		if (!strcmp(name, fence->action))
 			return true;
 	return false;
@@ -142,8 +143,9 @@ static int main_validate(struct fence *fence, const struct fence_input *input)
 		if (p->support == PARAM_IGNORED && fence_input_get(p->name, input))
 			log_line(&fence->log, LOG_WARNING, "%s has no effect: %s", p->name,
 				 p->instead);
-	return params_check_secrets(fence->agent, fence->config, &fence->fault) ? FENCE_FAILED :
-										  FENCE_DONE;
+	return params_check_secrets(fence->agent, fence->config, &fence->fault) ?
+		       FENCE_EXIT_FAILED :
+		       FENCE_EXIT_OK;
 }
 
 /*
@@ -157,12 +159,12 @@ static int main_check_param_names(struct fence *fence, const struct fence_input 
 
 	if (!requested && name)
 		return fault_set(
-			&fence->fault, FAULT_ARGS, FENCE_FAILED,
+			&fence->fault, FAULT_ARGS, FENCE_EXIT_FAILED,
 			"unknown parameter '%.40s' and no action given: refusing to run the default action, reboot",
 			name);
 	if (!requested && input->malformed_line)
 		return fault_set(
-			&fence->fault, FAULT_ARGS, FENCE_FAILED,
+			&fence->fault, FAULT_ARGS, FENCE_EXIT_FAILED,
 			"line %d is not NAME=VALUE and no action given: refusing to run the default action, reboot",
 			input->malformed_line);
 	for (size_t n = 1; name; name = fence_input_find_unknown(input, fence->agent, n++))
@@ -173,7 +175,7 @@ static int main_check_param_names(struct fence *fence, const struct fence_input 
 	return 0;
 }
 
-static int main_run(struct fence *fence, const struct fence_input *input)
+static int main_run_action(struct fence *fence, const struct fence_input *input)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	struct deadline delay_end;
@@ -182,10 +184,10 @@ static int main_run(struct fence *fence, const struct fence_input *input)
 	if (r)
 		return r;
 	if (!main_supports_action(fence))
-		return fault_set(&fence->fault, FAULT_ARGS, FENCE_FAILED,
+		return fault_set(&fence->fault, FAULT_ARGS, FENCE_EXIT_FAILED,
 				 "unrecognised action '%.20s'", fence->action);
 	if (params_read(fence->agent, fence_input_get, input, &fence->config, &fence->fault))
-		return FENCE_FAILED;
+		return FENCE_EXIT_FAILED;
 	if (!strcmp(fence->action, "validate-all"))
 		return main_validate(fence, input);
 	main_set_alarm(fence, fence_config(fence)->delay + main_timeout_ms(fence, input));
@@ -200,9 +202,9 @@ static int main_run(struct fence *fence, const struct fence_input *input)
 	if (fence->node || !strcmp(fence->action, "monitor"))
 		fence_map_load(&map, fence, input, main_under_pacemaker());
 	fence->map = &map;
-	r = fence_run(fence);
+	r = fence_run_action(fence);
 	fence->map = NULL;
-	return fflush(stdout) ? FENCE_FAILED : r;
+	return fflush(stdout) ? FENCE_EXIT_FAILED : r;
 }
 
 /* Reports the fault. Pacemaker recognizes a timeout by the words "timed out". */
@@ -214,10 +216,10 @@ static void main_report_error(struct fence *fence, int code)
 		fault_prefix(&fence->fault, "timed out: ");
 	if (!fence->config || !fence_config(fence)->quiet)
 		(void)fprintf(stderr, "%s\n", fence->fault.reason);
-	log_quiet_line(&fence->log, code == FENCE_FAILED ? LOG_ERR : LOG_WARNING, "%s",
+	log_quiet_line(&fence->log, code == FENCE_EXIT_FAILED ? LOG_ERR : LOG_WARNING, "%s",
 		       fence->fault.reason);
-	if (code == FENCE_FAILED)
-		fence_report(fence, fence->fault.reason);
+	if (code == FENCE_EXIT_FAILED)
+		fence_publish_error(fence, fence->fault.reason);
 }
 
 /* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
@@ -247,7 +249,7 @@ int main(int argc, char **argv)
 	struct agent_variant variant;
 	struct fence fence = {.agent = agent_find_variant(basename(argv[0] ?: ""), &variant) ?:
 					       &agent};
-	int code = FENCE_FAILED;
+	int code = FENCE_EXIT_FAILED;
 	char action[32];
 
 	(void)setrlimit(RLIMIT_CORE, &no_core);
@@ -256,7 +258,7 @@ int main(int argc, char **argv)
 	if (!main_read_input(&fence, argc, argv, &input)) {
 		if (argc > 1 && fence_input_get("help", &input)) {
 			fence_usage_print(fence.agent);
-			return FENCE_DONE;
+			return FENCE_EXIT_OK;
 		}
 		if (argc > 1 && fence_input_get("version", &input))
 			return printf("%s %s\n", fence.agent->name, version_text) < 0;
@@ -265,7 +267,7 @@ int main(int argc, char **argv)
 			return main_print_metadata(fence.agent->name);
 		fence.reported_node = main_reported_node(fence.action, &input);
 		fence.report_after = deadline_in(FAILURE_REPORT_DELAY_MS);
-		code = main_run(&fence, &input);
+		code = main_run_action(&fence, &input);
 	}
 	main_report_error(&fence, code);
 	params_release(fence.agent, fence.config);

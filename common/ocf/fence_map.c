@@ -42,7 +42,7 @@ struct fencing_constraints {
 };
 
 /* Returns whether a list that is separated by commas or spaces contains the word. */
-static bool map_list_contains(const char *list, const char *word)
+static bool word_list_contains(const char *list, const char *word)
 {
 	while (*(list += strspn(list, ", "))) {
 		const size_t length = strcspn(list, ", ");
@@ -74,7 +74,7 @@ const char *fence_device_host_argument(const struct fence_device *device)
 static bool param_is_passed_to_agent(const char *name)
 {
 	return strncmp(name, "pcmk_", 5) != 0 &&
-	       !map_list_contains("action provides stonith_timeout nodename nodeid", name);
+	       !word_list_contains("action provides stonith_timeout nodename nodeid", name);
 }
 
 /* Appends a parameter. The sum of hashes makes the scope independent of the parameters' order. */
@@ -89,7 +89,7 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 		return;
 	name = device->params.data + start;
 	if (*value && param_is_passed_to_agent(name) &&
-	    !map_list_contains(PLUG_INDEPENDENT_PARAMS, name))
+	    !word_list_contains(PLUG_INDEPENDENT_PARAMS, name))
 		device->scope += hash_update(hash_text(name), value, strlen(value));
 }
 
@@ -102,12 +102,12 @@ static struct fence_device *map_add_device(struct fence_map *map)
 	return &map->devices[map->device_count++];
 }
 
-static bool map_is_short_name(const char *name, const char *qualified)
+static bool is_short_name_of(const char *name, const char *qualified)
 {
 	return !strncasecmp(name, qualified, strlen(name)) && qualified[strlen(name)] == '.';
 }
 
-const char *fence_map_node(const struct fence_map *map, const char *name)
+const char *fence_map_find_node(const struct fence_map *map, const char *name)
 {
 	const char *similar = NULL;
 	size_t count = 0;
@@ -115,7 +115,7 @@ const char *fence_map_node(const struct fence_map *map, const char *name)
 	FOR_EACH_PACKED_STRING(node, map->nodes.data, map->nodes.length, 1) {
 		if (!strcasecmp(node, name))
 			return node;
-		if (map_is_short_name(node, name) || map_is_short_name(name, node)) {
+		if (is_short_name_of(node, name) || is_short_name_of(name, node)) {
 			similar = node;
 			count++;
 		}
@@ -123,9 +123,9 @@ const char *fence_map_node(const struct fence_map *map, const char *name)
 	return count == 1 ? similar : NULL;
 }
 
-static bool map_is_node(const struct fence_map *map, const char *name)
+static bool map_has_node(const struct fence_map *map, const char *name)
 {
-	const char *node = fence_map_node(map, name);
+	const char *node = fence_map_find_node(map, name);
 
 	return node && !strcasecmp(node, name);
 }
@@ -138,7 +138,7 @@ static const char *device_effective_plug(const struct fence_device *device, cons
 
 	if (plug)
 		return plug;
-	if (argument && map_list_contains("plug port", argument))
+	if (argument && word_list_contains("plug port", argument))
 		return mapped;
 	return fence_device_get(device, "port") ?: "";
 }
@@ -167,7 +167,7 @@ static int map_add_mapping(struct fence_map *map, const struct fence_device *dev
 		*mapping = (struct plug_mapping){.device = device, .node = name, .listed = listed};
 	}
 	if (!mapped)
-		mapped = map_is_node(map, node) ? fence_map_node(map, node) : node;
+		mapped = map_has_node(map, node) ? fence_map_find_node(map, node) : node;
 	free(mapping->plug);
 	mapping->plug = strdup(device_effective_plug(device, mapped));
 	return mapping->plug ? 0 : -ENOMEM;
@@ -187,7 +187,7 @@ static size_t host_map_token_length(const char *text, const char *separators, bo
  * Splits "NODE:PLUGS" or "NODE=PLUGS" in place. Returns PLUGS; or NULL if Pacemaker ignores the
  * entry, or misreads it, which sets the error.
  */
-static char *map_split_entry(char *entry, bool no_escapes, struct fault *error)
+static char *host_map_split_entry(char *entry, bool no_escapes, struct fault *error)
 {
 	char *colon = entry + host_map_token_length(entry, ":=", no_escapes), *plugs, *to;
 	const char *problem = NULL;
@@ -224,8 +224,8 @@ static int map_parse_host_map(struct fence_map *map, struct fence_device *device
 	while (!r && text && *(text += strspn(text, HOST_MAP_SEPARATORS))) {
 		const size_t length = host_map_token_length(text, HOST_MAP_SEPARATORS, no_escapes);
 		AUTO_FREE char *entry = strndup(text, length);
-		const char *plugs = entry ? map_split_entry(entry, no_escapes, &device->error) :
-					    NULL;
+		const char *plugs =
+			entry ? host_map_split_entry(entry, no_escapes, &device->error) : NULL;
 
 		r = !entry ? -ENOMEM : plugs ? map_add_mapping(map, device, entry, plugs, true) : 0;
 		text += length;
@@ -278,8 +278,8 @@ static bool fencing_levels_allow(const struct fencing_constraints *cluster,
 
 	FOR_EACH_PACKED_STRING(target, cluster->levels.data, cluster->levels.length, 3) {
 		const char *pattern = skip_packed_strings(target, 1);
-		const bool used =
-			map_list_contains(skip_packed_strings(target, 2), mapping->device->id.data);
+		const bool used = word_list_contains(skip_packed_strings(target, 2),
+						     mapping->device->id.data);
 
 		if (!*target && !*pattern) {
 			restricted = restricted || (used && !mapping->listed);
@@ -336,7 +336,7 @@ static bool location_bans_allow(const struct fence_map *map,
 }
 
 /* Appends the character of the entity at `at`, or else that byte. Returns the length consumed. */
-static size_t map_decode_entity(const char *at, struct buf *value)
+static size_t xml_decode_entity(const char *at, struct buf *value)
 {
 	static const char *const entities[][2] = {
 		{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"},
@@ -367,7 +367,7 @@ static void read_xml_attribute(const char *tag, const char *name, struct buf *va
 	const char *at = memmem(tag, 1 + strcspn(tag + 1, "<"), prefix, length);
 
 	for (at = at ? at + length : ""; *at && *at != '"';)
-		at += map_decode_entity(at, value);
+		at += xml_decode_entity(at, value);
 	buf_add(value, "", 1);
 }
 
@@ -391,7 +391,7 @@ static bool nvpair_is_false(const char *nvpair)
 }
 
 /* A node does not use a device for which it has any negative score. */
-static bool map_is_ban(const char *location)
+static bool location_is_ban(const char *location)
 {
 	AUTO_BUF struct buf score = BUF_INIT;
 
@@ -399,7 +399,7 @@ static bool map_is_ban(const char *location)
 	return *score.data == '-' && score.data[1 + strspn(score.data + 1, "0")];
 }
 
-static bool map_is_element(const char *tag, const char *name)
+static bool xml_is_element(const char *tag, const char *name)
 {
 	return !strncmp(tag + 1, name, strlen(name)) && strchr(" />", tag[1 + strlen(name)]);
 }
@@ -420,17 +420,17 @@ static bool map_read_device(const char *at, struct fence_device *device)
 	read_xml_attribute(at, "id", &device->id);
 	read_xml_attribute(at, "type", &device->type);
 	device->scope = hash_text(device->type.data);
-	while ((at = strchr(at + 1, '<')) && !map_is_element(at, "/primitive") &&
-	       !map_is_element(at, "primitive")) {
+	while ((at = strchr(at + 1, '<')) && !xml_is_element(at, "/primitive") &&
+	       !xml_is_element(at, "primitive")) {
 		AUTO_BUF struct buf pair = BUF_INIT;
 
-		if (map_is_element(at, "op") || map_is_element(at, "/operations"))
+		if (xml_is_element(at, "op") || xml_is_element(at, "/operations"))
 			in_operation = at[1] != '/';
-		else if (map_is_element(at, "instance_attributes"))
+		else if (xml_is_element(at, "instance_attributes"))
 			in_params = true;
-		else if (map_is_element(at, "meta_attributes") || map_is_element(at, "utilization"))
+		else if (xml_is_element(at, "meta_attributes") || xml_is_element(at, "utilization"))
 			in_params = false;
-		if (in_operation || !map_is_element(at, "nvpair"))
+		if (in_operation || !xml_is_element(at, "nvpair"))
 			continue;
 		read_xml_attribute(at, "name", &pair);
 		read_xml_attribute(at, "value", &pair);
@@ -448,16 +448,16 @@ static void map_read_node(struct fence_map *map, const char *tag, const char *at
 	AUTO_BUF struct buf name = BUF_INIT;
 
 	read_xml_attribute(tag, attribute, &name);
-	if (*name.data && !map_is_node(map, name.data))
+	if (*name.data && !map_has_node(map, name.data))
 		buf_add(&map->nodes, name.data, name.length);
 }
 
 static void map_read_element(struct fence_map *map, struct fencing_constraints *cluster,
 			     const char *tag)
 {
-	const bool primitive = map_is_element(tag, "primitive");
-	const bool location = map_is_element(tag, "rsc_location");
-	const bool nvpair = map_is_element(tag, "nvpair");
+	const bool primitive = xml_is_element(tag, "primitive");
+	const bool location = xml_is_element(tag, "rsc_location");
+	const bool nvpair = xml_is_element(tag, "nvpair");
 
 	if (primitive && xml_attribute_equals(tag, "class", "stonith")) {
 		struct fence_device *device = map_add_device(map);
@@ -466,19 +466,19 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 			map_release_device(&map->devices[--map->device_count]);
 	} else if (primitive && xml_attribute_equals(tag, "type", "remote")) {
 		map_read_node(map, tag, "id");
-	} else if (map_is_element(tag, "node") && !xml_attribute_equals(tag, "type", "remote")) {
+	} else if (xml_is_element(tag, "node") && !xml_attribute_equals(tag, "type", "remote")) {
 		/* A remote node counts by its resource. A guest node needs no device. */
 		map_read_node(map, tag, "uname");
-	} else if (map_is_element(tag, "fencing-level")) {
+	} else if (xml_is_element(tag, "fencing-level")) {
 		read_xml_attribute(tag, "target", &cluster->levels);
 		read_xml_attribute(tag, "target-pattern", &cluster->levels);
 		read_xml_attribute(tag, "devices", &cluster->levels);
-	} else if (map_is_element(tag, "resource_ref") ||
+	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
 		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->complex_placements);
 		read_xml_attribute(tag, "rsc-pattern", &cluster->complex_placements);
-	} else if (location && map_is_ban(tag)) {
+	} else if (location && location_is_ban(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
@@ -491,7 +491,7 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	}
 }
 
-static int map_reserve(struct fence_map *map)
+static int map_allocate(struct fence_map *map)
 {
 	*map = FENCE_MAP_INIT;
 	map->devices = reallocarray(NULL, FENCE_MAP_DEVICES_MAX, sizeof(*map->devices));
@@ -503,7 +503,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
 	struct fencing_constraints cluster = {
 		.levels = BUF_INIT, .bans = BUF_INIT, .complex_placements = BUF_INIT};
-	int r = map_reserve(map);
+	int r = map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
@@ -515,7 +515,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->active = map_is_node(map, mapping->node) &&
+		mapping->active = map_has_node(map, mapping->node) &&
 				  fencing_levels_allow(&cluster, mapping) &&
 				  location_bans_allow(map, &cluster, mapping);
 	}
@@ -557,7 +557,7 @@ void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input 
 static int map_read_input(struct fence_map *map, const struct fence_input *input)
 {
 	const bool has_target = fence_input_get("nodename", input);
-	int r = map_reserve(map);
+	int r = map_allocate(map);
 	struct fence_device *device = r ? NULL : map_add_device(map);
 
 	if (!device)
@@ -570,7 +570,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->active = !fence_map_node(map, mapping->node);
+		mapping->active = !fence_map_find_node(map, mapping->node);
 		if (mapping->active)
 			buf_add(&map->nodes, mapping->node, strlen(mapping->node) + 1);
 	}

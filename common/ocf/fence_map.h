@@ -68,7 +68,7 @@ void fence_map_load(struct fence_map *map, struct fence *fence, const struct fen
 		    bool use_cib);
 
 /* Returns the node with this name; else the only one that differs by a domain; else NULL. */
-const char *fence_map_node(const struct fence_map *map, const char *name);
+const char *fence_map_find_node(const struct fence_map *map, const char *name);
 
 /* Returns the value of a parameter, or NULL if it is unset or empty. */
 const char *fence_device_get(const struct fence_device *device, const char *name);

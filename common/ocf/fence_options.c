@@ -27,12 +27,12 @@ struct options {
 	int count;
 };
 
-static const struct param options_extra[] = {
+static const struct param builtin_options[] = {
 	{.name = "help", .type = PARAM_BOOLEAN, .letter = 'h'},
 	{.name = "version", .type = PARAM_BOOLEAN, .letter = 'V'},
 };
 
-static void options_add(struct options *options, const struct param *param)
+static void getopt_add_param(struct options *options, const struct param *param)
 {
 	const bool flag = param->type == PARAM_BOOLEAN;
 	size_t used = strlen(options->short_options);
@@ -56,7 +56,7 @@ static void options_add(struct options *options, const struct param *param)
 			       "%c%s", param->letter, flag ? "" : ":");
 }
 
-static const struct param *options_find(const struct options *options, int value)
+static const struct param *getopt_find_param(const struct options *options, int value)
 {
 	if (value >= LONG_OPTION_BASE)
 		return options->params[value - LONG_OPTION_BASE];
@@ -66,7 +66,7 @@ static const struct param *options_find(const struct options *options, int value
 	return NULL;
 }
 
-static int options_error(char **argv, int value, struct fault *fault)
+static int getopt_error(char **argv, int value, struct fault *fault)
 {
 	const char *word = argv[optind - 1];
 
@@ -89,17 +89,17 @@ int fence_input_parse_args(struct fence_input *input, const struct agent *agent,
 	int value, r;
 
 	for (const struct param *p = agent->params; p->name; p++)
-		options_add(&options, p);
-	for (size_t i = 0; i < ARRAY_SIZE(options_extra); i++)
-		options_add(&options, &options_extra[i]);
+		getopt_add_param(&options, p);
+	for (size_t i = 0; i < ARRAY_SIZE(builtin_options); i++)
+		getopt_add_param(&options, &builtin_options[i]);
 	optind = 0;
 	while ((value = getopt_long(argc, argv, options.short_options, options.long_options,
 				    NULL)) >= 0) {
-		const struct param *param = options_find(&options, value);
+		const struct param *param = getopt_find_param(&options, value);
 		const char *text;
 
 		if (!param)
-			return options_error(argv, value, fault);
+			return getopt_error(argv, value, fault);
 		text = param->type == PARAM_BOOLEAN ? "1" : optarg;
 		r = fence_input_add(input, param->name, text, strlen(text));
 		if (param->secret && optarg)
@@ -113,7 +113,7 @@ int fence_input_parse_args(struct fence_input *input, const struct agent *agent,
 	return 0;
 }
 
-void fence_usage_option(const struct param *param, char text[128])
+void fence_format_option(const struct param *param, char text[128])
 {
 	static const char *const placeholders[] = {[PARAM_INTEGER] = "number",
 						   [PARAM_DURATION] = "seconds",
@@ -143,15 +143,15 @@ void fence_usage_print(const struct agent *agent)
 		     "       (without options: NAME=VALUE lines on standard input)\n\n"
 		     "Actions:",
 		     agent->name, version_text, agent->brief, agent->name);
-	for (size_t n = 0; (action = fence_action(agent->fence, n)); n++)
+	for (size_t n = 0; (action = fence_action_name(agent->fence, n)); n++)
 		(void)printf(" %s", action);
 	(void)printf("\n\nOptions:\n");
 	for (const struct param *p = agent->params; p->name; p++) {
 		char option[128];
 
-		if (p->support != PARAM_CURRENT)
+		if (p->support != PARAM_SUPPORTED)
 			continue;
-		fence_usage_option(p, option);
+		fence_format_option(p, option);
 		(void)printf("  %-*s %s", USAGE_OPTION_WIDTH, option, p->brief);
 		if (p->required)
 			(void)printf(" (required)");

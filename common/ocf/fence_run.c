@@ -49,22 +49,22 @@
 #define POWER_ON_TIMEOUT_MIN_MS 5000  /* for a reboot's power-on, even past the deadline */
 #define POWER_ON_TIMEOUT_MAX_MS 10000 /* its maximum time, unless the device is slower */
 
-static const char *const run_state_names[] = {
+static const char *const power_state_names[] = {
 	[FENCE_ON] = "on",
 	[FENCE_OFF] = "off",
-	[FENCE_CHANGING] = "neither on nor off",
-	[FENCE_ABSENT] = "absent",
+	[FENCE_IN_TRANSITION] = "neither on nor off",
+	[FENCE_NOT_FOUND] = "absent",
 	[FENCE_PAUSED] = "paused",
 };
 
 enum power_goal {
 	GOAL_POWER_ON,
-	GOAL_POWER_OFF,	 /* the machine is off, and no power-on is pending */
-	GOAL_REBOOT_OFF, /* the machine has been seen off at least once */
+	GOAL_POWER_OFF,	     /* the machine is off, and no power-on is pending */
+	GOAL_OFF_FOR_REBOOT, /* the machine has been seen off at least once */
 	/*
 	 * The machine no longer reports "off", so a later off action cannot overlook this power-on.
 	 */
-	GOAL_REBOOT_ON,
+	GOAL_ON_AFTER_REBOOT,
 };
 
 struct plug_progress {
@@ -156,7 +156,7 @@ static bool pending_power_on_exists(struct fence *fence, const char *plug)
 }
 
 /* Returns whether the plug selects the machine, in the agent's configuration. */
-static bool fence_target_uses_plug(const struct fence *fence)
+static bool plug_selects_machine(const struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence;
 
@@ -164,7 +164,7 @@ static bool fence_target_uses_plug(const struct fence *fence)
 }
 
 /* Returns whether the device controls the same set of machines as the agent's own. */
-static bool target_is_in_scope(const struct fence_map *map, const struct fence_device *device)
+static bool device_shares_own_scope(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
 		if (map->devices[i].own && map->devices[i].scope == device->scope)
@@ -173,7 +173,8 @@ static bool target_is_in_scope(const struct fence_map *map, const struct fence_d
 }
 
 /* Returns whether pcmk_host_argument selects the machine by another parameter, such as its URI. */
-static bool target_is_selected(const struct fence *fence, const struct fence_device *device)
+static bool host_argument_selects_machine(const struct fence *fence,
+					  const struct fence_device *device)
 {
 	const char *argument = fence_device_host_argument(device);
 
@@ -182,16 +183,16 @@ static bool target_is_selected(const struct fence *fence, const struct fence_dev
 }
 
 /* Returns whether fencing the mapping's node would switch this plug's machine. */
-static bool target_is_shared(struct fence *fence, const char *plug,
-			     const struct plug_mapping *mapping)
+static bool mapping_uses_same_machine(struct fence *fence, const char *plug,
+				      const struct plug_mapping *mapping)
 {
 	const struct fence_ops *ops = fence->agent->fence;
 	const char *separator = fence_config(fence)->plug_separator;
 	AUTO_FREE char *plugs = strdup(mapping->plug);
 	char *rest = plugs, *other;
 
-	if (!fence_target_uses_plug(fence))
-		return !target_is_selected(fence, mapping->device);
+	if (!plug_selects_machine(fence))
+		return !host_argument_selects_machine(fence, mapping->device);
 	while ((other = strsep(&rest, separator ? separator : ",")))
 		if (*other && (!strcmp(plug, other) ||
 			       (ops->same_machine && ops->same_machine(fence, plug, other))))
@@ -205,10 +206,10 @@ static int target_verify_exclusive(struct fence *fence, const char *node, const 
 		const struct plug_mapping *mapping = &fence->map->mappings[i];
 
 		if (!mapping->active || !strcasecmp(mapping->node, node) ||
-		    !target_is_in_scope(fence->map, mapping->device) ||
-		    !target_is_shared(fence, plug, mapping))
+		    !device_shares_own_scope(fence->map, mapping->device) ||
+		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
-		if (!fence_target_uses_plug(fence))
+		if (!plug_selects_machine(fence))
 			return fault_set(
 				&fence->fault, FAULT_CONFIGURED, -EINVAL,
 				"cannot fence %.50s: the device would power off the same machine for %.50s; name one node in pcmk_host_list, or use port_as_ip and pcmk_host_map",
@@ -227,7 +228,7 @@ static int target_verify_local(struct fence *fence, const char *node, const char
 {
 	const struct fence_ops *ops = fence->agent->fence;
 	struct utsname host;
-	const char *local = uname(&host) ? NULL : fence_map_node(fence->map, host.nodename);
+	const char *local = uname(&host) ? NULL : fence_map_find_node(fence->map, host.nodename);
 	const int is_local = local && ops->is_local ? ops->is_local(fence, plug) : -ENODATA;
 
 	if (is_local > 0 && strcasecmp(node, local) != 0)
@@ -253,7 +254,7 @@ static int target_verify_local(struct fence *fence, const char *node, const char
  */
 static int fence_target_verify(struct fence *fence, const char *plug, bool only_plug)
 {
-	const char *node = fence_map_node(fence->map, fence->node) ?: fence->node;
+	const char *node = fence_map_find_node(fence->map, fence->node) ?: fence->node;
 	const int r = target_verify_exclusive(fence, node, plug);
 
 	return r ? r : target_verify_local(fence, node, plug, only_plug);
@@ -272,7 +273,7 @@ static bool fence_sleep(const struct fence *fence, long long milliseconds)
 }
 
 /* Splits a list such as "p3,p4" into run->plugs, trimming whitespace. text may be NULL. */
-static int run_parse_plugs(struct run *run, const char *text)
+static int parse_plug_list(struct run *run, const char *text)
 {
 	const char *separators = fence_config(run->fence)->plug_separator ?: ",";
 
@@ -315,7 +316,7 @@ static int plug_not_found_error(struct run *run, const struct plug_progress *plu
  * Reads the power state. A machine that the device does not know counts as off only if
  * missing_as_off is set and the confirm_absent callback, if any, finds it nowhere else.
  */
-static int run_read_state(struct run *run, struct plug_progress *plug, enum fence_state *ret_state)
+static int plug_read_state(struct run *run, struct plug_progress *plug, enum fence_state *ret_state)
 {
 	struct fence *fence = run->fence;
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
@@ -328,10 +329,10 @@ static int run_read_state(struct run *run, struct plug_progress *plug, enum fenc
 		return r;
 	plug->verified = true;
 	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
-		    run_state_names[*ret_state]);
+		    power_state_names[*ret_state]);
 	if (*ret_state == FENCE_ON)
 		pending_power_on_clear(fence, plug->name);
-	plug->missing = *ret_state == FENCE_ABSENT;
+	plug->missing = *ret_state == FENCE_NOT_FOUND;
 	if (!plug->missing)
 		return 0;
 	if (!fence_config(fence)->missing_as_off || !strcmp(fence->action, "monitor"))
@@ -340,7 +341,7 @@ static int run_read_state(struct run *run, struct plug_progress *plug, enum fenc
 	return run->ops->confirm_absent ? run->ops->confirm_absent(fence, plug->name) : 0;
 }
 
-static long long run_backoff_ms(long long first, unsigned int times, long long max_ms)
+static long long backoff_ms(long long first, unsigned int times, long long max_ms)
 {
 	return MIN(first << MIN(times, 8), max_ms);
 }
@@ -350,7 +351,7 @@ static long long run_backoff_ms(long long first, unsigned int times, long long m
  * on some BMCs and consumes a cloud's quota, so the first request gets most of the remaining time.
  * The rest allows a retry if the device dropped the request.
  */
-static long long run_resend_delay_ms(const struct run *run, unsigned int accepted)
+static long long resend_delay_ms(const struct run *run, unsigned int accepted)
 {
 	const long long share = deadline_left(&run->fence->deadline) * 2LL / 3;
 	const long long first = MIN(MAX(share, RESEND_DELAY_MIN_MS), RESEND_DELAY_MAX_MS);
@@ -358,30 +359,29 @@ static long long run_resend_delay_ms(const struct run *run, unsigned int accepte
 	return first << MIN(accepted, 4);
 }
 
-static void run_save_error(struct run *run)
+static void save_last_error(struct run *run)
 {
 	if (run->fence->fault.kind)
 		run->last_error = run->fence->fault;
 	run->fence->fault = FAULT_INIT;
 }
 
-static void run_schedule_resend(const struct run *run, struct plug_progress *plug,
-				enum fence_request_result result)
+static void plug_schedule_resend(const struct run *run, struct plug_progress *plug,
+				 enum fence_request_result result)
 {
 	plug->result = result;
 	plug->queries = 0;
 	plug->next_query = deadline_in(PROGRESS_POLL_INTERVAL_MS);
 	if (result == FENCE_ACCEPTED)
-		plug->resend_ms = run_resend_delay_ms(run, plug->accepted++);
+		plug->resend_ms = resend_delay_ms(run, plug->accepted++);
 	else if (result == FENCE_UNCONFIRMED)
-		plug->resend_ms =
-			run_backoff_ms(RETRY_DELAY_MS, plug->failed++, RETRY_DELAY_MAX_MS);
+		plug->resend_ms = backoff_ms(RETRY_DELAY_MS, plug->failed++, RETRY_DELAY_MAX_MS);
 	else
 		plug->resend_ms = 0;
 }
 
-static int run_request_power(struct run *run, struct plug_progress *plug, enum fence_state wanted,
-			     enum fence_state state)
+static int plug_request_power(struct run *run, struct plug_progress *plug, enum fence_state wanted,
+			      enum fence_state state)
 {
 	struct fence *fence = run->fence;
 	const bool was_pending = wanted == FENCE_ON && pending_power_on_exists(fence, plug->name);
@@ -398,7 +398,7 @@ static int run_request_power(struct run *run, struct plug_progress *plug, enum f
 		pending_power_on_clear(fence, plug->name);
 	if (r < 0)
 		return r;
-	run_save_error(run);
+	save_last_error(run);
 	fence_trace(fence, "%s: %s%s%s", *plug->name ? plug->name : "the machine",
 		    r == FENCE_ACCEPTED ? "accepted" :
 		    r == FENCE_BUSY	? "busy" :
@@ -407,7 +407,7 @@ static int run_request_power(struct run *run, struct plug_progress *plug, enum f
 	plug->sent_at = clock_ns(CLOCK_MONOTONIC);
 	/* "busy" in reply to a repeat means that the accepted request is still running. */
 	if (!repeats || r != FENCE_BUSY)
-		run_schedule_resend(run, plug, (enum fence_request_result)r);
+		plug_schedule_resend(run, plug, (enum fence_request_result)r);
 	return 0;
 }
 
@@ -415,27 +415,27 @@ static int run_request_power(struct run *run, struct plug_progress *plug, enum f
 static bool power_request_is_due(struct run *run, struct plug_progress *plug,
 				 enum fence_state state)
 {
-	const bool in_transition = state == FENCE_CHANGING &&
-				   plug->state_at_request != FENCE_CHANGING;
+	const bool in_transition = state == FENCE_IN_TRANSITION &&
+				   plug->state_at_request != FENCE_IN_TRANSITION;
 
 	if (!plug->requested)
 		return true;
 	/* The request arrived; only its response was lost. */
 	if (plug->result == FENCE_UNCONFIRMED && in_transition)
-		run_schedule_resend(run, plug, FENCE_ACCEPTED);
+		plug_schedule_resend(run, plug, FENCE_ACCEPTED);
 	if (plug->result == FENCE_ACCEPTED && run->ops->progress &&
 	    deadline_passed(&plug->next_query)) {
 		const enum fence_progress progress = run->ops->progress(run->fence, plug->name);
 
-		run_save_error(run);
-		plug->next_query = deadline_in(run_backoff_ms(
+		save_last_error(run);
+		plug->next_query = deadline_in(backoff_ms(
 			PROGRESS_POLL_INTERVAL_MS, ++plug->queries, PROGRESS_POLL_INTERVAL_MAX_MS));
-		if (progress == FENCE_RUNNING)
+		if (progress == FENCE_IN_PROGRESS)
 			plug->sent_at = clock_ns(CLOCK_MONOTONIC);
-		if (progress == FENCE_ABORTED) {
-			plug->state_at_request = FENCE_CHANGING;
+		if (progress == FENCE_REQUEST_FAILED) {
+			plug->state_at_request = FENCE_IN_TRANSITION;
 			plug->accepted--;
-			run_schedule_resend(run, plug, FENCE_UNCONFIRMED);
+			plug_schedule_resend(run, plug, FENCE_UNCONFIRMED);
 		}
 	}
 	return (clock_ns(CLOCK_MONOTONIC) - plug->sent_at) / 1000000 >=
@@ -462,9 +462,9 @@ static bool plug_stays_off(struct run *run, struct plug_progress *plug)
 	}
 	if (plug->sent_while_off) { /* our power-off request may be queued after a power-on */
 		const bool queued = plug->result == FENCE_ACCEPTED && run->ops->progress &&
-				    run->ops->progress(fence, plug->name) == FENCE_RUNNING;
+				    run->ops->progress(fence, plug->name) == FENCE_IN_PROGRESS;
 
-		run_save_error(run);
+		save_last_error(run);
 		return !queued && deadline_passed(&plug->stay_off_until);
 	}
 	if (plug->requested && plug->result != FENCE_BUSY)
@@ -473,7 +473,7 @@ static bool plug_stays_off(struct run *run, struct plug_progress *plug)
 	plug->sent_while_off = true;
 	fence->operation_may_be_pending = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
-	if (run_request_power(run, plug, FENCE_OFF, FENCE_OFF))
+	if (plug_request_power(run, plug, FENCE_OFF, FENCE_OFF))
 		fence->fault = FAULT_INIT;
 	fence->deadline = outer;
 	plug->stay_off_until =
@@ -485,19 +485,19 @@ static bool plug_stays_off(struct run *run, struct plug_progress *plug)
 
 static enum fence_state power_goal_state(enum power_goal goal)
 {
-	return goal == GOAL_POWER_OFF || goal == GOAL_REBOOT_OFF ? FENCE_OFF : FENCE_ON;
+	return goal == GOAL_POWER_OFF || goal == GOAL_OFF_FOR_REBOOT ? FENCE_OFF : FENCE_ON;
 }
 
 /*
  * Polls one plug and sends the power request if that is due. Returns 1 if it sent one, 0 if not, or
  * -errno.
  */
-static int run_poll_plug(struct run *run, struct plug_progress *plug, enum power_goal goal)
+static int plug_poll(struct run *run, struct plug_progress *plug, enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
-	const bool known = goal == GOAL_REBOOT_ON && !plug->requested;
+	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->requested;
 	enum fence_state state = FENCE_OFF;
-	int r = known ? 0 : run_read_state(run, plug, &state);
+	int r = known ? 0 : plug_read_state(run, plug, &state);
 
 	if (r)
 		return r;
@@ -507,7 +507,7 @@ static int run_poll_plug(struct run *run, struct plug_progress *plug, enum power
 	}
 	if (plug->missing)
 		return plug_not_found_error(run, plug);
-	if (goal == GOAL_REBOOT_ON && state == FENCE_CHANGING &&
+	if (goal == GOAL_ON_AFTER_REBOOT && state == FENCE_IN_TRANSITION &&
 	    plug->state_at_request == FENCE_OFF && plug->result != FENCE_BUSY) {
 		plug->reached = true;
 		return 0;
@@ -516,18 +516,18 @@ static int run_poll_plug(struct run *run, struct plug_progress *plug, enum power
 		plug->requested = false; /* it powered on after reporting off */
 	if (!power_request_is_due(run, plug, state))
 		return 0;
-	r = run_request_power(run, plug, power_goal_state(goal), state);
+	r = plug_request_power(run, plug, power_goal_state(goal), state);
 	return r ? r : 1;
 }
 
 /* Returns the number of plugs that have not reached the goal, or -errno. */
-static int run_poll_all(struct run *run, enum power_goal goal, bool *ret_sent)
+static int poll_all_plugs(struct run *run, enum power_goal goal, bool *ret_sent)
 {
 	int left = 0;
 
 	*ret_sent = false;
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
-		const int r = p->reached ? 0 : run_poll_plug(run, p, goal);
+		const int r = p->reached ? 0 : plug_poll(run, p, goal);
 
 		if (r < 0)
 			return r;
@@ -537,7 +537,7 @@ static int run_poll_all(struct run *run, enum power_goal goal, bool *ret_sent)
 	return left;
 }
 
-static int run_timeout_error(struct run *run, enum fence_state wanted)
+static int power_timeout_error(struct run *run, enum fence_state wanted)
 {
 	const char *name = "the machine";
 
@@ -546,16 +546,16 @@ static int run_timeout_error(struct run *run, enum fence_state wanted)
 			name = run->plugs[i].name;
 	return fault_set(&run->fence->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 			 "timed out waiting for %.60s to go %s%s%.150s", name,
-			 run_state_names[wanted], run->last_error.kind ? ": " : "",
+			 power_state_names[wanted], run->last_error.kind ? ": " : "",
 			 run->last_error.reason);
 }
 
 /* Returns the time until the next poll. */
-static long long run_poll_interval_ms(const struct run *run, unsigned int polls, bool sent)
+static long long poll_interval_ms(const struct run *run, unsigned int polls, bool sent)
 {
 	const struct fence_config *c = fence_config(run->fence);
 	const long long last = deadline_left(&run->fence->deadline) - LAST_POLL_MARGIN_MS;
-	long long interval = run_backoff_ms(FIRST_POLL_DELAY_MS, polls, c->status_sleep);
+	long long interval = backoff_ms(FIRST_POLL_DELAY_MS, polls, c->status_sleep);
 
 	if (polls && interval < run->fence->min_poll_ms && interval < last)
 		interval = MIN(run->fence->min_poll_ms, last);
@@ -565,7 +565,7 @@ static long long run_poll_interval_ms(const struct run *run, unsigned int polls,
 /*
  * Switches all plugs concurrently, and polls until each is in the power state that `goal` requires.
  */
-static int run_until_goal(struct run *run, enum power_goal goal)
+static int poll_until_goal(struct run *run, enum power_goal goal)
 {
 	run->last_error = FAULT_INIT;
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
@@ -575,28 +575,29 @@ static int run_until_goal(struct run *run, enum power_goal goal)
 	}
 	for (unsigned int polls = 0;; polls++) {
 		bool sent;
-		int left = run_poll_all(run, goal, &sent);
+		int left = poll_all_plugs(run, goal, &sent);
 
 		if (left == -ETIMEDOUT && run->last_error.kind)
-			return run_timeout_error(run, power_goal_state(goal));
+			return power_timeout_error(run, power_goal_state(goal));
 		if (left <= 0)
 			return left;
 		/* a poll that cannot finish would only delay recovery */
-		if (goal == GOAL_REBOOT_ON && deadline_left(&run->fence->deadline) < run->latency)
-			return run_timeout_error(run, FENCE_ON);
+		if (goal == GOAL_ON_AFTER_REBOOT &&
+		    deadline_left(&run->fence->deadline) < run->latency)
+			return power_timeout_error(run, FENCE_ON);
 		/* poll again immediately: recovery waits for this action */
-		if (goal == GOAL_REBOOT_ON && !polls)
+		if (goal == GOAL_ON_AFTER_REBOOT && !polls)
 			continue;
-		if (!fence_sleep(run->fence, run_poll_interval_ms(run, polls, sent)))
-			return run_timeout_error(run, power_goal_state(goal));
+		if (!fence_sleep(run->fence, poll_interval_ms(run, polls, sent)))
+			return power_timeout_error(run, power_goal_state(goal));
 	}
 }
 
-static int run_set_power(struct run *run)
+static int action_on_or_off(struct run *run)
 {
 	const enum power_goal goal = strcmp(run->fence->action, "on") ? GOAL_POWER_OFF :
 									GOAL_POWER_ON;
-	const int r = run_until_goal(run, goal);
+	const int r = poll_until_goal(run, goal);
 
 	if (!r)
 		(void)printf("Success: Powered %s\n", goal == GOAL_POWER_OFF ? "OFF" : "ON");
@@ -604,14 +605,15 @@ static int run_set_power(struct run *run)
 }
 
 /* Sends each plug a request that needs no polling. The state is read only to verify the target. */
-static int run_each_plug(struct run *run, int (*request)(struct fence *fence, const char *plug))
+static int request_for_each_plug(struct run *run,
+				 int (*request)(struct fence *fence, const char *plug))
 {
 	enum fence_state state;
 	int r = 0;
 
 	for (size_t i = 0; !r && i < run->count; i++) {
 		if (run->fence->node)
-			r = run_read_state(run, &run->plugs[i], &state);
+			r = plug_read_state(run, &run->plugs[i], &state);
 		if (!r)
 			r = request(run->fence, run->plugs[i].name);
 	}
@@ -622,7 +624,7 @@ static int run_each_plug(struct run *run, int (*request)(struct fence *fence, co
  * Powers the node on after the power-off phase of a reboot. The node is already fenced, and
  * Pacemaker delays recovery until this action ends, so the time limit is short.
  */
-static void run_power_back_on(struct run *run)
+static void power_back_on(struct run *run)
 {
 	struct fence *fence = run->fence;
 	const struct deadline earliest = deadline_in(POWER_ON_TIMEOUT_MIN_MS);
@@ -631,22 +633,22 @@ static void run_power_back_on(struct run *run)
 					  MAX(POWER_ON_TIMEOUT_MAX_MS, run->latency * 3 / 2));
 	if (fence->deadline.at < earliest.at)
 		fence->deadline = earliest;
-	if (run_until_goal(run, GOAL_REBOOT_ON)) {
+	if (poll_until_goal(run, GOAL_ON_AFTER_REBOOT)) {
 		fault_prefix(&fence->fault, "the node is fenced, but power-on was not confirmed: ");
 		log_quiet_line(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
 	}
 }
 
-static int run_reboot(struct run *run)
+static int action_reboot(struct run *run)
 {
 	const bool cycle = fence_config(run->fence)->method == FENCE_CYCLE && run->ops->cycle;
-	int r = cycle ? run_each_plug(run, run->ops->cycle) : -ENOTSUP;
+	int r = cycle ? request_for_each_plug(run, run->ops->cycle) : -ENOTSUP;
 
 	if (r == -ENOTSUP) {
 		run->fence->fault = FAULT_INIT;
-		r = run_until_goal(run, GOAL_REBOOT_OFF);
+		r = poll_until_goal(run, GOAL_OFF_FOR_REBOOT);
 		if (!r)
-			run_power_back_on(run);
+			power_back_on(run);
 	}
 	if (!r)
 		(void)printf("Success: Rebooted\n");
@@ -654,33 +656,33 @@ static int run_reboot(struct run *run)
 }
 
 /* Reports "on" if any of the plugs is on. */
-static int run_status(struct run *run)
+static int action_status(struct run *run)
 {
 	bool any_on = false;
 
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
 		enum fence_state state;
-		const int r = run_read_state(run, p, &state);
+		const int r = plug_read_state(run, p, &state);
 
 		if (r)
 			return r;
-		if (state == FENCE_CHANGING)
+		if (state == FENCE_IN_TRANSITION)
 			return fault_set(&run->fence->fault, FAULT_GENERIC, -EBUSY, "%.60s is %s",
 					 *p->name ? p->name : "the machine",
-					 run_state_names[state]);
+					 power_state_names[state]);
 		any_on = any_on || state != FENCE_OFF;
 	}
 	(void)printf("Status: %s\n", any_on ? "ON" : "OFF");
-	return any_on ? FENCE_DONE : FENCE_IS_OFF;
+	return any_on ? FENCE_EXIT_OK : FENCE_EXIT_IS_OFF;
 }
 
-static int run_find_plugs(struct run *run, const char *text)
+static int verify_plugs_exist(struct run *run, const char *text)
 {
 	enum fence_state state;
-	int r = run_parse_plugs(run, text);
+	int r = parse_plug_list(run, text);
 
 	for (size_t i = 0; !r && i < run->count; i++)
-		r = run_read_state(run, &run->plugs[i], &state);
+		r = plug_read_state(run, &run->plugs[i], &state);
 	return r;
 }
 
@@ -691,7 +693,7 @@ static int run_find_plugs(struct run *run, const char *text)
 static int verify_plug_mapping(struct run *run, const struct plug_mapping *mapping)
 {
 	struct fence *fence = run->fence;
-	const bool selects = fence_target_uses_plug(fence);
+	const bool selects = plug_selects_machine(fence);
 	const bool optional = !mapping->listed && selects && !fence_config(fence)->plug;
 	int r;
 
@@ -703,7 +705,7 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 	if (optional && !run->ops->list)
 		return 0;
 	fence->node = mapping->active ? mapping->node : NULL;
-	r = run_find_plugs(run, mapping->plug);
+	r = verify_plugs_exist(run, mapping->plug);
 	fence->node = NULL;
 	if (!r || !optional || !run->plugs[0].missing)
 		return r;
@@ -712,7 +714,7 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 }
 
 /* Detects a node that the device cannot fence, or only by hitting another, before that is needed. */
-static int run_monitor(struct run *run)
+static int action_monitor(struct run *run)
 {
 	struct fence *fence = run->fence;
 	const struct fence_map *map = fence->map;
@@ -734,13 +736,13 @@ static int run_monitor(struct run *run)
 	}
 	if (r || queried)
 		return r;
-	return fence_config(fence)->plug ? run_find_plugs(run, fence_config(fence)->plug) :
+	return fence_config(fence)->plug ? verify_plugs_exist(run, fence_config(fence)->plug) :
 					   run->ops->check(fence);
 }
 
-static int run_diag(struct run *run)
+static int action_diag(struct run *run)
 {
-	return run_each_plug(run, run->ops->diag);
+	return request_for_each_plug(run, run->ops->diag);
 }
 
 static void print_listed_plug(const char *plug, const char *alias, enum fence_state state,
@@ -763,28 +765,28 @@ static void print_listed_plug(const char *plug, const char *alias, enum fence_st
 	(void)printf("\n");
 }
 
-static int run_list(struct run *run)
+static int action_list(struct run *run)
 {
 	return run->ops->list(run->fence, print_listed_plug, run);
 }
 
-static const struct run_action {
+static const struct fence_action {
 	const char *name;
 	int (*run)(struct run *run); /* NULL if fence_main.c implements it */
-} run_actions[] = {
-	{"on", run_set_power},	  {"off", run_set_power}, {"reboot", run_reboot},
-	{"status", run_status},	  {"list", run_list},	  {"list-status", run_list},
-	{"monitor", run_monitor}, {"diag", run_diag},	  {"metadata", NULL},
-	{"manpage", NULL},	  {"validate-all", NULL},
+} fence_actions[] = {
+	{"on", action_on_or_off},    {"off", action_on_or_off}, {"reboot", action_reboot},
+	{"status", action_status},   {"list", action_list},	{"list-status", action_list},
+	{"monitor", action_monitor}, {"diag", action_diag},	{"metadata", NULL},
+	{"manpage", NULL},	     {"validate-all", NULL},
 };
 
-const char *fence_action(const struct fence_ops *ops, size_t n)
+const char *fence_action_name(const struct fence_ops *ops, size_t n)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(run_actions); i++) {
-		const struct run_action *action = &run_actions[i];
+	for (size_t i = 0; i < ARRAY_SIZE(fence_actions); i++) {
+		const struct fence_action *action = &fence_actions[i];
 
-		if ((action->run == run_list && !ops->list) ||
-		    (action->run == run_diag && !ops->diag))
+		if ((action->run == action_list && !ops->list) ||
+		    (action->run == action_diag && !ops->diag))
 			continue;
 		if (!n--)
 			return action->name;
@@ -792,20 +794,20 @@ const char *fence_action(const struct fence_ops *ops, size_t n)
 	return NULL;
 }
 
-int fence_run(struct fence *fence)
+int fence_run_action(struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence;
 	struct run run = {.fence = fence, .ops = ops};
 	int r = ops->open ? ops->open(fence) : 0;
 
 	if (!r && strcmp(fence->action, "monitor") != 0 && strncmp(fence->action, "list", 4) != 0)
-		r = run_parse_plugs(&run, fence_config(fence)->plug);
-	for (size_t i = 0; !r && i < ARRAY_SIZE(run_actions); i++)
-		if (!strcmp(run_actions[i].name, fence->action))
-			r = run_actions[i].run(&run);
+		r = parse_plug_list(&run, fence_config(fence)->plug);
+	for (size_t i = 0; !r && i < ARRAY_SIZE(fence_actions); i++)
+		if (!strcmp(fence_actions[i].name, fence->action))
+			r = fence_actions[i].run(&run);
 	if (ops->close)
 		ops->close(fence);
 	if (r == -ETIMEDOUT)
 		fence->fault.kind = FAULT_TIMEOUT;
-	return r < 0 ? FENCE_FAILED : r;
+	return r < 0 ? FENCE_EXIT_FAILED : r;
 }

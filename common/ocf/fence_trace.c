@@ -48,7 +48,7 @@ void fence_trace(const struct fence *fence, const char *format, ...)
 		trace_append(c->debug_file, fence->log.tag, text);
 }
 
-void fence_report(const struct fence *fence, const char *error)
+void fence_publish_error(const struct fence *fence, const char *error)
 {
 	const struct deadline deadline = deadline_in(ERROR_REPORT_TIMEOUT_MS);
 	char value[FAULT_REASON_MAX];
@@ -72,6 +72,6 @@ void fence_trace_request(const char *line, bool failed, void *data)
 	}
 	if (failed && deadline_passed(&fence->report_after)) {
 		fence->report_after = deadline_in(LLONG_MAX);
-		fence_report(fence, line);
+		fence_publish_error(fence, line);
 	}
 }

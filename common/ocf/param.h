@@ -50,7 +50,7 @@ enum param_type {
 };
 
 enum param_support {
-	PARAM_CURRENT,
+	PARAM_SUPPORTED,
 	PARAM_ALIAS,   /* an older name; .instead names the parameter that receives the value */
 	PARAM_IGNORED, /* accepted for compatibility, without effect; .instead explains why */
 	PARAM_REFUSED, /* always an error; .instead is the message that names the alternative */
@@ -59,7 +59,7 @@ enum param_support {
 struct param {
 	const char *name; /* NULL ends the table */
 	enum param_type type;
-	/* Offset of the field in the configuration struct; used only for PARAM_CURRENT. */
+	/* Offset of the field in the configuration struct; used only for PARAM_SUPPORTED. */
 	size_t offset;
 	const char *default_value;  /* the default, as a user would write it; NULL: unset */
 	long min, max;		    /* valid range of a PARAM_INTEGER or PARAM_DURATION */

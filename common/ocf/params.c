@@ -54,8 +54,8 @@ const char *params_text(const struct agent *agent, const struct param *param, pa
 	return text ? text : param->default_value;
 }
 
-static int param_invalid(const struct param *p, const char *text, struct fault *fault,
-			 const char *wanted)
+static int invalid_value_error(const struct param *p, const char *text, struct fault *fault,
+			       const char *wanted)
 {
 	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be %s, not '%.*s'", p->name,
 			 wanted, QUOTED_VALUE_LENGTH_MAX, text);
@@ -88,7 +88,7 @@ static int param_parse_choice(const struct param *p, const char *text, int *ret_
 	buf_adds(&wanted, "one of");
 	for (int i = 0; p->choices[i]; i++)
 		buf_addf(&wanted, " %s", p->choices[i]);
-	return param_invalid(p, text, fault, wanted.data);
+	return invalid_value_error(p, text, fault, wanted.data);
 }
 
 /* Parses a PARAM_INTEGER or a PARAM_DURATION. */
@@ -107,7 +107,7 @@ static int param_parse_number(const struct param *p, const char *text, void *fie
 				       "a duration from %ldms to %ldms (for example 10s or 500ms)" :
 				       "a whole number from %ld to %ld",
 			       p->min, p->max);
-		return param_invalid(p, text, fault, wanted);
+		return invalid_value_error(p, text, fault, wanted);
 	}
 	if (duration)
 		*(long long *)field = value;
@@ -139,7 +139,8 @@ static int param_parse_addresses(const struct param *p, const char *text, struct
 	return 0;
 }
 
-static int param_set(const struct param *p, const char *text, void *field, struct fault *fault)
+static int param_parse_value(const struct param *p, const char *text, void *field,
+			     struct fault *fault)
 {
 	long long port;
 
@@ -152,7 +153,7 @@ static int param_set(const struct param *p, const char *text, void *field, struc
 		return param_parse_number(p, text, field, fault);
 	case PARAM_PORT:
 		if (num_parse(text, 1, 65535, &port))
-			return param_invalid(p, text, fault, "a port from 1 to 65535");
+			return invalid_value_error(p, text, fault, "a port from 1 to 65535");
 		*(int *)field = (int)port;
 		return 0;
 	case PARAM_BOOLEAN:
@@ -160,19 +161,19 @@ static int param_set(const struct param *p, const char *text, void *field, struc
 		if (param_parse_boolean(strcmp, text, field) ||
 		    param_parse_boolean(strcasecmp, text, field))
 			return 0;
-		return param_invalid(p, text, fault, "true or false");
+		return invalid_value_error(p, text, fault, "true or false");
 	case PARAM_CHOICE:
 		return param_parse_choice(p, text, field, fault);
 	case PARAM_ADDRESS:
 		return inet_parse(text, field) ?
-			       param_invalid(p, text, fault, "an IPv4 or IPv6 address") :
+			       invalid_value_error(p, text, fault, "an IPv4 or IPv6 address") :
 			       0;
 	case PARAM_ADDRESSES:
 		return param_parse_addresses(p, text, field, fault);
 	case PARAM_PATH:
 	case PARAM_SECRET_FILE:
 		*(const char **)field = text;
-		return *text == '/' ? 0 : param_invalid(p, text, fault, "an absolute path");
+		return *text == '/' ? 0 : invalid_value_error(p, text, fault, "an absolute path");
 	}
 	return 0;
 }
@@ -184,11 +185,11 @@ static int param_read(const struct agent *agent, const struct param *p, param_so
 
 	if (p->support == PARAM_REFUSED && param_supplied_value(p->name, source, context))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s: %s", p->name, p->instead);
-	if (p->support != PARAM_CURRENT)
+	if (p->support != PARAM_SUPPORTED)
 		return 0;
 	text = params_text(agent, p, source, context);
 	if (text)
-		return param_set(p, text, config + p->offset, fault);
+		return param_parse_value(p, text, config + p->offset, fault);
 	if (p->required)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be given: %s", p->name,
 				 p->brief);
@@ -229,7 +230,7 @@ void params_release(const struct agent *agent, void *config)
 	if (!config)
 		return;
 	for (const struct param *p = agent->params; p->name; p++)
-		if (p->support == PARAM_CURRENT && p->type == PARAM_ADDRESSES)
+		if (p->support == PARAM_SUPPORTED && p->type == PARAM_ADDRESSES)
 			inet_list_release((struct inet_list *)((char *)config + p->offset));
 	free(config);
 }
@@ -258,7 +259,7 @@ int params_check_secrets(const struct agent *agent, const void *config, struct f
 		const char *path;
 		int r;
 
-		if (p->type != PARAM_SECRET_FILE || p->support != PARAM_CURRENT)
+		if (p->type != PARAM_SECRET_FILE || p->support != PARAM_SUPPORTED)
 			continue;
 		path = *(const char *const *)((const char *)config + p->offset);
 		r = path ? secret_check_permissions(path, fault) : 0;
@@ -292,7 +293,7 @@ static bool param_identifies_resource(const struct agent *agent, const struct pa
 {
 	if (row->support == PARAM_ALIAS)
 		row = params_find(agent, row->instead);
-	return row && row->support == PARAM_CURRENT && (row->required || row->unique);
+	return row && row->support == PARAM_SUPPORTED && (row->required || row->unique);
 }
 
 int params_read_valid(const struct agent *agent, param_source source, const void *context,

@@ -15,8 +15,8 @@
 #define RECORD_LINEAR_SEARCH_MAX 64 /* up to this many entries are searched without a hash index */
 
 /* Parsed entries point into one copy of their text, which saves every monitor dozens of allocations. */
-struct record_text {
-	struct record_text *next;
+struct parsed_text {
+	struct parsed_text *next;
 	char bytes[];
 };
 
@@ -51,7 +51,7 @@ bool record_has_version(const struct record *record, const char *version)
 	return !strcmp(record_get(record, RECORD_VERSION_KEY) ?: "", version);
 }
 
-static bool record_key_ok(const char *key)
+static bool record_key_is_valid(const char *key)
 {
 	const char *end = key;
 
@@ -78,7 +78,7 @@ static void record_remove_entry(struct record *record, struct record_entry *entr
 }
 
 /* Adds the last entry to the hash index, which is rebuilt when it is full. */
-static void record_index_last(struct record *record)
+static void record_index_last_entry(struct record *record)
 {
 	size_t i = record->count - 1;
 
@@ -113,7 +113,7 @@ static int record_put(struct record *record, const char *key, const char *value,
 		record->entries = entries;
 	}
 	record->entries[record->count++] = entry;
-	record_index_last(record);
+	record_index_last_entry(record);
 	return 0;
 }
 
@@ -133,7 +133,7 @@ int record_set(struct record *record, const char *key, const char *value)
 {
 	struct record_entry *entry;
 
-	if (!record_key_ok(key))
+	if (!record_key_is_valid(key))
 		return -EINVAL;
 	if (value)
 		return record_put_copy(record, key, value);
@@ -162,7 +162,7 @@ void record_release(struct record *record)
 {
 	for (size_t i = 0; i < record->count; i++)
 		free(record->entries[i].storage);
-	for (struct record_text *text = record->texts, *next; text; text = next) {
+	for (struct parsed_text *text = record->texts, *next; text; text = next) {
 		next = text->next;
 		free(text);
 	}
@@ -194,12 +194,12 @@ static int record_parse_line(struct record *record, char *line)
 		return 0;
 	*equals = '\0';
 	record_unescape(equals + 1);
-	return record_key_ok(line) ? record_put(record, line, equals + 1, NULL) : 0;
+	return record_key_is_valid(line) ? record_put(record, line, equals + 1, NULL) : 0;
 }
 
 int record_parse(struct record *record, const char *text, size_t length)
 {
-	struct record_text *copy = malloc(sizeof(*copy) + length);
+	struct parsed_text *copy = malloc(sizeof(*copy) + length);
 	char *line, *end;
 	int r = 0;
 

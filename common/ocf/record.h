@@ -29,7 +29,7 @@ struct record_entry {
 struct record {
 	struct record_entry *entries; /* owned */
 	size_t count;
-	struct record_text *texts; /* owned list of the parsed texts */
+	struct parsed_text *texts; /* owned list of the parsed texts */
 	struct hash_index lookup;  /* index by key */
 };
 

@@ -23,12 +23,12 @@
 #include "ocf/exit.h"
 #include "ocf/role.h"
 
-#define RECOVERY_PROGRAM "/usr/sbin/crm_resource"
+#define CRM_RESOURCE_PATH "/usr/sbin/crm_resource"
 #define CRM_RESOURCE_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 
-#define RECOVERY_HEADER "version=1\n" /* the first line of each file */
+#define RECOVERY_FILE_HEADER "version=1\n" /* the first line of each file */
 #define RECOVERY_PATH_MAX 540
-#define RECOVERY_ATTRIBUTE "-recovered-v1" /* follows the resource; when a fault ended */
+#define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1" /* follows the resource; when a fault ended */
 
 #define RECOVERY_POLL_INTERVAL_MS 250	   /* between calls of role_ops.ready */
 #define RECOVERY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
@@ -51,11 +51,12 @@ struct recovery {
 	struct deadline retry; /* before it, only the end of an outage clears the failure */
 	bool hard; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	unsigned long long peer_failures; /* the previous result of recovery_peer_failures() */
-	unsigned long long recoveries; /* the previous sum of the other nodes' RECOVERY_ATTRIBUTE */
-	bool last_resort;	       /* the node may serve although it is impaired */
-	bool announced;		       /* the other nodes know that this node is ready again */
-	bool outage;	  /* the node has not been ready at some time since the last cleanup */
-	bool was_stopped; /* the previous query found the resource on no node */
+	unsigned long long
+		recoveries; /* the previous sum of the other nodes' RECOVERED_ATTRIBUTE_SUFFIX */
+	bool last_resort;   /* the node may serve although it is impaired */
+	bool announced;	    /* the other nodes know that this node is ready again */
+	bool outage;	    /* the node has not been ready at some time since the last cleanup */
+	bool was_stopped;   /* the previous query found the resource on no node */
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
@@ -63,7 +64,7 @@ static void recovery_create_file(const char *path)
 {
 	(void)file_ensure_directory(call_run_directory());
 	(void)unlink(path);
-	(void)file_create(path, RECOVERY_HEADER, strlen(RECOVERY_HEADER));
+	(void)file_create(path, RECOVERY_FILE_HEADER, strlen(RECOVERY_FILE_HEADER));
 }
 
 /* Returns the path of a marker file, whose name consists of the action and the suffix. */
@@ -82,9 +83,9 @@ static int recovery_run_crm_resource(const struct recovery *recovery, bool clean
 	const struct call *call = recovery->call;
 	/* With --force, the cleanup covers neither the other members of a group nor all clone instances. */
 	const char *const force = call->promotable ? NULL : "--force";
-	const char *const clear[] = {RECOVERY_PROGRAM, "--resource",   call->instance, "--cleanup",
-				     "--node",	       recovery->node, force,	       NULL};
-	const char *const locate[] = {RECOVERY_PROGRAM, "--resource", call->instance, "--locate",
+	const char *const clear[] = {CRM_RESOURCE_PATH, "--resource",	call->instance, "--cleanup",
+				     "--node",		recovery->node, force,		NULL};
+	const char *const locate[] = {CRM_RESOURCE_PATH, "--resource", call->instance, "--locate",
 				      NULL};
 	int status = 0;
 	const int r = spawn_run(cleanup ? clear : locate, &call->deadline, output, &status);
@@ -104,8 +105,8 @@ static bool recovery_has_fail_count(const struct call *call)
 }
 
 /* Returns the sum of the other nodes' values of the attribute PREFIX RESOURCE SUFFIX. */
-static unsigned long long recovery_sum_attribute(const struct recovery *recovery,
-						 const char *prefix, const char *suffix)
+static unsigned long long sum_peer_attribute(const struct recovery *recovery, const char *prefix,
+					     const char *suffix)
 {
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64];
@@ -129,7 +130,7 @@ static unsigned long long recovery_peer_failures(const struct recovery *recovery
 	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
 	if (strcmp(recovery->call->action, "start") != 0 || call_meta("clone_max"))
 		return 0;
-	return recovery_sum_attribute(recovery, "last-failure-", "#start_0");
+	return sum_peer_attribute(recovery, "last-failure-", "#start_0");
 }
 
 /* Tells a node that serves as the last resort that this one is ready again. */
@@ -140,7 +141,7 @@ static void recovery_announce_ready(struct recovery *recovery)
 
 	if (recovery->announced || !call->agent->role->last_resort)
 		return;
-	(void)LINE_JOIN(name, call->instance, RECOVERY_ATTRIBUTE);
+	(void)LINE_JOIN(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_text((unsigned long long)clock_sec(CLOCK_REALTIME), text);
 	recovery->announced = !node_attribute_set_private(name, text, &call->deadline);
 }
@@ -150,7 +151,7 @@ static bool recovery_peer_has_recovered(struct recovery *recovery)
 {
 	const unsigned long long previous = recovery->recoveries;
 
-	recovery->recoveries = recovery_sum_attribute(recovery, "", RECOVERY_ATTRIBUTE);
+	recovery->recoveries = sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
 	return recovery->recoveries > previous;
 }
 
@@ -250,7 +251,7 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 }
 
 /* Calls role_ops.ready with the current run record, in the resource's network namespace. */
-static int recovery_readiness(struct call *call)
+static int recovery_check_readiness(struct call *call)
 {
 	int r;
 
@@ -264,15 +265,15 @@ static int recovery_readiness(struct call *call)
 	return r;
 }
 
-static void recovery_wait(struct recovery *recovery)
+static void recovery_loop(struct recovery *recovery)
 {
 	struct stat st;
 	int previous = 0;
 
 	while (!fstat(recovery->file, &st) && st.st_nlink) {
-		const bool started = (size_t)st.st_size > strlen(RECOVERY_HEADER);
+		const bool started = (size_t)st.st_size > strlen(RECOVERY_FILE_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
-		const int readiness = recovery_readiness(recovery->call);
+		const int readiness = recovery_check_readiness(recovery->call);
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
 		const long long runtime_ns =
 			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
@@ -297,7 +298,7 @@ static void recovery_wait(struct recovery *recovery)
 }
 
 /* Starts the process that clears the failure of `action`. */
-static void recovery_start(struct call *call, const char *action, bool hard)
+static void recovery_start_process(struct call *call, const char *action, bool hard)
 {
 	char path[RECOVERY_PATH_MAX];
 	const bool retried =
@@ -332,7 +333,7 @@ static void recovery_start(struct call *call, const char *action, bool hard)
 	recovery.attrd = node_attribute_attrd_pid();
 	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
 	recovery.peer_failures = recovery_peer_failures(&recovery);
-	recovery_wait(&recovery);
+	recovery_loop(&recovery);
 	_exit(0);
 }
 
@@ -342,7 +343,7 @@ static bool recovery_applies(const struct call *call)
 	return call->agent->role && call->agent->role->ready && call->config && call_cluster_node();
 }
 
-void recovery_prepare(const struct call *call)
+void recovery_note_start_action(const struct call *call)
 {
 	char path[RECOVERY_PATH_MAX];
 
@@ -363,19 +364,19 @@ void recovery_on_action_exit(struct call *call, int code)
 		return;
 	if (stop) {
 		if (code == OCF_SUCCESS && !unlink(recovery_marker_path(call, "start", "", path)))
-			recovery_start(call, "start", false);
+			recovery_start_process(call, "start", false);
 		return;
 	}
 	if (start)
 		(void)unlink(recovery_marker_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
-		(void)file_write_existing(call->recovery_path, RECOVERY_HEADER "started=1\n");
+		(void)file_write_existing(call->recovery_path, RECOVERY_FILE_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
 		(void)unlink(recovery_marker_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
 	    !recovery_is_manual(call_meta("on_fail")))
-		recovery_start(call, call->action, hard);
+		recovery_start_process(call, call->action, hard);
 }
 
 bool recovery_is_pending(const struct call *call)

@@ -26,7 +26,7 @@
 #define RECORD_KEY_LEGACY_WARNING "notice"
 
 /* An agent's observation and the decision made from it. */
-struct role_check {
+struct role_assessment {
 	const struct role_ops *ops;
 	void *observation;
 	struct role_decision decision;
@@ -37,7 +37,7 @@ struct role_check {
 	struct record record_before_lock;
 };
 
-static void role_check_release(struct role_check *check)
+static void role_assessment_release(struct role_assessment *check)
 {
 	if (check->observation && check->ops->release)
 		check->ops->release(check->observation);
@@ -45,7 +45,7 @@ static void role_check_release(struct role_check *check)
 	record_release(&check->record_before_lock);
 }
 
-#define AUTO_ROLE_CHECK CLEANUP(role_check_release)
+#define AUTO_ROLE_ASSESSMENT CLEANUP(role_assessment_release)
 
 static int role_take_lock(struct call *call, const struct deadline *deadline)
 {
@@ -79,7 +79,7 @@ static int role_enter_namespace(struct call *call, const void *config)
 	return call->agent->enter ? call->agent->enter(call, config) : 0;
 }
 
-static int role_observe(struct call *call, const void *config, struct role_check *check)
+static int role_observe(struct call *call, const void *config, struct role_assessment *check)
 {
 	const struct role_ops *ops = check->ops;
 	int r;
@@ -99,7 +99,7 @@ static int role_observe(struct call *call, const void *config, struct role_check
 
 static int role_get_state(struct call *call, const void *config, enum role_state *ret_state)
 {
-	AUTO_ROLE_CHECK struct role_check check = {.ops = call->agent->role};
+	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role};
 	const int r = role_observe(call, config, &check);
 
 	*ret_state = check.decision.state;
@@ -107,7 +107,7 @@ static int role_get_state(struct call *call, const void *config, enum role_state
 }
 
 /* Runs the repair that a monitor has found necessary, unless another operation holds the lock. */
-static int role_reconcile(struct call *call, const void *config, struct role_check *check)
+static int role_reconcile(struct call *call, const void *config, struct role_assessment *check)
 {
 	const struct deadline no_wait = deadline_in(0);
 	const struct fault observed = call->fault;
@@ -134,7 +134,7 @@ static int role_reconcile(struct call *call, const void *config, struct role_che
 }
 
 /* Returns the recorded role: ROLE_ACTIVE, ROLE_STANDBY, or ROLE_ABSENT without a run record. */
-static enum role_state role_recorded(const struct call *call)
+static enum role_state recorded_role(const struct call *call)
 {
 	const char *role = record_get(&call->record, "role");
 
@@ -143,7 +143,7 @@ static enum role_state role_recorded(const struct call *call)
 	return strcmp(role, "active") ? ROLE_STANDBY : ROLE_ACTIVE;
 }
 
-static int role_record(struct call *call, enum role_state role)
+static int role_save_in_record(struct call *call, enum role_state role)
 {
 	int r = call_record_params(call);
 
@@ -253,11 +253,11 @@ static int role_halt(struct call *call, const void *config)
 /* Returns whether the instance was started with different non-reloadable parameters. */
 static bool role_params_changed(const struct call *call)
 {
-	return call->started && (!call->config || call_changed_param(call));
+	return call->started && (!call->config || call_param_needing_restart(call));
 }
 
 /* Stops an instance that was started with other parameters and never stopped. */
-static int role_stop_previous(struct call *call)
+static int role_stop_if_params_changed(struct call *call)
 {
 	int r;
 
@@ -280,7 +280,7 @@ static void role_roll_back(struct call *call, enum role_state before)
 	if (before == ROLE_ABSENT && !role_halt(call, call->config))
 		call_forget_record(call);
 	if (before == ROLE_STANDBY && !call->agent->role->make_standby(call, call->config))
-		(void)role_record(call, ROLE_STANDBY);
+		(void)role_save_in_record(call, ROLE_STANDBY);
 	call->fault = fault;
 }
 
@@ -292,7 +292,7 @@ static int role_activate(struct call *call, enum role_state before)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	r = role_record(call, ROLE_ACTIVE);
+	r = role_save_in_record(call, ROLE_ACTIVE);
 	if (r || state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return r;
 	r = call->agent->role->activate(call, call->config);
@@ -306,7 +306,7 @@ int role_start(struct call *call)
 	int r = role_lock(call);
 
 	if (!r)
-		r = role_stop_previous(call);
+		r = role_stop_if_params_changed(call);
 	if (!r)
 		r = params_check_secrets(call->agent, call->config, &call->fault);
 	if (!r)
@@ -317,7 +317,7 @@ int role_start(struct call *call)
 		return r;
 	if (!call->promotable)
 		return role_activate(call, ROLE_ABSENT);
-	r = role_record(call, ROLE_STANDBY);
+	r = role_save_in_record(call, ROLE_STANDBY);
 	if (r)
 		return r;
 	call_drop_host_cache(call);
@@ -334,7 +334,7 @@ int role_promote(struct call *call)
 	int r = role_lock(call);
 
 	if (!r)
-		r = role_stop_previous(call);
+		r = role_stop_if_params_changed(call);
 	if (!r)
 		r = role_enter_namespace(call, call->config);
 	if (!r)
@@ -349,12 +349,12 @@ int role_promote(struct call *call)
  * ones. Pacemaker demotes with the new parameters and considers them applied: if the transition is
  * then aborted, it promotes again without a stop and start.
  */
-static int role_switch_params(struct call *call)
+static int role_switch_to_new_params(struct call *call)
 {
 	int r = role_halt(call, call->started);
 
 	if (!r)
-		r = role_record(call, ROLE_STANDBY);
+		r = role_save_in_record(call, ROLE_STANDBY);
 	return r ? r : role_enter_namespace(call, call->config);
 }
 
@@ -366,19 +366,19 @@ int role_demote(struct call *call)
 
 	config = role_params_changed(call) ? call->started : call->config;
 	if (!r && !config)
-		r = role_recorded(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
+		r = recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	if (!r)
 		r = role_enter_namespace(call, config);
 	if (!r)
 		r = role_get_state(call, config, &state);
 	if (r)
 		return r;
-	if (state == ROLE_ABSENT && role_recorded(call) == ROLE_ABSENT)
+	if (state == ROLE_ABSENT && recorded_role(call) == ROLE_ABSENT)
 		return OCF_NOT_RUNNING;
 	call->fault = FAULT_INIT;
 	if (call->config && config != call->config) {
 		config = call->config;
-		r = role_switch_params(call);
+		r = role_switch_to_new_params(call);
 	}
 	if (!r)
 		r = call->agent->role->make_standby(call, config);
@@ -396,8 +396,8 @@ int role_demote(struct call *call)
 	call->fault = FAULT_INIT;
 	(void)record_set(&call->record, RECORD_KEY_DEMOTED, "yes");
 	/* An instance that a probe discovered has no recorded parameters yet. */
-	if (role_recorded(call) == ROLE_ABSENT) {
-		r = role_record(call, ROLE_STANDBY);
+	if (recorded_role(call) == ROLE_ABSENT) {
+		r = role_save_in_record(call, ROLE_STANDBY);
 	} else {
 		(void)record_set(&call->record, "role", "standby");
 		r = call_save_record(call);
@@ -420,7 +420,7 @@ static int role_load_params_for_stop(struct call *call)
 			 call->fault.reason);
 		return 0;
 	}
-	if (role_recorded(call) != ROLE_ABSENT) {
+	if (recorded_role(call) != ROLE_ABSENT) {
 		fault_prefix(&call->fault, "cannot stop the started instance: ");
 		return -EINVAL;
 	}
@@ -466,7 +466,7 @@ int role_stop(struct call *call)
 
 static int role_exit_code(struct call *call, enum role_state state)
 {
-	bool promoted = call->promotable && role_recorded(call) == ROLE_ACTIVE;
+	bool promoted = call->promotable && recorded_role(call) == ROLE_ACTIVE;
 
 	switch (state) {
 	case ROLE_ABSENT:
@@ -498,7 +498,7 @@ static const void *role_monitored_config(struct call *call)
 {
 	if (call->config)
 		return call->config;
-	if (!call->started && role_recorded(call) != ROLE_ABSENT)
+	if (!call->started && recorded_role(call) != ROLE_ABSENT)
 		call_load_valid_params(call);
 	return call->started ? call->started : call->config;
 }
@@ -511,7 +511,7 @@ static const void *role_monitored_config(struct call *call)
  * result was not 0.
  */
 static int role_report_monitor_result(struct call *call, const void *config,
-				      const struct role_check *check)
+				      const struct role_assessment *check)
 {
 	const enum role_state state = check->decision.state;
 	const bool problem = state == ROLE_DEGRADED || state == ROLE_STANDBY_DEGRADED;
@@ -545,7 +545,7 @@ static int role_apply_param_change(struct call *call)
 	int r;
 
 	if (!record_get(&call->record, RECORD_KEY_DEMOTED) || !call->config || call->probe ||
-	    strcmp(call->action, "monitor") != 0 || !call_params_differ(call))
+	    strcmp(call->action, "monitor") != 0 || !call_params_differ_from_record(call))
 		return 0;
 	r = role_reload(call);
 	cleanup_close(&call->lock);
@@ -555,12 +555,12 @@ static int role_apply_param_change(struct call *call)
 
 int role_monitor(struct call *call)
 {
-	AUTO_ROLE_CHECK struct role_check check = {.ops = call->agent->role};
+	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role};
 	const void *config = role_monitored_config(call);
 	int r;
 
 	if (!config) /* the fault names the invalid parameter */
-		return role_recorded(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
+		return recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	r = role_apply_param_change(call);
 	if (r)
 		return r;
@@ -576,7 +576,7 @@ int role_monitor(struct call *call)
 		r = role_reconcile(call, config, &check);
 	if (r)
 		return r;
-	if (check.decision.state == ROLE_ABSENT && role_recorded(call) == ROLE_STANDBY &&
+	if (check.decision.state == ROLE_ABSENT && recorded_role(call) == ROLE_STANDBY &&
 	    !check.ops->standby_has_process)
 		check.decision.state = ROLE_STANDBY;
 	return role_report_monitor_result(call, config, &check);
@@ -588,7 +588,7 @@ int role_reload(struct call *call)
 	const struct param *changed;
 	int r = role_lock(call);
 
-	changed = r ? NULL : call_changed_param(call);
+	changed = r ? NULL : call_param_needing_restart(call);
 	if (changed)
 		return fault_set(&call->fault, FAULT_GENERIC, -EINVAL,
 				 "cannot reload: a change of %s needs a restart", changed->name);
@@ -599,8 +599,8 @@ int role_reload(struct call *call)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	if (role_recorded(call) != ROLE_ABSENT)
-		r = role_record(call, role_recorded(call));
+	if (recorded_role(call) != ROLE_ABSENT)
+		r = role_save_in_record(call, recorded_role(call));
 	if (!r && call->agent->role->reload && state != ROLE_ABSENT && state != ROLE_BROKEN)
 		r = call->agent->role->reload(call, call->config, state);
 	return r;

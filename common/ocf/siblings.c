@@ -11,8 +11,8 @@
 #include "base/buf.h"
 #include "base/fault.h"
 
-int instances_each(const char *directory, const char *prefix,
-		   int (*visit)(const char *rest, void *data), void *data)
+int for_each_instance_file(const char *directory, const char *prefix,
+			   int (*visit)(const char *rest, void *data), void *data)
 {
 	struct dirent **entries = NULL;
 	const int count = scandir(directory, &entries, NULL, alphasort);
@@ -59,7 +59,7 @@ int siblings_list(const char *own, struct siblings *ret_siblings, struct fault *
 	*ret_siblings = SIBLINGS_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
 	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_rest - file), file);
-	return fault_errno(fault, instances_each(directory, prefix, siblings_add, &scan),
+	return fault_errno(fault, for_each_instance_file(directory, prefix, siblings_add, &scan),
 			   "cannot list %s", directory);
 }
 

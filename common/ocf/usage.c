@@ -63,7 +63,7 @@ void usage_print(const struct agent *agent, FILE *to)
 			buf_addf(&text, " %s", a->name);
 	buf_adds(&text, "\n\nParameters:\n");
 	for (const struct param *p = agent->params; p->name; p++)
-		if (p->support == PARAM_CURRENT)
+		if (p->support == PARAM_SUPPORTED)
 			usage_add_param(&text, p);
 	(void)fprintf(to, "%s\nExample: %s start %s\nManual: man 7 ocf_%s_%s\n", text.data,
 		      agent->name, agent->example, QUORATE_PROVIDER, agent->name);

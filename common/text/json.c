@@ -34,7 +34,7 @@ void json_release(json_t **json)
 	*json = NULL;
 }
 
-static const char *json_scalar(const json_t *json, char *text, size_t size)
+static const char *json_scalar_text(const json_t *json, char *text, size_t size)
 {
 	int length = -1;
 
@@ -59,7 +59,7 @@ static bool json_pattern_matches(const char *text, const char *pattern)
 }
 
 /* Applies one selector, without its brackets: an index, or member=text. */
-static const json_t *json_select(const json_t *json, char *selector)
+static const json_t *json_apply_selector(const json_t *json, char *selector)
 {
 	char *equals = strchr(selector, '='), text[JSON_NAME_MAX];
 	long long index;
@@ -70,7 +70,8 @@ static const json_t *json_select(const json_t *json, char *selector)
 			       json_array_get(json, (size_t)index);
 	*equals = '\0';
 	JSON_EACH(element, json) {
-		const char *value = json_scalar(json_at(element, selector), text, sizeof(text));
+		const char *value =
+			json_scalar_text(json_at(element, selector), text, sizeof(text));
 
 		if (value && json_pattern_matches(value, equals + 1))
 			return element;
@@ -92,7 +93,8 @@ const json_t *json_at(const json_t *json, const char *path)
 			return NULL;
 		memcpy(segment, path, length);
 		segment[length] = '\0';
-		json = is_selector ? json_select(json, segment) : json_object_get(json, segment);
+		json = is_selector ? json_apply_selector(json, segment) :
+				     json_object_get(json, segment);
 		path += length + is_selector;
 	}
 	return json;
@@ -105,7 +107,7 @@ const char *json_string_at(const json_t *json, const char *path)
 
 const char *json_text_at(const json_t *json, const char *path, char *text, size_t size)
 {
-	return json_scalar(json_at(json, path), text, size);
+	return json_scalar_text(json_at(json, path), text, size);
 }
 
 json_t *json_sanitized_string(const char *text)

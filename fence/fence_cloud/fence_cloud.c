@@ -30,7 +30,7 @@
 /* if the provider limits status requests, each one lengthens the polling interval by this much */
 #define POLL_INTERVAL_STEP_MS 200
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
-#define SESSION_FAST_RETRIES 5
+#define FAST_BUSY_RETRIES_MAX 5
 
 /* The server on which the agent runs. */
 struct local_instance {
@@ -82,7 +82,7 @@ static int connect_to_location(const struct cloud *cloud, const char *location,
 			       struct cloud_config *config, struct cloud *other,
 			       struct fault *fault)
 {
-	const enum cloud_scope scope = cloud->provider->power->scope;
+	const enum cloud_list_scope scope = cloud->provider->power->scope;
 
 	*config = *cloud->config;
 	config->session_file = NULL;
@@ -160,9 +160,9 @@ static int local_instance_power_state(struct cloud *cloud, const struct local_in
 	if (!self->elsewhere) {
 		memcpy(target, cloud->variables.server, sizeof(target));
 		(void)variables_set(cloud->variables.server, self->id);
-		r = power_status(cloud, fault, ret_state);
+		r = power_read_state(cloud, fault, ret_state);
 		memcpy(cloud->variables.server, target, sizeof(target));
-		if ((r && r != -EACCES) || (!r && *ret_state != POWER_ABSENT) || *own_location ||
+		if ((r && r != -EACCES) || (!r && *ret_state != POWER_NOT_FOUND) || *own_location ||
 		    metadata_get(cloud, &cloud->provider->power->own_location, NULL, own_location))
 			return r;
 	}
@@ -170,7 +170,7 @@ static int local_instance_power_state(struct cloud *cloud, const struct local_in
 	(void)variables_set(other.variables.server, self->id);
 	if (self->other_project)
 		(void)variables_set(other.variables.project, self->project);
-	return r ? r : power_status(&other, fault, ret_state);
+	return r ? r : power_read_state(&other, fault, ret_state);
 }
 
 struct instance_search {
@@ -237,12 +237,12 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 static int instance_check_account(struct cloud *cloud, const struct local_instance *self,
 				  struct fault *fault)
 {
-	enum power_state state = self->other_project ? POWER_ABSENT : POWER_ON;
+	enum power_state state = self->other_project ? POWER_NOT_FOUND : POWER_ON;
 	int r = *self->id && !self->other_project ?
 			local_instance_power_state(cloud, self, fault, &state) :
 			0;
 
-	if (!r && state == POWER_ABSENT)
+	if (!r && state == POWER_NOT_FOUND)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"this node's own server (%.60s) is not found in the account either; check the credentials and the project",
@@ -328,15 +328,15 @@ static void session_close(struct fence *fence)
 	fence->session = NULL;
 }
 
-static const enum fence_state fence_states[] = {
+static const enum fence_state fence_state_by_power_state[] = {
 	[POWER_ON] = FENCE_ON,
 	[POWER_ON_BUSY] = FENCE_ON,
 	[POWER_OFF] = FENCE_OFF,
-	[POWER_OFF_BUSY] = FENCE_CHANGING,
-	[POWER_CHANGING] = FENCE_CHANGING,
-	[POWER_STOPPING] = FENCE_CHANGING,
+	[POWER_OFF_BUSY] = FENCE_IN_TRANSITION,
+	[POWER_IN_TRANSITION] = FENCE_IN_TRANSITION,
+	[POWER_STOPPING] = FENCE_IN_TRANSITION,
 	[POWER_PAUSED] = FENCE_PAUSED,
-	[POWER_ABSENT] = FENCE_ABSENT,
+	[POWER_NOT_FOUND] = FENCE_NOT_FOUND,
 };
 
 static struct session_plug *session_find(struct session *session, const char *name)
@@ -357,27 +357,27 @@ static void session_add_plug(struct session *session, const char *name)
 	session->count++;
 }
 
-static int session_status(struct fence *fence, const char *name, enum fence_state *ret_state)
+static int session_read_power(struct fence *fence, const char *name, enum fence_state *ret_state)
 {
 	struct session *session = fence->session;
 	struct session_plug *plug = session_find(session, name);
-	enum power_state state = POWER_ABSENT;
+	enum power_state state = POWER_NOT_FOUND;
 	int r = 0;
 
 	if (plug) {
 		(void)variables_set(session->cloud.variables.server, plug->server);
-		r = power_status(&session->cloud, &fence->fault, &state);
+		r = power_read_state(&session->cloud, &fence->fault, &state);
 		plug->reads++;
 		fence->min_poll_ms = MIN((long long)plug->reads * POLL_INTERVAL_STEP_MS,
 					 session->cloud.provider->power->read_interval_ms);
 	}
-	if (!r && state == POWER_ABSENT)
+	if (!r && state == POWER_NOT_FOUND)
 		r = power_select_server(&session->cloud, name, &fence->fault, &state);
-	if (!r && state != POWER_ABSENT && !plug && strcmp(fence->action, "status"))
+	if (!r && state != POWER_NOT_FOUND && !plug && strcmp(fence->action, "status"))
 		r = instance_require_unique_name(fence, name);
-	if (!r && state != POWER_ABSENT && !plug)
+	if (!r && state != POWER_NOT_FOUND && !plug)
 		session_add_plug(session, name);
-	else if (!r && state != POWER_ABSENT)
+	else if (!r && state != POWER_NOT_FOUND)
 		(void)variables_set(plug->server, session->cloud.variables.server);
 	if (session_find(session, name))
 		session_find(session, name)->paused = state == POWER_PAUSED;
@@ -386,7 +386,7 @@ static int session_status(struct fence *fence, const char *name, enum fence_stat
 	else if (state == POWER_OFF && plug && plug->requested == FENCE_OFF && plug->refusals &&
 		 !plug->accepted && session->cloud.provider->power->off_is_idempotent)
 		state = POWER_OFF_BUSY;
-	*ret_state = fence_states[state];
+	*ret_state = fence_state_by_power_state[state];
 	return r;
 }
 
@@ -407,7 +407,7 @@ static const struct local_instance *session_local_instance(struct fence *fence)
  * is already being stopped must not also stop the survivor. An unknown state does not prevent
  * fencing.
  */
-static bool session_may_fence(struct fence *fence)
+static bool local_node_may_fence(struct fence *fence)
 {
 	struct session *session = fence->session;
 	struct cloud *cloud = &session->cloud;
@@ -415,7 +415,7 @@ static bool session_may_fence(struct fence *fence)
 	const struct deadline limit =
 		deadline_within(&fence->deadline, LOCAL_STATE_TIMEOUT_MS + cloud->latency * 3 / 2);
 	struct fault fault = FAULT_INIT;
-	enum power_state state = POWER_ABSENT;
+	enum power_state state = POWER_NOT_FOUND;
 	int r;
 
 	if (!*self->id || local_instance_matches(self, cloud->variables.server))
@@ -426,9 +426,9 @@ static bool session_may_fence(struct fence *fence)
 	if (r)
 		fence_trace(fence, "cannot read the state of this node's own server: %s",
 			    fault.reason);
-	if (r || state == POWER_ON || state == POWER_ABSENT)
+	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
-	if (state == POWER_ON_BUSY || state == POWER_CHANGING) {
+	if (state == POWER_ON_BUSY || state == POWER_IN_TRANSITION) {
 		if (!session->self_busy_until.at)
 			session->self_busy_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
 		if (deadline_passed(&session->self_busy_until))
@@ -459,13 +459,13 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	plug->requested = wanted;
 	plug->done = false;
 	(void)variables_set(session->cloud.variables.server, plug->server);
-	if (wanted == FENCE_ON || session_may_fence(fence))
+	if (wanted == FENCE_ON || local_node_may_fence(fence))
 		r = wanted == FENCE_OFF && plug->paused ?
 			    power_unpause(&session->cloud, &fence->fault) :
 			    0;
 	if (!r)
-		r = power_request(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
-				  &plug->action, &fence->fault);
+		r = power_request_state(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
+					&plug->action, &fence->fault);
 	plug->accepted = plug->accepted || !r;
 	/*
 	 * Record whether another operation may be pending on the server. A "busy" refusal counts
@@ -480,31 +480,31 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 		const long long wait = cloud_backoff_ms(&session->cloud, plug->refusals++);
 
 		plug->retry_at =
-			deadline_in(plug->refusals > SESSION_FAST_RETRIES ? MAX(gap, wait) : wait);
+			deadline_in(plug->refusals > FAST_BUSY_RETRIES_MAX ? MAX(gap, wait) : wait);
 	} else {
 		plug->refusals = 0;
 	}
 	return r < 0 ? r : r == API_BUSY ? FENCE_BUSY : r ? FENCE_UNCONFIRMED : FENCE_ACCEPTED;
 }
 
-static enum fence_progress session_progress(struct fence *fence, const char *name)
+static enum fence_progress session_query_progress(struct fence *fence, const char *name)
 {
 	struct session *session = fence->session;
 	struct session_plug *plug = session_find(session, name);
 	enum api_progress progress;
 
 	if (!plug || plug->done)
-		return FENCE_UNKNOWN;
+		return FENCE_PROGRESS_UNKNOWN;
 	if (plug->requested == FENCE_ON && session->cloud.provider->power->never_repeat_on)
-		return FENCE_RUNNING;
-	progress = power_progress(&session->cloud, &plug->action, &fence->fault);
+		return FENCE_IN_PROGRESS;
+	progress = power_query_progress(&session->cloud, &plug->action, &fence->fault);
 	plug->done = progress == API_DONE;
-	return progress == API_RUNNING ? FENCE_RUNNING :
-	       progress == API_FAILED  ? FENCE_ABORTED :
-					 FENCE_UNKNOWN;
+	return progress == API_RUNNING ? FENCE_IN_PROGRESS :
+	       progress == API_FAILED  ? FENCE_REQUEST_FAILED :
+					 FENCE_PROGRESS_UNKNOWN;
 }
 
-static void session_identify(struct fence *fence, const char *name, struct buf *identity)
+static void session_append_machine_id(struct fence *fence, const char *name, struct buf *identity)
 {
 	struct session *session = fence->session;
 	const struct session_plug *plug = session_find(session, name);
@@ -524,7 +524,7 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 	struct cloud *cloud = &session->cloud;
 	const struct session_plug *plug = session_find(session, name);
 	const struct session_plug *known = session_find(session, other);
-	enum power_state state = POWER_ABSENT;
+	enum power_state state = POWER_NOT_FOUND;
 	struct fault ignored = FAULT_INIT;
 	bool same_machine;
 
@@ -539,7 +539,8 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 			&fence->deadline, ALIAS_LOOKUP_TIMEOUT_MS + cloud->latency * 3 / 2);
 	cloud->deadline = &session->aliases_deadline;
 	same_machine = !power_select_server(cloud, other, &ignored, &state) &&
-		       state != POWER_ABSENT && !strcasecmp(plug->server, cloud->variables.server);
+		       state != POWER_NOT_FOUND &&
+		       !strcasecmp(plug->server, cloud->variables.server);
 	cloud->deadline = &fence->deadline;
 	return same_machine;
 }
@@ -585,15 +586,15 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 	return r > 0 ? -EIO : r;
 }
 
-static int session_cycle(struct fence *fence, const char *name)
+static int session_power_cycle(struct fence *fence, const char *name)
 {
 	struct session *session = fence->session;
 	enum fence_state state;
-	int r = session_status(fence, name, &state);
+	int r = session_read_power(fence, name, &state);
 
 	if (r)
 		return r;
-	if (state == FENCE_ABSENT || !session_may_fence(fence))
+	if (state == FENCE_NOT_FOUND || !local_node_may_fence(fence))
 		/* the caller falls back to off and on, which retries until this node may fence */
 		return -ENOTSUP;
 	return power_cycle(&session->cloud, &fence->fault);
@@ -602,8 +603,8 @@ static int session_cycle(struct fence *fence, const char *name)
 static int session_check_access(struct fence *fence)
 {
 	struct session *session = fence->session;
-	const int r = api_run(&session->cloud, &session->cloud.provider->power->check,
-			      &fence->fault, NULL);
+	const int r = api_request(&session->cloud, &session->cloud.provider->power->check,
+				  &fence->fault, NULL);
 
 	return r > 0 ? -EIO : r;
 }
@@ -613,11 +614,12 @@ struct session_list {
 	void *data;
 };
 
-static void session_list_item(const char *id, const char *name, enum power_state state, void *data)
+static void forward_listed_server(const char *id, const char *name, enum power_state state,
+				  void *data)
 {
 	const struct session_list *list = data;
 
-	list->callback(id, name, fence_states[state], list->data);
+	list->callback(id, name, fence_state_by_power_state[state], list->data);
 }
 
 static int session_list(struct fence *fence, fence_list_fn callback, void *data)
@@ -625,7 +627,8 @@ static int session_list(struct fence *fence, fence_list_fn callback, void *data)
 	struct session *session = fence->session;
 	struct session_list list = {callback, data};
 
-	return power_list_servers(&session->cloud, NULL, &fence->fault, session_list_item, &list);
+	return power_list_servers(&session->cloud, NULL, &fence->fault, forward_listed_server,
+				  &list);
 }
 
 static const struct fence_ops fence_cloud_ops = {
@@ -633,14 +636,14 @@ static const struct fence_ops fence_cloud_ops = {
 	.open = session_open,
 	.close = session_close,
 	.check = session_check_access,
-	.status = session_status,
+	.status = session_read_power,
 	.set_power = session_set_power,
-	.progress = session_progress,
-	.identify = session_identify,
+	.progress = session_query_progress,
+	.identify = session_append_machine_id,
 	.same_machine = session_same_machine,
 	.is_local = session_is_local,
 	.confirm_absent = session_confirm_absent,
-	.cycle = session_cycle,
+	.cycle = session_power_cycle,
 	.list = session_list,
 };
 

@@ -22,7 +22,7 @@ const struct param fence_cloud_params[] = {
 	{
 		.name = "provider",
 		CONFIG_FIELD(PARAM_CHOICE, provider),
-		.choices = cloud_names,
+		.choices = cloud_provider_names,
 		.required = true,
 		.brief = "cloud provider",
 		.text = "Each provider also has its own agent, which does not need this parameter.",
@@ -117,7 +117,7 @@ const struct param fence_cloud_params[] = {
 };
 
 /* Plain HTTP would expose the credentials, so it is allowed only for the local host. */
-static bool params_url_is_safe(const char *url)
+static bool api_url_is_safe(const char *url)
 {
 	static const char local[] =
 		"^http://(localhost|127(\\.[0-9]+){1,3}|\\[::1])(:[0-9]+)?(/|$)";
@@ -138,7 +138,7 @@ int fence_cloud_check_config(const struct agent *table, const void *config, stru
 	const struct fence_cloud_config *c = config;
 	const struct cloud_provider *provider = fence_cloud_provider(table, c);
 
-	if (c->cloud.api_url && !params_url_is_safe(c->cloud.api_url))
+	if (c->cloud.api_url && !api_url_is_safe(c->cloud.api_url))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "api_url must begin with https://");
 	return cloud_check_config(provider, &c->cloud, provider->power->required_params, fault);

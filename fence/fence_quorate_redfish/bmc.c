@@ -82,7 +82,7 @@ static bool hosts_share_address(const char *one, const char *other, int flags)
 	return shared;
 }
 
-bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *known)
+bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
 	const bool resolve = known && known->ready && !strcasecmp(known->uuid, bmc->uuid);
 	char one[CONNECTION_BASE_URL_MAX], other[CONNECTION_BASE_URL_MAX];
@@ -97,7 +97,7 @@ bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *know
 
 void bmc_close(struct bmc *bmc)
 {
-	logout_run(&bmc->session, &bmc->connection);
+	redfish_logout(&bmc->session, &bmc->connection);
 	http_close(&bmc->connection.http);
 }
 
@@ -119,7 +119,7 @@ static int bmc_save_session(struct bmc *bmc, const struct http_response *respons
 	char token[1024];
 	int r;
 
-	logout_find_uri(response, sessions, bmc->session.uri);
+	session_uri_from_login(response, sessions, bmc->session.uri);
 	if (!http_header(response, "x-auth-token", token, sizeof(token)) || !*token) {
 		bmc->connection.basic = true;
 		return 0;
@@ -199,7 +199,7 @@ static int bmc_find_system(struct bmc *bmc, const char *systems, struct fault *f
 	return bmc_read_odata_uri(bmc, json_array_get(members, 0), fault, bmc->system);
 }
 
-static int bmc_prepare(struct bmc *bmc, struct fault *fault)
+static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 {
 	AUTO_JSON json_t *root = NULL;
 	char systems[CONNECTION_URI_MAX], sessions[CONNECTION_URI_MAX];
@@ -270,7 +270,7 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 
 static void bmc_forget_session(struct bmc *bmc)
 {
-	logout_run(&bmc->session, &bmc->connection);
+	redfish_logout(&bmc->session, &bmc->connection);
 	bmc->ready = bmc->login_postponed = bmc->connection.basic = false;
 }
 
@@ -278,7 +278,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
 {
 	for (bool renewed = false;;) {
 		AUTO_JSON json_t *json = NULL;
-		int r = bmc_prepare(bmc, fault);
+		int r = bmc_login_and_find_system(bmc, fault);
 
 		if (!r)
 			r = connection_get(&bmc->connection, bmc->system, fault, &json);
@@ -302,8 +302,8 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
 	}
 }
 
-static int bmc_reset_result(struct bmc *bmc, const struct http_response *response,
-			    struct fault *fault)
+static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response *response,
+				    struct fault *fault)
 {
 	const long status = response->status >= 400 && connection_is_not_ready(response) ?
 				    503 :
@@ -381,5 +381,5 @@ int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
 		return FENCE_BUSY;
 	if (r)
 		return r == -EPROTO || r == -EINTR ? r : FENCE_UNCONFIRMED;
-	return bmc_reset_result(bmc, &response, fault);
+	return bmc_parse_reset_response(bmc, &response, fault);
 }

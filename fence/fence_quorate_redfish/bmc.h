@@ -56,7 +56,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
  * NULL. Names are resolved only if both have reported the same UUID, which alone proves nothing:
  * some boards share a placeholder.
  */
-bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *known);
+bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known);
 
 /*
  * Chooses the first supported reset type of a list such as "On ForceOn". Call bmc_power_state() first.

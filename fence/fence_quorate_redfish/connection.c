@@ -31,19 +31,19 @@
 #define LOGOUT_RETRY_DELAY_MS 300
 #define LOGOUT_TRIES 3
 
-static const int connection_signals[] = {SIGTERM, SIGINT, SIGHUP};
+static const int termination_signals[] = {SIGTERM, SIGINT, SIGHUP};
 
 void connection_defer_signals(bool defer)
 {
 	sigset_t set;
 
 	(void)sigemptyset(&set);
-	for (size_t i = 0; i < ARRAY_SIZE(connection_signals); i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(termination_signals); i++) {
 		struct sigaction action;
 
-		if (!sigaction(connection_signals[i], NULL, &action) &&
+		if (!sigaction(termination_signals[i], NULL, &action) &&
 		    action.sa_handler != SIG_IGN)
-			(void)sigaddset(&set, connection_signals[i]);
+			(void)sigaddset(&set, termination_signals[i]);
 	}
 	(void)sigprocmask(defer ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
 }
@@ -54,8 +54,8 @@ static int connection_check_signals(const struct connection *connection, struct 
 
 	if (connection->closing || sigpending(&set))
 		return 0;
-	for (size_t i = 0; i < ARRAY_SIZE(connection_signals); i++)
-		if (sigismember(&set, connection_signals[i]) == 1)
+	for (size_t i = 0; i < ARRAY_SIZE(termination_signals); i++)
+		if (sigismember(&set, termination_signals[i]) == 1)
 			return fault_set(fault, FAULT_GENERIC, -EINTR, "interrupted by a signal");
 	return 0;
 }
@@ -125,7 +125,8 @@ static int connection_send_once(struct connection *connection, const char *metho
 		request.user = connection->user;
 		request.password = connection->password;
 	}
-	r = http_run(connection->http, &request, connection->deadline, fault, ret_response);
+	r = http_send_request(connection->http, &request, connection->deadline, fault,
+			      ret_response);
 	explicit_bzero(header, sizeof(header));
 	return r;
 }
@@ -266,7 +267,7 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
  * Extracts the path of a session's URL and ignores its host, because a BMC may call itself by
  * another host name or be behind NAT.
  */
-static bool logout_extract_path(const char *text, char uri[CONNECTION_URI_MAX])
+static bool url_extract_path(const char *text, char uri[CONNECTION_URI_MAX])
 {
 	static const struct connection any_host = {.base = ""};
 	const char *host = text && *text != '/' ? strstr(text, "://") : NULL;
@@ -276,22 +277,22 @@ static bool logout_extract_path(const char *text, char uri[CONNECTION_URI_MAX])
 	return text && !connection_parse_uri(&any_host, text, uri);
 }
 
-void logout_find_uri(const struct http_response *response, const char *sessions,
-		     char uri[CONNECTION_URI_MAX])
+void session_uri_from_login(const struct http_response *response, const char *sessions,
+			    char uri[CONNECTION_URI_MAX])
 {
 	char text[CONNECTION_BASE_URL_MAX + CONNECTION_URI_MAX], id[128];
 	const size_t length = strlen(sessions);
 	AUTO_JSON json_t *body = NULL;
 
 	*uri = '\0';
-	if (logout_extract_path(http_header(response, "location", text, sizeof(text)), uri) ||
+	if (url_extract_path(http_header(response, "location", text, sizeof(text)), uri) ||
 	    json_read(response->body.data, response->body.length, NULL, &body) ||
-	    logout_extract_path(json_string_value(json_object_get(body, "@odata.id")), uri) ||
+	    url_extract_path(json_string_value(json_object_get(body, "@odata.id")), uri) ||
 	    !json_text_at(body, "Id", id, sizeof(id)) || !*id)
 		return;
 	(void)snprintf(text, sizeof(text), "%s%s%s", sessions,
 		       length && sessions[length - 1] == '/' ? "" : "/", id);
-	(void)logout_extract_path(text, uri);
+	(void)url_extract_path(text, uri);
 }
 
 static bool session_file_path(const struct connection *connection, const char *name,
@@ -339,10 +340,10 @@ static bool logout_send(const struct connection *connection, const char *uri,
 	}
 }
 
-void logout_run(struct logout *logout, struct connection *connection)
+void redfish_logout(struct logout *logout, struct connection *connection)
 {
 	/* A slow BMC gets the request, but the result of the action does not wait for its response. */
-	const bool slow = http_latency(connection->http) > LOGOUT_TIMEOUT_MS;
+	const bool slow = http_latency_ms(connection->http) > LOGOUT_TIMEOUT_MS;
 	const struct deadline deadline =
 		deadline_in(slow ? LOGOUT_SEND_TIMEOUT_MS : LOGOUT_TIMEOUT_MS);
 	const bool closed = !*logout->uri ||

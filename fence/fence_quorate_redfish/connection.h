@@ -81,8 +81,8 @@ struct logout {
 };
 
 /* Extracts the URI of a new session from the login response: Location, @odata.id, or Id. Pure. */
-void logout_find_uri(const struct http_response *response, const char *sessions,
-		     char uri[CONNECTION_URI_MAX]);
+void session_uri_from_login(const struct http_response *response, const char *sessions,
+			    char uri[CONNECTION_URI_MAX]);
 
 /* Writes logout->uri and the connection's token to a locked file in the run directory. */
 void session_file_save(struct logout *logout, const struct connection *connection);
@@ -91,7 +91,7 @@ void session_file_save(struct logout *logout, const struct connection *connectio
  * Closes the session, if one is open. If the BMC does not respond, the session's file stays for the
  * next call.
  */
-void logout_run(struct logout *logout, struct connection *connection);
+void redfish_logout(struct logout *logout, struct connection *connection);
 
 /* Closes the sessions that earlier calls have left on this BMC. */
 void logout_abandoned_sessions(const struct connection *connection);

@@ -60,7 +60,7 @@ static struct bmc *session_find(struct session *session, const char *host)
 	return NULL;
 }
 
-static int session_bmc(struct fence *fence, const char *plug, struct bmc **ret_bmc)
+static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **ret_bmc)
 {
 	const struct redfish_config *c = fence->config;
 	const char *host = c->port_as_ip ? plug : c->ip;
@@ -78,11 +78,11 @@ static int session_bmc(struct fence *fence, const char *plug, struct bmc **ret_b
 	return bmc_open(*ret_bmc, fence, host, session->password.text);
 }
 
-static int session_status(struct fence *fence, const char *plug, enum fence_state *ret_state)
+static int session_read_power(struct fence *fence, const char *plug, enum fence_state *ret_state)
 {
 	char power[BMC_VALUE_MAX] = "", type[BMC_VALUE_MAX];
 	struct bmc *bmc = NULL;
-	int r = session_bmc(fence, plug, &bmc);
+	int r = session_get_bmc(fence, plug, &bmc);
 
 	if (!r)
 		r = bmc_power_state(bmc, &fence->fault, power);
@@ -100,14 +100,14 @@ static int session_status(struct fence *fence, const char *plug, enum fence_stat
 	*ret_state = !strcmp(power, "On")     ? FENCE_ON :
 		     !strcmp(power, "Off")    ? FENCE_OFF :
 		     !strcmp(power, "Paused") ? FENCE_PAUSED :
-						FENCE_CHANGING;
+						FENCE_IN_TRANSITION;
 	return 0;
 }
 
 static int session_reset(struct fence *fence, const char *plug, const char *types)
 {
 	struct bmc *bmc = NULL;
-	int r = session_bmc(fence, plug, &bmc);
+	int r = session_get_bmc(fence, plug, &bmc);
 
 	if (r)
 		return r;
@@ -121,10 +121,10 @@ static int session_set_power(struct fence *fence, const char *plug, enum fence_s
 	return session_reset(fence, plug, wanted == FENCE_OFF ? "ForceOff" : "On ForceOn");
 }
 
-static int session_diag(struct fence *fence, const char *plug)
+static int session_send_nmi(struct fence *fence, const char *plug)
 {
 	enum fence_state state;
-	int r = session_status(fence, plug, &state);
+	int r = session_read_power(fence, plug, &state);
 
 	if (!r)
 		r = session_reset(fence, plug, "Nmi");
@@ -136,7 +136,7 @@ static int session_check_access(struct fence *fence)
 	const struct redfish_config *c = fence->config;
 	enum fence_state state;
 
-	return c->port_as_ip ? 0 : session_status(fence, "", &state);
+	return c->port_as_ip ? 0 : session_read_power(fence, "", &state);
 }
 
 static bool session_uses_plug(const struct fence *fence)
@@ -146,11 +146,11 @@ static bool session_uses_plug(const struct fence *fence)
 	return c->port_as_ip;
 }
 
-static void session_identify(struct fence *fence, const char *plug, struct buf *identity)
+static void session_append_machine_id(struct fence *fence, const char *plug, struct buf *identity)
 {
 	struct bmc *bmc = NULL;
 
-	if (!session_bmc(fence, plug, &bmc) && bmc)
+	if (!session_get_bmc(fence, plug, &bmc) && bmc)
 		buf_addf(identity, "%s%s", bmc->connection.base, bmc->system);
 }
 
@@ -158,19 +158,19 @@ static bool session_same_machine(struct fence *fence, const char *plug, const ch
 {
 	const struct bmc *bmc = session_find(fence->session, plug);
 
-	return bmc && bmc_is_same(bmc, other, session_find(fence->session, other));
+	return bmc && bmc_has_host_address(bmc, other, session_find(fence->session, other));
 }
 
 static const struct fence_ops redfish_ops = {
 	.same_machine = session_same_machine,
 	.uses_plug = session_uses_plug,
-	.identify = session_identify,
+	.identify = session_append_machine_id,
 	.open = session_open,
 	.close = session_close,
 	.check = session_check_access,
-	.status = session_status,
+	.status = session_read_power,
 	.set_power = session_set_power,
-	.diag = session_diag,
+	.diag = session_send_nmi,
 };
 
 const struct agent agent = {

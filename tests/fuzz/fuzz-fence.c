@@ -110,7 +110,7 @@ static void fuzz_plug(const char *text)
 	struct fence fence = {.agent = &fuzz_agent, .action = "monitor", .config = &config};
 
 	fence.deadline = deadline_in(1000);
-	(void)fence_run(&fence);
+	(void)fence_run_action(&fence);
 }
 
 static void fuzz_uri(const char *text)
@@ -157,7 +157,7 @@ static void fuzz_login(const char *text)
 
 	buf_adds(&response.headers, text);
 	buf_adds(&response.body, text);
-	logout_find_uri(&response, "/redfish/v1/Sessions", uri);
+	session_uri_from_login(&response, "/redfish/v1/Sessions", uri);
 	if (*uri && (uri[0] != '/' || uri[1] == '/'))
 		abort();
 }

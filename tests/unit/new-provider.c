@@ -38,8 +38,8 @@ const struct cloud_provider new_provider = {
 };
 
 const struct cloud_provider *const cloud_providers[] = {&cloud_hetzner, &new_provider, NULL};
-const char *const cloud_names[] = {"hetzner", "newcloud", NULL};
-const char *const cloud_address_names[] = {"hetzner", "newcloud", NULL};
+const char *const cloud_provider_names[] = {"hetzner", "newcloud", NULL};
+const char *const floatip_provider_names[] = {"hetzner", "newcloud", NULL};
 
 const struct cloud_provider *cloud_provider_find(const char *name)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Finding an address's owner and moving the address here. This file replaces api_run() and related
+ * Finding an address's owner and moving the address here. This file replaces api_request() and related
  * functions with scripted responses. The providers' tables are the real ones.
  */
 
@@ -38,22 +38,22 @@ static struct {
 	 script.count = sizeof((const struct response[]){__VA_ARGS__}) / sizeof(struct response),  \
 	 script.used = 0)
 
-int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
-	    json_t **ret_json)
+int api_request(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
+		json_t **ret_json)
 {
 	const struct response *response = &script.responses[script.used];
 	AUTO_BUF struct buf asked = BUF_INIT;
 	const char *missing = NULL;
 
 	buf_addf(&asked, "%s ", request->method);
-	if (variables_fill(&cloud->variables, request->path, VARIABLES_ESCAPE_URL, &asked,
-			   &missing))
+	if (variables_expand_escaped(&cloud->variables, request->path, VARIABLES_ESCAPE_URL, &asked,
+				     &missing))
 		fail_msg("%s lacks %s", request->path, missing);
 	buf_adds(&asked, " ");
 	if (request->body && request->literal_body)
 		buf_adds(&asked, request->body);
-	else if (request->body && variables_fill(&cloud->variables, request->body,
-						 VARIABLES_ESCAPE_JSON, &asked, &missing))
+	else if (request->body && variables_expand_escaped(&cloud->variables, request->body,
+							   VARIABLES_ESCAPE_JSON, &asked, &missing))
 		fail_msg("%s lacks %s", request->body, missing);
 	if (script.used++ >= script.count)
 		fail_msg("unexpected: %s", asked.data);
@@ -86,14 +86,14 @@ long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals)
 	return 1;
 }
 
-const char *cloud_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			  char text[VARIABLE_MAX])
+const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
+			    char text[VARIABLE_MAX])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 	const char *missing;
 
-	if (!path ||
-	    variables_fill(&cloud->variables, path, VARIABLES_ESCAPE_NONE, &filled, &missing))
+	if (!path || variables_expand_escaped(&cloud->variables, path, VARIABLES_ESCAPE_NONE,
+					      &filled, &missing))
 		return NULL;
 	return json_text_at(response, filled.data, text, VARIABLE_MAX);
 }
@@ -147,7 +147,7 @@ static void test_assigns_and_releases_aws_private_address(void **state)
 	SCRIPT({"Filter.1.Value.1=10.0.0.7&Filter.2.Name=vpc-id&Filter.2.Value.1=net",
 		NICS("\"\"")});
 	assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
-	assert_int_equal(owner, ADDRESS_FREE);
+	assert_int_equal(owner, ADDRESS_UNASSIGNED);
 
 	SCRIPT({"DescribeNetworkInterfaces", NIC("eni-2", "10.0.0.2")},
 	       {"AssignPrivateIpAddresses&Version=2016-11-15&NetworkInterfaceId=eni-1"
@@ -185,7 +185,7 @@ static void test_aws_route_is_created_or_replaced(void **state)
 	assert_false(address_can_release(cloud.address));
 	SCRIPT({"RouteTableId.1=rtb-1", ROUTE_TO("eni-1")}, {"RouteTableId.1=rtb-2", TABLE("")});
 	assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
-	assert_int_equal(owner, ADDRESS_FREE);
+	assert_int_equal(owner, ADDRESS_UNASSIGNED);
 
 	/* A route to a gateway has no interface, and is replaced too. */
 	SCRIPT({"RouteTableId.1=rtb-2", TABLE("")},
@@ -249,19 +249,19 @@ static void test_finds_owner_among_competing_gcp_routes(void **state)
 	static const struct {
 		const char *routes;
 		enum address_owner owner;
-		enum cloud_traffic traffic;
+		enum cloud_traffic_state traffic;
 	} cases[] = {
 		{ROUTES(",\"items\":[" HOP("backup", "2000", "p", "n2") "," HERE "]"), ADDRESS_OURS,
 		 TRAFFIC_OK},
-		{ROUTES(",\"items\":[" HOP("backup", "2000", "p", "n2") "]"), ADDRESS_FREE,
+		{ROUTES(",\"items\":[" HOP("backup", "2000", "p", "n2") "]"), ADDRESS_UNASSIGNED,
 		 TRAFFIC_OK},
 		{ROUTES(",\"items\":[" HERE "," HOP("equal", "1000", "p", "n2") "]"), ADDRESS_OURS,
 		 TRAFFIC_BROKEN},
 		{ROUTES(",\"items\":[" HERE
 			",{\"destRange\":\"10.9.0.7/32\",\"nextHopIlb\":\"x\"}]"),
 		 ADDRESS_OURS, TRAFFIC_BLOCKED},
-		{ROUTES(",\"items\":[" HOP("namesake", "1000", "other", "n1") "]"), ADDRESS_OTHER,
-		 TRAFFIC_OK},
+		{ROUTES(",\"items\":[" HOP("namesake", "1000", "other", "n1") "]"),
+		 ADDRESS_ELSEWHERE, TRAFFIC_OK},
 	};
 	const struct cloud_config config = {.network_project = "p"};
 	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route, &config, "10.9.0.7");
@@ -303,7 +303,7 @@ static void test_detects_owner_of_azure_address(void **state)
 	assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 	assert_int_equal(owner, ADDRESS_OURS);
 	assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
-	assert_int_equal(owner, ADDRESS_OTHER);
+	assert_int_equal(owner, ADDRESS_ELSEWHERE);
 
 	/* After a stale answer, the configuration has another address, which is not removed. */
 	SCRIPT({"/publicIPAddresses/web", PUBLIC("g", "nic")},
@@ -381,7 +381,7 @@ static void test_detects_more_specific_aws_route(void **state)
 {
 	static const struct {
 		const char *table;
-		enum cloud_traffic traffic;
+		enum cloud_traffic_state traffic;
 	} cases[] = {
 		{AWS_TABLE(AWS_ROUTE("10.9.0.128/25", "eni-2")), TRAFFIC_BLOCKED},
 		{AWS_TABLE(AWS_ROUTE("10.9.0.128/25", "eni-1")), TRAFFIC_OK},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Finding a server, reading its power state and changing it. This file replaces api_run() and
+ * Finding a server, reading its power state and changing it. This file replaces api_request() and
  * related functions with scripted responses.
  */
 
@@ -54,20 +54,20 @@ static void script_run(const struct response *responses, size_t count)
 	script_run((const struct response[]){__VA_ARGS__},                                         \
 		   sizeof((const struct response[]){__VA_ARGS__}) / sizeof(struct response))
 
-int api_run(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
-	    json_t **ret_json)
+int api_request(struct cloud *cloud, const struct cloud_request *request, struct fault *fault,
+		json_t **ret_json)
 {
 	AUTO_BUF struct buf path = BUF_INIT;
 	const struct response *response = &script.responses[script.used];
 	const char *missing;
 
 	assert_non_null(request->method);
-	assert_int_equal(variables_fill(&cloud->variables, request->path, VARIABLES_ESCAPE_URL,
-					&path, &missing),
+	assert_int_equal(variables_expand_escaped(&cloud->variables, request->path,
+						  VARIABLES_ESCAPE_URL, &path, &missing),
 			 0);
 	if (request->body)
-		assert_int_equal(variables_fill(&cloud->variables, request->body,
-						VARIABLES_ESCAPE_JSON, &path, &missing),
+		assert_int_equal(variables_expand_escaped(&cloud->variables, request->body,
+							  VARIABLES_ESCAPE_JSON, &path, &missing),
 				 0);
 	(void)snprintf(script.last, sizeof(script.last), "%s", path.data);
 	if (script.used >= script.count)
@@ -88,8 +88,8 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 	return ++script.pauses > 3 ? -ETIMEDOUT : 0;
 }
 
-const char *cloud_text_at(const struct cloud *cloud, const json_t *response, const char *path,
-			  char text[VARIABLE_MAX])
+const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
+			    char text[VARIABLE_MAX])
 {
 	return path ? json_text_at(response, path, text, VARIABLE_MAX) : NULL;
 }
@@ -151,7 +151,7 @@ static void test_selects_server_by_id(void **state)
 	assert_int_equal(is, POWER_OFF);
 	SCRIPT({"/v2/droplets/42", 0, "{\"droplet\":{\"status\":\"archive\"}}"});
 	assert_int_equal(select_plug(&cloud, "42", &is), 0);
-	assert_int_equal(is, POWER_CHANGING);
+	assert_int_equal(is, POWER_IN_TRANSITION);
 }
 
 static void test_selects_server_by_name(void **state)
@@ -168,7 +168,7 @@ static void test_selects_server_by_name(void **state)
 	assert_string_equal(cloud.variables.server, "8");
 	SCRIPT({"name=web-1", 0, "{\"droplets\":[]}"}, NO_GPUS);
 	assert_int_equal(select_plug(&cloud, "web-1", &is), 0);
-	assert_int_equal(is, POWER_ABSENT);
+	assert_int_equal(is, POWER_NOT_FOUND);
 	/* A name that looks like an id. */
 	SCRIPT({"/v2/droplets/42", API_NOT_FOUND, NULL},
 	       {"per_page=200&page=1", 0,
@@ -219,7 +219,7 @@ static void test_server_name_with_exact_case_takes_precedence(void **state)
 	cloud = with(&cloud_hetzner);
 	SCRIPT({"name=Web-1", 0, "{\"servers\":[{\"id\":8,\"name\":\"web-1\"}]}"});
 	assert_int_equal(select_plug(&cloud, "Web-1", &is), 0);
-	assert_int_equal(is, POWER_ABSENT);
+	assert_int_equal(is, POWER_NOT_FOUND);
 }
 
 static void test_rejects_ambiguous_server_name(void **state)
@@ -252,7 +252,7 @@ static void test_server_is_absent_only_if_also_unlisted(void **state)
 	SCRIPT({"/v2/droplets/42", API_NOT_FOUND, NULL},
 	       {"per_page=200", 0, "{\"droplets\":[{\"id\":8,\"name\":\"x\"}]}"}, NO_GPUS);
 	assert_int_equal(select_plug(&cloud, "42", &is), 0);
-	assert_int_equal(is, POWER_ABSENT);
+	assert_int_equal(is, POWER_NOT_FOUND);
 	SCRIPT({"/v2/droplets/42", API_NOT_FOUND, NULL},
 	       {"per_page=200", 0,
 		"{\"droplets\":[{\"id\":42,\"name\":\"x\",\"status\":\"active\"}]}"},
@@ -382,17 +382,17 @@ static void test_tracks_progress_of_power_request(void **state)
 	       {"/v2/actions/9", API_NOT_FOUND, NULL}, {"power_off", API_BUSY, NULL},
 	       {"power_off", API_NOT_FOUND, NULL}, {"power_off", 0, "{}"},
 	       {"power_on", -EACCES, NULL});
-	assert_int_equal(power_request(&cloud, POWER_OFF, &action, &fault), 0);
-	assert_int_equal(power_progress(&cloud, &action, &fault), API_RUNNING);
+	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_RUNNING);
 	assert_int_equal(fault.kind, 0);
-	assert_int_equal(power_progress(&cloud, &action, &fault), API_FAILED);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_FAILED);
 	assert_non_null(strstr(fault.reason, "errored"));
-	assert_int_equal(power_progress(&cloud, &action, &fault), API_UNKNOWN);
-	assert_int_equal(power_request(&cloud, POWER_OFF, &action, &fault), API_BUSY);
-	assert_int_equal(power_request(&cloud, POWER_OFF, &action, &fault), API_UNCONFIRMED);
-	assert_int_equal(power_request(&cloud, POWER_OFF, &action, &fault), 0);
-	assert_int_equal(power_progress(&cloud, &action, &fault), API_UNKNOWN);
-	assert_int_equal(power_request(&cloud, POWER_ON, &action, &fault), -EACCES);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_UNKNOWN);
+	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_BUSY);
+	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_UNCONFIRMED);
+	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_UNKNOWN);
+	assert_int_equal(power_request_state(&cloud, POWER_ON, &action, &fault), -EACCES);
 	assert_int_equal(script.used, script.count);
 }
 
@@ -410,7 +410,7 @@ static void test_classifies_transitional_power_states(void **state)
 		 POWER_OFF},
 		{&cloud_hetzner, "{\"server\":{\"status\":\"running\",\"locked\":true}}",
 		 POWER_ON_BUSY},
-		{&cloud_linode, "{\"status\":\"stopped\"}", POWER_CHANGING},
+		{&cloud_linode, "{\"status\":\"stopped\"}", POWER_IN_TRANSITION},
 		{&cloud_openstack,
 		 "{\"server\":{\"status\":\"SHUTOFF\",\"OS-EXT-STS:task_state\":\"powering-on\"}}",
 		 POWER_OFF_BUSY},
@@ -430,7 +430,7 @@ static void test_classifies_transitional_power_states(void **state)
 		(void)variables_set(cloud.variables.project, "p");
 		(void)variables_set(cloud.variables.group, "g");
 		SCRIPT({"42", 0, cases[i].text});
-		assert_int_equal(power_status(&cloud, NULL, &is), 0);
+		assert_int_equal(power_read_state(&cloud, NULL, &is), 0);
 		assert_int_equal(is, cases[i].is);
 	}
 }
@@ -519,7 +519,7 @@ static void test_every_provider_sets_required_table_fields(void **state)
 		assert_true(api->find.method || api->id == CLOUD_ID_NAME);
 		assert_true(!api->poll.method || (*p)->action_running);
 		assert_ptr_equal(cloud_provider_find((*p)->name), *p);
-		assert_string_equal(cloud_names[p - cloud_providers], (*p)->name);
+		assert_string_equal(cloud_provider_names[p - cloud_providers], (*p)->name);
 		assert_non_null((*p)->fence.name);
 		assert_non_null((*p)->fence.url);
 		assert_non_null((*p)->fence.example);
@@ -531,7 +531,7 @@ static void test_every_provider_sets_required_table_fields(void **state)
 /* ADDRESSES() must mark exactly the providers that define address requests. */
 static void test_registry_marks_address_providers(void **state)
 {
-	const char *const *name = cloud_address_names;
+	const char *const *name = floatip_provider_names;
 
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++)
 		if ((*p)->address && (*p)->address->show.method)

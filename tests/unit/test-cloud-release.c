@@ -31,10 +31,10 @@ static void test_accepted_release_counts_unless_contradicted(void **state)
 {
 	struct cloud cloud = accepted();
 
-	assert_true(address_appears_released(&cloud, ADDRESS_UNKNOWN, false));
-	assert_false(address_appears_released(&cloud, ADDRESS_HELD, true));
+	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, false));
+	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
 	cloud.release.ineffective = true;
-	assert_false(address_appears_released(&cloud, ADDRESS_UNKNOWN, true));
+	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
 
 /* An API that is only slow has not failed, even at the deadline. */
@@ -43,13 +43,13 @@ static void test_slow_api_is_not_evidence_of_release(void **state)
 	struct cloud cloud = accepted();
 
 	cloud.latency = 600000;
-	assert_false(address_appears_released(&cloud, ADDRESS_UNKNOWN, false));
-	assert_false(address_appears_released(&cloud, ADDRESS_UNKNOWN, true));
+	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, false));
+	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 	cloud.release.was_listed = true;
-	assert_true(address_appears_released(&cloud, ADDRESS_NOT_HELD, true));
+	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 	cloud.last_response_at++; /* it has responded since, and has not confirmed the release */
-	assert_false(address_appears_released(&cloud, ADDRESS_NOT_HELD, true));
-	assert_false(address_appears_released(&cloud, ADDRESS_UNKNOWN, true));
+	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
+	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
 
 /* The API may refuse the node's new source address. */
@@ -60,20 +60,20 @@ static void test_api_refusal_after_accepted_release_counts_as_released(void **st
 
 	cloud.deadline = &later;
 	cloud.last_response_at = cloud.release.last_response_at = clock_ns(CLOCK_MONOTONIC);
-	assert_true(address_appears_released(&cloud, ADDRESS_UNKNOWN, true));
+	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
 
 static void test_release_with_lost_response_needs_confirmation(void **state)
 {
 	struct cloud cloud = {.deadline = &passed, .release = {.sent = true, .was_listed = true}};
 
-	assert_true(address_appears_released(&cloud, ADDRESS_NOT_HELD, false));
-	assert_false(address_appears_released(&cloud, ADDRESS_HELD, true));
-	assert_false(address_appears_released(&cloud, ADDRESS_UNKNOWN, true));
-	cloud.release = (struct cloud_release){.sent = true};
-	assert_false(address_appears_released(&cloud, ADDRESS_NOT_HELD, true));
-	cloud.release = (struct cloud_release){.was_listed = true};
-	assert_false(address_appears_released(&cloud, ADDRESS_NOT_HELD, true));
+	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, false));
+	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
+	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
+	cloud.release = (struct release_progress){.sent = true};
+	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
+	cloud.release = (struct release_progress){.was_listed = true};
+	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 
 static void test_metadata_timeout_does_not_override_a_listed_address(void **state)
@@ -81,8 +81,8 @@ static void test_metadata_timeout_does_not_override_a_listed_address(void **stat
 	struct cloud cloud = accepted();
 
 	cloud.release.was_listed = cloud.release.still_listed = true;
-	assert_false(address_appears_released(&cloud, ADDRESS_UNKNOWN, true));
-	assert_true(address_appears_released(&cloud, ADDRESS_NOT_HELD, true));
+	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
+	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 
 int main(void)

@@ -41,7 +41,7 @@ static void accepted(const struct agent *table, const char *const *values)
 
 static void test_new_provider_is_selectable(void **state)
 {
-	assert_ptr_equal(params_find(&agent, "provider")->choices, cloud_names);
+	assert_ptr_equal(params_find(&agent, "provider")->choices, cloud_provider_names);
 	accepted(&agent, VALUES("provider", "newcloud", "token", "t", "zone", "z"));
 	refused(&agent, VALUES("provider", "newcloud", "token", "t"),
 		"zone must be given for New Cloud");

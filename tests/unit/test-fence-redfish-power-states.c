@@ -34,7 +34,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
 	return 0;
 }
 
-bool bmc_is_same(const struct bmc *bmc, const char *host, const struct bmc *known)
+bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
 	return false;
 }
@@ -54,7 +54,7 @@ static enum fence_state read_state(const char *action, const char *reported)
 {
 	struct redfish_config config = {.ip = "bmc.invalid", .password = "secret"};
 	struct fence fence = {.agent = &agent, .config = &config, .action = action};
-	enum fence_state state = FENCE_ABSENT;
+	enum fence_state state = FENCE_NOT_FOUND;
 
 	power_state = reported;
 	assert_int_equal(agent.fence->open(&fence), 0);
@@ -72,10 +72,10 @@ static void test_only_off_is_off(void **state)
 		assert_int_equal(read_state(actions[i], "Off"), FENCE_OFF);
 		assert_int_equal(read_state(actions[i], "On"), FENCE_ON);
 		assert_int_equal(read_state(actions[i], "Paused"), FENCE_PAUSED);
-		assert_int_equal(read_state(actions[i], "PoweringOff"), FENCE_CHANGING);
-		assert_int_equal(read_state(actions[i], "PoweringOn"), FENCE_CHANGING);
-		assert_int_equal(read_state(actions[i], "Offline"), FENCE_CHANGING);
-		assert_int_equal(read_state(actions[i], ""), FENCE_CHANGING);
+		assert_int_equal(read_state(actions[i], "PoweringOff"), FENCE_IN_TRANSITION);
+		assert_int_equal(read_state(actions[i], "PoweringOn"), FENCE_IN_TRANSITION);
+		assert_int_equal(read_state(actions[i], "Offline"), FENCE_IN_TRANSITION);
+		assert_int_equal(read_state(actions[i], ""), FENCE_IN_TRANSITION);
 	}
 }
 
@@ -83,7 +83,7 @@ static void test_only_off_is_off(void **state)
 static void test_overloaded_bmc_cannot_confirm_off(void **state)
 {
 	overloaded = true;
-	assert_int_equal(read_state("off", "Off"), FENCE_CHANGING);
+	assert_int_equal(read_state("off", "Off"), FENCE_IN_TRANSITION);
 	assert_int_equal(read_state("on", "Off"), FENCE_OFF);
 }
 

@@ -67,7 +67,7 @@ static int device_status(struct fence *fence, const char *name, enum fence_state
 	if (device.status_error)
 		return fault_set(&fence->fault, FAULT_GENERIC, device.status_error, "no status");
 	if (!plug) {
-		*ret_state = FENCE_ABSENT;
+		*ret_state = FENCE_NOT_FOUND;
 		return 0;
 	}
 	if (plug->left > 0 && !--plug->left) {
@@ -109,7 +109,7 @@ static int device_list(struct fence *fence, fence_list_fn callback, void *data)
 {
 	callback("1", "a", FENCE_ON, data);
 	callback("2", "b\nc", FENCE_OFF, data);
-	callback("3", "d", FENCE_CHANGING, data);
+	callback("3", "d", FENCE_IN_TRANSITION, data);
 	return 0;
 }
 
@@ -152,7 +152,7 @@ static int act(const char *action, const char *plug, long long milliseconds)
 	device.fence.fault = FAULT_INIT;
 	device.fence.deadline = deadline_in(milliseconds);
 	device.config.plug = plug;
-	code = fence_run(&device.fence);
+	code = fence_run_action(&device.fence);
 	(void)fflush(stdout);
 	(void)dup2(saved, STDOUT_FILENO);
 	length = pread(file, device.said, sizeof(device.said) - 1, 0);
@@ -164,69 +164,69 @@ static int act(const char *action, const char *plug, long long milliseconds)
 
 static void test_off_powers_off_only_the_given_plug(void **state)
 {
-	assert_int_equal(act("off", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("off", "a", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
 	assert_int_equal(device.plugs[1].state, FENCE_ON);
 	assert_int_equal(device.plugs[0].asked, 1);
 	assert_string_equal(device.said, "Success: Powered OFF\n");
 	assert_int_equal(device.closed, 1);
-	assert_int_equal(act("off", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("off", "a", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].asked,
 			 2); /* it supersedes a power-on that does not show yet */
-	assert_int_equal(act("on", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("on", "a", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].state, FENCE_ON);
 }
 
 static void test_off_must_succeed_for_every_plug(void **state)
 {
-	assert_int_equal(act("off", " a , b,", 2000), FENCE_DONE);
+	assert_int_equal(act("off", " a , b,", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
 	assert_int_equal(device.plugs[1].state, FENCE_OFF);
 	device.plugs[0].state = device.plugs[1].state = FENCE_ON;
 	device.plugs[1].switches_after = -1;
-	assert_int_equal(act("off", "a,b", 300), FENCE_FAILED);
+	assert_int_equal(act("off", "a,b", 300), FENCE_EXIT_FAILED);
 	assert_string_equal(device.said, "");
 	device.config.plug_separator = "+";
-	assert_int_equal(act("status", "a+b", 300), FENCE_DONE);
-	assert_int_equal(act("status", "a,b", 300), FENCE_FAILED);
+	assert_int_equal(act("status", "a+b", 300), FENCE_EXIT_OK);
+	assert_int_equal(act("status", "a,b", 300), FENCE_EXIT_FAILED);
 }
 
 static void test_fencing_fails_if_first_plug_stays_on(void **state)
 {
 	device.plugs[0].switches_after = -1;
-	assert_int_equal(act("off", "a,b", 60000), FENCE_FAILED);
-	assert_int_equal(act("reboot", "a,b", 60000), FENCE_FAILED);
+	assert_int_equal(act("off", "a,b", 60000), FENCE_EXIT_FAILED);
+	assert_int_equal(act("reboot", "a,b", 60000), FENCE_EXIT_FAILED);
 }
 
 /* The device accepts the request but does nothing. */
 static void test_fencing_fails_if_accepted_request_has_no_effect(void **state)
 {
 	device.plugs[0].switches_after = -1;
-	assert_int_equal(act("off", "a", 400), FENCE_FAILED);
+	assert_int_equal(act("off", "a", 400), FENCE_EXIT_FAILED);
 	assert_int_equal(device.fence.fault.kind, FAULT_TIMEOUT);
 	assert_non_null(strstr(device.fence.fault.reason, "timed out"));
-	assert_int_equal(act("reboot", "a", 400), FENCE_FAILED);
+	assert_int_equal(act("reboot", "a", 400), FENCE_EXIT_FAILED);
 	assert_int_equal(device.plugs[0].state, FENCE_ON);
 }
 
 static void test_busy_device_is_retried_until_timeout(void **state)
 {
 	device.result = FENCE_BUSY;
-	assert_int_equal(act("off", "a", 300), FENCE_FAILED);
+	assert_int_equal(act("off", "a", 300), FENCE_EXIT_FAILED);
 	assert_non_null(strstr(device.fence.fault.reason, "too busy"));
 	assert_true(device.plugs[0].asked > 5);
 	device.plugs[0].asked = 0;
 	device.result = FENCE_UNCONFIRMED;
-	assert_int_equal(act("off", "a", 300), FENCE_FAILED);
+	assert_int_equal(act("off", "a", 300), FENCE_EXIT_FAILED);
 	assert_int_equal(device.plugs[0].asked, 1);
 	device.result = -EACCES;
-	assert_int_equal(act("off", "a", 300), FENCE_FAILED);
+	assert_int_equal(act("off", "a", 300), FENCE_EXIT_FAILED);
 	assert_string_equal(device.fence.fault.reason, "too busy");
 }
 
 static void test_reboot_powers_off_then_on(void **state)
 {
-	assert_int_equal(act("reboot", "a,b", 2000), FENCE_DONE);
+	assert_int_equal(act("reboot", "a,b", 2000), FENCE_EXIT_OK);
 	assert_true(device.was_off[0] && device.was_off[1]);
 	assert_int_equal(device.plugs[0].state, FENCE_ON);
 	assert_string_equal(device.said, "Success: Rebooted\n");
@@ -244,7 +244,7 @@ static int refuse_on(struct fence *fence, const char *name, enum fence_state wan
 static void test_reboot_succeeds_even_if_power_on_fails(void **state)
 {
 	device.ops.set_power = refuse_on;
-	assert_int_equal(act("reboot", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
 	assert_string_equal(device.fence.fault.reason,
 			    "the node is fenced, but power-on was not confirmed: no current");
@@ -262,7 +262,7 @@ static void test_off_succeeds_during_unreported_power_on(void **state)
 	device.plugs[0] = (struct plug){
 		.state = FENCE_OFF, .wanted = FENCE_ON, .left = 5, .switches_after = 2};
 	device.ops.set_power = refuse_ambiguously;
-	assert_int_equal(act("off", "a", 4000), FENCE_DONE);
+	assert_int_equal(act("off", "a", 4000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].asked, 1);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
 	assert_int_equal(device.plugs[0].left, 0);
@@ -279,53 +279,53 @@ static void test_off_waits_for_own_power_on(void **state)
 	setup(state);
 	device.ops.identify = device_identify;
 	device.plugs[0] = (struct plug){.state = FENCE_OFF, .switches_after = -1};
-	assert_int_equal(act("on", "a", 1000), FENCE_FAILED);
-	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS / 2), FENCE_FAILED);
-	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS), FENCE_DONE);
+	assert_int_equal(act("on", "a", 1000), FENCE_EXIT_FAILED);
+	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS / 2), FENCE_EXIT_FAILED);
+	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS), FENCE_EXIT_OK);
 }
 
 static void test_reboot_uses_power_cycle_only_if_supported(void **state)
 {
 	device.config.method = FENCE_CYCLE;
-	assert_int_equal(act("reboot", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
 	assert_true(device.was_off[0]);
 	device.was_off[0] = false;
 	device.plugs[0].state = FENCE_ON;
 	device.ops.cycle = device_cycle;
-	assert_int_equal(act("reboot", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
 	assert_false(device.was_off[0]);
 	device.cycle_result = -EIO;
-	assert_int_equal(act("reboot", "a", 2000), FENCE_FAILED);
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_FAILED);
 	device.cycle_result = -ENOTSUP;
-	assert_int_equal(act("reboot", "a", 2000), FENCE_DONE);
+	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
 	assert_true(device.was_off[0]);
 }
 
 static void test_status_reports_power_state(void **state)
 {
-	assert_int_equal(act("status", "a", 100), FENCE_DONE);
+	assert_int_equal(act("status", "a", 100), FENCE_EXIT_OK);
 	assert_string_equal(device.said, "Status: ON\n");
 	device.plugs[0].state = FENCE_OFF;
-	assert_int_equal(act("status", "a", 100), FENCE_IS_OFF);
+	assert_int_equal(act("status", "a", 100), FENCE_EXIT_IS_OFF);
 	assert_string_equal(device.said, "Status: OFF\n");
-	assert_int_equal(act("status", "a,b", 100), FENCE_DONE);
-	device.plugs[0].state = FENCE_CHANGING;
-	assert_int_equal(act("status", "a", 100), FENCE_FAILED);
-	assert_int_equal(act("status", "c", 100), FENCE_FAILED);
-	assert_int_equal(act("status", NULL, 100), FENCE_FAILED);
+	assert_int_equal(act("status", "a,b", 100), FENCE_EXIT_OK);
+	device.plugs[0].state = FENCE_IN_TRANSITION;
+	assert_int_equal(act("status", "a", 100), FENCE_EXIT_FAILED);
+	assert_int_equal(act("status", "c", 100), FENCE_EXIT_FAILED);
+	assert_int_equal(act("status", NULL, 100), FENCE_EXIT_FAILED);
 	device.status_error = -EIO;
-	assert_int_equal(act("status", "a", 100), FENCE_FAILED);
+	assert_int_equal(act("status", "a", 100), FENCE_EXIT_FAILED);
 	assert_string_equal(device.said, "");
 }
 
 static void test_missing_machine_fails_unless_missing_as_off(void **state)
 {
-	assert_int_equal(act("off", "c", 100), FENCE_FAILED);
+	assert_int_equal(act("off", "c", 100), FENCE_EXIT_FAILED);
 	device.config.missing_as_off = true;
-	assert_int_equal(act("off", "c", 100), FENCE_DONE);
-	assert_int_equal(act("status", "c", 100), FENCE_IS_OFF);
+	assert_int_equal(act("off", "c", 100), FENCE_EXIT_OK);
+	assert_int_equal(act("status", "c", 100), FENCE_EXIT_IS_OFF);
 	device.status_error = -EIO;
-	assert_int_equal(act("off", "c", 100), FENCE_FAILED);
+	assert_int_equal(act("off", "c", 100), FENCE_EXIT_FAILED);
 }
 
 static int act_mapped(const char *action, const char *node, const char *plug, const char *host_map)
@@ -345,41 +345,41 @@ static int act_mapped(const char *action, const char *node, const char *plug, co
 
 static void test_monitor_checks_device_and_plugs(void **state)
 {
-	assert_int_equal(act("monitor", NULL, 100), FENCE_DONE);
+	assert_int_equal(act("monitor", NULL, 100), FENCE_EXIT_OK);
 	assert_int_equal(device.checks, 1);
 	device.plugs[0].state = FENCE_OFF;
-	assert_int_equal(act("monitor", "a", 100), FENCE_DONE);
-	assert_int_equal(act("monitor", "c", 100), FENCE_FAILED);
+	assert_int_equal(act("monitor", "a", 100), FENCE_EXIT_OK);
+	assert_int_equal(act("monitor", "c", 100), FENCE_EXIT_FAILED);
 	assert_int_equal(device.checks, 1);
 	device.config.missing_as_off = true;
-	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:b"), FENCE_DONE);
-	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:b,c"), FENCE_FAILED);
+	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:b"), FENCE_EXIT_OK);
+	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:b,c"), FENCE_EXIT_FAILED);
 }
 
 static void test_refuses_to_fence_machine_mapped_to_two_nodes(void **state)
 {
 	static const char *const actions[] = {"off", "reboot"};
 
-	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:a,b"), FENCE_FAILED);
+	assert_int_equal(act_mapped("monitor", NULL, NULL, "x:a;y:a,b"), FENCE_EXIT_FAILED);
 	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
-		assert_int_equal(act_mapped(actions[i], "x", "a", "x:a;y:a,b"), FENCE_FAILED);
+		assert_int_equal(act_mapped(actions[i], "x", "a", "x:a;y:a,b"), FENCE_EXIT_FAILED);
 	device.config.method = FENCE_CYCLE;
 	device.ops.cycle = device_cycle;
-	assert_int_equal(act_mapped("reboot", "x", "a", "x:a;y:a"), FENCE_FAILED);
+	assert_int_equal(act_mapped("reboot", "x", "a", "x:a;y:a"), FENCE_EXIT_FAILED);
 	device.plugs[0].state = FENCE_OFF;
-	assert_int_equal(act_mapped("off", "x", "a", "x:a;y:a"), FENCE_FAILED);
+	assert_int_equal(act_mapped("off", "x", "a", "x:a;y:a"), FENCE_EXIT_FAILED);
 	device.config.missing_as_off = true;
-	assert_int_equal(act_mapped("off", "x", "c", "x:c;y:c"), FENCE_FAILED);
+	assert_int_equal(act_mapped("off", "x", "c", "x:c;y:c"), FENCE_EXIT_FAILED);
 	assert_int_equal(device.plugs[0].asked, 0);
-	assert_int_equal(act_mapped("off", "z", "b", "x:a;y:a;z:b;z.example:b"), FENCE_DONE);
+	assert_int_equal(act_mapped("off", "z", "b", "x:a;y:a;z:b;z.example:b"), FENCE_EXIT_OK);
 }
 
 static enum fence_progress abort_first(struct fence *fence, const char *name)
 {
 	if (find(name)->asked > 1)
-		return FENCE_RUNNING;
+		return FENCE_IN_PROGRESS;
 	find(name)->switches_after = 2;
-	return fault_set(&fence->fault, FAULT_GENERIC, FENCE_ABORTED, "it failed");
+	return fault_set(&fence->fault, FAULT_GENERIC, FENCE_REQUEST_FAILED, "it failed");
 }
 
 /* An accepted request is repeated early only if the device reports that it has failed. */
@@ -387,16 +387,16 @@ static void test_aborted_power_request_is_repeated(void **state)
 {
 	device.plugs[0].switches_after = -1;
 	device.ops.progress = abort_first;
-	assert_int_equal(act("off", "a", 9000), FENCE_DONE);
+	assert_int_equal(act("off", "a", 9000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].asked, 2);
 }
 
 static void test_list_prints_plugs_and_power_states(void **state)
 {
-	assert_int_equal(act("list", NULL, 100), FENCE_DONE);
+	assert_int_equal(act("list", NULL, 100), FENCE_EXIT_OK);
 	assert_string_equal(device.said, "1,a\n2,b c\n3,d\n");
 	device.config.separator = "|";
-	assert_int_equal(act("list-status", NULL, 100), FENCE_DONE);
+	assert_int_equal(act("list-status", NULL, 100), FENCE_EXIT_OK);
 	assert_string_equal(device.said, "1|a|on\n2|b c|off\n3|d|unknown\n");
 }
 
@@ -406,25 +406,25 @@ static void test_rejects_empty_or_oversized_plug_list(void **state)
 
 	for (int i = 0; i < 33; i++)
 		(void)snprintf(many + strlen(many), sizeof(many) - strlen(many), "p%d,", i);
-	assert_int_equal(act("off", many, 100), FENCE_FAILED);
+	assert_int_equal(act("off", many, 100), FENCE_EXIT_FAILED);
 	memset(name, 'x', sizeof(name));
 	name[sizeof(name) - 1] = '\0';
-	assert_int_equal(act("off", name, 100), FENCE_FAILED);
-	assert_int_equal(act("off", " , ,", 100), FENCE_FAILED);
+	assert_int_equal(act("off", name, 100), FENCE_EXIT_FAILED);
+	assert_int_equal(act("off", " , ,", 100), FENCE_EXIT_FAILED);
 	device.ops.needs_plug = false;
-	assert_int_equal(act("monitor", NULL, 100), FENCE_DONE);
+	assert_int_equal(act("monitor", NULL, 100), FENCE_EXIT_OK);
 }
 
 static void test_advertises_only_supported_actions(void **state)
 {
 	size_t n = 0;
 
-	for (const char *name; (name = fence_action(&device.ops, n)); n++)
+	for (const char *name; (name = fence_action_name(&device.ops, n)); n++)
 		assert_string_not_equal(name, "diag");
 	assert_int_equal(n, 10);
 	device.ops.list = NULL;
-	for (n = 0; fence_action(&device.ops, n); n++)
-		assert_null(strstr(fence_action(&device.ops, n), "list"));
+	for (n = 0; fence_action_name(&device.ops, n); n++)
+		assert_null(strstr(fence_action_name(&device.ops, n), "list"));
 	assert_int_equal(n, 8);
 }
 

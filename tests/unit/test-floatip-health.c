@@ -18,48 +18,48 @@
 static void test_derives_resource_state_from_api_and_metadata(void **state)
 {
 	static const struct {
-		enum address_metadata metadata;
-		enum health_api api;
+		enum metadata_listing metadata;
+		enum health_api_result api;
 		bool was_assigned_here;
 		long long last_response_age_ms;
 		int result;
 		enum role_state wanted;
 	} rows[] = {
 		/* The API has answered, which overrides everything else. */
-		{ADDRESS_UNKNOWN, HEALTH_API_ASSIGNED_HERE, false, -1, 0, ROLE_ACTIVE},
-		{ADDRESS_UNKNOWN, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
-		{ADDRESS_UNKNOWN, HEALTH_API_ASSIGNED_HERE, true, 10, 0, ROLE_ACTIVE},
-		{ADDRESS_NOT_HELD, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
-		{ADDRESS_HELD, HEALTH_API_ASSIGNED_HERE, true, GRACE + 1, 0, ROLE_ACTIVE},
-		{ADDRESS_UNKNOWN, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
-		{ADDRESS_UNKNOWN, HEALTH_API_NOT_ASSIGNED_HERE, false, -1, 0, ROLE_ABSENT},
-		{ADDRESS_HELD, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
-		{ADDRESS_NOT_HELD, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
+		{METADATA_UNKNOWN, HEALTH_API_ASSIGNED_HERE, false, -1, 0, ROLE_ACTIVE},
+		{METADATA_UNKNOWN, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
+		{METADATA_UNKNOWN, HEALTH_API_ASSIGNED_HERE, true, 10, 0, ROLE_ACTIVE},
+		{METADATA_LACKS_IP, HEALTH_API_ASSIGNED_HERE, false, 10, 0, ROLE_ACTIVE},
+		{METADATA_LISTS_IP, HEALTH_API_ASSIGNED_HERE, true, GRACE + 1, 0, ROLE_ACTIVE},
+		{METADATA_UNKNOWN, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
+		{METADATA_UNKNOWN, HEALTH_API_NOT_ASSIGNED_HERE, false, -1, 0, ROLE_ABSENT},
+		{METADATA_LISTS_IP, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
+		{METADATA_LACKS_IP, HEALTH_API_NOT_ASSIGNED_HERE, true, 10, 0, ROLE_ABSENT},
 		/*
 		 * The API was not queried: its last result is recent, and the metadata service
 		 * agrees.
 		 */
-		{ADDRESS_HELD, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
-		{ADDRESS_UNKNOWN, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
-		{ADDRESS_UNKNOWN, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
-		{ADDRESS_NOT_HELD, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
+		{METADATA_LISTS_IP, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
+		{METADATA_UNKNOWN, HEALTH_API_NOT_QUERIED, true, 10, 0, ROLE_ACTIVE},
+		{METADATA_UNKNOWN, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
+		{METADATA_LACKS_IP, HEALTH_API_NOT_QUERIED, false, 10, 0, ROLE_ABSENT},
 		/* The API fails, but the metadata service shows the address here. */
-		{ADDRESS_HELD, HEALTH_API_FAILED, false, -1, 0, ROLE_ACTIVE},
-		{ADDRESS_HELD, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE},
-		{ADDRESS_HELD, HEALTH_API_FAILED, false, 10, 0, ROLE_ACTIVE},
+		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, -1, 0, ROLE_ACTIVE},
+		{METADATA_LISTS_IP, HEALTH_API_FAILED, true, GRACE + 1, 0, ROLE_ACTIVE},
+		{METADATA_LISTS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ACTIVE},
 		/* The API fails, and its last result remains valid during the grace period. */
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, 0, 0, ROLE_DEGRADED},
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, GRACE, 0, ROLE_DEGRADED},
-		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, true, 10, 0, ROLE_DEGRADED},
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
-		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, 0, 0, ROLE_DEGRADED},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, GRACE, 0, ROLE_DEGRADED},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, 10, 0, ROLE_DEGRADED},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, 10, 0, ROLE_ABSENT},
 		/* There is no valid result. */
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
-		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, false, GRACE + 1, HEALTH_UNKNOWN, 0},
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, false, -1, HEALTH_UNKNOWN, 0},
-		{ADDRESS_UNKNOWN, HEALTH_API_FAILED, true, -1, HEALTH_UNKNOWN, 0},
-		{ADDRESS_NOT_HELD, HEALTH_API_FAILED, false, -1, HEALTH_UNKNOWN, 0},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, true, GRACE + 1, HEALTH_UNKNOWN, 0},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, false, GRACE + 1, HEALTH_UNKNOWN, 0},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, false, -1, HEALTH_UNKNOWN, 0},
+		{METADATA_UNKNOWN, HEALTH_API_FAILED, true, -1, HEALTH_UNKNOWN, 0},
+		{METADATA_LACKS_IP, HEALTH_API_FAILED, false, -1, HEALTH_UNKNOWN, 0},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -81,7 +81,7 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 {
 	const struct health_observation view = {.api = HEALTH_API_FAILED,
-						.metadata = ADDRESS_UNKNOWN,
+						.metadata = METADATA_UNKNOWN,
 						.was_assigned_here = true,
 						.last_response_age_ms = 0};
 	enum role_state reached = ROLE_BROKEN;
@@ -92,25 +92,25 @@ static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 static void test_monitor_queries_api_only_when_needed(void **state)
 {
 	static const struct {
-		enum address_metadata metadata;
+		enum metadata_listing metadata;
 		bool was_assigned_here;
 		long long last_response_age_ms;
 		bool needs, expects;
 	} rows[] = {
-		{ADDRESS_UNKNOWN, false, -1, true, false},
-		{ADDRESS_UNKNOWN, true, -1, true, true},
-		{ADDRESS_UNKNOWN, true, 0, false, true},
-		{ADDRESS_UNKNOWN, true, INTERVAL - 1, false, true},
-		{ADDRESS_UNKNOWN, true, INTERVAL, true, true},
-		{ADDRESS_UNKNOWN, false, 0, false, false},
-		{ADDRESS_HELD, true, 0, false, true},
-		{ADDRESS_HELD, true, INTERVAL, true, true},
-		{ADDRESS_HELD, false, 0, true, true},
-		{ADDRESS_HELD, false, -1, true, true},
-		{ADDRESS_NOT_HELD, true, 0, true, false},
-		{ADDRESS_NOT_HELD, false, 0, false, false},
-		{ADDRESS_NOT_HELD, false, -1, true, false},
-		{ADDRESS_NOT_HELD, false, INTERVAL, true, false},
+		{METADATA_UNKNOWN, false, -1, true, false},
+		{METADATA_UNKNOWN, true, -1, true, true},
+		{METADATA_UNKNOWN, true, 0, false, true},
+		{METADATA_UNKNOWN, true, INTERVAL - 1, false, true},
+		{METADATA_UNKNOWN, true, INTERVAL, true, true},
+		{METADATA_UNKNOWN, false, 0, false, false},
+		{METADATA_LISTS_IP, true, 0, false, true},
+		{METADATA_LISTS_IP, true, INTERVAL, true, true},
+		{METADATA_LISTS_IP, false, 0, true, true},
+		{METADATA_LISTS_IP, false, -1, true, true},
+		{METADATA_LACKS_IP, true, 0, true, false},
+		{METADATA_LACKS_IP, false, 0, false, false},
+		{METADATA_LACKS_IP, false, -1, true, false},
+		{METADATA_LACKS_IP, false, INTERVAL, true, false},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {

@@ -37,7 +37,7 @@ static void test_new_provider_is_selectable(void **state)
 	struct fault fault = FAULT_INIT;
 	void *config = NULL;
 
-	assert_ptr_equal(params_find(&table, "provider")->choices, cloud_address_names);
+	assert_ptr_equal(params_find(&table, "provider")->choices, floatip_provider_names);
 	assert_int_equal(params_read(&table, values_source,
 				     VALUES("provider", "newcloud", "ip", "192.0.2.1", "token", "t",
 					    "project", "p"),
@@ -59,11 +59,11 @@ static void test_provider_parameters_are_validated(void **state)
 		"ip_id must be given: the ID of the network that contains ip");
 }
 
-static enum cloud_mode mode_of(const char *const *values, const char *interface)
+static enum cloud_address_mode mode_of(const char *const *values, const char *interface)
 {
 	struct fault fault = FAULT_INIT;
 	void *config = NULL;
-	enum cloud_mode mode;
+	enum cloud_address_mode mode;
 
 	assert_int_equal(params_read(&table, values_source, values, &config, &fault), 0);
 	mode = floatip_mode(config);
@@ -79,18 +79,21 @@ static enum cloud_mode mode_of(const char *const *values, const char *interface)
 
 static void test_derives_address_mode_from_parameters(void **state)
 {
-	assert_int_equal(mode_of(NEW("ip", "192.0.2.1"), NULL), CLOUD_FLOATING);
-	assert_int_equal(mode_of(NEW("ip", "172.32.0.1"), NULL), CLOUD_FLOATING);
-	assert_int_equal(mode_of(NEW("ip", "10.0.0.1", "mode", "floating"), NULL), CLOUD_FLOATING);
-	assert_int_equal(mode_of(NEW("secondary_private_ip", "172.31.0.1"), "net0"), CLOUD_PRIVATE);
+	assert_int_equal(mode_of(NEW("ip", "192.0.2.1"), NULL), CLOUD_MODE_FLOATING);
+	assert_int_equal(mode_of(NEW("ip", "172.32.0.1"), NULL), CLOUD_MODE_FLOATING);
+	assert_int_equal(mode_of(NEW("ip", "10.0.0.1", "mode", "floating"), NULL),
+			 CLOUD_MODE_FLOATING);
+	assert_int_equal(mode_of(NEW("secondary_private_ip", "172.31.0.1"), "net0"),
+			 CLOUD_MODE_PRIVATE);
 	assert_int_equal(mode_of(NEW("alias_ip", "10.0.0.1/32", "interface", "eth1"), "eth1"),
-			 CLOUD_PRIVATE);
-	assert_int_equal(mode_of(NEW("ip", "192.0.2.1", "mode", "private"), "net0"), CLOUD_PRIVATE);
+			 CLOUD_MODE_PRIVATE);
+	assert_int_equal(mode_of(NEW("ip", "192.0.2.1", "mode", "private"), "net0"),
+			 CLOUD_MODE_PRIVATE);
 	refused(NEW("ip", "10.0.0.1", "routing_table", "rtb-1"),
 		"mode=route is not supported at New Cloud");
 	assert_int_equal(mode_of(VALUES("provider", "hetzner", "token", "t", "ip", "10.0.0.1"),
 				 NULL),
-			 CLOUD_FLOATING);
+			 CLOUD_MODE_FLOATING);
 }
 
 int main(void)

@@ -185,11 +185,12 @@ static void test_cloud_templates_escape_special_characters(void **state)
 		const char *missing = NULL;
 
 		(void)snprintf(v.server, sizeof(v.server), "%s", awkward[i]);
-		assert_int_equal(variables_fill(&v, "{\"a\":\"{server}\"}", VARIABLES_ESCAPE_JSON,
-						&text, &missing),
+		assert_int_equal(variables_expand_escaped(&v, "{\"a\":\"{server}\"}",
+							  VARIABLES_ESCAPE_JSON, &text, &missing),
 				 0);
-		assert_int_equal(
-			variables_fill(&v, "{server}", VARIABLES_ESCAPE_URL, &url, &missing), 0);
+		assert_int_equal(variables_expand_escaped(&v, "{server}", VARIABLES_ESCAPE_URL,
+							  &url, &missing),
+				 0);
 		assert_int_equal(strspn(url.data, "%-._~ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 						  "abcdefghijklmnopqrstuvwxyz0123456789"),
 				 url.length);

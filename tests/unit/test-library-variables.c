@@ -41,7 +41,8 @@ static void test_expands_variables_in_templates(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 		const char *missing = NULL;
-		int r = variables_fill(&v, cases[i].template, cases[i].purpose, &text, &missing);
+		int r = variables_expand_escaped(&v, cases[i].template, cases[i].purpose, &text,
+						 &missing);
 
 		assert_int_equal(r, cases[i].text ? 0 : -ENODATA);
 		if (cases[i].text)

@@ -221,7 +221,7 @@ static void test_load_parses_and_validates_parameters(void **state)
 	assert_string_equal(config->name, "a");
 	assert_int_equal(config->size, 1);
 	assert_null(call.started);
-	assert_null(call_changed_param(&call));
+	assert_null(call_param_needing_restart(&call));
 	call_release(&call);
 	fake_let("size", "many");
 	call = begin(fake, "start");
@@ -250,7 +250,7 @@ static void test_record_stores_start_parameters(void **state)
 	call_load_record(&call);
 	started = call.started;
 	assert_string_equal(started->name, "a\nb");
-	assert_null(call_changed_param(&call));
+	assert_null(call_param_needing_restart(&call));
 	call_forget_record(&call);
 	assert_null(call.started);
 	assert_int_equal(call.record.count, 0);
@@ -260,7 +260,7 @@ static void test_record_stores_start_parameters(void **state)
 
 static void expect_change(struct call *call, const char *name)
 {
-	const struct param *p = call_changed_param(call);
+	const struct param *p = call_param_needing_restart(call);
 
 	assert_string_equal(p ? p->name : "", name);
 }

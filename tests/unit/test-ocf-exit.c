@@ -91,7 +91,7 @@ static void end(struct scratch *scratch, const char *reason, int code, char said
 	log_init(&log, "vip", "web");
 	if (reason)
 		(void)fault_set(&fault, FAULT_GENERIC, -EIO, "%s", reason);
-	exit_reason(&log, &fault, code);
+	exit_reason_print(&log, &fault, code);
 	capture_end(&capture, said, 1024);
 }
 
@@ -182,7 +182,7 @@ static void test_terminal_shows_reason_without_prefix(void **state)
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "it broke");
 	log_init(&log, "vip", "web");
 	assert_true(side >= 0 && dup2(side, STDERR_FILENO) == STDERR_FILENO);
-	exit_reason(&log, &fault, OCF_ERR_GENERIC);
+	exit_reason_print(&log, &fault, OCF_ERR_GENERIC);
 	(void)dup2(saved, STDERR_FILENO);
 	assert_true(read(terminal, text, sizeof(text) - 1) > 0);
 	assert_string_equal(text, "it broke\r\n");
