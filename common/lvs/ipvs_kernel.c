@@ -26,25 +26,18 @@ static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
 	return netlink_message(&ipvs->netlink);
 }
 
-static int on_family(const struct nlmsghdr *message, void *data)
-{
-	return ipvs_read_family(message, data);
-}
-
 int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.take = on_family, .data = &ipvs->family};
-	struct genlmsghdr *header;
+	const struct netlink_reply_handler sink = {.take = ipvs_read_family, .data = &ipvs->family};
 	int r;
 
 	*ipvs = IPVS_INIT;
 	r = netlink_open(&ipvs->netlink, NETLINK_GENERIC, deadline, fault);
 	if (r)
 		return r;
-	header = netlink_begin(&ipvs->netlink, GENL_ID_CTRL, 0, sizeof(*header));
-	header->cmd = CTRL_CMD_GETFAMILY;
-	header->version = 1;
-	netlink_put_string(netlink_message(&ipvs->netlink), CTRL_ATTR_FAMILY_NAME, IPVS_GENL_NAME);
+	ipvs->family = GENL_ID_CTRL; /* until the reply arrives; both families have version 1 */
+	netlink_put_string(begin_request(ipvs, CTRL_CMD_GETFAMILY), CTRL_ATTR_FAMILY_NAME,
+			   IPVS_GENL_NAME);
 	r = netlink_query(&ipvs->netlink, &sink, fault);
 	if (r == -ENOENT)
 		r = fault_set(fault, FAULT_INSTALLED, r,
@@ -340,14 +333,10 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 	return r < 0 ? r : 0;
 }
 
-static int on_timeouts(const struct nlmsghdr *message, void *data)
-{
-	return ipvs_read_timeouts(message, data);
-}
-
 int ipvs_get_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret_timeouts, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.take = on_timeouts, .data = ret_timeouts};
+	const struct netlink_reply_handler sink = {.take = ipvs_read_timeouts,
+						   .data = ret_timeouts};
 	int r;
 
 	begin_request(ipvs, IPVS_CMD_GET_CONFIG);

@@ -137,13 +137,11 @@ static int read_nested(const struct nlmsghdr *message, unsigned int type,
 		       const struct nlattr **ret_table)
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
-	int r;
 
-	r = netlink_attributes(message, sizeof(struct genlmsghdr), command_sizes, IPVS_CMD_ATTR_MAX,
-			       top);
-	if (r)
-		return r;
-	return top[type] ? netlink_nested(top[type], min_sizes, max, ret_table) : -EBADMSG;
+	if (netlink_attributes(message, GENL_HDRLEN, command_sizes, IPVS_CMD_ATTR_MAX, top) ||
+	    !top[type])
+		return -EBADMSG;
+	return netlink_nested(top[type], min_sizes, max, ret_table);
 }
 
 static int read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
@@ -167,13 +165,9 @@ static uint64_t read_u64(const struct nlattr *attr)
 static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_stats)
 {
 	const struct nlattr *table[IPVS_STATS_ATTR_MAX + 1];
-	int r;
 
-	if (!attr)
-		return 0;
-	r = netlink_nested(attr, stats_sizes, IPVS_STATS_ATTR_MAX, table);
-	if (r)
-		return r;
+	if (netlink_nested(attr, stats_sizes, IPVS_STATS_ATTR_MAX, table))
+		return -EBADMSG;
 	*ret_stats = (struct ipvs_stats){
 		.connections = read_u64(table[IPVS_STATS_ATTR_CONNS]),
 		.bytes_in = read_u64(table[IPVS_STATS_ATTR_INBYTES]),
@@ -203,48 +197,37 @@ static int read_key(const struct nlattr *const *table, struct ipvs_key *ret_key)
 	return 0;
 }
 
-/* The kernel uses one attribute for an IPv4 netmask and for an IPv6 prefix length. */
-static int read_host_mask(const struct nlattr *attr, int family, uint32_t *ret_mask)
-{
-	uint32_t value = netlink_u32(attr, family == AF_INET ? UINT32_MAX : 128);
-
-	if (family == AF_INET6 && value > 128)
-		return -EBADMSG;
-	*ret_mask = family == AF_INET6 ? 128 - value : ~ntohl(value);
-	return 0;
-}
-
 int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_service)
 {
 	const struct nlattr *table[IPVS_SVC_ATTR_MAX + 1];
 	struct ipvs_service service = {.servers = NULL};
-	int r;
+	uint32_t mask;
 
-	r = read_nested(message, IPVS_CMD_ATTR_SERVICE, service_sizes, IPVS_SVC_ATTR_MAX, table);
-	if (!r)
-		r = read_key(table, &service.key);
-	if (r)
-		return r;
+	if (read_nested(message, IPVS_CMD_ATTR_SERVICE, service_sizes, IPVS_SVC_ATTR_MAX, table) ||
+	    read_key(table, &service.key))
+		return -EBADMSG;
 	netlink_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
 		       service.scheduler);
 	netlink_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.engine), service.engine);
 	service.flags = NETLINK_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_SERVICE_FLAGS_MASK;
 	service.persistence = netlink_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
-	r = read_host_mask(table[IPVS_SVC_ATTR_NETMASK], service.key.family, &service.host_mask);
-	if (!r)
-		*ret_service = service;
-	return r;
+	/* The kernel uses one attribute for an IPv4 netmask and for an IPv6 prefix length. */
+	mask = netlink_u32(table[IPVS_SVC_ATTR_NETMASK],
+			   service.key.family == AF_INET ? UINT32_MAX : 128);
+	if (service.key.family == AF_INET6 && mask > 128)
+		return -EBADMSG;
+	service.host_mask = service.key.family == AF_INET6 ? 128 - mask : ~ntohl(mask);
+	*ret_service = service;
+	return 0;
 }
 
 int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server)
 {
 	const struct nlattr *table[IPVS_DEST_ATTR_MAX + 1];
 	struct ipvs_server server = {.port = 0};
-	int r;
 
-	r = read_nested(message, IPVS_CMD_ATTR_DEST, server_sizes, IPVS_DEST_ATTR_MAX, table);
-	if (r)
-		return r;
+	if (read_nested(message, IPVS_CMD_ATTR_DEST, server_sizes, IPVS_DEST_ATTR_MAX, table))
+		return -EBADMSG;
 	if (table[IPVS_DEST_ATTR_ADDR_FAMILY])
 		family = NETLINK_GET(table[IPVS_DEST_ATTR_ADDR_FAMILY], uint16_t);
 	if (read_inet(table[IPVS_DEST_ATTR_ADDR], family, &server.address) ||
@@ -260,21 +243,19 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	server.tunnel_type = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_TYPE], uint8_t);
 	server.tunnel_port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
 	server.tunnel_flags = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
-	r = read_statistics(table[IPVS_DEST_ATTR_STATS64], &server.stats);
-	if (!r)
-		*ret_server = server;
-	return r;
+	*ret_server = server;
+	return table[IPVS_DEST_ATTR_STATS64] ?
+		       read_statistics(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats) :
+		       0;
 }
 
 int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 {
 	const struct nlattr *table[IPVS_DAEMON_ATTR_MAX + 1];
 	struct ipvs_sync sync = {.id = 0};
-	int r;
 
-	r = read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_sizes, IPVS_DAEMON_ATTR_MAX, table);
-	if (r)
-		return r;
+	if (read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_sizes, IPVS_DAEMON_ATTR_MAX, table))
+		return -EBADMSG;
 	sync.role = (enum ipvs_sync_role)netlink_u32(table[IPVS_DAEMON_ATTR_STATE], 0);
 	if (sync.role != IPVS_SYNC_MASTER && sync.role != IPVS_SYNC_BACKUP)
 		return -EBADMSG;
@@ -283,23 +264,22 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 	sync.max_length = NETLINK_GET(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN], uint16_t);
 	sync.port = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_PORT], uint16_t);
 	sync.ttl = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_TTL], uint8_t);
+	*ret_sync = sync;
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP])
-		r = read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET, &sync.group);
-	else if (table[IPVS_DAEMON_ATTR_MCAST_GROUP6])
-		r = read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP6], AF_INET6, &sync.group);
-	if (!r)
-		*ret_sync = sync;
-	return r;
+		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET, &ret_sync->group);
+	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP6])
+		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP6], AF_INET6, &ret_sync->group);
+	return 0;
 }
 
-int ipvs_read_timeouts(const struct nlmsghdr *message, struct ipvs_timeouts *ret_timeouts)
+int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
-	const int r = netlink_attributes(message, sizeof(struct genlmsghdr), command_sizes,
-					 IPVS_CMD_ATTR_MAX, top);
+	const int r =
+		netlink_attributes(message, GENL_HDRLEN, command_sizes, IPVS_CMD_ATTR_MAX, top);
 
 	if (!r)
-		*ret_timeouts = (struct ipvs_timeouts){
+		*(struct ipvs_timeouts *)ret_timeouts = (struct ipvs_timeouts){
 			.tcp = netlink_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP], 0),
 			.fin = netlink_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN], 0),
 			.udp = netlink_u32(top[IPVS_CMD_ATTR_TIMEOUT_UDP], 0),
@@ -307,19 +287,14 @@ int ipvs_read_timeouts(const struct nlmsghdr *message, struct ipvs_timeouts *ret
 	return r;
 }
 
-int ipvs_read_family(const struct nlmsghdr *message, int *ret_family)
+int ipvs_read_family(const struct nlmsghdr *message, void *ret_family)
 {
-	static const unsigned short min_sizes[CTRL_ATTR_FAMILY_ID + 1] = {[CTRL_ATTR_FAMILY_ID] =
-										  2};
+	static const unsigned short sizes[CTRL_ATTR_FAMILY_ID + 1] = {[CTRL_ATTR_FAMILY_ID] = 2};
 	const struct nlattr *table[CTRL_ATTR_FAMILY_ID + 1];
-	int r;
+	int *family = ret_family;
 
-	r = netlink_attributes(message, sizeof(struct genlmsghdr), min_sizes, CTRL_ATTR_FAMILY_ID,
-			       table);
-	if (r)
-		return r;
-	if (!table[CTRL_ATTR_FAMILY_ID])
+	if (netlink_attributes(message, GENL_HDRLEN, sizes, CTRL_ATTR_FAMILY_ID, table))
 		return -EBADMSG;
-	*ret_family = NETLINK_GET(table[CTRL_ATTR_FAMILY_ID], uint16_t);
-	return *ret_family < NLMSG_MIN_TYPE ? -EBADMSG : 0;
+	*family = NETLINK_GET(table[CTRL_ATTR_FAMILY_ID], uint16_t);
+	return *family < NLMSG_MIN_TYPE ? -EBADMSG : 0;
 }

@@ -36,7 +36,6 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
  */
 int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server);
 int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync);
-int ipvs_read_timeouts(const struct nlmsghdr *message, struct ipvs_timeouts *ret_timeouts);
-
-/* Extracts the family id from the reply to CTRL_CMD_GETFAMILY. */
-int ipvs_read_family(const struct nlmsghdr *message, int *ret_family);
+/* Reply handlers that fill a struct ipvs_timeouts, and an int with the id from CTRL_CMD_GETFAMILY. */
+int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts);
+int ipvs_read_family(const struct nlmsghdr *message, void *ret_family);

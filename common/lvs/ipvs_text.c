@@ -90,9 +90,8 @@ static int parse_service(const char *line, struct ipvs_table *table)
 	mask = family == 4 ? strstr(line + end, HOST_MASK_KEY) : NULL;
 	if (mask && sscanf(mask, HOST_MASK_KEY "%8" SCNx32, &s.host_mask) != 1)
 		return -EINVAL;
-	if (!s.key.fwmark &&
-	    (inet_parse(address, &s.key.address) || s.key.address.prefix != INET_NO_PREFIX ||
-	     s.key.address.family != s.key.family))
+	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
+			      s.key.address.family != s.key.family))
 		return -EINVAL;
 	if (!strcmp(s.engine, "-"))
 		s.engine[0] = '\0';
@@ -111,9 +110,7 @@ static int parse_server(const char *line, struct ipvs_table *table)
 		   address, &d.port, &forward, &d.weight, &d.upper, &d.lower, &d.tunnel_type,
 		   &d.tunnel_port, &d.tunnel_flags, &end) != 9 ||
 	    !only_named_fields(line + end) || !table->count || forward < IPVS_MASQ ||
-	    forward > IPVS_DIRECT)
-		return -EINVAL;
-	if (inet_parse(address, &d.address) || d.address.prefix != INET_NO_PREFIX)
+	    forward > IPVS_DIRECT || !ipvs_parse_address(address, strlen(address), &d.address))
 		return -EINVAL;
 	d.forward = (enum ipvs_forward)forward;
 	return ipvs_service_add(&table->services[table->count - 1], &d) ? 0 : -ENOMEM;
