@@ -92,3 +92,8 @@ struct check {
 	const char *const *command; /* argv, ends with NULL */
 	const char *user;	    /* user that runs the external program, or NULL */
 };
+
+static inline const char *check_password(const struct check *check)
+{
+	return check->password ? check->password : "";
+}

@@ -5,7 +5,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <netdb.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>
@@ -29,36 +28,31 @@ bool host_name_is_valid(const char *text)
 	       !strstr(text, "..");
 }
 
-static struct inet addrinfo_address(const struct addrinfo *info)
-{
-	const void *bytes =
-		info->ai_family == AF_INET ?
-			(const void *)&((const struct sockaddr_in *)info->ai_addr)->sin_addr :
-			(const void *)&((const struct sockaddr_in6 *)info->ai_addr)->sin6_addr;
-
-	return inet_from_bytes(info->ai_family, bytes);
-}
-
 int host_name_resolve(const char *name, int family, struct inet_list *ret_list)
 {
 	const struct addrinfo hints = {.ai_family = family, .ai_socktype = SOCK_STREAM};
 	struct addrinfo *found = NULL;
-	size_t count = 0;
 	int r = getaddrinfo(name, NULL, &hints, &found);
 
 	*ret_list = INET_LIST_INIT;
 	if (r)
 		return r == EAI_AGAIN ? -EAGAIN : r == EAI_MEMORY ? -ENOMEM : -ENOENT;
-	for (const struct addrinfo *info = found; info; info = info->ai_next)
-		count++;
-	ret_list->items = calloc(count + 1, sizeof(*ret_list->items));
-	for (const struct addrinfo *info = found; ret_list->items && info; info = info->ai_next)
-		if (info->ai_family == AF_INET || info->ai_family == AF_INET6)
-			ret_list->items[ret_list->count++] = addrinfo_address(info);
+	for (const struct addrinfo *info = found; !r && info; info = info->ai_next) {
+		const void *ipv4 = &((const struct sockaddr_in *)info->ai_addr)->sin_addr;
+		const void *ipv6 = &((const struct sockaddr_in6 *)info->ai_addr)->sin6_addr;
+		struct inet *address;
+
+		if (info->ai_family != AF_INET && info->ai_family != AF_INET6)
+			continue;
+		address = ARRAY_APPEND(ret_list->items, ret_list->count);
+		if (address)
+			*address = inet_from_bytes(info->ai_family,
+						   info->ai_family == AF_INET ? ipv4 : ipv6);
+		else
+			r = -ENOMEM;
+	}
 	freeaddrinfo(found);
-	if (!ret_list->items)
-		return -ENOMEM;
-	return ret_list->count ? 0 : -ENOENT;
+	return r || ret_list->count ? r : -ENOENT;
 }
 
 #define HOSTS_FILE "/etc/hosts"

@@ -10,8 +10,7 @@
 #include "balancer/pool.h"
 
 /* Parses any subset of "tcp 900 tcpfin 120 udp 300". */
-static int read_lvs_timeouts(struct ka_parser *ka, const struct ka_keyword *key,
-			     const struct ka_line *line)
+static int read_lvs_timeouts(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct lb_config *lb_config = ka->at->lb_config;
 
@@ -35,11 +34,10 @@ static int read_lvs_timeouts(struct ka_parser *ka, const struct ka_keyword *key,
 }
 
 /* Like ka_read_string(), but a line without a value cancels an earlier one. */
-static int read_optional_value(struct ka_parser *ka, const struct ka_keyword *key,
-			       const struct ka_line *line)
+static int read_optional_value(struct ka_parser *ka, const struct ka_line *line)
 {
-	(void)ka_set_string(ka, key, NULL);
-	return ka_read_string(ka, key, line);
+	(void)ka_set_string(ka, NULL);
+	return ka_read_string(ka, line);
 }
 
 #define NOTE_VRRP "Pacemaker replaces VRRP"
@@ -216,19 +214,16 @@ static const struct ka_keyword track_file_keys[] = {
 
 static const struct ka_block_type track_file_type = {"track_file", {track_file_keys}};
 
-static int read_track_file(struct ka_parser *ka, const struct ka_keyword *key,
-			   const struct ka_line *line)
+static int read_track_file(struct ka_parser *ka, const struct ka_line *line)
 {
-	const char *name = ka_line_value(ka, line);
+	const struct ka_track_file file = {.name = ka_line_value(ka, line), .factor = "1"};
 	int r;
 
-	if (!name)
+	if (!file.name)
 		return -EINVAL;
-	if (pool_grow(ka->at->lb_config, &ka->track_files, ka->track_file_count,
-		      sizeof(*ka->track_files)))
+	ka->track_file = POOL_PUSH(ka->at->lb_config, ka->track_files, ka->track_file_count, file);
+	if (!ka->track_file)
 		return -ENOMEM;
-	ka->track_file = &ka->track_files[ka->track_file_count++];
-	*ka->track_file = (struct ka_track_file){.name = name, .factor = "1"};
 	r = ka_parse_block(ka, &track_file_type, line);
 	/* Discard a track_file without a path. */
 	ka->track_file_count -= !ka->track_file->path;
@@ -236,8 +231,7 @@ static int read_track_file(struct ka_parser *ka, const struct ka_keyword *key,
 }
 
 /* Does not use ka_line_value(), whose warning about surplus words would log part of the password. */
-static int read_ssl_password(struct ka_parser *ka, const struct ka_keyword *key,
-			     const struct ka_line *line)
+static int read_ssl_password(struct ka_parser *ka, const struct ka_line *line)
 {
 	if (line->count != 2)
 		reader_warn(ka->at, "password takes one value: quote it if it contains spaces");

@@ -7,10 +7,10 @@
 #include <errno.h>
 #include <linux/ip_vs.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "balancer/keepalived_parser.h"
 #include "balancer/pool.h"
-#include "balancer/registry.h"
 
 /* Checks, with the settings that they inherit from their server and service -------------------- */
 
@@ -91,25 +91,28 @@ static int build_check(const struct ka_check *from, const struct ka_server *serv
 	const struct ka_inherited_options *c = &from->inherited, *s = &server->inherited,
 					  *v = &virtual->inherited;
 	const long long retry = inherited_value(c->retry, s->retry, v->retry, from->retry_default);
+	const long long interval =
+		inherited_value(c->delay_loop, s->delay_loop, v->delay_loop, 60000);
 
 	*check = from->config;
-	check->interval = inherited_value(c->delay_loop, s->delay_loop, v->delay_loop, 60000);
-	if (check->interval < CHECK_INTERVAL_MIN)
-		check->interval = CHECK_INTERVAL_MIN;
-	check->retry_interval =
-		inherited_value(c->delay_before_retry, s->delay_before_retry, v->delay_before_retry,
-				from->delay_default ? from->delay_default : check->interval);
+	check->interval = MAX(interval, CHECK_INTERVAL_MIN);
+	check->retry_interval = inherited_value(c->delay_before_retry, s->delay_before_retry,
+						v->delay_before_retry,
+						from->delay_default ?: check->interval);
 	check->warmup = inherited_value(c->warmup, s->warmup, v->warmup, check->interval);
-	check->fall = 1 + (retry < 1000000 ? (int)retry : 1000000);
+	check->fall = 1 + (int)MIN(retry, 1000000);
 	check->receive = padded_reply(from);
 	apply_connection(&from->connection, server, virtual, check);
 	if (check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS)) {
-		check->host = c->virtualhost ? c->virtualhost :
-			      s->virtualhost ? s->virtualhost :
-					       v->virtualhost;
-		if (!check->tls_name)
-			check->tls_name = check->host;
+		check->host = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
+		check->tls_name = check->tls_name ?: check->host;
 	}
+	if (check->tls) {
+		check->client = virtual->globals->client;
+		check->ca_file = virtual->globals->ca_file;
+	}
+	if (check->command && !check->user)
+		check->user = virtual->globals->script_user;
 	if (from->file)
 		return build_file_check(from, server->config.server.weight, check);
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND))
@@ -248,11 +251,11 @@ static int add_sorry_server(const struct service_build *build)
 static int add_service(struct service_build *build, const struct ipvs_key *key)
 {
 	const struct ka_virtual_server *virtual = build->virtual;
+	struct lb_config *lb_config = virtual->at.lb_config;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = 0;
 
-	build->service =
-		reader_find_service(&virtual->at, virtual->at.lb_config->service_count, key);
+	build->service = lb_config_find_service(lb_config, lb_config->service_count, key);
 	if (build->service) {
 		reader_warn(
 			&virtual->at,
@@ -273,7 +276,7 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
 		reader_warn(&virtual->at, "%s is ignored: it has no real servers",
 			    ipvs_key_text(key, text));
 		/* It was just added, so it is not indexed yet. */
-		virtual->at.lb_config->service_count--;
+		lb_config->service_count--;
 	}
 	build->first = false;
 	return r;
@@ -285,12 +288,10 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
  */
 static int fwmark_family(const struct ka_virtual_server *virtual)
 {
-	const int sorry = virtual->sorry.server.address.family;
-
 	for (size_t i = 0; !virtual->family && i < virtual->server_count; i++)
 		if (virtual->servers[i].config.server.address.family)
 			return virtual->servers[i].config.server.address.family;
-	return virtual->family ? virtual->family : sorry ? sorry : AF_INET;
+	return virtual->family ?: virtual->sorry.server.address.family ?: AF_INET;
 }
 
 static void apply_weights_and_quorum(struct ka_virtual_server *virtual)
@@ -360,22 +361,6 @@ static const struct ka_group *find_group(const struct ka_parser *ka,
 	return NULL;
 }
 
-/* Applies script_user and the SSL block, which may be anywhere in the file, to the checks. */
-static void apply_globals(const struct ka_parser *ka, struct ka_virtual_server *virtual)
-{
-	for (size_t i = 0; i < virtual->server_count; i++)
-		for (size_t n = 0; n < virtual->servers[i].check_count; n++) {
-			struct check *check = &virtual->servers[i].checks[n].config;
-
-			if (check->command && !check->user)
-				check->user = ka->globals->script_user;
-			if (!check->tls)
-				continue;
-			check->client = ka->globals->client;
-			check->ca_file = ka->globals->ca_file;
-		}
-}
-
 static int build_virtual_server(struct ka_parser *ka, struct ka_virtual_server *virtual)
 {
 	struct ipvs_service *s = &virtual->config.service;
@@ -395,7 +380,6 @@ static int build_virtual_server(struct ka_parser *ka, struct ka_virtual_server *
 			SERVICES_MAX, SERVERS_MAX, TOTAL_SERVERS_MAX);
 
 	apply_weights_and_quorum(virtual);
-	apply_globals(ka, virtual);
 	apply_address_defaults(virtual, keys, count);
 	if (s->persistence)
 		s->flags |= IP_VS_SVC_F_PERSISTENT;

@@ -10,14 +10,13 @@
 
 #include "balancer/keepalived_parser.h"
 #include "balancer/pool.h"
-#include "balancer/registry.h"
 #include "base/buf.h"
 
 /* The url blocks of HTTP_GET and SSL_GET ------------------------------------------------------- */
 
 #define REGEX_OFFSET_MAX 65535 /* largest repeat count in a regular expression */
 
-static int set_digest(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_digest(struct ka_parser *ka, const char *value)
 {
 	char lower[33] = "";
 
@@ -35,13 +34,11 @@ static int set_digest(struct ka_parser *ka, const struct ka_keyword *key, const 
 }
 
 /* Converts status codes and ranges such as "200 300-399" to a comma-separated list. */
-static int read_status_code(struct ka_parser *ka, const struct ka_keyword *key,
-			    const struct ka_line *line)
+static int read_status_code(struct ka_parser *ka, const struct ka_line *line)
 {
 	AUTO_BUF struct buf list = BUF_INIT;
 
-	if (ka->url->status)
-		buf_addf(&list, "%s", ka->url->status);
+	buf_adds(&list, ka->url->status ?: "");
 	for (size_t i = 1; i < line->count; i++) {
 		unsigned int from = 0, to = 0;
 		int end = 0, parsed = 0;
@@ -61,8 +58,7 @@ static int read_status_code(struct ka_parser *ka, const struct ka_keyword *key,
 	return ka->url->status ? 0 : -ENOMEM;
 }
 
-static int read_regex(struct ka_parser *ka, const struct ka_keyword *key,
-		      const struct ka_line *line)
+static int read_regex(struct ka_parser *ka, const struct ka_line *line)
 {
 	const char *const *words = ka_split_quoted(ka->at->lb_config, line->text);
 
@@ -78,8 +74,7 @@ static int read_regex(struct ka_parser *ka, const struct ka_keyword *key,
 }
 
 /* Converts regex_options to PCRE2's inline syntax. */
-static int read_regex_options(struct ka_parser *ka, const struct ka_keyword *key,
-			      const struct ka_line *line)
+static int read_regex_options(struct ka_parser *ka, const struct ka_line *line)
 {
 	static const struct {
 		const char *name, *letter, *verb;
@@ -162,8 +157,7 @@ static int build_url_pattern(struct ka_parser *ka)
 }
 
 /* Parses a url block. One without a path is dropped. */
-static int read_url_block(struct ka_parser *ka, const struct ka_keyword *key,
-			  const struct ka_line *line)
+static int read_url_block(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct check *check = &ka->check->config;
 	struct ka_regex regex = {.to = KA_UNSET};
@@ -188,15 +182,15 @@ static int read_url_block(struct ka_parser *ka, const struct ka_keyword *key,
 
 /* The check blocks ----------------------------------------------------------------------------- */
 
-static int set_address(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_address(struct ka_parser *ka, const char *value)
 {
 	struct inet address;
 
 	if (ka_parse_address(value, &address))
-		*(struct inet *)ka_field(ka, key) = address;
+		*(struct inet *)ka_field(ka) = address;
 	else
-		reader_warn(ka->at, "%s is ignored: '%.40s' is not a valid address", key->name,
-			    value);
+		reader_warn(ka->at, "%s is ignored: '%.40s' is not a valid address",
+			    ka->keyword->name, value);
 	return 0;
 }
 
@@ -223,13 +217,12 @@ static const struct ka_keyword connection_keys[] = {
 	{.name = NULL},
 };
 
-static int read_http_protocol(struct ka_parser *ka, const struct ka_keyword *key,
-			      const struct ka_line *line)
+static int read_http_protocol(struct ka_parser *ka, const struct ka_line *line)
 {
 	const char *value = line->count > 1 ? ka_line_value(ka, line) : NULL;
 
 	if (!value)
-		reader_warn(ka->at, "%s is ignored: it has no value", key->name);
+		reader_warn(ka->at, "%s is ignored: it has no value", ka->keyword->name);
 	else if (!strcmp(value, "1.1"))
 		ka->check->config.version = "1.1";
 	else if (!strcasecmp(value, "1.0") || !strcasecmp(value, "1.0C"))
@@ -257,8 +250,7 @@ static const struct ka_keyword http_keys[] = {
  * A host block adds an address to check. It replaces the real server's address unless SMTP_CHECK
  * has connection settings of its own.
  */
-static int read_smtp_host(struct ka_parser *ka, const struct ka_keyword *key,
-			  const struct ka_line *line)
+static int read_smtp_host(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct ka_check *check = ka->check;
 	int r;
@@ -278,7 +270,7 @@ static const struct ka_keyword smtp_keys[] = {
 	{.name = NULL},
 };
 
-static int set_dns_type(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_dns_type(struct ka_parser *ka, const char *value)
 {
 	static const char *const known[] = {"A", "NS", "CNAME", "SOA", "MX", "TXT", "AAAA"};
 
@@ -321,11 +313,10 @@ static bool normalize_hex(const char *text, bool wildcards, struct buf *to)
 	return to->length > 0;
 }
 
-static int read_hex_bytes(struct ka_parser *ka, const struct ka_keyword *key,
-			  const struct ka_line *line)
+static int read_hex_bytes(struct ka_parser *ka, const struct ka_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT, bytes = BUF_INIT;
-	const bool reply = !strcmp(key->name, "require_reply");
+	const bool reply = !strcmp(ka->keyword->name, "require_reply");
 	const char *copy;
 
 	ka->check->config.require_reply |= reply;
@@ -334,12 +325,12 @@ static int read_hex_bytes(struct ka_parser *ka, const struct ka_keyword *key,
 	if (!text.length && reply)
 		return 0;
 	if (!normalize_hex(text.data, reply, &bytes)) {
-		reader_warn(ka->at, "%s is ignored: '%.40s' is not hexadecimal", key->name,
+		reader_warn(ka->at, "%s is ignored: '%.40s' is not hexadecimal", ka->keyword->name,
 			    text.data);
 		return 0;
 	}
 	copy = pool_strndup(ka->at->lb_config, bytes.data, bytes.length);
-	return copy ? ka_set_string(ka, key, copy) : -ENOMEM;
+	return copy ? ka_set_string(ka, copy) : -ENOMEM;
 }
 
 static const struct ka_keyword udp_keys[] = {
@@ -350,8 +341,7 @@ static const struct ka_keyword udp_keys[] = {
 	{.name = NULL},
 };
 
-static int read_misc_path(struct ka_parser *ka, const struct ka_keyword *key,
-			  const struct ka_line *line)
+static int read_misc_path(struct ka_parser *ka, const struct ka_line *line)
 {
 	const char *rest;
 	int r = ka_parse_program(ka, line, &ka->check->config.command, &rest);
@@ -370,15 +360,8 @@ static int read_misc_path(struct ka_parser *ka, const struct ka_keyword *key,
 	return r;
 }
 
-static int read_misc_dynamic(struct ka_parser *ka, const struct ka_keyword *key,
-			     const struct ka_line *line)
-{
-	ka->check->config.style = EXTERNAL_MISC_DYNAMIC;
-	return 0;
-}
-
 /* Parses "user USER" or "user USER GROUP". */
-static int read_user(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+static int read_user(struct ka_parser *ka, const struct ka_line *line)
 {
 	if (line->count > 2)
 		reader_warn(ka->at, "group %.40s is ignored: the user's primary group is used",
@@ -390,18 +373,17 @@ static int read_user(struct ka_parser *ka, const struct ka_keyword *key, const s
 static const struct ka_keyword misc_keys[] = {
 	{"misc_path", .read = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop", KA_NUMBER(check, misc_timeout, 0, 86400)},
-	{"misc_dynamic", "off", .read = read_misc_dynamic},
+	{"misc_dynamic", "off", .read = ka_read_flag, KA_FIELD(check, misc_dynamic)},
 	{"user", "script_user, or root", .read = read_user},
 	{.name = NULL},
 };
 
-static int set_track_file(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_track_file(struct ka_parser *ka, const char *value)
 {
 	for (size_t i = 0; i < ka->track_file_count; i++)
 		if (!strcmp(ka->track_files[i].name, value)) {
 			ka->check->file = ka->track_files[i].path;
-			if (!ka->check->factor)
-				ka->check->factor = ka->track_files[i].factor;
+			ka->check->factor = ka->check->factor ?: ka->track_files[i].factor;
 		}
 	if (!ka->check->file)
 		reader_warn(ka->at, "track_file %.40s is not defined before this line", value);
@@ -441,10 +423,9 @@ static const struct check_defaults {
 	[KA_FILE_CHECK] = {CHECK_EXTERNAL, 0, 1000},
 };
 
-static int read_check_block(struct ka_parser *ka, const struct ka_keyword *key,
-			    const struct ka_line *line)
+static int read_check_block(struct ka_parser *ka, const struct ka_line *line)
 {
-	const enum ka_check_type type = (enum ka_check_type)(key - ka_check_keywords);
+	const enum ka_check_type type = (enum ka_check_type)(ka->keyword - ka_check_keywords);
 	const struct check_defaults *defaults = &check_defaults[type];
 	struct ka_server *server = ka->server;
 	const struct reader at = *ka->at;
@@ -468,11 +449,12 @@ static int read_check_block(struct ka_parser *ka, const struct ka_keyword *key,
 	ka->check->config.tls = type == KA_SSL_GET;
 	if (type == KA_FILE_CHECK)
 		ka->check->inherited.alpha = 0;
-	ka->check->config.style = EXTERNAL_MISC_CHECK;
 	ka->check->config.hex = type == KA_UDP_CHECK;
 	ka->check->config.allow_empty_answer = type == KA_DNS_CHECK;
 	ka->check->config.type = type == KA_DNS_CHECK ? "SOA" : NULL;
 	r = ka_parse_block(ka, &ka_check_types[type], line);
+	ka->check->config.style = ka->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
+							    EXTERNAL_MISC_CHECK;
 	if (defaults->kind == CHECK_HTTP && !ka->check->config.url_count)
 		missing = "url";
 	else if (type == KA_MISC_CHECK && !ka->check->config.command)
@@ -480,7 +462,7 @@ static int read_check_block(struct ka_parser *ka, const struct ka_keyword *key,
 	else if (type == KA_FILE_CHECK && !ka->check->file)
 		missing = "track_file";
 	if (!r && missing)
-		reader_warn(&at, "%s is ignored, as in keepalived: it has no %s", key->name,
+		reader_warn(&at, "%s is ignored, as in keepalived: it has no %s", line->words[0],
 			    missing);
 	server->check_count += !missing;
 	ka->inherited = &server->inherited;

@@ -21,12 +21,12 @@
 
 #define DEFINITIONS_MAX 4096	      /* names; each line searches them */
 #define SUBSTITUTIONS_MAX 1000	      /* substitutions per line; stops recursive definitions */
-#define EXPANDED_LINE_MAX (64U << 10) /* maximum length of an expanded line */
+#define EXPANDED_LINE_MAX (64U << 10) /* bytes */
 #define SEQUENCE_ITEMS_MAX 65536
 #define INCLUDE_SIZE_MAX (1U << 20)
 /* bytes that each line counts towards KA_EXPANDED_SIZE_MAX, in addition to its text */
 #define LINE_OVERHEAD_BYTES 64
-#define EXPANSION_DEPTH_MAX 32 /* maximum depth of nested expansion */
+#define EXPANSION_DEPTH_MAX 32
 
 struct ka_definition {
 	const char *name;
@@ -72,18 +72,18 @@ static struct ka_definition *find_definition(const struct lexer *lexer, const ch
 /* Defines `name`, replacing any previous value. Either may be a failed allocation. */
 static int define(struct lexer *lexer, const char *name, const char *value)
 {
+	const struct ka_definition defined = {.name = name, .value = value};
 	struct ka_definition *definition;
 
 	if (!name || !value)
 		return -ENOMEM;
 	definition = find_definition(lexer, name, strlen(name));
-	if (!definition) {
-		if (pool_grow(lexer->at->lb_config, &lexer->definitions, lexer->definition_count,
-			      sizeof(*definition)))
-			return -ENOMEM;
-		definition = &lexer->definitions[lexer->definition_count++];
-	}
-	*definition = (struct ka_definition){.name = name, .value = value};
+	if (!definition)
+		return POOL_PUSH(lexer->at->lb_config, lexer->definitions, lexer->definition_count,
+				 defined) ?
+			       0 :
+			       -ENOMEM;
+	*definition = defined;
 	return 0;
 }
 
@@ -441,7 +441,8 @@ static bool pattern_may_be_empty(const struct lexer *lexer, const char *path)
  */
 static int include_pattern(struct lexer *lexer, const char *pattern, bool strict)
 {
-	const char *slash = lexer->at->file ? strrchr(lexer->at->file, '/') : NULL;
+	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->at->file, '/');
+	const int directory_length = slash ? (int)(slash + 1 - lexer->at->file) : 0;
 	char path[512];
 	glob_t found;
 	int r;
@@ -450,11 +451,7 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 		return make_fatal(reader_error(lexer->at,
 					       "includes are nested more than %d levels deep",
 					       KA_INCLUDE_DEPTH_MAX));
-	if (pattern[0] == '/' || !slash)
-		r = snprintf(path, sizeof(path), "%s", pattern);
-	else
-		r = snprintf(path, sizeof(path), "%.*s/%s", (int)(slash - lexer->at->file),
-			     lexer->at->file, pattern);
+	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->at->file, pattern);
 	if (r >= (int)sizeof(path))
 		return reader_error(lexer->at, "the name of an included file is too long");
 	r = watch_pattern_directory(lexer, path);
@@ -480,16 +477,13 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 	return r;
 }
 
-static int add_line(struct lexer *lexer, const struct ka_line *line)
+static int add_line(struct lexer *lexer, struct ka_line line)
 {
 	struct ka_lines *lines = lexer->lines;
 
-	if (pool_grow(lexer->at->lb_config, &lines->items, lines->count, sizeof(*line)))
-		return -ENOMEM;
-	lines->items[lines->count] = *line;
-	lines->items[lines->count].file = lexer->at->file;
-	lines->items[lines->count++].line = lexer->at->line;
-	return 0;
+	line.file = lexer->at->file;
+	line.line = lexer->at->line;
+	return POOL_PUSH(lexer->at->lb_config, lines->items, lines->count, line) ? 0 : -ENOMEM;
 }
 
 /* Splits text into words at whitespace and double quotes. Quoted words may contain whitespace. */
@@ -517,7 +511,7 @@ static int split_words(struct lexer *lexer, const char *text, size_t length)
 			return -ENOMEM;
 	}
 	line.words = words;
-	return line.count ? add_line(lexer, &line) : 0;
+	return line.count ? add_line(lexer, line) : 0;
 }
 
 static int add_brace(struct lexer *lexer, char brace)
@@ -526,7 +520,7 @@ static int add_brace(struct lexer *lexer, char brace)
 	struct ka_line *last = lines->count ? &lines->items[lines->count - 1] : NULL;
 
 	if (brace == '}')
-		return add_line(lexer, &(struct ka_line){.closes_block = true});
+		return add_line(lexer, (struct ka_line){.closes_block = true});
 	if (last && !last->closes_block && !last->opens_block)
 		last->opens_block = true;
 	else
@@ -709,7 +703,6 @@ static int process_line(struct lexer *lexer, const char *line)
 	return r;
 }
 
-/* Processes one raw line of the file. */
 static int process_raw_line(struct lexer *lexer, char *raw)
 {
 	const bool blank = !raw[strspn(raw, " \t")], continues = strip_line(raw);

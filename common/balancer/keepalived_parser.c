@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "balancer/pool.h"
@@ -16,26 +17,25 @@
 
 /* Values --------------------------------------------------------------------------------------- */
 
-#define DURATION_MAX_MS 86400000LL /* ms */
+#define DURATION_MAX_MS 86400000LL
 
-void *ka_field(const struct ka_parser *ka, const struct ka_keyword *key)
+void *ka_field(const struct ka_parser *ka)
 {
 	char *object;
 
-	memcpy(&object, (const char *)ka + key->object, sizeof(object));
-	return object + key->offset;
+	memcpy(&object, (const char *)ka + ka->keyword->object, sizeof(object));
+	return object + ka->keyword->offset;
 }
 
-static void store_integer(const struct ka_parser *ka, const struct ka_keyword *key,
-			  long long number)
+static void store_integer(const struct ka_parser *ka, long long number)
 {
-	void *field = ka_field(ka, key);
+	void *field = ka_field(ka);
 
-	if (key->size == sizeof(bool))
+	if (ka->keyword->size == sizeof(bool))
 		*(bool *)field = number;
-	else if (key->size == sizeof(uint16_t))
+	else if (ka->keyword->size == sizeof(uint16_t))
 		*(uint16_t *)field = (uint16_t)number;
-	else if (key->size == sizeof(uint32_t))
+	else if (ka->keyword->size == sizeof(uint32_t))
 		*(uint32_t *)field = (uint32_t)number;
 	else
 		*(long long *)field = number;
@@ -53,17 +53,17 @@ const char *ka_line_value(struct ka_parser *ka, const struct ka_line *line)
 	return line->words[1];
 }
 
-int ka_set_string(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+int ka_set_string(struct ka_parser *ka, const char *value)
 {
-	*(const char **)ka_field(ka, key) = value;
+	*(const char **)ka_field(ka) = value;
 	return 0;
 }
 
-int ka_read_string(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_read_string(struct ka_parser *ka, const struct ka_line *line)
 {
 	if (line->count > 1)
-		return ka_set_string(ka, key, ka_line_value(ka, line));
-	reader_warn(ka->at, "%s is ignored: it has no value", key->name);
+		return ka_set_string(ka, ka_line_value(ka, line));
+	reader_warn(ka->at, "%s is ignored: it has no value", ka->keyword->name);
 	return 0;
 }
 
@@ -99,12 +99,12 @@ bool ka_parse_number(struct ka_parser *ka, const struct ka_keyword *key, const c
 	return false;
 }
 
-int ka_set_number(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+int ka_set_number(struct ka_parser *ka, const char *value)
 {
 	long long number;
 
-	if (ka_parse_number(ka, key, value, key->min, key->max, &number))
-		store_integer(ka, key, number);
+	if (ka_parse_number(ka, ka->keyword, value, ka->keyword->min, ka->keyword->max, &number))
+		store_integer(ka, number);
 	return 0;
 }
 
@@ -126,8 +126,9 @@ static long long parse_seconds(const char *text)
 	return *end || seconds > DURATION_MAX_MS ? -1 : seconds * 1000 + fraction;
 }
 
-int ka_set_duration(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+int ka_set_duration(struct ka_parser *ka, const char *value)
 {
+	const struct ka_keyword *key = ka->keyword;
 	long long time = parse_seconds(value);
 
 	if (time < 0 && !num_parse_duration(value, &time) && time >= key->min)
@@ -143,27 +144,27 @@ int ka_set_duration(struct ka_parser *ka, const struct ka_keyword *key, const ch
 	}
 	if (time > DURATION_MAX_MS)
 		reader_warn(ka->at, "%s is reduced to the maximum of one day", key->name);
-	store_integer(ka, key, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
+	store_integer(ka, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
 	return 0;
 }
 
-int ka_read_boolean(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_read_boolean(struct ka_parser *ka, const struct ka_line *line)
 {
 	static const char *const words[] = {"false", "true", "off", "on", "no", "yes"};
 	const char *text = line->count > 1 ? line->words[1] : "true";
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		if (!strcmp(text, words[i])) {
-			store_integer(ka, key, i % 2 == 1);
+			store_integer(ka, i % 2 == 1);
 			return 0;
 		}
-	warn_invalid(ka, key, "true or false", text);
+	warn_invalid(ka, ka->keyword, "true or false", text);
 	return 0;
 }
 
-int ka_read_flag(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_read_flag(struct ka_parser *ka, const struct ka_line *line)
 {
-	store_integer(ka, key, true);
+	store_integer(ka, true);
 	return 0;
 }
 
@@ -217,7 +218,7 @@ int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
 {
 	const char *const *words = ka_split_quoted(ka->at->lb_config, line->text);
 	const char **command;
-	const char *path;
+	const char *path = NULL;
 
 	*ret_user = NULL;
 	if (!words)
@@ -228,9 +229,8 @@ int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
 	if (!command)
 		return -ENOMEM;
 	*ret_user = words[2];
-	path = command[0] && command[0][0] == '/' ? command[0] :
-	       command[0] && command[0][0]	  ? find_program(ka, command[0]) :
-						    NULL;
+	if (command[0] && command[0][0])
+		path = command[0][0] == '/' ? command[0] : find_program(ka, command[0]);
 	if (!path) {
 		reader_warn(ka->at, "%s is ignored: cannot find program '%.80s'", line->words[0],
 			    words[1]);
@@ -241,8 +241,7 @@ int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
 	return 0;
 }
 
-int ka_read_weight_factor(struct ka_parser *ka, const struct ka_keyword *key,
-			  const struct ka_line *line)
+int ka_read_weight_factor(struct ka_parser *ka, const struct ka_line *line)
 {
 	const char *value = line->count > 1 ? line->words[1] : ka_line_value(ka, line);
 	const bool minus = value && value[0] == '-';
@@ -251,10 +250,10 @@ int ka_read_weight_factor(struct ka_parser *ka, const struct ka_keyword *key,
 
 	if (!value)
 		return -EINVAL;
-	if (!ka_parse_number(ka, key, value + minus, 0, INT32_MAX, &weight))
+	if (!ka_parse_number(ka, ka->keyword, value + minus, 0, INT32_MAX, &weight))
 		return 0;
 	value = pool_format(ka->at->lb_config, "%s%lld", minus != reverse ? "-" : "", weight);
-	return value ? ka_set_string(ka, key, value) : -ENOMEM;
+	return value ? ka_set_string(ka, value) : -ENOMEM;
 }
 
 /* Blocks --------------------------------------------------------------------------------------- */
@@ -305,9 +304,7 @@ static size_t edit_distance(const char *a, const char *b)
 			const size_t changed = before + (strncasecmp(a, b + i - 1, 1) != 0);
 
 			before = row[i];
-			row[i] = row[i] < row[i - 1] ? row[i] + 1 : row[i - 1] + 1;
-			if (changed < row[i])
-				row[i] = changed;
+			row[i] = MIN(changed, MIN(row[i], row[i - 1]) + 1);
 		}
 	}
 	return row[length];
@@ -356,7 +353,7 @@ static int skip_unknown_keyword(struct ka_parser *ka, const struct ka_line *line
 			    (*type)->name);
 	else
 		reader_warn(ka->at, "ignoring unknown keyword '%.60s'", word);
-	return ka_skip(ka, NULL, line);
+	return ka_skip(ka, line);
 }
 
 /* Returns whether the line opens a block of an outer level, which means that a } is missing. */
@@ -377,12 +374,13 @@ static int parse_line(struct ka_parser *ka, const struct ka_line *line)
 
 	if (!key)
 		return skip_unknown_keyword(ka, line);
+	ka->keyword = key;
 	if (key->block)
 		return ka_parse_block(ka, key->block, line);
 	if (key->read)
-		return key->read(ka, key, line);
+		return key->read(ka, line);
 	value = ka_line_value(ka, line);
-	return value ? key->set(ka, key, value) : -EINVAL;
+	return value ? key->set(ka, value) : -EINVAL;
 }
 
 int ka_parse_body(struct ka_parser *ka, const struct ka_block_type *type)
@@ -449,13 +447,13 @@ int ka_parse_block(struct ka_parser *ka, const struct ka_block_type *type,
 	return 0;
 }
 
-int ka_ignore(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_ignore(struct ka_parser *ka, const struct ka_line *line)
 {
-	reader_warn(ka->at, "%s has no effect: %s", line->words[0], key->note);
-	return ka_skip(ka, key, line);
+	reader_warn(ka->at, "%s has no effect: %s", line->words[0], ka->keyword->note);
+	return ka_skip(ka, line);
 }
 
-int ka_skip(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_skip(struct ka_parser *ka, const struct ka_line *line)
 {
 	if (line->opens_block)
 		skip_block(ka);

@@ -15,26 +15,23 @@
 #include "balancer/keepalived_lines.h"
 
 struct ka_parser;
-struct ka_keyword;
 
 /*
  * A keyword has one of two handlers. A ka_value_handler receives the line's single value, whose absence is an
  * error; a ka_line_handler parses the line itself. Both return 0 or -errno.
  */
-typedef int ka_value_handler(struct ka_parser *ka, const struct ka_keyword *key, const char *value);
-typedef int ka_line_handler(struct ka_parser *ka, const struct ka_keyword *key,
-			    const struct ka_line *line);
+typedef int ka_value_handler(struct ka_parser *ka, const char *value);
+typedef int ka_line_handler(struct ka_parser *ka, const struct ka_line *line);
 
 struct ka_keyword {
 	const char *name;
 	const char *default_text; /* description of the default, or NULL */
 	ka_value_handler *set;
 	ka_line_handler *read;
-	const struct ka_block_type
-		*block;		     /* instead of a handler: the keyword only opens this block */
-	size_t object, offset, size; /* the field to set; see KA_FIELD */
-	long long min, max;	     /* of a number; a duration has only a minimum, in ms */
-	const char *note;	     /* for a keyword without effect: the reason; otherwise NULL */
+	const struct ka_block_type *block; /* instead of a handler: the block that it opens */
+	size_t object, offset, size;	   /* the field to set; see KA_FIELD */
+	long long min, max;		   /* of a number; a duration has only a minimum, in ms */
+	const char *note; /* for a keyword without effect: the reason; otherwise NULL */
 };
 
 /* In a row of a table: names the field ka->pointer->member, which ka_field() then returns. */
@@ -46,7 +43,6 @@ struct ka_keyword {
 	.set = ka_set_number, KA_FIELD(pointer, member), .min = (lowest), .max = (highest)
 #define KA_DURATION(pointer, member) .set = ka_set_duration, KA_FIELD(pointer, member)
 
-/* A kind of block, with its keywords. */
 struct ka_block_type {
 	const char *name;		  /* NULL: the top level of the file */
 	const struct ka_keyword *keys[4]; /* NULL-terminated; each table ends with an empty row */
@@ -103,9 +99,10 @@ struct ka_check {
 	struct ka_connection connection, *hosts;
 	size_t host_count;
 	long long retry_default;
-	long long delay_default;    /* ms before a retry; 0: delay_loop */
-	long long misc_timeout;	    /* seconds; 0: the service's delay_loop */
-	long long min_reply_length; /* UDP_CHECK's min_reply_length in bytes */
+	long long delay_default; /* ms before a retry; 0: delay_loop */
+	long long misc_timeout;	 /* seconds; 0: the service's delay_loop */
+	bool misc_dynamic;
+	long long min_reply_length; /* UDP_CHECK, in bytes */
 	const char *file, *factor;  /* FILE_CHECK: the file, and the multiplier for its value */
 };
 
@@ -125,7 +122,8 @@ struct ka_virtual_server {
 	int family;		   /* 0: derived from the servers */
 	struct ipvs_server method; /* only the forwarding fields are used */
 	struct ka_inherited_options inherited;
-	long long weight; /* default weight of its servers */
+	const struct ka_globals *globals; /* may be set anywhere in the file */
+	long long weight;		  /* default weight of its servers */
 	struct ka_server *servers;
 	size_t server_count;
 	/* sorry_server; not configured if it has neither address nor name */
@@ -161,11 +159,12 @@ struct ka_globals {
 	const char *ca_file;
 };
 
-/* The parser's state. virtual, server, check and the like point to the blocks that are open. */
+/* virtual, server, check and the like point to the blocks that are open. */
 struct ka_parser {
 	struct reader *at; /* the current file and line */
 	struct ka_lines lines;
 	size_t next;
+	const struct ka_keyword *keyword; /* of the current line */
 	const struct ka_open_block *level;
 	struct ka_virtual_server *virtuals, *virtual;
 	size_t virtual_count;
@@ -186,7 +185,7 @@ struct ka_parser {
 	struct reader ignored_at;
 };
 
-void *ka_field(const struct ka_parser *ka, const struct ka_keyword *key);
+void *ka_field(const struct ka_parser *ka);
 
 /* Handlers that set the keyword's field. An invalid value causes a warning and changes nothing. */
 ka_value_handler ka_set_number, ka_set_string;
@@ -198,8 +197,7 @@ ka_line_handler ka_read_weight_factor; /* the multiplier of a tracked file: "N" 
 
 /* Block types and tables that are shared between files. */
 extern const struct ka_block_type ka_virtual_server_type, ka_real_server_type;
-extern const struct ka_keyword
-	ka_check_keywords[]; /* the check blocks of a real_server, e.g. HTTP_GET */
+extern const struct ka_keyword ka_check_keywords[]; /* a real_server's check blocks */
 extern const struct ka_block_type ka_check_types[KA_CHECK_TYPE_COUNT], ka_url_type,
 	ka_smtp_host_type;
 

@@ -16,46 +16,41 @@ static void parse_tunnel_options(struct ka_parser *ka, const struct ka_line *lin
 				 struct ipvs_server *to)
 {
 	static const struct ka_keyword port_key = {.name = "port"};
-	long long port = 0;
 
 	for (size_t i = 2; line->words[i]; i++) {
 		const char *word = line->words[i], *value = line->words[i + 1];
+		const char *type = value && !strcmp(word, "type") ? value : "";
+		long long port;
 
-		if (!strcmp(word, "type") && value && !strcmp(value, "ipip")) {
-			to->tunnel_type = IP_VS_CONN_F_TUNNEL_TYPE_IPIP;
-		} else if (!strcmp(word, "type") && value && !strcmp(value, "gue")) {
-			to->tunnel_type = IP_VS_CONN_F_TUNNEL_TYPE_GUE;
-		} else if (!strcmp(word, "type") && value && !strcmp(value, "gre")) {
-			to->tunnel_type = IP_VS_CONN_F_TUNNEL_TYPE_GRE;
+		if (!strcmp(type, "ipip") || !strcmp(type, "gue") || !strcmp(type, "gre")) {
+			(void)reader_parse_forwarding(ka->at, line->words[++i], to);
 		} else if (!strcmp(word, "port") && value) {
-			if (ka_parse_number(ka, &port_key, value, 1, UINT16_MAX, &port))
+			if (ka_parse_number(ka, &port_key, line->words[++i], 1, UINT16_MAX, &port))
 				to->tunnel_port = (uint16_t)port;
-		} else if (!strcmp(word, "csum") || !strcmp(word, "nocsum") ||
-			   !strcmp(word, "remcsum")) {
-			to->tunnel_flags = word[0] == 'c' ? IP_VS_TUNNEL_ENCAP_FLAG_CSUM :
-					   word[0] == 'r' ? IP_VS_TUNNEL_ENCAP_FLAG_REMCSUM :
-							    0;
-			continue;
+		} else if (!strcmp(word, "csum")) {
+			to->tunnel_flags = IP_VS_TUNNEL_ENCAP_FLAG_CSUM;
+		} else if (!strcmp(word, "remcsum")) {
+			to->tunnel_flags = IP_VS_TUNNEL_ENCAP_FLAG_REMCSUM;
+		} else if (!strcmp(word, "nocsum")) {
+			to->tunnel_flags = 0;
 		} else {
 			reader_warn(ka->at, "ignoring unknown tunnel option '%.40s'", word);
-			continue;
 		}
-		i++;
 	}
 }
 
 /* Parses NAT, DR or TUN, which must be uppercase, for a service, a server or the sorry server. */
-static int read_forwarding_method(struct ka_parser *ka, const struct ka_keyword *key,
-				  const struct ka_line *line)
+static int read_forwarding_method(struct ka_parser *ka, const struct ka_line *line)
 {
 	const char *value = line->count > 1 ? line->words[1] : ka_line_value(ka, line);
-	struct ipvs_server *to = ka_field(ka, key);
+	struct ipvs_server *to = ka_field(ka);
 	const bool sorry = to == &ka->virtual->sorry.server;
 
 	if (!value)
 		return -EINVAL;
 	if (sorry && !to->address.family && !ka->virtual->sorry.name) {
-		reader_warn(ka->at, "%s is ignored: it must follow sorry_server", key->name);
+		reader_warn(ka->at, "%s is ignored: it must follow sorry_server",
+			    ka->keyword->name);
 		return 0;
 	}
 	if (!strcmp(value, "NAT")) {
@@ -69,7 +64,7 @@ static int read_forwarding_method(struct ka_parser *ka, const struct ka_keyword 
 		reader_warn(
 			ka->at,
 			"%s must be NAT, DR or TUN, in capitals, not '%.40s': the line is ignored (the default is NAT)",
-			key->name, value);
+			ka->keyword->name, value);
 		return 0;
 	}
 	if (sorry)
@@ -80,20 +75,19 @@ static int read_forwarding_method(struct ka_parser *ka, const struct ka_keyword 
 }
 
 /* Parses a notification script for a state change of the service or the server. */
-static int read_notify(struct ka_parser *ka, const struct ka_keyword *key,
-		       const struct ka_line *line)
+static int read_notify(struct ka_parser *ka, const struct ka_line *line)
 {
-	const char *const **to = ka_field(ka, key);
+	const char *const **to = ka_field(ka);
 	const char *user = NULL;
 	int r;
 
 	if (*to) {
-		reader_warn(ka->at, "ignoring duplicate %s", key->name);
+		reader_warn(ka->at, "ignoring duplicate %s", ka->keyword->name);
 		return 0;
 	}
 	r = ka_parse_program(ka, line, to, &user);
 	if (!r && user)
-		reader_warn(ka->at, "%s runs as root, not as %.40s", key->name, user);
+		reader_warn(ka->at, "%s runs as root, not as %.40s", ka->keyword->name, user);
 	return r;
 }
 
@@ -152,8 +146,7 @@ static bool parse_server_address(struct ka_parser *ka, const struct ka_line *lin
 	return !reader_parse_host(ka->at, text, server);
 }
 
-static int read_real_server(struct ka_parser *ka, const struct ka_keyword *key,
-			    const struct ka_line *line)
+static int read_real_server(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct ka_virtual_server *v = ka->virtual;
 	int r;
@@ -170,15 +163,14 @@ static int read_real_server(struct ka_parser *ka, const struct ka_keyword *key,
 		ka->inherited = &ka->server->inherited;
 		r = ka_parse_block(ka, &ka_real_server_type, line);
 	} else {
-		r = ka_skip(ka, key, line);
+		r = ka_skip(ka, line);
 	}
 	ka->server = NULL;
 	ka->inherited = &v->inherited;
 	return r;
 }
 
-static int read_sorry_server(struct ka_parser *ka, const struct ka_keyword *key,
-			     const struct ka_line *line)
+static int read_sorry_server(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct lb_server sorry = {.id = 0};
 
@@ -191,38 +183,32 @@ static int read_sorry_server(struct ka_parser *ka, const struct ka_keyword *key,
 	return 0;
 }
 
-static int set_scheduler(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_scheduler(struct ka_parser *ka, const char *value)
 {
 	struct ipvs_service *service = &ka->virtual->config.service;
 
-	if (scheduler_is_known(value)) {
-		(void)snprintf(service->scheduler, sizeof(service->scheduler), "%s", value);
-		return 0;
-	}
+	if (scheduler_is_known(value))
+		return reader_parse_scheduler(ka->at, value, service);
 	reader_warn(
 		ka->at,
 		"%s: unknown scheduler '%.40s', using %s (valid: rr wrr lc wlc lblc lblcr sh mh dh fo ovf sed nq twos)",
-		key->name, value, service->scheduler);
+		ka->keyword->name, value, service->scheduler);
 	return 0;
 }
 
-static int read_service_flag(struct ka_parser *ka, const struct ka_keyword *key,
-			     const struct ka_line *line)
+static int read_service_flag(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct ipvs_service *service = &ka->virtual->config.service;
-	const char *dash = strchr(key->name, '-');
-	const size_t length = dash && key->name[0] != 'f' ? (size_t)(dash - key->name) : 0;
+	const char *flag = line->words[0];
+	const bool needs_scheduler = !strncmp(flag, "sh-", 3) || !strncmp(flag, "mh-", 3);
 
-	if (length && (strlen(service->scheduler) != length ||
-		       strncmp(service->scheduler, key->name, length) != 0)) {
-		reader_warn(ka->at, "%s has no effect: it must follow lb_algo %.2s", key->name,
-			    key->name);
-		return 0;
-	}
-	return reader_parse_flag(ka->at, key->name, service);
+	if (!needs_scheduler || (!strncmp(service->scheduler, flag, 2) && !service->scheduler[2]))
+		return reader_parse_flag(ka->at, flag, service);
+	reader_warn(ka->at, "%s has no effect: it must follow lb_algo %.2s", flag, flag);
+	return 0;
 }
 
-static int set_protocol(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_protocol(struct ka_parser *ka, const char *value)
 {
 	const int protocol = protocol_from_name(value);
 
@@ -233,7 +219,7 @@ static int set_protocol(struct ka_parser *ka, const struct ka_keyword *key, cons
 	return 0;
 }
 
-static int set_ip_family(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_ip_family(struct ka_parser *ka, const char *value)
 {
 	const int family = !strcmp(value, "inet")  ? AF_INET :
 			   !strcmp(value, "inet6") ? AF_INET6 :
@@ -249,8 +235,7 @@ static int set_ip_family(struct ka_parser *ka, const struct ka_keyword *key, con
 	return 0;
 }
 
-static int read_persistence(struct ka_parser *ka, const struct ka_keyword *key,
-			    const struct ka_line *line)
+static int read_persistence(struct ka_parser *ka, const struct ka_line *line)
 {
 	struct ipvs_service *service = &ka->virtual->config.service;
 	const char *value = line->words[1];
@@ -259,13 +244,12 @@ static int read_persistence(struct ka_parser *ka, const struct ka_keyword *key,
 	/* Like keepalived, ignore 0 and keep the previous value. */
 	if (value && !value[strspn(value, "0")])
 		return 0;
-	if (!value || ka_parse_number(ka, key, value, 1, 31 * 86400LL, &seconds))
+	if (!value || ka_parse_number(ka, ka->keyword, value, 1, 31 * 86400LL, &seconds))
 		service->persistence = (uint32_t)seconds;
 	return 0;
 }
 
-static int set_persistence_granularity(struct ka_parser *ka, const struct ka_keyword *key,
-				       const char *value)
+static int set_persistence_granularity(struct ka_parser *ka, const char *value)
 {
 	struct ka_virtual_server *v = ka->virtual;
 	int family = v->family;
@@ -288,8 +272,7 @@ static int set_persistence_granularity(struct ka_parser *ka, const struct ka_key
 	return 0;
 }
 
-static int set_persistence_engine(struct ka_parser *ka, const struct ka_keyword *key,
-				  const char *value)
+static int set_persistence_engine(struct ka_parser *ka, const char *value)
 {
 	struct ipvs_service *service = &ka->virtual->config.service;
 
@@ -300,12 +283,12 @@ static int set_persistence_engine(struct ka_parser *ka, const struct ka_keyword 
 	return 0;
 }
 
-static int set_quorum(struct ka_parser *ka, const struct ka_keyword *key, const char *value)
+static int set_quorum(struct ka_parser *ka, const char *value)
 {
 	long long number;
 
-	if (ka_parse_number(ka, key, value, key->min, UINT32_MAX, &number))
-		*(int *)ka_field(ka, key) = number < INT32_MAX ? (int)number : INT32_MAX;
+	if (ka_parse_number(ka, ka->keyword, value, ka->keyword->min, UINT32_MAX, &number))
+		*(int *)ka_field(ka) = number < INT32_MAX ? (int)number : INT32_MAX;
 	return 0;
 }
 
@@ -396,7 +379,7 @@ static bool parse_service_key(struct ka_parser *ka, const struct ka_line *line)
 	return true;
 }
 
-int ka_read_virtual(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_read_virtual(struct ka_parser *ka, const struct ka_line *line)
 {
 	if (line->count < 2 || (line->count < 3 && (!strcmp(line->words[1], "group") ||
 						    !strcmp(line->words[1], "fwmark"))))
@@ -407,12 +390,12 @@ int ka_read_virtual(struct ka_parser *ka, const struct ka_keyword *key, const st
 		return -ENOMEM;
 	ka->virtual = &ka->virtuals[ka->virtual_count];
 	*ka->virtual = (struct ka_virtual_server){
-		.at = *ka->at, .inherited = KA_INHERITED_INIT, .weight = 1};
+		.at = *ka->at, .inherited = KA_INHERITED_INIT, .globals = ka->globals, .weight = 1};
 	ka->virtual->config = (struct lb_service){
 		.service.scheduler = "wlc", .quorum = 1, .file = line->file, .line = line->line};
 	ka->inherited = &ka->virtual->inherited;
 	if (!parse_service_key(ka, line))
-		return ka_skip(ka, key, line);
+		return ka_skip(ka, line);
 	ka->virtual_count++;
 	return ka_parse_block(ka, &ka_virtual_server_type, line);
 }
@@ -428,10 +411,7 @@ static int group_add(struct ka_parser *ka, struct ka_group *group, const struct 
 			ka->at,
 			"a group of more than %d addresses is not supported: use one fwmark service for all of them",
 			GROUP_ADDRESSES_MAX);
-	if (pool_grow(ka->at->lb_config, &group->keys, group->key_count, sizeof(*key)))
-		return -ENOMEM;
-	group->keys[group->key_count++] = *key;
-	return 0;
+	return POOL_PUSH(ka->at->lb_config, group->keys, group->key_count, *key) ? 0 : -ENOMEM;
 }
 
 /* Parses the end of a range: a full address, or only its last component. */
@@ -458,13 +438,12 @@ static bool parse_range_end(const char *text, const struct inet *first, struct i
  */
 static bool network_last_address(const char *text, const struct inet *first, struct inet *ret_last)
 {
-	const size_t size = inet_size(first->family);
 	int bits;
 
 	if (inet_prefix_parse(text, first->family, &bits) || !bits)
 		return false;
 	*ret_last = *first;
-	for (size_t i = 0; i < size; i++) {
+	for (size_t i = 0; i < inet_size(first->family); i++) {
 		const int left = bits - (int)i * 8;
 		const unsigned char host = left >= 8 ? 0 : left <= 0 ? 0xff : 0xff >> left;
 
@@ -514,7 +493,7 @@ static int parse_group_entry(struct ka_parser *ka, struct ka_group *group,
 	}
 }
 
-int ka_read_group(struct ka_parser *ka, const struct ka_keyword *key, const struct ka_line *line)
+int ka_read_group(struct ka_parser *ka, const struct ka_line *line)
 {
 	const char *name = ka_line_value(ka, line);
 	struct ka_group *group;

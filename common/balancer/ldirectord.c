@@ -20,7 +20,6 @@
 
 #include "balancer/ldirectord_virtual.h"
 #include "balancer/pool.h"
-#include "balancer/reader.h"
 #include "base/buf.h"
 #include "base/file.h"
 
@@ -30,18 +29,16 @@ enum ld_scope {
 	LD_SCOPE_BOTH = 3
 };
 
-/* The parser's state. */
 struct ld_parser {
 	struct reader *at;
 	struct ld_options global;
 	struct ld_virtual virtual;
-	bool in_virtual;	   /* within a virtual service */
+	bool in_virtual;
 	struct ld_value *executed; /* files named by execute= */
 	size_t executed_count;
 };
 
 #define LD_BLANKS " \t\r"
-#define LD_DIGITS "0123456789"
 
 static void warn_ignored(const struct reader *at, const char *name, const char *rest)
 {
@@ -132,12 +129,7 @@ static void *option_field(struct ld_parser *ld, const struct ld_option *option)
 
 static int set_seconds(struct ld_parser *ld, const struct ld_option *option, char *value)
 {
-	long seconds = 0;
-	int r = parse_number(ld->at, option->name, value, 1, 86400, &seconds);
-
-	if (!r)
-		*(long long *)option_field(ld, option) = seconds * 1000LL;
-	return r;
+	return parse_number(ld->at, option->name, value, 1, 86400, option_field(ld, option));
 }
 
 static int set_count(struct ld_parser *ld, const struct ld_option *option, char *value)
@@ -163,8 +155,7 @@ static int set_word(struct ld_parser *ld, const struct ld_option *option, char *
 	struct ld_value *field = option_field(ld, option);
 
 	field->line = ld->at->line;
-	field->text = first_word(ld->at, option->name, value);
-	field->text = *field->text ? field->text : NULL;
+	field->text = *first_word(ld->at, option->name, value) ? value : NULL;
 	return 0;
 }
 
@@ -215,12 +206,12 @@ static int set_maintenancedir(struct ld_parser *ld, const struct ld_option *opti
 
 static int add_execute_file(struct ld_parser *ld, const struct ld_option *option, char *value)
 {
-	struct ld_value *executed;
+	const struct ld_value file = {.line = ld->at->line};
+	struct ld_value *executed =
+		POOL_PUSH(ld->at->lb_config, ld->executed, ld->executed_count, file);
 
-	if (pool_grow(ld->at->lb_config, &ld->executed, ld->executed_count, sizeof(*executed)))
+	if (!executed)
 		return -ENOMEM;
-	executed = &ld->executed[ld->executed_count++];
-	executed->line = ld->at->line;
 	return parse_quoted(ld->at, option->name, value, &executed->text);
 }
 
@@ -244,11 +235,9 @@ static int reject(struct ld_parser *ld, const struct ld_option *option, char *va
 static int add_real_server(struct ld_parser *ld, const struct ld_option *option, char *value)
 {
 	struct ld_virtual *v = &ld->virtual;
+	const struct ld_value line = {value, ld->at->line};
 
-	if (pool_grow(ld->at->lb_config, &v->real_servers, v->real_count, sizeof(*v->real_servers)))
-		return -ENOMEM;
-	v->real_servers[v->real_count++] = (struct ld_value){value, ld->at->line};
-	return 0;
+	return POOL_PUSH(ld->at->lb_config, v->real_servers, v->real_count, line) ? 0 : -ENOMEM;
 }
 
 static int set_checkport(struct ld_parser *ld, const struct ld_option *option, char *value)
@@ -458,7 +447,7 @@ void ldirectord_keywords(keyword_visitor visit, void *data)
 
 /* Lines and files ------------------------------------------------------------------------------ */
 
-#define EXECUTE_FILE_SIZE_MAX (1U << 20) /* maximum size of a file named by execute= */
+#define EXECUTE_FILE_SIZE_MAX (1U << 20) /* bytes */
 
 /*
  * Global options also apply to services that precede them in the file, so services are read in a
@@ -537,7 +526,7 @@ static int assign_option(struct ld_parser *ld, enum ld_pass pass, const char *na
 							  .ipv6 = ipv6,
 							  .protocol = LD_UNSET,
 							  .service.scheduler = "wrr",
-							  .options = LD_OPTIONS_INIT};
+							  .options.quiescent = LD_UNSET};
 		ld->in_virtual = pass == LD_PASS_SERVICES;
 		return 0;
 	}
@@ -623,7 +612,7 @@ static int read_execute_file(struct reader *at, const struct ld_value *executed,
 
 static int parse_file(struct reader *at, const char *text)
 {
-	struct ld_parser ld = {.at = at, .global = LD_OPTIONS_INIT};
+	struct ld_parser ld = {.at = at};
 	int r = watch_file(at->lb_config, at->file);
 
 	if (r)

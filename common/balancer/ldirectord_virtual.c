@@ -12,7 +12,6 @@
 
 #include "balancer/host_name.h"
 #include "balancer/pool.h"
-#include "balancer/registry.h"
 #include "base/num.h"
 
 #define PERL_PATH "/usr/bin/perl"
@@ -22,7 +21,6 @@
 #define RANGE_SERVERS_MAX 4096 /* maximum number of servers in an address range */
 #define LD_WEIGHT_MAX 65535
 #define DNS_PORT 53 /* the DNS port, whose protocol defaults to udp */
-#define LD_DIGITS "0123456789"
 #define SHELL_PATH "/bin/sh"
 
 /* Health checks, with ldirectord's defaults ---------------------------------------------------- */
@@ -174,52 +172,36 @@ static int select_check_type(const struct ld_virtual *v, struct check *check)
 	return 0;
 }
 
-/* Returns the first argument that is not LD_UNSET. */
-static long long first_configured(long long first, long long second, long long fallback)
-{
-	if (first != LD_UNSET)
-		return first;
-	return second != LD_UNSET ? second : fallback;
-}
-
 /*
  * Returns the check's timeout. checktimeout and negotiatetimeout default to each other, first
  * within the service and then globally.
  */
-static long long check_timeout(const struct ld_virtual *v, const struct ld_options *global,
-			       enum check_kind kind)
+static long check_timeout_s(const struct ld_options *own, const struct ld_options *global,
+			    enum check_kind kind)
 {
-	const long long connect = first_configured(
-		v->options.checktimeout, v->options.negotiatetimeout,
-		first_configured(global->checktimeout, global->negotiatetimeout, 5000));
-	const long long negotiate = first_configured(
-		v->options.negotiatetimeout, v->options.checktimeout,
-		first_configured(global->negotiatetimeout, global->checktimeout, 30000));
+	const long global_connect = global->checktimeout ?: global->negotiatetimeout ?: 5;
+	const long global_negotiate = global->negotiatetimeout ?: global->checktimeout ?: 30;
+	const long connect = own->checktimeout ?: own->negotiatetimeout ?: global_connect;
+	const long negotiate = own->negotiatetimeout ?: own->checktimeout ?: global_negotiate;
 
-	switch (kind) {
-	case CHECK_CONNECT:
-	case CHECK_PING:
-	case CHECK_UDP:
-	case CHECK_EXTERNAL:
-		return connect;
-	case CHECK_LDAP:
-	case CHECK_RADIUS:
+	if (kind == CHECK_LDAP || kind == CHECK_RADIUS)
 		return connect < negotiate ? connect : negotiate; /* ldirectord applies both */
-	default:
-		return negotiate;
-	}
+	if (kind == CHECK_CONNECT || kind == CHECK_PING || kind == CHECK_UDP ||
+	    kind == CHECK_EXTERNAL)
+		return connect;
+	return negotiate;
 }
 
 static void set_timing(const struct ld_virtual *v, const struct ld_options *global,
 		       struct check *check)
 {
-	check->interval = first_configured(v->options.checkinterval, global->checkinterval, 10000);
+	check->interval = 1000LL * (v->options.checkinterval ?: global->checkinterval ?: 10);
 	check->retry_interval = check->interval;
-	check->timeout = check_timeout(v, global, check->kind);
-	check->fall = (int)first_configured(v->options.failurecount, global->failurecount, 1);
+	check->timeout = 1000LL * check_timeout_s(&v->options, global, check->kind);
+	check->fall = (int)(v->options.failurecount ?: global->failurecount ?: 1);
 	if (check->kind == CHECK_PING)
-		check->fall *= (int)first_configured(v->options.checkcount, global->checkcount, 1);
-	if (v->options.checkinterval != LD_UNSET && !global->forks)
+		check->fall *= (int)(v->options.checkcount ?: global->checkcount ?: 1);
+	if (v->options.checkinterval && !global->forks)
 		reader_warn(
 			&v->at,
 			"the service's own checkinterval is used, although ldirectord would need fork=yes for that");
@@ -378,40 +360,36 @@ static void set_check_port(const struct ld_virtual *v, const struct reader *at, 
  * -errno.
  */
 static int build_check(const struct ld_virtual *v, const struct ld_options *global,
-		       struct check *ret_check)
+		       struct check *check)
 {
 	const struct reader at = position_of(v, &v->request);
-	struct check check = check_with_defaults(CHECK_CONNECT);
-	int r = select_check_type(v, &check);
+	const int r = select_check_type(v, check);
 
 	if (r)
 		return r;
-	set_timing(v, global, &check);
-	check.login = v->login;
-	check.password = v->passwd;
-	check.database = v->database;
-	check.secret = v->secret ? v->secret : "";
-	check.host = v->virtualhost;
-	check.tls_name = v->virtualhost;
-	check.method = v->httpmethod;
-	if (check.kind == CHECK_SIP && !check.login) {
+	set_timing(v, global, check);
+	check->login = v->login;
+	check->password = v->passwd;
+	check->database = v->database;
+	check->secret = v->secret ? v->secret : "";
+	check->host = v->virtualhost;
+	check->tls_name = v->virtualhost;
+	check->method = v->httpmethod;
+	if (check->kind == CHECK_SIP && !check->login) {
 		char host[128] = "";
 
 		/* A server may be configured to expect ldirectord's default login. */
 		(void)gethostname(host, sizeof(host) - 1);
-		check.login = pool_format(at.lb_config, "ldirectord@%s", host);
+		check->login = pool_format(at.lb_config, "ldirectord@%s", host);
 	}
-	if (check.kind == CHECK_RADIUS && !v->secret)
+	if (check->kind == CHECK_RADIUS && !v->secret)
 		reader_warn(&v->at,
 			    "secret= is not set: a RADIUS server will not answer the health check");
-	r = set_request(v, &at, v->request.text, v->receive.text, &check);
-	*ret_check = check;
-	return r;
+	return set_request(v, &at, v->request.text, v->receive.text, check);
 }
 
 /* Real servers: ADDRESS[->LAST][:PORT] METHOD [OPTIONS] ---------------------------------------- */
 
-/* The real= line being parsed. */
 struct real_server_line {
 	const struct ld_virtual *virtual;
 	struct reader at; /* position of the line in the file */
@@ -512,13 +490,11 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 {
 	struct lb_config *lb_config = real->at.lb_config;
 	char *plain = pool_strdup(lb_config, text);
-	char *quote, *end;
+	char *quote = plain ? strchr(plain, '"') : NULL, *end = quote ? strrchr(quote, '"') : NULL;
 	const char *const *words;
 
 	if (!plain)
 		return -ENOMEM;
-	quote = strchr(plain, '"');
-	end = quote ? strrchr(plain, '"') : NULL;
 	if (quote && parse_request_and_answer(real, quote, end))
 		return -EINVAL;
 	if (quote)
@@ -555,8 +531,8 @@ static bool lookup_ipv4(const char *host, struct inet *ret_address)
 {
 	if (host_name_is_valid(host))
 		return !hosts_file_find(host, AF_INET, ret_address);
-	return !inet_parse(host, ret_address) && ret_address->family == AF_INET &&
-	       ret_address->prefix == INET_NO_PREFIX;
+	return ipvs_parse_address(host, strlen(host), ret_address) &&
+	       ret_address->family == AF_INET;
 }
 
 static uint32_t host_order(const struct inet *address)
@@ -634,14 +610,12 @@ static int add_name_range(struct real_server_line *real, const char *first, cons
 /* Parses a port number or a name from /etc/services, preferring the entry for `protocol`. */
 static int parse_port(const struct reader *at, const char *text, int protocol, uint16_t *ret_port)
 {
-	const struct servent *found;
+	const struct servent *found = NULL;
 
 	/* Each search reads /etc/services. */
-	if (!text[strspn(text, "0123456789")])
-		return reader_parse_port(at, text, protocol, ret_port);
-	found = getservbyname(text, protocol == IPPROTO_UDP ? "udp" : "tcp");
-	if (!found)
-		found = getservbyname(text, NULL);
+	if (text[strspn(text, LD_DIGITS)])
+		found = getservbyname(text, protocol == IPPROTO_UDP ? "udp" : "tcp") ?:
+				getservbyname(text, NULL);
 	if (!found)
 		return reader_parse_port(at, text, protocol, ret_port);
 	*ret_port = ntohs((uint16_t)found->s_port);
@@ -858,9 +832,10 @@ static int configure_fallback(const struct ld_virtual *v, const struct ld_option
 
 int ld_build_service(struct ld_virtual *v, const struct ld_options *global)
 {
-	const bool quiescent = first_configured(v->options.quiescent, global->quiescent, false);
+	const bool quiescent = v->options.quiescent == LD_UNSET ? global->quiescent :
+								  v->options.quiescent;
 	struct lb_service *service;
-	struct check check;
+	struct check check = check_with_defaults(CHECK_CONNECT);
 	const bool fwmark = *v->address && !v->address[strspn(v->address, LD_DIGITS)];
 	int r = fwmark ? parse_fwmark(v, v->address) : parse_endpoint(v, v->address);
 

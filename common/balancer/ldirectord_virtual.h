@@ -10,6 +10,7 @@
 #include "balancer/reader.h"
 
 #define LD_UNSET (-1)
+#define LD_DIGITS "0123456789"
 
 /* An option's value and line number. `text` is NULL if the option is not set. */
 struct ld_value {
@@ -19,10 +20,10 @@ struct ld_value {
 
 /* Options that a virtual service inherits from the global section unless it sets them. */
 struct ld_options {
-	long long checktimeout, negotiatetimeout, checkinterval; /* milliseconds or LD_UNSET */
-	long failurecount, checkcount;				 /* counts, or LD_UNSET */
-	int quiescent;						 /* 0, 1 or LD_UNSET */
-	bool forks;						 /* fork=yes; global only */
+	long checktimeout, negotiatetimeout, checkinterval; /* seconds; 0: not set */
+	long failurecount, checkcount;			    /* 0: not set */
+	int quiescent;					    /* 0 or 1; in a service also LD_UNSET */
+	bool forks;					    /* fork=yes; global only */
 	struct ld_value fallback, fallback6, fallbackcommand;
 };
 
@@ -41,14 +42,6 @@ struct ld_virtual {
 	struct ld_value *real_servers;
 	size_t real_count;
 };
-
-#define LD_OPTIONS_INIT                                                                            \
-	((struct ld_options){.checktimeout = LD_UNSET,                                             \
-			     .negotiatetimeout = LD_UNSET,                                         \
-			     .checkinterval = LD_UNSET,                                            \
-			     .failurecount = LD_UNSET,                                             \
-			     .checkcount = LD_UNSET,                                               \
-			     .quiescent = LD_UNSET})
 
 /* Adds the service with its servers and checks to the configuration. */
 int ld_build_service(struct ld_virtual *virtual, const struct ld_options *global);

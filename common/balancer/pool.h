@@ -25,6 +25,12 @@ char *pool_format(struct lb_config *lb_config, const char *format, ...) PRINTF_L
  */
 int pool_grow(struct lb_config *lb_config, void *items, size_t count, size_t size);
 
+/* Appends a copy of the item to such an array and increments `count`. Returns the copy, or NULL. */
+#define POOL_PUSH(lb_config, items, count, item)                                                   \
+	(pool_grow(lb_config, &(items), count, sizeof(*(items))) ?                                 \
+		 NULL :                                                                            \
+		 ((items)[count] = (item), &(items)[(count)++]))
+
 /* Appends `text`, which may be a failed allocation, to a NULL-terminated list. Returns 0 or -ENOMEM. */
 int pool_append(struct lb_config *lb_config, const char ***list, size_t *count, const char *text);
 

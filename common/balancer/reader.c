@@ -14,7 +14,6 @@
 
 #include "balancer/host_name.h"
 #include "balancer/pool.h"
-#include "balancer/registry.h"
 #include "base/fault.h"
 #include "base/hash.h"
 #include "base/num.h"
@@ -95,7 +94,7 @@ int reader_parse_number(const struct reader *reader, const char *name, const cha
 
 int reader_parse_address(const struct reader *reader, const char *text, struct inet *ret_address)
 {
-	if (!inet_parse(text, ret_address) && ret_address->prefix == INET_NO_PREFIX)
+	if (ipvs_parse_address(text, strlen(text), ret_address))
 		return 0;
 	return reader_error(
 		reader,
@@ -123,8 +122,7 @@ int reader_parse_port(const struct reader *reader, const char *text, int protoco
 
 int reader_parse_host(const struct reader *reader, const char *text, struct lb_server *server)
 {
-	if (!inet_parse(text, &server->server.address) &&
-	    server->server.address.prefix == INET_NO_PREFIX)
+	if (ipvs_parse_address(text, strlen(text), &server->server.address))
 		return 0;
 	if (!host_name_is_valid(text))
 		return reader_error(reader, "'%.60s' must be an address or a host name", text);
@@ -285,30 +283,21 @@ int reader_parse_command(const struct reader *reader, const char *text,
 
 struct lb_service *reader_add_service(const struct reader *reader)
 {
+	const struct lb_service service = {.quorum = 1, .file = reader->file, .line = reader->line};
 	struct lb_config *lb_config = reader->lb_config;
-	struct lb_service *service;
 
-	if (pool_grow(lb_config, &lb_config->services, lb_config->service_count, sizeof(*service)))
-		return NULL;
-	service = &lb_config->services[lb_config->service_count++];
-	service->quorum = 1;
-	service->file = reader->file;
-	service->line = reader->line;
-	return service;
+	return POOL_PUSH(lb_config, lb_config->services, lb_config->service_count, service);
 }
 
 struct lb_server *reader_add_server(const struct reader *reader, struct lb_service *service,
 				    bool fallback)
 {
-	struct lb_server **list = fallback ? &service->fallbacks : &service->servers;
-	size_t *count = fallback ? &service->fallback_count : &service->server_count;
-	struct lb_server *server;
+	const struct lb_server server = {.server.weight = 1};
 
-	if (pool_grow(reader->lb_config, list, *count, sizeof(*server)))
-		return NULL;
-	server = &(*list)[(*count)++];
-	server->server.weight = 1;
-	return server;
+	if (fallback)
+		return POOL_PUSH(reader->lb_config, service->fallbacks, service->fallback_count,
+				 server);
+	return POOL_PUSH(reader->lb_config, service->servers, service->server_count, server);
 }
 
 struct check check_with_defaults(enum check_kind kind)
@@ -330,11 +319,9 @@ int reader_add_check(const struct reader *reader, struct lb_server *server,
 {
 	struct check *copy = pool_memdup(reader->lb_config, check, sizeof(*check));
 
-	if (!copy || pool_grow(reader->lb_config, &server->checks, server->check_count,
-			       sizeof(*server->checks)))
-		return -ENOMEM;
-	server->checks[server->check_count++] = copy;
-	return 0;
+	return copy && POOL_PUSH(reader->lb_config, server->checks, server->check_count, copy) ?
+		       0 :
+		       -ENOMEM;
 }
 
 /* Returns the server's port in the kernel's table. Without NAT, packets keep the service's port. */
@@ -376,11 +363,11 @@ static void index_reserve(struct lb_config_index *table, size_t count)
 	hash_index_open(&table->lookup, table->capacity);
 }
 
-struct lb_service *reader_find_service(const struct reader *reader, size_t count,
-				       const struct ipvs_key *key)
+struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t count,
+					  const struct ipvs_key *key)
 {
-	struct lb_service *services = reader->lb_config->services;
-	struct lb_config_index *table = &reader->lb_config->service_index;
+	struct lb_service *services = lb_config->services;
+	struct lb_config_index *table = &lb_config->service_index;
 
 	index_reserve(table, count);
 	for (; table->count < count; table->count++)
@@ -415,28 +402,20 @@ struct lb_server *reader_find_server(const struct reader *reader, const struct l
 
 /* The final validation ------------------------------------------------------------------------- */
 
-static bool is_single_line(const char *text)
+static bool has_line_break(const char *text)
 {
-	return !text || !strpbrk(text, "\r\n");
+	return text && strpbrk(text, "\r\n");
 }
 
-/* Rejects line breaks in values that are sent within a protocol line. */
-static int reject_line_breaks(const struct reader *at, const struct check *check)
+/* Returns whether a value that is sent within a protocol line would end that line. */
+static bool check_has_line_break(const struct check *check)
 {
-	const char *const texts[] = {check->host,    check->login,  check->password,
-				     check->request, check->method, check->version};
-	bool valid = true;
-
-	if (!check_kind_has_trait(check->kind, TRAIT_LINE_BASED))
-		return 0;
-	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		valid &= is_single_line(texts[i]);
 	for (size_t i = 0; i < check->url_count; i++)
-		valid &= is_single_line(check->urls[i].path) && is_single_line(check->urls[i].host);
-	return valid ? 0 :
-		       reader_error(
-			       at,
-			       "the check's host, login, password and request must not contain a line feed");
+		if (has_line_break(check->urls[i].path) || has_line_break(check->urls[i].host))
+			return true;
+	return has_line_break(check->host) || has_line_break(check->login) ||
+	       has_line_break(check->password) || has_line_break(check->request) ||
+	       has_line_break(check->method) || has_line_break(check->version);
 }
 
 static int finish_check(const struct reader *at, struct check *check)
@@ -459,8 +438,10 @@ static int finish_check(const struct reader *at, struct check *check)
 		return reader_error(at, "the check interval must be at least 10 ms");
 	if (check->timeout < 1)
 		return reader_error(at, "the timeout of a check must not be 0");
-	if (reject_line_breaks(at, check))
-		return -EINVAL;
+	if (check_kind_has_trait(check->kind, TRAIT_LINE_BASED) && check_has_line_break(check))
+		return reader_error(
+			at,
+			"the check's host, login, password and request must not contain a line feed");
 	if (!check_kind_has_trait(check->kind, TRAIT_REQUESTS_FILE) || !check->request)
 		return 0;
 	if (check->tls)
@@ -535,7 +516,8 @@ static int finish_service(const struct reader *at, struct lb_service *service)
 	if (finish_servers(at, service, service->servers, service->server_count) ||
 	    finish_servers(at, service, service->fallbacks, service->fallback_count))
 		return -EINVAL;
-	if (reader_find_service(at, (size_t)(service - at->lb_config->services), &s->key))
+	if (lb_config_find_service(at->lb_config, (size_t)(service - at->lb_config->services),
+				   &s->key))
 		return reader_error(at, "%s is defined twice", ipvs_key_text(&s->key, text));
 	return 0;
 }

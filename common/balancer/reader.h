@@ -90,8 +90,8 @@ int reader_add_check(const struct reader *reader, struct lb_server *server,
 		     const struct check *check);
 
 /* Return the match among the first `count` services, or servers of `list`; NULL if there is none. */
-struct lb_service *reader_find_service(const struct reader *reader, size_t count,
-				       const struct ipvs_key *key);
+struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t count,
+					  const struct ipvs_key *key);
 struct lb_server *reader_find_server(const struct reader *reader, const struct lb_service *service,
 				     struct lb_server *list, size_t count,
 				     const struct lb_server *server);

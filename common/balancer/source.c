@@ -82,30 +82,19 @@ int source_parse_for_host(const char *host, const char *name, const char *text,
 	return r;
 }
 
-int source_parse(const char *name, const char *text, struct lb_config *ret_lb_config,
-		 struct fault *fault)
-{
-	return source_parse_for_host(NULL, name, text, ret_lb_config, fault);
-}
-
-static int read_stdin(struct buf *text)
-{
-	AUTO_BUF struct buf raw = BUF_INIT;
-	const int r = file_read_fd(STDIN_FILENO, SOURCE_FILE_SIZE_MAX, &raw);
-
-	return r ? r : file_decode(&raw, text);
-}
-
 int source_read_file(const char *path, struct lb_config *ret_lb_config, struct fault *fault)
 {
-	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_BUF struct buf raw = BUF_INIT, text = BUF_INIT;
 	const bool input = !strcmp(path, "-");
 	char reason[FILE_ERROR_TEXT_MAX];
-	int r = input ? read_stdin(&text) : file_read_text(path, SOURCE_FILE_SIZE_MAX, &text);
+	int r = input ? file_read_fd(STDIN_FILENO, SOURCE_FILE_SIZE_MAX, &raw) :
+			file_read_text(path, SOURCE_FILE_SIZE_MAX, &text);
 
 	*ret_lb_config = LB_CONFIG_INIT;
+	if (!r && input)
+		r = file_decode(&raw, &text);
 	if (r)
 		return fault_set(fault, FAULT_ARGS, r, "%s: %s", path,
 				 file_error_text(r, SOURCE_FILE_SIZE_MAX, reason));
-	return source_parse(input ? "input" : path, text.data, ret_lb_config, fault);
+	return source_parse_for_host(NULL, input ? "input" : path, text.data, ret_lb_config, fault);
 }

@@ -16,10 +16,9 @@ struct lb_config;
  */
 int source_read_file(const char *path, struct lb_config *ret_lb_config, struct fault *fault);
 
-/* Like source_read_file(), for a text. The name is used in messages and to resolve relative includes. */
-int source_parse(const char *name, const char *text, struct lb_config *ret_lb_config,
-		 struct fault *fault);
-
-/* Like source_parse(), but evaluates keepalived's @ conditions for the host name `host`. */
+/*
+ * Like source_read_file(), for a text. The name is used in messages and to resolve relative includes.
+ * keepalived's @ conditions are evaluated for the name `host`, or for this host if that is NULL.
+ */
 int source_parse_for_host(const char *host, const char *name, const char *text,
 			  struct lb_config *ret_lb_config, struct fault *fault);

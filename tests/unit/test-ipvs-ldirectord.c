@@ -88,7 +88,7 @@ static void reads(const char *text, const char *want, const char *warning)
 	struct fault fault = FAULT_INIT;
 	bool found = !warning && !lb_config.warning_count;
 
-	if (source_parse("f", text, &lb_config, &fault))
+	if (source_parse_for_host(NULL, "f", text, &lb_config, &fault))
 		fail_msg("%s\n%s", text, fault.reason);
 	print_lb_config(&out, &lb_config);
 	assert_string_equal(out.data, want);
@@ -158,7 +158,7 @@ static void test_port_selects_default_health_check(void **state)
 		(void)snprintf(text, sizeof(text), "virtual=10.0.0.1:%s\n\treal=10.0.0.2:%s masq\n",
 			       rows[i].port, rows[i].port);
 		(void)snprintf(want, sizeof(want), " masq 1 %s ", rows[i].check);
-		assert_int_equal(source_parse("f", text, &lb_config, &fault), 0);
+		assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
 		print_lb_config(&out, &lb_config);
 		if (!strstr(out.data, want))
 			fail_msg("%s instead of %s", out.data, rows[i].check);
@@ -369,7 +369,7 @@ static void test_all_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(source_parse("f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_memory_equal(fault.reason, want[0], strlen(want[0]));
 	for (size_t i = 0; i < ARRAY_SIZE(want) && i < lb_config.problem_count; i++)
 		assert_string_equal(lb_config.problems[i], want[i]);
@@ -411,7 +411,7 @@ static void test_fallbackcommand_becomes_quorum_down_command(void **state)
 		char text[200];
 
 		(void)snprintf(text, sizeof(text), "fallbackcommand=\"%s\"\n" WEB, rows[i].command);
-		assert_int_equal(source_parse("f", text, &lb_config, &fault), 0);
+		assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
 		for (size_t k = 0; k < ARRAY_SIZE(rows[i].words) && rows[i].words[k]; k++)
 			assert_string_equal(lb_config.services[0].quorum_down[k], rows[i].words[k]);
 	}
@@ -464,7 +464,7 @@ static void test_every_listed_keyword_is_parsed(void **state)
 
 		(void)snprintf(text, sizeof(text), "%s%s=\n", *seen.names[i] == '/' ? "" : WEB "\t",
 			       name);
-		(void)source_parse("f", text, &lb_config, &fault);
+		(void)source_parse_for_host(NULL, "f", text, &lb_config, &fault);
 		assert_null(strstr(fault.reason, "unknown option"));
 		assert_null(strstr(fault.reason, "unknown global option"));
 		assert_null(strstr(fault.reason, "indent"));

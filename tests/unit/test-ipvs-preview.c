@@ -20,7 +20,7 @@ static void read_text(const char *text, struct lb_config *ret_lb_config)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (source_parse("f", text, ret_lb_config, &fault))
+	if (source_parse_for_host(NULL, "f", text, ret_lb_config, &fault))
 		fail_msg("%s", fault.reason);
 }
 

@@ -78,7 +78,7 @@ static void read_file(const char *path, struct lb_config *ret_lb_config, struct 
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	assert_int_equal(file_read(path, SOURCE_FILE_SIZE_MAX, &text), 0);
-	if (source_parse(path, text.data, ret_lb_config, &fault))
+	if (source_parse_for_host(NULL, path, text.data, ret_lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	print_lb_config(out, ret_lb_config);
 }
@@ -172,7 +172,8 @@ static void read_wrong(const struct rejected_case *rows, size_t count)
 		AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 		struct fault fault = FAULT_INIT;
 
-		assert_int_equal(source_parse("f", rows[i].text, &lb_config, &fault), -EINVAL);
+		assert_int_equal(source_parse_for_host(NULL, "f", rows[i].text, &lb_config, &fault),
+				 -EINVAL);
 		assert_string_equal(fault.reason, rows[i].reason);
 	}
 }
@@ -221,7 +222,7 @@ static void test_accepts_servers_given_by_name(void **state)
 		struct fault fault = FAULT_INIT;
 		const struct lb_server *server, *sorry;
 
-		if (source_parse("f", texts[i], &lb_config, &fault))
+		if (source_parse_for_host(NULL, "f", texts[i], &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		server = &lb_config.services[0].servers[0];
 		sorry = &lb_config.services[0].fallbacks[0];
@@ -245,7 +246,7 @@ static void test_rejects_recursive_include(void **state)
 	(void)snprintf(path, sizeof(path), "%s/self.conf", scratch->directory);
 	(void)snprintf(text, sizeof(text), "include %s\ninclude %s\nx {\n}\n", path, path);
 	assert_int_equal(file_replace(path, text, strlen(text)), 0);
-	assert_int_equal(source_parse(path, text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(source_parse_for_host(NULL, path, text, &lb_config, &fault), -EINVAL);
 	assert_non_null(strstr(fault.reason, "the file includes itself"));
 }
 
@@ -335,14 +336,15 @@ static void test_detects_keepalived_or_ldirectord_format(void **state)
 	struct fault fault = FAULT_INIT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(keepalived); i++) {
-		if (source_parse("f", keepalived[i], &lb_config, &fault))
+		if (source_parse_for_host(NULL, "f", keepalived[i], &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		lb_config_release(&lb_config);
 	}
-	if (source_parse("f", ldirectord[0], &lb_config, &fault))
+	if (source_parse_for_host(NULL, "f", ldirectord[0], &lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	lb_config_release(&lb_config);
-	assert_int_equal(source_parse("f", ldirectord[1], &lb_config, &fault), -EINVAL);
+	assert_int_equal(source_parse_for_host(NULL, "f", ldirectord[1], &lb_config, &fault),
+			 -EINVAL);
 	assert_string_equal(lb_config.problems[0], "f:5: 'include that\"' is not NAME = VALUE");
 }
 
@@ -356,7 +358,7 @@ static void test_all_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(source_parse("f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_string_equal(
 		fault.reason,
 		"f:2: the lower threshold l:5 is above the upper threshold u:1 (3 more: "

@@ -320,11 +320,11 @@ static void test_callback_gets_file_name_as_one_argument(void **state)
 		struct fault fault = FAULT_INIT;
 		struct lb_config lb_config;
 
-		assert_int_equal(source_parse(awkward[i],
-					      "callback=\"/bin/tell it\"\n"
-					      "virtual=192.0.2.1:80\n"
-					      "  real=192.0.2.2:80 masq\n  checktype=on\n",
-					      &lb_config, &fault),
+		assert_int_equal(source_parse_for_host(NULL, awkward[i],
+						       "callback=\"/bin/tell it\"\n"
+						       "virtual=192.0.2.1:80\n"
+						       "  real=192.0.2.2:80 masq\n  checktype=on\n",
+						       &lb_config, &fault),
 				 0);
 		assert_string_equal(lb_config.on_reload[1], "it");
 		assert_string_equal(lb_config.on_reload[2], awkward[i]);
