@@ -18,28 +18,19 @@ static const char *const balances[] = {"weight", "bytraffic", NULL};
 static const char *const no_quorum_actions[] = {"withdraw", "ignore", NULL};
 static const char *const read_only[] = {"any", "yes", "no", NULL};
 
-#define TEXT_PARAM(row, member_, fallback_, brief_, text_)                                         \
+/* A reloadable parameter that is named after its member of struct ipvs_config. */
+#define RELOADABLE_PARAM(kind, member, default_, brief_, text_, ...)                               \
 	{                                                                                          \
-		.name = (row), CONFIG_FIELD(PARAM_STRING, member_), .default_value = (fallback_),  \
-		.reloadable = true, .brief = (brief_), .text = (text_),                            \
+		.name = #member, CONFIG_FIELD(kind, member), .default_value = (default_),          \
+		.reloadable = true, .brief = (brief_), .text = (text_), __VA_ARGS__                \
 	}
-#define DURATION_PARAM(row, member_, fallback_, brief_, text_)                                     \
-	{                                                                                          \
-		.name = (row), CONFIG_FIELD(PARAM_DURATION, member_),                              \
-		.default_value = (fallback_), .max = ONE_DAY_MS, .reloadable = true,               \
-		.brief = (brief_), .text = (text_),                                                \
-	}
-#define INTEGER_PARAM(row, member_, fallback_, min_, max_, brief_, text_)                          \
-	{                                                                                          \
-		.name = (row), CONFIG_FIELD(PARAM_INTEGER, member_), .default_value = (fallback_), \
-		.min = (min_), .max = (max_), .reloadable = true, .brief = (brief_),               \
-		.text = (text_),                                                                   \
-	}
-#define BOOLEAN_PARAM(row, member_, fallback_, brief_, text_)                                      \
-	{                                                                                          \
-		.name = (row), CONFIG_FIELD(PARAM_BOOLEAN, member_), .default_value = (fallback_), \
-		.reloadable = true, .brief = (brief_), .text = (text_),                            \
-	}
+#define TEXT_PARAM(...) RELOADABLE_PARAM(PARAM_STRING, __VA_ARGS__)
+#define BOOLEAN_PARAM(...) RELOADABLE_PARAM(PARAM_BOOLEAN, __VA_ARGS__)
+#define DURATION_PARAM(...) RELOADABLE_PARAM(PARAM_DURATION, __VA_ARGS__, .max = ONE_DAY_MS)
+#define CHOICE_PARAM(member, default_, choices_, ...)                                              \
+	RELOADABLE_PARAM(PARAM_CHOICE, member, default_, __VA_ARGS__, .choices = (choices_))
+#define INTEGER_PARAM(member, default_, min_, max_, ...)                                           \
+	RELOADABLE_PARAM(PARAM_INTEGER, member, default_, __VA_ARGS__, .min = (min_), .max = (max_))
 
 const struct param ipvs_params[] = {
 	{
@@ -99,12 +90,12 @@ const struct param ipvs_params[] = {
 			"Unsupported settings are reported with file and line.",
 	},
 	BOOLEAN_PARAM(
-		"autoreload", autoreload, "false", "reload config when it changes",
+		autoreload, "false", "reload config when it changes",
 		"Reloads automatically when the configuration file or an included file changes. "
 		"If the new file is invalid, the error is logged and the previous configuration "
 		"stays in effect."),
 	TEXT_PARAM(
-		"realservers", realservers, NULL, "real servers",
+		realservers, NULL, "real servers",
 		"Comma-separated list of \"ADDRESS[:PORT] [masq|gate|ipip|gue|gre] [WEIGHT] "
 		"[NAME=VALUE...]\", for example \"192.168.120.86:443 masq 2, 192.168.120.87:443 "
 		"masq 1\". ADDRESS can be a host name. The forwarding method is NAT (masq), direct "
@@ -112,219 +103,170 @@ const struct param ipvs_params[] = {
 		"weight 1. Options: upper (connection limit), lower (level at which the server "
 		"receives connections again), tunnel_port, and check, check_port and "
 		"check_request, which override those parameters for this server."),
-	TEXT_PARAM("fallback", fallback, NULL, "fallback (sorry) servers",
+	TEXT_PARAM(fallback, NULL, "fallback (sorry) servers",
 		   "Servers that receive all traffic while too few real servers are healthy (see "
 		   "quorum), in the format of realservers. They have no health checks. While they "
 		   "are in use, the resource is degraded, not failed."),
 	TEXT_PARAM(
-		"scheduler", scheduler, "wrr", "load balancing algorithm",
+		scheduler, "wrr", "load balancing algorithm",
 		"An IPVS scheduler (rr wrr lc wlc lblc lblcr dh sh mh sed nq fo ovf), optionally "
 		"followed by flags: mh-port, mh-fallback, sh-port, sh-fallback, flag-1 to flag-3, "
 		"ops."),
 	INTEGER_PARAM(
-		"persistence", persistence, "0", 0, 2678400,
-		"session persistence timeout in seconds",
+		persistence, "0", 0, 2678400, "session persistence timeout in seconds",
 		"Sends a client's new connections to the same real server for this long. With 0, "
 		"each connection is scheduled independently."),
-	TEXT_PARAM("netmask", netmask, NULL, "persistence granularity",
+	TEXT_PARAM(netmask, NULL, "persistence granularity",
 		   "A netmask or prefix length. With persistence, all clients in one such network "
 		   "use the same real server."),
-	TEXT_PARAM("engine", engine, NULL, "persistence engine",
+	TEXT_PARAM(engine, NULL, "persistence engine",
 		   "With sip, persistence follows the SIP Call-ID instead of the client address."),
-	BOOLEAN_PARAM("quiescent", quiescent, "false", "keep failed servers at weight 0",
+	BOOLEAN_PARAM(quiescent, "false", "keep failed servers at weight 0",
 		      "Keeps a failed real server in the IPVS table at weight 0, so that its "
 		      "established connections can continue. In a persistent service it is still "
 		      "removed, because its clients would keep returning to it, unless "
 		      "expire_quiescent_template is set."),
 	BOOLEAN_PARAM(
-		"alpha", alpha, "false", "treat servers as down at start",
+		alpha, "false", "treat servers as down at start",
 		"Requires check_rise successful health checks before a real server first receives "
 		"traffic. Without alpha, one successful check is enough."),
 	INTEGER_PARAM(
-		"quorum", quorum, "1", 1, 1000000, "minimum total weight of healthy servers",
+		quorum, "1", 1, 1000000, "minimum total weight of healthy servers",
 		"If the weights of the healthy real servers add up to less, traffic goes to the "
 		"fallback. Without a fallback, see withdraw. This is unrelated to cluster quorum."),
 	INTEGER_PARAM(
-		"hysteresis", hysteresis, "0", 0, 1000000, "margin around quorum",
+		hysteresis, "0", 0, 1000000, "margin around quorum",
 		"A service loses its quorum below quorum - hysteresis, and regains it at quorum + "
 		"hysteresis."),
 	BOOLEAN_PARAM(
-		"withdraw", withdraw, "false", "remove a service that is below quorum",
+		withdraw, "false", "remove a service that is below quorum",
 		"Removes a virtual service from the IPVS table while it is below quorum and has "
 		"no fallback. Otherwise the remaining real servers continue to serve it."),
-	{
-		.name = "balance",
-		CONFIG_FIELD(PARAM_CHOICE, balance),
-		.choices = balances,
-		.default_value = "weight",
-		.reloadable = true,
-		.brief = "what the weights distribute",
-		.text = "weight: the scheduler distributes connections by weight. bytraffic: the weights "
-			"in the kernel are adjusted continuously, so that each real server's share of the "
-			"bytes matches its configured weight.",
-	},
+	CHOICE_PARAM(
+		balance, "weight", balances, "what the weights distribute",
+		"weight: the scheduler distributes connections by weight. bytraffic: the weights "
+		"in the kernel are adjusted continuously, so that each real server's share of the "
+		"bytes matches its configured weight."),
 	DURATION_PARAM(
-		"slow_start", slow_start, "0", "ramp-up time of a recovered server",
+		slow_start, "0", "ramp-up time of a recovered server",
 		"A real server's weight rises gradually over this time after it recovers. With 0, "
 		"it gets its full weight immediately."),
-	{
-		.name = "check",
-		CONFIG_FIELD(PARAM_CHOICE, check),
-		.choices = registry_names,
-		.default_value = "connect",
-		.reloadable = true,
-		.brief = "health check type",
-		.text = "connect opens a TCP connection. http, https, smtp, dns, mysql, pgsql, ldap(s), "
-			"imap(s), pop(s), ftp, nntp, sip and radius speak that protocol. simpletcp sends "
-			"check_request and expects check_receive. ping, udp and sctp test reachability. "
-			"external runs check_command: exit status 0 means up, 1 down, and 2 to 255 up "
-			"with a weight of the status minus 2. agent reads an HAProxy agent-check reply. "
-			"on and off treat the server as always up or always down.",
-	},
+	CHOICE_PARAM(
+		check, "connect", registry_names, "health check type",
+		"connect opens a TCP connection. http, https, smtp, dns, mysql, pgsql, ldap(s), "
+		"imap(s), pop(s), ftp, nntp, sip and radius speak that protocol. simpletcp sends "
+		"check_request and expects check_receive. ping, udp and sctp test reachability. "
+		"external runs check_command: exit status 0 means up, 1 down, and 2 to 255 up "
+		"with a weight of the status minus 2. agent reads an HAProxy agent-check reply. "
+		"on and off treat the server as always up or always down."),
 	DURATION_PARAM(
-		"check_interval", check_interval, "10s", "health check interval",
+		check_interval, "10s", "health check interval",
 		"Time between health checks of a real server. Identical checks of the same server "
 		"in several services run only once."),
 	DURATION_PARAM(
-		"check_timeout", check_timeout, "5s", "health check timeout",
+		check_timeout, "5s", "health check timeout",
 		"Time limit for a whole health check, including the connection, the TLS handshake "
 		"and the complete response."),
 	INTEGER_PARAM(
-		"check_retries", check_retries, "1", 0, 1000, "health check retries",
+		check_retries, "1", 0, 1000, "health check retries",
 		"A real server is marked down after check_retries + 1 consecutive failed checks."),
 	DURATION_PARAM(
-		"check_retry_interval", check_retry_interval, "1s",
-		"health check interval after a failure",
+		check_retry_interval, "1s", "health check interval after a failure",
 		"Controls how soon a check is repeated to confirm that a server has failed "
 		"(check_retries) or recovered (check_rise): after a quarter of this time, but "
 		"between 20 and 500 ms."),
 	INTEGER_PARAM(
-		"check_rise", check_rise, "1", 1, 1000, "successful checks needed to recover",
+		check_rise, "1", 1, 1000, "successful checks needed to recover",
 		"A failed real server is marked up after this many consecutive successful checks."),
 	DURATION_PARAM(
-		"check_warmup", check_warmup, NULL, "time over which checks are spread",
+		check_warmup, NULL, "time over which checks are spread",
 		"After the first round, health checks are staggered over this time, so that they "
 		"do not all run together. The default is check_interval."),
-	{
-		.name = "check_address",
-		CONFIG_FIELD(PARAM_ADDRESS, check_address),
-		.reloadable = true,
-		.brief = "health check address",
-		.text = "Sends health checks to this address instead of the real server's.",
-	},
-	{
-		.name = "check_port",
-		CONFIG_FIELD(PARAM_PORT, check_port),
-		.reloadable = true,
-		.brief = "health check port",
-		.text = "Sends health checks to this port instead of the real server's, for example to a "
-			"separate status service.",
-	},
+	RELOADABLE_PARAM(PARAM_ADDRESS, check_address, NULL, "health check address",
+			 "Sends health checks to this address instead of the real server's."),
+	RELOADABLE_PARAM(
+		PARAM_PORT, check_port, NULL, "health check port",
+		"Sends health checks to this port instead of the real server's, for example to a "
+		"separate status service."),
 	TEXT_PARAM(
-		"check_request", check_request, NULL, "health check request",
+		check_request, NULL, "health check request",
 		"http: the URL path. dns: the name to query. mysql and pgsql: the SQL statement. "
 		"simpletcp and udp: the text to send. ldap: the search base. ftp: a file to "
 		"fetch, anonymously unless check_login is set."),
-	TEXT_PARAM("check_receive", check_receive, NULL, "expected health check response",
+	TEXT_PARAM(check_receive, NULL, "expected health check response",
 		   "A regular expression (PCRE) that the response must match."),
-	TEXT_PARAM("check_host", check_host, NULL, "host name for health checks",
+	TEXT_PARAM(check_host, NULL, "host name for health checks",
 		   "http: the Host header and the TLS server name. smtp: the name sent in HELO."),
-	TEXT_PARAM("check_method", check_method, NULL, "HTTP method",
+	TEXT_PARAM(check_method, NULL, "HTTP method",
 		   "The method of http and https checks: GET or HEAD."),
-	TEXT_PARAM("check_status", check_status, NULL, "accepted HTTP status codes",
+	TEXT_PARAM(check_status, NULL, "accepted HTTP status codes",
 		   "Codes and ranges, for example \"200-299,302\". The default is 200 to 299."),
-	TEXT_PARAM("check_digest", check_digest, NULL, "expected MD5 digest of the HTTP body",
+	TEXT_PARAM(check_digest, NULL, "expected MD5 digest of the HTTP body",
 		   "The digest in hexadecimal, as printed by keepalived's genhash."),
-	TEXT_PARAM("check_type", check_type, NULL, "DNS record type",
+	TEXT_PARAM(check_type, NULL, "DNS record type",
 		   "The record type that a dns check queries: A, AAAA, NS, CNAME, SOA, MX or TXT."),
 	TEXT_PARAM(
-		"check_login", check_login, NULL, "health check user name",
+		check_login, NULL, "health check user name",
 		"The user name for checks that log in, such as mysql, pgsql, ftp, imap and pop."),
-	{
-		.name = "check_password_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, check_password_file),
-		.reloadable = true,
-		.brief = "health check password file",
-		.text = "A file owned by root with mode 0600, whose first line is the password. Quotes "
-			"and spaces are part of the password; the line ending and a byte-order mark are "
-			"not.",
-	},
-	TEXT_PARAM("check_database", check_database, NULL, "health check database",
+	RELOADABLE_PARAM(
+		PARAM_SECRET_FILE, check_password_file, NULL, "health check password file",
+		"A file owned by root with mode 0600, whose first line is the password. Quotes "
+		"and spaces are part of the password; the line ending and a byte-order mark are "
+		"not."),
+	TEXT_PARAM(check_database, NULL, "health check database",
 		   "The database that a mysql or pgsql check connects to."),
-	DURATION_PARAM("check_lag", check_lag, NULL, "maximum replication lag",
+	DURATION_PARAM(check_lag, NULL, "maximum replication lag",
 		       "A mysql check fails if the server's replication lag exceeds this time. By "
 		       "default, lag is ignored."),
-	BOOLEAN_PARAM("check_lag_weight", check_lag_weight, "false",
-		      "reduce the weight as replication lag grows",
+	BOOLEAN_PARAM(check_lag_weight, "false", "reduce the weight as replication lag grows",
 		      "Scales a real server's weight from its full value at no lag down to 1 at "
 		      "check_lag."),
-	{
-		.name = "check_read_only",
-		CONFIG_FIELD(PARAM_CHOICE, check_read_only),
-		.choices = read_only,
-		.default_value = "any",
-		.reloadable = true,
-		.brief = "required value of read_only",
-		.text = "A mysql check fails unless read_only has this value. Use no to select the "
-			"primary, and yes to select replicas.",
-	},
-	TEXT_PARAM("check_command", check_command, NULL, "external health check program",
+	CHOICE_PARAM(check_read_only, "any", read_only, "required value of read_only",
+		     "A mysql check fails unless read_only has this value. Use no to select the "
+		     "primary, and yes to select replicas."),
+	TEXT_PARAM(check_command, NULL, "external health check program",
 		   "The program that check=external runs, with its arguments."),
-	TEXT_PARAM("check_user", check_user, NULL, "user that runs check_command",
-		   "The default is root."),
+	TEXT_PARAM(check_user, NULL, "user that runs check_command", "The default is root."),
 	BOOLEAN_PARAM(
-		"check_verify", check_verify, "false", "verify TLS certificates",
+		check_verify, "false", "verify TLS certificates",
 		"Verifies the real server's certificate against check_ca_file or the system's CA "
 		"certificates, and against the name in check_host."),
-	TEXT_PARAM("check_ca_file", check_ca_file, NULL, "CA certificate file",
+	TEXT_PARAM(check_ca_file, NULL, "CA certificate file",
 		   "A PEM file with the CA certificates for check_verify."),
 	TEXT_PARAM(
-		"sync_interface", sync_interface, NULL, "interface for connection sync",
+		sync_interface, NULL, "interface for connection sync",
 		"Enables connection sync, which lets established connections survive a failover. "
 		"The active instance multicasts its connections on this interface, and standbys "
 		"receive them. If the interface is missing, the resource is degraded until a "
 		"monitor can start the sync. Give all ipvs resources on a node the same sync_* "
 		"parameters: of two in the same role that differ, one runs degraded, without sync."),
 	INTEGER_PARAM(
-		"sync_id", sync_id, "0", 0, 255, "connection sync ID",
+		sync_id, "0", 0, 255, "connection sync ID",
 		"Distinguishes this cluster's sync messages from those of other load balancers on "
 		"the network."),
-	{
-		.name = "sync_group",
-		CONFIG_FIELD(PARAM_ADDRESS, sync_group),
-		.reloadable = true,
-		.brief = "multicast group for connection sync",
-		.text = "An IPv4 or IPv6 multicast address. The default is 224.0.0.81.",
-	},
-	{
-		.name = "sync_port",
-		CONFIG_FIELD(PARAM_PORT, sync_port),
-		.reloadable = true,
-		.brief = "UDP port for connection sync",
-		.text = "The default is 8848.",
-	},
-	INTEGER_PARAM("sync_ttl", sync_ttl, "1", 1, 255, "TTL of connection sync packets",
+	RELOADABLE_PARAM(PARAM_ADDRESS, sync_group, NULL, "multicast group for connection sync",
+			 "An IPv4 or IPv6 multicast address. The default is 224.0.0.81."),
+	RELOADABLE_PARAM(PARAM_PORT, sync_port, NULL, "UDP port for connection sync",
+			 "The default is 8848."),
+	INTEGER_PARAM(sync_ttl, "1", 1, 255, "TTL of connection sync packets",
 		      "Increase it if there are routers between the nodes."),
-	INTEGER_PARAM("sync_maxlen", sync_maxlen, "0", 0, 65467,
-		      "maximum size of connection sync packets",
+	INTEGER_PARAM(sync_maxlen, "0", 0, 65467, "maximum size of connection sync packets",
 		      "The size in bytes. With 0, it is derived from the interface's MTU."),
 	INTEGER_PARAM(
-		"timeout_tcp", timeout_tcp, "0", 0, 31536000,
-		"idle TCP connection timeout in seconds",
+		timeout_tcp, "0", 0, 31536000, "idle TCP connection timeout in seconds",
 		"Applies to all virtual services on the node, so resources that set it must "
 		"agree. It overrides lvs_timeouts in a configuration file. 0 leaves the value "
 		"unchanged."),
 	INTEGER_PARAM(
-		"timeout_fin", timeout_fin, "0", 0, 31536000,
-		"closing TCP connection timeout in seconds",
+		timeout_fin, "0", 0, 31536000, "closing TCP connection timeout in seconds",
 		"How long IPVS tracks a connection after a FIN. Like timeout_tcp, it applies to "
 		"the whole node. 0 leaves the value unchanged."),
 	INTEGER_PARAM(
-		"timeout_udp", timeout_udp, "0", 0, 31536000, "idle UDP flow timeout in seconds",
+		timeout_udp, "0", 0, 31536000, "idle UDP flow timeout in seconds",
 		"Like timeout_tcp, it applies to the whole node. 0 leaves the value unchanged."),
 #define SYSCTL_PARAM(row, path, text_)                                                              \
 	INTEGER_PARAM(                                                                              \
-		#row, row, NULL, 0, 3, "value of the sysctl " path,                                 \
+		row, NULL, 0, 3, "value of the sysctl " path,                                       \
 		text_                                                                               \
 		" The value is set at start, restored by monitor, and kept after stop. It applies " \
 		"to the whole node, so resources that set it must agree. By default it is not changed.")
@@ -340,82 +282,67 @@ const struct param ipvs_params[] = {
 	SYSCTL_PARAM(conn_reuse_mode, "net.ipv4.vs.conn_reuse_mode",
 		     "Controls whether a connection that reuses a client port is scheduled anew."),
 	DURATION_PARAM(
-		"drain_limit", drain_limit, "1h", "maximum drain time",
+		drain_limit, "1h", "maximum drain time",
 		"A draining real server is removed from the IPVS table when its connections have "
 		"ended, or after this time."),
 	BOOLEAN_PARAM(
-		"membership", membership, "true", "mark servers down when their node leaves",
+		membership, "true", "mark servers down when their node leaves",
 		"If a real server runs on a cluster node, marks it down as soon as that node "
 		"leaves the cluster, without waiting for a health check. This applies only while "
 		"the local node has cluster quorum."),
 	TEXT_PARAM(
-		"nodes", nodes, NULL, "map of real servers to cluster nodes",
+		nodes, NULL, "map of real servers to cluster nodes",
 		"\"ADDRESS=NODE, ...\" for real servers whose address is not a Corosync address of "
 		"their node. NODE is a node name or ID. An empty NODE means that the address "
 		"belongs to no node. See membership."),
-	{
-		.name = "no_quorum",
-		CONFIG_FIELD(PARAM_CHOICE, no_quorum),
-		.choices = no_quorum_actions,
-		.default_value = "withdraw",
-		.reloadable = true,
-		.brief = "action on loss of cluster quorum",
-		.text = "withdraw removes the virtual services and stops sending sync messages, so that "
-			"two nodes never serve at the same time. Services and their connections resume "
-			"when quorum returns. ignore keeps serving; use it with no-quorum-policy=ignore, "
-			"and before stopping Corosync in maintenance mode. If Corosync has never run, "
-			"this has no effect.",
-	},
+	CHOICE_PARAM(
+		no_quorum, "withdraw", no_quorum_actions, "action on loss of cluster quorum",
+		"withdraw removes the virtual services and stops sending sync messages, so that "
+		"two nodes never serve at the same time. Services and their connections resume "
+		"when quorum returns. ignore keeps serving; use it with no-quorum-policy=ignore, "
+		"and before stopping Corosync in maintenance mode. If Corosync has never run, "
+		"this has no effect."),
 	TEXT_PARAM(
-		"notify", notify, NULL, "program to run on state changes",
+		notify, NULL, "program to run on state changes",
 		"An absolute path, with optional arguments. Four more arguments are appended: the "
 		"virtual service, the real server (or the word quorum), up or down, and the "
 		"reason."),
 	BOOLEAN_PARAM(
-		"omega", omega, "false", "notify when the resource stops",
+		omega, "false", "notify when the resource stops",
 		"When the resource stops, runs notify for every real server and service that was "
 		"up. The same applies to notify_down and quorum_down in a keepalived "
 		"configuration."),
 	{.name = NULL},
 };
 
-static int validate_service(const struct ipvs_config *c, struct fault *fault)
+/* Returns why the parameters do not describe one kind of service, or NULL. */
+static const char *service_error(const struct ipvs_config *c)
 {
 	const int selectors = (c->vip.family != 0) + (c->fwmark != PARAM_UNSET) + (c->file != NULL);
 
 	if (selectors != 1)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 selectors ? "only one of vip, fwmark and config can be set" :
-					     "one of vip, fwmark and config is required");
+		return selectors ? "only one of vip, fwmark and config can be set" :
+				   "one of vip, fwmark and config is required";
 	if (c->vip.family && !c->port)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "port is required with vip");
+		return "port is required with vip";
 	if (c->fwmark != PARAM_UNSET && c->port)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "port cannot be combined with fwmark");
-	if (c->file ? c->realservers != NULL : !c->realservers && !c->fallback)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 c->file ? "realservers cannot be combined with config" :
-					   "realservers is required");
-	if (c->autoreload && !c->file)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "autoreload requires config");
-	return 0;
+		return "port cannot be combined with fwmark";
+	if (c->file && c->realservers)
+		return "realservers cannot be combined with config";
+	if (!c->file && !c->realservers && !c->fallback)
+		return "realservers is required";
+	return c->autoreload && !c->file ? "autoreload requires config" : NULL;
 }
 
-/*
- * Validates servers, ports and scheduler. Configuration and password files are not read, because
- * this validation may run on a host that lacks them.
- */
-static int validate_servers(const struct ipvs_config *c, struct fault *fault)
+int ipvs_validate_params(const void *config, struct fault *fault)
 {
+	const struct ipvs_config *c = config;
+	const char *error = service_error(c);
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
-	struct ipvs_config plain = *c;
+	struct ipvs_config without_files = *c;
 
-	plain.check_password_file = NULL;
-	return c->file ? 0 : configuration_read(&plain, &lb_config, fault);
-}
-
-static int validate_health_check(const struct ipvs_config *c, struct fault *fault)
-{
+	if (error)
+		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s", error);
 	if (c->check_method && strcmp(c->check_method, "GET") && strcmp(c->check_method, "HEAD"))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "check_method must be GET or HEAD, not '%.40s'", c->check_method);
@@ -430,15 +357,6 @@ static int validate_health_check(const struct ipvs_config *c, struct fault *faul
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
 			"check_interval must be at least 10ms, and check_timeout greater than 0");
-	return 0;
-}
-
-int ipvs_validate_params(const void *config, struct fault *fault)
-{
-	const struct ipvs_config *c = config;
-
-	if (validate_service(c, fault) || validate_health_check(c, fault))
-		return -EINVAL;
 	if (c->hysteresis >= c->quorum)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "hysteresis must be less than quorum");
@@ -447,5 +365,7 @@ int ipvs_validate_params(const void *config, struct fault *fault)
 			fault, FAULT_CONFIGURED, -EINVAL,
 			"sync_interface must be an interface name of at most 15 characters, not '%.40s'",
 			c->sync_interface);
-	return validate_servers(c, fault);
+	/* Configuration and password files are not read: this may run on a host that lacks them. */
+	without_files.check_password_file = NULL;
+	return c->file ? 0 : configuration_read(&without_files, &lb_config, fault);
 }
