@@ -143,10 +143,9 @@ static int parse_server_argument(const struct reader *at, const char *word,
 	long weight = 0;
 
 	if (equals) {
-		if ((size_t)(equals - word) >= sizeof(name))
+		if (snprintf(name, sizeof(name), "%.*s", (int)(equals - word), word) >=
+		    (int)sizeof(name))
 			return reader_error(at, "invalid real server option '%.40s'", word);
-		memcpy(name, word, (size_t)(equals - word));
-		name[equals - word] = '\0';
 		return parse_server_option(at, name, equals + 1, server, check);
 	}
 	if (word[0] >= '0' && word[0] <= '9') {
@@ -271,7 +270,7 @@ static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t 
 }
 
 /*
- * Adds the virtual services that the parameters describe to reader->configuration. Returns 0, -ENOMEM, or
+ * Adds the virtual services that the parameters describe to reader->lb_config. Returns 0, -ENOMEM, or
  * -EINVAL with the fault naming the parameter.
  */
 static int parameters_read(struct reader *reader, const struct ipvs_config *c)
@@ -302,8 +301,7 @@ static int parameters_read(struct reader *reader, const struct ipvs_config *c)
 			r = service_add(reader, c, port, &kernel, &check);
 		ports += length + (ports[length] != '\0');
 	}
-	if (!r)
-		reader->parameter = "realservers";
+	reader->parameter = "realservers";
 	return r;
 }
 
@@ -316,21 +314,21 @@ static int parse_nodes(const struct reader *at, const char *text)
 		const size_t length = strcspn(text, ", \n");
 		const char *equals = memchr(text, '=', length);
 		struct lb_config *lb_config = at->lb_config;
-		const char *address, *name;
+		struct lb_node node;
+		const char *address;
 
 		if (!equals)
 			return reader_error(at, "invalid entry '%.*s': expected ADDRESS=NODE",
 					    length < 60 ? (int)length : 60, text);
 		address = pool_strndup(lb_config, text, (size_t)(equals - text));
-		name = pool_strndup(lb_config, equals + 1, length - (size_t)(equals + 1 - text));
-		if (!address || !name ||
-		    pool_grow(lb_config, &lb_config->nodes, lb_config->node_count,
-			      sizeof(*lb_config->nodes)))
+		node.name =
+			pool_strndup(lb_config, equals + 1, length - (size_t)(equals + 1 - text));
+		if (!address || !node.name)
 			return -ENOMEM;
-		if (reader_parse_address(at, address,
-					 &lb_config->nodes[lb_config->node_count].address))
+		if (reader_parse_address(at, address, &node.address))
 			return -EINVAL;
-		lb_config->nodes[lb_config->node_count++].name = name;
+		if (!POOL_PUSH(lb_config, lb_config->nodes, lb_config->node_count, node))
+			return -ENOMEM;
 		text += length;
 	}
 	return 0;

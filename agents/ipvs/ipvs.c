@@ -212,20 +212,16 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 	return 0;
 }
 
-/* Fetches the daemon's desired table. */
 static int ipvs_query_table(const struct call *call, const struct ipvs_paths *paths,
 			    struct ipvs_table *want, struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = control_query(paths->daemon_ctl.socket, "table", &call->deadline, &text, fault);
 
-	if (r)
-		return r;
-	r = ipvs_parse(text.data, want);
-	if (r)
-		return fault_set(fault, FAULT_GENERIC, r,
-				 "cannot parse the table that quorate-ipvsd sent");
-	return 0;
+	if (!r && (r = ipvs_parse(text.data, want)))
+		(void)fault_set(fault, FAULT_GENERIC, r,
+				"cannot parse the table that quorate-ipvsd sent");
+	return r;
 }
 
 /* With ip_forward=1, enables forwarding on the interfaces that NAT needs. A failure is only logged. */
@@ -245,9 +241,8 @@ static void ipvs_enable_forwarding(struct call *call, const struct ipvs_config *
 static bool ipvs_repair_table(const struct call *call, const struct ipvs_paths *paths)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
-	struct fault fault = FAULT_INIT;
 
-	return !control_query(paths->daemon_ctl.socket, "repair", &call->deadline, &answer, &fault);
+	return !control_query(paths->daemon_ctl.socket, "repair", &call->deadline, &answer, NULL);
 }
 
 /* Makes the observations that require a responsive daemon. */
@@ -275,18 +270,17 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 		facts->first_difference = ipvs_change_text(&changes.items[0], findings->difference);
 	if (!r)
 		r = shared_state_check(call, ipvs, config, findings->sync, &findings->setting);
+	if (r)
+		return r;
 	/* This takes precedence over a conflict between resources, which may last. */
-	if (!r)
-		forwarding_check(&want, &call->deadline, &findings->setting);
-	if (!r && findings->sync[0])
-		facts->sync_reason = findings->sync;
-	if (!r && findings->setting.kind)
-		facts->setting_reason = findings->setting.reason;
+	forwarding_check(&want, &call->deadline, &findings->setting);
+	facts->sync_reason = findings->sync[0] ? findings->sync : NULL;
+	facts->setting_reason = findings->setting.kind ? findings->setting.reason : NULL;
 	/*
 	 * If a repair is pending, postpone the test requests: they could fail because of the
 	 * problem that is about to be repaired. A service without servers is reported anyway.
 	 */
-	if (!r && facts->active && !facts->down_service &&
+	if (facts->active && !facts->down_service &&
 	    call->check_level >= IPVS_SERVICE_PROBE_CHECK_LEVEL &&
 	    (findings->repairs.attempted || !health_needs_repair(facts)))
 		r = ipvs_probe_services(call, paths, facts, &findings->unresponsive_service);
@@ -385,11 +379,10 @@ static int ipvs_score(struct call *call, const void *config, enum role_state sta
 	const int score = state == ROLE_ACTIVE || state == ROLE_DEGRADED ? IPVS_SCORE_ACTIVE :
 									   IPVS_SCORE_STANDBY;
 	AUTO_BUF struct buf answer = BUF_INIT;
-	struct fault fault = FAULT_INIT;
 	struct ipvs_paths paths;
 
 	if (state == ROLE_BROKEN || ipvs_paths(call, &paths) ||
-	    control_query(paths.daemon_ctl.socket, "preferred", &limit, &answer, &fault))
+	    control_query(paths.daemon_ctl.socket, "preferred", &limit, &answer, NULL))
 		return score;
 	return strcmp(answer.data, "yes") ? score : score + IPVS_SCORE_BONUS;
 }
@@ -478,13 +471,11 @@ static int ipvs_require_quorum(struct call *call, const struct ipvs_config *conf
 	r = quorum_query(&call->deadline, &quorate, &fault);
 	if (r == -ETIMEDOUT)
 		call->fault = fault;
-	else if (r || quorate)
-		return 0;
-	else
-		r = fault_set(
+	else if (!r && !quorate)
+		return fault_set(
 			&call->fault, FAULT_GENERIC, -EAGAIN,
 			"cannot activate the load balancer: this node has no cluster quorum (no_quorum=ignore overrides this)");
-	return r;
+	return r == -ETIMEDOUT ? r : 0;
 }
 
 static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bool active)
@@ -610,40 +601,40 @@ static int ipvs_check_link(struct call *call, const struct ipvs_config *config)
 	return r;
 }
 
-/* An unreadable file only degrades the resource. The daemon also checks the files' contents. */
-static void ipvs_check_certificate(struct call *call, const struct check *check)
+/*
+ * Returns whether the server has a client certificate, and warns about its unreadable files. These
+ * only degrade the resource. The daemon also checks the files' contents.
+ */
+static bool ipvs_check_certificate(struct call *call, const struct lb_server *server)
 {
-	const char *const files[] = {check->client.file, check->client.key_file, check->ca_file};
+	for (size_t n = 0; n < server->check_count; n++) {
+		const struct check *check = server->checks[n];
+		const char *const files[] = {check->client.file, check->client.key_file,
+					     check->ca_file};
 
-	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
-		if (files[i] && access(files[i], R_OK))
-			log_line(&call->log, LOG_WARNING,
-				 "config: cannot read %s of the SSL block: %s", files[i],
-				 strerror(errno));
-}
-
-/* Returns a check of the service that has a client certificate, or NULL. */
-static const struct check *ipvs_find_certificate(const struct lb_service *service)
-{
-	for (size_t i = 0; i < service->server_count; i++)
-		for (size_t n = 0; n < service->servers[i].check_count; n++)
-			if (service->servers[i].checks[n]->client.file)
-				return service->servers[i].checks[n];
-	return NULL;
+		if (!check->client.file)
+			continue;
+		for (size_t i = 0; i < ARRAY_SIZE(files); i++)
+			if (files[i] && access(files[i], R_OK))
+				log_line(&call->log, LOG_WARNING,
+					 "config: cannot read %s of the SSL block: %s", files[i],
+					 strerror(errno));
+		return true;
+	}
+	return false;
 }
 
 static int ipvs_check_config(struct call *call, const struct ipvs_config *config)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
-	const struct check *check = NULL;
 	int r = configuration_read(config, &lb_config, &call->fault);
 
 	for (size_t i = 0; !r && i < lb_config.warning_count; i++)
 		log_line(&call->log, LOG_INFO, "%s", lb_config.warnings[i]);
-	for (size_t i = 0; !r && !check && i < lb_config.service_count; i++)
-		check = ipvs_find_certificate(&lb_config.services[i]);
-	if (check) /* all checks share one SSL block */
-		ipvs_check_certificate(call, check);
+	for (size_t i = 0; !r && i < lb_config.service_count; i++)
+		for (size_t n = 0; n < lb_config.services[i].server_count; n++)
+			if (ipvs_check_certificate(call, &lb_config.services[i].servers[n]))
+				return 0; /* all checks share one SSL block */
 	return r;
 }
 

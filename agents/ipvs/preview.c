@@ -16,12 +16,7 @@
 
 /* ipvsadm's syntax ----------------------------------------------------------------------------- */
 
-/*
- * Formats virtual services and real servers as the lines that `ipvsadm -Sn` prints and `ipvsadm -R`
- * reads.
- *
- * Unlike ipvsadm 1.31, this also prints connection thresholds.
- */
+/* As in `ipvsadm -Sn` and `ipvsadm -R`. Unlike ipvsadm 1.31, this also prints the thresholds. */
 
 static void ipvsadm_print_service_key(const struct ipvs_key *key, struct buf *text)
 {
@@ -35,19 +30,6 @@ static void ipvsadm_print_service_key(const struct ipvs_key *key, struct buf *te
 		buf_addf(text, "-f %u%s", key->fwmark, key->family == AF_INET6 ? " -6" : "");
 	else
 		buf_addf(text, "%s %s", option, ipvs_server_text(&host, name));
-}
-
-static void ipvsadm_print_netmask(const struct ipvs_service *service, struct buf *text)
-{
-	const struct in_addr mask = {.s_addr = htonl(~service->host_mask)};
-	char name[INET_ADDRSTRLEN];
-
-	if (!service->host_mask)
-		return;
-	if (service->key.family == AF_INET6)
-		buf_addf(text, " -M %u", 128 - service->host_mask);
-	else
-		buf_addf(text, " -M %s", inet_ntop(AF_INET, &mask, name, sizeof(name)));
 }
 
 /* Appends the scheduler flags, which have their own names for sh and mh. */
@@ -81,8 +63,14 @@ void ipvsadm_print_service(const struct ipvs_service *service, struct buf *text)
 	ipvsadm_print_service_key(&service->key, text);
 	buf_addf(text, " -s %s", service->scheduler);
 	if (service->flags & IP_VS_SVC_F_PERSISTENT) {
+		const struct in_addr mask = {.s_addr = htonl(~service->host_mask)};
+		char name[INET_ADDRSTRLEN];
+
 		buf_addf(text, " -p %u", service->persistence);
-		ipvsadm_print_netmask(service, text);
+		if (service->host_mask && service->key.family == AF_INET6)
+			buf_addf(text, " -M %u", 128 - service->host_mask);
+		else if (service->host_mask)
+			buf_addf(text, " -M %s", inet_ntop(AF_INET, &mask, name, sizeof(name)));
 		if (service->engine[0])
 			buf_addf(text, " --pe %s", service->engine);
 	}
@@ -163,6 +151,11 @@ static const char *status_find_service(const char *status, const struct ipvs_key
 	return *status ? status : NULL;
 }
 
+static bool line_contains(const char *line, const char *text)
+{
+	return memmem(line, strcspn(line, "\n"), text, strlen(text)) != NULL;
+}
+
 static bool line_ends_with(const char *line, const char *name)
 {
 	const size_t length = strcspn(line, "\n"), name_length = strlen(name);
@@ -191,17 +184,6 @@ static bool status_resolve_name(const char *line, const char *address, struct lb
 	return true;
 }
 
-static struct availability status_parse_state(const char *line, const char *state)
-{
-	const char *marker = strstr(line, " not in the table");
-	const bool removed = marker && marker < line + strcspn(line, "\n");
-
-	if (!strcmp(state, "drain"))
-		return (struct availability){.alive = true, .absent = removed, .weight = 0};
-	return (struct availability){
-		.alive = !strcmp(state, "alive"), .absent = !strcmp(state, "maint"), .weight = -1};
-}
-
 static void status_read_server(const char *service, struct lb_server *server,
 			       struct availability *available)
 {
@@ -216,7 +198,13 @@ static void status_read_server(const char *service, struct lb_server *server,
 		if (strcmp(address, ipvs_server_text(&server->server, text)) &&
 		    !status_resolve_name(line, address, server))
 			continue;
-		*available = status_parse_state(line, state);
+		available->alive = !strcmp(state, "alive");
+		available->absent = !strcmp(state, "maint");
+		if (!strcmp(state, "drain"))
+			*available = (struct availability){
+				.alive = true,
+				.absent = line_contains(line, " not in the table"),
+				.weight = 0};
 		return;
 	}
 }

@@ -18,7 +18,6 @@
 #include "base/file.h"
 #include "base/line.h"
 #include "ipvs/claims.h"
-#include "lvs/ipvs.h"
 #include "lvs/ipvs_kernel.h"
 #include "net/link.h"
 #include "net/netlink.h"
@@ -428,15 +427,14 @@ bool shared_state_is_active(const struct call *call)
 static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const struct claim *own,
 				     bool keep_own_role, const struct claims *others)
 {
-	static const enum ipvs_sync_role roles[] = {IPVS_SYNC_MASTER, IPVS_SYNC_BACKUP};
 	const enum ipvs_sync_role before = shared_state_is_active(call) ? IPVS_SYNC_MASTER :
 									  IPVS_SYNC_BACKUP;
 	const bool synced = record_get(&call->record, CLAIM_KEY_SYNC);
 	int r = 0;
 
-	for (size_t i = 0; !r && i < ARRAY_SIZE(roles); i++)
-		if (!keep_own_role || roles[i] != own->sync.role)
-			r = sync_release(ipvs, own, roles[i], synced && roles[i] == before, others,
+	for (enum ipvs_sync_role role = IPVS_SYNC_MASTER; !r && role <= IPVS_SYNC_BACKUP; role++)
+		if (!keep_own_role || role != own->sync.role)
+			r = sync_release(ipvs, own, role, synced && role == before, others,
 					 &call->fault);
 	return r;
 }
@@ -517,7 +515,6 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 {
 	const struct claim own = claim_make(config, &call->record, shared_state_is_active(call));
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
-	struct fault fault = FAULT_INIT;
 	int r = claims_read_others(call->agent, call->record_path, &others, &call->fault);
 
 	if (!r)
@@ -529,8 +526,8 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 	 * that fails, their own monitors report it.
 	 */
 	for (size_t i = 0; i < others.count; i++)
-		if (kernel_settings_conflict(&own, &(struct claims){&others.items[i], 1}, &fault))
-			(void)kernel_settings_apply(ipvs, &others.items[i], &others, &fault);
+		if (kernel_settings_conflict(&own, &(struct claims){&others.items[i], 1}, NULL))
+			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
 	if (!claim_store(NULL, &call->record))
 		(void)record_save(&call->record, call->record_path);
@@ -560,23 +557,20 @@ int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 
 static bool forwarding_is_off(const char *link)
 {
-	struct fault fault = FAULT_INIT;
 	int value;
 
-	return !sysctl_link_read(AF_INET, link, FORWARDING_KEY, &fault, &value) && !value;
+	return !sysctl_link_read(AF_INET, link, FORWARDING_KEY, NULL, &value) && !value;
 }
 
 /* Adds the interface that leads to the server, unless the server is local or has no route. */
 static int forwarding_add_link(struct netlink *netlink, struct inet server, struct link_list *links)
 {
-	struct fault fault = FAULT_INIT;
 	struct route route;
 	struct link link;
 
 	server.prefix = inet_bits(AF_INET);
 	if (route_lookup(netlink, &server, &route) || route.type != RTN_UNICAST ||
-	    link_list_find(links, route.index) ||
-	    link_by_index(netlink, route.index, &fault, &link))
+	    link_list_find(links, route.index) || link_by_index(netlink, route.index, NULL, &link))
 		return 0;
 	return link_list_add(links, &link);
 }
@@ -603,10 +597,9 @@ void forwarding_check(const struct ipvs_table *table, const struct deadline *dea
 		      struct fault *finding)
 {
 	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
-	struct fault fault = FAULT_INIT;
 
 	/* conf/all/forwarding is another name of ip_forward. */
-	if (forwarding_is_off("all") || forwarding_collect_links(table, deadline, &links, &fault))
+	if (forwarding_is_off("all") || forwarding_collect_links(table, deadline, &links, NULL))
 		return;
 	for (size_t i = 0; i < links.count; i++)
 		if (forwarding_is_off(links.items[i].name)) {

@@ -19,6 +19,11 @@
 static const struct check seed = {
 	.interval = 5000, .timeout = 3000, .retry_interval = 2000, .fall = 4, .rise = 2};
 
+static struct check_state initial_state(const struct check *check)
+{
+	return (struct check_state){.check = check, .result.weight = OUTCOME_NO_WEIGHT};
+}
+
 static struct outcome code(enum outcome_code code)
 {
 	struct outcome outcome = OUTCOME_INIT;
@@ -37,7 +42,7 @@ static enum check_state_change hear(struct check_state *tested, long long ms, lo
 
 static void begin_alive(struct check_state *tested, const struct check *check)
 {
-	check_state_init(tested, check);
+	*tested = initial_state(check);
 	assert_int_equal(check_state_next_probe_time(tested), 0);
 	check_state_probe_started(tested, AT(0));
 	assert_int_equal(check_state_next_probe_time(tested), CHECK_STATE_NEVER);
@@ -50,7 +55,7 @@ static void test_first_health_check_sets_server_state(void **state)
 {
 	struct check_state tested;
 
-	check_state_init(&tested, &seed);
+	tested = initial_state(&seed);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_REFUSED), CHECK_STATE_CHANGED);
 	assert_false(tested.result.alive);
@@ -68,7 +73,7 @@ static void test_alpha_mode_needs_rise_successes_at_startup(void **state)
 	struct check_state tested;
 
 	alpha.alpha = true;
-	check_state_init(&tested, &alpha);
+	tested = initial_state(&alpha);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_OK), CHECK_STATE_SAME);
 	assert_false(tested.result.known);
@@ -76,7 +81,7 @@ static void test_alpha_mode_needs_rise_successes_at_startup(void **state)
 	check_state_probe_started(&tested, AT(501));
 	assert_int_equal(hear(&tested, 502, 1, OUTCOME_OK), CHECK_STATE_CHANGED);
 	assert_true(tested.result.known && tested.result.alive);
-	check_state_init(&tested, &alpha);
+	tested = initial_state(&alpha);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_OK), CHECK_STATE_SAME);
 	check_state_probe_started(&tested, AT(501));
@@ -157,7 +162,7 @@ static void test_server_recovers_after_rise_successes(void **state)
 {
 	struct check_state tested;
 
-	check_state_init(&tested, &seed);
+	tested = initial_state(&seed);
 	check_state_probe_started(&tested, AT(0));
 	(void)hear(&tested, 1, 1, OUTCOME_REFUSED);
 	check_state_probe_started(&tested, AT(5000));
@@ -266,7 +271,7 @@ static void test_long_interval_does_not_delay_recovery(void **state)
 	static const struct check slow = {.interval = 60000, .timeout = 3000, .fall = 1, .rise = 1};
 	struct check_state tested;
 
-	check_state_init(&tested, &slow);
+	tested = initial_state(&slow);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_REFUSED), CHECK_STATE_CHANGED);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(10000));
@@ -281,7 +286,7 @@ static void test_long_timeout_does_not_delay_recovery(void **state)
 	static const struct check slow = {.interval = 5000, .timeout = 30000, .fall = 1, .rise = 1};
 	struct check_state tested;
 
-	check_state_init(&tested, &slow);
+	tested = initial_state(&slow);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_REFUSED), CHECK_STATE_CHANGED);
 	for (long long at = 5000; at <= 25000; at += 10000) {

@@ -109,7 +109,7 @@ static void test_rejects_invalid_regular_expression(void **state)
 
 static struct target target_of(struct check *check)
 {
-	struct target target = {.check = check, .server_port = 8080};
+	struct target target = {.check = check, .port = 8080};
 
 	assert_int_equal(inet_parse("192.0.2.1", &target.service.address), 0);
 	assert_int_equal(inet_parse("2001:db8::7", &target.server), 0);

@@ -50,8 +50,8 @@ static void scene_set(struct scene *scene, size_t checks)
 static unsigned int look(struct scene *scene, const struct override *override, bool drained,
 			 long long now)
 {
-	return weights_update(&scene->planned, scene->results, override, drained, now,
-			      &scene->state);
+	scene->state.drained = drained;
+	return weights_update(&scene->planned, scene->results, override, now, &scene->state);
 }
 
 static void test_new_failure_reason_keeps_time_of_failure(void **state)

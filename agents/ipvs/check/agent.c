@@ -57,8 +57,7 @@ static enum exchange_progress agent_parse_line(struct exchange *exchange, char *
 
 	if (reason)
 		*reason++ = '\0';
-	exchange->outcome = OUTCOME_INIT;
-	exchange->outcome.code = OUTCOME_OK;
+	exchange->outcome = (struct outcome){.code = OUTCOME_OK, .weight = OUTCOME_NO_WEIGHT};
 	for (char *next = NULL, *word = strtok_r(line, separators, &next); word;
 	     word = strtok_r(NULL, separators, &next), words++)
 		if (!agent_parse_word(exchange, word)) {

@@ -7,14 +7,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "ipvs/check/exchange.h"
 #include "ipvs/check/kind.h"
 
 struct dialogue_step {
-	const char *expect; /* prefix of the expected reply; NULL ends the table */
-	void (*send)(struct buf *out, const struct target *target); /* next command, or NULL */
+	const char *expect;		/* prefix of the expected reply; NULL ends the table */
+	const char *command, *argument; /* what to send next; each may be NULL */
 	/*
-	 * Evaluates the reply before send() is called; may be NULL. If it returns EXCHANGE_IN_PROGRESS,
+	 * Evaluates the reply before the command is sent; may be NULL. If it returns EXCHANGE_IN_PROGRESS,
 	 * the check continues, even after the last step.
 	 */
 	enum exchange_progress (*on_reply)(struct exchange *exchange, const char *line,
@@ -56,8 +55,9 @@ static enum exchange_progress dialogue_step(const struct dialogue_step *step,
 	exchange->stage++;
 	if (step->on_reply && step->on_reply(exchange, line, length) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
-	if (step->send)
-		step->send(&exchange->out, exchange->target);
+	if (step->command)
+		buf_addf(&exchange->out, "%s%s%s\r\n", step->command, step->argument ? " " : "",
+			 step->argument ? step->argument : "");
 	if (!step->on_reply && !step[1].expect)
 		return exchange_finish(exchange, OUTCOME_OK, "%.*s", (int)length, line);
 	return EXCHANGE_IN_PROGRESS;
@@ -89,32 +89,14 @@ static enum exchange_progress dialogue_receive(const struct dialogue_step *steps
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static void send_user(struct buf *out, const struct target *target)
-{
-	buf_addf(out, "USER %s\r\n", target->check->login);
-}
-
-static void send_password(struct buf *out, const struct target *target)
-{
-	buf_addf(out, "PASS %s\r\n", target->check->password ? target->check->password : "");
-}
-
-static void send_quit(struct buf *out, const struct target *target)
-{
-	buf_adds(out, "QUIT\r\n");
-}
-
 /* SMTP (RFC 5321) ------------------------------------------------------------------------------ */
-
-static void smtp_send_helo(struct buf *out, const struct target *target)
-{
-	buf_addf(out, "HELO %s\r\n", target->check->host ? target->check->host : "quorate");
-}
 
 static enum exchange_progress smtp_receive(struct exchange *exchange, bool end)
 {
-	static const struct dialogue_step steps[] = {
-		{"220", smtp_send_helo, NULL}, {"250", send_quit, NULL}, {0}};
+	const char *host = exchange->target->check->host;
+	const struct dialogue_step steps[] = {{"220", "HELO", .argument = host ? host : "quorate"},
+					      {"250", .command = "QUIT"},
+					      {0}};
 
 	return dialogue_receive(steps, REPLY_MULTILINE, exchange);
 }
@@ -129,7 +111,7 @@ const struct kind kind_smtp = {.name = "smtp",
 
 static enum exchange_progress nntp_receive(struct exchange *exchange, bool end)
 {
-	static const struct dialogue_step steps[] = {{"2", send_quit, NULL}, {0}};
+	static const struct dialogue_step steps[] = {{"2", .command = "QUIT"}, {0}};
 
 	return dialogue_receive(steps, REPLY_SINGLE_LINE, exchange);
 }
@@ -144,14 +126,14 @@ const struct kind kind_nntp = {.name = "nntp",
 
 static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 {
-	static const struct dialogue_step greeting[] = {{"+OK", send_quit, NULL}, {0}};
-	static const struct dialogue_step login[] = {{"+OK", send_user, NULL},
-						     {"+OK", send_password, NULL},
-						     {"+OK", send_quit, NULL},
-						     {0}};
+	const struct check *check = exchange->target->check;
+	const struct dialogue_step greeting[] = {{"+OK", .command = "QUIT"}, {0}};
+	const struct dialogue_step login[] = {{"+OK", "USER", .argument = check->login},
+					      {"+OK", "PASS", .argument = check_password(check)},
+					      {"+OK", .command = "QUIT"},
+					      {0}};
 
-	return dialogue_receive(exchange->target->check->login ? login : greeting,
-				REPLY_SINGLE_LINE, exchange);
+	return dialogue_receive(check->login ? login : greeting, REPLY_SINGLE_LINE, exchange);
 }
 
 const struct kind kind_pop = {.name = "pop",
@@ -162,33 +144,28 @@ const struct kind kind_pop = {.name = "pop",
 
 /* IMAP4 (RFC 9051) ----------------------------------------------------------------------------- */
 
-static void imap_quote(struct buf *out, const char *text)
+static void imap_add_argument(struct buf *out, const char *text)
 {
-	buf_adds(out, "\"");
+	buf_adds(out, " \"");
 	for (; text && *text; text++)
 		buf_addf(out, "%s%c", *text == '"' || *text == '\\' ? "\\" : "", *text);
 	buf_adds(out, "\"");
 }
 
-static void imap_login(struct buf *out, const struct target *target)
+static enum exchange_progress imap_login(struct exchange *exchange, const char *line, size_t length)
 {
-	buf_adds(out, "a LOGIN ");
-	imap_quote(out, target->check->login);
-	buf_adds(out, " ");
-	imap_quote(out, target->check->password);
-	buf_adds(out, "\r\n");
-}
-
-static void imap_logout(struct buf *out, const struct target *target)
-{
-	buf_adds(out, "z LOGOUT\r\n");
+	buf_adds(&exchange->out, "a LOGIN");
+	imap_add_argument(&exchange->out, exchange->target->check->login);
+	imap_add_argument(&exchange->out, exchange->target->check->password);
+	buf_adds(&exchange->out, "\r\n");
+	return EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress imap_receive(struct exchange *exchange, bool end)
 {
-	static const struct dialogue_step greeting[] = {{"* OK", imap_logout, NULL}, {0}};
+	static const struct dialogue_step greeting[] = {{"* OK", .command = "z LOGOUT"}, {0}};
 	static const struct dialogue_step login[] = {
-		{"* OK", imap_login, NULL}, {"a OK", imap_logout, NULL}, {0}};
+		{"* OK", .on_reply = imap_login}, {"a OK", .command = "z LOGOUT"}, {0}};
 
 	return dialogue_receive(exchange->target->check->login ? login : greeting, REPLY_TAGGED,
 				exchange);
@@ -215,21 +192,6 @@ struct ftp_state {
 	bool complete;	/* the whole file has arrived */
 	bool confirmed; /* the server has confirmed the transfer */
 };
-
-static void ftp_send_type_binary(struct buf *out, const struct target *target)
-{
-	buf_adds(out, "TYPE I\r\n");
-}
-
-static void ftp_send_passive(struct buf *out, const struct target *target)
-{
-	buf_adds(out, target->address.family == AF_INET6 ? "EPSV\r\n" : "PASV\r\n");
-}
-
-static void ftp_send_retr(struct buf *out, const struct target *target)
-{
-	buf_addf(out, "RETR %s\r\n", target->check->request);
-}
 
 /*
  * Extracts the data port from "227 Entering Passive Mode (192,0,2,1,156,64)" or "229 Extended
@@ -263,7 +225,7 @@ static enum exchange_progress ftp_match_content(struct exchange *exchange, bool 
 	const enum exchange_progress progress = exchange_match_content(exchange, more);
 
 	if (progress == EXCHANGE_DONE)
-		send_quit(&exchange->out, exchange->target);
+		buf_adds(&exchange->out, "QUIT\r\n");
 	return progress;
 }
 
@@ -277,25 +239,23 @@ static enum exchange_progress ftp_on_transfer_complete(struct exchange *exchange
 	return state->complete ? ftp_match_content(exchange, false) : EXCHANGE_IN_PROGRESS;
 }
 
-static const struct dialogue_step ftp_greeting[] = {{"220", send_quit, NULL}, {0}};
-static const struct dialogue_step ftp_login[] = {
-	{"220", send_user, NULL}, {"331", send_password, NULL}, {"230", send_quit, NULL}, {0}};
-static const struct dialogue_step ftp_file[] = {{"220", send_user, NULL},
-						{"331", send_password, NULL},
-						{"230", ftp_send_type_binary, NULL},
-						{"200", ftp_send_passive, NULL},
-						{"22", ftp_send_retr, ftp_parse_port},
-						{"1", NULL, NULL},
-						{"2", NULL, ftp_on_transfer_complete},
-						{0}};
-
 static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 {
 	const struct check *check = exchange->target->check;
+	const bool ipv6 = exchange->target->address.family == AF_INET6;
+	const struct dialogue_step greeting[] = {{"220", .command = "QUIT"}, {0}};
+	const struct dialogue_step login[] = {
+		{"220", "USER", .argument = check->login},
+		{"331", "PASS", .argument = check_password(check)},
+		{"230", .command = check->request ? "TYPE I" : "QUIT"},
+		/* Without a file to fetch, the table ends here. */
+		{check->request ? "200" : NULL, .command = ipv6 ? "EPSV" : "PASV"},
+		{"22", "RETR", check->request, ftp_parse_port},
+		{.expect = "1"},
+		{"2", .on_reply = ftp_on_transfer_complete},
+		{0}};
 
-	if (!check->login)
-		return dialogue_receive(ftp_greeting, REPLY_MULTILINE, exchange);
-	return dialogue_receive(check->request ? ftp_file : ftp_login, REPLY_MULTILINE, exchange);
+	return dialogue_receive(check->login ? login : greeting, REPLY_MULTILINE, exchange);
 }
 
 static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, const char *bytes,

@@ -10,8 +10,8 @@
  * system calls, which the unprivileged health check process might be denied.
  */
 
+#include <arpa/inet.h>
 #include <arpa/nameser.h>
-#include <netinet/in.h>
 #include <resolv.h>
 #include <stdio.h>
 #include <string.h>
@@ -49,7 +49,7 @@ static bool dns_make_reverse_name(const char *text, char name[NS_MAXDNAME])
 	struct inet address;
 	size_t at = 0;
 
-	if (inet_parse(text, &address) || address.prefix != INET_NO_PREFIX)
+	if (!ipvs_parse_address(text, strlen(text), &address))
 		return false;
 	for (size_t i = inet_size(address.family); i--;) {
 		const unsigned int byte = address.bytes[i];
@@ -102,14 +102,11 @@ static void dns_add_text(struct buf *text, const ns_msg *message, const ns_rr *r
 	const uint8_t *data = ns_rr_rdata(*record);
 	const size_t length = ns_rr_rdlen(*record);
 	const ns_type type = ns_rr_type(*record);
-	char address[INET_TEXT_MAX];
-	struct inet inet;
 
 	if ((type == ns_t_a && length == NS_INADDRSZ) ||
-	    (type == ns_t_aaaa && length == NS_IN6ADDRSZ)) {
-		inet = inet_from_bytes(type == ns_t_a ? AF_INET : AF_INET6, data);
-		buf_addf(text, "%s ", inet_host_text(&inet, address));
-	}
+	    (type == ns_t_aaaa && length == NS_IN6ADDRSZ))
+		buf_addf(text, "%s ",
+			 inet_ntop(type == ns_t_a ? AF_INET : AF_INET6, data, name, sizeof(name)));
 	if ((type == ns_t_ptr || type == ns_t_cname || type == ns_t_ns) &&
 	    ns_name_uncompress(ns_msg_base(*message), ns_msg_end(*message), data, name,
 			       sizeof(name)) >= 0)
@@ -141,8 +138,7 @@ static enum exchange_progress dns_match_records(struct exchange *exchange, const
 		dns_add_text(&text, &message, &record);
 		/* Try each record alone, so that an anchored pattern finds one among several. */
 		if (pattern && text.length > from &&
-		    pattern_match(pattern, text.data + from, text.length - from - 1) ==
-			    PATTERN_MATCHES)
+		    pattern_match(pattern, text.data + from, text.length - from - 1) > 0)
 			return exchange_succeed(exchange);
 	}
 	if (!ns_msg_count(message, ns_s_an) && !truncated)
@@ -187,8 +183,6 @@ static enum exchange_progress dns_receive(struct exchange *exchange, bool end)
 	size_t length = exchange->in.length;
 	enum exchange_progress progress;
 
-	if (end)
-		return EXCHANGE_IN_PROGRESS;
 	if (exchange->stage == DNS_STREAM) {
 		const size_t total = length < 2 ? 0 : (size_t)bytes[0] << 8 | bytes[1];
 
@@ -205,7 +199,6 @@ static enum exchange_progress dns_receive(struct exchange *exchange, bool end)
 const struct kind kind_dns = {
 	.name = "dns",
 	.port = NS_DEFAULTPORT,
-	.tls_port = NS_DEFAULTPORT,
 	.transport = TRANSPORT_UDP,
 	.state_size = DNS_ID_SIZE,
 	.begin = dns_begin,

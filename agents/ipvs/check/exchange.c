@@ -73,16 +73,15 @@ enum exchange_progress exchange_receive_data_conn(struct exchange *exchange, con
 
 void exchange_end(struct exchange *exchange)
 {
-	if (exchange->kind->receive(exchange, true) == EXCHANGE_DONE)
-		return;
-	(void)exchange_finish(exchange, OUTCOME_CLOSED,
-			      "the connection closed before the response was complete");
+	const struct kind *kind = exchange->kind;
+
+	if (kind->transport != TRANSPORT_TCP || kind->receive(exchange, true) != EXCHANGE_DONE)
+		(void)exchange_finish(exchange, OUTCOME_CLOSED,
+				      "the connection closed before the response was complete");
 }
 
 void exchange_release(struct exchange *exchange)
 {
-	if (exchange->state && exchange->kind->release)
-		exchange->kind->release(exchange->state);
 	free(exchange->state);
 	buf_release(&exchange->in);
 	buf_release(&exchange->out);
@@ -129,17 +128,15 @@ enum exchange_progress exchange_match_pattern(struct exchange *exchange, const c
 	if (r < 0)
 		return exchange_finish(exchange, OUTCOME_MISMATCH,
 				       "the regular expression exceeded its match limit");
-	if (r == PATTERN_MATCHES && unwanted)
+	if (!r && more)
+		return EXCHANGE_IN_PROGRESS;
+	if (r && unwanted)
 		return exchange_finish(exchange, OUTCOME_MISMATCH,
 				       "the response matches the pattern that it must not match");
-	if (r == PATTERN_MATCHES)
-		return exchange_succeed(exchange);
-	if (more)
-		return EXCHANGE_IN_PROGRESS;
-	if (unwanted)
-		return exchange_succeed(exchange);
-	return exchange_finish(exchange, OUTCOME_MISMATCH,
-			       "the response does not match the expected pattern");
+	if (!r && !unwanted)
+		return exchange_finish(exchange, OUTCOME_MISMATCH,
+				       "the response does not match the expected pattern");
+	return exchange_succeed(exchange);
 }
 
 enum exchange_progress exchange_match_content(struct exchange *exchange, bool more)

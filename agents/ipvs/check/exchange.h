@@ -33,10 +33,9 @@ struct target {
 	struct inet address;	       /* address to connect to */
 	uint16_t port;		       /* host byte order; 0 if the check type uses no port */
 	bool direct; /* the server holds the virtual address: direct routing or a tunnel */
-	/* Arguments of an external program. */
+	/* Arguments of an external program, with `port`. */
 	struct ipvs_key service;
 	struct inet server;
-	uint16_t server_port;
 };
 
 struct exchange {
@@ -59,8 +58,14 @@ struct exchange {
 };
 
 enum exchange_progress {
-	EXCHANGE_IN_PROGRESS, /* not finished */
-	EXCHANGE_DONE,	      /* the outcome is set; anything left in exchange->out is still sent */
+	EXCHANGE_IN_PROGRESS,
+	EXCHANGE_DONE, /* the outcome is set; anything left in exchange->out is still sent */
+};
+
+/* The result of parsing a message that may not have arrived completely. Errors are negative. */
+enum parse_progress {
+	PARSE_COMPLETE,
+	PARSE_PARTIAL
 };
 
 #define EXCHANGE_INIT                                                                              \

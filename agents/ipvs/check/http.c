@@ -40,11 +40,6 @@ enum chunk_stage {
 	CHUNK_TRAILER
 };
 
-enum http_progress {
-	HTTP_COMPLETE = 0,
-	HTTP_PARTIAL = 1
-};
-
 struct framing {
 	bool no_body; /* the response has no body: HEAD request, status 204 or 304 */
 	bool chunked;
@@ -57,8 +52,8 @@ struct framing {
 struct http_state {
 	struct framing framing;
 	MD5_CTX md5;
-	size_t body;	     /* bytes of the body received */
-	char *redirect_path; /* owned: path of the current redirect, or NULL */
+	size_t body;		  /* bytes of the body received */
+	char redirect_path[1024]; /* of the current redirect, if `redirects` is not 0 */
 	int redirects;
 };
 
@@ -147,7 +142,7 @@ static int http_parse_header(struct framing *framing, const char *line, size_t l
 
 /*
  * Parses the status line and headers; framing->status is set as soon as it is known. Returns
- * HTTP_COMPLETE with their length in *ret_length, HTTP_PARTIAL if more input is
+ * PARSE_COMPLETE with their length in *ret_length, PARSE_PARTIAL if more input is
  * needed, or -EBADMSG.
  */
 static int http_parse_head(const struct exchange *exchange, struct framing *framing,
@@ -165,12 +160,12 @@ static int http_parse_head(const struct exchange *exchange, struct framing *fram
 			parsed.no_body |= status == 204 || status == 304;
 			*framing = parsed;
 			*ret_length = at + total;
-			return HTTP_COMPLETE;
+			return PARSE_COMPLETE;
 		}
 		if (at && http_parse_header(&parsed, exchange->in.data + at, line))
 			return -EBADMSG;
 	}
-	return HTTP_PARTIAL;
+	return PARSE_PARTIAL;
 }
 
 /* Parses one line between chunk data. Returns like http_parse_body(). */
@@ -179,16 +174,16 @@ static int http_parse_chunk_line(struct framing *framing, const char *line, size
 	size_t n;
 
 	if (framing->stage == CHUNK_TRAILER)
-		return length ? HTTP_PARTIAL : HTTP_COMPLETE;
+		return length ? PARSE_PARTIAL : PARSE_COMPLETE;
 	if (framing->stage == CHUNK_DATA_END) {
 		framing->stage = CHUNK_SIZE_LINE;
-		return length ? -EBADMSG : HTTP_PARTIAL;
+		return length ? -EBADMSG : PARSE_PARTIAL;
 	}
 	n = http_parse_number(line, length, 16, &framing->bytes_left);
 	if (!n || (n < length && line[n] != ';' && !isblank((unsigned char)line[n])))
 		return -EBADMSG;
 	framing->stage = framing->bytes_left ? CHUNK_DATA : CHUNK_TRAILER;
-	return HTTP_PARTIAL;
+	return PARSE_PARTIAL;
 }
 
 /* Adds the body's bytes at offset `at` to the digest and the content. Returns their number. */
@@ -209,19 +204,19 @@ static size_t http_store_body(struct exchange *exchange, size_t at)
 	return length;
 }
 
-/* Consumes the body received so far. Returns an enum http_progress, or -EBADMSG. */
+/* Consumes the body received so far. Returns an enum parse_progress, or -EBADMSG. */
 static int http_parse_body(struct exchange *exchange, struct framing *framing)
 {
-	int r = HTTP_PARTIAL;
+	int r = PARSE_PARTIAL;
 	size_t at = 0, line, total;
 
 	if (framing->no_body)
-		return HTTP_COMPLETE;
+		return PARSE_COMPLETE;
 	if (!framing->chunked) {
 		exchange_consume(exchange, http_store_body(exchange, 0));
-		return framing->until_close || framing->bytes_left ? HTTP_PARTIAL : HTTP_COMPLETE;
+		return framing->until_close || framing->bytes_left ? PARSE_PARTIAL : PARSE_COMPLETE;
 	}
-	while (r == HTTP_PARTIAL && at < exchange->in.length) {
+	while (r == PARSE_PARTIAL && at < exchange->in.length) {
 		if (framing->stage == CHUNK_DATA) {
 			at += http_store_body(exchange, at);
 			if (!framing->bytes_left)
@@ -234,7 +229,7 @@ static int http_parse_body(struct exchange *exchange, struct framing *framing)
 		}
 	}
 	exchange_consume(exchange, at);
-	return r == HTTP_PARTIAL && exchange->in.length > CHUNK_LINE_MAX ? -EBADMSG : r;
+	return r == PARSE_PARTIAL && exchange->in.length > CHUNK_LINE_MAX ? -EBADMSG : r;
 }
 
 /* Returns whether status is in a list such as "200-299,302"; false if the list is malformed. */
@@ -263,7 +258,6 @@ static bool http_status_in_list(int status, const char *list)
 
 /* The check ------------------------------------------------------------------------------------ */
 
-/* Returns the value of the Host header. */
 static const char *http_host(const struct target *target, char text[INET_TEXT_MAX])
 {
 	if (target->url && target->url->host)
@@ -288,9 +282,8 @@ static enum exchange_progress http_begin(struct exchange *exchange)
 	const struct target *target = exchange->target;
 	const struct check *check = target->check;
 	struct http_state *state = exchange->state;
-	const char *path = state->redirect_path ? state->redirect_path :
-			   target->url		? target->url->path :
-						  check->request;
+	const char *configured = target->url ? target->url->path : check->request;
+	const char *path = state->redirects ? state->redirect_path : configured ?: "";
 	struct buf *out = &exchange->out;
 	char text[INET_TEXT_MAX];
 
@@ -303,8 +296,8 @@ static enum exchange_progress http_begin(struct exchange *exchange)
 	/* Append pieces, because printf formatting would cost more than the rest of the request. */
 	buf_adds(out, check->method ? check->method : "GET");
 	/* A request to a proxy contains a full URL. */
-	buf_adds(out, path && (*path == '/' || strstr(path, "://")) ? " " : " /");
-	http_add_path(out, path ? path : "");
+	buf_adds(out, *path == '/' || strstr(path, "://") ? " " : " /");
+	http_add_path(out, path);
 	buf_adds(out, " HTTP/");
 	buf_adds(out, check->version ? check->version : "1.0");
 	buf_adds(out, "\r\nHost: ");
@@ -348,11 +341,10 @@ static const char *http_redirect_path(const struct target *target, const char *l
 	    strncasecmp(location + strlen(scheme), host, strlen(host)) != 0)
 		return NULL;
 	location += strlen(scheme) + strlen(host);
-	if (*location == ':') {
-		if (sscanf(location, ":%5u%n", &port, &digits) != 1 || port != target->port)
-			return NULL;
-		location += digits;
-	}
+	if (*location == ':' &&
+	    (sscanf(location, ":%5u%n", &port, &digits) != 1 || port != target->port))
+		return NULL;
+	location += digits;
 	if (!*location)
 		return "/";
 	return *location == '/' ? location : NULL;
@@ -361,7 +353,7 @@ static const char *http_redirect_path(const struct target *target, const char *l
 static enum exchange_progress http_follow_redirect(struct exchange *exchange, size_t head)
 {
 	struct http_state *state = exchange->state;
-	char location[1024];
+	char location[sizeof(state->redirect_path)];
 	const char *path;
 
 	if (!http_parse_location(exchange, head, location, sizeof(location)))
@@ -373,24 +365,9 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 	if (++state->redirects > HTTP_REDIRECTS_MAX)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "too many redirects, last to %s", location);
-	free(state->redirect_path);
-	state->redirect_path = strdup(path);
-	if (!state->redirect_path)
-		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
+	memcpy(state->redirect_path, path, strlen(path) + 1);
 	exchange->reconnect = true;
 	return EXCHANGE_IN_PROGRESS;
-}
-
-static enum exchange_progress http_finish(struct exchange *exchange)
-{
-	struct http_state *state = exchange->state;
-	const char *wanted = http_expected_digest(exchange->target);
-	char digest[MD5_DIGEST_STRING_LENGTH];
-
-	if (wanted && strcasecmp(MD5End(&state->md5, digest), wanted))
-		return exchange_finish(exchange, OUTCOME_MISMATCH,
-				       "the body's digest is %s, not %s", digest, wanted);
-	return exchange_match_content(exchange, false);
 }
 
 /* Evaluates the status of the final response. `head` is 0 while its headers are incomplete. */
@@ -431,11 +408,11 @@ static enum exchange_progress http_receive_head(struct exchange *exchange)
 					       "the response is not HTTP");
 		if (status >= 200 && http_check_status(exchange, status, head) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		if (r == HTTP_PARTIAL && exchange->in.length > HTTP_HEADER_BYTES_MAX)
+		if (r == PARSE_PARTIAL && exchange->in.length > HTTP_HEADER_BYTES_MAX)
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "the headers are longer than %u bytes",
 					       HTTP_HEADER_BYTES_MAX);
-		if (r == HTTP_PARTIAL || status >= 200)
+		if (r == PARSE_PARTIAL || status >= 200)
 			return EXCHANGE_IN_PROGRESS;
 		/* An interim response (100 Continue) precedes the final one. */
 		exchange_consume(exchange, head);
@@ -446,17 +423,22 @@ static enum exchange_progress http_receive_head(struct exchange *exchange)
 static enum exchange_progress http_receive_body(struct exchange *exchange, bool end)
 {
 	struct http_state *state = exchange->state;
-	const bool matching = exchange->target->pattern && !http_expected_digest(exchange->target);
+	const char *wanted = http_expected_digest(exchange->target);
+	const bool matching = exchange->target->pattern && !wanted;
 	const int r = http_parse_body(exchange, &state->framing);
+	char digest[MD5_DIGEST_STRING_LENGTH];
 
 	if (r < 0)
 		return exchange_finish(exchange, OUTCOME_MALFORMED, "malformed chunked encoding");
 	if (state->body > HTTP_BODY_MAX)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the body is longer than %u bytes", HTTP_BODY_MAX);
-	if (r == HTTP_COMPLETE || (end && state->framing.until_close))
-		return http_finish(exchange);
-	return matching ? exchange_match_content(exchange, true) : EXCHANGE_IN_PROGRESS;
+	if (r != PARSE_COMPLETE && !(end && state->framing.until_close))
+		return matching ? exchange_match_content(exchange, true) : EXCHANGE_IN_PROGRESS;
+	if (wanted && strcasecmp(MD5End(&state->md5, digest), wanted))
+		return exchange_finish(exchange, OUTCOME_MISMATCH,
+				       "the body's digest is %s, not %s", digest, wanted);
+	return exchange_match_content(exchange, false);
 }
 
 static enum exchange_progress http_receive(struct exchange *exchange, bool end)
@@ -467,11 +449,6 @@ static enum exchange_progress http_receive(struct exchange *exchange, bool end)
 						    EXCHANGE_IN_PROGRESS;
 }
 
-static void http_release(void *state)
-{
-	free(((struct http_state *)state)->redirect_path);
-}
-
 const struct kind kind_http = {
 	.name = "http",
 	.port = 80,
@@ -480,5 +457,4 @@ const struct kind kind_http = {
 	.state_size = sizeof(struct http_state),
 	.begin = http_begin,
 	.receive = http_receive,
-	.release = http_release,
 };

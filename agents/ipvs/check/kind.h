@@ -2,8 +2,7 @@
 /*
  * A health check type: a const table of its protocol-specific parts. Sockets, TLS, deadlines,
  * failure counting, logging and notifications are shared and implemented elsewhere.
- *
- * To add a type, define such a table, named kind_NAME, and add a row to balancer/registry.h.
+ * balancer/registry.h explains how to add one.
  */
 #pragma once
 
@@ -28,7 +27,7 @@ struct kind {
 	const char *name; /* shown by `quorate-ipvs status --json` */
 	enum transport transport;
 	uint16_t port;	     /* default port if neither the check nor the server has one; 0: none */
-	uint16_t tls_port;   /* default port with TLS */
+	uint16_t tls_port;   /* default port with TLS; 0: the same */
 	bool starttls;	     /* TLS is negotiated within the protocol (exchange->start_tls) */
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
 	size_t state_size;   /* size of exchange->state in bytes */
@@ -38,8 +37,8 @@ struct kind {
 	 */
 	enum exchange_progress (*begin)(struct exchange *exchange);
 	/*
-	 * Called when more data is in exchange->in. `end` means that the connection has closed; any
-	 * result other than EXCHANGE_DONE then fails the check.
+	 * Called when more data is in exchange->in. With TRANSPORT_TCP, also called with `end` set when
+	 * the connection has closed; any result other than EXCHANGE_DONE then fails the check.
 	 */
 	enum exchange_progress (*receive)(struct exchange *exchange, bool end);
 	/* Implements exchange_receive_data_conn(). NULL if no second connection is used. */
@@ -47,8 +46,6 @@ struct kind {
 						    size_t length, int error);
 	/* Returns whether a timeout without a response counts as success. NULL means never. */
 	bool (*reply_optional)(const struct target *target);
-	/* Frees the contents of exchange->state. May be NULL. */
-	void (*release)(void *state);
 };
 
 #define KIND_DECLARE(ID, table, ...) extern const struct kind kind_##table;

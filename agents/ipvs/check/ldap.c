@@ -5,6 +5,7 @@
  * the entry's BER encoding.
  */
 
+#include <errno.h>
 #include <string.h>
 
 #include "ipvs/check/kind.h"
@@ -35,12 +36,6 @@ struct ldap_element {
 	uint8_t tag;
 	const char *value;
 	size_t length, total;
-};
-
-enum ldap_progress {
-	LDAP_COMPLETE,
-	LDAP_PARTIAL,
-	LDAP_MALFORMED
 };
 
 static void ldap_append_element(struct buf *buf, uint8_t tag, const void *value, size_t length)
@@ -105,59 +100,57 @@ static void ldap_search(struct exchange *exchange)
 	exchange->stage = LDAP_SEARCHING;
 }
 
-static enum ldap_progress ldap_parse_element(const char *bytes, size_t length,
-					     struct ldap_element *ret_element)
+/* Returns an enum parse_progress, or -EBADMSG. */
+static int ldap_parse_element(const char *bytes, size_t length, struct ldap_element *ret_element)
 {
 	size_t header = 2, size;
 
 	if (length < 2)
-		return LDAP_PARTIAL;
+		return PARSE_PARTIAL;
 	size = (uint8_t)bytes[1];
 	if (size & 0x80) {
 		const size_t count = size & 0x7f;
 
 		if (!count || count > 4)
-			return LDAP_MALFORMED;
+			return -EBADMSG;
 		if (length < 2 + count)
-			return LDAP_PARTIAL;
+			return PARSE_PARTIAL;
 		size = 0;
 		for (size_t i = 0; i < count; i++)
 			size = size << 8 | (uint8_t)bytes[2 + i];
 		header += count;
 	}
 	if (size > EXCHANGE_INPUT_BYTES_MAX)
-		return LDAP_MALFORMED;
+		return -EBADMSG;
 	if (size > length - header)
-		return LDAP_PARTIAL;
+		return PARSE_PARTIAL;
 	*ret_element =
 		(struct ldap_element){(uint8_t)bytes[0], bytes + header, size, header + size};
-	return LDAP_COMPLETE;
+	return PARSE_COMPLETE;
 }
 
 static enum exchange_progress ldap_on_response(struct exchange *exchange,
 					       const struct ldap_element *answer)
 {
-	const bool done = answer->tag == LDAP_SEARCH_DONE;
+	const bool searching = exchange->stage == LDAP_SEARCHING;
 	struct ldap_element code;
 
-	if (exchange->stage == LDAP_SEARCHING && answer->tag == LDAP_ENTRY)
+	if (searching && answer->tag == LDAP_ENTRY)
 		buf_add(&exchange->content, answer->value, answer->length);
-	if (exchange->stage == LDAP_SEARCHING &&
-	    (answer->tag == LDAP_ENTRY || answer->tag == LDAP_REFERENCE))
+	if (searching && (answer->tag == LDAP_ENTRY || answer->tag == LDAP_REFERENCE))
 		return EXCHANGE_IN_PROGRESS;
-	if (answer->tag !=
-	    (exchange->stage == LDAP_SEARCHING ? LDAP_SEARCH_DONE : LDAP_BIND_RESPONSE))
+	if (answer->tag != (searching ? LDAP_SEARCH_DONE : LDAP_BIND_RESPONSE))
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "unexpected LDAP response type");
-	if (ldap_parse_element(answer->value, answer->length, &code) != LDAP_COMPLETE ||
+	if (ldap_parse_element(answer->value, answer->length, &code) != PARSE_COMPLETE ||
 	    code.tag != LDAP_ENUMERATED || code.length != 1)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the LDAP response has no result code");
 	if (code.value[0])
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the LDAP %s failed with result %d",
-				       done ? "search" : "bind", (uint8_t)code.value[0]);
-	if (!done && (*ldap_base_dn(exchange) || exchange->target->pattern)) {
+				       searching ? "search" : "bind", (uint8_t)code.value[0]);
+	if (!searching && (*ldap_base_dn(exchange) || exchange->target->pattern)) {
 		ldap_search(exchange);
 		return EXCHANGE_IN_PROGRESS;
 	}
@@ -167,20 +160,20 @@ static enum exchange_progress ldap_on_response(struct exchange *exchange,
 static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 {
 	struct ldap_element message, id, answer;
-	enum ldap_progress parsed;
 
 	for (size_t at = 0;; at += message.total) {
-		parsed = ldap_parse_element(exchange->in.data + at, exchange->in.length - at,
-					    &message);
-		if (parsed == LDAP_PARTIAL) {
+		const int parsed = ldap_parse_element(exchange->in.data + at,
+						      exchange->in.length - at, &message);
+
+		if (parsed == PARSE_PARTIAL) {
 			exchange_consume(exchange, at);
 			return EXCHANGE_IN_PROGRESS;
 		}
-		if (parsed == LDAP_MALFORMED || message.tag != LDAP_SEQUENCE ||
-		    ldap_parse_element(message.value, message.length, &id) != LDAP_COMPLETE ||
+		if (parsed < 0 || message.tag != LDAP_SEQUENCE ||
+		    ldap_parse_element(message.value, message.length, &id) != PARSE_COMPLETE ||
 		    id.tag != LDAP_INTEGER ||
 		    ldap_parse_element(message.value + id.total, message.length - id.total,
-				       &answer) != LDAP_COMPLETE)
+				       &answer) != PARSE_COMPLETE)
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "the response is not LDAP");
 		if (ldap_on_response(exchange, &answer) == EXCHANGE_DONE)

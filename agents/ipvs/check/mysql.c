@@ -40,11 +40,6 @@ struct mysql_packet {
 	size_t length; /* without the header */
 };
 
-enum mysql_progress {
-	MYSQL_PARSE_COMPLETE = 0,
-	MYSQL_PARSE_PARTIAL = 1
-};
-
 struct mysql_greeting {
 	uint32_t capabilities;
 	uint8_t scramble[MYSQL_SCRAMBLE_SIZE];
@@ -53,39 +48,33 @@ struct mysql_greeting {
 	unsigned int version; /* 80022 for 8.0.22 */
 };
 
-/* A cursor over a packet's fields. The read functions return false if the packet is malformed. */
+/* A cursor over a packet's fields. The read functions return false or NULL if it is malformed. */
 struct mysql_reader {
 	const uint8_t *bytes;
 	size_t left;
 };
 
-static bool mysql_read_bytes(struct mysql_reader *reader, size_t count, const uint8_t **ret_bytes)
+static const uint8_t *mysql_read_bytes(struct mysql_reader *reader, uint64_t count)
 {
 	if (reader->left < count)
-		return false;
-	*ret_bytes = reader->bytes;
+		return NULL;
 	reader->bytes += count;
-	reader->left -= count;
-	return true;
+	reader->left -= (size_t)count;
+	return reader->bytes - count;
 }
 
 static bool mysql_read_number(struct mysql_reader *reader, uint64_t *ret_value)
 {
-	static const size_t sizes[] = {2, 3, 8};
-	const uint8_t *bytes;
+	static const size_t sizes[] = {2, 3, 8}; /* after the first byte 0xfc, 0xfd and 0xfe */
+	const uint8_t *first = mysql_read_bytes(reader, 1), *bytes;
 	uint64_t value = 0;
 	size_t size;
 
-	if (!mysql_read_bytes(reader, 1, &bytes))
+	if (!first || *first == 0xfb || *first == 0xff)
 		return false;
-	if (*bytes < 0xfb) {
-		*ret_value = *bytes;
-		return true;
-	}
-	if (*bytes < 0xfc || *bytes > 0xfe)
-		return false;
-	size = sizes[*bytes - 0xfc];
-	if (!mysql_read_bytes(reader, size, &bytes))
+	size = *first < 0xfb ? 1 : sizes[*first - 0xfc];
+	bytes = *first < 0xfb ? first : mysql_read_bytes(reader, size);
+	if (!bytes)
 		return false;
 	memcpy(&value, bytes, size);
 	*ret_value = le64toh(value);
@@ -95,33 +84,24 @@ static bool mysql_read_number(struct mysql_reader *reader, uint64_t *ret_value)
 /* Reads a length-encoded string. *ret_text is NULL for SQL's NULL. */
 static bool mysql_read_text(struct mysql_reader *reader, const char **ret_text, size_t *ret_length)
 {
-	const uint8_t *bytes;
 	uint64_t length;
 
-	if (reader->left && *reader->bytes == 0xfb) {
-		*ret_text = NULL;
-		*ret_length = 0;
-		return mysql_read_bytes(reader, 1, &bytes);
-	}
-	if (!mysql_read_number(reader, &length) || length > reader->left ||
-	    !mysql_read_bytes(reader, (size_t)length, &bytes))
+	*ret_text = NULL;
+	*ret_length = 0;
+	if (reader->left && *reader->bytes == 0xfb)
+		return mysql_read_bytes(reader, 1) != NULL;
+	if (!mysql_read_number(reader, &length))
 		return false;
-	*ret_text = (const char *)bytes;
+	*ret_text = (const char *)mysql_read_bytes(reader, length);
 	*ret_length = (size_t)length;
-	return true;
+	return *ret_text != NULL;
 }
 
-static bool mysql_read_string(struct mysql_reader *reader, const char **ret_text,
-			      size_t *ret_length)
+static const char *mysql_read_string(struct mysql_reader *reader)
 {
-	const uint8_t *end = reader->left ? memchr(reader->bytes, 0, reader->left) : NULL;
-	const uint8_t *bytes;
+	const size_t length = strnlen((const char *)reader->bytes, reader->left);
 
-	if (!end)
-		return false;
-	*ret_length = (size_t)(end - reader->bytes);
-	*ret_text = (const char *)reader->bytes;
-	return mysql_read_bytes(reader, *ret_length + 1, &bytes);
+	return (const char *)mysql_read_bytes(reader, length + 1);
 }
 
 /* Parses a version such as "5.5.5-10.11.6-MariaDB" or "8.0.36". */
@@ -140,27 +120,25 @@ static void mysql_parse_version(const char *text, struct mysql_greeting *greetin
 static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_greeting *greeting)
 {
 	struct mysql_reader reader = {packet->bytes, packet->length};
-	const char *version, *plugin;
-	const uint8_t *bytes;
-	size_t length;
+	const uint8_t *bytes = mysql_read_bytes(&reader, 1);
+	const char *version = mysql_read_string(&reader), *plugin;
 
-	if (!mysql_read_bytes(&reader, 1, &bytes) || *bytes != MYSQL_PROTOCOL_VERSION ||
-	    !mysql_read_string(&reader, &version, &length) ||
-	    !mysql_read_bytes(&reader, 4 + 8 + 1, &bytes))
+	if (!bytes || *bytes != MYSQL_PROTOCOL_VERSION || !version ||
+	    !(bytes = mysql_read_bytes(&reader, 4 + 8 + 1)))
 		return false;
 	mysql_parse_version(version, greeting);
 	memcpy(greeting->scramble, bytes + 4, 8);
-	if (!mysql_read_bytes(&reader, 2 + 1 + 2 + 2 + 1 + 10, &bytes))
+	if (!(bytes = mysql_read_bytes(&reader, 2 + 1 + 2 + 2 + 1 + 10)))
 		return false;
 	greeting->capabilities = bytes[0] | (uint32_t)bytes[1] << 8 | (uint32_t)bytes[5] << 16 |
 				 (uint32_t)bytes[6] << 24;
-	length = bytes[7] > 8 + 13 ? (size_t)bytes[7] - 8 : 13;
-	if (!mysql_read_bytes(&reader, length, &bytes))
+	bytes = mysql_read_bytes(&reader, MAX(bytes[7], 8U + 13) - 8);
+	if (!bytes)
 		return false;
 	memcpy(greeting->scramble + 8, bytes, MYSQL_SCRAMBLE_SIZE - 8);
-	if (mysql_read_string(&reader, &plugin, &length))
-		(void)snprintf(greeting->plugin, sizeof(greeting->plugin), "%.*s", (int)length,
-			       plugin);
+	plugin = mysql_read_string(&reader);
+	if (plugin)
+		(void)snprintf(greeting->plugin, sizeof(greeting->plugin), "%s", plugin);
 	return true;
 }
 
@@ -183,7 +161,7 @@ enum mysql_result_stage {
 	MYSQL_ROWS
 };
 
-/* Its parsers return MYSQL_PARSE_COMPLETE after the last packet, MYSQL_PARSE_PARTIAL, -EBADMSG or -ENOMEM. */
+/* Its parsers return PARSE_COMPLETE after the last packet, PARSE_PARTIAL, -EBADMSG or -ENOMEM. */
 struct mysql_result {
 	enum mysql_result_stage stage;
 	size_t columns, definitions_seen; /* number of columns, and of definitions received */
@@ -207,13 +185,13 @@ static int mysql_parse_column_count(struct mysql_result *result, const struct my
 	uint64_t columns;
 
 	if (packet->bytes[0] == 0x00)
-		return MYSQL_PARSE_COMPLETE;
+		return PARSE_COMPLETE;
 	if (!mysql_read_number(&reader, &columns) || reader.left || columns > MYSQL_COLUMNS_MAX)
 		return -EBADMSG;
 	result->columns = (size_t)columns;
 	result->lag_column = result->columns + 1;
 	result->stage = MYSQL_COLUMN_DEFINITIONS;
-	return MYSQL_PARSE_PARTIAL;
+	return PARSE_PARTIAL;
 }
 
 static int mysql_parse_column_definition(struct mysql_result *result,
@@ -223,12 +201,10 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	const char *text = NULL;
 	size_t length = 0;
 
-	if (mysql_is_eof(packet) && result->definitions_seen == result->columns) {
+	if (result->definitions_seen == result->columns) {
 		result->stage = MYSQL_ROWS;
-		return MYSQL_PARSE_PARTIAL;
+		return mysql_is_eof(packet) ? PARSE_PARTIAL : -EBADMSG;
 	}
-	if (result->definitions_seen == result->columns)
-		return -EBADMSG;
 	/* catalog, schema, table alias, table, and then the column name */
 	for (int i = 0; i < 5; i++)
 		if (!mysql_read_text(&reader, &text, &length))
@@ -238,7 +214,7 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	     !memcmp(text, "Seconds_Behind_Source", 21)))
 		result->lag_column = result->definitions_seen;
 	result->definitions_seen++;
-	return MYSQL_PARSE_PARTIAL;
+	return PARSE_PARTIAL;
 }
 
 static void mysql_update_lag(struct mysql_result *result, const char *text, size_t length)
@@ -259,7 +235,7 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 	struct mysql_reader reader = {packet->bytes, packet->length};
 
 	if (mysql_is_eof(packet))
-		return MYSQL_PARSE_COMPLETE;
+		return PARSE_COMPLETE;
 	for (size_t i = 0; i < result->columns; i++) {
 		const char *text;
 		size_t length;
@@ -277,7 +253,7 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 		}
 	}
 	result->rows++;
-	return buf_error(rows) ? -ENOMEM : MYSQL_PARSE_PARTIAL;
+	return buf_error(rows) ? -ENOMEM : PARSE_PARTIAL;
 }
 
 /* The check ------------------------------------------------------------------------------------ */
@@ -316,19 +292,16 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 	const struct check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->state;
 	const char *plugin = state->greeting.plugin;
-	AUTO_BUF struct buf payload = BUF_INIT;
-	AUTO_BUF struct buf auth = BUF_INIT;
-	uint8_t length;
+	AUTO_BUF struct buf payload = BUF_INIT, auth = BUF_INIT;
 
 	/* If the account uses another plugin, the server asks to switch. */
 	if (!mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble)) {
 		plugin = MYSQL_NATIVE;
 		(void)mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble);
 	}
-	length = (uint8_t)auth.length;
 	mysql_add_capabilities(exchange, &payload);
 	buf_add(&payload, check->login, strlen(check->login) + 1);
-	buf_add(&payload, &length, 1);
+	buf_add(&payload, &(uint8_t){(uint8_t)auth.length}, 1);
 	buf_add(&payload, auth.data, auth.length);
 	if (check->database)
 		buf_add(&payload, check->database, strlen(check->database) + 1);
@@ -367,12 +340,10 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 {
 	struct mysql_state *state = exchange->state;
 	AUTO_BUF struct buf payload = BUF_INIT;
-	const uint8_t command = COM_QUERY;
 
 	state->result = (struct mysql_result){.lag = -1};
 	buf_clear(&exchange->content);
-	buf_add(&payload, &command, 1);
-	buf_adds(&payload, query);
+	buf_addf(&payload, "%c%s", COM_QUERY, query);
 	mysql_packet_add(&exchange->out, 0, &payload);
 	exchange->stage = (int)stage;
 }
@@ -381,13 +352,12 @@ static enum exchange_progress mysql_finish(struct exchange *exchange)
 {
 	const struct check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->state;
-	long long percent;
 
 	if (state->lag < 0)
 		return exchange_succeed(exchange);
 	if (check->lag_weight && check->lag_limit > 0) {
-		percent = 100 - 100 * (state->lag * 1000) / check->lag_limit;
-		exchange->outcome.weight = percent < 1 ? 1 : (int)percent;
+		exchange->outcome.weight =
+			(int)MAX(100 - 100 * (state->lag * 1000) / check->lag_limit, 1);
 		exchange->outcome.percent = true;
 	}
 	return exchange_finish(exchange, OUTCOME_OK, "lag %lld s", state->lag);
@@ -416,10 +386,8 @@ static enum exchange_progress mysql_on_error(struct exchange *exchange,
 					     const struct mysql_packet *packet)
 {
 	const char *text = (const char *)packet->bytes;
-	size_t skip = packet->length > 9 && text[3] == '#' ? 9 : 3;
+	const size_t skip = packet->length > 9 && text[3] == '#' ? 9 : MIN(packet->length, 3);
 
-	if (skip > packet->length)
-		skip = packet->length;
 	return exchange_finish(exchange, OUTCOME_BAD_STATUS, "%.*s", (int)(packet->length - skip),
 			       text + skip);
 }
@@ -431,10 +399,9 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 	struct mysql_reader reader = {packet->bytes + 1, packet->length - 1};
 	struct mysql_state *state = exchange->state;
 	AUTO_BUF struct buf auth = BUF_INIT;
-	const char *plugin;
-	size_t length;
+	const char *plugin = mysql_read_string(&reader);
 
-	if (!mysql_read_string(&reader, &plugin, &length) || reader.left < MYSQL_SCRAMBLE_SIZE)
+	if (!plugin || reader.left < MYSQL_SCRAMBLE_SIZE)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "malformed authentication response");
 	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
@@ -465,13 +432,11 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	if (!check->tls)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the account's authentication method requires TLS");
-	buf_add(&payload, check->password ? check->password : "",
-		check->password ? strlen(check->password) + 1 : 1);
+	buf_add(&payload, check_password(check), strlen(check_password(check)) + 1);
 	mysql_packet_add(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
 	return EXCHANGE_IN_PROGRESS;
 }
 
-/* Evaluates the complete result of a query. */
 static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 {
 	const struct check *check = exchange->target->check;
@@ -529,7 +494,7 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 		r = mysql_parse_row(&state->result, packet, &exchange->content);
 	if (r < 0)
 		return exchange_finish(exchange, OUTCOME_MALFORMED, "malformed query result");
-	return r == MYSQL_PARSE_COMPLETE ? mysql_evaluate_result(exchange) : EXCHANGE_IN_PROGRESS;
+	return r == PARSE_COMPLETE ? mysql_evaluate_result(exchange) : EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
@@ -571,7 +536,6 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 const struct kind kind_mysql = {
 	.name = "mysql",
 	.port = 3306,
-	.tls_port = 3306,
 	.transport = TRANSPORT_TCP,
 	.starttls = true,
 	.state_size = sizeof(struct mysql_state),

@@ -2,9 +2,7 @@
 
 #include "ipvs/check/outcome.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "base/line.h"
 
@@ -24,19 +22,6 @@ void outcome_set(struct outcome *outcome, enum outcome_code code, const char *fo
 	va_start(arguments, format);
 	outcome_vset(outcome, code, format, arguments);
 	va_end(arguments);
-}
-
-void outcome_set_errno(struct outcome *outcome, int error, bool connected)
-{
-	enum outcome_code code = OUTCOME_UNREACHABLE;
-
-	if (error == EMFILE || error == ENFILE || error == ENOMEM || error == ENOBUFS)
-		code = OUTCOME_NONE;
-	else if (error == ECONNREFUSED || error == ECONNRESET || error == EPIPE)
-		code = connected ? OUTCOME_CLOSED : OUTCOME_REFUSED;
-	else if (error == ETIMEDOUT)
-		code = connected ? OUTCOME_TIMEOUT : OUTCOME_CONNECT_TIMEOUT;
-	outcome_set(outcome, code, "%s", strerror(error));
 }
 
 const char *outcome_text(enum outcome_code code)

@@ -48,8 +48,5 @@ void outcome_set(struct outcome *outcome, enum outcome_code code, const char *fo
 void outcome_vset(struct outcome *outcome, enum outcome_code code, const char *format,
 		  va_list arguments) PRINTF_LIKE(3, 0);
 
-/* Sets the outcome from an errno of connect(2), or of recv(2) or send(2) if `connected` is set. */
-void outcome_set_errno(struct outcome *outcome, int error, bool connected);
-
 /* Returns the code's abbreviation, such as "OK" or "L4TOUT". */
 const char *outcome_text(enum outcome_code code);

@@ -14,18 +14,23 @@
 #define PATTERN_MATCH_LIMIT 100000 /* match limit; takes about ten milliseconds */
 #define PATTERN_HEAP_KIB 512
 
+#define PCRE_FUNCTIONS(FUNCTION)                                                                   \
+	FUNCTION(compile)                                                                          \
+	FUNCTION(code_free)                                                                        \
+	FUNCTION(get_error_message)                                                                \
+	FUNCTION(match_data_create)                                                                \
+	FUNCTION(match_data_free)                                                                  \
+	FUNCTION(match_context_create)                                                             \
+	FUNCTION(match_context_free)                                                               \
+	FUNCTION(set_match_limit)                                                                  \
+	FUNCTION(set_heap_limit)                                                                   \
+	FUNCTION(match)
+#define PCRE_MEMBER(name) __typeof__(pcre2_##name##_8) *(name);
+#define PCRE_SYMBOL(name) {"pcre2_" #name "_8", (void **)&pattern->pcre.name},
+
 struct pattern {
 	struct {
-		__typeof__(pcre2_compile_8) *compile;
-		__typeof__(pcre2_code_free_8) *free;
-		__typeof__(pcre2_get_error_message_8) *message;
-		__typeof__(pcre2_match_data_create_8) *data_create;
-		__typeof__(pcre2_match_data_free_8) *data_free;
-		__typeof__(pcre2_match_context_create_8) *context_create;
-		__typeof__(pcre2_match_context_free_8) *context_free;
-		__typeof__(pcre2_set_match_limit_8) *set_steps;
-		__typeof__(pcre2_set_heap_limit_8) *set_heap;
-		__typeof__(pcre2_match_8) *match;
+		PCRE_FUNCTIONS(PCRE_MEMBER)
 	} pcre;
 	pcre2_code_8 *code;
 	pcre2_match_data_8 *data;
@@ -34,18 +39,7 @@ struct pattern {
 
 static int pattern_load(struct pattern *pattern, struct fault *fault)
 {
-	const struct library_symbol symbols[] = {
-		{"pcre2_compile_8", (void **)&pattern->pcre.compile},
-		{"pcre2_code_free_8", (void **)&pattern->pcre.free},
-		{"pcre2_get_error_message_8", (void **)&pattern->pcre.message},
-		{"pcre2_match_data_create_8", (void **)&pattern->pcre.data_create},
-		{"pcre2_match_data_free_8", (void **)&pattern->pcre.data_free},
-		{"pcre2_match_context_create_8", (void **)&pattern->pcre.context_create},
-		{"pcre2_match_context_free_8", (void **)&pattern->pcre.context_free},
-		{"pcre2_set_match_limit_8", (void **)&pattern->pcre.set_steps},
-		{"pcre2_set_heap_limit_8", (void **)&pattern->pcre.set_heap},
-		{"pcre2_match_8", (void **)&pattern->pcre.match},
-	};
+	const struct library_symbol symbols[] = {PCRE_FUNCTIONS(PCRE_SYMBOL)};
 
 	return library_load(PATTERN_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 }
@@ -55,27 +49,24 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 	AUTO_PATTERN struct pattern *pattern = calloc(1, sizeof(*pattern));
 	PCRE2_UCHAR8 message[120];
 	PCRE2_SIZE at;
-	int error, r;
+	int error, r = pattern ? pattern_load(pattern, fault) : fault_no_memory(fault);
 
-	if (!pattern)
-		return fault_no_memory(fault);
-	r = pattern_load(pattern, fault);
 	if (r)
 		return r;
 	pattern->code = pattern->pcre.compile((PCRE2_SPTR8)text, PCRE2_ZERO_TERMINATED, 0, &error,
 					      &at, NULL);
 	if (!pattern->code) {
-		(void)pattern->pcre.message(error, message, sizeof(message));
+		(void)pattern->pcre.get_error_message(error, message, sizeof(message));
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "invalid regular expression \"%.60s\": %s at character %zu", text,
 				 (const char *)message, (size_t)at + 1);
 	}
-	pattern->data = pattern->pcre.data_create(1, NULL);
-	pattern->context = pattern->pcre.context_create(NULL);
+	pattern->data = pattern->pcre.match_data_create(1, NULL);
+	pattern->context = pattern->pcre.match_context_create(NULL);
 	if (!pattern->data || !pattern->context)
 		return fault_no_memory(fault);
-	(void)pattern->pcre.set_steps(pattern->context, PATTERN_MATCH_LIMIT);
-	(void)pattern->pcre.set_heap(pattern->context, PATTERN_HEAP_KIB);
+	(void)pattern->pcre.set_match_limit(pattern->context, PATTERN_MATCH_LIMIT);
+	(void)pattern->pcre.set_heap_limit(pattern->context, PATTERN_HEAP_KIB);
 	*ret_pattern = TAKE(pattern);
 	return 0;
 }
@@ -85,11 +76,11 @@ void pattern_release(struct pattern **pattern)
 	struct pattern *p = *pattern;
 
 	if (p && p->code)
-		p->pcre.free(p->code);
+		p->pcre.code_free(p->code);
 	if (p && p->data)
-		p->pcre.data_free(p->data);
+		p->pcre.match_data_free(p->data);
 	if (p && p->context)
-		p->pcre.context_free(p->context);
+		p->pcre.match_context_free(p->context);
 	free(p);
 	*pattern = NULL;
 }
@@ -99,9 +90,5 @@ int pattern_match(const struct pattern *pattern, const char *bytes, size_t lengt
 	int r = pattern->pcre.match(pattern->code, (PCRE2_SPTR8)bytes, length, 0, 0, pattern->data,
 				    pattern->context);
 
-	if (r >= 0)
-		return PATTERN_MATCHES;
-	if (r == PCRE2_ERROR_NOMATCH)
-		return PATTERN_DIFFERS;
-	return r == PCRE2_ERROR_NOMEMORY ? -ENOMEM : -E2BIG;
+	return r >= 0 ? 1 : r == PCRE2_ERROR_NOMATCH ? 0 : -E2BIG;
 }

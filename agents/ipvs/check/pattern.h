@@ -19,12 +19,7 @@ struct pattern;
 int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_pattern);
 void pattern_release(struct pattern **pattern);
 
-enum pattern_outcome {
-	PATTERN_MATCHES = 0,
-	PATTERN_DIFFERS = 1
-};
-
-/* Returns a pattern_outcome, -E2BIG if a limit was exceeded, or -ENOMEM. */
+/* Returns 1 for a match, 0 for none, or -E2BIG if a limit was exceeded. */
 int pattern_match(const struct pattern *pattern, const char *bytes, size_t length);
 
 #define AUTO_PATTERN CLEANUP(pattern_release)

@@ -9,6 +9,7 @@
  */
 
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "ipvs/check/kind.h"
@@ -39,7 +40,7 @@ enum pgsql_login {
 
 struct pgsql_state {
 	char nonce[PGSQL_NONCE_SIZE + 1];
-	bool tls_active;      /* TLS is active */
+	bool tls_active;
 	size_t bytes_to_skip; /* bytes of the current message still to discard */
 	size_t received;      /* bytes of the result */
 	size_t rows;
@@ -60,10 +61,7 @@ static uint32_t pgsql_read_u32(const char *bytes)
 
 static void pgsql_add_u32(struct buf *out, size_t number)
 {
-	const uint8_t bytes[4] = {(uint8_t)(number >> 24), (uint8_t)(number >> 16),
-				  (uint8_t)(number >> 8), (uint8_t)number};
-
-	buf_add(out, bytes, sizeof(bytes));
+	buf_add(out, &(uint32_t){htonl((uint32_t)number)}, 4);
 }
 
 /* Sends a message. A type of 0 omits the type byte, as for the startup message. */
@@ -79,11 +77,8 @@ static enum exchange_progress pgsql_begin_login(struct exchange *exchange)
 {
 	const struct check *check = exchange->target->check;
 	const char *login = check->login ? check->login : PGSQL_USER;
-	const char *const words[] = {"user",
-				     login,
-				     "database",
-				     check->database ? check->database : login,
-				     "application_name",
+	const char *database = check->database ? check->database : login;
+	const char *const words[] = {"user",   login, "database", database, "application_name",
 				     "quorate"};
 	AUTO_BUF struct buf payload = BUF_INIT;
 
@@ -165,7 +160,6 @@ static enum exchange_progress pgsql_begin_scram(struct exchange *exchange, const
 	static const char name[] = "SCRAM-SHA-256", digits[] = "0123456789abcdef";
 	struct pgsql_state *state = exchange->state;
 	AUTO_BUF struct buf payload = BUF_INIT;
-	AUTO_BUF struct buf first = BUF_INIT;
 	uint8_t random[PGSQL_NONCE_SIZE];
 
 	if (!memmem(offer, length, name, sizeof(name)))
@@ -175,22 +169,25 @@ static enum exchange_progress pgsql_begin_scram(struct exchange *exchange, const
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
 	for (size_t i = 0; i < PGSQL_NONCE_SIZE; i++)
 		state->nonce[i] = digits[random[i] & 15];
-	buf_addf(&first, "n,,n=,r=%s", state->nonce);
 	buf_add(&payload, name, sizeof(name));
-	pgsql_add_u32(&payload, first.length);
-	buf_add(&payload, first.data, first.length);
+	pgsql_add_u32(&payload, strlen("n,,n=,r=") + PGSQL_NONCE_SIZE);
+	buf_addf(&payload, "n,,n=,r=%s", state->nonce);
 	pgsql_send(exchange, 'p', &payload);
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress pgsql_send_password(struct exchange *exchange, uint32_t method,
-						  const char *bytes, size_t length)
+static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, uint32_t method,
+						    const char *bytes, size_t length)
 {
 	const struct check *check = exchange->target->check;
 	const struct pgsql_state *state = exchange->state;
-	const char *password = check->password ? check->password : "";
+	const char *password = check_password(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
 
+	if (!check->login)
+		return exchange_succeed(exchange);
+	if (method == PGSQL_AUTH_OK || method == PGSQL_AUTH_SASL_FINAL)
+		return EXCHANGE_IN_PROGRESS;
 	if (method == PGSQL_AUTH_SASL)
 		return pgsql_begin_scram(exchange, bytes, length);
 	if (method == PGSQL_AUTH_SASL_CONTINUE) {
@@ -212,22 +209,6 @@ static enum exchange_progress pgsql_send_password(struct exchange *exchange, uin
 	}
 	pgsql_send(exchange, 'p', &payload);
 	return EXCHANGE_IN_PROGRESS;
-}
-
-static enum exchange_progress pgsql_login(struct exchange *exchange,
-					  const struct pgsql_message *message)
-{
-	uint32_t method;
-
-	if (message->length < 4)
-		return exchange_finish(exchange, OUTCOME_MALFORMED,
-				       "malformed authentication response");
-	method = pgsql_read_u32(message->bytes);
-	if (!exchange->target->check->login)
-		return exchange_succeed(exchange);
-	if (method == PGSQL_AUTH_OK || method == PGSQL_AUTH_SASL_FINAL)
-		return EXCHANGE_IN_PROGRESS;
-	return pgsql_send_password(exchange, method, message->bytes + 4, message->length - 4);
 }
 
 /*
@@ -278,7 +259,11 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 
 	switch (message->type) {
 	case 'R':
-		return pgsql_login(exchange, message);
+		if (message->length < 4)
+			return exchange_finish(exchange, OUTCOME_MALFORMED,
+					       "malformed authentication response");
+		return pgsql_on_auth_request(exchange, pgsql_read_u32(message->bytes),
+					     message->bytes + 4, message->length - 4);
 	case 'E':
 		return pgsql_on_error(exchange, message);
 	case 'Z':
@@ -301,8 +286,7 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 static size_t pgsql_skip_message(struct exchange *exchange, size_t at)
 {
 	struct pgsql_state *state = exchange->state;
-	const size_t left = exchange->in.length - at;
-	const size_t skipped = state->bytes_to_skip < left ? state->bytes_to_skip : left;
+	const size_t skipped = MIN(state->bytes_to_skip, exchange->in.length - at);
 
 	state->bytes_to_skip -= skipped;
 	state->received += skipped;
@@ -380,7 +364,6 @@ static enum exchange_progress pgsql_receive(struct exchange *exchange, bool end)
 const struct kind kind_pgsql = {
 	.name = "pgsql",
 	.port = 5432,
-	.tls_port = 5432,
 	.transport = TRANSPORT_TCP,
 	.starttls = true,
 	.graceful_close = true,

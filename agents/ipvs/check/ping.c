@@ -53,20 +53,14 @@ static enum exchange_progress ping_receive(struct exchange *exchange, bool end)
 {
 	const bool ipv6 = exchange->target->address.family == AF_INET6;
 	const uint8_t *bytes = (const uint8_t *)exchange->in.data;
-	size_t length = exchange->in.length;
+	size_t length = exchange->in.length, header = 0;
 	struct ping_packet packet;
 
-	if (end)
-		return EXCHANGE_IN_PROGRESS;
 	/* A raw socket of IPv4 delivers the IP header, too. */
-	if (!ipv6 && length && bytes[0] >> 4 == 4) {
-		const size_t header = (size_t)(bytes[0] & 15) * 4;
-
-		bytes += header < length ? header : length;
-		length -= header < length ? header : length;
-	}
-	if (length >= sizeof(packet)) {
-		memcpy(&packet, bytes, sizeof(packet));
+	if (!ipv6 && length && bytes[0] >> 4 == 4)
+		header = (size_t)(bytes[0] & 15) * 4;
+	if (length >= header + sizeof(packet)) {
+		memcpy(&packet, bytes + header, sizeof(packet));
 		if (packet.type == (ipv6 ? ICMP6_ECHO_REPLY : ICMP_ECHOREPLY) &&
 		    !memcmp(packet.cookie, exchange->state, PING_COOKIE_SIZE))
 			return exchange_succeed(exchange);

@@ -10,6 +10,7 @@
 
 #include <md5.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "ipvs/check/kind.h"
@@ -17,7 +18,6 @@
 #define RADIUS_HEADER_SIZE 20	/* bytes: code, id, length, authenticator */
 #define RADIUS_AUTH_SIZE 16	/* bytes of an authenticator */
 #define RADIUS_PASSWORD_MAX 128 /* bytes at most */
-#define MD5_BLOCK_SIZE 64	/* MD5 block size */
 
 enum radius_code {
 	RADIUS_REQUEST = 1,
@@ -32,15 +32,9 @@ enum radius_attribute {
 	RADIUS_MESSAGE_AUTH = 80
 };
 
-struct radius_state {
-	uint8_t head[RADIUS_HEADER_SIZE]; /* the request's header, to match and verify the reply */
-};
-
 static const char *radius_secret(const struct check *check)
 {
-	if (check->secret)
-		return check->secret;
-	return check->password ? check->password : "";
+	return check->secret ? check->secret : check_password(check);
 }
 
 static void radius_md5(const void *a, size_t a_length, const void *b, size_t b_length,
@@ -59,13 +53,13 @@ static void radius_hmac(const char *secret, const void *bytes, size_t length,
 			uint8_t ret_digest[RADIUS_AUTH_SIZE])
 {
 	const size_t size = strlen(secret);
-	uint8_t inner[MD5_BLOCK_SIZE] = {0}, outer[MD5_BLOCK_SIZE];
+	uint8_t inner[MD5_BLOCK_LENGTH] = {0}, outer[MD5_BLOCK_LENGTH];
 
-	if (size > MD5_BLOCK_SIZE)
+	if (size > MD5_BLOCK_LENGTH)
 		radius_md5(secret, size, "", 0, inner);
 	else
 		memcpy(inner, secret, size);
-	for (size_t i = 0; i < MD5_BLOCK_SIZE; i++) {
+	for (size_t i = 0; i < MD5_BLOCK_LENGTH; i++) {
 		outer[i] = inner[i] ^ 0x5c;
 		inner[i] ^= 0x36;
 	}
@@ -89,11 +83,9 @@ static void radius_add_attribute(struct buf *out, enum radius_attribute type, co
 static void radius_add_password(struct buf *out, const struct check *check,
 				const uint8_t authenticator[RADIUS_AUTH_SIZE])
 {
-	const char *password = check->password ? check->password : "";
+	const char *password = check_password(check);
 	const size_t length = strnlen(password, RADIUS_PASSWORD_MAX);
-	const size_t padded =
-		length ? (length + RADIUS_AUTH_SIZE - 1) / RADIUS_AUTH_SIZE * RADIUS_AUTH_SIZE :
-			 RADIUS_AUTH_SIZE;
+	const size_t padded = roundup(MAX(length, 1), RADIUS_AUTH_SIZE);
 	const char *secret = radius_secret(check);
 	const uint8_t *before = authenticator;
 	uint8_t hidden[RADIUS_PASSWORD_MAX] = {0}, mask[RADIUS_AUTH_SIZE];
@@ -113,19 +105,19 @@ static enum exchange_progress radius_begin(struct exchange *exchange)
 	static const uint8_t placeholder[RADIUS_AUTH_SIZE];
 	const struct check *check = exchange->target->check;
 	const char *login = check->login ? check->login : "";
-	struct radius_state *state = exchange->state;
+	uint8_t *header = exchange->state; /* kept to match and verify the reply */
 	struct buf *out = &exchange->out;
 	uint8_t digest[RADIUS_AUTH_SIZE];
 
-	if (getrandom(state->head, sizeof(state->head), 0) != sizeof(state->head))
+	if (getrandom(header, RADIUS_HEADER_SIZE, 0) != RADIUS_HEADER_SIZE)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
-	state->head[0] = check->secret ? RADIUS_REQUEST : RADIUS_STATUS_SERVER;
-	buf_add(out, state->head, sizeof(state->head));
+	header[0] = check->secret ? RADIUS_REQUEST : RADIUS_STATUS_SERVER;
+	buf_add(out, header, RADIUS_HEADER_SIZE);
 	radius_add_attribute(out, RADIUS_MESSAGE_AUTH, placeholder, sizeof(placeholder));
 	radius_add_attribute(out, RADIUS_NAS_IDENTIFIER, "quorate", strlen("quorate"));
 	if (check->secret) {
 		radius_add_attribute(out, RADIUS_USER, login, strnlen(login, 253));
-		radius_add_password(out, check, state->head + 4);
+		radius_add_password(out, check, header + 4);
 	}
 	if (buf_error(out))
 		return EXCHANGE_IN_PROGRESS;
@@ -139,17 +131,17 @@ static enum exchange_progress radius_begin(struct exchange *exchange)
 /* Returns whether the packet is a reply to the request and is signed with the secret. */
 static bool radius_is_answer(const struct exchange *exchange, const uint8_t *bytes, size_t length)
 {
-	const struct radius_state *state = exchange->state;
+	const uint8_t *header = exchange->state;
 	const char *secret = radius_secret(exchange->target->check);
 	uint8_t digest[RADIUS_AUTH_SIZE];
 	MD5_CTX md5;
 
-	if (length < RADIUS_HEADER_SIZE || bytes[1] != state->head[1] ||
+	if (length < RADIUS_HEADER_SIZE || bytes[1] != header[1] ||
 	    ((size_t)bytes[2] << 8 | bytes[3]) != length)
 		return false;
 	MD5Init(&md5);
 	MD5Update(&md5, bytes, 4);
-	MD5Update(&md5, state->head + 4, RADIUS_AUTH_SIZE);
+	MD5Update(&md5, header + 4, RADIUS_AUTH_SIZE);
 	MD5Update(&md5, bytes + RADIUS_HEADER_SIZE, length - RADIUS_HEADER_SIZE);
 	MD5Update(&md5, (const uint8_t *)secret, strlen(secret));
 	MD5Final(digest, &md5);
@@ -160,8 +152,6 @@ static enum exchange_progress radius_receive(struct exchange *exchange, bool end
 {
 	const uint8_t *bytes = (const uint8_t *)exchange->in.data;
 
-	if (end)
-		return EXCHANGE_IN_PROGRESS;
 	if (!radius_is_answer(exchange, bytes, exchange->in.length)) {
 		buf_clear(&exchange->in);
 		return EXCHANGE_IN_PROGRESS;
@@ -177,7 +167,7 @@ const struct kind kind_radius = {
 	.port = 1812,
 	.tls_port = 2083,
 	.transport = TRANSPORT_UDP,
-	.state_size = sizeof(struct radius_state),
+	.state_size = RADIUS_HEADER_SIZE,
 	.begin = radius_begin,
 	.receive = radius_receive,
 };

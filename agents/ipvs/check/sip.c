@@ -11,21 +11,18 @@
 #include "base/line.h"
 #include "ipvs/check/kind.h"
 
-#define SIP_LINE_MAX 4096 /* bytes of the first line */
+#define SIP_LINE_MAX 4096   /* bytes of the first line */
+#define SIP_CALL_ID_SIZE 17 /* exchange->state is the Call-ID, which identifies the response */
 
 enum sip_stage {
 	SIP_FIRST_LINE,
 	SIP_HEADERS
 };
 
-struct sip_state {
-	char call_id[17]; /* the Call-ID, which identifies the response */
-};
-
 static enum exchange_progress sip_begin(struct exchange *exchange)
 {
 	const struct target *target = exchange->target;
-	struct sip_state *state = exchange->state;
+	char *call_id = exchange->state;
 	struct buf *out = &exchange->out;
 	char address[INET_TEXT_MAX], anonymous[INET_TEXT_MAX + 16];
 	const char *user = target->check->login ? target->check->login : anonymous;
@@ -36,14 +33,13 @@ static enum exchange_progress sip_begin(struct exchange *exchange)
 	host = strchr(user, '@');
 	if (getrandom(&id, sizeof(id), 0) != sizeof(id))
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
-	(void)snprintf(state->call_id, sizeof(state->call_id), "%016llx", id);
+	(void)snprintf(call_id, SIP_CALL_ID_SIZE, "%016llx", id);
 	buf_addf(out, "OPTIONS sip:%s SIP/2.0\r\n", user);
 	buf_addf(out, "Via: SIP/2.0/%s %s;rport;branch=z9hG4bK%s\r\n",
-		 target->check->use_tcp ? "TCP" : "UDP", host ? host + 1 : user, state->call_id);
+		 target->check->use_tcp ? "TCP" : "UDP", host ? host + 1 : user, call_id);
 	buf_addf(out, "Max-Forwards: 70\r\nTo: <sip:%s>\r\nFrom: <sip:%s>;tag=%.8s\r\n", user, user,
-		 state->call_id);
-	buf_addf(out, "Call-ID: %s\r\nCSeq: 1 OPTIONS\r\nContact: <sip:%s>\r\n", state->call_id,
-		 user);
+		 call_id);
+	buf_addf(out, "Call-ID: %s\r\nCSeq: 1 OPTIONS\r\nContact: <sip:%s>\r\n", call_id, user);
 	buf_adds(out, "Accept: application/sdp\r\nContent-Length: 0\r\n\r\n");
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -54,16 +50,14 @@ static enum exchange_progress sip_on_status_line(struct exchange *exchange, cons
 {
 	static const char version[] = "SIP/2.0 ";
 	const size_t prefix = sizeof(version) - 1;
+	const bool ok = length >= prefix + 3 && !memcmp(line + prefix, "200", 3);
 
 	if (length < prefix || memcmp(line, version, prefix) != 0)
 		return exchange_finish(exchange, OUTCOME_MALFORMED, "the response is not SIP");
 	if (length > prefix && line[prefix] == '1')
 		return EXCHANGE_IN_PROGRESS;
-	return exchange_finish(exchange,
-			       length >= prefix + 3 && !memcmp(line + prefix, "200", 3) ?
-				       OUTCOME_OK :
-				       OUTCOME_BAD_STATUS,
-			       "%.*s", (int)(length - prefix), line + prefix);
+	return exchange_finish(exchange, ok ? OUTCOME_OK : OUTCOME_BAD_STATUS, "%.*s",
+			       (int)(length - prefix), line + prefix);
 }
 
 /* Processes the complete lines, skipping the headers between a status line and a blank line. */
@@ -85,15 +79,12 @@ static enum exchange_progress sip_parse_lines(struct exchange *exchange, size_t 
 
 static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 {
-	const struct sip_state *state = exchange->state;
+	const char *call_id = exchange->state;
 	const bool stream = exchange->target->check->use_tcp;
 	size_t read = 0;
 
-	if (end)
-		return EXCHANGE_IN_PROGRESS;
 	/* Any host can send a datagram, so ignore those without the request's Call-ID. */
-	if ((stream || memmem(exchange->in.data, exchange->in.length, state->call_id,
-			      strlen(state->call_id))) &&
+	if ((stream || memmem(exchange->in.data, exchange->in.length, call_id, strlen(call_id))) &&
 	    sip_parse_lines(exchange, &read) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	if (!stream) {
@@ -113,7 +104,7 @@ const struct kind kind_sip = {
 	.port = 5060,
 	.tls_port = 5061,
 	.transport = TRANSPORT_UDP,
-	.state_size = sizeof(struct sip_state),
+	.state_size = SIP_CALL_ID_SIZE,
 	.begin = sip_begin,
 	.receive = sip_receive,
 };

@@ -34,25 +34,19 @@ struct hmac_sha256 {
 	SHA2_CTX inner, outer;
 };
 
-static void md5_of_pair(const void *a, size_t a_length, const void *b, size_t b_length,
-			char ret_digest[MD5_DIGEST_STRING_LENGTH])
-{
-	MD5_CTX md5;
-
-	MD5Init(&md5);
-	MD5Update(&md5, a, a_length);
-	MD5Update(&md5, b, b_length);
-	(void)MD5End(&md5, ret_digest);
-}
-
 void pgsql_md5_add(struct buf *buf, const char *login, const char *password,
 		   const uint8_t salt[PGSQL_SALT_SIZE])
 {
 	char digest[MD5_DIGEST_STRING_LENGTH];
+	MD5_CTX inner, outer;
 
-	md5_of_pair(password, strlen(password), login, strlen(login), digest);
-	md5_of_pair(digest, strlen(digest), salt, PGSQL_SALT_SIZE, digest);
-	buf_addf(buf, "md5%s", digest);
+	MD5Init(&inner);
+	MD5Update(&inner, (const uint8_t *)password, strlen(password));
+	MD5Update(&inner, (const uint8_t *)login, strlen(login));
+	MD5Init(&outer);
+	MD5Update(&outer, (const uint8_t *)MD5End(&inner, digest), sizeof(digest) - 1);
+	MD5Update(&outer, salt, PGSQL_SALT_SIZE);
+	buf_addf(buf, "md5%s", MD5End(&outer, digest));
 }
 
 static void hmac_set_key(struct hmac_sha256 *hmac, const void *key, size_t length)

@@ -10,21 +10,16 @@
 /* Decodes hex such as "48 65 6c", skipping spaces. The configuration parser has validated it. */
 static void udp_decode_hex(struct buf *out, const char *hex)
 {
-	int high_nibble = -1;
+	uint8_t byte = 0;
 
-	for (; *hex; hex++) {
+	for (size_t digits = 0; *hex; hex++) {
 		const int digit = exchange_hex_digit(*hex);
-		char byte;
 
 		if (digit < 0)
 			continue;
-		if (high_nibble < 0) {
-			high_nibble = digit;
-			continue;
-		}
-		byte = (char)(high_nibble * 16 + digit);
-		buf_add(out, &byte, 1);
-		high_nibble = -1;
+		byte = (uint8_t)(byte << 4 | digit);
+		if (++digits % 2 == 0)
+			buf_add(out, &byte, 1);
 	}
 }
 
@@ -67,8 +62,6 @@ static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 {
 	const struct check *check = exchange->target->check;
 
-	if (end)
-		return EXCHANGE_IN_PROGRESS;
 	if (!check->hex)
 		return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length,
 					      false);

@@ -9,7 +9,6 @@
 #include "balancer/lb_config.h"
 #include "base/buf.h"
 #include "base/deadline.h"
-#include "base/fault.h"
 #include "ipvs/director/ranking.h"
 #include "net/addr.h"
 #include "net/link.h"
@@ -27,8 +26,6 @@ struct host_network {
 	bool *virtual; /* indexed like `addresses`: it belongs to a virtual service */
 };
 
-#define HOST_NETWORK_INIT ((struct host_network){.netlink = NETLINK_INIT})
-
 static void host_network_release(struct host_network *network)
 {
 	netlink_close(&network->netlink);
@@ -36,8 +33,6 @@ static void host_network_release(struct host_network *network)
 	addr_list_release(&network->addresses);
 	free(network->virtual);
 }
-
-#define AUTO_HOST_NETWORK CLEANUP(host_network_release)
 
 /* Returns the address of the i-th service, or NULL if it has none or repeats the previous one. */
 static const struct inet *client_link_address(const struct lb_config *lb_config, size_t i)
@@ -53,15 +48,14 @@ static const struct inet *client_link_address(const struct lb_config *lb_config,
 
 static int host_network_load(struct host_network *network, const struct lb_config *lb_config)
 {
-	struct fault fault = FAULT_INIT;
 	int r;
 
 	network->deadline = deadline_in(CLIENT_LINK_NETLINK_TIMEOUT_MS);
-	r = netlink_open(&network->netlink, NETLINK_ROUTE, &network->deadline, &fault);
+	r = netlink_open(&network->netlink, NETLINK_ROUTE, &network->deadline, NULL);
 	if (!r)
-		r = link_list(&network->netlink, &fault, &network->links);
+		r = link_list(&network->netlink, NULL, &network->links);
 	if (!r)
-		r = addr_list(&network->netlink, AF_UNSPEC, &fault, &network->addresses);
+		r = addr_list(&network->netlink, AF_UNSPEC, NULL, &network->addresses);
 	if (r)
 		return r;
 	addr_list_index(&network->addresses);
@@ -121,7 +115,7 @@ static const struct link *client_link_by_address(const struct host_network *netw
 
 void client_link_describe(const struct lb_config *lb_config, struct buf *links)
 {
-	AUTO_HOST_NETWORK struct host_network network = HOST_NETWORK_INIT;
+	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 	bool cleared = false;
 
 	if (host_network_load(&network, lb_config))
@@ -173,7 +167,7 @@ static bool named_client_link_is_usable(struct host_network *network, const stru
 bool client_link_is_up(const struct lb_config *lb_config, bool active, const struct buf *others,
 		       size_t count)
 {
-	AUTO_HOST_NETWORK struct host_network network = HOST_NETWORK_INIT;
+	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 
 	if (host_network_load(&network, lb_config))
 		return active;

@@ -44,7 +44,9 @@ static void director_update_server(struct director *d, size_t id, long long now)
 	const struct plan_server *server = &g->plan.servers[id];
 	struct server_state *state = &g->states[id];
 	const struct ipvs_server *real = &server->config->server;
-	const struct override *override = overrides_find(&d->overrides, &real->address, real->port);
+	const struct override *override =
+		overrides_find(&d->overrides, &real->address, real->port) ?:
+			overrides_find(&d->maintenance, &real->address, real->port);
 	const bool first = !state->since;
 	unsigned int changes;
 
@@ -52,11 +54,7 @@ static void director_update_server(struct director *d, size_t id, long long now)
 	if (!g->lb_config.ignores_membership && !server->fallback)
 		state->missing_node =
 			membership_missing_node(&d->cluster, &g->lb_config, &real->address);
-	if (!override)
-		override = overrides_find(&d->maintenance, &real->address, real->port);
-	if (!override || override->mode != OVERRIDE_DRAIN)
-		g->drained[id] = false;
-	changes = weights_update(server, g->results, override, g->drained[id], now, state);
+	changes = weights_update(server, g->results, override, now, state);
 	if ((changes & SERVER_STATE_CHANGED) && (!first || !state->alive))
 		events_report_server_state(&d->notifier, g, server, state);
 	else if ((changes & SERVER_WEIGHT_CHANGED) && !first)
@@ -185,10 +183,9 @@ static bool director_read_maintenance(struct director *d)
 /* Reports the end of a start or reload. `fault` is NULL if it succeeded. A failed start is fatal. */
 static void director_report_config_load(struct director *d, const struct fault *fault)
 {
-	if (d->reload_request && fault)
-		server_answer_fault(TAKE(d->reload_request), -EINVAL, fault);
-	else if (d->reload_request)
-		server_answer(TAKE(d->reload_request), 0, "");
+	if (d->reload_request)
+		server_answer(TAKE(d->reload_request), fault ? -EINVAL : 0,
+			      fault ? fault->reason : "");
 	if (d->ready)
 		return;
 	if (!notify_ready(fault) && fault)
@@ -301,7 +298,7 @@ static void director_on_check_changed(void *data)
 }
 
 /*
- * Builds the runtime state (d->next) for the newly read configuration (d->draft). If `wait` is set
+ * Builds the runtime state (d->next) for the newly read configuration (d->pending_config). If `wait` is set
  * and some server names are still being resolved, only sets a timer to try again.
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
@@ -366,8 +363,7 @@ int director_reload(struct director *d, struct fault *fault)
 
 	if (d->reads_record) {
 		call_load_record(&d->call);
-		if (d->call.started)
-			config = d->call.started;
+		config = d->call.started ?: config;
 	}
 	d->reads_record = true;
 	r = configuration_read(config, &pending_config, fault);
@@ -458,7 +454,6 @@ static void director_on_name_resolved(void *data)
 	}
 }
 
-/* Called when cluster membership or quorum changes. */
 static void director_on_cluster_changed(void *data)
 {
 	struct director *d = data;

@@ -87,14 +87,21 @@ static const char *events_server_text(const struct plan_server *server, char *te
 	return text;
 }
 
+/* Runs the programs for a change of the server or, if that is NULL, of the service's quorum. */
 static void events_notify(struct notifier *notifier, const struct generation *g,
-			  const struct lb_service *service, const char *subject, bool up,
+			  const struct lb_service *service, const struct lb_server *server, bool up,
 			  const char *reason)
 {
-	char key[IPVS_KEY_TEXT_MAX];
+	char key[IPVS_KEY_TEXT_MAX], address[IPVS_KEY_TEXT_MAX];
 	const char *const words[NOTIFY_EXTRA_ARG_COUNT] = {
-		ipvs_key_text(&service->service.key, key), subject, up ? "up" : "down", reason};
+		ipvs_key_text(&service->service.key, key),
+		server ? ipvs_server_text(&server->server, address) : "quorum", up ? "up" : "down",
+		reason};
 
+	if (server)
+		notify_run(notifier, up ? server->notify_up : server->notify_down, NULL);
+	else
+		notify_run(notifier, up ? service->quorum_up : service->quorum_down, NULL);
 	notify_run(notifier, g->lb_config.notify, words);
 }
 
@@ -102,7 +109,6 @@ void events_report_server_state(struct notifier *notifier, const struct generati
 				const struct plan_server *server, const struct server_state *state)
 {
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256], reason[EVENTS_REASON_MAX];
-	char address[IPVS_KEY_TEXT_MAX];
 
 	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_text(state->code),
 		       *state->reason ? " " : "", state->reason);
@@ -111,10 +117,7 @@ void events_report_server_state(struct notifier *notifier, const struct generati
 		 server->fallback ? "fallback" : "server",
 		 events_server_text(server, text, sizeof(text)), state->alive ? "alive" : "dead",
 		 reason);
-	notify_run(notifier, state->alive ? server->config->notify_up : server->config->notify_down,
-		   NULL);
-	events_notify(notifier, g, server->service,
-		      ipvs_server_text(&server->config->server, address), state->alive, reason);
+	events_notify(notifier, g, server->service, server->config, state->alive, reason);
 }
 
 void events_report_server_weight(const struct notifier *notifier, const struct plan_server *server,
@@ -148,38 +151,25 @@ void events_report_quorum(struct notifier *notifier, const struct generation *g,
 			 g->has_quorum[i] ? "reached" : "lost",
 			 !g->has_quorum[i] && service->fallback_count ? "; using the fallback" :
 									"");
-		notify_run(notifier, g->has_quorum[i] ? service->quorum_up : service->quorum_down,
-			   NULL);
-		events_notify(notifier, g, service, "quorum", g->has_quorum[i],
+		events_notify(notifier, g, service, NULL, g->has_quorum[i],
 			      g->has_quorum[i]	      ? "enough servers are alive" :
 			      service->fallback_count ? "the fallback serves" :
 							"too few servers are alive");
 	}
 }
 
-static void events_report_service_shutdown(struct notifier *notifier, const struct generation *g,
-					   const struct lb_service *service, bool quorum)
-{
-	for (size_t i = 0; i < service->server_count; i++) {
-		const struct lb_server *server = &service->servers[i];
-		char address[IPVS_KEY_TEXT_MAX];
-
-		if (!g->states[server->id].alive)
-			continue;
-		notify_run(notifier, server->notify_down, NULL);
-		events_notify(notifier, g, service, ipvs_server_text(&server->server, address),
-			      false, "the resource stops");
-	}
-	if (!quorum)
-		return;
-	notify_run(notifier, service->quorum_down, NULL);
-	events_notify(notifier, g, service, "quorum", false, "the resource stops");
-}
-
 void events_report_shutdown(struct notifier *notifier, const struct generation *g)
 {
-	for (size_t i = 0; i < g->lb_config.service_count; i++)
-		if (g->lb_config.services[i].omega)
-			events_report_service_shutdown(notifier, g, &g->lb_config.services[i],
-						       g->has_quorum[i]);
+	static const char reason[] = "the resource stops";
+
+	for (size_t i = 0; i < g->lb_config.service_count; i++) {
+		const struct lb_service *service = &g->lb_config.services[i];
+
+		for (size_t n = 0; service->omega && n < service->server_count; n++)
+			if (g->states[service->servers[n].id].alive)
+				events_notify(notifier, g, service, &service->servers[n], false,
+					      reason);
+		if (service->omega && g->has_quorum[i])
+			events_notify(notifier, g, service, NULL, false, reason);
+	}
 }

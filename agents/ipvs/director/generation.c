@@ -8,10 +8,11 @@
 #include <sys/eventfd.h>
 #include <sys/param.h>
 
+#include "balancer/pool.h"
+#include "balancer/reader.h"
 #include "base/fault.h"
 #include "base/hash.h"
 #include "base/log.h"
-#include "ipvs/prober/check_state.h"
 
 #define PROBER_RESTART_DELAY_MS 1000
 #define PROBER_HANG_TIMEOUT_MS 5000
@@ -111,35 +112,13 @@ static void generation_inherit_servers(struct generation *generation,
 
 		while (k < old->server_count && !generation_same_server(server, &old->servers[k]))
 			k = hash_index_next(&lookup, k);
-		if (k >= old->server_count)
-			continue;
-		generation->states[i] = before->states[k];
-		generation->drained[i] = before->drained[k];
-	}
-}
-
-static void generation_inherit_quorum(struct generation *generation,
-				      const struct generation *before)
-{
-	const struct lb_config *old = &before->lb_config, *lb_config = &generation->lb_config;
-	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
-
-	hash_index_open(&lookup, old->service_count);
-	for (size_t k = 0; k < old->service_count; k++)
-		hash_index_add(&lookup, ipvs_key_hash(&old->services[k].service.key), k);
-	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct ipvs_key *key = &lb_config->services[i].service.key;
-		size_t k = hash_index_first(&lookup, ipvs_key_hash(key));
-
-		while (k < old->service_count && !ipvs_key_same(&old->services[k].service.key, key))
-			k = hash_index_next(&lookup, k);
-		if (k < old->service_count)
-			generation->has_quorum[i] = before->has_quorum[k];
+		if (k < old->server_count)
+			generation->states[i] = before->states[k];
 	}
 }
 
 /* Copies the state of unchanged checks, servers and services from the previous generation. */
-static void generation_inherit_state(struct generation *generation, const struct generation *before)
+static void generation_inherit_state(struct generation *generation, struct generation *before)
 {
 	for (size_t i = 0; i < generation->plan.count; i++) {
 		const struct plan_check *old =
@@ -149,26 +128,29 @@ static void generation_inherit_state(struct generation *generation, const struct
 			generation->results[i] = before->results[old - before->plan.checks];
 	}
 	generation_inherit_servers(generation, before);
-	generation_inherit_quorum(generation, before);
+	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
+		const struct lb_service *old =
+			lb_config_find_service(&before->lb_config, before->lb_config.service_count,
+					       &generation->lb_config.services[i].service.key);
+
+		generation->has_quorum[i] = old &&
+					    before->has_quorum[old - before->lb_config.services];
+	}
 }
 
-static int generation_allocate(struct generation *generation)
+static int generation_allocate(struct generation *g)
 {
-	const size_t servers = generation->plan.server_count + 1;
+	struct lb_config *pool = &g->lb_config;
 
-	generation->results = calloc(generation->plan.count + 1, sizeof(*generation->results));
-	generation->seen_changes =
-		calloc(generation->plan.count + 1, sizeof(*generation->seen_changes));
-	generation->states = calloc(servers, sizeof(*generation->states));
-	generation->available = calloc(servers, sizeof(*generation->available));
-	generation->drained = calloc(servers, sizeof(*generation->drained));
-	generation->has_quorum =
-		calloc(generation->lb_config.service_count + 1, sizeof(*generation->has_quorum));
-	if (!generation->results || !generation->seen_changes || !generation->states ||
-	    !generation->available || !generation->drained || !generation->has_quorum)
+	g->results = pool_alloc(pool, g->plan.count * sizeof(*g->results));
+	g->seen_changes = pool_alloc(pool, g->plan.count * sizeof(*g->seen_changes));
+	g->states = pool_alloc(pool, g->plan.server_count * sizeof(*g->states));
+	g->available = pool_alloc(pool, g->plan.server_count * sizeof(*g->available));
+	g->has_quorum = pool_alloc(pool, g->lb_config.service_count * sizeof(*g->has_quorum));
+	if (!g->results || !g->seen_changes || !g->states || !g->available || !g->has_quorum)
 		return -ENOMEM;
-	for (size_t i = 0; i < generation->plan.count; i++)
-		generation->results[i].weight = OUTCOME_NO_WEIGHT;
+	for (size_t i = 0; i < g->plan.count; i++)
+		g->results[i].weight = OUTCOME_NO_WEIGHT;
 	return 0;
 }
 
@@ -223,7 +205,7 @@ void generation_replace(struct generation **current, struct generation *next)
 }
 
 int generation_new(const struct generation_owner *owner, struct lb_config *lb_config,
-		   const struct generation *before, struct generation **ret_generation,
+		   struct generation *before, struct generation **ret_generation,
 		   struct fault *fault)
 {
 	CLEANUP(generation_free) struct generation *generation = calloc(1, sizeof(*generation));
@@ -272,14 +254,7 @@ void generation_free(struct generation **generation)
 	programs_stop(&g->programs);
 	plan_release(&g->plan);
 	lb_config_release(&g->lb_config);
-	free(g->results);
-	free(g->seen_changes);
-	free(g->states);
-	free(g->available);
-	free(g->drained);
-	free(g->has_quorum);
-	free(g);
-	*generation = NULL;
+	free(TAKE(*generation));
 }
 
 static uint32_t generation_change_count(const struct generation *generation, size_t check)
@@ -308,31 +283,22 @@ bool generation_read_results(struct generation *generation)
 	return known;
 }
 
-/* Returns the number of servers that use the check, and one of them in *ret_server. */
-static size_t generation_count_servers_of_check(const struct generation *generation, size_t check,
-						size_t *ret_server)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < generation->plan.server_count; i++)
-		for (size_t k = 0; k < generation->plan.servers[i].check_count; k++)
-			if (generation->plan.servers[i].checks[k] == check) {
-				*ret_server = i;
-				count++;
-			}
-	return count;
-}
-
 bool generation_read_changes(struct generation *generation, size_t *ret_server)
 {
+	const struct plan *plan = &generation->plan;
 	size_t servers = 0;
 
-	for (size_t i = 0; generation->prober.results && i < generation->plan.count; i++) {
+	for (size_t i = 0; generation->prober.results && i < plan->count; i++) {
 		if (generation_change_count(generation, i) == generation->seen_changes[i])
 			continue;
 		generation_read_result(generation, i);
-		if (servers < 2) /* beyond one, the exact number does not matter */
-			servers += generation_count_servers_of_check(generation, i, ret_server);
+		/* Beyond one, the exact number of servers does not matter. */
+		for (size_t id = 0; servers < 2 && id < plan->server_count; id++)
+			for (size_t k = 0; k < plan->servers[id].check_count; k++)
+				if (plan->servers[id].checks[k] == i) {
+					*ret_server = id;
+					servers++;
+				}
 	}
 	return servers == 1;
 }

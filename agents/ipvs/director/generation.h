@@ -37,12 +37,12 @@ struct generation {
 	/* the checks are unchanged, so the previous configuration's prober process is kept */
 	bool inherits_prober;
 	struct programs programs;
+	/* The arrays are allocated from the configuration's pool. */
 	struct check_result *results; /* indexed like plan.checks */
 	/* last change counter read for each check, indexed like plan.checks */
 	uint32_t *seen_changes;
-	struct server_state *states; /* indexed by server id, as are the next two arrays */
+	struct server_state *states; /* indexed by server id, as is `available` */
 	struct availability *available;
-	bool *drained;
 	bool *has_quorum;		 /* indexed by service */
 	struct loop_timer restart_timer; /* delays the restart of the prober */
 };
@@ -53,7 +53,7 @@ struct generation {
  * may be NULL. Returns 0, or -errno with the fault set.
  */
 int generation_new(const struct generation_owner *owner, struct lb_config *lb_config,
-		   const struct generation *before, struct generation **ret_generation,
+		   struct generation *before, struct generation **ret_generation,
 		   struct fault *fault);
 void generation_free(struct generation **generation);
 

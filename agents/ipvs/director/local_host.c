@@ -7,7 +7,6 @@
 #include <linux/netlink.h>
 
 #include "base/deadline.h"
-#include "base/fault.h"
 #include "base/line.h"
 #include "ipvs/prober/plan.h"
 #include "ipvs/shared_state.h"
@@ -41,13 +40,12 @@ bool local_host_update(struct local_host *host, const struct lb_config *lb_confi
 	bool changed = standby != host->standby || expires != host->expires_templates;
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list addresses = ADDR_LIST_INIT;
-	struct fault fault = FAULT_INIT;
 
 	host->standby = standby;
 	host->expires_templates = expires;
 	if (standby && local_host_has_direct_servers(lb_config) &&
-	    (netlink_open(&netlink, NETLINK_ROUTE, &deadline, &fault) ||
-	     addr_list(&netlink, AF_UNSPEC, &fault, &addresses)))
+	    (netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL) ||
+	     addr_list(&netlink, AF_UNSPEC, NULL, &addresses)))
 		return changed;
 	changed |= !local_host_same_addresses(&addresses, &host->addresses);
 	addr_list_release(&host->addresses);
@@ -94,10 +92,13 @@ bool local_host_serves_any(const struct local_host *host, const struct lb_config
  */
 static int local_host_make_sole_server_of(const struct local_host *host,
 					  const struct lb_service *service,
-					  struct ipvs_service *entry)
+					  struct ipvs_table *table)
 {
+	struct ipvs_service *entry = ipvs_table_find(table, &service->service.key);
 	const struct lb_server *server;
 
+	if (!entry)
+		return 0;
 	for (size_t i = 0; i < entry->count; i++)
 		entry->servers[i].weight = 0;
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
@@ -105,9 +106,8 @@ static int local_host_make_sole_server_of(const struct local_host *host,
 
 		if (!is_local_server(host, service, n))
 			continue;
-		local = ipvs_service_find(entry, &server->server.address, server->server.port);
-		if (!local)
-			local = ipvs_service_add(entry, &server->server);
+		local = ipvs_service_find(entry, &server->server.address, server->server.port) ?:
+				ipvs_service_add(entry, &server->server);
 		if (!local)
 			return -ENOMEM;
 		local->weight = 1;
@@ -121,18 +121,11 @@ static int local_host_make_sole_server_of(const struct local_host *host,
 int local_host_make_sole_server(const struct local_host *host, const struct lb_config *lb_config,
 				struct ipvs_table *table)
 {
-	int r = 0;
-
-	for (size_t i = 0; !r && i < lb_config->service_count; i++) {
-		const struct lb_service *service = &lb_config->services[i];
-		struct ipvs_service *entry = local_host_serves(host, service) ?
-						     ipvs_table_find(table, &service->service.key) :
-						     NULL;
-
-		if (entry)
-			r = local_host_make_sole_server_of(host, service, entry);
-	}
-	return r;
+	for (size_t i = 0; i < lb_config->service_count; i++)
+		if (local_host_serves(host, &lb_config->services[i]) &&
+		    local_host_make_sole_server_of(host, &lb_config->services[i], table))
+			return -ENOMEM;
+	return 0;
 }
 
 bool local_host_removes_failed_servers(const struct local_host *host,

@@ -108,9 +108,8 @@ const struct cluster_node *node_addresses_find(const struct node_addresses *addr
 		if (inet_same(&lb_config->nodes[i].address, address))
 			return node_addresses_find_by_name(addresses, lb_config->nodes[i].name);
 	for (size_t i = 0; i < addresses->count; i++)
-		for (size_t n = 0; n < addresses->nodes[i].addresses.count; n++)
-			if (inet_same(&addresses->nodes[i].addresses.items[n], address))
-				return &addresses->nodes[i];
+		if (inet_list_find(&addresses->nodes[i].addresses, address))
+			return &addresses->nodes[i];
 	return NULL;
 }
 

@@ -53,19 +53,14 @@ int override_parse_server(const char *text, struct inet *ret_address, uint16_t *
 	return 0;
 }
 
-/* Returns whether override b applies to every server that a applies to. */
-static bool override_covers(const struct override *b, const struct override *a)
-{
-	return inet_same(&b->address, &a->address) && (!b->port || b->port == a->port);
-}
-
 int overrides_set(struct overrides *list, const struct override *override)
 {
 	struct override *added;
 	size_t kept = 0;
 
 	for (size_t i = 0; i < list->count; i++)
-		if (!override_covers(override, &list->items[i]))
+		if (!inet_same(&override->address, &list->items[i].address) ||
+		    (override->port && override->port != list->items[i].port))
 			list->items[kept++] = list->items[i];
 	list->count = kept;
 	if (override->mode == OVERRIDE_NONE)
@@ -87,9 +82,8 @@ const struct override *overrides_find(const struct overrides *list, const struct
 	for (size_t i = 0; i < list->count; i++) {
 		const struct override *item = &list->items[i];
 
-		if (!inet_same(&item->address, address) || (item->port && item->port != port))
-			continue;
-		if (!found || item->port)
+		if (inet_same(&item->address, address) &&
+		    (item->port ? item->port == port : !found))
 			found = item;
 	}
 	return found;
@@ -118,8 +112,8 @@ static int override_parse_line(char *line, struct override *ret_override)
 	if (!words[4] || (next && !line_is_key_value_list(next)))
 		return -EINVAL;
 	override.mode = override_mode_parse(words[0]);
-	if (!override.mode || inet_parse(words[1], &override.address) ||
-	    override.address.prefix != INET_NO_PREFIX || num_parse(words[2], 0, 65535, &port) ||
+	if (!override.mode || !ipvs_parse_address(words[1], strlen(words[1]), &override.address) ||
+	    num_parse(words[2], 0, 65535, &port) ||
 	    num_parse(words[3], 0, 1LL << 40, &override.since) ||
 	    num_parse(words[4], 0, OVERRIDE_DURATION_MAX_S, &override.limit))
 		return -EINVAL;
@@ -137,13 +131,10 @@ int overrides_parse(const char *text, struct overrides *ret_list)
 		const size_t length = strcspn(text, "\n");
 		char line[OVERRIDE_LINE_MAX];
 		struct override override;
-		int error = length >= sizeof(line) ? -EINVAL : 0;
+		int error;
 
-		if (!error) {
-			memcpy(line, text, length);
-			line[length] = '\0';
-			error = override_parse_line(line, &override);
-		}
+		(void)snprintf(line, sizeof(line), "%.*s", (int)length, text);
+		error = length < sizeof(line) ? override_parse_line(line, &override) : -EINVAL;
 		if (!error)
 			error = overrides_set(ret_list, &override);
 		if (error)
@@ -210,15 +201,13 @@ int overrides_save(const struct overrides *list, const char *path, struct fault 
 static bool maintenance_parse_name(const char *file, maintenance_lookup *lookup, void *data,
 				   struct override *override)
 {
-	char name[256];
-	char *colon;
+	char copy[256], *port_text = copy;
+	const char *name;
 	long long port = 0;
 
-	(void)snprintf(name, sizeof(name), "%s", file);
-	colon = strchr(name, ':');
-	if (colon)
-		*colon++ = '\0';
-	if (colon && num_parse(colon, 1, 65535, &port))
+	(void)snprintf(copy, sizeof(copy), "%s", file);
+	name = strsep(&port_text, ":");
+	if (port_text && num_parse(port_text, 1, 65535, &port))
 		return false;
 	override->port = (uint16_t)port;
 	return lookup(name, &override->address, data);

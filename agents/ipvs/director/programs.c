@@ -44,7 +44,7 @@ void program_outcome(const struct target *target, int status, bool timed_out,
 		outcome_set(ret_outcome, OUTCOME_PROGRAM_FAILED, "exit status %d", code);
 	else
 		outcome_set(ret_outcome, OUTCOME_OK, "exit status %d", code);
-	if (!timed_out && code >= 2 && ret_outcome->code == OUTCOME_OK)
+	if (code >= 2 && ret_outcome->code == OUTCOME_OK)
 		ret_outcome->weight = code - 2;
 }
 
@@ -56,7 +56,7 @@ static void program_arguments(const struct target *target, char words[4][INET_TE
 		(void)ipvs_host_text(&target->service.address, words[0]);
 	(void)snprintf(words[1], INET_TEXT_MAX, "%u", target->service.port);
 	(void)ipvs_host_text(&target->server, words[2]);
-	(void)snprintf(words[3], INET_TEXT_MAX, "%u", target->server_port);
+	(void)snprintf(words[3], INET_TEXT_MAX, "%u", target->port);
 }
 
 int program_argv(const struct target *target, const char ***ret_argv)
@@ -67,7 +67,7 @@ int program_argv(const struct target *target, const char ***ret_argv)
 				 "--reuid",	   check->user,	    "--"};
 	const size_t before = check->user ? ARRAY_SIZE(setpriv) : 0;
 	const size_t after = check->style == EXTERNAL_LDIRECTORD ? 4 : 0;
-	size_t count = 0, at = 0;
+	size_t count = 0;
 	char(*words)[INET_TEXT_MAX];
 	const char **argv;
 
@@ -82,14 +82,12 @@ int program_argv(const struct target *target, const char ***ret_argv)
 	words = (char(*)[INET_TEXT_MAX])(argv + before + count + after + 1);
 	(void)snprintf(words[after], INET_TEXT_MAX, "%u", user ? user->pw_gid : 0);
 	setpriv[3] = words[after];
-	for (size_t i = 0; i < before; i++)
-		argv[at++] = setpriv[i];
-	for (size_t i = 0; i < count; i++)
-		argv[at++] = check->command[i];
+	memcpy(argv, setpriv, before * sizeof(*argv));
+	memcpy(argv + before, check->command, count * sizeof(*argv));
 	if (after)
 		program_arguments(target, words);
 	for (size_t i = 0; i < after; i++)
-		argv[at++] = words[i];
+		argv[before + count + i] = words[i];
 	*ret_argv = argv;
 	return 0;
 }
@@ -169,8 +167,7 @@ static void program_prepare(struct programs *programs, const struct plan *plan, 
 				    .result = result,
 				    .index = (unsigned int)index};
 	loop_timer_init(&program->timer, programs->loop, program_begin, program);
-	check_state_init(&program->state, target->check);
-	program->state.result = *result;
+	program->state = (struct check_state){.check = target->check, .result = *result};
 	if (result->known)
 		program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
 	program_schedule(program);

@@ -2,10 +2,7 @@
 /*
  * External health checks: programs whose exit status is the result. They run as children of the
  * director. At the check's timeout their whole process group is killed.
- *
- * ldirectord-style programs get four more arguments: the address and port of the virtual service
- * and of the real server. keepalived's MISC_CHECK programs run as written. With EXTERNAL_MISC_DYNAMIC,
- * an exit status from 2 to 255 means up, with a weight of the status minus 2.
+ * enum external_check_style (balancer/check.h) describes their arguments and exit statuses.
  */
 #pragma once
 

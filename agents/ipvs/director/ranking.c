@@ -10,14 +10,13 @@
 #include "base/buf.h"
 #include "base/hash.h"
 #include "ipvs/director/generation.h"
-#include "ipvs/prober/check_state.h"
 
 struct ranking_header {
 	uint8_t version, active;
 };
 
-struct ranking_entry {
-	uint8_t service[8], server[8];
+struct __attribute__((packed)) ranking_entry {
+	uint64_t service, server; /* hashes, big-endian */
 	uint8_t state; /* enum service_level for a service, enum ranking_health for a server */
 };
 
@@ -45,7 +44,7 @@ static long long ranking_check_cycle_time(const struct lb_server *server)
 
 	for (size_t i = 0; i < server->check_count; i++) {
 		const struct check *check = server->checks[i];
-		const int results = check->fall > check->rise ? check->fall : check->rise;
+		const int results = MAX(check->fall, check->rise);
 		const long long cycle =
 			check->interval + results * (check->timeout + RECHECK_DELAY_MAX_MS);
 
@@ -81,10 +80,9 @@ static uint64_t ranking_server_hash(const struct plan_server *planned)
 
 static void ranking_add_entry(struct buf *report, uint64_t service, uint64_t server, uint8_t state)
 {
-	const uint64_t key[] = {htobe64(service), htobe64(server)};
+	const struct ranking_entry entry = {htobe64(service), htobe64(server), state};
 
-	buf_add(report, key, sizeof(key));
-	buf_add(report, &state, sizeof(state));
+	buf_add(report, &entry, sizeof(entry));
 }
 
 static void ranking_add_service(const struct generation *g, size_t index, long long now,
@@ -110,13 +108,10 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 
 static struct ranking_entry ranking_make_link_entry(const struct inet *address, const char *name)
 {
-	const uint64_t key[] = {
-		htobe64(hash_update(HASH_INIT, address->bytes, inet_size(address->family))),
-		htobe64(hash_text(name))};
-	struct ranking_entry entry = {.state = RANKING_STATE_INTERFACE};
+	const uint64_t hash = hash_update(HASH_INIT, address->bytes, inet_size(address->family));
 
-	memcpy(&entry, key, sizeof(key));
-	return entry;
+	return (struct ranking_entry){htobe64(hash), htobe64(hash_text(name)),
+				      RANKING_STATE_INTERFACE};
 }
 
 void ranking_add_link(struct buf *links, const struct inet *address, const char *name)
@@ -174,15 +169,6 @@ static uint8_t ranking_lookup_state(const struct buf *report, const struct ranki
 	return entry ? entry->state : 0;
 }
 
-/* Returns the key of the service that the entry belongs to. */
-static struct ranking_entry ranking_service_key(const struct ranking_entry *entry)
-{
-	struct ranking_entry key = *entry;
-
-	memset(key.server, 0, sizeof(key.server));
-	return key;
-}
-
 bool ranking_lists_link(const struct buf *others, size_t count, const struct inet *address,
 			const char *name)
 {
@@ -203,9 +189,9 @@ static bool ranking_is_ahead(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count_entries(a); i++) {
 		const struct ranking_entry *entry = &ranking_entries(a)[i];
-		const struct ranking_entry service = ranking_service_key(entry);
+		const struct ranking_entry service = {.service = entry->service};
 
-		if (ranking_compare(entry, &service) && entry->state == RANKING_UP &&
+		if (entry->server && entry->state == RANKING_UP &&
 		    ranking_lookup_state(b, entry) == RANKING_DOWN &&
 		    ranking_lookup_state(a, &service) > ranking_lookup_state(b, &service))
 			return true;
@@ -217,10 +203,8 @@ static bool ranking_outranks(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count_entries(b); i++) {
 		const struct ranking_entry *entry = &ranking_entries(b)[i];
-		const struct ranking_entry service = ranking_service_key(entry);
 
-		if (!ranking_compare(entry, &service) &&
-		    entry->state > ranking_lookup_state(a, entry))
+		if (!entry->server && entry->state > ranking_lookup_state(a, entry))
 			return false;
 	}
 	return ranking_is_ahead(a, b);

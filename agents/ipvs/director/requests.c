@@ -17,7 +17,6 @@
 #include "ipvs/director/director.h"
 #include "ipvs/director/generation.h"
 #include "ipvs/director/ranking.h"
-#include "lvs/ipvs.h"
 #include "lvs/ipvs_text.h"
 #include "text/json.h"
 
@@ -27,9 +26,7 @@
 
 static const char *status_state_name(bool known, bool alive)
 {
-	if (!known)
-		return "unknown";
-	return alive ? "alive" : "dead";
+	return !known ? "unknown" : alive ? "alive" : "dead";
 }
 
 static int status_weight(const struct plan_server *server, const struct server_state *state)
@@ -93,25 +90,26 @@ static void status_text(const struct generation *generation, const struct ipvs_t
 	}
 }
 
-/* Appends the reply to the "monitor" request. */
-static void status_print_for_monitor(const struct generation *generation, struct buf *text)
+static void answer_monitor(const struct director *d, struct server_request *request)
 {
 	static const char *const words[] = {
 		[SERVICE_DOWN] = "below",
 		[SERVICE_BELOW_QUORUM] = "few",
 		[SERVICE_ON_FALLBACK] = "fallback",
 	};
+	const struct generation *generation = d->generation;
+	AUTO_BUF struct buf text = BUF_INIT;
 	size_t dead = 0, all = 0;
 	char name[IPVS_KEY_TEXT_MAX];
 
-	buf_addf(text, "services %zu\n", generation->lb_config.service_count);
+	buf_addf(&text, "services %zu\n", generation->lb_config.service_count);
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *service = &generation->lb_config.services[i];
 		enum service_level level =
 			service_level(service, generation->available, generation->has_quorum[i]);
 
 		if (level != SERVICE_UP)
-			buf_addf(text, "%s %s\n", words[level],
+			buf_addf(&text, "%s %s\n", words[level],
 				 ipvs_key_text(&service->service.key, name));
 	}
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
@@ -120,11 +118,14 @@ static void status_print_for_monitor(const struct generation *generation, struct
 		all++;
 		dead += !generation->states[i].alive;
 		if (generation->plan.servers[i].config->unresolved)
-			buf_addf(text, "nameless %s\n", generation->plan.servers[i].config->name);
+			buf_addf(&text, "nameless %s\n", generation->plan.servers[i].config->name);
 	}
 	if (generation->plan.certificate_fault.kind)
-		buf_addf(text, "certificate %s\n", generation->plan.certificate_fault.reason);
-	buf_addf(text, "dead %zu %zu\n", dead, all);
+		buf_addf(&text, "certificate %s\n", generation->plan.certificate_fault.reason);
+	buf_addf(&text, "dead %zu %zu\n", dead, all);
+	if (director_lacks_quorum(d))
+		buf_addf(&text, "cut %s\n", d->cluster.reason);
+	server_answer(request, buf_error(&text), text.data);
 }
 
 static json_t *status_json_check(const struct plan_check *check, const struct check_result *result)
@@ -251,16 +252,6 @@ static void answer_table(struct director *d, struct server_request *request)
 	server_answer(request, buf_error(&text), text.data);
 }
 
-static void answer_monitor(struct director *d, struct server_request *request)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	status_print_for_monitor(d->generation, &text);
-	if (director_lacks_quorum(d))
-		buf_addf(&text, "cut %s\n", d->cluster.reason);
-	server_answer(request, buf_error(&text), text.data);
-}
-
 static void answer_is_preferred_director(struct director *d, struct server_request *request)
 {
 	AUTO_BUF struct buf own = BUF_INIT;
@@ -289,10 +280,7 @@ static void answer_repair(struct director *d, struct server_request *request)
 	int r = director_repair_table(d, &fault, &changes);
 
 	(void)snprintf(text, sizeof(text), "%zu\n", changes);
-	if (r)
-		server_answer_fault(request, r, &fault);
-	else
-		server_answer(request, 0, text);
+	server_answer(request, r, r ? fault.reason : text);
 }
 
 static void answer_reload(struct director *d, struct server_request *request)
@@ -310,47 +298,37 @@ static void answer_reload(struct director *d, struct server_request *request)
 		d->reload_request = request;
 }
 
-static void answer_override(struct director *d, struct server_request *request, char *const *words)
+static int set_override(struct director *d, char *const *words, struct fault *fault)
 {
 	struct override override = {.mode = override_mode_parse(words[0]),
 				    .since = time(NULL),
 				    .limit = d->generation->lb_config.drain_limit};
-	struct fault fault = FAULT_INIT;
 	int r;
 
 	if (!words[1] ||
 	    (override_parse_server(words[1], &override.address, &override.port) &&
-	     !generation_find_server_by_name(d->generation, words[1], false, &override.address))) {
-		server_answer(
-			request, -EINVAL,
+	     !generation_find_server_by_name(d->generation, words[1], false, &override.address)))
+		return fault_set(
+			fault, FAULT_GENERIC, -EINVAL,
 			"specify a real server as ADDRESS, ADDRESS:PORT or its configured name");
-		return;
-	}
-	if (!generation_has_server(d->generation, &override.address, override.port)) {
-		server_answer(request, -ENOENT, "no such real server in this resource");
-		return;
-	}
-	if (words[2] && num_parse(words[2], 0, OVERRIDE_DURATION_MAX_S, &override.limit)) {
-		server_answer(request, -EINVAL,
-			      "invalid drain time limit: expected a number of seconds");
-		return;
-	}
-	r = fault_errno(&fault, overrides_set(&d->overrides, &override),
+	if (!generation_has_server(d->generation, &override.address, override.port))
+		return fault_set(fault, FAULT_GENERIC, -ENOENT,
+				 "no such real server in this resource");
+	if (words[2] && num_parse(words[2], 0, OVERRIDE_DURATION_MAX_S, &override.limit))
+		return fault_set(fault, FAULT_GENERIC, -EINVAL,
+				 "invalid drain time limit: expected a number of seconds");
+	r = fault_errno(fault, overrides_set(&d->overrides, &override),
 			"cannot record the real server's drain or maint state");
 	if (!r)
-		r = overrides_save(&d->overrides, d->overrides_path, &fault);
-	if (!r)
-		r = director_apply_table(d, &fault, NULL);
-	if (r)
-		server_answer_fault(request, r, &fault);
-	else
-		server_answer(request, 0, "");
+		r = overrides_save(&d->overrides, d->overrides_path, fault);
+	return r ? r : director_apply_table(d, fault, NULL);
 }
 
 void requests_answer(struct server_request *request, const char *line, void *director)
 {
 	char copy[REQUEST_LINE_MAX], *words[REQUEST_WORDS_MAX + 1], *rest = NULL;
 	struct director *d = director;
+	struct fault fault = FAULT_INIT;
 
 	(void)snprintf(copy, sizeof(copy), "%s", line);
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
@@ -375,7 +353,7 @@ void requests_answer(struct server_request *request, const char *line, void *dir
 	else if (!strcmp(words[0], "through"))
 		service_probe_begin(&d->service_probe, d->loop, &d->generation->lb_config, request);
 	else if (override_mode_parse(words[0]) || !strcmp(words[0], "undrain"))
-		answer_override(d, request, words);
+		server_answer_fault(request, set_override(d, words, &fault), &fault);
 	else
 		server_answer(request, -EINVAL, "unknown request");
 }

@@ -50,35 +50,28 @@ static void name_query_free(void *data)
 	free(query);
 }
 
-/* Picks the item's address from a lookup result. Returns whether it changed. */
-static bool resolver_choose_address(struct resolver_item *item, const struct inet_list *found)
-{
-	for (size_t i = 0; item->known && i < found->count; i++)
-		if (inet_same(&found->items[i], &item->address))
-			return false;
-	item->address = found->items[0];
-	item->known = true;
-	return true;
-}
-
 static void name_query_done(void *data)
 {
 	struct name_query *query = data;
 	struct resolver_item *item = query->item;
 	const struct resolver *resolver = item->resolver;
 	const bool first = !item->attempted;
-	const bool changed = !query->result && resolver_choose_address(item, &query->found);
+	const bool changed = !query->result &&
+			     !(item->known && inet_list_find(&query->found, &item->address));
 	char text[INET_TEXT_MAX];
 
 	item->job = NULL;
 	item->attempted = true;
-	if (changed)
+	if (changed) {
+		item->address = query->found.items[0];
+		item->known = true;
 		log_line(resolver->log, LOG_INFO, "real server name %s resolves to %s", item->host,
 			 inet_host_text(&item->address, text));
-	else if (query->result && first)
+	} else if (query->result && first) {
 		log_line(resolver->log, LOG_WARNING, "cannot resolve real server name %s: %s",
 			 item->host,
 			 query->result == -EAGAIN ? "no name server responded" : "unknown name");
+	}
 	loop_timer_set(&item->refresh_timer,
 		       query->result ? RESOLVER_RETRY_DELAY_MS : RESOLVER_REFRESH_INTERVAL_MS);
 	name_query_free(query);
@@ -109,12 +102,11 @@ static void resolver_start_query(void *data)
 
 static struct resolver_item *resolver_find(struct resolver *resolver, const char *host, int family)
 {
-	struct resolver_item *item = resolver->items;
+	struct resolver_item *item;
 
-	while (item && (item->address.family != family || strcmp(item->host, host) != 0))
-		item = item->next;
-	if (item)
-		return item;
+	for (item = resolver->items; item; item = item->next)
+		if (item->address.family == family && !strcmp(item->host, host))
+			return item;
 	item = calloc(1, sizeof(*item));
 	if (!item)
 		return NULL;

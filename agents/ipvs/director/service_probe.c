@@ -4,12 +4,11 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
 #include <sys/socket.h>
 
-#include "balancer/lb_config.h"
+#include "balancer/reader.h"
 #include "base/buf.h"
 #include "base/fault.h"
 #include "daemon/server.h"
@@ -18,15 +17,6 @@
 #include "ipvs/prober/probe_loop.h"
 
 #define SERVICE_PROBE_TIMEOUT_MARGIN_MS 500
-
-/*
- * One test request, modelled as a health check of a server whose address is the service's virtual
- * address.
- */
-struct service_probe_item {
-	struct lb_server server;
-	struct check check, *checks[1];
-};
 
 /* Returns whether the address is local, by trying to bind to it. */
 static bool service_probe_is_local(const struct inet *address)
@@ -78,19 +68,24 @@ static bool service_probe_choose_check(const struct lb_service *service, struct 
 	return true;
 }
 
-static void service_probe_add(struct service_probe *test, const struct lb_service *service)
+/* Adds the test request as a health check of a server at the virtual address. Returns 0 or -ENOMEM. */
+static int service_probe_add(struct service_probe *test, const struct lb_service *tested)
 {
-	struct service_probe_item *item = &test->items[test->lb_config.service_count];
+	const struct reader reader = {.lb_config = &test->lb_config};
+	struct lb_service *service;
+	struct lb_server *server;
+	struct check check;
 
-	if (!service_is_testable(service) || !service_probe_choose_check(service, &item->check))
-		return;
-	item->checks[0] = &item->check;
-	item->server = (struct lb_server){
-		.id = test->lb_config.server_count++, .checks = item->checks, .check_count = 1};
-	item->server.server.address = service->service.key.address;
-	item->server.server.port = service->service.key.port;
-	test->lb_config.services[test->lb_config.service_count++] = (struct lb_service){
-		.service = service->service, .servers = &item->server, .server_count = 1};
+	if (!service_is_testable(tested) || !service_probe_choose_check(tested, &check))
+		return 0;
+	service = reader_add_service(&reader);
+	server = service ? reader_add_server(&reader, service, false) : NULL;
+	if (!server)
+		return -ENOMEM;
+	service->service = tested->service;
+	server->id = test->lb_config.server_count++;
+	server->server.address = tested->service.key.address;
+	return reader_add_check(&reader, server, &check);
 }
 
 void service_probe_end(struct service_probe *test)
@@ -101,8 +96,7 @@ void service_probe_end(struct service_probe *test)
 	loop_unwatch(test->loop, test->prober.changes);
 	prober_stop(&test->prober);
 	plan_release(&test->plan);
-	free(test->items);
-	free(test->lb_config.services);
+	lb_config_release(&test->lb_config);
 }
 
 static void service_probe_finish(void *data)
@@ -147,11 +141,10 @@ static void service_probe_on_results(int fd, short events, void *data)
 static int service_probe_start(struct service_probe *test, struct fault *fault)
 {
 	long long longest = 0;
-	int r;
+	int r = plan_make(&test->lb_config, fault, &test->plan);
 
-	for (size_t i = 0; i < test->lb_config.service_count; i++)
-		longest = MAX(longest, test->items[i].check.timeout);
-	r = plan_make(&test->lb_config, fault, &test->plan);
+	for (size_t i = 0; i < test->plan.count; i++)
+		longest = MAX(longest, test->plan.checks[i].target.check->timeout);
 	if (!r)
 		r = prober_start(&test->plan, NULL, &test->prober, fault);
 	if (!r)
@@ -168,7 +161,7 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 			 const struct lb_config *lb_config, struct server_request *request)
 {
 	struct fault fault = FAULT_INIT;
-	int r;
+	int r = 0;
 
 	if (test->request) {
 		server_answer(request, -EBUSY, "another monitor is already sending test requests");
@@ -176,12 +169,9 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	}
 	*test = (struct service_probe){.request = request, .loop = loop, .prober = PROBER_INIT};
 	loop_timer_init(&test->timeout, loop, service_probe_finish, test);
-	test->items = calloc(lb_config->service_count + 1, sizeof(*test->items));
-	test->lb_config.services =
-		calloc(lb_config->service_count + 1, sizeof(*test->lb_config.services));
-	r = test->items && test->lb_config.services ? 0 : fault_no_memory(&fault);
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		service_probe_add(test, &lb_config->services[i]);
+		if (service_probe_add(test, &lb_config->services[i]))
+			r = fault_no_memory(&fault);
 	if (!r && test->lb_config.service_count)
 		r = service_probe_start(test, &fault);
 	if (r) {

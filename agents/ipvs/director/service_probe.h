@@ -18,17 +18,14 @@
 struct service_probe {
 	struct server_request *request; /* NULL while no test is running */
 	struct loop *loop;
-	struct service_probe_item *items; /* owned, as is lb_config.services */
-	struct lb_config lb_config;
+	struct lb_config
+		lb_config; /* for each request, a service whose server is its own address */
 	struct plan plan;
 	struct prober prober;
 	struct loop_timer timeout;
 };
 
-/*
- * Starts the tests. When all have completed or timed out, answers the request with a line "through
- * SERVICE: CODE REASON" for each failure and a line "asked N".
- */
+/* Starts the tests, and answers the request (ipvs/director/requests.h) when all have ended. */
 void service_probe_begin(struct service_probe *test, struct loop *loop,
 			 const struct lb_config *lb_config, struct server_request *request);
 void service_probe_end(struct service_probe *test);

@@ -15,7 +15,7 @@
 #include "lvs/ipvs_text.h"
 
 #define TABLE_KERNEL_TIMEOUT_MS 5000 /* timeout of one exchange with the kernel */
-#define TABLE_STATUS_TIMEOUT_MS 1000 /* timeout of an exchange for status output */
+#define TABLE_STATUS_TIMEOUT_MS 1000
 
 int table_open(struct table *table, const char *path, const struct log *log, struct fault *fault)
 {
@@ -147,9 +147,7 @@ int table_read(struct table *table, struct ipvs_table *ret_have, struct fault *f
 	int r;
 
 	*ret_have = IPVS_TABLE_INIT;
-	r = table_connect(table, fault);
-	if (!r)
-		r = ipvs_dump(&table->kernel, fault, ret_have);
+	r = table_connect(table, fault) ?: ipvs_dump(&table->kernel, fault, ret_have);
 	if (r)
 		ipvs_close(&table->kernel);
 	return r;
@@ -157,15 +155,12 @@ int table_read(struct table *table, struct ipvs_table *ret_have, struct fault *f
 
 void table_read_for_status(struct table *table, struct ipvs_table *ret_have)
 {
-	struct fault fault = FAULT_INIT;
-
 	*ret_have = IPVS_TABLE_INIT;
 	table->deadline = deadline_in(TABLE_STATUS_TIMEOUT_MS);
-	if (table->kernel.netlink.fd >= 0 && ipvs_dump(&table->kernel, &fault, ret_have))
+	if (table->kernel.netlink.fd >= 0 && ipvs_dump(&table->kernel, NULL, ret_have))
 		ipvs_close(&table->kernel);
 }
 
-/* Applies the differences between `have` and the desired table. */
 static int table_apply_differences(struct table *table, const struct ipvs_table *have,
 				   size_t *ret_changes, struct fault *fault)
 {
@@ -175,11 +170,8 @@ static int table_apply_differences(struct table *table, const struct ipvs_table 
 	if (r)
 		return fault_no_memory(fault);
 	*ret_changes = changes.count;
-	if (!changes.count)
-		return table_release_claims(table);
-	r = table_connect(table, fault);
-	if (!r)
-		r = ipvs_apply(&table->kernel, &changes, fault);
+	if (changes.count)
+		r = table_connect(table, fault) ?: ipvs_apply(&table->kernel, &changes, fault);
 	if (r)
 		ipvs_close(&table->kernel);
 	return r ? r : table_release_claims(table);
@@ -219,7 +211,6 @@ bool table_set_server(struct table *table, const struct ipvs_key *key,
 	struct ipvs_service *service = ipvs_table_find(&table->want, key);
 	struct ipvs_change change = {.service = service};
 	struct ipvs_changes changes = {.items = &change, .count = 1};
-	struct fault fault = FAULT_INIT;
 	struct ipvs_server *current;
 
 	if (!table->in_sync || !service)
@@ -231,7 +222,7 @@ bool table_set_server(struct table *table, const struct ipvs_key *key,
 			 current ? IPVS_CMD_SET_DEST :
 				   IPVS_CMD_NEW_DEST;
 	change.server = wanted ? wanted : current;
-	if (table_connect(table, &fault) || ipvs_apply(&table->kernel, &changes, &fault))
+	if (table_connect(table, NULL) || ipvs_apply(&table->kernel, &changes, NULL))
 		table->in_sync = false;
 	else if (!current)
 		table->in_sync = ipvs_service_add(service, wanted) != NULL;

@@ -46,10 +46,10 @@ static bool balance_server_is_active(const struct balance_server *server)
  */
 static void balance_adjust_factor(struct balance *b)
 {
-	double load_ratio = b->expected > 0 ? b->bytes / b->expected : 1;
+	const double load_ratio = b->expected > 0 ? b->bytes / b->expected : 1;
 
-	load_ratio = clamp(load_ratio, 1 / BALANCE_FACTOR_MAX, BALANCE_FACTOR_MAX);
-	b->factor += (1 / load_ratio - b->factor) / 2;
+	b->factor +=
+		(1 / clamp(load_ratio, 1 / BALANCE_FACTOR_MAX, BALANCE_FACTOR_MAX) - b->factor) / 2;
 }
 
 /* Returns an integer weight whose average over successive steps is the exact weight. */
@@ -110,7 +110,7 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 
 static bool traffic_is_draining(const struct generation *g, size_t server)
 {
-	return g->states[server].override == OVERRIDE_DRAIN && !g->drained[server];
+	return g->states[server].override == OVERRIDE_DRAIN && !g->states[server].drained;
 }
 
 bool traffic_any_draining(const struct generation *g)
@@ -126,17 +126,16 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 {
 	for (size_t i = 0; i < g->plan.server_count; i++) {
 		const struct plan_server *server = &g->plan.servers[i];
-		const struct ipvs_server *entry;
-		const struct override *override;
+		const struct ipvs_server *real = &server->config->server, *entry;
+		const struct override *override =
+			traffic_is_draining(g, i) ?
+				overrides_find(overrides, &real->address, real->port) :
+				NULL;
 
-		if (!traffic_is_draining(g, i))
-			continue;
-		override = overrides_find(overrides, &server->config->server.address,
-					  server->config->server.port);
 		if (!override)
 			continue;
 		entry = plan_server_entry(kernel, server);
-		g->drained[i] =
+		g->states[i].drained =
 			!entry || (!entry->active && !entry->inactive) ||
 			(override->limit && time(NULL) >= override->since + override->limit);
 	}
@@ -145,7 +144,7 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 void traffic_restore_drains(struct generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
-		g->drained[i] = !plan_server_entry(kernel, &g->plan.servers[i]);
+		g->states[i].drained = !plan_server_entry(kernel, &g->plan.servers[i]);
 }
 
 bool traffic_balancing_enabled(const struct generation *g)

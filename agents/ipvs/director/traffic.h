@@ -44,7 +44,6 @@ struct balance_server {
 /* Computes new weights for all servers of one service. Call it every BALANCE_STEP_INTERVAL_MS. */
 void balance_update_weights(struct balance_server *servers, size_t count);
 
-/* Returns whether any server is draining. */
 bool traffic_any_draining(const struct generation *generation);
 
 /* Marks a drain as complete if the server has no connections left or its time limit has passed. */

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "ipvs/prober/plan.h"
 
@@ -40,16 +41,6 @@ static void combine_results(const struct plan_server *server, const struct check
 	       deciding ? sizeof(state->reason) : 1);
 }
 
-/* Scales a weight reported by a check by the balance=bytraffic adjustment. */
-static int weights_scale(const struct plan_server *server, int weight, int traffic_weight)
-{
-	const int configured = server->config->server.weight;
-
-	if (!traffic_weight || configured <= 0)
-		return weight;
-	return (int)((long long)weight * traffic_weight / configured);
-}
-
 void weights_update_reason(const struct plan_server *server, const struct check_result *results,
 			   struct server_state *state)
 {
@@ -64,22 +55,24 @@ void weights_update_reason(const struct plan_server *server, const struct check_
 static int reported_weight(const struct plan_server *server, const struct check_result *results,
 			   int traffic_weight)
 {
-	int weight = traffic_weight ? traffic_weight : server->config->server.weight, percent = 100;
+	const int configured = server->config->server.weight;
+	int weight = traffic_weight ?: configured, percent = 100;
 
 	for (size_t i = 0; i < server->check_count; i++) {
 		const struct check_result *result = &results[server->checks[i]];
 
 		if (result->weight == OUTCOME_NO_WEIGHT)
 			continue;
-		if (!result->percent)
-			weight = weights_scale(server, result->weight, traffic_weight);
-		else if (result->weight < percent)
-			percent = result->weight;
+		if (result->percent)
+			percent = MIN(percent, result->weight);
+		else if (traffic_weight && configured > 0) /* scale it as balance=bytraffic does */
+			weight = (int)((long long)result->weight * traffic_weight / configured);
+		else
+			weight = result->weight;
 	}
 	if (!weight || !percent)
 		return 0;
-	weight = (int)((long long)weight * percent / 100);
-	return weight ? weight : 1;
+	return (int)((long long)weight * percent / 100) ?: 1;
 }
 
 static int weights_slow_start(const struct plan_server *server, long long now, int weight,
@@ -91,15 +84,15 @@ static int weights_slow_start(const struct plan_server *server, long long now, i
 			    now - state->recovered < slow;
 	if (!state->slow_start || weight <= 1)
 		return weight;
-	weight = (int)((double)weight * (double)(now - state->recovered) / (double)slow);
-	return weight ? weight : 1;
+	return (int)((double)weight * (double)(now - state->recovered) / (double)slow) ?: 1;
 }
 
 unsigned int weights_update(const struct plan_server *server, const struct check_result *results,
-			    const struct override *override, bool drained, long long now,
+			    const struct override *override, long long now,
 			    struct server_state *state)
 {
 	const struct server_state before = *state;
+	unsigned int changes = SERVER_UNCHANGED;
 	int weight;
 
 	combine_results(server, results, state);
@@ -110,16 +103,16 @@ unsigned int weights_update(const struct plan_server *server, const struct check
 	weight = reported_weight(server, results, state->traffic_weight);
 	weight = weights_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
-	state->removed = (state->override == OVERRIDE_MAINT &&
-			  !(override->from_maintenance_file && server->config->quiescent)) ||
-			 (state->override == OVERRIDE_DRAIN && drained);
+	state->drained &= state->override == OVERRIDE_DRAIN;
+	state->removed = state->drained ||
+			 (state->override == OVERRIDE_MAINT &&
+			  !(override->from_maintenance_file && server->config->quiescent));
 	if (state->override)
 		weight = 0;
 	state->weight = weight == server->config->server.weight ? -1 : weight;
-	return (state->weight != before.weight || state->removed != before.removed ?
-			SERVER_WEIGHT_CHANGED :
-			0U) |
-	       (state->alive != before.alive || state->known != before.known ?
-			SERVER_STATE_CHANGED :
-			0U);
+	if (state->weight != before.weight || state->removed != before.removed)
+		changes |= SERVER_WEIGHT_CHANGED;
+	if (state->alive != before.alive || state->known != before.known)
+		changes |= SERVER_STATE_CHANGED;
+	return changes;
 }

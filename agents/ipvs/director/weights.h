@@ -22,6 +22,7 @@ struct server_state {
 	enum outcome_code code;
 	char reason[OUTCOME_REASON_MAX];
 	enum override_mode override;
+	bool drained; /* set by the caller when the drain is complete */
 	bool removed; /* fully drained or in maintenance, so not in the table */
 	int weight;   /* effective weight, or -1 for the configured one */
 	struct balance balance;
@@ -46,9 +47,8 @@ void weights_update_reason(const struct plan_server *server, const struct check_
 
 /*
  * Updates the server's state. `results` is indexed like the plan's checks. `override` is the
- * server's drain or maint setting or NULL, and `drained` tells whether its drain is complete.
- * Returns a mask of enum server_change.
+ * server's drain or maint setting or NULL. Returns a mask of enum server_change.
  */
 unsigned int weights_update(const struct plan_server *server, const struct check_result *results,
-			    const struct override *override, bool drained, long long now,
+			    const struct override *override, long long now,
 			    struct server_state *state);

@@ -10,11 +10,6 @@
 #define RECHECK_DELAY_MIN_MS 20
 #define PROBES_WHILE_DOWN_MAX 12
 
-void check_state_init(struct check_state *state, const struct check *check)
-{
-	*state = (struct check_state){.check = check, .result.weight = OUTCOME_NO_WEIGHT};
-}
-
 void check_state_probe_started(struct check_state *state, long long now)
 {
 	state->started_at = now;

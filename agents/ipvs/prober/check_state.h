@@ -47,6 +47,7 @@ struct check_result {
 	char reason[OUTCOME_REASON_MAX];
 };
 
+/* The owner sets the first two members, and zeroes the others. */
 struct check_state {
 	const struct check *check;
 	struct check_result result;
@@ -62,12 +63,9 @@ enum check_state_change {
 	CHECK_STATE_CHANGED,	    /* went up or down, or became known */
 };
 
-void check_state_init(struct check_state *state, const struct check *check);
-
 /* Returns how many probes of the check can run in parallel. */
 int check_state_max_probes(const struct check *check);
 
-/* Records the start of a probe. */
 void check_state_probe_started(struct check_state *state, long long now);
 
 /*

@@ -75,13 +75,14 @@ static void plan_key_add_program(struct buf *key, const struct target *target)
 	if (check->style != EXTERNAL_LDIRECTORD)
 		return;
 	plan_key_add_text(key, ipvs_key_text(&target->service, service));
-	plan_key_add_address(key, &target->server, target->server_port);
+	plan_key_add_address(key, &target->server, target->port);
 }
 
 static void plan_build_check_key(struct buf *key, const struct target *target)
 {
 	const struct check *check = target->check;
-	const struct check_url *url = target->url;
+	static const struct check_url no_url;
+	const struct check_url *url = target->url ?: &no_url;
 	const long long numbers[] = {check->fwmark,
 				     check->interval,
 				     check->timeout,
@@ -102,7 +103,14 @@ static void plan_build_check_key(struct buf *key, const struct target *target)
 				     check->use_tcp,
 				     check->follow_redirects,
 				     check->allow_empty_answer,
-				     url && url->no_match};
+				     url->no_match};
+	const char *const texts[] = {check->ca_file,  check->client.file, check->client.key_file,
+				     check->tls_name, check->method,	  check->version,
+				     check->host,     check->request,	  check->receive,
+				     check->type,     check->login,	  check->password,
+				     check->database, check->secret,	  url->path,
+				     url->host,	      url->digest,	  url->status,
+				     url->receive};
 
 	plan_key_add_text(key, kind_for_check(check)->name);
 	plan_key_add_address(key, &target->address, target->port);
@@ -110,46 +118,18 @@ static void plan_build_check_key(struct buf *key, const struct target *target)
 	plan_key_add_text(key, check->bind_interface);
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		plan_key_add_number(key, numbers[i]);
-	const char *const texts[] = {check->ca_file,
-				     check->client.file,
-				     check->client.key_file,
-				     check->tls_name,
-				     check->method,
-				     check->version,
-				     check->host,
-				     check->request,
-				     check->receive,
-				     check->type,
-				     check->login,
-				     check->password,
-				     check->database,
-				     check->secret,
-				     url ? url->path : NULL,
-				     url ? url->host : NULL,
-				     url ? url->digest : NULL,
-				     url ? url->status : NULL,
-				     url ? url->receive : NULL};
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		plan_key_add_text(key, texts[i]);
 	if (kind_for_check(check)->transport == TRANSPORT_PROGRAM)
 		plan_key_add_program(key, target);
 }
 
-static uint16_t plan_check_port(const struct check *check, const struct lb_server *server)
-{
-	const struct kind *kind = kind_for_check(check);
-
-	if (check->port)
-		return check->port;
-	if (server->server.port)
-		return server->server.port;
-	return check->tls ? kind->tls_port : kind->port;
-}
-
 static int plan_add_check(struct check_uses *uses, const struct plan_server *server,
 			  const struct check *check, const struct check_url *url)
 {
 	const struct lb_server *s = server->config;
+	const struct kind *kind = kind_for_check(check);
+	const uint16_t default_port = check->tls && kind->tls_port ? kind->tls_port : kind->port;
 	struct check_use *use = ARRAY_APPEND(uses->items, uses->count);
 	AUTO_BUF struct buf key = BUF_INIT;
 
@@ -160,11 +140,12 @@ static int plan_add_check(struct check_uses *uses, const struct plan_server *ser
 				      .url = url,
 				      .address = check->address.family ? check->address :
 									 s->server.address,
-				      .port = plan_check_port(check, s),
+				      .port = check->port	     ?:
+						      s->server.port ?:
+								       default_port,
 				      .direct = s->server.forward != IPVS_MASQ,
 				      .service = server->service->service.key,
-				      .server = s->server.address,
-				      .server_port = plan_check_port(check, s)};
+				      .server = s->server.address};
 	plan_build_check_key(&key, &use->target);
 	use->key = buf_error(&key) ? NULL : strdup(key.data);
 	return use->key ? 0 : -ENOMEM;
@@ -219,7 +200,6 @@ static int plan_prepare_check(struct plan *plan, struct plan_check *check, struc
 	return r;
 }
 
-/* Merges identical checks. */
 static int plan_merge_equal_checks(struct plan *plan, struct check_uses *uses, struct fault *fault)
 {
 	const char *last = "";
@@ -253,22 +233,17 @@ static int plan_merge_equal_checks(struct plan *plan, struct check_uses *uses, s
 int plan_make(const struct lb_config *lb_config, struct fault *fault, struct plan *ret_plan)
 {
 	CLEANUP(check_uses_release) struct check_uses uses = {.items = NULL};
-	AUTO_PLAN struct plan plan = PLAN_INIT;
 	int r;
 
-	plan.server_count = lb_config->server_count;
-	plan.servers = calloc(plan.server_count + 1, sizeof(*plan.servers));
-	if (!plan.servers)
-		return fault_no_memory(fault);
-	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (plan_collect_checks(&plan, &lb_config->services[i], &uses))
-			return fault_no_memory(fault);
-	r = plan_merge_equal_checks(&plan, &uses, fault);
+	*ret_plan = (struct plan){.server_count = lb_config->server_count};
+	ret_plan->servers = calloc(lb_config->server_count + 1, sizeof(*ret_plan->servers));
+	r = ret_plan->servers ? 0 : -ENOMEM;
+	for (size_t i = 0; !r && i < lb_config->service_count; i++)
+		r = plan_collect_checks(ret_plan, &lb_config->services[i], &uses);
+	r = r ? fault_no_memory(fault) : plan_merge_equal_checks(ret_plan, &uses, fault);
 	if (r)
-		return r;
-	*ret_plan = plan;
-	plan = PLAN_INIT;
-	return 0;
+		plan_release(ret_plan);
+	return r;
 }
 
 void plan_release(struct plan *plan)

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "ipvs/check/exchange.h"
 #include "ipvs/check/kind.h"
 #include "ipvs/prober/check_state.h"
 #include "ipvs/prober/tls.h"
@@ -65,11 +64,6 @@ struct probe {
  * creating a new one.
  */
 
-enum probe_socket_state {
-	PROBE_SOCKET_CONNECTED = 0,
-	PROBE_SOCKET_CONNECTING = 1
-};
-
 socklen_t probe_sockaddr(const struct inet *address, uint16_t port, struct sockaddr_storage *name)
 {
 	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)name;
@@ -93,24 +87,14 @@ static int probe_socket_new(int family, enum transport transport)
 	const int icmp = family == AF_INET ? (int)IPPROTO_ICMP : (int)IPPROTO_ICMPV6;
 	int fd;
 
-	switch (transport) {
-	case TRANSPORT_TCP:
-		return socket(family, SOCK_STREAM | flags, 0);
-	case TRANSPORT_SCTP:
-		return socket(family, SOCK_STREAM | flags, IPPROTO_SCTP);
-	case TRANSPORT_UDP:
+	if (transport == TRANSPORT_UDP)
 		return socket(family, SOCK_DGRAM | flags, 0);
-	case TRANSPORT_ICMP:
-		/*
-		 * Ping sockets need net.ipv4.ping_group_range. Fall back to a raw socket
-		 * (CAP_NET_RAW).
-		 */
-		fd = socket(family, SOCK_DGRAM | flags, icmp);
-		return fd < 0 ? socket(family, SOCK_RAW | flags, icmp) : fd;
-	default:
-		errno = EPROTONOSUPPORT;
-		return -1;
-	}
+	if (transport != TRANSPORT_ICMP)
+		return socket(family, SOCK_STREAM | flags,
+			      transport == TRANSPORT_SCTP ? IPPROTO_SCTP : 0);
+	/* Ping sockets need net.ipv4.ping_group_range. Fall back to a raw socket (CAP_NET_RAW). */
+	fd = socket(family, SOCK_DGRAM | flags, icmp);
+	return fd < 0 ? socket(family, SOCK_RAW | flags, icmp) : fd;
 }
 
 /*
@@ -169,7 +153,7 @@ static struct socket_pool *probe_socket_pool(const struct probe *probe)
 	return &probe->loop->pools[target->address.family == AF_INET6];
 }
 
-/* Starts connecting, and watches the socket. Returns a probe_socket_state and *ret_fd, or -errno. */
+/* Starts connecting, and watches *ret_fd. Returns 0 if connected, 1 if not yet, or -errno. */
 static int probe_socket_open(struct probe *probe, uint16_t port, int *ret_fd)
 {
 	struct epoll_event event = {EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET, {.ptr = probe}};
@@ -198,7 +182,7 @@ static int probe_socket_open(struct probe *probe, uint16_t port, int *ret_fd)
 	if (epoll_ctl(probe->loop->epoll, EPOLL_CTL_ADD, fd, &event) < 0)
 		return -errno;
 	*ret_fd = TAKE_FD(fd);
-	return r < 0 ? PROBE_SOCKET_CONNECTING : PROBE_SOCKET_CONNECTED;
+	return r < 0;
 }
 
 /* Ends the connection; gracefully if `graceful` is set, so that the last bytes arrive. */
@@ -223,10 +207,18 @@ static void probe_socket_close(struct probe *probe, bool graceful)
 
 /* One probe: a socket, optional TLS, and the exchange of its check type ------------------------ */
 
+/* Ends the probe with an errno of connect(2), or of recv(2) or send(2) if `connected` is set. */
 static enum exchange_progress probe_fail(struct probe *probe, int error, bool connected)
 {
-	outcome_set_errno(&probe->exchange.outcome, error, connected);
-	return EXCHANGE_DONE;
+	enum outcome_code code = OUTCOME_UNREACHABLE;
+
+	if (error == EMFILE || error == ENFILE || error == ENOMEM || error == ENOBUFS)
+		code = OUTCOME_NONE;
+	else if (error == ECONNREFUSED || error == ECONNRESET || error == EPIPE)
+		code = connected ? OUTCOME_CLOSED : OUTCOME_REFUSED;
+	else if (error == ETIMEDOUT)
+		code = connected ? OUTCOME_TIMEOUT : OUTCOME_CONNECT_TIMEOUT;
+	return exchange_finish(&probe->exchange, code, "%s", strerror(error));
 }
 
 static enum exchange_progress probe_start_tls(struct probe *probe)
@@ -257,7 +249,7 @@ static enum exchange_progress probe_connect(struct probe *probe)
 	r = probe_socket_open(probe, probe->target->port, &probe->fd);
 	if (r < 0)
 		return probe_fail(probe, -r, false);
-	return r == PROBE_SOCKET_CONNECTED ? probe_on_connected(probe) : EXCHANGE_IN_PROGRESS;
+	return r ? EXCHANGE_IN_PROGRESS : probe_on_connected(probe);
 }
 
 /*
@@ -323,10 +315,8 @@ static enum exchange_progress probe_receive(struct probe *probe, uint32_t events
 	}
 	if (n < 0 && errno == EAGAIN)
 		return EXCHANGE_IN_PROGRESS;
-	if (n < 0 && probe->transport != TRANSPORT_TCP)
-		return probe_fail(probe, errno, false);
-	if (n < 0 && !probe->tls.ssl)
-		return probe_fail(probe, errno, true);
+	if (n < 0 && (probe->transport != TRANSPORT_TCP || !probe->tls.ssl))
+		return probe_fail(probe, errno, probe->transport == TRANSPORT_TCP);
 	exchange_end(&probe->exchange);
 	return EXCHANGE_DONE;
 }
@@ -354,9 +344,7 @@ static enum exchange_progress probe_exchange(struct probe *probe, uint32_t event
 	for (int reads = 0; more && reads < PROBE_READS_PER_TURN; reads++) {
 		if (probe_send(probe) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		if (probe->stage == PROBE_HANDSHAKE)
-			return EXCHANGE_IN_PROGRESS;
-		if (!(events & ~(uint32_t)EPOLLOUT))
+		if (probe->stage == PROBE_HANDSHAKE || !(events & ~(uint32_t)EPOLLOUT))
 			return EXCHANGE_IN_PROGRESS;
 		if (probe_receive(probe, events, &more) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
@@ -392,13 +380,13 @@ static enum exchange_progress probe_receive_data_conn(struct probe *probe, bool 
 static enum exchange_progress probe_continue_data_conn(struct probe *probe, bool *ret_more)
 {
 	const uint16_t port = probe->exchange.data_conn_port;
-	int r;
+	int r = 0;
 
 	if (probe->data_conn_fd >= 0 && probe_receive_data_conn(probe, ret_more) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	probe->exchange.data_conn_port = 0;
-	r = port && probe->data_conn_fd < 0 ? probe_socket_open(probe, port, &probe->data_conn_fd) :
-					      0;
+	if (port && probe->data_conn_fd < 0)
+		r = probe_socket_open(probe, port, &probe->data_conn_fd);
 	if (r < 0 && exchange_receive_data_conn(&probe->exchange, NULL, 0, -r) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	return probe->exchange.out.length ? probe_send(probe) : EXCHANGE_IN_PROGRESS;
@@ -407,7 +395,6 @@ static enum exchange_progress probe_continue_data_conn(struct probe *probe, bool
 /* Handles epoll events. Sets *ret_more if it should be called again without waiting. */
 static enum exchange_progress probe_continue(struct probe *probe, uint32_t events, bool *ret_more)
 {
-	*ret_more = false;
 	if (probe->stage == PROBE_CONNECTING) {
 		socklen_t size = sizeof(int);
 		int error = 0;
@@ -510,6 +497,8 @@ static void probe_loop_continue(struct probe *probe, uint32_t events)
 {
 	bool more = false;
 
+	if (probe->removed)
+		return;
 	if (probe->ended_at_start || probe_continue(probe, events, &more) == EXCHANGE_DONE)
 		probe_loop_finish(probe);
 	else if (more)
@@ -556,17 +545,13 @@ int probe_loop_start(struct probe_loop *loop, const struct target *target, probe
 /* Runs the probes that were queued before this turn. */
 static void probe_loop_run_queue(struct probe_loop *loop)
 {
-	struct probe *probe = loop->queue;
+	struct probe *next = TAKE(loop->queue), *probe;
 
-	loop->queue = NULL;
 	loop->queue_tail = &loop->queue;
-	while (probe) {
-		struct probe *next = probe->next_queued;
-
+	while ((probe = next)) {
+		next = probe->next_queued;
 		probe->queued = false;
-		if (!probe->removed)
-			probe_loop_continue(probe, EPOLLIN | EPOLLOUT);
-		probe = next;
+		probe_loop_continue(probe, EPOLLIN | EPOLLOUT);
 	}
 }
 
@@ -583,16 +568,6 @@ static void probe_loop_free_removed(struct probe_loop *loop)
 		}
 		*link = probe->next;
 		free(probe);
-	}
-}
-
-/* Extends all deadlines by the length of a stall. */
-static void probe_loop_extend_deadlines(struct probe_loop *loop, long long stall)
-{
-	for (struct probe *probe = loop->probes; probe; probe = probe->next) {
-		const long long at = probe->deadline.at + stall;
-
-		(void)timer_heap_set(&loop->timers, &probe->deadline, MIN(at, probe->max_deadline));
 	}
 }
 
@@ -616,18 +591,18 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 	struct timer_heap_entry *first;
 	int count = epoll_wait(loop->epoll, events, PROBE_LOOP_EVENTS_MAX, wait);
 	const long long now = loop->now = clock_ns(CLOCK_MONOTONIC);
+	long long stall;
 
 	if (count < 0 && errno != EINTR)
 		return -errno;
 	first = timer_heap_first(&loop->timers);
-	if (first && now - first->at > PROBE_LOOP_STALL_THRESHOLD_NS)
-		probe_loop_extend_deadlines(loop, now - first->at);
-	for (int i = 0; i < count; i++) {
-		struct probe *probe = events[i].data.ptr;
-
-		if (!probe->removed)
-			probe_loop_continue(probe, events[i].events);
-	}
+	stall = first ? now - first->at : 0;
+	if (stall > PROBE_LOOP_STALL_THRESHOLD_NS)
+		for (struct probe *probe = loop->probes; probe; probe = probe->next)
+			(void)timer_heap_set(&loop->timers, &probe->deadline,
+					     MIN(probe->deadline.at + stall, probe->max_deadline));
+	for (int i = 0; i < count; i++)
+		probe_loop_continue(events[i].data.ptr, events[i].events);
 	probe_loop_run_queue(loop);
 	while ((first = timer_heap_first(&loop->timers)) && first->at <= now) {
 		timer_heap_clear(&loop->timers, first);

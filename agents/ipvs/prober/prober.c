@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -50,10 +51,8 @@ void results_sanitize(struct check_result *result)
 	result->percent = bits[2] == 1;
 	if ((unsigned int)result->code >= OUTCOME_COUNT)
 		result->code = OUTCOME_NONE;
-	if (result->weight < OUTCOME_NO_WEIGHT)
-		result->weight = OUTCOME_NO_WEIGHT;
-	if (result->weight > (result->percent ? 100 : OUTCOME_WEIGHT_MAX))
-		result->weight = result->percent ? 100 : OUTCOME_WEIGHT_MAX;
+	result->weight = MAX(result->weight, OUTCOME_NO_WEIGHT);
+	result->weight = MIN(result->weight, result->percent ? 100 : OUTCOME_WEIGHT_MAX);
 	result->reason[sizeof(result->reason) - 1] = '\0';
 	line_sanitize(result->reason);
 }
@@ -82,15 +81,14 @@ bool results_read(const struct check_result_cell *cell, struct check_result *ret
 
 #define PROBER_EVENTFD STDIN_FILENO
 #define PROBER_HEARTBEAT_INTERVAL_MS 500
-#define PROBER_SLOTS_PER_INTERVAL 16 /* time slots per interval */
+#define PROBER_SLOTS_PER_INTERVAL 16
 #define PROBER_JITTER_NS 20000000LL
 
-/* One check with its state and its probes. */
 struct prober_check {
 	struct timer_heap_entry timer; /* must be the first member */
 	struct check_state state;
 	struct probe_loop *loop;
-	const struct plan_check *check;
+	const struct target *target;
 	struct check_result_cell *cell;
 	unsigned int index;
 	bool staggered;	       /* its first probe has been scheduled */
@@ -139,16 +137,13 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 	prober_schedule(c);
 }
 
-static void prober_start_probe(struct prober_check *c, long long now)
+static bool prober_start_probe(struct prober_check *c)
 {
-	struct probe **slot = NULL;
-
-	for (size_t i = 0; i < c->max_probes && !slot; i++)
+	for (size_t i = 0; i < c->max_probes; i++)
 		if (!c->probes[i])
-			slot = &c->probes[i];
-	check_state_probe_started(&c->state, now);
-	if (!slot || probe_loop_start(c->loop, &c->check->target, prober_on_probe_done, c, slot))
-		c->state.in_flight--; /* out of memory: wait for the next probe */
+			return !probe_loop_start(c->loop, c->target, prober_on_probe_done, c,
+						 &c->probes[i]);
+	return false;
 }
 
 /* Starts a probe if one is due, and sets the timer for the next. */
@@ -167,7 +162,9 @@ static void prober_schedule(struct prober_check *c)
 		 * Use the due time, not the current time, so that checks in the same slot do not
 		 * drift apart.
 		 */
-		prober_start_probe(c, now - next < PROBER_JITTER_NS ? next : now);
+		check_state_probe_started(&c->state, now - next < PROBER_JITTER_NS ? next : now);
+		if (!prober_start_probe(c))
+			c->state.in_flight--; /* out of memory: wait for the next probe */
 		next = check_state_next_probe_time(&c->state);
 	}
 	if (next == CHECK_STATE_NEVER)
@@ -195,15 +192,14 @@ static void prober_run(struct check_results *results, const struct plan *plan)
 
 		*c = (struct prober_check){.timer.fire = prober_on_timer,
 					   .loop = &loop,
-					   .check = &plan->checks[i],
+					   .target = &plan->checks[i].target,
 					   .cell = &results->cells[i],
 					   .index = (unsigned int)i,
 					   .max_probes = (size_t)check_state_max_probes(check)};
 		c->probes = calloc(c->max_probes, sizeof(struct probe *));
 		if (!c->probes)
 			return;
-		check_state_init(&c->state, check);
-		c->state.result = c->cell->result;
+		c->state = (struct check_state){.check = check, .result = c->cell->result};
 		if (c->state.result.known)
 			prober_stagger_next_probe(c, loop.now);
 	}
@@ -233,7 +229,6 @@ static void prober_main(const struct prober *prober, const struct plan *plan, pi
 	const struct privileges privileges = {
 		.capabilities = prober_needs_raw_socket(plan) ? PRIVILEGE(CAP_NET_RAW) : 0,
 		.seccomp = true};
-	struct fault fault = FAULT_INIT;
 	sigset_t none;
 
 	(void)prctl(PR_SET_NAME, "ipvs-prober");
@@ -246,7 +241,7 @@ static void prober_main(const struct prober *prober, const struct plan *plan, pi
 	if (dup2(prober->changes, PROBER_EVENTFD) < 0 ||
 	    syscall(SYS_close_range, PROBER_EVENTFD + 1, ~0U, 0) < 0)
 		_exit(1);
-	if (privileges_switch_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges, &fault))
+	if (privileges_switch_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges, NULL))
 		_exit(2);
 	/* set only now, because changing the user clears it */
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);

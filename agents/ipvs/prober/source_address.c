@@ -10,7 +10,6 @@
 
 #include "base/attr.h"
 #include "base/deadline.h"
-#include "base/fault.h"
 #include "net/netlink.h"
 
 #define SOURCE_CACHE_TTL_NS 1000000000LL
@@ -54,27 +53,21 @@ static bool source_address_of_kernel(const struct inet *destination, struct inet
 	return true;
 }
 
-static void source_addresses_read(struct source_addresses *addresses)
-{
-	const struct deadline deadline = deadline_in(SOURCE_NETLINK_TIMEOUT_MS);
-	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	struct fault fault = FAULT_INIT;
-
-	addr_list_release(&addresses->list);
-	addresses->read_at = clock_ns(CLOCK_MONOTONIC);
-	if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, &fault))
-		(void)addr_list(&netlink, AF_INET6, &fault, &addresses->list);
-}
-
 const struct inet *source_address_for(struct source_addresses *addresses,
 				      const struct inet *destination, const struct inet *virtual)
 {
+	const struct deadline deadline = deadline_in(SOURCE_NETLINK_TIMEOUT_MS);
+	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct inet chosen;
 
 	if (!source_address_of_kernel(destination, &chosen) || inet_same(&chosen, destination))
 		return NULL;
 	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_CACHE_TTL_NS ||
-	    !addr_list_next(&addresses->list, &chosen, 0, NULL))
-		source_addresses_read(addresses);
+	    !addr_list_next(&addresses->list, &chosen, 0, NULL)) {
+		addr_list_release(&addresses->list);
+		addresses->read_at = clock_ns(CLOCK_MONOTONIC);
+		if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL))
+			(void)addr_list(&netlink, AF_INET6, NULL, &addresses->list);
+	}
 	return source_address_choose(&addresses->list, &chosen, virtual);
 }

@@ -100,12 +100,9 @@ void tls_free(struct tls **tls)
 static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct target *target)
 {
 	const struct check *check = tls->check;
-	const char *name = check->tls_name;
+	const char *url_host = target->url ? target->url->host : NULL;
+	const char *name = check->tls_name ?: url_host ?: check->host;
 
-	if (!name && target->url)
-		name = target->url->host;
-	if (!name)
-		name = check->host;
 	if (check->sni && name &&
 	    tls->ssl.SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
 			      (void *)(uintptr_t)name) != 1)
