@@ -19,8 +19,8 @@
 
 #define CLAIMS_LOCK_FILE "ipvs.lock"
 
-static void claim_timeouts(const struct ipvs_config *config, const struct record *record,
-			   long ret_seconds[3])
+static void claim_read_timeouts(const struct ipvs_config *config, const struct record *record,
+				long ret_seconds[3])
 {
 	const char *stored = record && config->file ? record_get(record, CLAIM_KEY_TIMEOUTS) : NULL;
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
@@ -63,7 +63,7 @@ struct claim claim_make(const struct ipvs_config *config, const struct record *r
 
 	for (size_t i = 0; i < ARRAY_SIZE(sysctls); i++)
 		claim.settings[i] = sysctls[i] == PARAM_UNSET ? CLAIM_UNSET : sysctls[i];
-	claim_timeouts(config, record, &claim.settings[CLAIM_TIMEOUT_TCP]);
+	claim_read_timeouts(config, record, &claim.settings[CLAIM_TIMEOUT_TCP]);
 	if (config->sync_interface)
 		(void)LINE_JOIN(claim.sync.link, config->sync_interface);
 	return claim;

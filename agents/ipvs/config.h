@@ -27,7 +27,7 @@ struct ipvs_config {
 	long quorum, hysteresis;
 	int balance;	      /* enum lb_balance */
 	long long slow_start; /* milliseconds */
-	int check;	      /* index into registry_names (balancer/registry.h) */
+	int check;	      /* index into check_kind_names (balancer/registry.h) */
 	const char *check_request, *check_receive, *check_host, *check_method, *check_status;
 	const char *check_digest, *check_login, *check_password_file, *check_database;
 	const char *check_command, *check_user, *check_ca_file, *check_type;

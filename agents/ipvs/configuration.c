@@ -73,7 +73,7 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	struct reader command = *at;
 	int r;
 
-	(void)check_kind_find(registry_names[c->check], &check.kind, &check.tls);
+	(void)check_kind_find(check_kind_names[c->check], &check.kind, &check.tls);
 	check.verify = c->check_verify;
 	check.ca_file = pool_strdup(at->lb_config, c->check_ca_file);
 	check.host = pool_strdup(at->lb_config, c->check_host);

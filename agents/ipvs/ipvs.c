@@ -74,7 +74,7 @@ struct ipvs_observation {
 	struct ipvs_repairs repairs;
 };
 
-static void ipvs_release(void *observation)
+static void ipvs_release_observation(void *observation)
 {
 	struct ipvs_observation *findings = observation;
 
@@ -82,7 +82,7 @@ static void ipvs_release(void *observation)
 	buf_release(&findings->unresponsive_service);
 }
 
-static int ipvs_paths(struct call *call, struct ipvs_paths *ret_paths)
+static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 {
 	char *suffix;
 	int r;
@@ -287,7 +287,7 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	return r;
 }
 
-static void ipvs_add_repairs(struct health_facts *facts, const struct ipvs_repairs *repairs)
+static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_repairs *repairs)
 {
 	facts->restarted = repairs->daemon;
 	if (repairs->daemon_failure.kind)
@@ -326,11 +326,11 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	long long restarted_at;
 	struct fault fault = FAULT_INIT;
 	struct ipvs_paths paths;
-	int r = ipvs_paths(call, &paths);
+	int r = ipvs_make_paths(call, &paths);
 
 	if (r)
 		return r;
-	ipvs_release(findings);
+	ipvs_release_observation(findings);
 	findings->sync[0] = '\0';
 	*facts = (struct health_facts){.daemon =
 					       daemon_ctl_ping(&paths.daemon_ctl, &timeout, &fault),
@@ -358,7 +358,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	} else if (!r) {
 		r = ipvs_observe_running(call, config, &ipvs, &paths, findings);
 	}
-	ipvs_add_repairs(facts, &findings->repairs);
+	add_repairs_to_facts(facts, &findings->repairs);
 	return r;
 }
 
@@ -381,7 +381,7 @@ static int ipvs_score(struct call *call, const void *config, enum role_state sta
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct ipvs_paths paths;
 
-	if (state == ROLE_BROKEN || ipvs_paths(call, &paths) ||
+	if (state == ROLE_BROKEN || ipvs_make_paths(call, &paths) ||
 	    control_query(paths.daemon_ctl.socket, "preferred", &limit, &answer, NULL))
 		return score;
 	return strcmp(answer.data, "yes") ? score : score + IPVS_SCORE_BONUS;
@@ -425,7 +425,8 @@ static int ipvs_repair_shared_state(struct call *call, const void *config,
 	if (r || !health_should_restart_sync(&findings->facts))
 		return r;
 	memcpy(repairs->sync_reason, findings->sync, sizeof(repairs->sync_reason));
-	repairs->sync = !shared_state_sync(call, &ipvs, config, false, &repairs->sync_failure);
+	repairs->sync =
+		!shared_state_update_sync(call, &ipvs, config, false, &repairs->sync_failure);
 	return 0;
 }
 
@@ -439,7 +440,7 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
 	struct ipvs_repairs *repairs = &findings->repairs;
 	const struct health_facts *facts = &findings->facts;
 	struct ipvs_paths paths;
-	int r = ipvs_paths(call, &paths);
+	int r = ipvs_make_paths(call, &paths);
 
 	if (!r && health_should_restart_daemon(facts))
 		r = ipvs_restart_daemon(call, config, &paths, findings);
@@ -483,7 +484,7 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 	struct fault fault = FAULT_INIT;
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	struct ipvs_paths paths;
-	int r = ipvs_paths(call, &paths);
+	int r = ipvs_make_paths(call, &paths);
 
 	if (!r)
 		r = ipvs_open(&ipvs, &call->deadline, &call->fault);
@@ -502,7 +503,7 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 		(void)ipvs_repair_table(call, &paths);
 	ipvs_enable_forwarding(call, config, &paths);
 	/* The services work without sync, and its interface may appear later; monitors retry. */
-	if (shared_state_sync(call, &ipvs, config, false, &fault))
+	if (shared_state_update_sync(call, &ipvs, config, false, &fault))
 		log_line(&call->log, LOG_WARNING, "connections are not synchronized: %s",
 			 fault.reason);
 	return 0;
@@ -524,7 +525,7 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct ipvs_paths paths;
-	int r = ipvs_paths(call, &paths);
+	int r = ipvs_make_paths(call, &paths);
 
 	if (!r)
 		r = control_query(paths.daemon_ctl.socket, "reload", &call->deadline, &answer,
@@ -568,7 +569,7 @@ static int ipvs_halt(struct call *call, const void *config)
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	struct fault fault = call->fault;
 	struct ipvs_paths paths;
-	int r = ipvs_paths(call, &paths);
+	int r = ipvs_make_paths(call, &paths);
 
 	if (!r)
 		r = daemon_ctl_stop(&paths.daemon_ctl, &call->deadline, &call->fault);
@@ -585,7 +586,7 @@ static int ipvs_halt(struct call *call, const void *config)
 
 /* Validation ----------------------------------------------------------------------------------- */
 
-static int ipvs_check_link(struct call *call, const struct ipvs_config *config)
+static int ipvs_check_sync_interface(struct call *call, const struct ipvs_config *config)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct link link;
@@ -651,7 +652,7 @@ static int ipvs_check_host(struct call *call, const void *config)
 	int r = ipvs_check_config(call, config);
 
 	if (!r && !strcmp(call->action, "validate-all"))
-		r = ipvs_check_link(call, config);
+		r = ipvs_check_sync_interface(call, config);
 	return r ? r : ipvs_open(&ipvs, &call->deadline, &call->fault);
 }
 
@@ -675,7 +676,7 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 	if (!r)
 		r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 	if (!r)
-		r = ipvs_paths(call, &paths);
+		r = ipvs_make_paths(call, &paths);
 	if (!r)
 		r = daemon_find_program(IPVS_DAEMON, program, &call->fault);
 	if (!r)
@@ -685,7 +686,7 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 
 static const struct role_ops ipvs_role = {
 	.observation_size = sizeof(struct ipvs_observation),
-	.release = ipvs_release,
+	.release = ipvs_release_observation,
 	.observe = ipvs_observe,
 	.decide = ipvs_decide,
 	.reconcile = ipvs_reconcile,

@@ -14,7 +14,7 @@
 
 static const char *const protocols[] = {"tcp", "udp", "sctp", NULL};
 static const char *const families[] = {"ipv4", "ipv6", NULL};
-static const char *const balances[] = {"weight", "bytraffic", NULL};
+static const char *const balance_modes[] = {"weight", "bytraffic", NULL};
 static const char *const no_quorum_actions[] = {"withdraw", "ignore", NULL};
 static const char *const read_only[] = {"any", "yes", "no", NULL};
 
@@ -143,7 +143,7 @@ const struct param ipvs_params[] = {
 		"Removes a virtual service from the IPVS table while it is below quorum and has "
 		"no fallback. Otherwise the remaining real servers continue to serve it."),
 	CHOICE_PARAM(
-		balance, "weight", balances, "what the weights distribute",
+		balance, "weight", balance_modes, "what the weights distribute",
 		"weight: the scheduler distributes connections by weight. bytraffic: the weights "
 		"in the kernel are adjusted continuously, so that each real server's share of the "
 		"bytes matches its configured weight."),
@@ -152,7 +152,7 @@ const struct param ipvs_params[] = {
 		"A real server's weight rises gradually over this time after it recovers. With 0, "
 		"it gets its full weight immediately."),
 	CHOICE_PARAM(
-		check, "connect", registry_names, "health check type",
+		check, "connect", check_kind_names, "health check type",
 		"connect opens a TCP connection. http, https, smtp, dns, mysql, pgsql, ldap(s), "
 		"imap(s), pop(s), ftp, nntp, sip and radius speak that protocol. simpletcp sends "
 		"check_request and expects check_receive. ping, udp and sctp test reachability. "

@@ -260,7 +260,7 @@ static bool preview_print_servers(const struct lb_service *service, const struct
 
 		server.unresolved = false; /* list it anyway, under its host name */
 		serves |= available.alive;
-		if (!wanted_server(&server, &available, &entry))
+		if (!wanted_server_entry(&server, &available, &entry))
 			continue;
 		ipvsadm_print_server(&service->service.key, &entry,
 				     servers[i].unresolved ? server.name : NULL, text);
@@ -320,8 +320,8 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 }
 
 /* The daemon removes failed servers from a persistent service, and a reload does not add them back. */
-static void preview_keep_evicted(const struct lb_config *lb_config, const struct ipvs_table *have,
-				 struct availability *available)
+static void keep_failed_servers_out(const struct lb_config *lb_config,
+				    const struct ipvs_table *have, struct availability *available)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *service = &lb_config->services[i];
@@ -352,8 +352,8 @@ int preview_difference(struct lb_config *lb_config, const struct ipvs_table *hav
 	if (!available || !quorum)
 		return -ENOMEM;
 	status_read(status, lb_config, available, quorum);
-	preview_keep_evicted(lb_config, have, available);
-	r = wanted_table(lb_config, available, quorum, &want);
+	keep_failed_servers_out(lb_config, have, available);
+	r = wanted_table_build(lb_config, available, quorum, &want);
 	if (!r)
 		r = ipvs_difference(have, &want, owned, &changes);
 	for (size_t i = 0; !r && i < changes.count; i++)

@@ -30,7 +30,7 @@ struct keyword_page {
 	const char *block;
 };
 
-static const char page_head[] =
+static const char keyword_page_intro[] =
 	"# keepalived and ldirectord keywords\n"
 	"\n"
 	"These are the keywords that the [`config` parameter](../ipvs.md#use-a-keepalived-or-ldirectord-file) of\n"
@@ -73,7 +73,7 @@ static int tool_print_keywords(const struct command_line *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct keyword_page keyword_page = {.text = &text, .block = ""};
 
-	buf_adds(&text, page_head);
+	buf_adds(&text, keyword_page_intro);
 	buf_adds(&text, "\n## keepalived\n");
 	keepalived_keywords(print_keyword_row, &keyword_page);
 	keyword_page.block = "";
@@ -103,8 +103,8 @@ static int tool_status(const struct command_line *line)
 	return command_watch(line, TOOL_WATCH_INTERVAL_MS, COMMAND_FAILED, tool_status_once);
 }
 
-static int tool_send(const struct command_line *line, const char *resource, const char *request,
-		     long long milliseconds)
+static int tool_send_request(const struct command_line *line, const char *resource,
+			     const char *request, long long milliseconds)
 {
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, resource, &daemon);
@@ -114,14 +114,14 @@ static int tool_send(const struct command_line *line, const char *resource, cons
 
 static int tool_reload(const struct command_line *line)
 {
-	return tool_send(line, line->operands[0], "reload", TOOL_RELOAD_TIMEOUT_MS);
+	return tool_send_request(line, line->operands[0], "reload", TOOL_RELOAD_TIMEOUT_MS);
 }
 
 /*
  * Implements drain, maint and undrain. The daemon splits the request at spaces, so SERVER must be a
  * single word.
  */
-static int tool_override(const struct command_line *line)
+static int tool_set_override(const struct command_line *line)
 {
 	const char *server = line->operands[0], *duration = line->operands[1];
 	char request[2 * TOOL_SERVER_TEXT_MAX], seconds[24];
@@ -136,7 +136,7 @@ static int tool_override(const struct command_line *line)
 	(void)snprintf(request, sizeof(request), "%s %s%s%s", line->command->name, server,
 		       duration ? " " : "",
 		       duration ? num_text((limit + 999) / 1000, seconds) : "");
-	return tool_send(line, NULL, request, DAEMON_QUERY_TIMEOUT_MS);
+	return tool_send_request(line, NULL, request, DAEMON_QUERY_TIMEOUT_MS);
 }
 
 static int tool_compare_messages(const void *a, const void *b)
@@ -172,7 +172,7 @@ static int tool_read_file(const struct command_line *line, struct lb_config *ret
 }
 
 /* Reads the services that the running daemon owns, and the state of its real servers. */
-static int tool_read_running(const struct local_daemon *daemon, struct ipvs_table *ret_owned,
+static int tool_query_daemon(const struct local_daemon *daemon, struct ipvs_table *ret_owned,
 			     struct buf *status, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
@@ -198,7 +198,7 @@ static int tool_print_diff(const struct command_line *line, const struct local_d
 	if (!r)
 		r = ipvs_dump(&ipvs, &fault, &have);
 	if (!r && daemon)
-		r = tool_read_running(daemon, &owned, &status, &fault);
+		r = tool_query_daemon(daemon, &owned, &status, &fault);
 	if (!r)
 		r = preview_difference(lb_config, &have, &owned, status.data, &text);
 	return r ? command_fail(line, "%s", fault.kind ? fault.reason : strerror(-r)) :
@@ -255,7 +255,7 @@ static const struct command *const commands[] = {
 			"send no new connections to a real server, and remove it when it is idle",
 		.details = TOOL_SERVER_SYNTAX_HELP
 		"\nAfter LIMIT, such as 10min, it is removed even if connections remain.",
-		.run = tool_override,
+		.run = tool_set_override,
 	},
 	&(const struct command){
 		.name = "maint",
@@ -264,7 +264,7 @@ static const struct command *const commands[] = {
 		.max = 1,
 		.summary = "remove a real server immediately",
 		.details = TOOL_SERVER_SYNTAX_HELP,
-		.run = tool_override,
+		.run = tool_set_override,
 	},
 	&(const struct command){
 		.name = "undrain",
@@ -273,7 +273,7 @@ static const struct command *const commands[] = {
 		.max = 1,
 		.summary = "return a real server to service after drain or maint",
 		.details = TOOL_SERVER_SYNTAX_HELP,
-		.run = tool_override,
+		.run = tool_set_override,
 	},
 	&(const struct command){
 		.name = "reload",

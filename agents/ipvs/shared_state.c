@@ -35,7 +35,7 @@
 
 #define IPVS_SYSCTL_DIR "/proc/sys/net/ipv4/vs/"
 
-static const struct setting {
+static const struct kernel_setting {
 	const char *parameter;
 	const char *path; /* NULL for a timeout */
 } settings[CLAIM_SETTING_COUNT] = {
@@ -58,7 +58,7 @@ static int setting_read_file(const char *path, long *ret_value)
 	return r;
 }
 
-static uint32_t *setting_timeout(struct ipvs_timeouts *timeouts, size_t id)
+static uint32_t *timeout_field(struct ipvs_timeouts *timeouts, size_t id)
 {
 	if (id == CLAIM_TIMEOUT_TCP)
 		return &timeouts->tcp;
@@ -73,7 +73,7 @@ static int setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fa
 
 	if (!path) {
 		r = ipvs_get_timeouts(ipvs, &timeouts, fault);
-		*ret_value = (long)*setting_timeout(&timeouts, id);
+		*ret_value = (long)*timeout_field(&timeouts, id);
 		return r;
 	}
 	r = setting_read_file(path, ret_value);
@@ -82,13 +82,13 @@ static int setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fa
 
 static int setting_write(struct ipvs *ipvs, size_t id, long value, struct fault *fault)
 {
-	const struct setting *setting = &settings[id];
+	const struct kernel_setting *setting = &settings[id];
 	struct ipvs_timeouts timeouts = {.tcp = 0};
 	char text[24];
 	int r;
 
 	if (!setting->path) {
-		*setting_timeout(&timeouts, id) = (uint32_t)value;
+		*timeout_field(&timeouts, id) = (uint32_t)value;
 		return ipvs_set_timeouts(ipvs, &timeouts, fault);
 	}
 	(void)snprintf(text, sizeof(text), "%ld", value);
@@ -440,7 +440,7 @@ static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const
 }
 
 /* Takes the lock of the shared state, then reads the other resources' claims. */
-static int shared_state_open(const struct call *call, int *ret_lock, struct claims *ret_others,
+static int shared_state_lock(const struct call *call, int *ret_lock, struct claims *ret_others,
 			     struct fault *fault)
 {
 	const int r = claims_lock(call->record_path, &call->deadline, ret_lock, fault);
@@ -455,7 +455,7 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	struct fault conflict = FAULT_INIT;
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = shared_state_open(call, &lock, &others, &call->fault);
+	int r = shared_state_lock(call, &lock, &others, &call->fault);
 
 	/*
 	 * A conflict is only logged, because the resource can work with the other's values and a
@@ -485,20 +485,20 @@ int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs
 	const struct claim own = claim_make(config, &call->record, shared_state_is_active(call));
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = shared_state_open(call, &lock, &others, fault);
+	int r = shared_state_lock(call, &lock, &others, fault);
 
 	return r ? r : kernel_settings_apply(ipvs, &own, &others, fault);
 }
 
-int shared_state_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-		      bool paused, struct fault *fault)
+int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
+			     bool paused, struct fault *fault)
 {
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
 	const char *role;
 	struct claim own;
-	int r = shared_state_open(call, &lock, &others, fault);
+	int r = shared_state_lock(call, &lock, &others, fault);
 
 	if (r)
 		return r;
@@ -553,13 +553,13 @@ int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 
 /* Forwarding on single interfaces -------------------------------------------------------------- */
 
-#define FORWARDING_KEY "forwarding"
+#define FORWARDING_SYSCTL "forwarding"
 
 static bool forwarding_is_off(const char *link)
 {
 	int value;
 
-	return !sysctl_link_read(AF_INET, link, FORWARDING_KEY, NULL, &value) && !value;
+	return !sysctl_link_read(AF_INET, link, FORWARDING_SYSCTL, NULL, &value) && !value;
 }
 
 /* Adds the interface that leads to the server, unless the server is local or has no route. */
@@ -619,7 +619,7 @@ int forwarding_enable(const struct ipvs_table *table, const struct deadline *dea
 
 	for (size_t i = 0; !r && i < links.count; i++)
 		if (forwarding_is_off(links.items[i].name))
-			r = sysctl_link_write(AF_INET, links.items[i].name, FORWARDING_KEY, 1,
+			r = sysctl_link_write(AF_INET, links.items[i].name, FORWARDING_SYSCTL, 1,
 					      fault);
 	return r;
 }

@@ -40,8 +40,8 @@ int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs
  * Starts the sync daemon that the role in the run record needs. If `paused` is set, stops the
  * master sync daemon instead.
  */
-int shared_state_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-		      bool paused, struct fault *fault);
+int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
+			     bool paused, struct fault *fault);
 
 /*
  * Removes the resource's claim (ipvs/claims.h) and stops unused sync daemons. The caller holds the

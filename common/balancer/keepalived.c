@@ -10,12 +10,12 @@
 #include "balancer/pool.h"
 
 /* Parses any subset of "tcp 900 tcpfin 120 udp 300". */
-static int read_lvs_timeouts(struct ka_parser *ka, const struct ka_line *line)
+static int read_lvs_timeouts(struct parser *p, const struct ka_line *line)
 {
-	struct lb_config *lb_config = ka->at->lb_config;
+	struct lb_config *lb_config = p->at->lb_config;
 
 	for (size_t i = 1; i < line->count; i += 2) {
-		const struct ka_keyword word = {.name = line->words[i]};
+		const struct keyword_def word = {.name = line->words[i]};
 		const char *value = line->words[i + 1];
 		long *to = !strcmp(word.name, "tcp")	? &lb_config->timeout_tcp :
 			   !strcmp(word.name, "tcpfin") ? &lb_config->timeout_fin :
@@ -24,20 +24,20 @@ static int read_lvs_timeouts(struct ka_parser *ka, const struct ka_line *line)
 		long long seconds;
 
 		if (!to || !value)
-			reader_warn(ka->at,
+			reader_warn(p->at,
 				    "lvs_timeouts: '%.40s' is ignored: write tcp N tcpfin N udp N",
 				    word.name);
-		else if (ka_parse_number(ka, &word, value, 1, 31 * 86400LL, &seconds))
+		else if (parse_lenient_number(p, &word, value, 1, 31 * 86400LL, &seconds))
 			*to = (long)seconds;
 	}
 	return 0;
 }
 
-/* Like ka_read_string(), but a line without a value cancels an earlier one. */
-static int read_optional_value(struct ka_parser *ka, const struct ka_line *line)
+/* Like read_string_value(), but a line without a value cancels an earlier one. */
+static int read_optional_value(struct parser *p, const struct ka_line *line)
 {
-	(void)ka_set_string(ka, NULL);
-	return ka_read_string(ka, line);
+	(void)store_string(p, NULL);
+	return read_string_value(p, line);
 }
 
 #define NOTE_VRRP "Pacemaker replaces VRRP"
@@ -48,19 +48,19 @@ static int read_optional_value(struct ka_parser *ka, const struct ka_line *line)
 #define NOTE_GROUPS "each address of a group becomes a separate service"
 #define SKIPPED_KEYWORD(name, reason)                                                              \
 	{                                                                                          \
-		name, .read = ka_skip, .note = (reason)                                            \
+		name, .read = skip_silently, .note = (reason)                                      \
 	}
 
-static const struct ka_keyword global_keys[] = {
+static const struct keyword_def global_keys[] = {
 	{"lvs_timeouts", "the kernel's defaults", .read = read_lvs_timeouts},
-	{"script_user", "root", .read = read_optional_value, KA_FIELD(globals, script_user)},
-	{"lvs_flush", .read = ka_ignore, .note = NOTE_FLUSH},
-	{"lvs_flush_on_stop", .read = ka_ignore, .note = NOTE_FLUSH},
-	{"lvs_flush_onstop", .read = ka_ignore, .note = NOTE_FLUSH},
-	{"lvs_sync_daemon", .read = ka_ignore, .note = "use the resource's sync_* parameters"},
-	{"lvs_notify_fifo", .read = ka_ignore, .note = NOTE_NOTIFY},
-	{"lvs_notify_fifo_script", .read = ka_ignore, .note = NOTE_NOTIFY},
-	{"rs_init_notifies", .read = ka_ignore, .note = NOTE_NOTIFY},
+	{"script_user", "root", .read = read_optional_value, FIELD_OF(globals, script_user)},
+	{"lvs_flush", .read = warn_and_skip, .note = NOTE_FLUSH},
+	{"lvs_flush_on_stop", .read = warn_and_skip, .note = NOTE_FLUSH},
+	{"lvs_flush_onstop", .read = warn_and_skip, .note = NOTE_FLUSH},
+	{"lvs_sync_daemon", .read = warn_and_skip, .note = "use the resource's sync_* parameters"},
+	{"lvs_notify_fifo", .read = warn_and_skip, .note = NOTE_NOTIFY},
+	{"lvs_notify_fifo_script", .read = warn_and_skip, .note = NOTE_NOTIFY},
+	{"rs_init_notifies", .read = warn_and_skip, .note = NOTE_NOTIFY},
 	SKIPPED_KEYWORD("checker_log_all_failures", "quorate-ipvs status shows failed checks"),
 	SKIPPED_KEYWORD("nftables_ipvs", NOTE_GROUPS),
 	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_GROUPS),
@@ -93,7 +93,7 @@ static const struct ka_keyword global_keys[] = {
 	{.name = NULL},
 };
 
-static const struct ka_keyword global_process_keys[] = {
+static const struct keyword_def global_process_keys[] = {
 	SKIPPED_KEYWORD("process_names", NOTE_PROCESS),
 	SKIPPED_KEYWORD("process_name", NOTE_PROCESS),
 	SKIPPED_KEYWORD("vrrp_process_name", NOTE_PROCESS),
@@ -146,7 +146,7 @@ static const struct ka_keyword global_process_keys[] = {
 	{.name = NULL},
 };
 
-static const struct ka_keyword global_vrrp_keys[] = {
+static const struct keyword_def global_vrrp_keys[] = {
 	SKIPPED_KEYWORD("dynamic_interfaces", NOTE_VRRP),
 	SKIPPED_KEYWORD("default_interface", NOTE_VRRP),
 	SKIPPED_KEYWORD("disable_local_igmp", NOTE_VRRP),
@@ -201,115 +201,115 @@ static const struct ka_keyword global_vrrp_keys[] = {
 	{.name = NULL},
 };
 
-static const struct ka_block_type global_type = {
+static const struct block_type global_defs_block_type = {
 	"global_defs", {global_keys, global_process_keys, global_vrrp_keys}};
 
-static const struct ka_keyword track_file_keys[] = {
-	{"file", .read = read_optional_value, KA_FIELD(track_file, path)},
-	{"weight", "1", .read = ka_read_weight_factor, KA_FIELD(track_file, factor)},
-	{"init_file", .read = ka_ignore,
+static const struct keyword_def track_file_keys[] = {
+	{"file", .read = read_optional_value, FIELD_OF(track_file, path)},
+	{"weight", "1", .read = read_weight_factor, FIELD_OF(track_file, factor)},
+	{"init_file", .read = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
 };
 
-static const struct ka_block_type track_file_type = {"track_file", {track_file_keys}};
+static const struct block_type track_file_block_type = {"track_file", {track_file_keys}};
 
-static int read_track_file(struct ka_parser *ka, const struct ka_line *line)
+static int read_track_file(struct parser *p, const struct ka_line *line)
 {
-	const struct ka_track_file file = {.name = ka_line_value(ka, line), .factor = "1"};
+	const struct track_file file = {.name = line_single_value(p, line), .factor = "1"};
 	int r;
 
 	if (!file.name)
 		return -EINVAL;
-	ka->track_file = POOL_PUSH(ka->at->lb_config, ka->track_files, ka->track_file_count, file);
-	if (!ka->track_file)
+	p->track_file = POOL_PUSH(p->at->lb_config, p->track_files, p->track_file_count, file);
+	if (!p->track_file)
 		return -ENOMEM;
-	r = ka_parse_block(ka, &track_file_type, line);
+	r = parse_block(p, &track_file_block_type, line);
 	/* Discard a track_file without a path. */
-	ka->track_file_count -= !ka->track_file->path;
+	p->track_file_count -= !p->track_file->path;
 	return r;
 }
 
-/* Does not use ka_line_value(), whose warning about surplus words would log part of the password. */
-static int read_ssl_password(struct ka_parser *ka, const struct ka_line *line)
+/* Does not use line_single_value(), whose warning about surplus words would log part of the password. */
+static int read_ssl_password(struct parser *p, const struct ka_line *line)
 {
 	if (line->count != 2)
-		reader_warn(ka->at, "password takes one value: quote it if it contains spaces");
-	ka->globals->client.password = line->words[1];
+		reader_warn(p->at, "password takes one value: quote it if it contains spaces");
+	p->globals->client.password = line->words[1];
 	return 0;
 }
 
-static const struct ka_keyword ssl_keys[] = {
-	{"ca", .read = read_optional_value, KA_FIELD(globals, ca_file)},
-	{"certificate", .read = read_optional_value, KA_FIELD(globals, client.file)},
+static const struct keyword_def ssl_keys[] = {
+	{"ca", .read = read_optional_value, FIELD_OF(globals, ca_file)},
+	{"certificate", .read = read_optional_value, FIELD_OF(globals, client.file)},
 	{"key", "the certificate's file", .read = read_optional_value,
-	 KA_FIELD(globals, client.key_file)},
+	 FIELD_OF(globals, client.key_file)},
 	{"password", .read = read_ssl_password},
 	{.name = NULL},
 };
 
-static const struct ka_block_type ssl_type = {"SSL", {ssl_keys}};
+static const struct block_type ssl_block_type = {"SSL", {ssl_keys}};
 
-static const struct ka_keyword top_level_keys[] = {
-	{"global_defs", .block = &global_type},
-	{"virtual_server", .read = ka_read_virtual},
-	{"virtual_server_group", .read = ka_read_group},
+static const struct keyword_def top_level_keys[] = {
+	{"global_defs", .block = &global_defs_block_type},
+	{"virtual_server", .read = read_virtual_server},
+	{"virtual_server_group", .read = read_server_group},
 	{"track_file", .read = read_track_file},
 	{"vrrp_track_file", .read = read_track_file},
-	{"SSL", .block = &ssl_type},
-	{"net_namespace", .read = ka_ignore,
+	{"SSL", .block = &ssl_block_type},
+	{"net_namespace", .read = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
-	{"net_namespace_ipvs", .read = ka_ignore,
+	{"net_namespace_ipvs", .read = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
 	SKIPPED_KEYWORD("namespace_with_ipsets", NOTE_PROCESS),
 	SKIPPED_KEYWORD("instance", NOTE_PROCESS),
 	SKIPPED_KEYWORD("use_pid_dir", NOTE_PROCESS),
 	SKIPPED_KEYWORD("child_wait_time", NOTE_PROCESS),
-	{"vrrp_instance", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"vrrp_sync_group", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"vrrp_script", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"vrrp_track_process", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"track_group", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"garp_group", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"static_ipaddress", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"static_routes", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"static_rules", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"linkbeat_interfaces", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"linkbeat_use_polling", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"interface_up_down_delays", .read = ka_ignore, .note = NOTE_NOT_IPVS},
-	{"bfd_instance", .read = ka_ignore, .note = NOTE_NOT_IPVS},
+	{"vrrp_instance", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_sync_group", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_script", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_track_process", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"track_group", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"garp_group", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"static_ipaddress", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"static_routes", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"static_rules", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"linkbeat_interfaces", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"linkbeat_use_polling", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"interface_up_down_delays", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"bfd_instance", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
 	{.name = NULL},
 };
 
-static const struct ka_block_type top_level_type = {NULL, {top_level_keys}};
+static const struct block_type top_level_type = {NULL, {top_level_keys}};
 
-const struct ka_block_type *const ka_block_types[] = {&top_level_type,
-						      &global_type,
-						      &track_file_type,
-						      &ssl_type,
-						      &ka_virtual_server_type,
-						      &ka_real_server_type,
-						      &ka_check_types[KA_TCP_CHECK],
-						      &ka_check_types[KA_HTTP_GET],
-						      &ka_check_types[KA_SSL_GET],
-						      &ka_url_type,
-						      &ka_check_types[KA_SMTP_CHECK],
-						      &ka_smtp_host_type,
-						      &ka_check_types[KA_DNS_CHECK],
-						      &ka_check_types[KA_UDP_CHECK],
-						      &ka_check_types[KA_PING_CHECK],
-						      &ka_check_types[KA_MISC_CHECK],
-						      &ka_check_types[KA_FILE_CHECK],
-						      NULL};
+const struct block_type *const all_block_types[] = {&top_level_type,
+						    &global_defs_block_type,
+						    &track_file_block_type,
+						    &ssl_block_type,
+						    &virtual_server_block_type,
+						    &real_server_block_type,
+						    &check_block_types[BLOCK_TCP_CHECK],
+						    &check_block_types[BLOCK_HTTP_GET],
+						    &check_block_types[BLOCK_SSL_GET],
+						    &url_block_type,
+						    &check_block_types[BLOCK_SMTP_CHECK],
+						    &smtp_host_block_type,
+						    &check_block_types[BLOCK_DNS_CHECK],
+						    &check_block_types[BLOCK_UDP_CHECK],
+						    &check_block_types[BLOCK_PING_CHECK],
+						    &check_block_types[BLOCK_MISC_CHECK],
+						    &check_block_types[BLOCK_FILE_CHECK],
+						    NULL};
 
 int keepalived_read(struct reader *reader, const char *text)
 {
-	struct ka_globals globals = {.script_user = NULL};
-	struct ka_parser ka = {.at = reader, .globals = &globals};
-	int r = ka_lines_read(reader, text, &ka.lines);
+	struct global_options globals = {.script_user = NULL};
+	struct parser p = {.at = reader, .globals = &globals};
+	int r = ka_lines_read(reader, text, &p.lines);
 
-	reader->lb_config->files = ka.lines.files;
+	reader->lb_config->files = p.lines.files;
 	if (!r)
-		r = ka_parse_body(&ka, &top_level_type);
-	return r ? r : ka_build_services(&ka);
+		r = parse_block_body(&p, &top_level_type);
+	return r ? r : keepalived_build_services(&p);
 }

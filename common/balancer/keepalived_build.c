@@ -17,19 +17,19 @@
 #define CHECK_INTERVAL_MIN 10	 /* minimum check interval in ms */
 #define TRACK_FILE_INTERVAL 1000 /* ms between reads of a tracked file; keepalived uses inotify */
 
-/* Returns the first argument that is not KA_UNSET. */
+/* Returns the first argument that is not VALUE_UNSET. */
 static long long inherited_value(long long check, long long server, long long service,
 				 long long fallback)
 {
-	if (check != KA_UNSET)
+	if (check != VALUE_UNSET)
 		return check;
-	if (server != KA_UNSET)
+	if (server != VALUE_UNSET)
 		return server;
-	return service != KA_UNSET ? service : fallback;
+	return service != VALUE_UNSET ? service : fallback;
 }
 
 /* Returns the reply pattern, padded with wildcards to min_reply_length. */
-static const char *padded_reply(const struct ka_check *from)
+static const char *padded_reply(const struct check_block *from)
 {
 	const char *reply = from->config.receive;
 	const size_t length = reply ? strlen(reply) : 0;
@@ -50,7 +50,7 @@ static const char *padded_reply(const struct ka_check *from)
  * Implements FILE_CHECK as an external check: the file's value times the factor is added to the
  * weight. With factor 0, any value except 0 marks the server down; with -0 (reverse), only 0 does.
  */
-static int build_file_check(const struct ka_check *from, int weight, struct check *check)
+static int build_file_check(const struct check_block *from, int weight, struct check *check)
 {
 	static const char script[] =
 		"n=0; [ ! -r \"$1\" ] || read -r n rest <\"$1\"; "
@@ -72,8 +72,9 @@ static int build_file_check(const struct ka_check *from, int weight, struct chec
 	return base_weight && check->command ? 0 : -ENOMEM;
 }
 
-static void apply_connection(const struct ka_connection *connection, const struct ka_server *server,
-			     const struct ka_virtual_server *virtual, struct check *check)
+static void apply_connect_options(const struct connect_options *connection,
+				  const struct real_server *server,
+				  const struct virtual_server *virtual, struct check *check)
 {
 	check->address = connection->address;
 	check->port = connection->port;
@@ -85,11 +86,11 @@ static void apply_connection(const struct ka_connection *connection, const struc
 					 virtual->inherited.connect_timeout, 5000);
 }
 
-static int build_check(const struct ka_check *from, const struct ka_server *server,
-		       const struct ka_virtual_server *virtual, struct check *check)
+static int build_check(const struct check_block *from, const struct real_server *server,
+		       const struct virtual_server *virtual, struct check *check)
 {
-	const struct ka_inherited_options *c = &from->inherited, *s = &server->inherited,
-					  *v = &virtual->inherited;
+	const struct inherited_options *c = &from->inherited, *s = &server->inherited,
+				       *v = &virtual->inherited;
 	const long long retry = inherited_value(c->retry, s->retry, v->retry, from->retry_default);
 	const long long interval =
 		inherited_value(c->delay_loop, s->delay_loop, v->delay_loop, 60000);
@@ -102,7 +103,7 @@ static int build_check(const struct ka_check *from, const struct ka_server *serv
 	check->warmup = inherited_value(c->warmup, s->warmup, v->warmup, check->interval);
 	check->fall = 1 + (int)MIN(retry, 1000000);
 	check->receive = padded_reply(from);
-	apply_connection(&from->connection, server, virtual, check);
+	apply_connect_options(&from->connection, server, virtual, check);
 	if (check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS)) {
 		check->host = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
 		check->tls_name = check->tls_name ?: check->host;
@@ -116,9 +117,9 @@ static int build_check(const struct ka_check *from, const struct ka_server *serv
 	if (from->file)
 		return build_file_check(from, server->config.server.weight, check);
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND))
-		check->timeout = from->misc_timeout ?
-					 from->misc_timeout * 1000 :
-					 inherited_value(v->delay_loop, KA_UNSET, KA_UNSET, 60000);
+		check->timeout = from->misc_timeout ? from->misc_timeout * 1000 :
+						      inherited_value(v->delay_loop, VALUE_UNSET,
+								      VALUE_UNSET, 60000);
 	return 0;
 }
 
@@ -126,28 +127,28 @@ static int build_check(const struct ka_check *from, const struct ka_server *serv
  * Returns whether the check applies to the real server itself: it has no host blocks, or has
  * connection settings of its own.
  */
-static bool checks_real_server(const struct ka_check *from)
+static bool targets_real_server(const struct check_block *from)
 {
-	const struct ka_connection *connection = &from->connection;
+	const struct connect_options *connection = &from->connection;
 
 	return !from->host_count || connection->address.family || connection->port ||
 	       connection->bind.family || connection->bind_port || connection->device ||
-	       connection->fwmark || connection->timeout != KA_UNSET;
+	       connection->fwmark || connection->timeout != VALUE_UNSET;
 }
 
 /* Adds the check to the configuration's server, once for each address to be checked. */
-static int add_checks(const struct ka_check *from, const struct ka_server *server,
-		      const struct ka_virtual_server *virtual, struct lb_server *to)
+static int add_checks(const struct check_block *from, const struct real_server *server,
+		      const struct virtual_server *virtual, struct lb_server *to)
 {
 	struct check check;
 	int r = build_check(from, server, virtual, &check);
 
 	to->alpha |= inherited_value(from->inherited.alpha, server->inherited.alpha,
 				     virtual->inherited.alpha, 0) == 1;
-	if (!r && checks_real_server(from))
+	if (!r && targets_real_server(from))
 		r = reader_add_check(&from->at, to, &check);
 	for (size_t i = 0; !r && i < from->host_count; i++) {
-		apply_connection(&from->hosts[i], server, virtual, &check);
+		apply_connect_options(&from->hosts[i], server, virtual, &check);
 		r = reader_add_check(&from->at, to, &check);
 	}
 	return r;
@@ -161,7 +162,7 @@ static int add_checks(const struct ka_check *from, const struct ka_server *serve
 
 /* One service of a virtual_server; a group yields several. */
 struct service_build {
-	const struct ka_virtual_server *virtual;
+	const struct virtual_server *virtual;
 	struct lb_service *service;
 	bool first; /* warn about the servers only for the first service */
 };
@@ -190,17 +191,17 @@ static bool family_matches(const struct service_build *build, const struct reade
 	return false;
 }
 
-static int add_real_server(const struct service_build *build, const struct ka_server *from)
+static int add_real_server(const struct service_build *build, const struct real_server *from)
 {
-	const struct ka_virtual_server *virtual = build->virtual;
+	const struct virtual_server *virtual = build->virtual;
 	struct lb_server server = from->config, *to;
 	struct ipvs_server *s = &server.server;
 	int r = 0;
 
 	if (!from->has_method)
 		copy_forwarding(&virtual->method, s);
-	server.quiescent =
-		inherited_value(KA_UNSET, from->inherited.inhibit, virtual->inherited.inhibit, 0);
+	server.quiescent = inherited_value(VALUE_UNSET, from->inherited.inhibit,
+					   virtual->inherited.inhibit, 0);
 	if (!family_matches(build, &from->at, &server))
 		return 0;
 	if (s->lower > s->upper) {
@@ -231,7 +232,7 @@ static int add_real_server(const struct service_build *build, const struct ka_se
 
 static int add_sorry_server(const struct service_build *build)
 {
-	const struct ka_virtual_server *virtual = build->virtual;
+	const struct virtual_server *virtual = build->virtual;
 	struct lb_server sorry = virtual->sorry, *to;
 
 	if ((!sorry.server.address.family && !sorry.name) || build->service->fallback_count)
@@ -250,7 +251,7 @@ static int add_sorry_server(const struct service_build *build)
 
 static int add_service(struct service_build *build, const struct ipvs_key *key)
 {
-	const struct ka_virtual_server *virtual = build->virtual;
+	const struct virtual_server *virtual = build->virtual;
 	struct lb_config *lb_config = virtual->at.lb_config;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = 0;
@@ -286,7 +287,7 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
  * Returns the address family of a firewall mark service: as configured, or else that of its
  * servers.
  */
-static int fwmark_family(const struct ka_virtual_server *virtual)
+static int fwmark_family(const struct virtual_server *virtual)
 {
 	for (size_t i = 0; !virtual->family && i < virtual->server_count; i++)
 		if (virtual->servers[i].config.server.address.family)
@@ -294,15 +295,15 @@ static int fwmark_family(const struct ka_virtual_server *virtual)
 	return virtual->family ?: virtual->sorry.server.address.family ?: AF_INET;
 }
 
-static void apply_weights_and_quorum(struct ka_virtual_server *virtual)
+static void apply_weights_and_quorum(struct virtual_server *virtual)
 {
 	struct lb_service *service = &virtual->config;
 	long long sum = 0;
 
 	for (size_t i = 0; i < virtual->server_count; i++) {
-		struct ka_server *server = &virtual->servers[i];
+		struct real_server *server = &virtual->servers[i];
 
-		if (server->config.server.weight == KA_UNSET)
+		if (server->config.server.weight == VALUE_UNSET)
 			server->config.server.weight = (int)virtual->weight;
 		sum += server->config.server.weight;
 	}
@@ -320,7 +321,7 @@ static void apply_weights_and_quorum(struct ka_virtual_server *virtual)
 }
 
 /* Applies the defaults and restrictions of services that have an address, not a firewall mark. */
-static void apply_address_defaults(struct ka_virtual_server *virtual, const struct ipvs_key *keys,
+static void apply_address_defaults(struct virtual_server *virtual, const struct ipvs_key *keys,
 				   size_t count)
 {
 	struct ipvs_service *s = &virtual->config.service;
@@ -350,29 +351,29 @@ static void apply_address_defaults(struct ka_virtual_server *virtual, const stru
 	}
 }
 
-static const struct ka_group *find_group(const struct ka_parser *ka,
-					 const struct ka_virtual_server *virtual)
+static const struct address_group *find_group(const struct parser *p,
+					      const struct virtual_server *virtual)
 {
-	for (size_t i = 0; i < ka->group_count; i++)
-		if (!strcmp(ka->groups[i].name, virtual->group))
-			return &ka->groups[i];
+	for (size_t i = 0; i < p->group_count; i++)
+		if (!strcmp(p->groups[i].name, virtual->group))
+			return &p->groups[i];
 	reader_warn(&virtual->at, "virtual_server is ignored: group %.60s is not defined",
 		    virtual->group);
 	return NULL;
 }
 
-static int build_virtual_server(struct ka_parser *ka, struct ka_virtual_server *virtual)
+static int build_virtual_server(struct parser *p, struct virtual_server *virtual)
 {
 	struct ipvs_service *s = &virtual->config.service;
 	struct service_build build = {.virtual = virtual, .first = true};
-	const struct ka_group *group = virtual->group ? find_group(ka, virtual) : NULL;
+	const struct address_group *group = virtual->group ? find_group(p, virtual) : NULL;
 	const struct ipvs_key own = s->key, *keys = group ? group->keys : &own;
 	const size_t count = group ? group->key_count : virtual->group ? 0 : 1;
 	int r = 0;
 
 	/* A repetition or a group can easily exceed the size limits. */
-	ka->server_count += count * virtual->server_count;
-	if (virtual->server_count > SERVERS_MAX || ka->server_count > TOTAL_SERVERS_MAX ||
+	p->server_count += count * virtual->server_count;
+	if (virtual->server_count > SERVERS_MAX || p->server_count > TOTAL_SERVERS_MAX ||
 	    virtual->at.lb_config->service_count + count > SERVICES_MAX)
 		r = reader_error(
 			&virtual->at,
@@ -400,14 +401,14 @@ static int build_virtual_server(struct ka_parser *ka, struct ka_virtual_server *
 	return r;
 }
 
-int ka_build_services(struct ka_parser *ka)
+int keepalived_build_services(struct parser *p)
 {
-	const struct lb_config *lb_config = ka->at->lb_config;
+	const struct lb_config *lb_config = p->at->lb_config;
 	int r = 0;
 
-	for (size_t i = 0; !r && i < ka->virtual_count; i++)
-		r = reader_recover(ka->at, build_virtual_server(ka, &ka->virtuals[i]));
-	if (!r && !lb_config->service_count && !lb_config->problem_count && ka->ignored_reason[0])
-		return reader_error(&ka->ignored_at, "%s", ka->ignored_reason);
+	for (size_t i = 0; !r && i < p->virtual_count; i++)
+		r = reader_recover(p->at, build_virtual_server(p, &p->virtuals[i]));
+	if (!r && !lb_config->service_count && !lb_config->problem_count && p->ignored_reason[0])
+		return reader_error(&p->ignored_at, "%s", p->ignored_reason);
 	return r;
 }

@@ -16,7 +16,7 @@
 
 #define REGEX_OFFSET_MAX 65535 /* largest repeat count in a regular expression */
 
-static int set_digest(struct ka_parser *ka, const char *value)
+static int set_digest(struct parser *p, const char *value)
 {
 	char lower[33] = "";
 
@@ -24,21 +24,21 @@ static int set_digest(struct ka_parser *ka, const char *value)
 		lower[i] = (char)tolower((unsigned char)value[i]);
 	if (!lower[31] || value[32]) {
 		reader_warn(
-			ka->at,
+			p->at,
 			"digest is ignored: '%.40s' is not an MD5 digest of 32 hexadecimal digits",
 			value);
 		return 0;
 	}
-	ka->url->digest = pool_strndup(ka->at->lb_config, lower, 32);
-	return ka->url->digest ? 0 : -ENOMEM;
+	p->url->digest = pool_strndup(p->at->lb_config, lower, 32);
+	return p->url->digest ? 0 : -ENOMEM;
 }
 
 /* Converts status codes and ranges such as "200 300-399" to a comma-separated list. */
-static int read_status_code(struct ka_parser *ka, const struct ka_line *line)
+static int read_status_code(struct parser *p, const struct ka_line *line)
 {
 	AUTO_BUF struct buf list = BUF_INIT;
 
-	buf_adds(&list, ka->url->status ?: "");
+	buf_adds(&list, p->url->status ?: "");
 	for (size_t i = 1; i < line->count; i++) {
 		unsigned int from = 0, to = 0;
 		int end = 0, parsed = 0;
@@ -48,33 +48,33 @@ static int read_status_code(struct ka_parser *ka, const struct ka_line *line)
 			parsed = end;
 		}
 		if (!parsed || line->words[i][parsed] || from < 100 || from > to || to > 599)
-			reader_warn(ka->at, "ignoring invalid HTTP status '%.40s'", line->words[i]);
+			reader_warn(p->at, "ignoring invalid HTTP status '%.40s'", line->words[i]);
 		else
 			buf_addf(&list, "%s%u-%u", list.length ? "," : "", from, to);
 	}
 	if (!list.length)
 		return 0;
-	ka->url->status = pool_strndup(ka->at->lb_config, list.data, list.length);
-	return ka->url->status ? 0 : -ENOMEM;
+	p->url->status = pool_strndup(p->at->lb_config, list.data, list.length);
+	return p->url->status ? 0 : -ENOMEM;
 }
 
-static int read_regex(struct ka_parser *ka, const struct ka_line *line)
+static int read_regex(struct parser *p, const struct ka_line *line)
 {
-	const char *const *words = ka_split_quoted(ka->at->lb_config, line->text);
+	const char *const *words = ka_split_quoted(p->at->lb_config, line->text);
 
 	if (!words)
 		return -ENOMEM;
 	if (words[0] && words[1] && !words[2])
-		ka->regex->pattern = words[1];
+		p->regex->pattern = words[1];
 	else
 		reader_warn(
-			ka->at,
+			p->at,
 			"regex is ignored: it takes one pattern, which must be quoted if it contains spaces");
 	return 0;
 }
 
 /* Converts regex_options to PCRE2's inline syntax. */
-static int read_regex_options(struct ka_parser *ka, const struct ka_line *line)
+static int read_regex_options(struct parser *p, const struct ka_line *line)
 {
 	static const struct {
 		const char *name, *letter, *verb;
@@ -92,7 +92,7 @@ static int read_regex_options(struct ka_parser *ka, const struct ka_line *line)
 		{"no_dotstar_anchor", "", "(*NO_DOTSTAR_ANCHOR)"},
 		{"no_start_optimize", "", "(*NO_START_OPT)"},
 	};
-	struct ka_regex *regex = ka->regex;
+	struct url_regex *regex = p->regex;
 
 	for (size_t i = 1; i < line->count; i++) {
 		size_t n = 0;
@@ -100,7 +100,7 @@ static int read_regex_options(struct ka_parser *ka, const struct ka_line *line)
 		while (n < ARRAY_SIZE(options) && strcmp(options[n].name, line->words[i]) != 0)
 			n++;
 		if (n == ARRAY_SIZE(options)) {
-			reader_warn(ka->at, "regex_options: %.40s has no effect", line->words[i]);
+			reader_warn(p->at, "regex_options: %.40s has no effect", line->words[i]);
 		} else if (!strstr(regex->letters, options[n].letter) ||
 			   !strstr(regex->pcre_verbs, options[n].verb)) {
 			strncat(regex->letters, options[n].letter,
@@ -112,34 +112,34 @@ static int read_regex_options(struct ka_parser *ka, const struct ka_line *line)
 	return 0;
 }
 
-static const struct ka_keyword url_keys[] = {
-	{"path", .set = ka_set_string, KA_FIELD(url, path)},
+static const struct keyword_def url_keys[] = {
+	{"path", .set = store_string, FIELD_OF(url, path)},
 	{"digest", "none", .set = set_digest},
 	{"status_code", "200-299", .read = read_status_code},
-	{"virtualhost", "inherited from the check", .read = ka_read_string, KA_FIELD(url, host)},
+	{"virtualhost", "inherited from the check", .read = read_string_value, FIELD_OF(url, host)},
 	{"regex", "none", .read = read_regex},
-	{"regex_no_match", "off", .read = ka_read_flag, KA_FIELD(url, no_match)},
+	{"regex_no_match", "off", .read = read_flag, FIELD_OF(url, no_match)},
 	{"regex_options", "none", .read = read_regex_options},
-	{"regex_min_offset", "0", KA_NUMBER(regex, from, 0, REGEX_OFFSET_MAX)},
-	{"regex_max_offset", "any", KA_NUMBER(regex, to, 0, REGEX_OFFSET_MAX)},
-	{"regex_stack", .read = ka_skip, .note = "the stack is sized automatically"},
-	{"tls_compliant", .read = ka_skip,
+	{"regex_min_offset", "0", NUMBER_FIELD(regex, from, 0, REGEX_OFFSET_MAX)},
+	{"regex_max_offset", "any", NUMBER_FIELD(regex, to, 0, REGEX_OFFSET_MAX)},
+	{"regex_stack", .read = skip_silently, .note = "the stack is sized automatically"},
+	{"tls_compliant", .read = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
 	{.name = NULL},
 };
 
-const struct ka_block_type ka_url_type = {"url", {url_keys}};
+const struct block_type url_block_type = {"url", {url_keys}};
 
 /* Combines the regex, its options and its offsets into one pattern. */
-static int build_url_pattern(struct ka_parser *ka)
+static int build_url_pattern(struct parser *p)
 {
-	const struct ka_regex *regex = ka->regex;
-	const bool has_max_offset = regex->to != KA_UNSET && regex->to >= regex->from;
-	const bool has_min_offset = regex->from && regex->to == KA_UNSET;
+	const struct url_regex *regex = p->regex;
+	const bool has_max_offset = regex->to != VALUE_UNSET && regex->to >= regex->from;
+	const bool has_min_offset = regex->from && regex->to == VALUE_UNSET;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (!regex->pattern) {
-		ka->url->no_match = false;
+		p->url->no_match = false;
 		return 0;
 	}
 	buf_adds(&text, regex->pcre_verbs);
@@ -152,28 +152,28 @@ static int build_url_pattern(struct ka_parser *ka)
 	buf_adds(&text, regex->pattern);
 	if (has_max_offset || has_min_offset)
 		buf_adds(&text, ")");
-	ka->url->receive = pool_strndup(ka->at->lb_config, text.data, text.length);
-	return ka->url->receive && !buf_error(&text) ? 0 : -ENOMEM;
+	p->url->receive = pool_strndup(p->at->lb_config, text.data, text.length);
+	return p->url->receive && !buf_error(&text) ? 0 : -ENOMEM;
 }
 
 /* Parses a url block. One without a path is dropped. */
-static int read_url_block(struct ka_parser *ka, const struct ka_line *line)
+static int read_url_block(struct parser *p, const struct ka_line *line)
 {
-	struct check *check = &ka->check->config;
-	struct ka_regex regex = {.to = KA_UNSET};
-	const struct reader at = *ka->at;
+	struct check *check = &p->check->config;
+	struct url_regex regex = {.to = VALUE_UNSET};
+	const struct reader at = *p->at;
 	int r;
 
 	if (pool_grow(at.lb_config, &check->urls, check->url_count, sizeof(*check->urls)))
 		return -ENOMEM;
-	ka->url = &check->urls[check->url_count];
-	*ka->url = (struct check_url){.path = NULL};
-	ka->regex = &regex;
-	r = ka_parse_block(ka, &ka_url_type, line);
+	p->url = &check->urls[check->url_count];
+	*p->url = (struct check_url){.path = NULL};
+	p->regex = &regex;
+	r = parse_block(p, &url_block_type, line);
 	if (!r)
-		r = build_url_pattern(ka);
-	ka->regex = NULL;
-	if (ka->url->path)
+		r = build_url_pattern(p);
+	p->regex = NULL;
+	if (p->url->path)
 		check->url_count++;
 	else if (!r)
 		reader_warn(&at, "the url block is ignored: it has no path");
@@ -182,66 +182,67 @@ static int read_url_block(struct ka_parser *ka, const struct ka_line *line)
 
 /* The check blocks ----------------------------------------------------------------------------- */
 
-static int set_address(struct ka_parser *ka, const char *value)
+static int set_address(struct parser *p, const char *value)
 {
 	struct inet address;
 
-	if (ka_parse_address(value, &address))
-		*(struct inet *)ka_field(ka) = address;
+	if (parse_lenient_address(value, &address))
+		*(struct inet *)keyword_field(p) = address;
 	else
-		reader_warn(ka->at, "%s is ignored: '%.40s' is not a valid address",
-			    ka->keyword->name, value);
+		reader_warn(p->at, "%s is ignored: '%.40s' is not a valid address",
+			    p->keyword->name, value);
 	return 0;
 }
 
 #define DEFAULT_INHERITED "inherited from real_server"
 
-static const struct ka_keyword common_keys[] = {
-	{"retry", DEFAULT_INHERITED, KA_NUMBER(inherited, retry, 0, UINT32_MAX)},
-	{"delay_before_retry", DEFAULT_INHERITED, KA_DURATION(inherited, delay_before_retry)},
-	{"warmup", DEFAULT_INHERITED, KA_DURATION(inherited, warmup)},
-	{"delay_loop", DEFAULT_INHERITED, KA_DURATION(inherited, delay_loop), .min = 1},
-	{"alpha", DEFAULT_INHERITED, .read = ka_read_boolean, KA_FIELD(inherited, alpha)},
-	{"log_all_failures", .read = ka_skip, .note = "quorate-ipvs status shows failed checks"},
+static const struct keyword_def common_keys[] = {
+	{"retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"delay_before_retry", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_before_retry)},
+	{"warmup", DEFAULT_INHERITED, DURATION_FIELD(inherited, warmup)},
+	{"delay_loop", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_loop), .min = 1},
+	{"alpha", DEFAULT_INHERITED, .read = read_boolean, FIELD_OF(inherited, alpha)},
+	{"log_all_failures", .read = skip_silently,
+	 .note = "quorate-ipvs status shows failed checks"},
 	{.name = NULL},
 };
 
-static const struct ka_keyword connection_keys[] = {
-	{"connect_ip", "the real server", .set = set_address, KA_FIELD(connection, address)},
-	{"connect_port", "the real server's port", KA_NUMBER(connection, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set = set_address, KA_FIELD(connection, bind)},
-	{"bind_port", "any", KA_NUMBER(connection, bind_port, 1, UINT16_MAX)},
-	{"bind_if", "any", .set = ka_set_string, KA_FIELD(connection, device)},
-	{"connect_timeout", DEFAULT_INHERITED, KA_DURATION(connection, timeout), .min = 1},
-	{"fwmark", "0: none", KA_NUMBER(connection, fwmark, 0, UINT32_MAX)},
+static const struct keyword_def connection_keys[] = {
+	{"connect_ip", "the real server", .set = set_address, FIELD_OF(connection, address)},
+	{"connect_port", "the real server's port", NUMBER_FIELD(connection, port, 1, UINT16_MAX)},
+	{"bindto", "any", .set = set_address, FIELD_OF(connection, bind)},
+	{"bind_port", "any", NUMBER_FIELD(connection, bind_port, 1, UINT16_MAX)},
+	{"bind_if", "any", .set = store_string, FIELD_OF(connection, device)},
+	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(connection, timeout), .min = 1},
+	{"fwmark", "0: none", NUMBER_FIELD(connection, fwmark, 0, UINT32_MAX)},
 	{.name = NULL},
 };
 
-static int read_http_protocol(struct ka_parser *ka, const struct ka_line *line)
+static int read_http_protocol(struct parser *p, const struct ka_line *line)
 {
-	const char *value = line->count > 1 ? ka_line_value(ka, line) : NULL;
+	const char *value = line->count > 1 ? line_single_value(p, line) : NULL;
 
 	if (!value)
-		reader_warn(ka->at, "%s is ignored: it has no value", ka->keyword->name);
+		reader_warn(p->at, "%s is ignored: it has no value", p->keyword->name);
 	else if (!strcmp(value, "1.1"))
-		ka->check->config.version = "1.1";
+		p->check->config.version = "1.1";
 	else if (!strcasecmp(value, "1.0") || !strcasecmp(value, "1.0C"))
-		ka->check->config.version = "1.0";
+		p->check->config.version = "1.0";
 	else
-		reader_warn(ka->at, "http_protocol must be 1.0, 1.0C or 1.1, not '%.20s'", value);
+		reader_warn(p->at, "http_protocol must be 1.0, 1.0C or 1.1, not '%.20s'", value);
 	return 0;
 }
 
-static const struct ka_keyword http_keys[] = {
+static const struct keyword_def http_keys[] = {
 	{"url", .read = read_url_block},
-	{"nb_get_retry", DEFAULT_INHERITED, KA_NUMBER(inherited, retry, 0, UINT32_MAX)},
-	{"virtualhost", DEFAULT_INHERITED, .read = ka_read_string,
-	 KA_FIELD(inherited, virtualhost)},
+	{"nb_get_retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"virtualhost", DEFAULT_INHERITED, .read = read_string_value,
+	 FIELD_OF(inherited, virtualhost)},
 	{"http_protocol", "1.0", .read = read_http_protocol},
-	{"enable_sni", "off", .read = ka_read_boolean, KA_FIELD(check, config.sni)},
-	{"sni_name", "virtualhost", .read = ka_read_string, KA_FIELD(check, config.tls_name)},
-	{"fast_recovery", .read = ka_skip, .note = "all URLs are checked concurrently"},
-	{"tls_compliant", .read = ka_skip,
+	{"enable_sni", "off", .read = read_boolean, FIELD_OF(check, config.sni)},
+	{"sni_name", "virtualhost", .read = read_string_value, FIELD_OF(check, config.tls_name)},
+	{"fast_recovery", .read = skip_silently, .note = "all URLs are checked concurrently"},
+	{"tls_compliant", .read = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
 	{.name = NULL},
 };
@@ -250,43 +251,43 @@ static const struct ka_keyword http_keys[] = {
  * A host block adds an address to check. It replaces the real server's address unless SMTP_CHECK
  * has connection settings of its own.
  */
-static int read_smtp_host(struct ka_parser *ka, const struct ka_line *line)
+static int read_smtp_host(struct parser *p, const struct ka_line *line)
 {
-	struct ka_check *check = ka->check;
+	struct check_block *check = p->check;
 	int r;
 
-	if (pool_grow(ka->at->lb_config, &check->hosts, check->host_count, sizeof(*check->hosts)))
+	if (pool_grow(p->at->lb_config, &check->hosts, check->host_count, sizeof(*check->hosts)))
 		return -ENOMEM;
-	ka->connection = &check->hosts[check->host_count++];
-	*ka->connection = KA_CONNECTION_INIT;
-	r = ka_parse_block(ka, &ka_smtp_host_type, line);
-	ka->connection = &check->connection;
+	p->connection = &check->hosts[check->host_count++];
+	*p->connection = CONNECT_OPTIONS_INIT;
+	r = parse_block(p, &smtp_host_block_type, line);
+	p->connection = &check->connection;
 	return r;
 }
 
-static const struct ka_keyword smtp_keys[] = {
-	{"helo_name", "quorate", .read = ka_read_string, KA_FIELD(check, config.host)},
+static const struct keyword_def smtp_keys[] = {
+	{"helo_name", "quorate", .read = read_string_value, FIELD_OF(check, config.host)},
 	{"host", "the real server", .read = read_smtp_host},
 	{.name = NULL},
 };
 
-static int set_dns_type(struct ka_parser *ka, const char *value)
+static int set_dns_type(struct parser *p, const char *value)
 {
 	static const char *const known[] = {"A", "NS", "CNAME", "SOA", "MX", "TXT", "AAAA"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(known); i++)
 		if (!strcasecmp(value, known[i])) {
-			ka->check->config.type = known[i];
+			p->check->config.type = known[i];
 			return 0;
 		}
-	reader_warn(ka->at, "type '%.20s' is ignored: it must be A NS CNAME SOA MX TXT or AAAA",
+	reader_warn(p->at, "type '%.20s' is ignored: it must be A NS CNAME SOA MX TXT or AAAA",
 		    value);
 	return 0;
 }
 
-static const struct ka_keyword dns_keys[] = {
+static const struct keyword_def dns_keys[] = {
 	{"type", "SOA", .set = set_dns_type},
-	{"name", "the root zone", .read = ka_read_string, KA_FIELD(check, config.request)},
+	{"name", "the root zone", .read = read_string_value, FIELD_OF(check, config.request)},
 	{.name = NULL},
 };
 
@@ -313,173 +314,180 @@ static bool normalize_hex(const char *text, bool wildcards, struct buf *to)
 	return to->length > 0;
 }
 
-static int read_hex_bytes(struct ka_parser *ka, const struct ka_line *line)
+static int read_hex_bytes(struct parser *p, const struct ka_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT, bytes = BUF_INIT;
-	const bool reply = !strcmp(ka->keyword->name, "require_reply");
+	const bool reply = !strcmp(p->keyword->name, "require_reply");
 	const char *copy;
 
-	ka->check->config.require_reply |= reply;
+	p->check->config.require_reply |= reply;
 	for (size_t i = 1; i < line->count; i++)
 		buf_addf(&text, "%s ", line->words[i]);
 	if (!text.length && reply)
 		return 0;
 	if (!normalize_hex(text.data, reply, &bytes)) {
-		reader_warn(ka->at, "%s is ignored: '%.40s' is not hexadecimal", ka->keyword->name,
+		reader_warn(p->at, "%s is ignored: '%.40s' is not hexadecimal", p->keyword->name,
 			    text.data);
 		return 0;
 	}
-	copy = pool_strndup(ka->at->lb_config, bytes.data, bytes.length);
-	return copy ? ka_set_string(ka, copy) : -ENOMEM;
+	copy = pool_strndup(p->at->lb_config, bytes.data, bytes.length);
+	return copy ? store_string(p, copy) : -ENOMEM;
 }
 
-static const struct ka_keyword udp_keys[] = {
-	{"payload", "one zero byte", .read = read_hex_bytes, KA_FIELD(check, config.request)},
-	{"require_reply", "off", .read = read_hex_bytes, KA_FIELD(check, config.receive)},
-	{"min_reply_length", "0", KA_NUMBER(check, min_reply_length, 0, UINT16_MAX)},
-	{"max_reply_length", "255", .read = ka_ignore, .note = "longer replies are accepted too"},
+static const struct keyword_def udp_keys[] = {
+	{"payload", "one zero byte", .read = read_hex_bytes, FIELD_OF(check, config.request)},
+	{"require_reply", "off", .read = read_hex_bytes, FIELD_OF(check, config.receive)},
+	{"min_reply_length", "0", NUMBER_FIELD(check, min_reply_length, 0, UINT16_MAX)},
+	{"max_reply_length", "255", .read = warn_and_skip,
+	 .note = "longer replies are accepted too"},
 	{.name = NULL},
 };
 
-static int read_misc_path(struct ka_parser *ka, const struct ka_line *line)
+static int read_misc_path(struct parser *p, const struct ka_line *line)
 {
 	const char *rest;
-	int r = ka_parse_program(ka, line, &ka->check->config.command, &rest);
-	const char *program = !r && ka->check->config.command ? ka->check->config.command[0] : NULL;
+	int r = parse_script_command(p, line, &p->check->config.command, &rest);
+	const char *program = !r && p->check->config.command ? p->check->config.command[0] : NULL;
 
 	if (program && access(program, X_OK))
 		reader_warn(
-			ka->at,
+			p->at,
 			"%.80s is missing or not executable: its real server stays down until that is fixed (keepalived ignores such a check)",
 			program);
 	if (!r && rest)
 		reader_warn(
-			ka->at,
+			p->at,
 			"'%.40s' and the rest of the line are ignored, as in keepalived: to pass arguments, write misc_path \"PROGRAM ARGUMENT ...\"",
 			rest);
 	return r;
 }
 
 /* Parses "user USER" or "user USER GROUP". */
-static int read_user(struct ka_parser *ka, const struct ka_line *line)
+static int read_user(struct parser *p, const struct ka_line *line)
 {
 	if (line->count > 2)
-		reader_warn(ka->at, "group %.40s is ignored: the user's primary group is used",
+		reader_warn(p->at, "group %.40s is ignored: the user's primary group is used",
 			    line->words[2]);
-	ka->check->config.user = line->words[1];
+	p->check->config.user = line->words[1];
 	return 0;
 }
 
-static const struct ka_keyword misc_keys[] = {
+static const struct keyword_def misc_keys[] = {
 	{"misc_path", .read = read_misc_path},
-	{"misc_timeout", "virtual_server's delay_loop", KA_NUMBER(check, misc_timeout, 0, 86400)},
-	{"misc_dynamic", "off", .read = ka_read_flag, KA_FIELD(check, misc_dynamic)},
+	{"misc_timeout", "virtual_server's delay_loop",
+	 NUMBER_FIELD(check, misc_timeout, 0, 86400)},
+	{"misc_dynamic", "off", .read = read_flag, FIELD_OF(check, misc_dynamic)},
 	{"user", "script_user, or root", .read = read_user},
 	{.name = NULL},
 };
 
-static int set_track_file(struct ka_parser *ka, const char *value)
+static int set_track_file(struct parser *p, const char *value)
 {
-	for (size_t i = 0; i < ka->track_file_count; i++)
-		if (!strcmp(ka->track_files[i].name, value)) {
-			ka->check->file = ka->track_files[i].path;
-			ka->check->factor = ka->check->factor ?: ka->track_files[i].factor;
+	for (size_t i = 0; i < p->track_file_count; i++)
+		if (!strcmp(p->track_files[i].name, value)) {
+			p->check->file = p->track_files[i].path;
+			p->check->factor = p->check->factor ?: p->track_files[i].factor;
 		}
-	if (!ka->check->file)
-		reader_warn(ka->at, "track_file %.40s is not defined before this line", value);
+	if (!p->check->file)
+		reader_warn(p->at, "track_file %.40s is not defined before this line", value);
 	return 0;
 }
 
-static const struct ka_keyword file_keys[] = {
+static const struct keyword_def file_keys[] = {
 	{"track_file", .set = set_track_file},
-	{"weight", "inherited from track_file", .read = ka_read_weight_factor,
-	 KA_FIELD(check, factor)},
+	{"weight", "inherited from track_file", .read = read_weight_factor,
+	 FIELD_OF(check, factor)},
 	{.name = NULL},
 };
 
-const struct ka_block_type ka_check_types[] = {
-	[KA_HTTP_GET] = {"HTTP_GET", {http_keys, connection_keys, common_keys}},
-	[KA_SSL_GET] = {"SSL_GET", {http_keys, connection_keys, common_keys}},
-	[KA_TCP_CHECK] = {"TCP_CHECK", {connection_keys, common_keys}},
-	[KA_SMTP_CHECK] = {"SMTP_CHECK", {smtp_keys, connection_keys, common_keys}},
-	[KA_DNS_CHECK] = {"DNS_CHECK", {dns_keys, connection_keys, common_keys}},
-	[KA_UDP_CHECK] = {"UDP_CHECK", {udp_keys, connection_keys, common_keys}},
-	[KA_PING_CHECK] = {"PING_CHECK", {connection_keys, common_keys}},
-	[KA_MISC_CHECK] = {"MISC_CHECK", {misc_keys, common_keys}},
-	[KA_FILE_CHECK] = {"FILE_CHECK", {file_keys}},
+const struct block_type check_block_types[] = {
+	[BLOCK_HTTP_GET] = {"HTTP_GET", {http_keys, connection_keys, common_keys}},
+	[BLOCK_SSL_GET] = {"SSL_GET", {http_keys, connection_keys, common_keys}},
+	[BLOCK_TCP_CHECK] = {"TCP_CHECK", {connection_keys, common_keys}},
+	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", {smtp_keys, connection_keys, common_keys}},
+	[BLOCK_DNS_CHECK] = {"DNS_CHECK", {dns_keys, connection_keys, common_keys}},
+	[BLOCK_UDP_CHECK] = {"UDP_CHECK", {udp_keys, connection_keys, common_keys}},
+	[BLOCK_PING_CHECK] = {"PING_CHECK", {connection_keys, common_keys}},
+	[BLOCK_MISC_CHECK] = {"MISC_CHECK", {misc_keys, common_keys}},
+	[BLOCK_FILE_CHECK] = {"FILE_CHECK", {file_keys}},
 };
 
-const struct ka_block_type ka_smtp_host_type = {"SMTP_CHECK host", {connection_keys, common_keys}};
+const struct block_type smtp_host_block_type = {"SMTP_CHECK host", {connection_keys, common_keys}};
 
-/* The defaults of each block in ka_check_types. */
+/* The defaults of each block in check_block_types. */
 static const struct check_defaults {
 	enum check_kind kind;
 	long long retry, delay; /* number of retries; ms between them (0: delay_loop) */
-} check_defaults[KA_CHECK_TYPE_COUNT] = {
-	[KA_HTTP_GET] = {CHECK_HTTP, 1, 3000},	     [KA_SSL_GET] = {CHECK_HTTP, 1, 3000},
-	[KA_TCP_CHECK] = {CHECK_CONNECT, 1, 1000},   [KA_SMTP_CHECK] = {CHECK_SMTP, 1, 1000},
-	[KA_DNS_CHECK] = {CHECK_DNS, 3, 0},	     [KA_UDP_CHECK] = {CHECK_UDP, 1, 1000},
-	[KA_PING_CHECK] = {CHECK_PING, 1, 1000},     [KA_MISC_CHECK] = {CHECK_EXTERNAL, 0, 1000},
-	[KA_FILE_CHECK] = {CHECK_EXTERNAL, 0, 1000},
+} check_defaults[CHECK_BLOCK_TYPE_COUNT] = {
+	[BLOCK_HTTP_GET] = {CHECK_HTTP, 1, 3000},
+	[BLOCK_SSL_GET] = {CHECK_HTTP, 1, 3000},
+	[BLOCK_TCP_CHECK] = {CHECK_CONNECT, 1, 1000},
+	[BLOCK_SMTP_CHECK] = {CHECK_SMTP, 1, 1000},
+	[BLOCK_DNS_CHECK] = {CHECK_DNS, 3, 0},
+	[BLOCK_UDP_CHECK] = {CHECK_UDP, 1, 1000},
+	[BLOCK_PING_CHECK] = {CHECK_PING, 1, 1000},
+	[BLOCK_MISC_CHECK] = {CHECK_EXTERNAL, 0, 1000},
+	[BLOCK_FILE_CHECK] = {CHECK_EXTERNAL, 0, 1000},
 };
 
-static int read_check_block(struct ka_parser *ka, const struct ka_line *line)
+static int read_check_block(struct parser *p, const struct ka_line *line)
 {
-	const enum ka_check_type type = (enum ka_check_type)(ka->keyword - ka_check_keywords);
+	const enum check_block_type type =
+		(enum check_block_type)(p->keyword - check_block_keywords);
 	const struct check_defaults *defaults = &check_defaults[type];
-	struct ka_server *server = ka->server;
-	const struct reader at = *ka->at;
+	struct real_server *server = p->server;
+	const struct reader at = *p->at;
 	const char *missing = NULL;
 	int r;
 
-	if (pool_grow(ka->at->lb_config, &server->checks, server->check_count,
+	if (pool_grow(p->at->lb_config, &server->checks, server->check_count,
 		      sizeof(*server->checks)))
 		return -ENOMEM;
-	ka->check = &server->checks[server->check_count];
-	*ka->check = (struct ka_check){
+	p->check = &server->checks[server->check_count];
+	*p->check = (struct check_block){
 		.at = at,
 		.config = check_with_defaults(defaults->kind),
-		.inherited = KA_INHERITED_INIT,
-		.connection = KA_CONNECTION_INIT,
+		.inherited = INHERITED_OPTIONS_INIT,
+		.connection = CONNECT_OPTIONS_INIT,
 		.retry_default = defaults->retry,
 		.delay_default = defaults->delay,
 	};
-	ka->connection = &ka->check->connection;
-	ka->inherited = &ka->check->inherited;
-	ka->check->config.tls = type == KA_SSL_GET;
-	if (type == KA_FILE_CHECK)
-		ka->check->inherited.alpha = 0;
-	ka->check->config.hex = type == KA_UDP_CHECK;
-	ka->check->config.allow_empty_answer = type == KA_DNS_CHECK;
-	ka->check->config.type = type == KA_DNS_CHECK ? "SOA" : NULL;
-	r = ka_parse_block(ka, &ka_check_types[type], line);
-	ka->check->config.style = ka->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
-							    EXTERNAL_MISC_CHECK;
-	if (defaults->kind == CHECK_HTTP && !ka->check->config.url_count)
+	p->connection = &p->check->connection;
+	p->inherited = &p->check->inherited;
+	p->check->config.tls = type == BLOCK_SSL_GET;
+	if (type == BLOCK_FILE_CHECK)
+		p->check->inherited.alpha = 0;
+	p->check->config.hex = type == BLOCK_UDP_CHECK;
+	p->check->config.allow_empty_answer = type == BLOCK_DNS_CHECK;
+	p->check->config.type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
+	r = parse_block(p, &check_block_types[type], line);
+	p->check->config.style = p->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
+							  EXTERNAL_MISC_CHECK;
+	if (defaults->kind == CHECK_HTTP && !p->check->config.url_count)
 		missing = "url";
-	else if (type == KA_MISC_CHECK && !ka->check->config.command)
+	else if (type == BLOCK_MISC_CHECK && !p->check->config.command)
 		missing = "misc_path";
-	else if (type == KA_FILE_CHECK && !ka->check->file)
+	else if (type == BLOCK_FILE_CHECK && !p->check->file)
 		missing = "track_file";
 	if (!r && missing)
 		reader_warn(&at, "%s is ignored, as in keepalived: it has no %s", line->words[0],
 			    missing);
 	server->check_count += !missing;
-	ka->inherited = &server->inherited;
+	p->inherited = &server->inherited;
 	return r;
 }
 
-const struct ka_keyword ka_check_keywords[] = {
-	[KA_HTTP_GET] = {"HTTP_GET", .read = read_check_block},
-	[KA_SSL_GET] = {"SSL_GET", .read = read_check_block},
-	[KA_TCP_CHECK] = {"TCP_CHECK", .read = read_check_block},
-	[KA_SMTP_CHECK] = {"SMTP_CHECK", .read = read_check_block},
-	[KA_DNS_CHECK] = {"DNS_CHECK", .read = read_check_block},
-	[KA_UDP_CHECK] = {"UDP_CHECK", .read = read_check_block},
-	[KA_PING_CHECK] = {"PING_CHECK", .read = read_check_block},
-	[KA_MISC_CHECK] = {"MISC_CHECK", .read = read_check_block},
-	[KA_FILE_CHECK] = {"FILE_CHECK", .read = read_check_block},
-	{"BFD_CHECK", .read = ka_ignore,
+const struct keyword_def check_block_keywords[] = {
+	[BLOCK_HTTP_GET] = {"HTTP_GET", .read = read_check_block},
+	[BLOCK_SSL_GET] = {"SSL_GET", .read = read_check_block},
+	[BLOCK_TCP_CHECK] = {"TCP_CHECK", .read = read_check_block},
+	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", .read = read_check_block},
+	[BLOCK_DNS_CHECK] = {"DNS_CHECK", .read = read_check_block},
+	[BLOCK_UDP_CHECK] = {"UDP_CHECK", .read = read_check_block},
+	[BLOCK_PING_CHECK] = {"PING_CHECK", .read = read_check_block},
+	[BLOCK_MISC_CHECK] = {"MISC_CHECK", .read = read_check_block},
+	[BLOCK_FILE_CHECK] = {"FILE_CHECK", .read = read_check_block},
+	{"BFD_CHECK", .read = warn_and_skip,
 	 .note = "BFD is not supported; use PING_CHECK or TCP_CHECK"},
 	{.name = NULL},
 };

@@ -24,11 +24,11 @@
 #define EXPANDED_LINE_MAX (64U << 10) /* bytes */
 #define SEQUENCE_ITEMS_MAX 65536
 #define INCLUDE_SIZE_MAX (1U << 20)
-/* bytes that each line counts towards KA_EXPANDED_SIZE_MAX, in addition to its text */
+/* bytes that each line counts towards EXPANDED_SIZE_MAX, in addition to its text */
 #define LINE_OVERHEAD_BYTES 64
 #define EXPANSION_DEPTH_MAX 32
 
-struct ka_definition {
+struct variable {
 	const char *name;
 	const char *value; /* may contain several lines */
 	bool open;	   /* its last line ended with a backslash */
@@ -38,9 +38,9 @@ struct lexer {
 	struct reader *at;
 	struct ka_lines *lines;
 	int include_depth, expansion_depth;
-	struct stat open[KA_INCLUDE_DEPTH_MAX + 1]; /* the file that is being read at each depth */
-	size_t total_bytes;			    /* bytes counted towards KA_EXPANDED_SIZE_MAX */
-	struct ka_definition *definitions;
+	struct stat open[INCLUDE_DEPTH_MAX + 1]; /* the file that is being read at each depth */
+	size_t total_bytes;			 /* bytes counted towards EXPANDED_SIZE_MAX */
+	struct variable *definitions;
 	size_t definition_count;
 	const char *host;	      /* short host name, which @ conditions are compared with */
 	bool warned_about_conditions; /* the one-time warning about @ conditions has been issued */
@@ -59,8 +59,7 @@ static size_t name_length(const char *text)
 	return length;
 }
 
-static struct ka_definition *find_definition(const struct lexer *lexer, const char *name,
-					     size_t length)
+static struct variable *find_definition(const struct lexer *lexer, const char *name, size_t length)
 {
 	for (size_t i = 0; i < lexer->definition_count; i++)
 		if (!strncmp(lexer->definitions[i].name, name, length) &&
@@ -70,10 +69,10 @@ static struct ka_definition *find_definition(const struct lexer *lexer, const ch
 }
 
 /* Defines `name`, replacing any previous value. Either may be a failed allocation. */
-static int define(struct lexer *lexer, const char *name, const char *value)
+static int define_variable(struct lexer *lexer, const char *name, const char *value)
 {
-	const struct ka_definition defined = {.name = name, .value = value};
-	struct ka_definition *definition;
+	const struct variable defined = {.name = name, .value = value};
+	struct variable *definition;
 
 	if (!name || !value)
 		return -ENOMEM;
@@ -88,8 +87,8 @@ static int define(struct lexer *lexer, const char *name, const char *value)
 }
 
 /* Appends a continuation line to a definition. Returns 1 or -ENOMEM. */
-static int extend_definition(struct lexer *lexer, struct ka_definition *definition,
-			     const char *line, bool continues)
+static int extend_definition(struct lexer *lexer, struct variable *definition, const char *line,
+			     bool continues)
 {
 	definition->open = continues;
 	definition->value = pool_format(lexer->at->lb_config, "%s%s%s", definition->value,
@@ -100,7 +99,7 @@ static int extend_definition(struct lexer *lexer, struct ka_definition *definiti
 /* Consumes a line that starts or continues a definition. Returns 1 if it did, otherwise 0. */
 static int parse_definition(struct lexer *lexer, const char *line, bool continues)
 {
-	struct ka_definition *definition;
+	struct variable *definition;
 	size_t length;
 
 	for (size_t i = 0; i < lexer->definition_count; i++)
@@ -114,7 +113,7 @@ static int parse_definition(struct lexer *lexer, const char *line, bool continue
 	if (lexer->definition_count >= DEFINITIONS_MAX && !find_definition(lexer, line, length))
 		return reader_error(lexer->at, "there are more than %d definitions",
 				    DEFINITIONS_MAX);
-	if (define(lexer, pool_strndup(lexer->at->lb_config, line, length), ""))
+	if (define_variable(lexer, pool_strndup(lexer->at->lb_config, line, length), ""))
 		return -ENOMEM;
 	definition = find_definition(lexer, line, length);
 	line += length + 1;
@@ -139,19 +138,19 @@ static void evaluate_condition(struct lexer *lexer, const char **line)
 	*line = *host && same != reverse ? host + strspn(host, " \t") : NULL;
 }
 
-struct reference {
+struct variable_reference {
 	const char *value;
 	size_t value_length, length; /* lengths of `value` and of the reference that it replaces */
 };
 
 /* Parses the reference at `text`, which starts with $. Returns whether it can be expanded. */
 static bool parse_reference(const struct lexer *lexer, const char *text,
-			    struct reference *ret_reference)
+			    struct variable_reference *ret_reference)
 {
 	const bool braces = text[1] == '{';
 	const char *name = text + 1 + braces;
 	const size_t length = name_length(name);
-	const struct ka_definition *found = length ? find_definition(lexer, name, length) : NULL;
+	const struct variable *found = length ? find_definition(lexer, name, length) : NULL;
 	const char *end = name + length;
 
 	/* ${_RANDOM} or ${_RANDOM FROM TO} expands to its minimum, so that every parse gives the same table. */
@@ -169,9 +168,9 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 	/* A multi-line value is expanded only at the end of a line. */
 	if (strchr(found->value, '\n') && *end && *end != '\n')
 		return false;
-	*ret_reference = (struct reference){.value = found->value,
-					    .value_length = strlen(found->value),
-					    .length = (size_t)(end - text)};
+	*ret_reference = (struct variable_reference){.value = found->value,
+						     .value_length = strlen(found->value),
+						     .length = (size_t)(end - text)};
 	return true;
 }
 
@@ -207,7 +206,7 @@ static int expand_references(const struct lexer *lexer, const char *line, struct
 		const size_t end = strcspn(ret_line->data, "\n");
 		const char *text = memchr(ret_line->data + from, '$', end - from);
 		AUTO_BUF struct buf resolved = BUF_INIT;
-		struct reference reference;
+		struct variable_reference reference;
 
 		if (!text && !substitutions)
 			warn_unexpanded(lexer, line);
@@ -322,7 +321,7 @@ static int process_text(struct lexer *lexer, const char *text);
 static int process_line(struct lexer *lexer, const char *line);
 
 /* Makes an exceeded limit fatal, because every following line would only hit it again. */
-static int make_fatal(int r)
+static int make_error_fatal(int r)
 {
 	return r == -EINVAL ? -E2BIG : r;
 }
@@ -331,9 +330,10 @@ static int watch_path(struct lexer *lexer, const char *path)
 {
 	struct ka_lines *lines = lexer->lines;
 
-	if (lines->file_count == KA_FILES_MAX)
-		return make_fatal(reader_error(
-			lexer->at, "the configuration includes more than %d files", KA_FILES_MAX));
+	if (lines->file_count == INCLUDED_FILES_MAX)
+		return make_error_fatal(
+			reader_error(lexer->at, "the configuration includes more than %d files",
+				     INCLUDED_FILES_MAX));
 	return pool_append(lexer->at->lb_config, &lines->files, &lines->file_count, path);
 }
 
@@ -364,7 +364,7 @@ static int define_pwd(struct lexer *lexer)
 
 	if (resolved)
 		directory = pool_strdup(lexer->at->lb_config, resolved);
-	return define(lexer, "_PWD", directory);
+	return define_variable(lexer, "_PWD", directory);
 }
 
 static int include_file(struct lexer *lexer, const char *path)
@@ -447,10 +447,10 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 	glob_t found;
 	int r;
 
-	if (lexer->include_depth == KA_INCLUDE_DEPTH_MAX)
-		return make_fatal(reader_error(lexer->at,
-					       "includes are nested more than %d levels deep",
-					       KA_INCLUDE_DEPTH_MAX));
+	if (lexer->include_depth == INCLUDE_DEPTH_MAX)
+		return make_error_fatal(reader_error(lexer->at,
+						     "includes are nested more than %d levels deep",
+						     INCLUDE_DEPTH_MAX));
 	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->at->file, pattern);
 	if (r >= (int)sizeof(path))
 		return reader_error(lexer->at, "the name of an included file is too long");
@@ -632,7 +632,7 @@ static int process_repetition(struct lexer *lexer, const char *line)
 
 	for (size_t first = 0; !r && first < values.count; first += name_count) {
 		for (size_t i = 0; !r && i < name_count; i++)
-			r = define(lexer, names.items[i], values.items[first + i]);
+			r = define_variable(lexer, names.items[i], values.items[first + i]);
 		if (!r)
 			r = process_line(lexer, text);
 	}
@@ -690,13 +690,14 @@ static int process_line(struct lexer *lexer, const char *line)
 	int r;
 
 	lexer->total_bytes += strlen(line) + LINE_OVERHEAD_BYTES;
-	if (lexer->total_bytes > KA_EXPANDED_SIZE_MAX)
-		return make_fatal(reader_error(lexer->at, "the configuration is longer than %u MiB",
-					       KA_EXPANDED_SIZE_MAX >> 20));
+	if (lexer->total_bytes > EXPANDED_SIZE_MAX)
+		return make_error_fatal(reader_error(lexer->at,
+						     "the configuration is longer than %u MiB",
+						     EXPANDED_SIZE_MAX >> 20));
 	if (lexer->expansion_depth == EXPANSION_DEPTH_MAX)
-		return make_fatal(reader_error(lexer->at,
-					       "definitions are nested more than %d levels deep",
-					       EXPANSION_DEPTH_MAX));
+		return make_error_fatal(
+			reader_error(lexer->at, "definitions are nested more than %d levels deep",
+				     EXPANSION_DEPTH_MAX));
 	lexer->expansion_depth++;
 	r = expand_or_split_line(lexer, line);
 	lexer->expansion_depth--;
@@ -763,8 +764,8 @@ int ka_lines_read(struct reader *reader, const char *text, struct ka_lines *ret_
 	else
 		(void)gethostname(host, sizeof(host) - 1);
 	lexer.host = pool_strndup(reader->lb_config, host, strcspn(host, "."));
-	if (define(&lexer, "_INSTANCE", lexer.host) || define(&lexer, "_HASH", "#") ||
-	    define(&lexer, "_BANG", "!"))
+	if (define_variable(&lexer, "_INSTANCE", lexer.host) ||
+	    define_variable(&lexer, "_HASH", "#") || define_variable(&lexer, "_BANG", "!"))
 		return -ENOMEM;
 	r = watch_path(&lexer, reader->file);
 	if (!r)

@@ -13,9 +13,9 @@
 
 #include "balancer/reader.h"
 
-#define KA_INCLUDE_DEPTH_MAX 8		 /* nesting depth of includes */
-#define KA_FILES_MAX 4096		 /* total number of files */
-#define KA_EXPANDED_SIZE_MAX (16U << 20) /* total bytes after expansion; bounds repetitions */
+#define INCLUDE_DEPTH_MAX 8	      /* nesting depth of includes */
+#define INCLUDED_FILES_MAX 4096	      /* total number of files */
+#define EXPANDED_SIZE_MAX (16U << 20) /* total bytes after expansion; bounds repetitions */
 
 struct ka_line {
 	const char *const *words; /* NULL-terminated; at least one, unless `closes_block` is set */

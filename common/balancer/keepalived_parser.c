@@ -19,68 +19,67 @@
 
 #define DURATION_MAX_MS 86400000LL
 
-void *ka_field(const struct ka_parser *ka)
+void *keyword_field(const struct parser *p)
 {
 	char *object;
 
-	memcpy(&object, (const char *)ka + ka->keyword->object, sizeof(object));
-	return object + ka->keyword->offset;
+	memcpy(&object, (const char *)p + p->keyword->object, sizeof(object));
+	return object + p->keyword->offset;
 }
 
-static void store_integer(const struct ka_parser *ka, long long number)
+static void store_integer(const struct parser *p, long long number)
 {
-	void *field = ka_field(ka);
+	void *field = keyword_field(p);
 
-	if (ka->keyword->size == sizeof(bool))
+	if (p->keyword->size == sizeof(bool))
 		*(bool *)field = number;
-	else if (ka->keyword->size == sizeof(uint16_t))
+	else if (p->keyword->size == sizeof(uint16_t))
 		*(uint16_t *)field = (uint16_t)number;
-	else if (ka->keyword->size == sizeof(uint32_t))
+	else if (p->keyword->size == sizeof(uint32_t))
 		*(uint32_t *)field = (uint32_t)number;
 	else
 		*(long long *)field = number;
 }
 
-const char *ka_line_value(struct ka_parser *ka, const struct ka_line *line)
+const char *line_single_value(struct parser *p, const struct ka_line *line)
 {
 	if (line->count < 2) {
-		(void)reader_error(ka->at, "%.40s needs a value", line->words[0]);
+		(void)reader_error(p->at, "%.40s needs a value", line->words[0]);
 		return NULL;
 	}
 	if (line->count > 2)
-		reader_warn(ka->at, "'%.60s' is ignored: %s takes one value", line->words[2],
+		reader_warn(p->at, "'%.60s' is ignored: %s takes one value", line->words[2],
 			    line->words[0]);
 	return line->words[1];
 }
 
-int ka_set_string(struct ka_parser *ka, const char *value)
+int store_string(struct parser *p, const char *value)
 {
-	*(const char **)ka_field(ka) = value;
+	*(const char **)keyword_field(p) = value;
 	return 0;
 }
 
-int ka_read_string(struct ka_parser *ka, const struct ka_line *line)
+int read_string_value(struct parser *p, const struct ka_line *line)
 {
 	if (line->count > 1)
-		return ka_set_string(ka, ka_line_value(ka, line));
-	reader_warn(ka->at, "%s is ignored: it has no value", ka->keyword->name);
+		return store_string(p, line_single_value(p, line));
+	reader_warn(p->at, "%s is ignored: it has no value", p->keyword->name);
 	return 0;
 }
 
-static void warn_invalid(struct ka_parser *ka, const struct ka_keyword *key, const char *expected,
+static void warn_invalid(struct parser *p, const struct keyword_def *key, const char *expected,
 			 const char *text)
 {
 	if (key->default_text)
-		reader_warn(ka->at,
-			    "%s must be %s, not '%.40s': the value is ignored (default: %s)",
+		reader_warn(p->at, "%s must be %s, not '%.40s': the value is ignored (default: %s)",
 			    key->name, expected, text, key->default_text);
 	else
-		reader_warn(ka->at, "%s must be %s, not '%.40s': the value is ignored", key->name,
+		reader_warn(p->at, "%s must be %s, not '%.40s': the value is ignored", key->name,
 			    expected, text);
 }
 
-bool ka_parse_number(struct ka_parser *ka, const struct ka_keyword *key, const char *text,
-		     long long min, long long max, long long *ret_number)
+bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const char *text,
+			  long long min, long long max, long long *ret_number)
 {
 	const size_t digits = strspn(text, "0123456789");
 	const long long number = digits < 18 ? strtoll(text, NULL, 10) : -1;
@@ -89,22 +88,22 @@ bool ka_parse_number(struct ka_parser *ka, const struct ka_keyword *key, const c
 	if (number >= min && number <= max && (digits || !min)) {
 		/* keepalived uses the leading digits, or 0 if there are none. */
 		if (text[digits] || !digits)
-			reader_warn(ka->at, "%s: '%.40s' is not a number and is read as %lld",
+			reader_warn(p->at, "%s: '%.40s' is not a number and is read as %lld",
 				    key->name, text, number);
 		*ret_number = number;
 		return true;
 	}
 	(void)snprintf(range, sizeof(range), "a number from %lld to %lld", min, max);
-	warn_invalid(ka, key, range, text);
+	warn_invalid(p, key, range, text);
 	return false;
 }
 
-int ka_set_number(struct ka_parser *ka, const char *value)
+int store_number(struct parser *p, const char *value)
 {
 	long long number;
 
-	if (ka_parse_number(ka, ka->keyword, value, ka->keyword->min, ka->keyword->max, &number))
-		store_integer(ka, number);
+	if (parse_lenient_number(p, p->keyword, value, p->keyword->min, p->keyword->max, &number))
+		store_integer(p, number);
 	return 0;
 }
 
@@ -126,54 +125,54 @@ static long long parse_seconds(const char *text)
 	return *end || seconds > DURATION_MAX_MS ? -1 : seconds * 1000 + fraction;
 }
 
-int ka_set_duration(struct ka_parser *ka, const char *value)
+int store_duration(struct parser *p, const char *value)
 {
-	const struct ka_keyword *key = ka->keyword;
+	const struct keyword_def *key = p->keyword;
 	long long time = parse_seconds(value);
 
 	if (time < 0 && !num_parse_duration(value, &time) && time >= key->min)
-		reader_warn(ka->at,
+		reader_warn(p->at,
 			    "%s: '%.40s' is read as %lld ms; keepalived does not accept units",
 			    key->name, value, time);
 	/* keepalived counts microseconds, so a value below 1 ms is valid. */
 	if (!time && key->min && strpbrk(value, "123456789"))
 		time = key->min;
 	if (time < key->min) {
-		warn_invalid(ka, key, key->min ? "a positive number of seconds" : "seconds", value);
+		warn_invalid(p, key, key->min ? "a positive number of seconds" : "seconds", value);
 		return 0;
 	}
 	if (time > DURATION_MAX_MS)
-		reader_warn(ka->at, "%s is reduced to the maximum of one day", key->name);
-	store_integer(ka, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
+		reader_warn(p->at, "%s is reduced to the maximum of one day", key->name);
+	store_integer(p, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
 	return 0;
 }
 
-int ka_read_boolean(struct ka_parser *ka, const struct ka_line *line)
+int read_boolean(struct parser *p, const struct ka_line *line)
 {
 	static const char *const words[] = {"false", "true", "off", "on", "no", "yes"};
 	const char *text = line->count > 1 ? line->words[1] : "true";
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		if (!strcmp(text, words[i])) {
-			store_integer(ka, i % 2 == 1);
+			store_integer(p, i % 2 == 1);
 			return 0;
 		}
-	warn_invalid(ka, ka->keyword, "true or false", text);
+	warn_invalid(p, p->keyword, "true or false", text);
 	return 0;
 }
 
-int ka_read_flag(struct ka_parser *ka, const struct ka_line *line)
+int read_flag(struct parser *p, const struct ka_line *line)
 {
-	store_integer(ka, true);
+	store_integer(p, true);
 	return 0;
 }
 
-bool ka_parse_address(const char *text, struct inet *ret_address)
+bool parse_lenient_address(const char *text, struct inet *ret_address)
 {
 	return ipvs_parse_address(text, strcspn(text, "-/"), ret_address);
 }
 
-bool ka_parse_port(struct ka_parser *ka, const char *text, uint16_t *ret_port)
+bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port)
 {
 	const struct servent *found;
 	char *end;
@@ -185,7 +184,7 @@ bool ka_parse_port(struct ka_parser *ka, const char *text, uint16_t *ret_port)
 	port = strtoul(text, &end, 10);
 	if (isdigit((unsigned char)*text) && port <= UINT16_MAX) {
 		if (*end)
-			reader_warn(ka->at, "port '%.40s' is read as %lu", text, port);
+			reader_warn(p->at, "port '%.40s' is read as %lu", text, port);
 		*ret_port = (uint16_t)port;
 		return true;
 	}
@@ -193,13 +192,13 @@ bool ka_parse_port(struct ka_parser *ka, const char *text, uint16_t *ret_port)
 	if (!found)
 		return false;
 	*ret_port = ntohs((uint16_t)found->s_port);
-	reader_warn(ka->at, "port %.40s is read as %u; keepalived accepts only port numbers", text,
+	reader_warn(p->at, "port %.40s is read as %u; keepalived accepts only port numbers", text,
 		    *ret_port);
 	return true;
 }
 
 /* Searches keepalived's default path for a program. Returns its full path, or NULL. */
-static const char *find_program(struct ka_parser *ka, const char *name)
+static const char *find_program(struct parser *p, const char *name)
 {
 	static const char *const directories[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
 						  "/usr/bin",	     "/sbin",	       "/bin"};
@@ -209,14 +208,14 @@ static const char *find_program(struct ka_parser *ka, const char *name)
 		if (snprintf(path, sizeof(path), "%s/%s", directories[i], name) <
 			    (int)sizeof(path) &&
 		    !access(path, X_OK))
-			return pool_strdup(ka->at->lb_config, path);
+			return pool_strdup(p->at->lb_config, path);
 	return NULL;
 }
 
-int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
-		     const char *const **ret_command, const char **ret_user)
+int parse_script_command(struct parser *p, const struct ka_line *line,
+			 const char *const **ret_command, const char **ret_user)
 {
-	const char *const *words = ka_split_quoted(ka->at->lb_config, line->text);
+	const char *const *words = ka_split_quoted(p->at->lb_config, line->text);
 	const char **command;
 	const char *path = NULL;
 
@@ -224,15 +223,15 @@ int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
 	if (!words)
 		return -ENOMEM;
 	if (!words[0] || !words[1])
-		return reader_error(ka->at, "%s needs a program", line->words[0]);
-	command = ka_split_quoted(ka->at->lb_config, words[1]);
+		return reader_error(p->at, "%s needs a program", line->words[0]);
+	command = ka_split_quoted(p->at->lb_config, words[1]);
 	if (!command)
 		return -ENOMEM;
 	*ret_user = words[2];
 	if (command[0] && command[0][0])
-		path = command[0][0] == '/' ? command[0] : find_program(ka, command[0]);
+		path = command[0][0] == '/' ? command[0] : find_program(p, command[0]);
 	if (!path) {
-		reader_warn(ka->at, "%s is ignored: cannot find program '%.80s'", line->words[0],
+		reader_warn(p->at, "%s is ignored: cannot find program '%.80s'", line->words[0],
 			    words[1]);
 		return 0;
 	}
@@ -241,49 +240,49 @@ int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
 	return 0;
 }
 
-int ka_read_weight_factor(struct ka_parser *ka, const struct ka_line *line)
+int read_weight_factor(struct parser *p, const struct ka_line *line)
 {
-	const char *value = line->count > 1 ? line->words[1] : ka_line_value(ka, line);
+	const char *value = line->count > 1 ? line->words[1] : line_single_value(p, line);
 	const bool minus = value && value[0] == '-';
 	const bool reverse = line->count > 2 && !strcmp(line->words[2], "reverse");
 	long long weight;
 
 	if (!value)
 		return -EINVAL;
-	if (!ka_parse_number(ka, ka->keyword, value + minus, 0, INT32_MAX, &weight))
+	if (!parse_lenient_number(p, p->keyword, value + minus, 0, INT32_MAX, &weight))
 		return 0;
-	value = pool_format(ka->at->lb_config, "%s%lld", minus != reverse ? "-" : "", weight);
-	return value ? ka_set_string(ka, value) : -ENOMEM;
+	value = pool_format(p->at->lb_config, "%s%lld", minus != reverse ? "-" : "", weight);
+	return value ? store_string(p, value) : -ENOMEM;
 }
 
 /* Blocks --------------------------------------------------------------------------------------- */
 
 #define SUGGESTION_LENGTH_MAX 40 /* longest word for which a correction is suggested */
 
-const struct ka_line *ka_next_line(struct ka_parser *ka)
+const struct ka_line *parser_next_line(struct parser *p)
 {
 	const struct ka_line *line;
 
-	if (ka->next == ka->lines.count)
+	if (p->next == p->lines.count)
 		return NULL;
-	line = &ka->lines.items[ka->next++];
-	ka->at->file = line->file;
-	ka->at->line = line->line;
+	line = &p->lines.items[p->next++];
+	p->at->file = line->file;
+	p->at->line = line->line;
 	return line;
 }
 
-static void skip_block(struct ka_parser *ka)
+static void skip_block(struct parser *p)
 {
 	const struct ka_line *line;
 
-	for (int depth = 1; depth && (line = ka_next_line(ka));)
+	for (int depth = 1; depth && (line = parser_next_line(p));)
 		depth += line->opens_block ? 1 : line->closes_block ? -1 : 0;
 }
 
-static const struct ka_keyword *find_keyword(const struct ka_block_type *type, const char *name)
+static const struct keyword_def *find_keyword(const struct block_type *type, const char *name)
 {
-	for (const struct ka_keyword *const *keys = type->keys; *keys; keys++)
-		for (const struct ka_keyword *key = *keys; key->name; key++)
+	for (const struct keyword_def *const *keys = type->keys; *keys; keys++)
+		for (const struct keyword_def *key = *keys; key->name; key++)
 			if (!strcmp(key->name, name))
 				return key;
 	return NULL;
@@ -310,7 +309,7 @@ static size_t edit_distance(const char *a, const char *b)
 	return row[length];
 }
 
-static const char *suggest_keyword(const struct ka_block_type *type, const char *word)
+static const char *suggest_keyword(const struct block_type *type, const char *word)
 {
 	const size_t length = strlen(word);
 	size_t best = length / 3 + 1;
@@ -318,8 +317,8 @@ static const char *suggest_keyword(const struct ka_block_type *type, const char 
 
 	if (length > SUGGESTION_LENGTH_MAX)
 		return NULL;
-	for (const struct ka_keyword *const *keys = type->keys; *keys; keys++)
-		for (const struct ka_keyword *key = *keys; key->name; key++) {
+	for (const struct keyword_def *const *keys = type->keys; *keys; keys++)
+		for (const struct keyword_def *key = *keys; key->name; key++) {
 			/*
 			 * Treat a keyword that is part of the word as a close match, such as
 			 * "retry" in "nb_get_retry".
@@ -337,135 +336,135 @@ static const char *suggest_keyword(const struct ka_block_type *type, const char 
 }
 
 /* Skips an unknown keyword as keepalived does, with a warning. */
-static int skip_unknown_keyword(struct ka_parser *ka, const struct ka_line *line)
+static int skip_unknown_keyword(struct parser *p, const struct ka_line *line)
 {
 	const char *word = line->words[0];
-	const char *similar = suggest_keyword(ka->level->type, word);
-	const struct ka_block_type *const *type = ka_block_types;
+	const char *similar = suggest_keyword(p->level->type, word);
+	const struct block_type *const *type = all_block_types;
 
 	while (*type && !find_keyword(*type, word))
 		type++;
 	if (similar)
-		reader_warn(ka->at, "ignoring unknown keyword '%.60s': did you mean %s?", word,
+		reader_warn(p->at, "ignoring unknown keyword '%.60s': did you mean %s?", word,
 			    similar);
 	else if (*type && (*type)->name)
-		reader_warn(ka->at, "ignoring misplaced keyword '%.60s': it belongs in %s", word,
+		reader_warn(p->at, "ignoring misplaced keyword '%.60s': it belongs in %s", word,
 			    (*type)->name);
 	else
-		reader_warn(ka->at, "ignoring unknown keyword '%.60s'", word);
-	return ka_skip(ka, line);
+		reader_warn(p->at, "ignoring unknown keyword '%.60s'", word);
+	return skip_silently(p, line);
 }
 
 /* Returns whether the line opens a block of an outer level, which means that a } is missing. */
-static bool opens_outer_block(const struct ka_parser *ka, const struct ka_line *line)
+static bool opens_outer_block(const struct parser *p, const struct ka_line *line)
 {
-	if (!line->opens_block || find_keyword(ka->level->type, line->words[0]))
+	if (!line->opens_block || find_keyword(p->level->type, line->words[0]))
 		return false;
-	for (const struct ka_open_block *level = ka->level->parent; level; level = level->parent)
+	for (const struct open_block *level = p->level->parent; level; level = level->parent)
 		if (find_keyword(level->type, line->words[0]))
 			return true;
 	return false;
 }
 
-static int parse_line(struct ka_parser *ka, const struct ka_line *line)
+static int parse_line(struct parser *p, const struct ka_line *line)
 {
-	const struct ka_keyword *key = find_keyword(ka->level->type, line->words[0]);
+	const struct keyword_def *key = find_keyword(p->level->type, line->words[0]);
 	const char *value;
 
 	if (!key)
-		return skip_unknown_keyword(ka, line);
-	ka->keyword = key;
+		return skip_unknown_keyword(p, line);
+	p->keyword = key;
 	if (key->block)
-		return ka_parse_block(ka, key->block, line);
+		return parse_block(p, key->block, line);
 	if (key->read)
-		return key->read(ka, line);
-	value = ka_line_value(ka, line);
-	return value ? key->set(ka, value) : -EINVAL;
+		return key->read(p, line);
+	value = line_single_value(p, line);
+	return value ? key->set(p, value) : -EINVAL;
 }
 
-int ka_parse_body(struct ka_parser *ka, const struct ka_block_type *type)
+int parse_block_body(struct parser *p, const struct block_type *type)
 {
-	struct ka_open_block *level = pool_alloc(ka->at->lb_config, sizeof(*level));
-	const struct reader begin = *ka->at;
+	struct open_block *level = pool_alloc(p->at->lb_config, sizeof(*level));
+	const struct reader begin = *p->at;
 	const struct ka_line *line;
 	int r = 0;
 
 	if (!level)
 		return -ENOMEM;
-	*level = (struct ka_open_block){.type = type, .parent = ka->level};
-	ka->level = level;
+	*level = (struct open_block){.type = type, .parent = p->level};
+	p->level = level;
 	/* Mark the opening brace as consumed, even if no line of the block is read. */
 	if (level->parent)
-		ka->lines.items[ka->next - 1].opens_block = false;
-	while (!r && (line = ka_next_line(ka))) {
-		const size_t next = ka->next;
+		p->lines.items[p->next - 1].opens_block = false;
+	while (!r && (line = parser_next_line(p))) {
+		const size_t next = p->next;
 
 		if (line->closes_block && level->parent)
 			break;
 		if (line->closes_block) {
-			reader_warn(ka->at, "ignoring an unmatched }");
+			reader_warn(p->at, "ignoring an unmatched }");
 			continue;
 		}
-		if (opens_outer_block(ka, line)) {
+		if (opens_outer_block(p, line)) {
 			reader_warn(
-				ka->at,
+				p->at,
 				"a } is missing before this line: assuming that %s from line %d ends here",
 				type->name, begin.line);
-			ka->next--;
+			p->next--;
 			break;
 		}
-		r = parse_line(ka, line);
-		if (line->opens_block && ka->next == next) {
+		r = parse_line(p, line);
+		if (line->opens_block && p->next == next) {
 			if (!r)
-				reader_warn(ka->at,
+				reader_warn(p->at,
 					    "ignoring the block after %s, which does not take one",
 					    line->words[0]);
-			skip_block(ka);
+			skip_block(p);
 		}
-		r = reader_recover(ka->at, r);
+		r = reader_recover(p->at, r);
 	}
 	if (!r && !line && level->parent)
 		reader_warn(&begin,
 			    "a } is missing: assuming that the block ends at the end of the file");
-	ka->level = level->parent;
+	p->level = level->parent;
 	return r;
 }
 
-int ka_parse_block(struct ka_parser *ka, const struct ka_block_type *type,
-		   const struct ka_line *line)
+int parse_block(struct parser *p, const struct block_type *type, const struct ka_line *line)
 {
-	const struct ka_line *next = ka->next < ka->lines.count ? &ka->lines.items[ka->next] : NULL;
+	const struct ka_line *next = p->next < p->lines.count ? &p->lines.items[p->next] : NULL;
 
 	if (line->opens_block)
-		return ka_parse_body(ka, type);
+		return parse_block_body(p, type);
 	if (next && !next->closes_block && find_keyword(type, next->words[0]) &&
-	    !find_keyword(ka->level->type, next->words[0])) {
-		reader_warn(ka->at, "a { is missing after %s", line->words[0]);
-		return ka_parse_body(ka, type);
+	    !find_keyword(p->level->type, next->words[0])) {
+		reader_warn(p->at, "a { is missing after %s", line->words[0]);
+		return parse_block_body(p, type);
 	}
-	reader_warn(ka->at, "%s is not followed by a block", line->words[0]);
+	reader_warn(p->at, "%s is not followed by a block", line->words[0]);
 	return 0;
 }
 
-int ka_ignore(struct ka_parser *ka, const struct ka_line *line)
+int warn_and_skip(struct parser *p, const struct ka_line *line)
 {
-	reader_warn(ka->at, "%s has no effect: %s", line->words[0], ka->keyword->note);
-	return ka_skip(ka, line);
+	reader_warn(p->at, "%s has no effect: %s", line->words[0], p->keyword->note);
+	return skip_silently(p, line);
 }
 
-int ka_skip(struct ka_parser *ka, const struct ka_line *line)
+int skip_silently(struct parser *p, const struct ka_line *line)
 {
 	if (line->opens_block)
-		skip_block(ka);
+		skip_block(p);
 	return 0;
 }
 
 void keepalived_keywords(keyword_visitor visit, void *data)
 {
-	for (const struct ka_block_type *const *type = ka_block_types; *type; type++)
-		for (const struct ka_keyword *const *keys = (*type)->keys; *keys; keys++)
-			for (const struct ka_keyword *key = *keys; key->name; key++) {
-				const bool ignored = key->read == ka_ignore || key->read == ka_skip;
+	for (const struct block_type *const *type = all_block_types; *type; type++)
+		for (const struct keyword_def *const *keys = (*type)->keys; *keys; keys++)
+			for (const struct keyword_def *key = *keys; key->name; key++) {
+				const bool ignored = key->read == warn_and_skip ||
+						     key->read == skip_silently;
 				const struct keyword keyword = {
 					.block = (*type)->name,
 					.name = key->name,

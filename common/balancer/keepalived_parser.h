@@ -14,89 +14,89 @@
 #include "balancer/formats.h"
 #include "balancer/keepalived_lines.h"
 
-struct ka_parser;
+struct parser;
 
 /*
- * A keyword has one of two handlers. A ka_value_handler receives the line's single value, whose absence is an
- * error; a ka_line_handler parses the line itself. Both return 0 or -errno.
+ * A keyword has one of two handlers. A value_handler receives the line's single value, whose absence is an
+ * error; a line_handler parses the line itself. Both return 0 or -errno.
  */
-typedef int ka_value_handler(struct ka_parser *ka, const char *value);
-typedef int ka_line_handler(struct ka_parser *ka, const struct ka_line *line);
+typedef int value_handler(struct parser *p, const char *value);
+typedef int line_handler(struct parser *p, const struct ka_line *line);
 
-struct ka_keyword {
+struct keyword_def {
 	const char *name;
 	const char *default_text; /* description of the default, or NULL */
-	ka_value_handler *set;
-	ka_line_handler *read;
-	const struct ka_block_type *block; /* instead of a handler: the block that it opens */
-	size_t object, offset, size;	   /* the field to set; see KA_FIELD */
-	long long min, max;		   /* of a number; a duration has only a minimum, in ms */
+	value_handler *set;
+	line_handler *read;
+	const struct block_type *block; /* instead of a handler: the block that it opens */
+	size_t object, offset, size;	/* the field to set; see FIELD_OF */
+	long long min, max;		/* of a number; a duration has only a minimum, in ms */
 	const char *note; /* for a keyword without effect: the reason; otherwise NULL */
 };
 
-/* In a row of a table: names the field ka->pointer->member, which ka_field() then returns. */
-#define KA_FIELD(pointer, member)                                                                  \
-	.object = offsetof(struct ka_parser, pointer),                                             \
-	.offset = offsetof(__typeof__(*((struct ka_parser *)NULL)->pointer), member),              \
-	.size = sizeof(((struct ka_parser *)NULL)->pointer->member)
-#define KA_NUMBER(pointer, member, lowest, highest)                                                \
-	.set = ka_set_number, KA_FIELD(pointer, member), .min = (lowest), .max = (highest)
-#define KA_DURATION(pointer, member) .set = ka_set_duration, KA_FIELD(pointer, member)
+/* In a row of a table: names the field p->pointer->member, which keyword_field() then returns. */
+#define FIELD_OF(pointer, member)                                                                  \
+	.object = offsetof(struct parser, pointer),                                                \
+	.offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),                 \
+	.size = sizeof(((struct parser *)NULL)->pointer->member)
+#define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
+	.set = store_number, FIELD_OF(pointer, member), .min = (lowest), .max = (highest)
+#define DURATION_FIELD(pointer, member) .set = store_duration, FIELD_OF(pointer, member)
 
-struct ka_block_type {
-	const char *name;		  /* NULL: the top level of the file */
-	const struct ka_keyword *keys[4]; /* NULL-terminated; each table ends with an empty row */
+struct block_type {
+	const char *name;		   /* NULL: the top level of the file */
+	const struct keyword_def *keys[4]; /* NULL-terminated; each table ends with an empty row */
 };
 
 /* A block that is being parsed, linked to the block that encloses it. */
-struct ka_open_block {
-	const struct ka_block_type *type;
-	const struct ka_open_block *parent;
+struct open_block {
+	const struct block_type *type;
+	const struct open_block *parent;
 };
 
-#define KA_UNSET (-1)
+#define VALUE_UNSET (-1)
 
-enum ka_check_type {
-	KA_HTTP_GET,
-	KA_SSL_GET,
-	KA_TCP_CHECK,
-	KA_SMTP_CHECK,
-	KA_DNS_CHECK,
-	KA_UDP_CHECK,
-	KA_PING_CHECK,
-	KA_MISC_CHECK,
-	KA_FILE_CHECK,
-	KA_CHECK_TYPE_COUNT
+enum check_block_type {
+	BLOCK_HTTP_GET,
+	BLOCK_SSL_GET,
+	BLOCK_TCP_CHECK,
+	BLOCK_SMTP_CHECK,
+	BLOCK_DNS_CHECK,
+	BLOCK_UDP_CHECK,
+	BLOCK_PING_CHECK,
+	BLOCK_MISC_CHECK,
+	BLOCK_FILE_CHECK,
+	CHECK_BLOCK_TYPE_COUNT
 };
 
-struct ka_inherited_options {
-	long long delay_loop, connect_timeout, delay_before_retry, warmup; /* ms or KA_UNSET */
+struct inherited_options {
+	long long delay_loop, connect_timeout, delay_before_retry, warmup; /* ms or VALUE_UNSET */
 	long long retry;
 	const char *virtualhost;
-	int alpha, inhibit; /* 0, 1 or KA_UNSET */
+	int alpha, inhibit; /* 0, 1 or VALUE_UNSET */
 };
 
-#define KA_INHERITED_INIT                                                                          \
-	((struct ka_inherited_options){KA_UNSET, KA_UNSET, KA_UNSET, KA_UNSET, KA_UNSET, NULL,     \
-				       KA_UNSET, KA_UNSET})
+#define INHERITED_OPTIONS_INIT                                                                     \
+	((struct inherited_options){VALUE_UNSET, VALUE_UNSET, VALUE_UNSET, VALUE_UNSET,            \
+				    VALUE_UNSET, NULL, VALUE_UNSET, VALUE_UNSET})
 
 /* Connection settings of a check. Unset values are inherited from the real server. */
-struct ka_connection {
+struct connect_options {
 	struct inet address, bind;
 	uint16_t port, bind_port;
 	const char *device;
 	uint32_t fwmark;
-	long long timeout; /* ms or KA_UNSET */
+	long long timeout; /* ms or VALUE_UNSET */
 };
 
-#define KA_CONNECTION_INIT ((struct ka_connection){.timeout = KA_UNSET})
+#define CONNECT_OPTIONS_INIT ((struct connect_options){.timeout = VALUE_UNSET})
 
-struct ka_check {
+struct check_block {
 	struct reader at;
 	struct check config;
-	struct ka_inherited_options inherited;
+	struct inherited_options inherited;
 	/* the check's own settings, and those of SMTP_CHECK's host blocks */
-	struct ka_connection connection, *hosts;
+	struct connect_options connection, *hosts;
 	size_t host_count;
 	long long retry_default;
 	long long delay_default; /* ms before a retry; 0: delay_loop */
@@ -106,25 +106,25 @@ struct ka_check {
 	const char *file, *factor;  /* FILE_CHECK: the file, and the multiplier for its value */
 };
 
-struct ka_server {
+struct real_server {
 	struct reader at;
-	struct lb_server config; /* still without checks; its weight may be KA_UNSET */
-	struct ka_inherited_options inherited;
+	struct lb_server config; /* still without checks; its weight may be VALUE_UNSET */
+	struct inherited_options inherited;
 	bool has_method; /* the block sets its own forwarding method */
-	struct ka_check *checks;
+	struct check_block *checks;
 	size_t check_count;
 };
 
-struct ka_virtual_server {
+struct virtual_server {
 	struct reader at; /* position of its first line */
 	struct lb_service config;
 	const char *group;	   /* name of its group, or NULL */
 	int family;		   /* 0: derived from the servers */
 	struct ipvs_server method; /* only the forwarding fields are used */
-	struct ka_inherited_options inherited;
-	const struct ka_globals *globals; /* may be set anywhere in the file */
-	long long weight;		  /* default weight of its servers */
-	struct ka_server *servers;
+	struct inherited_options inherited;
+	const struct global_options *globals; /* may be set anywhere in the file */
+	long long weight;		      /* default weight of its servers */
+	struct real_server *servers;
 	size_t server_count;
 	/* sorry_server; not configured if it has neither address nor name */
 	struct lb_server sorry;
@@ -132,27 +132,27 @@ struct ka_virtual_server {
 };
 
 /* The addresses and marks of a virtual_server_group. */
-struct ka_group {
+struct address_group {
 	const char *name;
 	/* family 0 means a firewall mark that uses the service's address family */
 	struct ipvs_key *keys;
 	size_t key_count;
 };
 
-struct ka_track_file {
+struct track_file {
 	const char *name, *path, *factor;
 };
 
 /* The regex of a url block. Its options may come before or after it. */
-struct ka_regex {
+struct url_regex {
 	const char *pattern;
 	char pcre_verbs[80],
 		letters[16]; /* regex_options in PCRE2 syntax, such as "(*UTF)" and "im" */
-	/* regex_min_offset and regex_max_offset; `to` may be KA_UNSET */
+	/* regex_min_offset and regex_max_offset; `to` may be VALUE_UNSET */
 	long long from, to;
 };
 
-struct ka_globals {
+struct global_options {
 	const char *script_user;
 	/* the SSL block, which applies to every SSL_GET */
 	struct check_certificate client;
@@ -160,87 +160,86 @@ struct ka_globals {
 };
 
 /* virtual, server, check and the like point to the blocks that are open. */
-struct ka_parser {
+struct parser {
 	struct reader *at; /* the current file and line */
 	struct ka_lines lines;
 	size_t next;
-	const struct ka_keyword *keyword; /* of the current line */
-	const struct ka_open_block *level;
-	struct ka_virtual_server *virtuals, *virtual;
+	const struct keyword_def *keyword; /* of the current line */
+	const struct open_block *level;
+	struct virtual_server *virtuals, *virtual;
 	size_t virtual_count;
-	struct ka_server *server;
-	struct ka_check *check;
-	struct ka_connection *connection;
+	struct real_server *server;
+	struct check_block *check;
+	struct connect_options *connection;
 	struct check_url *url;
-	struct ka_regex *regex;
-	struct ka_inherited_options *inherited; /* of the innermost open block */
-	struct ka_group *groups;
+	struct url_regex *regex;
+	struct inherited_options *inherited; /* of the innermost open block */
+	struct address_group *groups;
 	size_t group_count;
-	struct ka_track_file *track_files, *track_file;
+	struct track_file *track_files, *track_file;
 	size_t track_file_count;
-	struct ka_globals *globals;
+	struct global_options *globals;
 	size_t server_count; /* total over all services */
 	/* why a virtual_server was ignored; reported as an error if no service remains */
 	char ignored_reason[200];
 	struct reader ignored_at;
 };
 
-void *ka_field(const struct ka_parser *ka);
+void *keyword_field(const struct parser *p);
 
 /* Handlers that set the keyword's field. An invalid value causes a warning and changes nothing. */
-ka_value_handler ka_set_number, ka_set_string;
-ka_value_handler ka_set_duration; /* fractional seconds to milliseconds, capped at one day */
-ka_line_handler ka_read_string;	  /* a missing value is only a warning, as in keepalived */
-ka_line_handler ka_read_boolean;  /* true, on, yes or no value; false, off or no */
-ka_line_handler ka_read_flag; /* always enables its option, even if a value such as "off" follows */
-ka_line_handler ka_read_weight_factor; /* the multiplier of a tracked file: "N" or "N reverse" */
+value_handler store_number, store_string;
+value_handler store_duration;	/* fractional seconds to milliseconds, capped at one day */
+line_handler read_string_value; /* a missing value is only a warning, as in keepalived */
+line_handler read_boolean;	/* true, on, yes or no value; false, off or no */
+line_handler read_flag; /* always enables its option, even if a value such as "off" follows */
+line_handler read_weight_factor; /* the multiplier of a tracked file: "N" or "N reverse" */
 
 /* Block types and tables that are shared between files. */
-extern const struct ka_block_type ka_virtual_server_type, ka_real_server_type;
-extern const struct ka_keyword ka_check_keywords[]; /* a real_server's check blocks */
-extern const struct ka_block_type ka_check_types[KA_CHECK_TYPE_COUNT], ka_url_type,
-	ka_smtp_host_type;
+extern const struct block_type virtual_server_block_type, real_server_block_type;
+extern const struct keyword_def check_block_keywords[]; /* a real_server's check blocks */
+extern const struct block_type check_block_types[CHECK_BLOCK_TYPE_COUNT], url_block_type,
+	smtp_host_block_type;
 
-ka_line_handler ka_read_virtual, ka_read_group;
+line_handler read_virtual_server, read_server_group;
 
 /* Adds the collected services to the configuration. Returns 0 or -errno. */
-int ka_build_services(struct ka_parser *ka);
+int keepalived_build_services(struct parser *p);
 
 /* All block types, NULL-terminated, for keepalived_keywords(). */
-extern const struct ka_block_type *const ka_block_types[];
+extern const struct block_type *const all_block_types[];
 
 /*
  * Parses the block that follows `line`. If the { is missing, the block is empty, unless keywords of
  * this block type follow. Returns 0 or -errno.
  */
-int ka_parse_block(struct ka_parser *ka, const struct ka_block_type *type,
-		   const struct ka_line *line);
+int parse_block(struct parser *p, const struct block_type *type, const struct ka_line *line);
 
 /* Parses lines up to the end of the open block, or of the file at the top level. */
-int ka_parse_body(struct ka_parser *ka, const struct ka_block_type *type);
+int parse_block_body(struct parser *p, const struct block_type *type);
 
 /* Advances to the next line. Returns NULL at the end of the input. */
-const struct ka_line *ka_next_line(struct ka_parser *ka);
+const struct ka_line *parser_next_line(struct parser *p);
 
-/* Handlers that skip a keyword that has no effect: ka_ignore with a warning, ka_skip silently. */
-ka_line_handler ka_ignore, ka_skip;
+/* Handlers that skip a keyword that has no effect: warn_and_skip with a warning, skip_silently silently. */
+line_handler warn_and_skip, skip_silently;
 
 /* Returns the line's single value, or NULL with the fault set if it is missing. */
-const char *ka_line_value(struct ka_parser *ka, const struct ka_line *line);
+const char *line_single_value(struct parser *p, const struct ka_line *line);
 
 /* Parses a number as keepalived does. If it is invalid, adds a warning and returns false. */
-bool ka_parse_number(struct ka_parser *ka, const struct ka_keyword *key, const char *text,
-		     long long min, long long max, long long *ret_number);
+bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const char *text,
+			  long long min, long long max, long long *ret_number);
 
 /* Parses an address, ignoring any prefix length or range. Adds no warning. */
-bool ka_parse_address(const char *text, struct inet *ret_address);
+bool parse_lenient_address(const char *text, struct inet *ret_address);
 
 /* Parses a port number or service name. A NULL text gives 0. */
-bool ka_parse_port(struct ka_parser *ka, const char *text, uint16_t *ret_port);
+bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port);
 
 /*
  * Parses the program after the keyword and the optional user after that. If keepalived would not
  * run the program, adds a warning and leaves *ret_command NULL. Returns 0 or -errno.
  */
-int ka_parse_program(struct ka_parser *ka, const struct ka_line *line,
-		     const char *const **ret_command, const char **ret_user);
+int parse_script_command(struct parser *p, const struct ka_line *line,
+			 const char *const **ret_command, const char **ret_user);

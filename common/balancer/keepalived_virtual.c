@@ -12,10 +12,10 @@
 #include "balancer/pool.h"
 
 /* Parses the options after TUN, such as "type gue port 5555 csum". */
-static void parse_tunnel_options(struct ka_parser *ka, const struct ka_line *line,
+static void parse_tunnel_options(struct parser *p, const struct ka_line *line,
 				 struct ipvs_server *to)
 {
-	static const struct ka_keyword port_key = {.name = "port"};
+	static const struct keyword_def port_key = {.name = "port"};
 
 	for (size_t i = 2; line->words[i]; i++) {
 		const char *word = line->words[i], *value = line->words[i + 1];
@@ -23,9 +23,10 @@ static void parse_tunnel_options(struct ka_parser *ka, const struct ka_line *lin
 		long long port;
 
 		if (!strcmp(type, "ipip") || !strcmp(type, "gue") || !strcmp(type, "gre")) {
-			(void)reader_parse_forwarding(ka->at, line->words[++i], to);
+			(void)reader_parse_forwarding(p->at, line->words[++i], to);
 		} else if (!strcmp(word, "port") && value) {
-			if (ka_parse_number(ka, &port_key, line->words[++i], 1, UINT16_MAX, &port))
+			if (parse_lenient_number(p, &port_key, line->words[++i], 1, UINT16_MAX,
+						 &port))
 				to->tunnel_port = (uint16_t)port;
 		} else if (!strcmp(word, "csum")) {
 			to->tunnel_flags = IP_VS_TUNNEL_ENCAP_FLAG_CSUM;
@@ -34,23 +35,22 @@ static void parse_tunnel_options(struct ka_parser *ka, const struct ka_line *lin
 		} else if (!strcmp(word, "nocsum")) {
 			to->tunnel_flags = 0;
 		} else {
-			reader_warn(ka->at, "ignoring unknown tunnel option '%.40s'", word);
+			reader_warn(p->at, "ignoring unknown tunnel option '%.40s'", word);
 		}
 	}
 }
 
 /* Parses NAT, DR or TUN, which must be uppercase, for a service, a server or the sorry server. */
-static int read_forwarding_method(struct ka_parser *ka, const struct ka_line *line)
+static int read_forwarding_method(struct parser *p, const struct ka_line *line)
 {
-	const char *value = line->count > 1 ? line->words[1] : ka_line_value(ka, line);
-	struct ipvs_server *to = ka_field(ka);
-	const bool sorry = to == &ka->virtual->sorry.server;
+	const char *value = line->count > 1 ? line->words[1] : line_single_value(p, line);
+	struct ipvs_server *to = keyword_field(p);
+	const bool sorry = to == &p->virtual->sorry.server;
 
 	if (!value)
 		return -EINVAL;
-	if (sorry && !to->address.family && !ka->virtual->sorry.name) {
-		reader_warn(ka->at, "%s is ignored: it must follow sorry_server",
-			    ka->keyword->name);
+	if (sorry && !to->address.family && !p->virtual->sorry.name) {
+		reader_warn(p->at, "%s is ignored: it must follow sorry_server", p->keyword->name);
 		return 0;
 	}
 	if (!strcmp(value, "NAT")) {
@@ -59,211 +59,212 @@ static int read_forwarding_method(struct ka_parser *ka, const struct ka_line *li
 		to->forward = IPVS_DIRECT;
 	} else if (!strcmp(value, "TUN")) {
 		to->forward = IPVS_TUNNEL;
-		parse_tunnel_options(ka, line, to);
+		parse_tunnel_options(p, line, to);
 	} else {
 		reader_warn(
-			ka->at,
+			p->at,
 			"%s must be NAT, DR or TUN, in capitals, not '%.40s': the line is ignored (the default is NAT)",
-			ka->keyword->name, value);
+			p->keyword->name, value);
 		return 0;
 	}
 	if (sorry)
-		ka->virtual->has_sorry_method = true;
-	else if (ka->server)
-		ka->server->has_method = true;
+		p->virtual->has_sorry_method = true;
+	else if (p->server)
+		p->server->has_method = true;
 	return 0;
 }
 
 /* Parses a notification script for a state change of the service or the server. */
-static int read_notify(struct ka_parser *ka, const struct ka_line *line)
+static int read_notify(struct parser *p, const struct ka_line *line)
 {
-	const char *const **to = ka_field(ka);
+	const char *const **to = keyword_field(p);
 	const char *user = NULL;
 	int r;
 
 	if (*to) {
-		reader_warn(ka->at, "ignoring duplicate %s", ka->keyword->name);
+		reader_warn(p->at, "ignoring duplicate %s", p->keyword->name);
 		return 0;
 	}
-	r = ka_parse_program(ka, line, to, &user);
+	r = parse_script_command(p, line, to, &user);
 	if (!r && user)
-		reader_warn(ka->at, "%s runs as root, not as %.40s", ka->keyword->name, user);
+		reader_warn(p->at, "%s runs as root, not as %.40s", p->keyword->name, user);
 	return r;
 }
 
 #define NOTE_NO_SNMP "SNMP is not supported"
 #define DEFAULT_INHERITED "inherited from virtual_server"
 
-static const struct ka_keyword real_server_keys[] = {
+static const struct keyword_def real_server_keys[] = {
 	{"weight", "inherited from virtual_server, or 1",
-	 KA_NUMBER(server, config.server.weight, 0, INT32_MAX)},
+	 NUMBER_FIELD(server, config.server.weight, 0, INT32_MAX)},
 	{"lvs_method", DEFAULT_INHERITED, .read = read_forwarding_method,
-	 KA_FIELD(server, config.server)},
-	{"uthreshold", "0: none", KA_NUMBER(server, config.server.upper, 0, UINT32_MAX)},
-	{"lthreshold", "0: none", KA_NUMBER(server, config.server.lower, 0, UINT32_MAX)},
-	{"inhibit_on_failure", DEFAULT_INHERITED, .read = ka_read_boolean,
-	 KA_FIELD(inherited, inhibit)},
-	{"notify_up", .read = read_notify, KA_FIELD(server, config.notify_up)},
-	{"notify_down", .read = read_notify, KA_FIELD(server, config.notify_down)},
-	{"alpha", DEFAULT_INHERITED, .read = ka_read_boolean, KA_FIELD(inherited, alpha)},
-	{"retry", DEFAULT_INHERITED, KA_NUMBER(inherited, retry, 1, UINT32_MAX)},
-	{"delay_before_retry", DEFAULT_INHERITED, KA_DURATION(inherited, delay_before_retry)},
-	{"warmup", DEFAULT_INHERITED, KA_DURATION(inherited, warmup)},
-	{"connect_timeout", DEFAULT_INHERITED, KA_DURATION(inherited, connect_timeout), .min = 1},
-	{"delay_loop", DEFAULT_INHERITED, KA_DURATION(inherited, delay_loop), .min = 1},
-	{"smtp_alert", .read = ka_ignore, .note = NOTE_NOTIFY},
-	{"virtualhost", DEFAULT_INHERITED, .read = ka_read_string,
-	 KA_FIELD(inherited, virtualhost)},
-	{"snmp_name", .read = ka_ignore, .note = NOTE_NO_SNMP},
+	 FIELD_OF(server, config.server)},
+	{"uthreshold", "0: none", NUMBER_FIELD(server, config.server.upper, 0, UINT32_MAX)},
+	{"lthreshold", "0: none", NUMBER_FIELD(server, config.server.lower, 0, UINT32_MAX)},
+	{"inhibit_on_failure", DEFAULT_INHERITED, .read = read_boolean,
+	 FIELD_OF(inherited, inhibit)},
+	{"notify_up", .read = read_notify, FIELD_OF(server, config.notify_up)},
+	{"notify_down", .read = read_notify, FIELD_OF(server, config.notify_down)},
+	{"alpha", DEFAULT_INHERITED, .read = read_boolean, FIELD_OF(inherited, alpha)},
+	{"retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"delay_before_retry", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_before_retry)},
+	{"warmup", DEFAULT_INHERITED, DURATION_FIELD(inherited, warmup)},
+	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(inherited, connect_timeout),
+	 .min = 1},
+	{"delay_loop", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_loop), .min = 1},
+	{"smtp_alert", .read = warn_and_skip, .note = NOTE_NOTIFY},
+	{"virtualhost", DEFAULT_INHERITED, .read = read_string_value,
+	 FIELD_OF(inherited, virtualhost)},
+	{"snmp_name", .read = warn_and_skip, .note = NOTE_NO_SNMP},
 	{.name = NULL},
 };
 
-const struct ka_block_type ka_real_server_type = {"real_server",
-						  {real_server_keys, ka_check_keywords}};
+const struct block_type real_server_block_type = {"real_server",
+						  {real_server_keys, check_block_keywords}};
 
 /* Parses a server's address and port. Unlike keepalived, this also accepts a host name. */
-static bool parse_server_address(struct ka_parser *ka, const struct ka_line *line,
+static bool parse_server_address(struct parser *p, const struct ka_line *line,
 				 struct lb_server *server)
 {
 	const char *text = line->words[1];
 
-	if (!ka_parse_port(ka, line->words[2], &server->server.port)) {
-		reader_warn(ka->at, "%s is ignored: '%.40s' is not a valid port", line->words[0],
+	if (!parse_lenient_port(p, line->words[2], &server->server.port)) {
+		reader_warn(p->at, "%s is ignored: '%.40s' is not a valid port", line->words[0],
 			    line->words[2]);
 		return false;
 	}
-	if (ka_parse_address(text, &server->server.address))
+	if (parse_lenient_address(text, &server->server.address))
 		return true;
 	if (!host_name_is_valid(text)) {
-		reader_warn(ka->at, "%s is ignored: '%.60s' is not a valid address", line->words[0],
+		reader_warn(p->at, "%s is ignored: '%.60s' is not a valid address", line->words[0],
 			    text);
 		return false;
 	}
 	reader_warn(
-		ka->at,
+		p->at,
 		"%s: host name %.60s will be resolved; keepalived ignores servers given by name",
 		line->words[0], text);
-	return !reader_parse_host(ka->at, text, server);
+	return !reader_parse_host(p->at, text, server);
 }
 
-static int read_real_server(struct ka_parser *ka, const struct ka_line *line)
+static int read_real_server(struct parser *p, const struct ka_line *line)
 {
-	struct ka_virtual_server *v = ka->virtual;
+	struct virtual_server *v = p->virtual;
 	int r;
 
 	if (line->count < 2)
-		return reader_error(ka->at, "real_server needs an address and a port");
-	if (pool_grow(ka->at->lb_config, &v->servers, v->server_count, sizeof(*v->servers)))
+		return reader_error(p->at, "real_server needs an address and a port");
+	if (pool_grow(p->at->lb_config, &v->servers, v->server_count, sizeof(*v->servers)))
 		return -ENOMEM;
-	ka->server = &v->servers[v->server_count];
-	*ka->server = (struct ka_server){.inherited = KA_INHERITED_INIT, .at = *ka->at};
-	ka->server->config.server.weight = KA_UNSET;
-	if (parse_server_address(ka, line, &ka->server->config)) {
+	p->server = &v->servers[v->server_count];
+	*p->server = (struct real_server){.inherited = INHERITED_OPTIONS_INIT, .at = *p->at};
+	p->server->config.server.weight = VALUE_UNSET;
+	if (parse_server_address(p, line, &p->server->config)) {
 		v->server_count++;
-		ka->inherited = &ka->server->inherited;
-		r = ka_parse_block(ka, &ka_real_server_type, line);
+		p->inherited = &p->server->inherited;
+		r = parse_block(p, &real_server_block_type, line);
 	} else {
-		r = ka_skip(ka, line);
+		r = skip_silently(p, line);
 	}
-	ka->server = NULL;
-	ka->inherited = &v->inherited;
+	p->server = NULL;
+	p->inherited = &v->inherited;
 	return r;
 }
 
-static int read_sorry_server(struct ka_parser *ka, const struct ka_line *line)
+static int read_sorry_server(struct parser *p, const struct ka_line *line)
 {
 	struct lb_server sorry = {.id = 0};
 
 	if (line->count < 2)
-		return reader_error(ka->at, "sorry_server needs an address and a port");
-	if (!parse_server_address(ka, line, &sorry))
+		return reader_error(p->at, "sorry_server needs an address and a port");
+	if (!parse_server_address(p, line, &sorry))
 		return 0;
-	ka->virtual->sorry = sorry;
-	ka->virtual->has_sorry_method = false;
+	p->virtual->sorry = sorry;
+	p->virtual->has_sorry_method = false;
 	return 0;
 }
 
-static int set_scheduler(struct ka_parser *ka, const char *value)
+static int set_scheduler(struct parser *p, const char *value)
 {
-	struct ipvs_service *service = &ka->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.service;
 
 	if (scheduler_is_known(value))
-		return reader_parse_scheduler(ka->at, value, service);
+		return reader_parse_scheduler(p->at, value, service);
 	reader_warn(
-		ka->at,
+		p->at,
 		"%s: unknown scheduler '%.40s', using %s (valid: rr wrr lc wlc lblc lblcr sh mh dh fo ovf sed nq twos)",
-		ka->keyword->name, value, service->scheduler);
+		p->keyword->name, value, service->scheduler);
 	return 0;
 }
 
-static int read_service_flag(struct ka_parser *ka, const struct ka_line *line)
+static int read_service_flag(struct parser *p, const struct ka_line *line)
 {
-	struct ipvs_service *service = &ka->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.service;
 	const char *flag = line->words[0];
 	const bool needs_scheduler = !strncmp(flag, "sh-", 3) || !strncmp(flag, "mh-", 3);
 
 	if (!needs_scheduler || (!strncmp(service->scheduler, flag, 2) && !service->scheduler[2]))
-		return reader_parse_flag(ka->at, flag, service);
-	reader_warn(ka->at, "%s has no effect: it must follow lb_algo %.2s", flag, flag);
+		return reader_parse_flag(p->at, flag, service);
+	reader_warn(p->at, "%s has no effect: it must follow lb_algo %.2s", flag, flag);
 	return 0;
 }
 
-static int set_protocol(struct ka_parser *ka, const char *value)
+static int set_protocol(struct parser *p, const char *value)
 {
 	const int protocol = protocol_from_name(value);
 
 	if (protocol)
-		ka->virtual->config.service.key.protocol = protocol;
+		p->virtual->config.service.key.protocol = protocol;
 	else
-		reader_warn(ka->at, "protocol must be TCP, UDP or SCTP, not '%.40s'", value);
+		reader_warn(p->at, "protocol must be TCP, UDP or SCTP, not '%.40s'", value);
 	return 0;
 }
 
-static int set_ip_family(struct ka_parser *ka, const char *value)
+static int set_ip_family(struct parser *p, const char *value)
 {
 	const int family = !strcmp(value, "inet")  ? AF_INET :
 			   !strcmp(value, "inet6") ? AF_INET6 :
 						     0;
 
-	if (!family || (ka->virtual->family && ka->virtual->family != family))
+	if (!family || (p->virtual->family && p->virtual->family != family))
 		reader_warn(
-			ka->at,
+			p->at,
 			"ip_family '%.40s' is ignored: it must be inet or inet6, and match the address",
 			value);
 	else
-		ka->virtual->family = family;
+		p->virtual->family = family;
 	return 0;
 }
 
-static int read_persistence(struct ka_parser *ka, const struct ka_line *line)
+static int read_persistence(struct parser *p, const struct ka_line *line)
 {
-	struct ipvs_service *service = &ka->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.service;
 	const char *value = line->words[1];
 	long long seconds = 360;
 
 	/* Like keepalived, ignore 0 and keep the previous value. */
 	if (value && !value[strspn(value, "0")])
 		return 0;
-	if (!value || ka_parse_number(ka, ka->keyword, value, 1, 31 * 86400LL, &seconds))
+	if (!value || parse_lenient_number(p, p->keyword, value, 1, 31 * 86400LL, &seconds))
 		service->persistence = (uint32_t)seconds;
 	return 0;
 }
 
-static int set_persistence_granularity(struct ka_parser *ka, const char *value)
+static int set_persistence_granularity(struct parser *p, const char *value)
 {
-	struct ka_virtual_server *v = ka->virtual;
+	struct virtual_server *v = p->virtual;
 	int family = v->family;
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
 	if (host_mask_parse(value, family, &v->config.service.host_mask)) {
-		reader_warn(ka->at, "persistence_granularity '%.40s' is ignored: it must be %s",
+		reader_warn(p->at, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
 	}
 	if (family == AF_INET && !strchr(value, '.'))
 		reader_warn(
-			ka->at,
+			p->at,
 			"persistence_granularity %s is read as a prefix length; keepalived reads it as the netmask 0.0.0.%s",
 			value, value);
 	v->family = family;
@@ -272,40 +273,41 @@ static int set_persistence_granularity(struct ka_parser *ka, const char *value)
 	return 0;
 }
 
-static int set_persistence_engine(struct ka_parser *ka, const char *value)
+static int set_persistence_engine(struct parser *p, const char *value)
 {
-	struct ipvs_service *service = &ka->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.service;
 
 	if (snprintf(service->engine, sizeof(service->engine), "%s", value) >=
 	    (int)sizeof(service->engine))
-		reader_warn(ka->at, "persistence_engine is too long and was truncated to %s",
+		reader_warn(p->at, "persistence_engine is too long and was truncated to %s",
 			    service->engine);
 	return 0;
 }
 
-static int set_quorum(struct ka_parser *ka, const char *value)
+static int set_quorum(struct parser *p, const char *value)
 {
 	long long number;
 
-	if (ka_parse_number(ka, ka->keyword, value, ka->keyword->min, UINT32_MAX, &number))
-		*(int *)ka_field(ka) = number < INT32_MAX ? (int)number : INT32_MAX;
+	if (parse_lenient_number(p, p->keyword, value, p->keyword->min, UINT32_MAX, &number))
+		*(int *)keyword_field(p) = number < INT32_MAX ? (int)number : INT32_MAX;
 	return 0;
 }
 
 #define DEFAULT_PER_CHECK_TYPE "depends on the check type"
 
-static const struct ka_keyword virtual_server_keys[] = {
+static const struct keyword_def virtual_server_keys[] = {
 	{"real_server", .read = read_real_server},
 	{"ip_family", "derived from the addresses", .set = set_ip_family},
-	{"retry", DEFAULT_PER_CHECK_TYPE, KA_NUMBER(inherited, retry, 1, UINT32_MAX)},
-	{"delay_before_retry", DEFAULT_PER_CHECK_TYPE, KA_DURATION(inherited, delay_before_retry)},
-	{"warmup", "delay_loop", KA_DURATION(inherited, warmup)},
-	{"connect_timeout", "5 s", KA_DURATION(inherited, connect_timeout), .min = 1},
-	{"delay_loop", "60 s", KA_DURATION(inherited, delay_loop), .min = 1},
-	{"inhibit_on_failure", "off", .read = ka_read_flag, KA_FIELD(inherited, inhibit)},
+	{"retry", DEFAULT_PER_CHECK_TYPE, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"delay_before_retry", DEFAULT_PER_CHECK_TYPE,
+	 DURATION_FIELD(inherited, delay_before_retry)},
+	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup)},
+	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout), .min = 1},
+	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop), .min = 1},
+	{"inhibit_on_failure", "off", .read = read_flag, FIELD_OF(inherited, inhibit)},
 	{"lb_algo", "wlc", .set = set_scheduler},
 	{"lvs_sched", "wlc", .set = set_scheduler},
-	{"hashed", .read = ka_ignore, .note = "the kernel sets it automatically"},
+	{"hashed", .read = warn_and_skip, .note = "the kernel sets it automatically"},
 	{"ops", "off", .read = read_service_flag},
 	{"flag-1", "off", .read = read_service_flag},
 	{"flag-2", "off", .read = read_service_flag},
@@ -314,104 +316,106 @@ static const struct ka_keyword virtual_server_keys[] = {
 	{"sh-fallback", "off", .read = read_service_flag},
 	{"mh-port", "off", .read = read_service_flag},
 	{"mh-fallback", "off", .read = read_service_flag},
-	{"lb_kind", "NAT", .read = read_forwarding_method, KA_FIELD(virtual, method)},
-	{"lvs_method", "NAT", .read = read_forwarding_method, KA_FIELD(virtual, method)},
+	{"lb_kind", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, method)},
+	{"lvs_method", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, method)},
 	{"persistence_engine", "none", .set = set_persistence_engine},
 	{"persistence_timeout", "0: none; without a value 360 s", .read = read_persistence},
 	{"persistence_granularity", "a single address", .set = set_persistence_granularity},
 	{"protocol", "UDP", .set = set_protocol},
-	{"ha_suspend", .read = ka_ignore,
+	{"ha_suspend", .read = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
-	{"smtp_alert", .read = ka_ignore, .note = NOTE_NOTIFY},
-	{"virtualhost", .read = ka_read_string, KA_FIELD(inherited, virtualhost)},
-	{"snmp_name", .read = ka_ignore, .note = NOTE_NO_SNMP},
-	{"alpha", "off", .read = ka_read_flag, KA_FIELD(inherited, alpha)},
-	{"omega", "off", .read = ka_read_flag, KA_FIELD(virtual, config.omega)},
-	{"quorum_up", .read = read_notify, KA_FIELD(virtual, config.quorum_up)},
-	{"quorum_down", .read = read_notify, KA_FIELD(virtual, config.quorum_down)},
-	{"quorum", "1", .set = set_quorum, KA_FIELD(virtual, config.quorum), .min = 1},
-	{"hysteresis", "0", .set = set_quorum, KA_FIELD(virtual, config.hysteresis)},
-	{"weight", "1", KA_NUMBER(virtual, weight, 1, INT32_MAX)},
+	{"smtp_alert", .read = warn_and_skip, .note = NOTE_NOTIFY},
+	{"virtualhost", .read = read_string_value, FIELD_OF(inherited, virtualhost)},
+	{"snmp_name", .read = warn_and_skip, .note = NOTE_NO_SNMP},
+	{"alpha", "off", .read = read_flag, FIELD_OF(inherited, alpha)},
+	{"omega", "off", .read = read_flag, FIELD_OF(virtual, config.omega)},
+	{"quorum_up", .read = read_notify, FIELD_OF(virtual, config.quorum_up)},
+	{"quorum_down", .read = read_notify, FIELD_OF(virtual, config.quorum_down)},
+	{"quorum", "1", .set = set_quorum, FIELD_OF(virtual, config.quorum), .min = 1},
+	{"hysteresis", "0", .set = set_quorum, FIELD_OF(virtual, config.hysteresis)},
+	{"weight", "1", NUMBER_FIELD(virtual, weight, 1, INT32_MAX)},
 	{"sorry_server", "none", .read = read_sorry_server},
-	{"sorry_server_inhibit", .read = ka_ignore,
+	{"sorry_server_inhibit", .read = warn_and_skip,
 	 .note = "the sorry server is in the table only while it is in use"},
 	{"sorry_server_lvs_method", "lb_kind", .read = read_forwarding_method,
-	 KA_FIELD(virtual, sorry.server)},
+	 FIELD_OF(virtual, sorry.server)},
 	{.name = NULL},
 };
 
-const struct ka_block_type ka_virtual_server_type = {"virtual_server", {virtual_server_keys}};
+const struct block_type virtual_server_block_type = {"virtual_server", {virtual_server_keys}};
 
-static bool parse_fwmark(struct ka_parser *ka, const char *text, struct ipvs_key *key)
+static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *key)
 {
-	static const struct ka_keyword keyword = {.name = "fwmark"};
+	static const struct keyword_def keyword = {.name = "fwmark"};
 	long long mark;
 
-	if (!ka_parse_number(ka, &keyword, text ? text : "", 1, UINT32_MAX, &mark))
+	if (!parse_lenient_number(p, &keyword, text ? text : "", 1, UINT32_MAX, &mark))
 		return false;
 	key->fwmark = (uint32_t)mark;
 	return true;
 }
 
 /* Parses "ADDRESS PORT", "fwmark N" or "group NAME". Returns whether it is valid. */
-static bool parse_service_key(struct ka_parser *ka, const struct ka_line *line)
+static bool parse_service_key(struct parser *p, const struct ka_line *line)
 {
-	struct ipvs_key *key = &ka->virtual->config.service.key;
+	struct ipvs_key *key = &p->virtual->config.service.key;
 	const char *first = line->words[1], *value = line->count > 2 ? line->words[2] : "";
 
 	if (!strcmp(first, "group")) {
-		ka->virtual->group = value;
+		p->virtual->group = value;
 		return true;
 	}
 	if (!strcmp(first, "fwmark"))
-		return parse_fwmark(ka, value, key);
-	if (!ka_parse_address(first, &key->address) ||
-	    !ka_parse_port(ka, line->words[2], &key->port)) {
+		return parse_fwmark(p, value, key);
+	if (!parse_lenient_address(first, &key->address) ||
+	    !parse_lenient_port(p, line->words[2], &key->port)) {
 		(void)snprintf(
-			ka->ignored_reason, sizeof(ka->ignored_reason),
+			p->ignored_reason, sizeof(p->ignored_reason),
 			"virtual_server is ignored: '%.60s%s%.20s' is not a valid address and port",
 			first, *value ? " " : "", value);
-		ka->ignored_at = *ka->at;
-		reader_warn(ka->at, "%s", ka->ignored_reason);
+		p->ignored_at = *p->at;
+		reader_warn(p->at, "%s", p->ignored_reason);
 		return false;
 	}
-	key->family = ka->virtual->family = key->address.family;
+	key->family = p->virtual->family = key->address.family;
 	return true;
 }
 
-int ka_read_virtual(struct ka_parser *ka, const struct ka_line *line)
+int read_virtual_server(struct parser *p, const struct ka_line *line)
 {
 	if (line->count < 2 || (line->count < 3 && (!strcmp(line->words[1], "group") ||
 						    !strcmp(line->words[1], "fwmark"))))
 		return reader_error(
-			ka->at,
+			p->at,
 			"virtual_server needs an address and a port, fwmark and a number, or group and a name");
-	if (pool_grow(ka->at->lb_config, &ka->virtuals, ka->virtual_count, sizeof(*ka->virtuals)))
+	if (pool_grow(p->at->lb_config, &p->virtuals, p->virtual_count, sizeof(*p->virtuals)))
 		return -ENOMEM;
-	ka->virtual = &ka->virtuals[ka->virtual_count];
-	*ka->virtual = (struct ka_virtual_server){
-		.at = *ka->at, .inherited = KA_INHERITED_INIT, .globals = ka->globals, .weight = 1};
-	ka->virtual->config = (struct lb_service){
+	p->virtual = &p->virtuals[p->virtual_count];
+	*p->virtual = (struct virtual_server){.at = *p->at,
+					      .inherited = INHERITED_OPTIONS_INIT,
+					      .globals = p->globals,
+					      .weight = 1};
+	p->virtual->config = (struct lb_service){
 		.service.scheduler = "wlc", .quorum = 1, .file = line->file, .line = line->line};
-	ka->inherited = &ka->virtual->inherited;
-	if (!parse_service_key(ka, line))
-		return ka_skip(ka, line);
-	ka->virtual_count++;
-	return ka_parse_block(ka, &ka_virtual_server_type, line);
+	p->inherited = &p->virtual->inherited;
+	if (!parse_service_key(p, line))
+		return skip_silently(p, line);
+	p->virtual_count++;
+	return parse_block(p, &virtual_server_block_type, line);
 }
 
 /* virtual_server_group ------------------------------------------------------------------------- */
 
 #define GROUP_ADDRESSES_MAX 4096
 
-static int group_add(struct ka_parser *ka, struct ka_group *group, const struct ipvs_key *key)
+static int group_add(struct parser *p, struct address_group *group, const struct ipvs_key *key)
 {
 	if (group->key_count == GROUP_ADDRESSES_MAX)
 		return reader_error(
-			ka->at,
+			p->at,
 			"a group of more than %d addresses is not supported: use one fwmark service for all of them",
 			GROUP_ADDRESSES_MAX);
-	return POOL_PUSH(ka->at->lb_config, group->keys, group->key_count, *key) ? 0 : -ENOMEM;
+	return POOL_PUSH(p->at->lb_config, group->keys, group->key_count, *key) ? 0 : -ENOMEM;
 }
 
 /* Parses the end of a range: a full address, or only its last component. */
@@ -455,7 +459,7 @@ static bool network_last_address(const char *text, const struct inet *first, str
 }
 
 /* Parses "ADDRESS PORT", "ADDRESS-END PORT", "NET/LENGTH PORT" or "fwmark N inet6". */
-static int parse_group_entry(struct ka_parser *ka, struct ka_group *group,
+static int parse_group_entry(struct parser *p, struct address_group *group,
 			     const struct ka_line *line)
 {
 	const char *text = line->words[0];
@@ -467,24 +471,24 @@ static int parse_group_entry(struct ka_parser *ka, struct ka_group *group,
 	if (!strcmp(text, "fwmark")) {
 		if (line->count > 2 && *line->words[2])
 			key.family = strcmp(line->words[2], "inet6") ? AF_INET : AF_INET6;
-		return parse_fwmark(ka, line->words[1], &key) ? group_add(ka, group, &key) : 0;
+		return parse_fwmark(p, line->words[1], &key) ? group_add(p, group, &key) : 0;
 	}
-	valid = ka_parse_address(text, &key.address) &&
-		ka_parse_port(ka, line->words[1], &key.port);
+	valid = parse_lenient_address(text, &key.address) &&
+		parse_lenient_port(p, line->words[1], &key.port);
 	last = key.address;
 	if (valid && *suffix)
 		valid = *suffix == '-' ? parse_range_end(suffix + 1, &key.address, &last) :
 					 network_last_address(suffix + 1, &key.address, &last);
 	if (!valid || memcmp(key.address.bytes, last.bytes, sizeof(last.bytes)) > 0) {
 		reader_warn(
-			ka->at,
+			p->at,
 			"'%.60s%s%.10s' is ignored: it must be ADDRESS PORT, ADDRESS-END PORT, NET/LENGTH PORT or fwmark N",
 			text, line->count > 1 ? " " : "", line->count > 1 ? line->words[1] : "");
 		return 0;
 	}
 	key.family = key.address.family;
 	for (;;) {
-		const int r = group_add(ka, group, &key);
+		const int r = group_add(p, group, &key);
 
 		if (r || inet_same(&key.address, &last))
 			return r;
@@ -493,26 +497,26 @@ static int parse_group_entry(struct ka_parser *ka, struct ka_group *group,
 	}
 }
 
-int ka_read_group(struct ka_parser *ka, const struct ka_line *line)
+int read_server_group(struct parser *p, const struct ka_line *line)
 {
-	const char *name = ka_line_value(ka, line);
-	struct ka_group *group;
+	const char *name = line_single_value(p, line);
+	struct address_group *group;
 	int r = 0;
 
 	if (!name)
 		return -EINVAL;
-	if (pool_grow(ka->at->lb_config, &ka->groups, ka->group_count, sizeof(*group)))
+	if (pool_grow(p->at->lb_config, &p->groups, p->group_count, sizeof(*group)))
 		return -ENOMEM;
-	group = &ka->groups[ka->group_count++];
-	*group = (struct ka_group){.name = name};
+	group = &p->groups[p->group_count++];
+	*group = (struct address_group){.name = name};
 	if (!line->opens_block)
-		reader_warn(ka->at, "virtual_server_group %.40s is not followed by a block", name);
+		reader_warn(p->at, "virtual_server_group %.40s is not followed by a block", name);
 	while (!r && line->opens_block) {
-		const struct ka_line *entry = ka_next_line(ka);
+		const struct ka_line *entry = parser_next_line(p);
 
 		if (!entry || entry->closes_block)
 			break;
-		r = reader_recover(ka->at, parse_group_entry(ka, group, entry));
+		r = reader_recover(p->at, parse_group_entry(p, group, entry));
 	}
 	return r;
 }

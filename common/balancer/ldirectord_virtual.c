@@ -16,10 +16,10 @@
 
 #define PERL_PATH "/usr/bin/perl"
 #define HTTP_PREFIX "http://"
-#define LD_BLANKS " \t"
+#define BLANKS " \t"
 #define SEPARATORS " \t,"
 #define RANGE_SERVERS_MAX 4096 /* maximum number of servers in an address range */
-#define LD_WEIGHT_MAX 65535
+#define WEIGHT_MAX 65535
 #define DNS_PORT 53 /* the DNS port, whose protocol defaults to udp */
 #define SHELL_PATH "/bin/sh"
 
@@ -59,7 +59,7 @@ static const struct check_protocol {
  * Returns the protocol that service= names or, without service=, the one that uses the service's
  * port. Returns NULL if there is no such protocol.
  */
-static const struct check_protocol *find_protocol(const struct ld_virtual *v)
+static const struct check_protocol *find_protocol(const struct virtual_section *v)
 {
 	const uint16_t port = v->service.key.port;
 
@@ -70,7 +70,8 @@ static const struct check_protocol *find_protocol(const struct ld_virtual *v)
 	return NULL;
 }
 
-static struct reader position_of(const struct ld_virtual *v, const struct ld_value *option)
+static struct reader option_position(const struct virtual_section *v,
+				     const struct option_value *option)
 {
 	struct reader at = v->at;
 
@@ -79,15 +80,15 @@ static struct reader position_of(const struct ld_virtual *v, const struct ld_val
 	return at;
 }
 
-static bool is_udp(const struct ld_virtual *v)
+static bool is_udp(const struct virtual_section *v)
 {
 	return v->service.key.protocol == IPPROTO_UDP;
 }
 
-static int use_negotiate_check(const struct ld_virtual *v, struct check *check)
+static int use_negotiate_check(const struct virtual_section *v, struct check *check)
 {
 	const struct check_protocol *service = find_protocol(v);
-	const struct reader at = position_of(v, &v->service_name);
+	const struct reader at = option_position(v, &v->service_name);
 
 	if (!service && v->service_name.text)
 		return reader_error(
@@ -120,9 +121,9 @@ static int use_negotiate_check(const struct ld_virtual *v, struct check *check)
 	return 0;
 }
 
-static int use_external_check(const struct ld_virtual *v, bool perl, struct check *check)
+static int use_external_check(const struct virtual_section *v, bool perl, struct check *check)
 {
-	const struct reader at = position_of(v, &v->checkcommand);
+	const struct reader at = option_position(v, &v->checkcommand);
 	const char *command = v->checkcommand.text ? v->checkcommand.text : "/bin/true";
 	const char *const *words = pool_split_words(at.lb_config, command);
 	const char **argv = NULL;
@@ -141,11 +142,11 @@ static int use_external_check(const struct ld_virtual *v, bool perl, struct chec
 	return r;
 }
 
-static int select_check_type(const struct ld_virtual *v, struct check *check)
+static int select_check_type(const struct virtual_section *v, struct check *check)
 {
 	const char *type = v->checktype.text ? v->checktype.text : "negotiate";
-	const struct reader at = position_of(v, &v->checktype);
-	const bool numeric = strpbrk(type, LD_DIGITS);
+	const struct reader at = option_position(v, &v->checktype);
+	const bool numeric = strpbrk(type, DIGITS);
 
 	/* With a number, ldirectord negotiates only after that many connect checks. */
 	if (numeric)
@@ -176,7 +177,7 @@ static int select_check_type(const struct ld_virtual *v, struct check *check)
  * Returns the check's timeout. checktimeout and negotiatetimeout default to each other, first
  * within the service and then globally.
  */
-static long check_timeout_s(const struct ld_options *own, const struct ld_options *global,
+static long check_timeout_s(const struct shared_options *own, const struct shared_options *global,
 			    enum check_kind kind)
 {
 	const long global_connect = global->checktimeout ?: global->negotiatetimeout ?: 5;
@@ -192,7 +193,7 @@ static long check_timeout_s(const struct ld_options *own, const struct ld_option
 	return negotiate;
 }
 
-static void set_timing(const struct ld_virtual *v, const struct ld_options *global,
+static void set_timing(const struct virtual_section *v, const struct shared_options *global,
 		       struct check *check)
 {
 	check->interval = 1000LL * (v->options.checkinterval ?: global->checkinterval ?: 10);
@@ -257,7 +258,7 @@ static const char *absolute_path(struct lb_config *lb_config, const char *reques
 	return *request == '/' ? request : pool_format(lb_config, "/%s", request);
 }
 
-static int set_http_request(const struct ld_virtual *v, const struct reader *at,
+static int set_http_request(const struct virtual_section *v, const struct reader *at,
 			    const char *request, struct check *check)
 {
 	check->follow_redirects = true;
@@ -280,8 +281,8 @@ static int set_http_request(const struct ld_virtual *v, const struct reader *at,
  * Sets the request and the expected response, which a real server may override. Returns 0 or
  * -errno.
  */
-static int set_request(const struct ld_virtual *v, const struct reader *at, const char *request,
-		       const char *receive, struct check *check)
+static int set_request(const struct virtual_section *v, const struct reader *at,
+		       const char *request, const char *receive, struct check *check)
 {
 	const char *relative = request ? request + (*request == '/') : NULL;
 
@@ -325,7 +326,7 @@ static int set_request(const struct ld_virtual *v, const struct reader *at, cons
 }
 
 /* Sets the port to check. `port` is the real server's, or 0 if it has none. */
-static void set_check_port(const struct ld_virtual *v, const struct reader *at, uint16_t port,
+static void set_check_port(const struct virtual_section *v, const struct reader *at, uint16_t port,
 			   struct check *check)
 {
 	const struct check_protocol *service = find_protocol(v);
@@ -359,10 +360,10 @@ static void set_check_port(const struct ld_virtual *v, const struct reader *at, 
  * Builds the check for the service's servers; CHECK_ON if they are not checked. Returns 0 or
  * -errno.
  */
-static int build_check(const struct ld_virtual *v, const struct ld_options *global,
+static int build_check(const struct virtual_section *v, const struct shared_options *global,
 		       struct check *check)
 {
-	const struct reader at = position_of(v, &v->request);
+	const struct reader at = option_position(v, &v->request);
 	const int r = select_check_type(v, check);
 
 	if (r)
@@ -391,7 +392,7 @@ static int build_check(const struct ld_virtual *v, const struct ld_options *glob
 /* Real servers: ADDRESS[->LAST][:PORT] METHOD [OPTIONS] ---------------------------------------- */
 
 struct real_server_line {
-	const struct ld_virtual *virtual;
+	const struct virtual_section *virtual;
 	struct reader at; /* position of the line in the file */
 	struct lb_service *service;
 	struct lb_server config;
@@ -459,7 +460,7 @@ static int parse_weight_and_thresholds(struct real_server_line *real, const char
 		if (parse_threshold(*words, s))
 			continue;
 		if (!has_weight && isdigit((unsigned char)*words[0])) {
-			if (reader_parse_number(&real->at, "a weight", *words, 0, LD_WEIGHT_MAX,
+			if (reader_parse_number(&real->at, "a weight", *words, 0, WEIGHT_MAX,
 						&weight))
 				return -EINVAL;
 			s->weight = (int)weight;
@@ -535,7 +536,7 @@ static bool lookup_ipv4(const char *host, struct inet *ret_address)
 	       ret_address->family == AF_INET;
 }
 
-static uint32_t host_order(const struct inet *address)
+static uint32_t ipv4_to_uint32(const struct inet *address)
 {
 	uint32_t bytes;
 
@@ -547,7 +548,7 @@ static uint32_t host_order(const struct inet *address)
 static int add_address_range(struct real_server_line *real, const struct inet *first,
 			     const struct inet *last)
 {
-	const uint32_t from = host_order(first), to = host_order(last);
+	const uint32_t from = ipv4_to_uint32(first), to = ipv4_to_uint32(last);
 	int r = 0;
 
 	if (from > to || to - from >= RANGE_SERVERS_MAX)
@@ -565,7 +566,7 @@ static int add_address_range(struct real_server_line *real, const struct inet *f
 }
 
 /* Finds the digits that end the first label, as in "sql07.example.org". Returns their offset. */
-static size_t find_digits(const char *name, size_t *ret_length)
+static size_t find_trailing_digits(const char *name, size_t *ret_length)
 {
 	const size_t label = strcspn(name, ".");
 	size_t at = label;
@@ -580,7 +581,8 @@ static size_t find_digits(const char *name, size_t *ret_length)
 static int add_name_range(struct real_server_line *real, const char *first, const char *last)
 {
 	size_t digits, last_digits;
-	const size_t at = find_digits(first, &digits), last_at = find_digits(last, &last_digits);
+	const size_t at = find_trailing_digits(first, &digits),
+		     last_at = find_trailing_digits(last, &last_digits);
 	long from = 0, to = -1;
 	char name[HOST_NAME_LENGTH_MAX];
 	int r = 0;
@@ -613,7 +615,7 @@ static int parse_port(const struct reader *at, const char *text, int protocol, u
 	const struct servent *found = NULL;
 
 	/* Each search reads /etc/services. */
-	if (text[strspn(text, LD_DIGITS)])
+	if (text[strspn(text, DIGITS)])
 		found = getservbyname(text, protocol == IPPROTO_UDP ? "udp" : "tcp") ?:
 				getservbyname(text, NULL);
 	if (!found)
@@ -672,12 +674,12 @@ static int add_servers(struct real_server_line *real, char *text)
  * Adds a server or a range of servers; `check` is the virtual service's health check. Returns 0 or
  * -errno.
  */
-static int parse_real_server(const struct ld_virtual *virtual, const struct ld_value *line,
+static int parse_real_server(const struct virtual_section *virtual, const struct option_value *line,
 			     bool quiescent, const struct check *check, struct lb_service *service)
 {
-	const size_t length = strcspn(line->text, LD_BLANKS);
+	const size_t length = strcspn(line->text, BLANKS);
 	struct real_server_line real = {.virtual = virtual,
-					.at = position_of(virtual, line),
+					.at = option_position(virtual, line),
 					.service = service,
 					.config = {.quiescent = quiescent, .server = {.weight = 1}},
 					.check = *check};
@@ -692,7 +694,7 @@ static int parse_real_server(const struct ld_virtual *virtual, const struct ld_v
 
 /* The service and its fallback ----------------------------------------------------------------- */
 
-static int parse_fwmark(struct ld_virtual *v, const char *digits)
+static int parse_fwmark(struct virtual_section *v, const char *digits)
 {
 	long mark = 0;
 
@@ -706,7 +708,7 @@ static int parse_fwmark(struct ld_virtual *v, const char *digits)
 }
 
 /* Parses "HOST:PORT". A name must be in /etc/hosts: DNS is not used, because parsing must not block. */
-static int parse_endpoint(struct ld_virtual *v, char *host)
+static int parse_endpoint(struct virtual_section *v, char *host)
 {
 	struct ipvs_key *key = &v->service.key;
 	const int family = v->ipv6 ? AF_INET6 : AF_INET;
@@ -725,7 +727,7 @@ static int parse_endpoint(struct ld_virtual *v, char *host)
 	if (!v->protocol)
 		return reader_error(
 			&v->at, "protocol=fwm needs a firewall mark, not the address %.60s", host);
-	key->protocol = v->protocol == LD_UNSET ? IPPROTO_TCP : v->protocol;
+	key->protocol = v->protocol == OPTION_UNSET ? IPPROTO_TCP : v->protocol;
 	if (parse_port(&v->at, colon + 1, key->protocol, &key->port))
 		return -EINVAL;
 	if (!host_name_is_valid(host)) {
@@ -736,14 +738,14 @@ static int parse_endpoint(struct ld_virtual *v, char *host)
 			&v->at, "'%.60s' is not in /etc/hosts: add it there, or write its address",
 			host);
 	}
-	if (v->protocol == LD_UNSET && key->port == DNS_PORT)
+	if (v->protocol == OPTION_UNSET && key->port == DNS_PORT)
 		key->protocol = IPPROTO_UDP;
 	key->family = key->address.family;
 	return 0;
 }
 
 /* Applies the options that the kernel supports only for some services. */
-static void set_service_flags(struct ld_virtual *v)
+static void set_service_flags(struct virtual_section *v)
 {
 	struct ipvs_service *s = &v->service;
 
@@ -760,10 +762,10 @@ static void set_service_flags(struct ld_virtual *v)
 }
 
 /* Parses "127.0.0.1:80 gate"; the port and the method are optional. */
-static int add_fallback(const struct ld_virtual *v, const struct ld_value *fallback,
+static int add_fallback(const struct virtual_section *v, const struct option_value *fallback,
 			struct lb_service *service)
 {
-	const struct reader at = position_of(v, fallback);
+	const struct reader at = option_position(v, fallback);
 	struct lb_server *server;
 	char address[300], forward[16] = "gate", rest[2] = "";
 	int r;
@@ -786,7 +788,7 @@ static int add_fallback(const struct ld_virtual *v, const struct ld_value *fallb
  * Builds the fallbackcommand that runs when the fallback is activated (start) or deactivated
  * (stop).
  */
-static const char *const *fallback_argv(const struct ld_virtual *v, const char *text,
+static const char *const *fallback_argv(const struct virtual_section *v, const char *text,
 					const char *action)
 {
 	const struct ipvs_key *key = &v->service.key;
@@ -807,18 +809,18 @@ static const char *const *fallback_argv(const struct ld_virtual *v, const char *
 	return pool_memdup(v->at.lb_config, shell, sizeof(shell));
 }
 
-static int configure_fallback(const struct ld_virtual *v, const struct ld_options *global,
+static int configure_fallback(const struct virtual_section *v, const struct shared_options *global,
 			      struct lb_service *service)
 {
 	const bool ipv6 = v->service.key.family == AF_INET6;
-	const struct ld_value *own = ipv6 ? &v->options.fallback6 : &v->options.fallback;
-	const struct ld_value *fallback = own->text ? own :
-					  ipv6	    ? &global->fallback6 :
-						      &global->fallback;
-	const struct ld_value *command = v->options.fallbackcommand.text ?
-						 &v->options.fallbackcommand :
-						 &global->fallbackcommand;
-	const struct reader at = position_of(v, command);
+	const struct option_value *own = ipv6 ? &v->options.fallback6 : &v->options.fallback;
+	const struct option_value *fallback = own->text ? own :
+					      ipv6	? &global->fallback6 :
+							  &global->fallback;
+	const struct option_value *command = v->options.fallbackcommand.text ?
+						     &v->options.fallbackcommand :
+						     &global->fallbackcommand;
+	const struct reader at = option_position(v, command);
 	const int r = fallback->text ? reader_recover(&at, add_fallback(v, fallback, service)) : 0;
 
 	if (r || !command->text)
@@ -830,13 +832,13 @@ static int configure_fallback(const struct ld_virtual *v, const struct ld_option
 	return reader_error(&at, INVALID_COMMAND, command->text);
 }
 
-int ld_build_service(struct ld_virtual *v, const struct ld_options *global)
+int ldirectord_build_service(struct virtual_section *v, const struct shared_options *global)
 {
-	const bool quiescent = v->options.quiescent == LD_UNSET ? global->quiescent :
-								  v->options.quiescent;
+	const bool quiescent = v->options.quiescent == OPTION_UNSET ? global->quiescent :
+								      v->options.quiescent;
 	struct lb_service *service;
 	struct check check = check_with_defaults(CHECK_CONNECT);
-	const bool fwmark = *v->address && !v->address[strspn(v->address, LD_DIGITS)];
+	const bool fwmark = *v->address && !v->address[strspn(v->address, DIGITS)];
 	int r = fwmark ? parse_fwmark(v, v->address) : parse_endpoint(v, v->address);
 
 	if (r)

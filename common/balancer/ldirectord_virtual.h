@@ -9,39 +9,39 @@
 
 #include "balancer/reader.h"
 
-#define LD_UNSET (-1)
-#define LD_DIGITS "0123456789"
+#define OPTION_UNSET (-1)
+#define DIGITS "0123456789"
 
 /* An option's value and line number. `text` is NULL if the option is not set. */
-struct ld_value {
+struct option_value {
 	const char *text;
 	int line;
 };
 
 /* Options that a virtual service inherits from the global section unless it sets them. */
-struct ld_options {
+struct shared_options {
 	long checktimeout, negotiatetimeout, checkinterval; /* seconds; 0: not set */
 	long failurecount, checkcount;			    /* 0: not set */
-	int quiescent;					    /* 0 or 1; in a service also LD_UNSET */
-	bool forks;					    /* fork=yes; global only */
-	struct ld_value fallback, fallback6, fallbackcommand;
+	int quiescent; /* 0 or 1; in a service also OPTION_UNSET */
+	bool forks;    /* fork=yes; global only */
+	struct option_value fallback, fallback6, fallbackcommand;
 };
 
-struct ld_virtual {
+struct virtual_section {
 	struct reader at; /* position of the virtual= line */
 	char *address;	  /* "192.0.2.1:80", "[2001:db8::1]:http" or a firewall mark */
 	bool ipv6;	  /* the section starts with virtual6= */
-	int protocol;	  /* IPPROTO_*, or LD_UNSET */
+	int protocol;	  /* IPPROTO_*, or OPTION_UNSET */
 	bool ops;
 	struct ipvs_service service;
-	struct ld_options options;
-	struct ld_value checktype, service_name, checkcommand, request, receive;
+	struct shared_options options;
+	struct option_value checktype, service_name, checkcommand, request, receive;
 	/* each is NULL if not set */
 	const char *virtualhost, *httpmethod, *login, *passwd, *database, *secret;
 	uint16_t checkport;
-	struct ld_value *real_servers;
+	struct option_value *real_servers;
 	size_t real_count;
 };
 
 /* Adds the service with its servers and checks to the configuration. */
-int ld_build_service(struct ld_virtual *virtual, const struct ld_options *global);
+int ldirectord_build_service(struct virtual_section *virtual, const struct shared_options *global);

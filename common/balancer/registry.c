@@ -9,7 +9,7 @@
 #define CHECK_KIND_NAMES(ID, table, traits, ...) __VA_ARGS__,
 #define CHECK_KIND_ROW(ID, table, traits, ...) {traits, {__VA_ARGS__}},
 
-const char *const registry_names[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_NAMES) NULL};
+const char *const check_kind_names[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_NAMES) NULL};
 
 /*
  * This table does not refer to the check implementations (ipvs/check/kind.c): the agent parses
@@ -18,13 +18,13 @@ const char *const registry_names[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_NAMES) NULL
 static const struct {
 	unsigned int traits;
 	const char *names[2]; /* without and with TLS */
-} registry_rows[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_ROW)};
+} check_kind_table[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_ROW)};
 
 bool check_kind_find(const char *name, enum check_kind *ret_kind, bool *ret_tls)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(registry_rows); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(check_kind_table); i++)
 		for (int tls = 0; tls < 2; tls++) {
-			const char *known = registry_rows[i].names[tls];
+			const char *known = check_kind_table[i].names[tls];
 
 			if (!known || strcmp(name, known) != 0)
 				continue;
@@ -37,10 +37,10 @@ bool check_kind_find(const char *name, enum check_kind *ret_kind, bool *ret_tls)
 
 const char *check_kind_name(enum check_kind kind, bool tls)
 {
-	return registry_rows[kind].names[tls && registry_rows[kind].names[1]];
+	return check_kind_table[kind].names[tls && check_kind_table[kind].names[1]];
 }
 
 bool check_kind_has_trait(enum check_kind kind, enum check_trait trait)
 {
-	return registry_rows[kind].traits & trait;
+	return check_kind_table[kind].traits & trait;
 }

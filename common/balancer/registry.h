@@ -57,7 +57,7 @@ enum check_kind {
 };
 
 /* All check names, NULL-terminated. */
-extern const char *const registry_names[];
+extern const char *const check_kind_names[];
 
 /* Looks up a check name and whether it implies TLS. Returns false if it is unknown. */
 bool check_kind_find(const char *name, enum check_kind *ret_kind, bool *ret_tls);

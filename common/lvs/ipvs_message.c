@@ -98,19 +98,19 @@ void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync)
 
 /* Replies -------------------------------------------------------------------------------------- */
 
-static const unsigned short command_sizes[IPVS_CMD_ATTR_MAX + 1] = {
+static const unsigned short command_attr_sizes[IPVS_CMD_ATTR_MAX + 1] = {
 	[IPVS_CMD_ATTR_TIMEOUT_TCP] = 4,
 	[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN] = 4,
 	[IPVS_CMD_ATTR_TIMEOUT_UDP] = 4,
 };
 
-static const unsigned short service_sizes[IPVS_SVC_ATTR_MAX + 1] = {
+static const unsigned short service_attr_sizes[IPVS_SVC_ATTR_MAX + 1] = {
 	[IPVS_SVC_ATTR_AF] = 2,	     [IPVS_SVC_ATTR_PROTOCOL] = 2, [IPVS_SVC_ATTR_ADDR] = 4,
 	[IPVS_SVC_ATTR_PORT] = 2,    [IPVS_SVC_ATTR_FWMARK] = 4,   [IPVS_SVC_ATTR_FLAGS] = 8,
 	[IPVS_SVC_ATTR_TIMEOUT] = 4, [IPVS_SVC_ATTR_NETMASK] = 4,
 };
 
-static const unsigned short server_sizes[IPVS_DEST_ATTR_MAX + 1] = {
+static const unsigned short server_attr_sizes[IPVS_DEST_ATTR_MAX + 1] = {
 	[IPVS_DEST_ATTR_ADDR] = 4,	   [IPVS_DEST_ATTR_PORT] = 2,
 	[IPVS_DEST_ATTR_FWD_METHOD] = 4,   [IPVS_DEST_ATTR_WEIGHT] = 4,
 	[IPVS_DEST_ATTR_U_THRESH] = 4,	   [IPVS_DEST_ATTR_L_THRESH] = 4,
@@ -119,14 +119,14 @@ static const unsigned short server_sizes[IPVS_DEST_ATTR_MAX + 1] = {
 	[IPVS_DEST_ATTR_TUN_PORT] = 2,	   [IPVS_DEST_ATTR_TUN_FLAGS] = 2,
 };
 
-static const unsigned short daemon_sizes[IPVS_DAEMON_ATTR_MAX + 1] = {
+static const unsigned short daemon_attr_sizes[IPVS_DAEMON_ATTR_MAX + 1] = {
 	[IPVS_DAEMON_ATTR_STATE] = 4,	    [IPVS_DAEMON_ATTR_MCAST_IFN] = 1,
 	[IPVS_DAEMON_ATTR_SYNC_ID] = 4,	    [IPVS_DAEMON_ATTR_SYNC_MAXLEN] = 2,
 	[IPVS_DAEMON_ATTR_MCAST_GROUP] = 4, [IPVS_DAEMON_ATTR_MCAST_GROUP6] = 16,
 	[IPVS_DAEMON_ATTR_MCAST_PORT] = 2,  [IPVS_DAEMON_ATTR_MCAST_TTL] = 1,
 };
 
-static const unsigned short stats_sizes[IPVS_STATS_ATTR_MAX + 1] = {
+static const unsigned short stats_attr_sizes[IPVS_STATS_ATTR_MAX + 1] = {
 	[IPVS_STATS_ATTR_CONNS] = 8, [IPVS_STATS_ATTR_INBYTES] = 8, [IPVS_STATS_ATTR_OUTBYTES] = 8,
 	[IPVS_STATS_ATTR_CPS] = 8,   [IPVS_STATS_ATTR_INBPS] = 8,   [IPVS_STATS_ATTR_OUTBPS] = 8,
 };
@@ -138,7 +138,7 @@ static int read_nested(const struct nlmsghdr *message, unsigned int type,
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
 
-	if (netlink_attributes(message, GENL_HDRLEN, command_sizes, IPVS_CMD_ATTR_MAX, top) ||
+	if (netlink_attributes(message, GENL_HDRLEN, command_attr_sizes, IPVS_CMD_ATTR_MAX, top) ||
 	    !top[type])
 		return -EBADMSG;
 	return netlink_nested(top[type], min_sizes, max, ret_table);
@@ -166,7 +166,7 @@ static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_sta
 {
 	const struct nlattr *table[IPVS_STATS_ATTR_MAX + 1];
 
-	if (netlink_nested(attr, stats_sizes, IPVS_STATS_ATTR_MAX, table))
+	if (netlink_nested(attr, stats_attr_sizes, IPVS_STATS_ATTR_MAX, table))
 		return -EBADMSG;
 	*ret_stats = (struct ipvs_stats){
 		.connections = read_u64(table[IPVS_STATS_ATTR_CONNS]),
@@ -203,7 +203,8 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 	struct ipvs_service service = {.servers = NULL};
 	uint32_t mask;
 
-	if (read_nested(message, IPVS_CMD_ATTR_SERVICE, service_sizes, IPVS_SVC_ATTR_MAX, table) ||
+	if (read_nested(message, IPVS_CMD_ATTR_SERVICE, service_attr_sizes, IPVS_SVC_ATTR_MAX,
+			table) ||
 	    read_key(table, &service.key))
 		return -EBADMSG;
 	netlink_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
@@ -226,7 +227,7 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	const struct nlattr *table[IPVS_DEST_ATTR_MAX + 1];
 	struct ipvs_server server = {.port = 0};
 
-	if (read_nested(message, IPVS_CMD_ATTR_DEST, server_sizes, IPVS_DEST_ATTR_MAX, table))
+	if (read_nested(message, IPVS_CMD_ATTR_DEST, server_attr_sizes, IPVS_DEST_ATTR_MAX, table))
 		return -EBADMSG;
 	if (table[IPVS_DEST_ATTR_ADDR_FAMILY])
 		family = NETLINK_GET(table[IPVS_DEST_ATTR_ADDR_FAMILY], uint16_t);
@@ -254,7 +255,8 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 	const struct nlattr *table[IPVS_DAEMON_ATTR_MAX + 1];
 	struct ipvs_sync sync = {.id = 0};
 
-	if (read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_sizes, IPVS_DAEMON_ATTR_MAX, table))
+	if (read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_attr_sizes, IPVS_DAEMON_ATTR_MAX,
+			table))
 		return -EBADMSG;
 	sync.role = (enum ipvs_sync_role)netlink_u32(table[IPVS_DAEMON_ATTR_STATE], 0);
 	if (sync.role != IPVS_SYNC_MASTER && sync.role != IPVS_SYNC_BACKUP)
@@ -275,8 +277,8 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
-	const int r =
-		netlink_attributes(message, GENL_HDRLEN, command_sizes, IPVS_CMD_ATTR_MAX, top);
+	const int r = netlink_attributes(message, GENL_HDRLEN, command_attr_sizes,
+					 IPVS_CMD_ATTR_MAX, top);
 
 	if (!r)
 		*(struct ipvs_timeouts *)ret_timeouts = (struct ipvs_timeouts){

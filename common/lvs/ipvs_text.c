@@ -63,7 +63,7 @@ void ipvs_print(const struct ipvs_table *table, struct buf *text)
 }
 
 /* Returns whether only named fields, which a later release may add, follow the positional ones. */
-static bool only_named_fields(const char *rest)
+static bool has_only_named_fields(const char *rest)
 {
 	return !*rest || (*rest == ' ' && rest[1] && line_is_key_value_list(rest + 1));
 }
@@ -80,7 +80,7 @@ static int parse_service(const char *line, struct ipvs_table *table)
 		   " %15s %15s %" SCNx32 " %" SCNu32 " %d%n",
 		   &family, &s.key.fwmark, &s.key.protocol, address, &s.key.port, s.scheduler,
 		   s.engine, &s.flags, &s.persistence, &bits, &end) != 10 ||
-	    !only_named_fields(line + end) || (family != 4 && family != 6))
+	    !has_only_named_fields(line + end) || (family != 4 && family != 6))
 		return -EINVAL;
 	s.key.family = family == 6 ? AF_INET6 : AF_INET;
 	if (bits < 0 || bits > inet_bits(s.key.family) ||
@@ -109,7 +109,7 @@ static int parse_server(const char *line, struct ipvs_table *table)
 		   " %" SCNu8 " %" SCNu16 " %" SCNu16 "%n",
 		   address, &d.port, &forward, &d.weight, &d.upper, &d.lower, &d.tunnel_type,
 		   &d.tunnel_port, &d.tunnel_flags, &end) != 9 ||
-	    !only_named_fields(line + end) || !table->count || forward < IPVS_MASQ ||
+	    !has_only_named_fields(line + end) || !table->count || forward < IPVS_MASQ ||
 	    forward > IPVS_DIRECT || !ipvs_parse_address(address, strlen(address), &d.address))
 		return -EINVAL;
 	d.forward = (enum ipvs_forward)forward;

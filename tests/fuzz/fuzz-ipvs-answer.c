@@ -95,7 +95,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	AUTO_PATTERN struct pattern *pattern = NULL;
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	AUTO_FREE uint8_t *copy = NULL;
-	struct target target = {.port = 80};
+	struct check_target target = {.port = 80};
 	struct fault fault = FAULT_INIT;
 	const char *receive;
 	enum exchange_progress progress;

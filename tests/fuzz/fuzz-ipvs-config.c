@@ -25,7 +25,7 @@ static void fuzz_want(const struct lb_config *lb_config)
 	for (size_t i = 0; available && i < lb_config->server_count; i++)
 		available[i] = (struct availability){.alive = i % 3, .weight = (int)(i % 4) - 1};
 	if (available && quorum)
-		(void)wanted_table(lb_config, available, quorum, &table);
+		(void)wanted_table_build(lb_config, available, quorum, &table);
 	free(available);
 	free(quorum);
 }

@@ -23,7 +23,7 @@
 struct asked {
 	struct check check;
 	struct check_url url;
-	struct target target;
+	struct check_target target;
 	long long times;
 };
 

@@ -51,7 +51,7 @@ void scripted_run(const struct check *check, const struct check_url *url, const 
 	const char *receive = url ? url->receive : check->receive;
 	AUTO_PATTERN struct pattern *pattern = NULL;
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
-	struct target target = {.check = check, .url = url, .port = 80};
+	struct check_target target = {.check = check, .url = url, .port = 80};
 	struct fault fault = FAULT_INIT;
 	enum exchange_progress progress;
 

@@ -45,7 +45,7 @@ static void begin_alive(struct check_state *tested, const struct check *check)
 	*tested = initial_state(check);
 	assert_int_equal(check_state_next_probe_time(tested), 0);
 	check_state_probe_started(tested, AT(0));
-	assert_int_equal(check_state_next_probe_time(tested), CHECK_STATE_NEVER);
+	assert_int_equal(check_state_next_probe_time(tested), PROBE_TIME_NEVER);
 	assert_int_equal(hear(tested, 1, 1, OUTCOME_OK), CHECK_STATE_CHANGED);
 	assert_true(tested->result.alive);
 	assert_int_equal(check_state_next_probe_time(tested), AT(5000));
@@ -118,7 +118,7 @@ static void test_unanswered_probes_overlap(void **state)
 		assert_int_equal(check_state_next_probe_time(&tested), AT(begins[i]));
 		check_state_probe_started(&tested, AT(begins[i]));
 	}
-	assert_int_equal(check_state_next_probe_time(&tested), CHECK_STATE_NEVER);
+	assert_int_equal(check_state_next_probe_time(&tested), PROBE_TIME_NEVER);
 	for (int i = 0; i < 4; i++)
 		assert_int_equal(hear(&tested, begins[i] + 3000, 3000, OUTCOME_CONNECT_TIMEOUT),
 				 i < 3 ? CHECK_STATE_SAME : CHECK_STATE_CHANGED);
@@ -167,7 +167,7 @@ static void test_server_recovers_after_rise_successes(void **state)
 	(void)hear(&tested, 1, 1, OUTCOME_REFUSED);
 	check_state_probe_started(&tested, AT(5000));
 	assert_int_equal(check_state_next_probe_time(&tested),
-			 CHECK_STATE_NEVER); /* a dead server has one probe at a time */
+			 PROBE_TIME_NEVER); /* a dead server has one probe at a time */
 	assert_int_equal(hear(&tested, 5001, 1, OUTCOME_OK), CHECK_STATE_SAME);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(5501));
 	check_state_probe_started(&tested, AT(5501));
@@ -183,7 +183,7 @@ static void test_single_failure_can_mark_server_down(void **state)
 
 	begin_alive(&tested, &hasty);
 	check_state_probe_started(&tested, AT(5000));
-	assert_int_equal(check_state_next_probe_time(&tested), CHECK_STATE_NEVER);
+	assert_int_equal(check_state_next_probe_time(&tested), PROBE_TIME_NEVER);
 	assert_int_equal(hear(&tested, 8000, 3000, OUTCOME_CONNECT_TIMEOUT), CHECK_STATE_CHANGED);
 }
 
@@ -293,7 +293,7 @@ static void test_long_timeout_does_not_delay_recovery(void **state)
 		assert_int_equal(check_state_next_probe_time(&tested), AT(at));
 		check_state_probe_started(&tested, AT(at));
 	}
-	assert_int_equal(check_state_next_probe_time(&tested), CHECK_STATE_NEVER);
+	assert_int_equal(check_state_next_probe_time(&tested), PROBE_TIME_NEVER);
 	assert_int_equal(hear(&tested, 35000, 30000, OUTCOME_CONNECT_TIMEOUT), CHECK_STATE_SAME);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(35000));
 	check_state_probe_started(&tested, AT(35000));

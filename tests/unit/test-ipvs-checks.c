@@ -258,7 +258,7 @@ static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 	const struct check any = {.kind = CHECK_UDP, .hex = true, .request = "48 656C"};
 	const struct check strict = {
 		.kind = CHECK_UDP, .hex = true, .request = "", .receive = "0? ff ?1"};
-	const struct target silent = {.check = &any}, loud = {.check = &strict};
+	const struct check_target silent = {.check = &any}, loud = {.check = &strict};
 	struct scripted scripted;
 
 	scripted_run(&any, NULL, "x", 1, (struct scripted_manner){.piece = 0}, &scripted);
@@ -320,7 +320,7 @@ static void dns_receives(const struct check *check, const char *flags, const voi
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
-	const struct target target = {.check = check};
+	const struct check_target target = {.check = check};
 
 	assert_int_equal(exchange_begin(&exchange, &kind_dns, &target), EXCHANGE_IN_PROGRESS);
 	dns_on_response(&answer, exchange.out.data, exchange.out.length, flags, record, length);
@@ -353,7 +353,7 @@ static void test_truncated_dns_response_is_retried_over_tcp(void **state)
 				  "end";
 	AUTO_PATTERN struct pattern *pattern = NULL;
 	const struct check check = {.kind = CHECK_DNS, .request = "a.b", .receive = "end"};
-	struct target target = {.check = &check};
+	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct fault fault = FAULT_INIT;
@@ -398,7 +398,7 @@ static void test_dns_check_rejects_invalid_names(void **state)
 static void test_ping_check_accepts_only_matching_echo_reply(void **state)
 {
 	const struct check check = {.kind = CHECK_PING};
-	struct target target = {.check = &check};
+	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	char reply[16];
 

@@ -158,7 +158,7 @@ static const char *want(struct lb_service *service, const struct availability *a
 	const struct lb_config lb_config = {.services = service, .service_count = 1};
 	AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 
-	assert_int_equal(wanted_table(&lb_config, available, quorum, &table), 0);
+	assert_int_equal(wanted_table_build(&lb_config, available, quorum, &table), 0);
 	buf_clear(text);
 	for (size_t i = 0; i < table.count; i++) {
 		buf_adds(text, "service");

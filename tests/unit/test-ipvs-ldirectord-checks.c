@@ -76,7 +76,7 @@ static void test_nntp_sip_and_text_checks_evaluate_replies(void **state)
 static void test_sip_response_must_match_call_id(void **state)
 {
 	const struct check check = {.kind = CHECK_SIP, .login = "joe@example.org"};
-	struct target target = {.check = &check};
+	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	char answer[200], call[17];
 
@@ -128,7 +128,7 @@ static void test_radius_check_validates_response(void **state)
 					    .password = status ? "shared" :
 								 "a password of two blocks",
 					    .secret = status ? NULL : "shared"};
-		struct target target = {.check = &check};
+		struct check_target target = {.check = &check};
 		AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 		uint8_t answer[20];
 
@@ -243,7 +243,7 @@ static void test_computes_pgsql_scram_and_md5_responses(void **state)
 	assert_string_equal(out.data, "c=biws,r=" NONCE "SERVER,p="
 				      "hBlLmAtxMS6y7WRKHM4uacEwSPsWkTsx8PWi99itoI8=");
 	buf_clear(&out);
-	pgsql_md5_add(&out, "joe", "pencil", (const uint8_t *)"abcd");
+	pgsql_add_md5_response(&out, "joe", "pencil", (const uint8_t *)"abcd");
 	assert_string_equal(out.data, "md5b1fe26f6bb492916725cc21f09ffed94");
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
 		assert_true(pgsql_scram_response(&out, NONCE, "x", bad[i], strlen(bad[i])) < 0);
@@ -283,7 +283,7 @@ static void test_redirect_is_followed(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
 		AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
-		struct target target = {.check = &check, .url = &url, .port = 8080};
+		struct check_target target = {.check = &check, .url = &url, .port = 8080};
 		char answer[200];
 
 		/* Not dereferenced before the body arrives; it only enables the content check. */

@@ -67,7 +67,7 @@ static void test_maintenancedir_keeps_quiescent_server_at_weight_0(void **state)
 						  .from_maintenance_file = i / 2};
 		struct server_state state_of = {.known = false};
 
-		(void)weights_update(&planned, NULL, &override, 1, &state_of);
+		(void)server_state_update(&planned, NULL, &override, 1, &state_of);
 		assert_int_equal(state_of.weight, 0);
 		assert_int_equal(state_of.removed, i != 3);
 	}

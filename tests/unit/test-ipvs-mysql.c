@@ -44,7 +44,7 @@ static void greeting(struct buf *to, const char *version, bool tls)
 	buf_add(&g, tls ? "\xff\xff" : "\xff\xf7", 2);
 	buf_add(&g, "\x21\2\0\xff\x81\x15\0\0\0\0\0\0\0\0\0\0", 16);
 	buf_add(&g, "abcdefghijkl\0", 13);
-	buf_add(&g, MYSQL_NATIVE, sizeof(MYSQL_NATIVE));
+	buf_add(&g, MYSQL_PLUGIN_NATIVE, sizeof(MYSQL_PLUGIN_NATIVE));
 	packet(to, 0, g.data, g.length);
 }
 
@@ -163,8 +163,8 @@ static void test_mysql_check_accepts_only_supported_auth_plugins(void **state)
 	AUTO_BUF struct buf full = BUF_INIT;
 
 	greeting(&answer, "8.0.36", false);
-	packet(&answer, 2, "\xfe" MYSQL_CACHING_SHA2 "\0" SCRAMBLE,
-	       1 + sizeof(MYSQL_CACHING_SHA2) + 21);
+	packet(&answer, 2, "\xfe" MYSQL_PLUGIN_CACHING_SHA2 "\0" SCRAMBLE,
+	       1 + sizeof(MYSQL_PLUGIN_CACHING_SHA2) + 21);
 	buf_add(&full, answer.data, answer.length);
 	packet(&answer, 4, "\1\3", 2);
 	accepted(&answer, 5);
@@ -273,15 +273,15 @@ static void test_computes_mysql_auth_responses(void **state)
 	static const uint8_t scramble[] = SCRAMBLE;
 	AUTO_BUF struct buf proof = BUF_INIT;
 
-	assert_true(mysql_add_auth(&proof, MYSQL_NATIVE, "secret", scramble));
+	assert_true(mysql_add_auth(&proof, MYSQL_PLUGIN_NATIVE, "secret", scramble));
 	assert_int_equal(proof.length, 20);
 	assert_memory_equal(proof.data, NATIVE_PROOF, 20);
 	buf_clear(&proof);
-	assert_true(mysql_add_auth(&proof, MYSQL_CACHING_SHA2, "secret", scramble));
+	assert_true(mysql_add_auth(&proof, MYSQL_PLUGIN_CACHING_SHA2, "secret", scramble));
 	assert_int_equal(proof.length, 32);
 	assert_memory_equal(proof.data, CACHING_PROOF, 32);
 	buf_clear(&proof);
-	assert_true(mysql_add_auth(&proof, MYSQL_CACHING_SHA2, "", scramble));
+	assert_true(mysql_add_auth(&proof, MYSQL_PLUGIN_CACHING_SHA2, "", scramble));
 	assert_int_equal(proof.length, 0);
 	assert_false(mysql_add_auth(&proof, "sha256_password", "secret", scramble));
 }

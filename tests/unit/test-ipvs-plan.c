@@ -107,9 +107,9 @@ static void test_rejects_invalid_regular_expression(void **state)
 	assert_non_null(strstr(fault.reason, "invalid regular expression \"a(b\""));
 }
 
-static struct target target_of(struct check *check)
+static struct check_target target_of(struct check *check)
 {
-	struct target target = {.check = check, .port = 8080};
+	struct check_target target = {.check = check, .port = 8080};
 
 	assert_int_equal(inet_parse("192.0.2.1", &target.service.address), 0);
 	assert_int_equal(inet_parse("2001:db8::7", &target.server), 0);
@@ -121,26 +121,26 @@ static void test_builds_command_line_of_external_check(void **state)
 {
 	static const char *const command[] = {"/opt/check", "-x", NULL};
 	struct check check = {.kind = CHECK_EXTERNAL, .command = command};
-	struct target target = target_of(&check);
+	struct check_target target = target_of(&check);
 	static const char *const want[] = {"/opt/check",    "-x",  "192.0.2.1", "80",
 					   "[2001:db8::7]", "8080"};
 	const char **argv;
 
-	assert_int_equal(program_argv(&target, &argv), 0);
+	assert_int_equal(program_build_argv(&target, &argv), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(want); i++)
 		assert_string_equal(argv[i], want[i]);
 	assert_null(argv[ARRAY_SIZE(want)]);
 	free(argv);
 	check.style = EXTERNAL_MISC_DYNAMIC;
 	check.user = "root";
-	assert_int_equal(program_argv(&target, &argv), 0);
+	assert_int_equal(program_build_argv(&target, &argv), 0);
 	assert_string_equal(argv[0], "/usr/bin/setpriv");
 	assert_string_equal(argv[3], "0");
 	assert_string_equal(argv[7], "/opt/check");
 	assert_null(argv[9]);
 	free(argv);
 	check.user = "nobody-of-that-name";
-	assert_int_equal(program_argv(&target, &argv), -ESRCH);
+	assert_int_equal(program_build_argv(&target, &argv), -ESRCH);
 }
 
 static void test_external_check_exit_status_sets_state_and_weight(void **state)
@@ -166,10 +166,10 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct check check = {.kind = CHECK_EXTERNAL, .style = cases[i].style};
-		struct target target = {.check = &check};
+		struct check_target target = {.check = &check};
 		struct outcome outcome;
 
-		program_outcome(&target, cases[i].status, cases[i].late, &outcome);
+		program_exit_to_outcome(&target, cases[i].status, cases[i].late, &outcome);
 		assert_int_equal(outcome.code, cases[i].want);
 		assert_int_equal(outcome.weight, cases[i].weight);
 	}

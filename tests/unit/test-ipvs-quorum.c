@@ -15,8 +15,8 @@ static const struct step {
 	enum quorum_state want;
 } steps[] = {
 	/* Corosync is not running, for any length of time */
-	{{false, false, false, false}, QUORUM_STATE_NONE},
-	{{false, false, false, true}, QUORUM_STATE_NONE},
+	{{false, false, false, false}, QUORUM_STATE_STANDALONE},
+	{{false, false, false, true}, QUORUM_STATE_STANDALONE},
 	/* connected, but this node's messages have not come back yet */
 	{{true, true, false, false}, QUORUM_STATE_UNCONFIRMED},
 	{{true, true, true, false}, QUORUM_STATE_HELD},
@@ -41,7 +41,7 @@ static const struct step {
 
 static void test_quorum_state_follows_corosync_events(void **state)
 {
-	enum quorum_state stand = QUORUM_STATE_NONE;
+	enum quorum_state stand = QUORUM_STATE_STANDALONE;
 
 	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
 		stand = quorum_state_next(stand, &steps[i].view);
@@ -54,7 +54,7 @@ static void test_start_without_quorum_counts_as_quorum_loss(void **state)
 {
 	const struct quorum_facts view = {.connected = true};
 
-	assert_int_equal(quorum_state_next(QUORUM_STATE_NONE, &view), QUORUM_STATE_LOST);
+	assert_int_equal(quorum_state_next(QUORUM_STATE_STANDALONE, &view), QUORUM_STATE_LOST);
 }
 
 static struct inet inet(const char *text)

@@ -130,7 +130,7 @@ static int set(struct table *table, const char *text, size_t *ret_changes)
 	struct ipvs_table want;
 
 	assert_int_equal(ipvs_parse(text, &want), 0);
-	return table_set(table, &want, ret_changes, &fault);
+	return table_apply(table, &want, ret_changes, &fault);
 }
 
 static void begin(void **state, const char *has, struct table *table)
@@ -177,23 +177,25 @@ static void test_updates_single_real_server_in_table(void **state)
 	assert_int_equal(ipvs_parse(WEB HEAVY, &heavy), 0);
 	assert_int_equal(ipvs_parse(OTHER TWO, &two), 0);
 	begin(state, "", &table);
-	assert_false(table_set_server(&table, &heavy.services->key, heavy.services->servers,
-				      heavy.services->servers));
+	assert_false(table_apply_server(&table, &heavy.services->key, heavy.services->servers,
+					heavy.services->servers));
 	assert_int_equal(set(&table, WEB ONE, &changes), 0);
-	assert_true(table_set_server(&table, &heavy.services->key, heavy.services->servers,
-				     heavy.services->servers));
+	assert_true(table_apply_server(&table, &heavy.services->key, heavy.services->servers,
+				       heavy.services->servers));
 	expect(WEB HEAVY, WEB);
-	assert_true(table_set_server(&table, &heavy.services->key, two.services->servers,
-				     two.services->servers));
+	assert_true(table_apply_server(&table, &heavy.services->key, two.services->servers,
+				       two.services->servers));
 	expect(WEB HEAVY TWO, WEB);
-	assert_true(table_set_server(&table, &heavy.services->key, heavy.services->servers, NULL));
+	assert_true(
+		table_apply_server(&table, &heavy.services->key, heavy.services->servers, NULL));
 	expect(WEB TWO, WEB);
 	assert_int_equal(kernel.changes, 2 + 3);
 	/* Setting the current value is not a change. An unwanted service accepts no servers. */
-	assert_true(table_set_server(&table, &heavy.services->key, heavy.services->servers, NULL));
+	assert_true(
+		table_apply_server(&table, &heavy.services->key, heavy.services->servers, NULL));
 	assert_int_equal(kernel.changes, 2 + 3);
-	assert_false(table_set_server(&table, &two.services->key, two.services->servers,
-				      two.services->servers));
+	assert_false(table_apply_server(&table, &two.services->key, two.services->servers,
+					two.services->servers));
 	/* The desired table was updated too. */
 	assert_int_equal(set(&table, WEB TWO, &changes), 0);
 	assert_int_equal(changes, 0);

@@ -51,7 +51,7 @@ static unsigned int look(struct scene *scene, const struct override *override, b
 			 long long now)
 {
 	scene->state.drained = drained;
-	return weights_update(&scene->planned, scene->results, override, now, &scene->state);
+	return server_state_update(&scene->planned, scene->results, override, now, &scene->state);
 }
 
 static void test_new_failure_reason_keeps_time_of_failure(void **state)
@@ -64,12 +64,12 @@ static void test_new_failure_reason_keeps_time_of_failure(void **state)
 	assert_int_equal(scene.state.code, OUTCOME_REFUSED);
 	/* The server is now down for another reason; the time at which it went down is kept. */
 	scene.results[0].code = OUTCOME_CONNECT_TIMEOUT;
-	weights_update_reason(&scene.planned, scene.results, &scene.state);
+	server_state_update_reason(&scene.planned, scene.results, &scene.state);
 	assert_int_equal(scene.state.code, OUTCOME_CONNECT_TIMEOUT);
 	assert_int_equal(scene.state.since, MS);
-	/* A change of state is reported by weights_update() first. */
+	/* A change of state is reported by server_state_update() first. */
 	scene.results[0] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
-	weights_update_reason(&scene.planned, scene.results, &scene.state);
+	server_state_update_reason(&scene.planned, scene.results, &scene.state);
 	assert_int_equal(scene.state.code, OUTCOME_CONNECT_TIMEOUT);
 	assert_false(scene.state.alive);
 }
@@ -289,7 +289,7 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 {
 	static const double carries[2] = {5000, 1000};
 	static const int configured[2] = {3, 7};
-	struct balance balances[2] = {{0}};
+	struct balance_state balances[2] = {{0}};
 	double counters[2] = {0, 0}, last[2] = {0, 0};
 	int weights[2] = {3, 7};
 
@@ -320,7 +320,7 @@ static void test_traffic_converges_to_configured_ratio(void **state)
  */
 static void test_traffic_based_weights_are_stable(void **state)
 {
-	struct balance balances[3] = {{0}};
+	struct balance_state balances[3] = {{0}};
 	uint64_t counter = 0;
 
 	for (int step = 0; step < 50; step++) {

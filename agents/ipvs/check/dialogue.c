@@ -46,9 +46,9 @@ static bool dialogue_should_skip_line(enum reply_syntax syntax, const struct dia
 	return syntax == REPLY_TAGGED && starts_with(line, length, "* ") && *step->expect != '*';
 }
 
-static enum exchange_progress dialogue_step(const struct dialogue_step *step,
-					    struct exchange *exchange, const char *line,
-					    size_t length)
+static enum exchange_progress dialogue_on_reply(const struct dialogue_step *step,
+						struct exchange *exchange, const char *line,
+						size_t length)
 {
 	if (!starts_with(line, length, step->expect))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS, "%.*s", (int)length, line);
@@ -77,7 +77,8 @@ static enum exchange_progress dialogue_receive(const struct dialogue_step *steps
 		const char *line = exchange->in.data + at;
 
 		if (!dialogue_should_skip_line(syntax, &steps[exchange->stage], line, length) &&
-		    dialogue_step(&steps[exchange->stage], exchange, line, length) == EXCHANGE_DONE)
+		    dialogue_on_reply(&steps[exchange->stage], exchange, line, length) ==
+			    EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		at += total;
 	}

@@ -24,8 +24,8 @@
 #define DNS_ID_SIZE 2 /* exchange->state is the query ID, in wire format */
 
 enum dns_stage {
-	DNS_DATAGRAM,
-	DNS_STREAM /* each message is preceded by its length */
+	DNS_OVER_UDP,
+	DNS_OVER_TCP /* each message is preceded by its length */
 };
 
 static ns_type dns_parse_type(const char *name)
@@ -79,7 +79,7 @@ static enum exchange_progress dns_begin(struct exchange *exchange)
 		type = ns_t_ptr;
 	}
 	if (check->use_tcp)
-		exchange->stage = DNS_STREAM;
+		exchange->stage = DNS_OVER_TCP;
 	/* Use a random query ID, because those that the C library generates are easier to guess. */
 	if (getrandom(exchange->state, DNS_ID_SIZE, 0) != DNS_ID_SIZE)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
@@ -89,14 +89,14 @@ static enum exchange_progress dns_begin(struct exchange *exchange)
 		return exchange_finish(exchange, OUTCOME_UNREACHABLE,
 				       "\"%s\" is not a valid DNS name", name);
 	memcpy(query, exchange->state, DNS_ID_SIZE);
-	if (exchange->stage == DNS_STREAM)
+	if (exchange->stage == DNS_OVER_TCP)
 		buf_add(&exchange->out, (const uint8_t[]){(uint8_t)(length >> 8), (uint8_t)length},
 			2);
 	buf_add(&exchange->out, query, (size_t)length);
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static void dns_add_text(struct buf *text, const ns_msg *message, const ns_rr *record)
+static void dns_add_record_text(struct buf *text, const ns_msg *message, const ns_rr *record)
 {
 	char name[NS_MAXDNAME];
 	const uint8_t *data = ns_rr_rdata(*record);
@@ -135,7 +135,7 @@ static enum exchange_progress dns_match_records(struct exchange *exchange, const
 		if (ns_parserr(&message, ns_s_an, i, &record))
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "malformed DNS response");
-		dns_add_text(&text, &message, &record);
+		dns_add_record_text(&text, &message, &record);
 		/* Try each record alone, so that an anchored pattern finds one among several. */
 		if (pattern && text.length > from &&
 		    pattern_match(pattern, text.data + from, text.length - from - 1) > 0)
@@ -169,8 +169,8 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 									   "unknown error code");
 	if (check->allow_empty_answer)
 		return exchange_succeed(exchange);
-	if (header.tc && exchange->target->pattern && exchange->stage == DNS_DATAGRAM) {
-		exchange->stage = DNS_STREAM;
+	if (header.tc && exchange->target->pattern && exchange->stage == DNS_OVER_UDP) {
+		exchange->stage = DNS_OVER_TCP;
 		exchange->reconnect = true;
 		return EXCHANGE_IN_PROGRESS;
 	}
@@ -183,7 +183,7 @@ static enum exchange_progress dns_receive(struct exchange *exchange, bool end)
 	size_t length = exchange->in.length;
 	enum exchange_progress progress;
 
-	if (exchange->stage == DNS_STREAM) {
+	if (exchange->stage == DNS_OVER_TCP) {
 		const size_t total = length < 2 ? 0 : (size_t)bytes[0] << 8 | bytes[1];
 
 		if (length < 2 || length - 2 < total)

@@ -30,7 +30,7 @@ enum exchange_progress exchange_succeed(struct exchange *exchange)
 }
 
 enum exchange_progress exchange_begin(struct exchange *exchange, const struct kind *kind,
-				      const struct target *target)
+				      const struct check_target *target)
 {
 	exchange->kind = kind;
 	exchange->target = target;
@@ -118,7 +118,7 @@ bool exchange_find_line(const struct exchange *exchange, size_t at, size_t *ret_
 enum exchange_progress exchange_match_pattern(struct exchange *exchange, const char *bytes,
 					      size_t length, bool more)
 {
-	const struct target *target = exchange->target;
+	const struct check_target *target = exchange->target;
 	const bool unwanted = target->url && target->url->no_match;
 	int r;
 

@@ -25,7 +25,7 @@ struct tls;
 #define EXCHANGE_INPUT_BYTES_MAX (64U * 1024) /* limit for unconsumed input, in bytes */
 
 /* The subject of a probe: one check of one server. All pointers are borrowed. */
-struct target {
+struct check_target {
 	const struct check *check;
 	const struct check_url *url;   /* the URL that an HTTP check requests, or NULL */
 	const struct tls *tls;	       /* TLS context; NULL if the check does not use TLS */
@@ -40,7 +40,7 @@ struct target {
 
 struct exchange {
 	const struct kind *kind;
-	const struct target *target;
+	const struct check_target *target;
 	struct buf in;	    /* received and not consumed */
 	struct buf out;	    /* data to send; the caller empties it */
 	struct buf content; /* the page, file or rows received so far, for the pattern */
@@ -77,7 +77,7 @@ enum parse_progress {
  * its outcome, for example because it only had to connect.
  */
 enum exchange_progress exchange_begin(struct exchange *exchange, const struct kind *kind,
-				      const struct target *target);
+				      const struct check_target *target);
 
 /* Processes received bytes: part of a stream, or one datagram. */
 enum exchange_progress exchange_receive(struct exchange *exchange, const void *bytes,

@@ -40,7 +40,7 @@ enum chunk_stage {
 	CHUNK_TRAILER
 };
 
-struct framing {
+struct http_framing {
 	bool no_body; /* the response has no body: HEAD request, status 204 or 304 */
 	bool chunked;
 	bool until_close; /* no chunks or length: the body ends with the connection */
@@ -50,14 +50,14 @@ struct framing {
 };
 
 struct http_state {
-	struct framing framing;
+	struct http_framing framing;
 	MD5_CTX md5;
 	size_t body;		  /* bytes of the body received */
 	char redirect_path[1024]; /* of the current redirect, if `redirects` is not 0 */
 	int redirects;
 };
 
-static const char *http_expected_digest(const struct target *target)
+static const char *http_expected_digest(const struct check_target *target)
 {
 	return target->url ? target->url->digest : NULL;
 }
@@ -120,7 +120,7 @@ static size_t http_parse_number(const char *text, size_t length, int base, long 
 	return i;
 }
 
-static int http_parse_header(struct framing *framing, const char *line, size_t length)
+static int http_parse_header(struct http_framing *framing, const char *line, size_t length)
 {
 	const char *value;
 	size_t n;
@@ -145,10 +145,10 @@ static int http_parse_header(struct framing *framing, const char *line, size_t l
  * PARSE_COMPLETE with their length in *ret_length, PARSE_PARTIAL if more input is
  * needed, or -EBADMSG.
  */
-static int http_parse_head(const struct exchange *exchange, struct framing *framing,
+static int http_parse_head(const struct exchange *exchange, struct http_framing *framing,
 			   size_t *ret_length)
 {
-	struct framing parsed = *framing;
+	struct http_framing parsed = *framing;
 	size_t line, total;
 	int status = http_parse_status(exchange->in.data, exchange->in.length);
 
@@ -169,7 +169,7 @@ static int http_parse_head(const struct exchange *exchange, struct framing *fram
 }
 
 /* Parses one line between chunk data. Returns like http_parse_body(). */
-static int http_parse_chunk_line(struct framing *framing, const char *line, size_t length)
+static int http_parse_chunk_line(struct http_framing *framing, const char *line, size_t length)
 {
 	size_t n;
 
@@ -205,7 +205,7 @@ static size_t http_store_body(struct exchange *exchange, size_t at)
 }
 
 /* Consumes the body received so far. Returns an enum parse_progress, or -EBADMSG. */
-static int http_parse_body(struct exchange *exchange, struct framing *framing)
+static int http_parse_body(struct exchange *exchange, struct http_framing *framing)
 {
 	int r = PARSE_PARTIAL;
 	size_t at = 0, line, total;
@@ -258,7 +258,7 @@ static bool http_status_in_list(int status, const char *list)
 
 /* The check ------------------------------------------------------------------------------------ */
 
-static const char *http_host(const struct target *target, char text[INET_TEXT_MAX])
+static const char *http_host_header(const struct check_target *target, char text[INET_TEXT_MAX])
 {
 	if (target->url && target->url->host)
 		return target->url->host;
@@ -279,7 +279,7 @@ static void http_add_path(struct buf *out, const char *path)
 
 static enum exchange_progress http_begin(struct exchange *exchange)
 {
-	const struct target *target = exchange->target;
+	const struct check_target *target = exchange->target;
 	const struct check *check = target->check;
 	struct http_state *state = exchange->state;
 	const char *configured = target->url ? target->url->path : check->request;
@@ -290,9 +290,9 @@ static enum exchange_progress http_begin(struct exchange *exchange)
 	exchange->stage = HTTP_STAGE_HEADERS;
 	if (http_expected_digest(target))
 		MD5Init(&state->md5);
-	state->framing =
-		(struct framing){.no_body = check->method && !strcasecmp(check->method, "HEAD"),
-				 .until_close = true};
+	state->framing = (struct http_framing){.no_body = check->method &&
+							  !strcasecmp(check->method, "HEAD"),
+					       .until_close = true};
 	/* Append pieces, because printf formatting would cost more than the rest of the request. */
 	buf_adds(out, check->method ? check->method : "GET");
 	/* A request to a proxy contains a full URL. */
@@ -301,7 +301,7 @@ static enum exchange_progress http_begin(struct exchange *exchange)
 	buf_adds(out, " HTTP/");
 	buf_adds(out, check->version ? check->version : "1.0");
 	buf_adds(out, "\r\nHost: ");
-	buf_adds(out, http_host(target, text));
+	buf_adds(out, http_host_header(target, text));
 	buf_adds(out, "\r\nUser-Agent: quorate\r\nAccept: */*\r\nConnection: close\r\n\r\n");
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -327,11 +327,11 @@ static bool http_parse_location(const struct exchange *exchange, size_t head, ch
  * Returns the path of a redirect to the same server, or NULL. A URL without a port is accepted,
  * because it refers to the service's port, which may differ from the server's.
  */
-static const char *http_redirect_path(const struct target *target, const char *location)
+static const char *http_redirect_path(const struct check_target *target, const char *location)
 {
 	const char *const scheme = target->tls ? "https://" : "http://";
 	char text[INET_TEXT_MAX];
-	const char *host = http_host(target, text);
+	const char *host = http_host_header(target, text);
 	unsigned int port = target->port;
 	int digits = 0;
 
@@ -373,7 +373,7 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 /* Evaluates the status of the final response. `head` is 0 while its headers are incomplete. */
 static enum exchange_progress http_check_status(struct exchange *exchange, int status, size_t head)
 {
-	const struct target *target = exchange->target;
+	const struct check_target *target = exchange->target;
 	const char *accepted = target->url && target->url->status ? target->url->status : "200-299";
 	const bool needs_body = target->pattern || http_expected_digest(target);
 	const bool redirect = (status >= 301 && status <= 303) || status == 307 || status == 308;

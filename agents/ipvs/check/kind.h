@@ -45,7 +45,7 @@ struct kind {
 	enum exchange_progress (*receive_data_conn)(struct exchange *exchange, const char *bytes,
 						    size_t length, int error);
 	/* Returns whether a timeout without a response counts as success. NULL means never. */
-	bool (*reply_optional)(const struct target *target);
+	bool (*reply_optional)(const struct check_target *target);
 };
 
 #define KIND_DECLARE(ID, table, ...) extern const struct kind kind_##table;

@@ -29,7 +29,7 @@
 #define CLIENT_SECURE_CONNECTION 0x8000U
 #define CLIENT_PLUGIN_AUTH 0x80000U
 #define MYSQL_PACKET_MAX (1U << 24)
-#define MYSQL_UTF8 33
+#define MYSQL_CHARSET_UTF8 33
 #define COM_QUERY 3
 
 /* Packets -------------------------------------------------------------------------------------- */
@@ -63,7 +63,7 @@ static const uint8_t *mysql_read_bytes(struct mysql_reader *reader, uint64_t cou
 	return reader->bytes - count;
 }
 
-static bool mysql_read_number(struct mysql_reader *reader, uint64_t *ret_value)
+static bool mysql_read_lenenc_int(struct mysql_reader *reader, uint64_t *ret_value)
 {
 	static const size_t sizes[] = {2, 3, 8}; /* after the first byte 0xfc, 0xfd and 0xfe */
 	const uint8_t *first = mysql_read_bytes(reader, 1), *bytes;
@@ -82,7 +82,8 @@ static bool mysql_read_number(struct mysql_reader *reader, uint64_t *ret_value)
 }
 
 /* Reads a length-encoded string. *ret_text is NULL for SQL's NULL. */
-static bool mysql_read_text(struct mysql_reader *reader, const char **ret_text, size_t *ret_length)
+static bool mysql_read_lenenc_string(struct mysql_reader *reader, const char **ret_text,
+				     size_t *ret_length)
 {
 	uint64_t length;
 
@@ -90,14 +91,14 @@ static bool mysql_read_text(struct mysql_reader *reader, const char **ret_text, 
 	*ret_length = 0;
 	if (reader->left && *reader->bytes == 0xfb)
 		return mysql_read_bytes(reader, 1) != NULL;
-	if (!mysql_read_number(reader, &length))
+	if (!mysql_read_lenenc_int(reader, &length))
 		return false;
 	*ret_text = (const char *)mysql_read_bytes(reader, length);
 	*ret_length = (size_t)length;
 	return *ret_text != NULL;
 }
 
-static const char *mysql_read_string(struct mysql_reader *reader)
+static const char *mysql_read_nul_string(struct mysql_reader *reader)
 {
 	const size_t length = strnlen((const char *)reader->bytes, reader->left);
 
@@ -121,7 +122,7 @@ static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_
 {
 	struct mysql_reader reader = {packet->bytes, packet->length};
 	const uint8_t *bytes = mysql_read_bytes(&reader, 1);
-	const char *version = mysql_read_string(&reader), *plugin;
+	const char *version = mysql_read_nul_string(&reader), *plugin;
 
 	if (!bytes || *bytes != MYSQL_PROTOCOL_VERSION || !version ||
 	    !(bytes = mysql_read_bytes(&reader, 4 + 8 + 1)))
@@ -136,7 +137,7 @@ static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_
 	if (!bytes)
 		return false;
 	memcpy(greeting->scramble + 8, bytes, MYSQL_SCRAMBLE_SIZE - 8);
-	plugin = mysql_read_string(&reader);
+	plugin = mysql_read_nul_string(&reader);
 	if (plugin)
 		(void)snprintf(greeting->plugin, sizeof(greeting->plugin), "%s", plugin);
 	return true;
@@ -186,7 +187,7 @@ static int mysql_parse_column_count(struct mysql_result *result, const struct my
 
 	if (packet->bytes[0] == 0x00)
 		return PARSE_COMPLETE;
-	if (!mysql_read_number(&reader, &columns) || reader.left || columns > MYSQL_COLUMNS_MAX)
+	if (!mysql_read_lenenc_int(&reader, &columns) || reader.left || columns > MYSQL_COLUMNS_MAX)
 		return -EBADMSG;
 	result->columns = (size_t)columns;
 	result->lag_column = result->columns + 1;
@@ -207,7 +208,7 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	}
 	/* catalog, schema, table alias, table, and then the column name */
 	for (int i = 0; i < 5; i++)
-		if (!mysql_read_text(&reader, &text, &length))
+		if (!mysql_read_lenenc_string(&reader, &text, &length))
 			return -EBADMSG;
 	if (text && length == 21 &&
 	    (!memcmp(text, "Seconds_Behind_Master", 21) ||
@@ -240,7 +241,7 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 		const char *text;
 		size_t length;
 
-		if (!mysql_read_text(&reader, &text, &length))
+		if (!mysql_read_lenenc_string(&reader, &text, &length))
 			return -EBADMSG;
 		if (i == result->lag_column)
 			mysql_update_lag(result, text, length);
@@ -282,7 +283,7 @@ static void mysql_add_capabilities(const struct exchange *exchange, struct buf *
 				      (check->tls ? CLIENT_SSL : 0) |
 				      (check->database ? CLIENT_CONNECT_WITH_DB : 0);
 	const uint32_t fields[8] = {htole32(capabilities), htole32(MYSQL_PACKET_MAX),
-				    htole32(MYSQL_UTF8)};
+				    htole32(MYSQL_CHARSET_UTF8)};
 
 	buf_add(payload, fields, sizeof(fields));
 }
@@ -296,7 +297,7 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 
 	/* If the account uses another plugin, the server asks to switch. */
 	if (!mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble)) {
-		plugin = MYSQL_NATIVE;
+		plugin = MYSQL_PLUGIN_NATIVE;
 		(void)mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble);
 	}
 	mysql_add_capabilities(exchange, &payload);
@@ -399,7 +400,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 	struct mysql_reader reader = {packet->bytes + 1, packet->length - 1};
 	struct mysql_state *state = exchange->state;
 	AUTO_BUF struct buf auth = BUF_INIT;
-	const char *plugin = mysql_read_string(&reader);
+	const char *plugin = mysql_read_nul_string(&reader);
 
 	if (!plugin || reader.left < MYSQL_SCRAMBLE_SIZE)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,

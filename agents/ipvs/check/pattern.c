@@ -37,7 +37,7 @@ struct pattern {
 	pcre2_match_context_8 *context;
 };
 
-static int pattern_load(struct pattern *pattern, struct fault *fault)
+static int pattern_load_library(struct pattern *pattern, struct fault *fault)
 {
 	const struct library_symbol symbols[] = {PCRE_FUNCTIONS(PCRE_SYMBOL)};
 
@@ -49,7 +49,7 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 	AUTO_PATTERN struct pattern *pattern = calloc(1, sizeof(*pattern));
 	PCRE2_UCHAR8 message[120];
 	PCRE2_SIZE at;
-	int error, r = pattern ? pattern_load(pattern, fault) : fault_no_memory(fault);
+	int error, r = pattern ? pattern_load_library(pattern, fault) : fault_no_memory(fault);
 
 	if (r)
 		return r;

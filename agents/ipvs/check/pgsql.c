@@ -18,7 +18,7 @@
 #define PGSQL_HEADER_SIZE 5 /* bytes: the type and the length field */
 #define PGSQL_RESULT_BYTES_MAX                                                                     \
 	(1U << 20)		      /* stop reading after this many bytes if there was a row */
-#define PGSQL_USER "quorate"	      /* user name sent if no login is configured */
+#define PGSQL_DEFAULT_USER "quorate"  /* user name sent if no login is configured */
 #define PGSQL_SQLSTATE_BAD_LOGIN "28" /* SQLSTATE class */
 #define PGSQL_SQLSTATE_BAD_DATABASE "3D"
 
@@ -29,7 +29,7 @@ enum pgsql_stage {
 	PGSQL_QUERY
 };
 
-enum pgsql_login {
+enum pgsql_auth_method {
 	PGSQL_AUTH_OK = 0,
 	PGSQL_AUTH_CLEARTEXT = 3,
 	PGSQL_AUTH_MD5 = 5,
@@ -76,7 +76,7 @@ static void pgsql_send(struct exchange *exchange, char type, const struct buf *p
 static enum exchange_progress pgsql_begin_login(struct exchange *exchange)
 {
 	const struct check *check = exchange->target->check;
-	const char *login = check->login ? check->login : PGSQL_USER;
+	const char *login = check->login ? check->login : PGSQL_DEFAULT_USER;
 	const char *database = check->database ? check->database : login;
 	const char *const words[] = {"user",   login, "database", database, "application_name",
 				     "quorate"};
@@ -196,7 +196,7 @@ static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, u
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "malformed authentication response");
 	} else if (method == PGSQL_AUTH_MD5 && length == PGSQL_SALT_SIZE) {
-		pgsql_md5_add(&payload, check->login, password, (const uint8_t *)bytes);
+		pgsql_add_md5_response(&payload, check->login, password, (const uint8_t *)bytes);
 		buf_add(&payload, "", 1);
 	} else if (method == PGSQL_AUTH_CLEARTEXT && state->tls_active) {
 		buf_add(&payload, password, strlen(password) + 1);
@@ -294,7 +294,8 @@ static size_t pgsql_skip_message(struct exchange *exchange, size_t at)
 }
 
 /* Parses the message at offset `at`. Returns 1, 0 if it is incomplete, or -1 if it is malformed. */
-static int pgsql_read(const struct exchange *exchange, size_t at, struct pgsql_message *ret_message)
+static int pgsql_parse_message(const struct exchange *exchange, size_t at,
+			       struct pgsql_message *ret_message)
 {
 	const char *bytes = exchange->in.data + at;
 	const size_t left = exchange->in.length - at;
@@ -318,7 +319,7 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 	size_t at = pgsql_skip_message(exchange, 0);
 	int r;
 
-	while (!state->bytes_to_skip && (r = pgsql_read(exchange, at, &message))) {
+	while (!state->bytes_to_skip && (r = pgsql_parse_message(exchange, at, &message))) {
 		if (r < 0)
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "the response is not from a PostgreSQL server");

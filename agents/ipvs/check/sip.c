@@ -21,7 +21,7 @@ enum sip_stage {
 
 static enum exchange_progress sip_begin(struct exchange *exchange)
 {
-	const struct target *target = exchange->target;
+	const struct check_target *target = exchange->target;
 	char *call_id = exchange->state;
 	struct buf *out = &exchange->out;
 	char address[INET_TEXT_MAX], anonymous[INET_TEXT_MAX + 16];

@@ -34,8 +34,8 @@ struct hmac_sha256 {
 	SHA2_CTX inner, outer;
 };
 
-void pgsql_md5_add(struct buf *buf, const char *login, const char *password,
-		   const uint8_t salt[PGSQL_SALT_SIZE])
+void pgsql_add_md5_response(struct buf *buf, const char *login, const char *password,
+			    const uint8_t salt[PGSQL_SALT_SIZE])
 {
 	char digest[MD5_DIGEST_STRING_LENGTH];
 	MD5_CTX inner, outer;
@@ -101,7 +101,7 @@ static void pbkdf2(const char *password, const uint8_t *salt, size_t length, lon
  * Takes the next field of "r=NONCE,s=SALT,i=ROUNDS". Returns its value, or NULL if the field's name
  * is not `letter`.
  */
-static char *scram_field(char **text, char letter)
+static char *scram_next_field(char **text, char letter)
 {
 	char *value = strsep(text, ",");
 
@@ -138,9 +138,9 @@ int pgsql_scram_response(struct buf *buf, const char nonce[PGSQL_NONCE_SIZE + 1]
 		return -EBADMSG;
 	memcpy(server, challenge, length);
 	buf_addf(&message, "n=,r=%s,%s,", nonce, server);
-	full_nonce = scram_field(&text, 'r');
-	salt_text = scram_field(&text, 's');
-	rounds_text = scram_field(&text, 'i');
+	full_nonce = scram_next_field(&text, 'r');
+	salt_text = scram_next_field(&text, 's');
+	rounds_text = scram_next_field(&text, 'i');
 	if (!full_nonce || strncmp(full_nonce, nonce, PGSQL_NONCE_SIZE) != 0 || !salt_text ||
 	    !rounds_text || num_parse(rounds_text, 1, PGSQL_SCRAM_ROUNDS_MAX, &rounds))
 		return -EBADMSG;
@@ -170,11 +170,11 @@ static void sha1_of_pair(const void *a, size_t a_length, const void *b, size_t b
 bool mysql_add_auth(struct buf *out, const char *plugin, const char *password,
 		    const uint8_t scramble[MYSQL_SCRAMBLE_SIZE])
 {
-	const bool caching = !strcmp(plugin, MYSQL_CACHING_SHA2);
+	const bool caching = !strcmp(plugin, MYSQL_PLUGIN_CACHING_SHA2);
 	const size_t size = caching ? SHA256_DIGEST_LENGTH : SHA1_DIGEST_LENGTH;
 	uint8_t hash1[DIGEST_SIZE], hash2[DIGEST_SIZE], proof[DIGEST_SIZE];
 
-	if (!caching && strcmp(plugin, MYSQL_NATIVE))
+	if (!caching && strcmp(plugin, MYSQL_PLUGIN_NATIVE))
 		return false;
 	if (!password || !*password)
 		return true;

@@ -14,8 +14,8 @@ struct buf;
 #define PGSQL_SCRAM_ROUNDS_MAX 40000
 
 /* Appends the MD5 response: "md5" and 32 hexadecimal digits. */
-void pgsql_md5_add(struct buf *buf, const char *login, const char *password,
-		   const uint8_t salt[PGSQL_SALT_SIZE]);
+void pgsql_add_md5_response(struct buf *buf, const char *login, const char *password,
+			    const uint8_t salt[PGSQL_SALT_SIZE]);
 
 /*
  * Appends the response to the server's challenge. Returns 0, or -EBADMSG if that is malformed or
@@ -25,8 +25,8 @@ int pgsql_scram_response(struct buf *buf, const char nonce[PGSQL_NONCE_SIZE + 1]
 			 const char *password, const char *challenge, size_t length);
 
 #define MYSQL_SCRAMBLE_SIZE 20 /* bytes */
-#define MYSQL_NATIVE "mysql_native_password"
-#define MYSQL_CACHING_SHA2 "caching_sha2_password"
+#define MYSQL_PLUGIN_NATIVE "mysql_native_password"
+#define MYSQL_PLUGIN_CACHING_SHA2 "caching_sha2_password"
 
 /*
  * Appends the plugin's authentication response, which is empty for an empty password. Returns false

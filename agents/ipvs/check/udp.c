@@ -72,7 +72,7 @@ static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 	return exchange_succeed(exchange);
 }
 
-static bool udp_reply_optional(const struct target *target)
+static bool udp_reply_optional(const struct check_target *target)
 {
 	return !target->check->require_reply && !target->check->receive;
 }

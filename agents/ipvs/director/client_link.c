@@ -35,7 +35,7 @@ static void host_network_release(struct host_network *network)
 }
 
 /* Returns the address of the i-th service, or NULL if it has none or repeats the previous one. */
-static const struct inet *client_link_address(const struct lb_config *lb_config, size_t i)
+static const struct inet *distinct_service_address(const struct lb_config *lb_config, size_t i)
 {
 	const struct ipvs_key *key = &lb_config->services[i].service.key;
 	const struct ipvs_key *previous = i ? &lb_config->services[i - 1].service.key : NULL;
@@ -63,7 +63,7 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 	if (!network->virtual)
 		return -ENOMEM;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = client_link_address(lb_config, i);
+		const struct inet *address = distinct_service_address(lb_config, i);
 		const struct addr *copy = NULL;
 
 		while (address && (copy = addr_list_next(&network->addresses, address, 0, copy)))
@@ -113,7 +113,7 @@ static const struct link *client_link_by_address(const struct host_network *netw
 	return link;
 }
 
-void client_link_describe(const struct lb_config *lb_config, struct buf *links)
+void client_link_update_report(const struct lb_config *lb_config, struct buf *links)
 {
 	CLEANUP(host_network_release) struct host_network network = {.netlink = NETLINK_INIT};
 	bool cleared = false;
@@ -121,7 +121,7 @@ void client_link_describe(const struct lb_config *lb_config, struct buf *links)
 	if (host_network_load(&network, lb_config))
 		return;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = client_link_address(lb_config, i);
+		const struct inet *address = distinct_service_address(lb_config, i);
 		const struct link *holder = address ? client_link_by_address(&network, address) :
 						      NULL;
 
@@ -172,7 +172,7 @@ bool client_link_is_up(const struct lb_config *lb_config, bool active, const str
 	if (host_network_load(&network, lb_config))
 		return active;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = client_link_address(lb_config, i);
+		const struct inet *address = distinct_service_address(lb_config, i);
 		const struct link *link;
 
 		if (!address)

@@ -23,7 +23,7 @@ struct lb_config;
  * Replaces `links` with the active director's entries for ranking_build_report(). Keeps the previous ones
  * while this node holds no virtual address, as during a move, and on an error.
  */
-void client_link_describe(const struct lb_config *lb_config, struct buf *links);
+void client_link_update_report(const struct lb_config *lb_config, struct buf *links);
 
 /*
  * Returns whether the client-side interface of every virtual address has a carrier. If one cannot be

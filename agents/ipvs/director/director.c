@@ -54,7 +54,7 @@ static void director_update_server(struct director *d, size_t id, long long now)
 	if (!g->lb_config.ignores_membership && !server->fallback)
 		state->missing_node =
 			membership_missing_node(&d->cluster, &g->lb_config, &real->address);
-	changes = weights_update(server, g->results, override, now, state);
+	changes = server_state_update(server, g->results, override, now, state);
 	if ((changes & SERVER_STATE_CHANGED) && (!first || !state->alive))
 		events_report_server_state(&d->notifier, g, server, state);
 	else if ((changes & SERVER_WEIGHT_CHANGED) && !first)
@@ -83,7 +83,7 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		director_update_server(d, i, now);
 	memcpy(before, g->has_quorum, services * sizeof(*before));
-	r = wanted_table(&g->lb_config, g->available, g->has_quorum, &want);
+	r = wanted_table_build(&g->lb_config, g->available, g->has_quorum, &want);
 	if (!r)
 		r = local_host_make_sole_server(&d->host, &g->lb_config, &want);
 	if (r)
@@ -91,7 +91,7 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 	events_report_quorum(&d->notifier, g, before);
 	if (director_lacks_quorum(d))
 		ipvs_table_release(&want);
-	return table_set(&d->table, &want, ret_changes ? ret_changes : &changes, fault);
+	return table_apply(&d->table, &want, ret_changes ? ret_changes : &changes, fault);
 }
 
 /*
@@ -108,14 +108,15 @@ static bool director_apply_server(struct director *d, size_t id)
 	bool serves;
 
 	if (!d->table.in_sync || server->fallback ||
-	    !g->has_quorum[service - g->lb_config.services] || local_host_serves(&d->host, service))
+	    !g->has_quorum[service - g->lb_config.services] ||
+	    local_host_is_standby_server(&d->host, service))
 		return false;
 	director_update_server(d, id, clock_ns(CLOCK_MONOTONIC));
 	if (!service_has_quorum(service, g->available, true))
 		return false;
-	serves = wanted_server(server->config, &g->available[id], &wanted);
-	return table_set_server(&d->table, &service->service.key, &server->config->server,
-				serves ? &wanted : NULL);
+	serves = wanted_server_entry(server->config, &g->available[id], &wanted);
+	return table_apply_server(&d->table, &service->service.key, &server->config->server,
+				  serves ? &wanted : NULL);
 }
 
 bool director_update_host(struct director *d)
@@ -196,7 +197,7 @@ static void director_report_config_load(struct director *d, const struct fault *
 		loop_stop(d->loop);
 }
 
-static void director_fail(struct director *d, const struct fault *fault)
+static void director_on_config_error(struct director *d, const struct fault *fault)
 {
 	if (d->ready)
 		log_line(&d->log, LOG_ERR, "reload failed, keeping the previous configuration: %s",
@@ -220,7 +221,7 @@ static void director_update_sync(struct director *d)
 	d->sync_paused = !d->sync_paused;
 	call->deadline = deadline_in(DIRECTOR_KERNEL_TIMEOUT_MS);
 	if (ipvs_open(&ipvs, &call->deadline, &fault) ||
-	    shared_state_sync(call, &ipvs, config, d->sync_paused, &fault))
+	    shared_state_update_sync(call, &ipvs, config, d->sync_paused, &fault))
 		log_line(&d->log, LOG_ERR, "%s", fault.reason);
 }
 
@@ -259,7 +260,7 @@ static void director_activate_next_config(struct director *d)
 		r = table_reserve_services(&d->table, &d->next->lb_config, &fault);
 	if (r) {
 		generation_free(&d->next);
-		director_fail(d, &fault);
+		director_on_config_error(d, &fault);
 		return;
 	}
 	generation_replace(&d->generation, TAKE(d->next));
@@ -333,7 +334,7 @@ static void director_on_initial_checks_timeout(void *data)
 	if (d->next)
 		director_activate_next_config(d);
 	else if (d->has_pending_config && director_prepare_next_config(d, false, &fault))
-		director_fail(d, &fault);
+		director_on_config_error(d, &fault);
 }
 
 /*
@@ -425,10 +426,10 @@ static void director_on_tick(void *data)
 	d->ticks++;
 	loop_timer_set(&d->tick, DIRECTOR_TICK_INTERVAL_MS);
 	if (d->next)
-		generation_check_prober(d->next);
+		generation_restart_hung_prober(d->next);
 	if (!d->generation)
 		return;
-	generation_check_prober(d->generation);
+	generation_restart_hung_prober(d->generation);
 	director_read_traffic(d);
 	director_autoreload(d);
 	if (director_read_maintenance(d) || !d->table.in_sync ||
@@ -448,7 +449,7 @@ static void director_on_name_resolved(void *data)
 
 	if (d->has_pending_config) {
 		if (director_prepare_next_config(d, true, &fault))
-			director_fail(d, &fault);
+			director_on_config_error(d, &fault);
 	} else if (director_reload(d, &fault)) {
 		log_line(&d->log, LOG_ERR, "%s", fault.reason);
 	}

@@ -17,7 +17,7 @@
 #define NOTIFY_TIMEOUT_MS 60000
 #define NOTIFY_EXTRA_ARG_COUNT 4 /* arguments appended to the configured ones */
 
-struct notify {
+struct notify_program {
 	struct notifier *notifier;
 	struct child *child;
 	char name[128];
@@ -25,7 +25,7 @@ struct notify {
 
 static void notify_on_exit(int status, bool timed_out, void *data)
 {
-	struct notify *notify = data;
+	struct notify_program *notify = data;
 	struct notifier *notifier = notify->notifier;
 
 	if (timed_out)
@@ -47,7 +47,7 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 	struct child_options plan = {.milliseconds = NOTIFY_TIMEOUT_MS, .ops = &ops};
 	AUTO_FREE const char **all = NULL;
 	struct fault fault = FAULT_INIT;
-	struct notify *notify;
+	struct notify_program *notify;
 	size_t count = 0;
 
 	if (!argv || notifier->muted)

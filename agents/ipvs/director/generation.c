@@ -72,7 +72,7 @@ static void generation_start_prober(void *data)
 	generation_watch_prober(generation);
 }
 
-void generation_check_prober(struct generation *generation)
+void generation_restart_hung_prober(struct generation *generation)
 {
 	if (generation->prober.results &&
 	    prober_heartbeat_age(&generation->prober) > PROBER_HANG_TIMEOUT_MS)

@@ -86,6 +86,6 @@ bool generation_find_server_by_name(const struct generation *generation, const c
 				    bool short_name, struct inet *ret_address);
 
 /* Restarts the health check process if it hangs. Call this about once a second. */
-void generation_check_prober(struct generation *generation);
+void generation_restart_hung_prober(struct generation *generation);
 
 #define INITIAL_CHECKS_TIMEOUT_MS 30000

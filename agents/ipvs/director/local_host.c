@@ -69,7 +69,7 @@ static bool is_local_server(const struct local_host *host, const struct lb_servi
 	       addr_list_next(&host->addresses, &server->server.address, 0, NULL);
 }
 
-bool local_host_serves(const struct local_host *host, const struct lb_service *service)
+bool local_host_is_standby_server(const struct local_host *host, const struct lb_service *service)
 {
 	for (size_t n = 0; host->standby && host->addresses.count && service_server_at(service, n);
 	     n++)
@@ -78,10 +78,11 @@ bool local_host_serves(const struct local_host *host, const struct lb_service *s
 	return false;
 }
 
-bool local_host_serves_any(const struct local_host *host, const struct lb_config *lb_config)
+bool local_host_is_any_standby_server(const struct local_host *host,
+				      const struct lb_config *lb_config)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (local_host_serves(host, &lb_config->services[i]))
+		if (local_host_is_standby_server(host, &lb_config->services[i]))
 			return true;
 	return false;
 }
@@ -122,7 +123,7 @@ int local_host_make_sole_server(const struct local_host *host, const struct lb_c
 				struct ipvs_table *table)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (local_host_serves(host, &lb_config->services[i]) &&
+		if (local_host_is_standby_server(host, &lb_config->services[i]) &&
 		    local_host_make_sole_server_of(host, &lb_config->services[i], table))
 			return -ENOMEM;
 	return 0;

@@ -34,11 +34,12 @@ bool local_host_update(struct local_host *host, const struct lb_config *lb_confi
  * Returns whether this node is a standby and also a real server of the service, reached by direct
  * routing or a tunnel.
  */
-bool local_host_serves(const struct local_host *host, const struct lb_service *service);
-bool local_host_serves_any(const struct local_host *host, const struct lb_config *lb_config);
+bool local_host_is_standby_server(const struct local_host *host, const struct lb_service *service);
+bool local_host_is_any_standby_server(const struct local_host *host,
+				      const struct lb_config *lb_config);
 
 /*
- * In each service for which local_host_serves() is true, makes this node the only server that
+ * In each service for which local_host_is_standby_server() is true, makes this node the only server that
  * receives new connections. Returns 0 or -ENOMEM.
  */
 int local_host_make_sole_server(const struct local_host *host, const struct lb_config *lb_config,

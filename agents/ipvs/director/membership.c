@@ -185,7 +185,8 @@ const char *membership_missing_node(const struct membership *membership,
 enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_facts *view)
 {
 	if (!view->connected)
-		return before == QUORUM_STATE_NONE ? QUORUM_STATE_NONE : QUORUM_STATE_LOST;
+		return before == QUORUM_STATE_STANDALONE ? QUORUM_STATE_STANDALONE :
+							   QUORUM_STATE_LOST;
 	if (!view->quorate)
 		return QUORUM_STATE_LOST;
 	if (view->holds)
@@ -235,7 +236,7 @@ static void membership_on_corosync_timeout(void *data)
 {
 	const struct membership *membership = data;
 
-	if (membership->state == QUORUM_STATE_NONE)
+	if (membership->state == QUORUM_STATE_STANDALONE)
 		log_line(membership->log, LOG_INFO,
 			 "corosync is not running; ignoring cluster quorum and membership");
 }

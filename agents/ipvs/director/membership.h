@@ -34,7 +34,7 @@ struct log;
  */
 
 enum quorum_state {
-	QUORUM_STATE_NONE,	  /* corosync was never reached */
+	QUORUM_STATE_STANDALONE,  /* corosync was never reached */
 	QUORUM_STATE_HELD,	  /* quorate, and message delivery works */
 	QUORUM_STATE_UNCONFIRMED, /* last reported quorate, but delivery is unconfirmed */
 	QUORUM_STATE_LOST,	  /* not quorate */

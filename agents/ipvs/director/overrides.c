@@ -198,7 +198,7 @@ int overrides_save(const struct overrides *list, const char *path, struct fault 
 /* ldirectord's maintenancedir ------------------------------------------------------------------ */
 
 /* Parses and resolves a file name such as "web1" or "web1:80". Returns whether that succeeded. */
-static bool maintenance_parse_name(const char *file, maintenance_lookup *lookup, void *data,
+static bool maintenance_parse_name(const char *file, name_lookup_fn *lookup, void *data,
 				   struct override *override)
 {
 	char copy[256], *port_text = copy;
@@ -213,7 +213,7 @@ static bool maintenance_parse_name(const char *file, maintenance_lookup *lookup,
 	return lookup(name, &override->address, data);
 }
 
-int maintenance_read(const char *directory, maintenance_lookup *lookup, void *data,
+int maintenance_read(const char *directory, name_lookup_fn *lookup, void *data,
 		     struct overrides *ret_list)
 {
 	AUTO_DIR DIR *open = opendir(directory);

@@ -94,11 +94,11 @@ enum override_mode override_mode_parse(const char *text); /* OVERRIDE_NONE for o
  */
 
 /* Resolves a name. Returns false if its address is not known yet. */
-typedef bool maintenance_lookup(const char *name, struct inet *ret_address, void *data);
+typedef bool name_lookup_fn(const char *name, struct inet *ret_address, void *data);
 
 /*
  * Reads the directory into a list that the caller owns. An unreadable directory disables no server.
  * Returns 0 or -ENOMEM.
  */
-int maintenance_read(const char *directory, maintenance_lookup *lookup, void *data,
+int maintenance_read(const char *directory, name_lookup_fn *lookup, void *data,
 		     struct overrides *ret_list);

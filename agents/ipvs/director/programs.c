@@ -14,11 +14,11 @@
 #include "daemon/loop.h"
 #include "ipvs/prober/plan.h"
 
-#define PROGRAMS_SETPRIV "/usr/bin/setpriv"
+#define SETPRIV_PATH "/usr/bin/setpriv"
 
 struct program {
 	struct programs *programs;
-	const struct target *target;
+	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
 	unsigned int index;
@@ -26,8 +26,8 @@ struct program {
 	struct child *child; /* the running program, or NULL; only one runs at a time */
 };
 
-void program_outcome(const struct target *target, int status, bool timed_out,
-		     struct outcome *ret_outcome)
+void program_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
+			     struct outcome *ret_outcome)
 {
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
@@ -48,7 +48,8 @@ void program_outcome(const struct target *target, int status, bool timed_out,
 		ret_outcome->weight = code - 2;
 }
 
-static void program_arguments(const struct target *target, char words[4][INET_TEXT_MAX])
+static void format_ldirectord_arguments(const struct check_target *target,
+					char words[4][INET_TEXT_MAX])
 {
 	if (target->service.fwmark)
 		(void)snprintf(words[0], INET_TEXT_MAX, "%u", target->service.fwmark);
@@ -59,12 +60,12 @@ static void program_arguments(const struct target *target, char words[4][INET_TE
 	(void)snprintf(words[3], INET_TEXT_MAX, "%u", target->port);
 }
 
-int program_argv(const struct target *target, const char ***ret_argv)
+int program_build_argv(const struct check_target *target, const char ***ret_argv)
 {
 	const struct check *check = target->check;
 	const struct passwd *user = check->user ? getpwnam(check->user) : NULL;
-	const char *setpriv[] = {PROGRAMS_SETPRIV, "--init-groups", "--regid", NULL,
-				 "--reuid",	   check->user,	    "--"};
+	const char *setpriv[] = {SETPRIV_PATH, "--init-groups", "--regid", NULL,
+				 "--reuid",    check->user,	"--"};
 	const size_t before = check->user ? ARRAY_SIZE(setpriv) : 0;
 	const size_t after = check->style == EXTERNAL_LDIRECTORD ? 4 : 0;
 	size_t count = 0;
@@ -85,7 +86,7 @@ int program_argv(const struct target *target, const char ***ret_argv)
 	memcpy(argv, setpriv, before * sizeof(*argv));
 	memcpy(argv + before, check->command, count * sizeof(*argv));
 	if (after)
-		program_arguments(target, words);
+		format_ldirectord_arguments(target, words);
 	for (size_t i = 0; i < after; i++)
 		argv[before + count + i] = words[i];
 	*ret_argv = argv;
@@ -130,11 +131,11 @@ static void program_on_exit(int status, bool timed_out, void *data)
 	struct outcome outcome;
 
 	program->child = NULL;
-	program_outcome(program->target, status, timed_out, &outcome);
+	program_exit_to_outcome(program->target, status, timed_out, &outcome);
 	program_record_outcome(program, &outcome);
 }
 
-static void program_begin(void *data)
+static void program_start(void *data)
 {
 	static const struct child_ops ops = {.done = program_on_exit};
 	struct program *program = data;
@@ -143,7 +144,7 @@ static void program_begin(void *data)
 	struct outcome outcome = OUTCOME_INIT;
 	struct child_options plan = {
 		.milliseconds = program->state.check->timeout, .ops = &ops, .data = program};
-	int r = program_argv(program->target, &argv);
+	int r = program_build_argv(program->target, &argv);
 
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
 	plan.argv = argv;
@@ -160,13 +161,13 @@ static void program_prepare(struct programs *programs, const struct plan *plan, 
 			    struct check_result *result)
 {
 	struct program *program = &programs->items[programs->count++];
-	const struct target *target = &plan->checks[index].target;
+	const struct check_target *target = &plan->checks[index].target;
 
 	*program = (struct program){.programs = programs,
 				    .target = target,
 				    .result = result,
 				    .index = (unsigned int)index};
-	loop_timer_init(&program->timer, programs->loop, program_begin, program);
+	loop_timer_init(&program->timer, programs->loop, program_start, program);
 	program->state = (struct check_state){.check = target->check, .result = *result};
 	if (result->known)
 		program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));

@@ -10,7 +10,7 @@
 
 struct loop;
 struct plan;
-struct target;
+struct check_target;
 
 /* The owner sets the first three members, and zeroes the others. */
 struct programs {
@@ -32,11 +32,11 @@ int programs_start(struct programs *programs, const struct plan *plan,
 void programs_stop(struct programs *programs);
 
 /* Converts a wait(2) status into a check outcome. `timed_out` means that the program timed out. */
-void program_outcome(const struct target *target, int status, bool timed_out,
-		     struct outcome *ret_outcome);
+void program_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
+			     struct outcome *ret_outcome);
 
 /*
  * Builds the NULL-terminated command line in one allocation, which the caller frees. Returns 0,
  * -ENOMEM, or -ESRCH if the check's user does not exist.
  */
-int program_argv(const struct target *target, const char ***ret_argv);
+int program_build_argv(const struct check_target *target, const char ***ret_argv);

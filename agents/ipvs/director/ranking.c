@@ -53,8 +53,8 @@ static long long ranking_check_cycle_time(const struct lb_server *server)
 	return longest;
 }
 
-static enum ranking_health ranking_health(const struct lb_server *server,
-					  const struct server_state *state, long long now)
+static enum ranking_health ranking_server_health(const struct lb_server *server,
+						 const struct server_state *state, long long now)
 {
 	if (!state->known || state->override ||
 	    (now - state->since) / NS_PER_MS < ranking_check_cycle_time(server))
@@ -97,7 +97,7 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 			  (uint8_t)service_level(service, g->available, g->has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		const enum ranking_health health =
-			ranking_health(server, &g->states[server->id], now);
+			ranking_server_health(server, &g->states[server->id], now);
 
 		if (health != RANKING_UNDECIDED)
 			ranking_add_entry(report, hash,
@@ -185,7 +185,7 @@ bool ranking_lists_link(const struct buf *others, size_t count, const struct ine
 	return listed;
 }
 
-static bool ranking_is_ahead(const struct buf *a, const struct buf *b)
+static bool ranking_serves_better(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count_entries(a); i++) {
 		const struct ranking_entry *entry = &ranking_entries(a)[i];
@@ -207,7 +207,7 @@ static bool ranking_outranks(const struct buf *a, const struct buf *b)
 		if (!entry->server && entry->state > ranking_lookup_state(a, entry))
 			return false;
 	}
-	return ranking_is_ahead(a, b);
+	return ranking_serves_better(a, b);
 }
 
 bool ranking_prefers_local_node(const struct buf *own, const struct buf *others, size_t count)
@@ -228,7 +228,7 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 		if (active ? ranking_outranks(other, own) :
 			     ranking_header(other)->active && !ranking_outranks(own, other))
 			return false;
-		ahead |= ranking_is_ahead(own, other);
+		ahead |= ranking_serves_better(own, other);
 	}
 	return ahead;
 }

@@ -47,8 +47,8 @@ static const char *status_format_age(long long since, char text[32])
 	return text;
 }
 
-static void status_text_server(const struct generation *generation, size_t id,
-			       const struct ipvs_table *kernel, struct buf *text)
+static void status_print_server(const struct generation *generation, size_t id,
+				const struct ipvs_table *kernel, struct buf *text)
 {
 	const struct plan_server *server = &generation->plan.servers[id];
 	const struct server_state *state = &generation->states[id];
@@ -74,8 +74,8 @@ static void status_text_server(const struct generation *generation, size_t id,
 }
 
 /* Appends the text report. `kernel` is the kernel's table, for connection counts; it may be empty. */
-static void status_text(const struct generation *generation, const struct ipvs_table *kernel,
-			struct buf *text)
+static void status_print_text(const struct generation *generation, const struct ipvs_table *kernel,
+			      struct buf *text)
 {
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *service = &generation->lb_config.services[i];
@@ -85,8 +85,8 @@ static void status_text(const struct generation *generation, const struct ipvs_t
 			 service->service.scheduler,
 			 generation->has_quorum[i] ? "" : "  no quorum");
 		for (size_t n = 0; service_server_at(service, n); n++)
-			status_text_server(generation, service_server_at(service, n)->id, kernel,
-					   text);
+			status_print_server(generation, service_server_at(service, n)->id, kernel,
+					    text);
 	}
 }
 
@@ -130,7 +130,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 
 static json_t *status_json_check(const struct plan_check *check, const struct check_result *result)
 {
-	const struct target *target = &check->target;
+	const struct check_target *target = &check->target;
 	char address[INET_TEXT_MAX];
 
 	return json_pack("{s:s, s:s, s:i, s:o*, s:s, s:s, s:s, s:f, s:I, s:I}", "kind",
@@ -200,8 +200,8 @@ static json_t *status_json_service(const struct generation *generation, size_t i
  * "checks": [{"kind", "address", "port", "path", "state", "code", "reason", "took_ms", "probes",
  * "failures"}]}]}]}
  */
-static void status_json(const struct generation *generation, bool quorum_lost,
-			const struct ipvs_table *kernel, struct buf *text)
+static void status_print_json(const struct generation *generation, bool quorum_lost,
+			      const struct ipvs_table *kernel, struct buf *text)
 {
 	json_t *services = json_array();
 
@@ -225,19 +225,19 @@ static void answer_status(struct director *d, struct server_request *request, bo
 	(void)generation_read_results(d->generation);
 	/* The reason why a server is down may have changed since the last update. */
 	for (size_t i = 0; i < d->generation->plan.server_count; i++)
-		weights_update_reason(&d->generation->plan.servers[i], d->generation->results,
-				      &d->generation->states[i]);
+		server_state_update_reason(&d->generation->plan.servers[i], d->generation->results,
+					   &d->generation->states[i]);
 	if (!json && director_lacks_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->cluster.reason);
-	if (!json && local_host_serves_any(&d->host, &d->generation->lb_config))
+	if (!json && local_host_is_any_standby_server(&d->host, &d->generation->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
 	if (json)
-		status_json(d->generation, director_lacks_quorum(d), &kernel, &text);
+		status_print_json(d->generation, director_lacks_quorum(d), &kernel, &text);
 	else
-		status_text(d->generation, &kernel, &text);
+		status_print_text(d->generation, &kernel, &text);
 	server_answer(request, buf_error(&text), buf_error(&text) ? "out of memory" : text.data);
 }
 
@@ -260,7 +260,7 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 	bool preferred;
 
 	if (count && !d->host.standby)
-		client_link_describe(&d->generation->lb_config, &d->links);
+		client_link_update_report(&d->generation->lb_config, &d->links);
 	director_publish_report(d, &own);
 	preferred = ranking_prefers_local_node(&own, others, count) &&
 		    client_link_is_up(&d->generation->lb_config, !d->host.standby, others, count);

@@ -16,16 +16,16 @@
 
 /* One lookup. It runs in a thread, because it may hang. */
 struct name_query {
-	struct resolver_item *item;
+	struct resolver_name *item;
 	char host[HOST_NAME_LENGTH_MAX];
 	int family;
 	struct inet_list found;
 	int result;
 };
 
-struct resolver_item {
+struct resolver_name {
 	struct resolver *resolver;
-	struct resolver_item *next;
+	struct resolver_name *next;
 	char host[HOST_NAME_LENGTH_MAX];
 	struct inet address;   /* all zeros, with the family set, while unknown */
 	bool attempted, known; /* attempted: a lookup has completed; known: one has succeeded */
@@ -53,7 +53,7 @@ static void name_query_free(void *data)
 static void name_query_done(void *data)
 {
 	struct name_query *query = data;
-	struct resolver_item *item = query->item;
+	struct resolver_name *item = query->item;
 	const struct resolver *resolver = item->resolver;
 	const bool first = !item->attempted;
 	const bool changed = !query->result &&
@@ -83,7 +83,7 @@ static void resolver_start_query(void *data)
 {
 	static const struct blocking_job_ops ops = {name_query_run, name_query_done,
 						    name_query_free};
-	struct resolver_item *item = data;
+	struct resolver_name *item = data;
 	struct name_query *query;
 
 	if (item->job)
@@ -100,9 +100,10 @@ static void resolver_start_query(void *data)
 	}
 }
 
-static struct resolver_item *resolver_find(struct resolver *resolver, const char *host, int family)
+static struct resolver_name *resolver_find_or_add(struct resolver *resolver, const char *host,
+						  int family)
 {
-	struct resolver_item *item;
+	struct resolver_name *item;
 
 	for (item = resolver->items; item; item = item->next)
 		if (item->address.family == family && !strcmp(item->host, host))
@@ -131,18 +132,19 @@ static bool resolver_is_duplicate(const struct lb_server *servers, size_t index,
 	return false;
 }
 
-static bool resolver_fill_list(struct resolver *resolver, struct lb_server *servers, size_t count)
+static bool resolver_fill_servers(struct resolver *resolver, struct lb_server *servers,
+				  size_t count)
 {
 	bool complete = true;
 
 	for (size_t i = 0; i < count; i++) {
 		struct lb_server *server = &servers[i];
-		struct resolver_item *item;
+		struct resolver_name *item;
 
 		if (!server->name)
 			continue;
 		server->unresolved = true;
-		item = resolver_find(resolver, server->name, server->server.address.family);
+		item = resolver_find_or_add(resolver, server->name, server->server.address.family);
 		if (!item)
 			continue;
 		item->wanted = true;
@@ -156,9 +158,9 @@ static bool resolver_fill_list(struct resolver *resolver, struct lb_server *serv
 	return complete;
 }
 
-static void resolver_remove_item(struct resolver_item **link)
+static void resolver_remove_name(struct resolver_name **link)
 {
-	struct resolver_item *item = *link;
+	struct resolver_name *item = *link;
 
 	*link = item->next;
 	blocking_job_abandon(&item->job);
@@ -170,20 +172,21 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 {
 	bool complete = true;
 
-	for (struct resolver_item *item = resolver->items; item; item = item->next)
+	for (struct resolver_name *item = resolver->items; item; item = item->next)
 		item->wanted = false;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
 
-		complete &= resolver_fill_list(resolver, service->servers, service->server_count);
 		complete &=
-			resolver_fill_list(resolver, service->fallbacks, service->fallback_count);
+			resolver_fill_servers(resolver, service->servers, service->server_count);
+		complete &= resolver_fill_servers(resolver, service->fallbacks,
+						  service->fallback_count);
 	}
-	for (struct resolver_item **link = &resolver->items; *link;) {
+	for (struct resolver_name **link = &resolver->items; *link;) {
 		if ((*link)->wanted || (*link)->lookup_only)
 			link = &(*link)->next;
 		else
-			resolver_remove_item(link);
+			resolver_remove_name(link);
 	}
 	return complete;
 }
@@ -191,7 +194,7 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 bool resolver_lookup(struct resolver *resolver, const char *host, int family,
 		     struct inet *ret_address)
 {
-	struct resolver_item *item = resolver_find(resolver, host, family);
+	struct resolver_name *item = resolver_find_or_add(resolver, host, family);
 
 	if (!item)
 		return false;
@@ -203,5 +206,5 @@ bool resolver_lookup(struct resolver *resolver, const char *host, int family,
 void resolver_release(struct resolver *resolver)
 {
 	while (resolver->items)
-		resolver_remove_item(&resolver->items);
+		resolver_remove_name(&resolver->items);
 }

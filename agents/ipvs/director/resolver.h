@@ -26,7 +26,7 @@ struct resolver {
 	/* called when a name's first lookup ends, and when its address changes */
 	void (*changed)(void *data);
 	void *data;
-	struct resolver_item *items; /* owned */
+	struct resolver_name *items; /* owned */
 };
 
 void resolver_release(struct resolver *resolver);

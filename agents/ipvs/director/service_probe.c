@@ -19,11 +19,11 @@
 #define SERVICE_PROBE_TIMEOUT_MARGIN_MS 500
 
 /* Returns whether the address is local, by trying to bind to it. */
-static bool service_probe_is_local(const struct inet *address)
+static bool address_is_local(const struct inet *address)
 {
 	AUTO_CLOSE int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_storage name;
-	const socklen_t length = probe_sockaddr(address, 0, &name);
+	const socklen_t length = sockaddr_from_inet(address, 0, &name);
 
 	return !bind(fd, (const struct sockaddr *)&name, length);
 }
@@ -37,7 +37,7 @@ static bool service_is_testable(const struct lb_service *service)
 	for (size_t n = 0; service_server_at(service, n); n++)
 		if (service_server_at(service, n)->server.forward != IPVS_MASQ)
 			return false;
-	return service_probe_is_local(&key->address);
+	return address_is_local(&key->address);
 }
 
 /* Chooses the test request for a service. Returns false if there is no suitable one. */

@@ -177,8 +177,8 @@ static int table_apply_differences(struct table *table, const struct ipvs_table 
 	return r ? r : table_release_claims(table);
 }
 
-int table_set(struct table *table, struct ipvs_table *want, size_t *ret_changes,
-	      struct fault *fault)
+int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_changes,
+		struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 	const bool in_sync = table->in_sync;
@@ -205,8 +205,8 @@ int table_set(struct table *table, struct ipvs_table *want, size_t *ret_changes,
 	return r;
 }
 
-bool table_set_server(struct table *table, const struct ipvs_key *key,
-		      const struct ipvs_server *server, const struct ipvs_server *wanted)
+bool table_apply_server(struct table *table, const struct ipvs_key *key,
+			const struct ipvs_server *server, const struct ipvs_server *wanted)
 {
 	struct ipvs_service *service = ipvs_table_find(&table->want, key);
 	struct ipvs_change change = {.service = service};

@@ -67,12 +67,12 @@ void table_read_for_status(struct table *table, struct ipvs_table *ret_have);
  * Takes ownership of the table `want` and applies it to the kernel. Sets *ret_changes to the number
  * of kernel changes.
  */
-int table_set(struct table *table, struct ipvs_table *want, size_t *ret_changes,
-	      struct fault *fault);
+int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_changes,
+		struct fault *fault);
 
 /*
  * Updates one server of an existing service to the settings in `wanted`, or removes it if `wanted`
- * is NULL. Returns false if a single change was not enough; table_set() must follow then.
+ * is NULL. Returns false if a single change was not enough; table_apply() must follow then.
  */
-bool table_set_server(struct table *table, const struct ipvs_key *key,
-		      const struct ipvs_server *server, const struct ipvs_server *wanted);
+bool table_apply_server(struct table *table, const struct ipvs_key *key,
+			const struct ipvs_server *server, const struct ipvs_server *wanted);

@@ -21,7 +21,7 @@ static double clamp(double value, double min, double max)
 /* Updates the decayed totals. Returns the bytes transferred since the previous step. */
 static double balance_update_totals(struct balance_server *server)
 {
-	struct balance *b = server->balance;
+	struct balance_state *b = server->balance;
 	const uint64_t delta = server->counter >= b->counter ? server->counter - b->counter :
 							       server->counter;
 	const double bytes = b->seen ? (double)delta : 0;
@@ -44,7 +44,7 @@ static bool balance_server_is_active(const struct balance_server *server)
  * Moves the factor halfway to the value at which the server would carry its share, estimated from
  * its recent traffic.
  */
-static void balance_adjust_factor(struct balance *b)
+static void balance_adjust_factor(struct balance_state *b)
 {
 	const double load_ratio = b->expected > 0 ? b->bytes / b->expected : 1;
 
@@ -55,7 +55,7 @@ static void balance_adjust_factor(struct balance *b)
 /* Returns an integer weight whose average over successive steps is the exact weight. */
 static int balance_round_weight(struct balance_server *server, double scale)
 {
-	struct balance *b = server->balance;
+	struct balance_state *b = server->balance;
 	const double exact = b->factor * server->weight * scale + b->rounding_remainder;
 	const int weight = (int)clamp(exact + 0.5, 1, BALANCE_WEIGHT_MAX);
 
@@ -85,7 +85,7 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 		adjusted_weights += servers[i].balance->factor * servers[i].weight;
 	}
 	for (size_t i = 0; i < count; i++) {
-		struct balance *b = servers[i].balance;
+		struct balance_state *b = servers[i].balance;
 
 		if (!balance_server_is_active(&servers[i]))
 			continue;

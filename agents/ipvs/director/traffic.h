@@ -15,7 +15,7 @@ struct ipvs_table;
 struct overrides;
 
 /* Controller state of one real server. Starts zeroed and persists between steps. */
-struct balance {
+struct balance_state {
 	uint64_t counter; /* the kernel's byte counter at the previous step */
 	double bytes;	  /* bytes transferred recently, with exponential decay */
 	double expected;  /* what `bytes` would be if all connections carried equal traffic */
@@ -25,7 +25,7 @@ struct balance {
 };
 
 struct balance_server {
-	struct balance *balance;
+	struct balance_state *balance;
 	int weight;	    /* the configured weight */
 	bool serves;	    /* up, and not being drained */
 	uint64_t counter;   /* current byte counter; a decrease means that it was reset */

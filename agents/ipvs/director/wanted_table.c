@@ -49,8 +49,8 @@ enum service_level service_level(const struct lb_service *service,
 									  SERVICE_DOWN;
 }
 
-bool wanted_server(const struct lb_server *server, const struct availability *availability,
-		   struct ipvs_server *ret_server)
+bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,
+			 struct ipvs_server *ret_server)
 {
 	const bool serves = availability->alive && !availability->absent;
 
@@ -69,13 +69,14 @@ static int wanted_table_add_server(struct ipvs_service *to, const struct lb_serv
 {
 	struct ipvs_server added;
 
-	if (!wanted_server(server, availability, &added))
+	if (!wanted_server_entry(server, availability, &added))
 		return 0;
 	return ipvs_service_add(to, &added) ? 0 : -ENOMEM;
 }
 
-static int wanted_service(const struct lb_service *service, const struct availability *available,
-			  bool *quorum, struct ipvs_table *table)
+static int wanted_table_add_service(const struct lb_service *service,
+				    const struct availability *available, bool *quorum,
+				    struct ipvs_table *table)
 {
 	struct ipvs_service *to;
 	bool fallback;
@@ -107,13 +108,14 @@ static int wanted_service(const struct lb_service *service, const struct availab
 	return r;
 }
 
-int wanted_table(const struct lb_config *lb_config, const struct availability *available,
-		 bool *quorum, struct ipvs_table *ret_table)
+int wanted_table_build(const struct lb_config *lb_config, const struct availability *available,
+		       bool *quorum, struct ipvs_table *ret_table)
 {
 	int r = 0;
 
 	*ret_table = IPVS_TABLE_INIT;
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		r = wanted_service(&lb_config->services[i], available, &quorum[i], ret_table);
+		r = wanted_table_add_service(&lb_config->services[i], available, &quorum[i],
+					     ret_table);
 	return r;
 }

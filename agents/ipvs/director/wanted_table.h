@@ -35,12 +35,12 @@ enum service_level service_level(const struct lb_service *service,
 				 const struct availability *available, bool quorum);
 
 /* Computes a server's table entry. Returns false if it should not be in the table. */
-bool wanted_server(const struct lb_server *server, const struct availability *availability,
-		   struct ipvs_server *ret_server);
+bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,
+			 struct ipvs_server *ret_server);
 
 /*
  * Computes the table, which the caller releases. `quorum` holds each service's previous quorum
  * state and is updated. Returns 0 or -ENOMEM.
  */
-int wanted_table(const struct lb_config *lb_config, const struct availability *available,
-		 bool *quorum, struct ipvs_table *ret_table);
+int wanted_table_build(const struct lb_config *lb_config, const struct availability *available,
+		       bool *quorum, struct ipvs_table *ret_table);

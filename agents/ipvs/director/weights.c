@@ -41,8 +41,8 @@ static void combine_results(const struct plan_server *server, const struct check
 	       deciding ? sizeof(state->reason) : 1);
 }
 
-void weights_update_reason(const struct plan_server *server, const struct check_result *results,
-			   struct server_state *state)
+void server_state_update_reason(const struct plan_server *server,
+				const struct check_result *results, struct server_state *state)
 {
 	struct server_state now = *state;
 
@@ -75,8 +75,8 @@ static int reported_weight(const struct plan_server *server, const struct check_
 	return (int)((long long)weight * percent / 100) ?: 1;
 }
 
-static int weights_slow_start(const struct plan_server *server, long long now, int weight,
-			      struct server_state *state)
+static int apply_slow_start(const struct plan_server *server, long long now, int weight,
+			    struct server_state *state)
 {
 	const long long slow = server->service->slow_start * NS_PER_MS;
 
@@ -87,9 +87,10 @@ static int weights_slow_start(const struct plan_server *server, long long now, i
 	return (int)((double)weight * (double)(now - state->recovered) / (double)slow) ?: 1;
 }
 
-unsigned int weights_update(const struct plan_server *server, const struct check_result *results,
-			    const struct override *override, long long now,
-			    struct server_state *state)
+unsigned int server_state_update(const struct plan_server *server,
+				 const struct check_result *results,
+				 const struct override *override, long long now,
+				 struct server_state *state)
 {
 	const struct server_state before = *state;
 	unsigned int changes = SERVER_UNCHANGED;
@@ -101,7 +102,7 @@ unsigned int weights_update(const struct plan_server *server, const struct check
 	if (!before.since || !before.known || state->alive != before.alive)
 		state->since = now;
 	weight = reported_weight(server, results, state->traffic_weight);
-	weight = weights_slow_start(server, now, weight, state);
+	weight = apply_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
 	state->drained &= state->override == OVERRIDE_DRAIN;
 	state->removed = state->drained ||

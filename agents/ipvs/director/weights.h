@@ -25,7 +25,7 @@ struct server_state {
 	bool drained; /* set by the caller when the drain is complete */
 	bool removed; /* fully drained or in maintenance, so not in the table */
 	int weight;   /* effective weight, or -1 for the configured one */
-	struct balance balance;
+	struct balance_state balance;
 	int traffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
 	const char *missing_node;
@@ -42,13 +42,14 @@ enum server_change {
  * Updates state->code and state->reason from the latest results. Changes nothing if those results
  * would also mark the server up or down.
  */
-void weights_update_reason(const struct plan_server *server, const struct check_result *results,
-			   struct server_state *state);
+void server_state_update_reason(const struct plan_server *server,
+				const struct check_result *results, struct server_state *state);
 
 /*
  * Updates the server's state. `results` is indexed like the plan's checks. `override` is the
  * server's drain or maint setting or NULL. Returns a mask of enum server_change.
  */
-unsigned int weights_update(const struct plan_server *server, const struct check_result *results,
-			    const struct override *override, long long now,
-			    struct server_state *state);
+unsigned int server_state_update(const struct plan_server *server,
+				 const struct check_result *results,
+				 const struct override *override, long long now,
+				 struct server_state *state);

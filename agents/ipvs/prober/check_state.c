@@ -16,7 +16,7 @@ void check_state_probe_started(struct check_state *state, long long now)
 	state->in_flight++;
 }
 
-static int check_state_threshold(const struct check_state *state)
+static int check_state_rise_or_fall(const struct check_state *state)
 {
 	const int needed = state->result.alive ? state->check->fall : state->check->rise;
 
@@ -51,7 +51,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 		return weight_changed ? CHECK_STATE_WEIGHT_CHANGED : CHECK_STATE_SAME;
 	}
 	/* A server in an unknown state is marked down by its first failure. */
-	if (++state->streak < (result->known || alive ? check_state_threshold(state) : 1))
+	if (++state->streak < (result->known || alive ? check_state_rise_or_fall(state) : 1))
 		return CHECK_STATE_SAME;
 	state->streak = 0;
 	result->known = true;
@@ -85,9 +85,9 @@ long long check_state_next_probe_time(const struct check_state *state)
 	if (state->in_flight && !state->result.alive)
 		return state->in_flight < check_state_probes_while_down(state->check) ?
 			       state->started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
-			       CHECK_STATE_NEVER;
-	if (state->in_flight && state->in_flight + state->streak >= check_state_threshold(state))
-		return CHECK_STATE_NEVER;
+			       PROBE_TIME_NEVER;
+	if (state->in_flight && state->in_flight + state->streak >= check_state_rise_or_fall(state))
+		return PROBE_TIME_NEVER;
 	if (state->in_flight)
 		return MIN(interval, state->started_at + overdue);
 	if (state->streak)

@@ -28,7 +28,7 @@ struct check;
 #define NS_PER_MS 1000000LL
 #define RECHECK_DELAY_MAX_MS 500 /* longest delay before a recheck */
 #define DOWN_PROBE_INTERVAL_MS 10000
-#define CHECK_STATE_NEVER LLONG_MAX
+#define PROBE_TIME_NEVER LLONG_MAX
 
 /* The part of the state that the director reads, and that survives a reload. */
 struct check_result {
@@ -76,7 +76,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 					   long long duration, const struct outcome *outcome);
 
 /*
- * Returns the start time of the next probe, possibly in the past, or CHECK_STATE_NEVER if that
+ * Returns the start time of the next probe, possibly in the past, or PROBE_TIME_NEVER if that
  * depends on a pending outcome.
  */
 long long check_state_next_probe_time(const struct check_state *state);

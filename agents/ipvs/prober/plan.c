@@ -11,18 +11,18 @@
 #include "ipvs/prober/tls.h"
 
 /* A check of a server, before equal ones are merged. */
-struct check_use {
+struct unmerged_check {
 	char *key; /* owned until it moves to the plan_check */
 	size_t server;
-	struct target target;
+	struct check_target target;
 };
 
-struct check_uses {
-	struct check_use *items;
+struct unmerged_checks {
+	struct unmerged_check *items;
 	size_t count;
 };
 
-static void check_uses_release(struct check_uses *uses)
+static void unmerged_checks_release(struct unmerged_checks *uses)
 {
 	for (size_t i = 0; i < uses->count; i++)
 		free(uses->items[i].key);
@@ -64,7 +64,7 @@ static void plan_key_add_address(struct buf *key, const struct inet *address, un
 	plan_key_add_number(key, port);
 }
 
-static void plan_key_add_program(struct buf *key, const struct target *target)
+static void plan_key_add_program(struct buf *key, const struct check_target *target)
 {
 	const struct check *check = target->check;
 	char service[IPVS_KEY_TEXT_MAX];
@@ -78,7 +78,7 @@ static void plan_key_add_program(struct buf *key, const struct target *target)
 	plan_key_add_address(key, &target->server, target->port);
 }
 
-static void plan_build_check_key(struct buf *key, const struct target *target)
+static void plan_build_check_key(struct buf *key, const struct check_target *target)
 {
 	const struct check *check = target->check;
 	static const struct check_url no_url;
@@ -124,28 +124,28 @@ static void plan_build_check_key(struct buf *key, const struct target *target)
 		plan_key_add_program(key, target);
 }
 
-static int plan_add_check(struct check_uses *uses, const struct plan_server *server,
+static int plan_add_check(struct unmerged_checks *uses, const struct plan_server *server,
 			  const struct check *check, const struct check_url *url)
 {
 	const struct lb_server *s = server->config;
 	const struct kind *kind = kind_for_check(check);
 	const uint16_t default_port = check->tls && kind->tls_port ? kind->tls_port : kind->port;
-	struct check_use *use = ARRAY_APPEND(uses->items, uses->count);
+	struct unmerged_check *use = ARRAY_APPEND(uses->items, uses->count);
 	AUTO_BUF struct buf key = BUF_INIT;
 
 	if (!use)
 		return -ENOMEM;
 	use->server = s->id;
-	use->target = (struct target){.check = check,
-				      .url = url,
-				      .address = check->address.family ? check->address :
-									 s->server.address,
-				      .port = check->port	     ?:
-						      s->server.port ?:
-								       default_port,
-				      .direct = s->server.forward != IPVS_MASQ,
-				      .service = server->service->service.key,
-				      .server = s->server.address};
+	use->target = (struct check_target){.check = check,
+					    .url = url,
+					    .address = check->address.family ? check->address :
+									       s->server.address,
+					    .port = check->port		   ?:
+							    s->server.port ?:
+									     default_port,
+					    .direct = s->server.forward != IPVS_MASQ,
+					    .service = server->service->service.key,
+					    .server = s->server.address};
 	plan_build_check_key(&key, &use->target);
 	use->key = buf_error(&key) ? NULL : strdup(key.data);
 	return use->key ? 0 : -ENOMEM;
@@ -153,7 +153,7 @@ static int plan_add_check(struct check_uses *uses, const struct plan_server *ser
 
 /* Enters the service's servers in the plan, and lists their checks. Returns 0 or -ENOMEM. */
 static int plan_collect_checks(struct plan *plan, const struct lb_service *service,
-			       struct check_uses *uses)
+			       struct unmerged_checks *uses)
 {
 	const struct lb_server *server;
 	int r = 0;
@@ -179,14 +179,15 @@ static int plan_collect_checks(struct plan *plan, const struct lb_service *servi
 	return r;
 }
 
-static int plan_compare_check_uses(const void *a, const void *b)
+static int compare_unmerged_checks(const void *a, const void *b)
 {
-	return strcmp(((const struct check_use *)a)->key, ((const struct check_use *)b)->key);
+	return strcmp(((const struct unmerged_check *)a)->key,
+		      ((const struct unmerged_check *)b)->key);
 }
 
 static int plan_prepare_check(struct plan *plan, struct plan_check *check, struct fault *fault)
 {
-	struct target *target = &check->target;
+	struct check_target *target = &check->target;
 	const char *receive = target->url ? target->url->receive : target->check->receive;
 	int r = 0;
 
@@ -200,18 +201,19 @@ static int plan_prepare_check(struct plan *plan, struct plan_check *check, struc
 	return r;
 }
 
-static int plan_merge_equal_checks(struct plan *plan, struct check_uses *uses, struct fault *fault)
+static int plan_merge_equal_checks(struct plan *plan, struct unmerged_checks *uses,
+				   struct fault *fault)
 {
 	const char *last = "";
 	int r = 0;
 
 	if (uses->count)
-		qsort(uses->items, uses->count, sizeof(*uses->items), plan_compare_check_uses);
+		qsort(uses->items, uses->count, sizeof(*uses->items), compare_unmerged_checks);
 	plan->checks = calloc(uses->count + 1, sizeof(*plan->checks));
 	if (!plan->checks)
 		return fault_no_memory(fault);
 	for (size_t i = 0; !r && i < uses->count; i++) {
-		struct check_use *use = &uses->items[i];
+		struct unmerged_check *use = &uses->items[i];
 		struct plan_server *server = &plan->servers[use->server];
 		size_t *index = ARRAY_APPEND(server->checks, server->check_count);
 
@@ -232,7 +234,7 @@ static int plan_merge_equal_checks(struct plan *plan, struct check_uses *uses, s
 
 int plan_make(const struct lb_config *lb_config, struct fault *fault, struct plan *ret_plan)
 {
-	CLEANUP(check_uses_release) struct check_uses uses = {.items = NULL};
+	CLEANUP(unmerged_checks_release) struct unmerged_checks uses = {.items = NULL};
 	int r;
 
 	*ret_plan = (struct plan){.server_count = lb_config->server_count};

@@ -17,7 +17,7 @@
 #include "ipvs/check/exchange.h"
 
 struct plan_check {
-	struct target target;
+	struct check_target target;
 	char *key;		 /* owned; identifies the check, also across plans */
 	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
 	struct tls *tls;

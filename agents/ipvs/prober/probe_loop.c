@@ -41,7 +41,7 @@ struct probe {
 	long long started_at, max_deadline;
 	probe_done_fn *done;
 	void *data;
-	const struct target *target;
+	const struct check_target *target;
 	const struct kind *kind;
 	enum transport transport; /* the check type's transport, or TCP if it replaces UDP */
 	enum probe_stage stage;
@@ -64,7 +64,8 @@ struct probe {
  * creating a new one.
  */
 
-socklen_t probe_sockaddr(const struct inet *address, uint16_t port, struct sockaddr_storage *name)
+socklen_t sockaddr_from_inet(const struct inet *address, uint16_t port,
+			     struct sockaddr_storage *name)
 {
 	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)name;
 	struct sockaddr_in *ipv4 = (struct sockaddr_in *)name;
@@ -101,7 +102,7 @@ static int probe_socket_new(int family, enum transport transport)
  * Returns whether the prober must select the source address itself (source_address.h). It does not
  * if the check configures a source address, an interface or a firewall mark.
  */
-static bool probe_socket_picks_source(const struct target *target)
+static bool probe_socket_picks_source(const struct check_target *target)
 {
 	const struct check *check = target->check;
 
@@ -109,7 +110,7 @@ static bool probe_socket_picks_source(const struct target *target)
 	       check->bind.family != AF_INET6 && !check->bind_interface && !check->fwmark;
 }
 
-static int probe_socket_bind(struct probe_loop *loop, int fd, const struct target *target)
+static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check_target *target)
 {
 	const struct check *check = target->check;
 	struct sockaddr_storage name;
@@ -128,13 +129,13 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct targe
 	if (check->bind.family == target->address.family)
 		source = &check->bind;
 	else if (probe_socket_picks_source(target))
-		source = source_address_for(&loop->sources, &target->address,
-					    &target->service.address);
+		source = source_address_find(&loop->sources, &target->address,
+					     &target->service.address);
 	if (!source && !check->bind_port)
 		return 0;
 	if (check->bind_port)
 		(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
-	length = probe_sockaddr(source ? source : &any, check->bind_port, &name);
+	length = sockaddr_from_inet(source ? source : &any, check->bind_port, &name);
 	return bind(fd, (struct sockaddr *)&name, length) < 0 ? -errno : 0;
 }
 
@@ -143,7 +144,7 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct targe
  */
 static struct socket_pool *probe_socket_pool(const struct probe *probe)
 {
-	const struct target *target = probe->target;
+	const struct check_target *target = probe->target;
 	const struct check *check = target->check;
 
 	if (probe->transport != TRANSPORT_TCP || target->tls || check->tls || check->fwmark ||
@@ -174,7 +175,7 @@ static int probe_socket_open(struct probe *probe, uint16_t port, int *ret_fd)
 		return r;
 	if (probe->transport == TRANSPORT_TCP)
 		(void)setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &no, sizeof(no));
-	length = probe_sockaddr(address, probe->transport == TRANSPORT_ICMP ? 0 : port, &name);
+	length = sockaddr_from_inet(address, probe->transport == TRANSPORT_ICMP ? 0 : port, &name);
 	r = connect(fd, (struct sockaddr *)&name, length);
 	if (r < 0 && errno != EINPROGRESS)
 		return -errno;
@@ -337,7 +338,8 @@ static enum exchange_progress probe_handshake(struct probe *probe)
 }
 
 /* Sends and receives until the socket is drained or this probe's turn is over. */
-static enum exchange_progress probe_exchange(struct probe *probe, uint32_t events, bool *ret_more)
+static enum exchange_progress probe_send_and_receive(struct probe *probe, uint32_t events,
+						     bool *ret_more)
 {
 	bool more = true;
 
@@ -415,7 +417,7 @@ static enum exchange_progress probe_continue(struct probe *probe, uint32_t event
 			return EXCHANGE_IN_PROGRESS;
 		events |= EPOLLIN; /* the handshake may have buffered data */
 	}
-	if (probe_exchange(probe, events, ret_more) == EXCHANGE_DONE)
+	if (probe_send_and_receive(probe, events, ret_more) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	if (probe->stage == PROBE_HANDSHAKE)
 		/* the client starts the TLS handshake, so do not wait for input */
@@ -505,8 +507,8 @@ static void probe_loop_continue(struct probe *probe, uint32_t events)
 		probe_loop_queue(probe->loop, probe);
 }
 
-int probe_loop_start(struct probe_loop *loop, const struct target *target, probe_done_fn *done,
-		     void *data, struct probe **ret_probe)
+int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
+		     probe_done_fn *done, void *data, struct probe **ret_probe)
 {
 	const long long timeout = target->check->timeout * NS_PER_MS;
 	struct probe *probe = calloc(1, sizeof(*probe));
@@ -571,7 +573,7 @@ static void probe_loop_free_removed(struct probe_loop *loop)
 	}
 }
 
-static int probe_loop_timeout(const struct probe_loop *loop, int milliseconds)
+static int probe_loop_wait_ms(const struct probe_loop *loop, int milliseconds)
 {
 	const struct timer_heap_entry *first = timer_heap_first(&loop->timers);
 	long long left;
@@ -587,7 +589,7 @@ static int probe_loop_timeout(const struct probe_loop *loop, int milliseconds)
 int probe_loop_step(struct probe_loop *loop, int milliseconds)
 {
 	struct epoll_event events[PROBE_LOOP_EVENTS_MAX];
-	const int wait = probe_loop_timeout(loop, milliseconds);
+	const int wait = probe_loop_wait_ms(loop, milliseconds);
 	struct timer_heap_entry *first;
 	int count = epoll_wait(loop->epoll, events, PROBE_LOOP_EVENTS_MAX, wait);
 	const long long now = loop->now = clock_ns(CLOCK_MONOTONIC);

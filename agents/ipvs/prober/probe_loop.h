@@ -19,7 +19,7 @@
 #include "ipvs/prober/timer_heap.h"
 
 struct probe;
-struct target;
+struct check_target;
 
 /* Reusable TCP sockets of one address family. */
 struct socket_pool {
@@ -48,8 +48,8 @@ int probe_loop_open(struct probe_loop *loop);
  * Starts a probe. done() is called once, never from within this call, with the duration in
  * nanoseconds; the probe is invalid afterwards. Returns 0 or -ENOMEM.
  */
-int probe_loop_start(struct probe_loop *loop, const struct target *target, probe_done_fn *done,
-		     void *data, struct probe **ret_probe);
+int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
+		     probe_done_fn *done, void *data, struct probe **ret_probe);
 
 /* Cancels a probe without calling done(). */
 void probe_loop_cancel(struct probe *probe);
@@ -61,4 +61,5 @@ void probe_loop_cancel(struct probe *probe);
 int probe_loop_step(struct probe_loop *loop, int milliseconds);
 
 /* Fills in a socket address. Returns its length. */
-socklen_t probe_sockaddr(const struct inet *address, uint16_t port, struct sockaddr_storage *name);
+socklen_t sockaddr_from_inet(const struct inet *address, uint16_t port,
+			     struct sockaddr_storage *name);

@@ -28,10 +28,10 @@
 
 static size_t results_size(size_t count)
 {
-	return sizeof(struct check_results) + count * sizeof(struct check_result_cell);
+	return sizeof(struct shared_results) + count * sizeof(struct shared_result);
 }
 
-static void results_write(struct check_result_cell *cell, const struct check_result *result)
+static void results_write(struct shared_result *cell, const struct check_result *result)
 {
 	__atomic_add_fetch(&cell->sequence, 1, __ATOMIC_SEQ_CST);
 	memcpy(&cell->result, result, sizeof(*result));
@@ -57,7 +57,7 @@ void results_sanitize(struct check_result *result)
 	line_sanitize(result->reason);
 }
 
-bool results_read(const struct check_result_cell *cell, struct check_result *ret_result)
+bool results_read(const struct shared_result *cell, struct check_result *ret_result)
 {
 	for (int i = 0; i < RESULT_READ_ATTEMPTS_MAX; i++) {
 		const uint32_t before = __atomic_load_n(&cell->sequence, __ATOMIC_SEQ_CST);
@@ -88,8 +88,8 @@ struct prober_check {
 	struct timer_heap_entry timer; /* must be the first member */
 	struct check_state state;
 	struct probe_loop *loop;
-	const struct target *target;
-	struct check_result_cell *cell;
+	const struct check_target *target;
+	struct shared_result *cell;
 	unsigned int index;
 	bool staggered;	       /* its first probe has been scheduled */
 	struct probe **probes; /* owned: running probes; NULL in free slots */
@@ -167,7 +167,7 @@ static void prober_schedule(struct prober_check *c)
 			c->state.in_flight--; /* out of memory: wait for the next probe */
 		next = check_state_next_probe_time(&c->state);
 	}
-	if (next == CHECK_STATE_NEVER)
+	if (next == PROBE_TIME_NEVER)
 		timer_heap_clear(&c->loop->timers, &c->timer);
 	else
 		(void)timer_heap_set(&c->loop->timers, &c->timer, next);
@@ -179,7 +179,7 @@ static void prober_on_timer(struct timer_heap_entry *timer)
 }
 
 /* Runs the checks, continuing from their current results. Returns only on an error. */
-static void prober_run(struct check_results *results, const struct plan *plan)
+static void prober_run(struct shared_results *results, const struct plan *plan)
 {
 	struct prober_check *checks = calloc(plan->count + 1, sizeof(*checks));
 	struct probe_loop loop;
@@ -253,9 +253,9 @@ static void prober_main(const struct prober *prober, const struct plan *plan, pi
 static int prober_fork(struct prober *prober, const struct plan *plan,
 		       const struct check_result *before)
 {
-	struct check_results *results = mmap(NULL, results_size(plan->count),
-					     PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
-					     0);
+	struct shared_results *results = mmap(NULL, results_size(plan->count),
+					      PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+					      -1, 0);
 	const pid_t parent = getpid();
 
 	*prober = PROBER_INIT;

@@ -27,23 +27,23 @@ struct plan;
  * director validates everything that it reads.
  */
 
-struct check_result_cell {
+struct shared_result {
 	uint32_t sequence; /* odd during a write */
 	uint32_t changes;  /* incremented when result.known, .alive or .weight changes */
 	struct check_result result;
 };
 
-struct check_results {
+struct shared_results {
 	long long heartbeat; /* time of the prober's last loop iteration */
 	/* their number is stored elsewhere, so that the prober cannot alter it */
-	struct check_result_cell cells[];
+	struct shared_result cells[];
 };
 
 /*
  * Copies a result and sanitizes it. Returns false if no consistent copy could be made because a
  * write is in progress, or never finishes.
  */
-bool results_read(const struct check_result_cell *cell, struct check_result *ret_result);
+bool results_read(const struct shared_result *cell, struct check_result *ret_result);
 
 /* Clamps the numbers to their ranges and cleans the text, as results_read() does. */
 void results_sanitize(struct check_result *result);
@@ -52,7 +52,7 @@ struct prober {
 	pid_t pid;
 	int pidfd;   /* pidfd: readable once it has exited */
 	int changes; /* eventfd: readable when a result has changed */
-	struct check_results *results;
+	struct shared_results *results;
 	size_t count;
 };
 

@@ -39,7 +39,7 @@ const struct inet *source_address_choose(const struct addr_list *list, const str
 }
 
 /* Connecting a UDP socket selects a source address and sends nothing. */
-static bool source_address_of_kernel(const struct inet *destination, struct inet *ret_source)
+static bool kernel_source_address(const struct inet *destination, struct inet *ret_source)
 {
 	struct sockaddr_in6 name = {.sin6_family = AF_INET6, .sin6_port = htons(1)};
 	AUTO_CLOSE int fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -53,14 +53,14 @@ static bool source_address_of_kernel(const struct inet *destination, struct inet
 	return true;
 }
 
-const struct inet *source_address_for(struct source_addresses *addresses,
-				      const struct inet *destination, const struct inet *virtual)
+const struct inet *source_address_find(struct source_addresses *addresses,
+				       const struct inet *destination, const struct inet *virtual)
 {
 	const struct deadline deadline = deadline_in(SOURCE_NETLINK_TIMEOUT_MS);
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct inet chosen;
 
-	if (!source_address_of_kernel(destination, &chosen) || inet_same(&chosen, destination))
+	if (!kernel_source_address(destination, &chosen) || inet_same(&chosen, destination))
 		return NULL;
 	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_CACHE_TTL_NS ||
 	    !addr_list_next(&addresses->list, &chosen, 0, NULL)) {

@@ -97,7 +97,7 @@ void tls_free(struct tls **tls)
 	*tls = NULL;
 }
 
-static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct target *target)
+static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct check_target *target)
 {
 	const struct check *check = tls->check;
 	const char *url_host = target->url ? target->url->host : NULL;
@@ -116,7 +116,7 @@ static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct ta
 						     inet_size(target->address.family)) == 1;
 }
 
-bool tls_begin(struct tls_session *session, const struct target *target, int fd)
+bool tls_begin(struct tls_session *session, const struct check_target *target, int fd)
 {
 	const struct tls *tls = target->tls;
 
@@ -133,7 +133,7 @@ void tls_end(struct tls_session *session)
 }
 
 /* Translates the result of an SSL call. Returns 0 if the connection has closed, or -errno. */
-static int tls_error(const struct tls_session *session, int result)
+static int tls_translate_error(const struct tls_session *session, int result)
 {
 	const int saved = errno;
 
@@ -162,7 +162,7 @@ int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX])
 	r = tls->ssl.SSL_connect(session->ssl);
 	if (r == 1)
 		return 0;
-	r = tls_error(session, r);
+	r = tls_translate_error(session, r);
 	if (r == -EAGAIN)
 		return r;
 	verified = tls->ssl.SSL_get_verify_result(session->ssl);
@@ -180,7 +180,7 @@ static ssize_t tls_io_result(const struct tls_session *session, int result)
 {
 	if (result > 0)
 		return result;
-	errno = -tls_error(session, result);
+	errno = -tls_translate_error(session, result);
 	return errno ? -1 : 0;
 }
 

@@ -15,7 +15,7 @@
 
 struct fault;
 struct check;
-struct target;
+struct check_target;
 struct tls; /* context shared by a check's connections */
 
 /* One connection. `ssl` is NULL until tls_begin(). */
@@ -36,7 +36,7 @@ int tls_new(const struct check *check, struct fault *warning, struct fault *faul
 void tls_free(struct tls **tls);
 
 /* Creates a session with the target's context on fd, which the caller still owns. */
-bool tls_begin(struct tls_session *session, const struct target *target, int fd);
+bool tls_begin(struct tls_session *session, const struct check_target *target, int fd);
 void tls_end(struct tls_session *session);
 
 /*
