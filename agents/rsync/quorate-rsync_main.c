@@ -96,7 +96,7 @@ static int cli_renew(const struct local_daemon *daemon, const struct deadline *d
 	if (r)
 		return fault_errno(fault, r, "cannot lock the daemon for its restart");
 	r = cli_restart(daemon, deadline, fault);
-	pause_end(daemon->base, &pause);
+	pause_end(daemon->base, pause);
 	return r;
 }
 

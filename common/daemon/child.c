@@ -34,34 +34,29 @@ struct child {
 	const struct child_ops *ops;
 	void *data;
 	pid_t pid;
-	int pidfd;			 /* pidfd */
+	int pidfd;
 	int streams[CHILD_STREAM_COUNT]; /* the parent's pipe ends; -1 if absent or closed */
 	char *input;
 	size_t input_length, input_sent;
-	struct loop_timer
-		timer; /* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
+	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
+	struct loop_timer timer;
 	bool timed_out;
 };
 
-static void child_close(struct child *child, enum child_stream stream)
+static void child_close_fd(struct child *child, int *fd)
 {
-	const int fd = TAKE_FD(child->streams[stream]);
-
-	if (fd < 0)
+	if (*fd < 0)
 		return;
-	loop_unwatch(child->loop, fd);
-	(void)close(fd);
+	loop_unwatch(child->loop, *fd);
+	(void)close(TAKE_FD(*fd));
 }
 
 static void child_release(struct child *child)
 {
 	loop_timer_clear(&child->timer);
 	for (enum child_stream s = CHILD_STDIN; s < CHILD_STREAM_COUNT; s++)
-		child_close(child, s);
-	if (child->pidfd >= 0) {
-		loop_unwatch(child->loop, child->pidfd);
-		(void)close(child->pidfd);
-	}
+		child_close_fd(child, &child->streams[s]);
+	child_close_fd(child, &child->pidfd);
 	free(child->input);
 	free(child);
 }
@@ -77,7 +72,7 @@ static void child_on_stdin_writable(int fd, short events, void *data)
 	if (n > 0)
 		child->input_sent += (size_t)n;
 	if (n < 0 || child->input_sent == child->input_length)
-		child_close(child, CHILD_STDIN);
+		child_close_fd(child, &child->streams[CHILD_STDIN]);
 }
 
 /* Reads one chunk of output. Returns false if none is available. */
@@ -92,7 +87,7 @@ static bool child_read_output(struct child *child, enum child_stream stream)
 		return true;
 	}
 	if (n == 0 || (errno != EAGAIN && errno != EINTR))
-		child_close(child, stream);
+		child_close_fd(child, &child->streams[stream]);
 	return n < 0 && errno == EINTR;
 }
 
@@ -154,21 +149,20 @@ static int child_open_streams(struct child *child, struct launch *launch, bool i
 static int child_launch(struct child *child, const struct child_options *options)
 {
 	struct launch launch = LAUNCH_INIT;
-	char first[32], second[32];
-	const char *const writable_dirs[] = {first, second, NULL};
+	char directory[32];
+	const char *const writable_paths[] = {directory, NULL};
 	int r = child_open_streams(child, &launch, options->input || options->deferred_input);
 
 	launch.argv = options->argv;
 	launch.environment = options->environment;
 	launch.directory = options->directory;
 	launch.nosymfollow = options->nosymfollow;
-	if (options->writable_dirs) {
-		(void)snprintf(first, sizeof(first), "/proc/self/fd/%d", options->writable_dirs[0]);
-		(void)snprintf(second, sizeof(second), "/proc/self/fd/%d",
-			       options->writable_dirs[1]);
-		launch.directory = first;
-		launch.extra_fd = options->writable_dirs[1];
-		launch.writable_paths = writable_dirs;
+	if (options->writable_dir) {
+		(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d",
+			       *options->writable_dir);
+		launch.directory = directory;
+		launch.extra_fd = *options->writable_dir;
+		launch.writable_paths = writable_paths;
 	}
 	launch.die_with_parent = true;
 	launch.max_privileges = options->max_privileges;
@@ -209,44 +203,37 @@ static int child_copy_input(struct child *child, const void *bytes, size_t lengt
 	return 0;
 }
 
-static struct child *child_new(struct loop *loop, const struct child_options *options)
+static struct child *child_new(struct loop *loop, const struct child_ops *ops, void *data)
 {
-	struct child *child = calloc(1, sizeof(*child));
+	struct child *child = malloc(sizeof(*child));
 
 	if (!child)
 		return NULL;
-	*child = (struct child){.loop = loop,
-				.ops = options->ops,
-				.data = options->data,
-				.pidfd = -1,
-				.streams = {-1, -1, -1}};
+	*child = (struct child){
+		.loop = loop, .ops = ops, .data = data, .pidfd = -1, .streams = {-1, -1, -1}};
 	loop_timer_init(&child->timer, loop, child_on_timeout, child);
-	if (options->input && child_copy_input(child, options->input, options->input_length)) {
-		free(child);
-		return NULL;
-	}
 	return child;
 }
 
 int child_start(struct loop *loop, const struct child_options *options, struct child **ret_child,
 		struct fault *fault)
 {
-	struct child *child = child_new(loop, options);
-	int r = child ? child_launch(child, options) : -ENOMEM;
+	struct child *child = child_new(loop, options->ops, options->data);
+	int r = child ? 0 : -ENOMEM;
 
-	if (!r) {
+	if (!r && options->input)
+		r = child_copy_input(child, options->input, options->input_length);
+	if (!r)
+		r = child_launch(child, options);
+	if (!r)
 		r = child_watch(child);
-		if (!r && options->milliseconds)
-			loop_timer_set(&child->timer, options->milliseconds);
-		if (r)
-			child_kill(&child);
-	}
 	if (r) {
-		if (child)
-			child_release(child);
+		child_kill(&child);
 		return fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r,
 				 "cannot start %s: %s", options->argv[0], strerror(-r));
 	}
+	if (options->milliseconds)
+		loop_timer_set(&child->timer, options->milliseconds);
 	*ret_child = child;
 	return 0;
 }
@@ -278,8 +265,7 @@ void child_hand_over(struct child **child, struct handover *handover)
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++) {
 		const int fd = TAKE_FD(self->streams[s]); /* stays open across the exec */
 
-		if (fd >= 0)
-			loop_unwatch(self->loop, fd);
+		loop_unwatch(self->loop, fd);
 		handover_add_fd(handover, child_stream_names[s], fd);
 	}
 	child_release(self);
@@ -288,9 +274,8 @@ void child_hand_over(struct child **child, struct handover *handover)
 int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
 		struct child **ret_child)
 {
-	const struct child_options options = {.ops = ops, .data = data};
 	const long long pid = handover_take("child");
-	struct child *child = pid > 0 ? child_new(loop, &options) : NULL;
+	struct child *child = pid > 0 ? child_new(loop, ops, data) : NULL;
 	int r;
 
 	if (!child)
@@ -320,8 +305,10 @@ void child_kill(struct child **child)
 
 	if (!self)
 		return;
-	(void)kill(-self->pid, SIGKILL);
-	(void)TEMP_FAILURE_RETRY(waitpid(self->pid, NULL, 0));
+	if (self->pid) { /* 0 if it could not be launched */
+		(void)kill(-self->pid, SIGKILL);
+		(void)TEMP_FAILURE_RETRY(waitpid(self->pid, NULL, 0));
+	}
 	child_release(self);
 }
 

@@ -2,7 +2,7 @@
 /*
  * A child process that runs in parallel with the event loop.
  *
- *	static const struct child_ops ops = {.output = take, .done = done};
+ *	static const struct child_ops ops = {.output = on_output, .done = on_exit};
  *	struct child_options plan = {.argv = argv, .ops = &ops, .data = me, .milliseconds = 30000,
  *				  .input = paths.data, .input_length = paths.length};
  *	child_start(loop, &plan, &me->child, &fault);
@@ -24,7 +24,7 @@ struct loop;
 struct privileges;
 
 #define CHILD_TERM_GRACE_MS 500
-#define CHILD_EXTRA_DIR_FD_PATH "/proc/self/fd/3" /* see child_options.writable_dirs */
+#define CHILD_EXTRA_DIR_FD_PATH "/proc/self/fd/3" /* see child_options.writable_dir */
 
 struct child_ops {
 	/*
@@ -46,10 +46,10 @@ struct child_options {
 	const char *const *environment; /* NULL: inherited */
 	const char *directory;		/* NULL: inherited */
 	/*
-	 * Descriptors of two directories, or NULL. The child starts in the first one, finds the
-	 * second one at CHILD_EXTRA_DIR_FD_PATH, and cannot write anywhere else (host/landlock.h).
+	 * The descriptor of a directory, or NULL. The child starts in it, also finds it at
+	 * CHILD_EXTRA_DIR_FD_PATH, and cannot write anywhere else (host/landlock.h).
 	 */
-	const int *writable_dirs;
+	const int *writable_dir;
 	bool nosymfollow;  /* as in struct launch (host/launch.h) */
 	const void *input; /* data for its stdin, copied; NULL: /dev/null */
 	size_t input_length;

@@ -136,31 +136,6 @@ static int control_send(int fd, const char *request, const struct deadline *dead
 	return 0;
 }
 
-/* Receives the complete answer into `bytes`. Returns 0 or -errno. */
-static int control_receive(int fd, const struct deadline *deadline, struct buf *bytes,
-			   int *ret_code, size_t *ret_offset)
-{
-	char chunk[65536];
-
-	for (;;) {
-		int r = control_parse_answer(bytes->data, bytes->length, ret_code, ret_offset);
-		ssize_t n;
-
-		if (r)
-			return r < 0 ? r : 0;
-		if (deadline_poll(deadline, fd, POLLIN))
-			return -ETIMEDOUT;
-		n = recv(fd, chunk, sizeof(chunk), MSG_DONTWAIT);
-		if (n < 0 && (errno == EINTR || errno == EAGAIN))
-			continue;
-		if (n <= 0) /* the connection closed before the answer was complete */
-			return bytes->length ? -EPROTO : -ECONNRESET;
-		buf_add(bytes, chunk, (size_t)n);
-		if (buf_error(bytes))
-			return -ENOMEM;
-	}
-}
-
 static int control_fault(const char *path, int error, struct fault *fault)
 {
 	switch (error) {
@@ -191,10 +166,26 @@ static int control_query_once(const char *path, const char *request,
 {
 	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	int r = fd < 0 ? -errno : control_connect(fd, path, deadline);
+	char chunk[65536];
 
 	if (!r)
 		r = control_send(fd, request, deadline);
-	return r ? r : control_receive(fd, deadline, bytes, ret_code, ret_offset);
+	while (!r) {
+		ssize_t n;
+
+		if (deadline_poll(deadline, fd, POLLIN))
+			return -ETIMEDOUT;
+		n = recv(fd, chunk, sizeof(chunk), MSG_DONTWAIT);
+		if (n < 0 && (errno == EINTR || errno == EAGAIN))
+			continue;
+		if (n <= 0) /* the connection closed before the answer was complete */
+			return bytes->length ? -EPROTO : -ECONNRESET;
+		buf_add(bytes, chunk, (size_t)n);
+		if (buf_error(bytes))
+			return -ENOMEM;
+		r = control_parse_answer(bytes->data, bytes->length, ret_code, ret_offset);
+	}
+	return r < 0 ? r : 0;
 }
 
 int control_query(const char *path, const char *request, const struct deadline *deadline,

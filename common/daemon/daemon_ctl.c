@@ -27,6 +27,8 @@
 
 #define DAEMON_PING_TRIES 3
 #define DAEMON_TAKEOVER_TIMEOUT_MS 5000
+#define PAUSE_PATH_MAX 600
+#define PAUSE_SUFFIX ".pause"
 
 int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 {
@@ -44,13 +46,6 @@ int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 	return -ENAMETOOLONG;
 }
 
-static int daemon_ctl_open_lock(const struct daemon_ctl *ctl, int flags)
-{
-	int fd = open(ctl->lock, O_RDWR | O_CLOEXEC | O_NOFOLLOW | flags, 0600);
-
-	return fd < 0 ? -errno : fd;
-}
-
 /* Returns whether fd is still the lock file. A lock on a deleted file blocks no other process. */
 static bool daemon_ctl_is_lock_file(const struct daemon_ctl *ctl, int fd)
 {
@@ -65,10 +60,11 @@ static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 
 	for (;;) {
-		AUTO_CLOSE int fd = daemon_ctl_open_lock(ctl, O_CREAT);
+		AUTO_CLOSE int fd =
+			open(ctl->lock, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_CREAT, 0600);
 
 		if (fd < 0)
-			return fd;
+			return -errno;
 		if (fcntl(fd, F_SETLK, &lock) < 0)
 			return errno == EACCES || errno == EAGAIN ? -EBUSY : -errno;
 		if (daemon_ctl_is_lock_file(ctl, fd)) {
@@ -106,10 +102,10 @@ int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fau
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-	AUTO_CLOSE int fd = daemon_ctl_open_lock(ctl, 0);
+	AUTO_CLOSE int fd = open(ctl->lock, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
 
 	if (fd < 0)
-		return fd == -ENOENT ? 0 : fd;
+		return errno == ENOENT ? 0 : -errno;
 	if (fcntl(fd, F_GETLK, &lock) < 0)
 		return -errno;
 	if (lock.l_type == F_UNLCK)
@@ -117,32 +113,12 @@ pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)
 	return lock.l_pid > 0 ? lock.l_pid : -ESRCH; /* the holder is in another PID namespace */
 }
 
-/* Returns the state letter of proc(5), such as T for stopped by a signal, or '?'. */
-static char daemon_ctl_process_state(pid_t pid)
+static bool process_is_stopped_by_signal(pid_t pid)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const char *name_end;
+	const char *name_end = proc_read(pid, "stat", &text) ? NULL : strrchr(text.data, ')');
 
-	if (proc_read(pid, "stat", &text))
-		return '?';
-	name_end = strrchr(text.data, ')');
-	return name_end && name_end[1] ? name_end[2] : '?';
-}
-
-/*
- * Pings the socket, then sets *ret_holder. Returns whether the process that answered holds the
- * lock.
- */
-static bool daemon_ctl_is_responsive(const struct daemon_ctl *ctl, const struct deadline *deadline,
-				     struct fault *fault, pid_t *ret_holder)
-{
-	AUTO_BUF struct buf answer = BUF_INIT;
-	const int r = control_query(ctl->socket, "ping", deadline, &answer, fault);
-	char expected[32];
-
-	*ret_holder = daemon_ctl_pid(ctl);
-	(void)snprintf(expected, sizeof(expected), "pong %d\n", (int)*ret_holder);
-	return !r && !strcmp(answer.data, expected);
+	return name_end && name_end[1] && name_end[2] == 'T';
 }
 
 enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct deadline *deadline,
@@ -155,10 +131,17 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
 	 * holds the lock. Finding the lock free twice proves nothing: a holder may have come and gone.
 	 */
 	for (int tries = 0; tries < DAEMON_PING_TRIES; tries++) {
+		AUTO_BUF struct buf answer = BUF_INIT;
+		char holder_answer[32];
+		int r;
+
 		if (pid == 0 && access(ctl->socket, F_OK) < 0)
 			break;
 		*fault = FAULT_INIT;
-		if (daemon_ctl_is_responsive(ctl, deadline, fault, &pid))
+		r = control_query(ctl->socket, "ping", deadline, &answer, fault);
+		pid = daemon_ctl_pid(ctl);
+		(void)snprintf(holder_answer, sizeof(holder_answer), "pong %d\n", (int)pid);
+		if (!r && !strcmp(answer.data, holder_answer))
 			return DAEMON_RESPONSIVE;
 		if ((pid && pid == before) || deadline_passed(deadline))
 			break;
@@ -168,7 +151,7 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
 		(void)fault_set(fault, FAULT_GENERIC, -ESRCH, "the daemon is not running");
 		return DAEMON_NOT_RUNNING;
 	}
-	if (daemon_ctl_process_state(pid) == 'T')
+	if (process_is_stopped_by_signal(pid))
 		(void)fault_set(fault, FAULT_GENERIC, -ETIMEDOUT,
 				"the daemon, process %d, is stopped by a signal", (int)pid);
 	else
@@ -265,7 +248,7 @@ int daemon_ctl_renew(const struct daemon_ctl *ctl, const char *name, const char 
 	if (pid <= 0)
 		return daemon_ctl_start(ctl, name, base, deadline, fault);
 	r = daemon_find_program(name, program, fault);
-	return r ? r : daemon_launch_successor(argv, ctl->lock, pid, deadline, fault);
+	return r ? r : daemon_launch(argv, ctl->lock, pid, deadline, fault);
 }
 
 int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char *base,
@@ -282,32 +265,24 @@ int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char 
 	r = daemon_ctl_stop(ctl, deadline, fault);
 	if (!r)
 		r = daemon_find_program(name, program, fault);
-	return r ? r : daemon_launch(argv, ctl->lock, deadline, fault);
-}
-
-#define PAUSE_PATH_MAX 600
-
-static void pause_path(const char *base, char path[PAUSE_PATH_MAX])
-{
-	(void)line_join(path, PAUSE_PATH_MAX, (const char *const[]){base, ".pause", NULL});
+	return r ? r : daemon_launch(argv, ctl->lock, 0, deadline, fault);
 }
 
 int pause_begin(const char *base, const struct deadline *deadline, int *ret_fd)
 {
 	char path[PAUSE_PATH_MAX];
 
-	pause_path(base, path);
+	(void)LINE_JOIN(path, base, PAUSE_SUFFIX);
 	return lockfile_take(path, deadline, ret_fd);
 }
 
-void pause_end(const char *base, int *fd)
+void pause_end(const char *base, int fd)
 {
 	char path[PAUSE_PATH_MAX];
 
-	pause_path(base, path);
+	(void)LINE_JOIN(path, base, PAUSE_SUFFIX);
 	(void)unlink(path);
-	if (*fd >= 0)
-		(void)close(TAKE_FD(*fd));
+	(void)close(fd);
 }
 
 int pause_await(const char *base, const struct deadline *deadline)
@@ -315,13 +290,13 @@ int pause_await(const char *base, const struct deadline *deadline)
 	char path[PAUSE_PATH_MAX];
 	int fd = -1, r;
 
-	pause_path(base, path);
+	(void)LINE_JOIN(path, base, PAUSE_SUFFIX);
 	if (access(path, F_OK) < 0)
 		return 0;
 	r = lockfile_take(path, deadline, &fd);
 	if (r)
 		return r;
 	/* The lock's previous holder has just removed the file, or was killed before it could. */
-	pause_end(base, &fd);
+	pause_end(base, fd);
 	return 1;
 }

@@ -102,7 +102,7 @@ int daemon_ctl_stop(const struct daemon_ctl *ctl, const struct deadline *deadlin
 
 /* Starts a pause. Returns 0 and an fd for pause_end(), or -errno. */
 int pause_begin(const char *base, const struct deadline *deadline, int *ret_fd);
-void pause_end(const char *base, int *fd);
+void pause_end(const char *base, int fd);
 
 /* Waits for a pause to end. Returns 1 if one has ended, 0 if there was none, or -ETIMEDOUT. */
 int pause_await(const char *base, const struct deadline *deadline);

@@ -16,11 +16,6 @@
 
 #define HANDOVER_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
 
-void handover_begin(struct handover *handover)
-{
-	*handover = (struct handover){.values = BUF_INIT};
-}
-
 void handover_add(struct handover *handover, const char *key, long long value)
 {
 	buf_addf(&handover->values, "%s=%lld ", key, value);
@@ -59,10 +54,7 @@ bool handover_was_received(void)
 	return getenv(HANDOVER_VARIABLE);
 }
 
-/*
- * The KEY=VALUE word is overwritten with spaces in the environment, so that it is returned only
- * once.
- */
+/* The KEY=VALUE word is removed by overwriting it with spaces in the environment. */
 long long handover_take(const char *key)
 {
 	char *at = getenv(HANDOVER_VARIABLE), text[32];

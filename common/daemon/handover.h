@@ -6,7 +6,7 @@
  * children die with their parent. execve(2) keeps the process, and with it the children, the
  * daemon's lock (daemon/daemon_ctl.h) and the control socket, where clients queue meanwhile.
  *
- * 	old:	handover_begin(&handover);
+ * 	old:	struct handover handover = HANDOVER_INIT;
  * 		handover_add_fd(&handover, "socket", fd);
  * 		handover_add(&handover, "child", pid);
  * 		r = handover_exec(&handover, program, base);	returns only on failure
@@ -26,7 +26,7 @@ struct handover {
 	size_t fd_count;
 };
 
-void handover_begin(struct handover *handover);
+#define HANDOVER_INIT ((struct handover){.values = BUF_INIT})
 void handover_add(struct handover *handover, const char *key, long long value);
 void handover_add_fd(struct handover *handover, const char *key, int fd); /* ignores an fd of -1 */
 

@@ -18,13 +18,16 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 
-#define LOOP_NS_PER_SECOND 1000000000LL /* nanoseconds */
+#define LOOP_NS_PER_SECOND 1000000000LL
 
 struct loop_watch {
-	struct loop_watch *next; /* next signal watch */
+	void (*on_ready)(int, short, void *); /* NULL if the descriptor is not watched */
+	void *data;
+};
+
+struct loop_signal {
+	struct loop_signal *next;
 	struct loop *loop;
-	int fd; /* for a signal watch: the signal number */
-	void (*ready)(int, short, void *);
 	void (*on_signal)(int, void *);
 	void *data;
 	qb_loop_signal_handle handle;
@@ -38,9 +41,9 @@ struct loop_stall_handler {
 
 struct loop {
 	qb_loop_t *qb;
-	struct loop_watch **watches; /* indexed by descriptor; NULL if not watched */
-	size_t capacity;	     /* capacity of watches */
-	struct loop_watch *signals;
+	struct loop_watch *watches; /* indexed by descriptor */
+	size_t watch_capacity;
+	struct loop_signal *signals;
 	struct loop_stall_handler
 		listeners[LOOP_STALL_HANDLERS_MAX]; /* `stall` is NULL in unused slots */
 	struct loop_timer *timers;		    /* sorted by due time */
@@ -130,22 +133,24 @@ int loop_new(struct loop **ret_loop, struct fault *fault)
 
 void loop_free(struct loop **loop)
 {
-	if (!*loop)
+	struct loop *self = TAKE(*loop);
+
+	if (!self)
 		return;
-	loop_timer_clear(&(*loop)->tick);
-	for (struct loop_watch *w = (*loop)->signals, *next; w; w = next) {
-		next = w->next;
-		(void)qb_loop_signal_del((*loop)->qb, w->handle);
-		free(w);
+	loop_timer_clear(&self->tick);
+	while (self->signals) {
+		AUTO_FREE struct loop_signal *handler = self->signals;
+
+		self->signals = handler->next;
+		(void)qb_loop_signal_del(self->qb, handler->handle);
 	}
-	for (size_t fd = 0; fd < (*loop)->capacity; fd++)
-		loop_unwatch(*loop, (int)fd);
-	if ((*loop)->qb)
-		qb_loop_destroy((*loop)->qb);
-	cleanup_close(&(*loop)->timer_fd);
-	free((*loop)->watches);
-	free(*loop);
-	*loop = NULL;
+	for (size_t fd = 0; fd < self->watch_capacity; fd++)
+		loop_unwatch(self, (int)fd);
+	if (self->qb)
+		qb_loop_destroy(self->qb);
+	cleanup_close(&self->timer_fd);
+	free(self->watches);
+	free(self);
 }
 
 void loop_run(struct loop *loop)
@@ -159,110 +164,90 @@ void loop_stop(struct loop *loop)
 	qb_loop_stop(loop->qb);
 }
 
-static struct loop_watch *loop_find_watch(const struct loop *loop, int fd)
+static bool loop_is_watched(const struct loop *loop, int fd)
 {
-	return fd >= 0 && (size_t)fd < loop->capacity ? loop->watches[fd] : NULL;
+	return fd >= 0 && (size_t)fd < loop->watch_capacity && loop->watches[fd].on_ready;
 }
 
-/*
- * Looks the watch up again after loop_detect_stall(), because a stall callback (loop_on_stall()) may have
- * removed it.
- */
 static int loop_dispatch_fd(int fd, int events, void *data)
 {
-	struct loop_watch *watch = data;
-	struct loop *loop = watch->loop;
+	struct loop *loop = data;
 
 	loop_detect_stall(loop);
-	watch = loop_find_watch(loop, fd);
-	if (watch)
-		watch->ready(fd, (short)events, watch->data);
+	if (loop_is_watched(loop, fd)) /* a stall handler may have removed the watch */
+		loop->watches[fd].on_ready(fd, (short)events, loop->watches[fd].data);
 	return 0;
 }
 
 static int loop_grow_watches(struct loop *loop, int fd)
 {
 	const size_t capacity = ((size_t)fd + 64) / 64 * 64;
-	struct loop_watch **watches;
+	struct loop_watch *watches;
 
 	if (fd < 0)
 		return -EBADF;
-	if ((size_t)fd < loop->capacity)
-		return loop->watches[fd] ? -EEXIST : 0;
-	watches = reallocarray(loop->watches, capacity, sizeof(struct loop_watch *));
+	if ((size_t)fd < loop->watch_capacity)
+		return 0;
+	watches = reallocarray(loop->watches, capacity, sizeof(*watches));
 	if (!watches)
 		return -ENOMEM;
-	memset(watches + loop->capacity, 0,
-	       (capacity - loop->capacity) * sizeof(struct loop_watch *));
+	memset(watches + loop->watch_capacity, 0,
+	       (capacity - loop->watch_capacity) * sizeof(*watches));
 	loop->watches = watches;
-	loop->capacity = capacity;
+	loop->watch_capacity = capacity;
 	return 0;
 }
 
 int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short, void *),
 	       void *data)
 {
-	AUTO_FREE struct loop_watch *watch = calloc(1, sizeof(*watch));
-	int r = watch ? loop_grow_watches(loop, fd) : -ENOMEM;
+	int r = loop_is_watched(loop, fd) ? -EEXIST : loop_grow_watches(loop, fd);
 
-	if (r)
-		return r;
-	*watch = (struct loop_watch){.loop = loop, .fd = fd, .ready = ready, .data = data};
-	r = qb_loop_poll_add(loop->qb, QB_LOOP_MED, fd, events, watch, loop_dispatch_fd);
 	if (!r)
-		loop->watches[fd] = TAKE(watch);
+		r = qb_loop_poll_add(loop->qb, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
+	if (!r)
+		loop->watches[fd] = (struct loop_watch){ready, data};
 	return r;
 }
 
 int loop_modify_watch(struct loop *loop, int fd, short events)
 {
-	struct loop_watch *watch = loop_find_watch(loop, fd);
-
-	if (!watch)
+	if (!loop_is_watched(loop, fd))
 		return -ENOENT;
-	return qb_loop_poll_mod(loop->qb, QB_LOOP_MED, fd, events, watch, loop_dispatch_fd);
+	return qb_loop_poll_mod(loop->qb, QB_LOOP_MED, fd, events, loop, loop_dispatch_fd);
 }
 
 void loop_unwatch(struct loop *loop, int fd)
 {
-	struct loop_watch *watch = loop_find_watch(loop, fd);
-
-	if (!watch)
+	if (!loop_is_watched(loop, fd))
 		return;
 	(void)qb_loop_poll_del(loop->qb, fd);
-	loop->watches[fd] = NULL;
-	free(watch);
+	loop->watches[fd].on_ready = NULL;
 }
 
 static int loop_dispatch_signal(int number, void *data)
 {
-	struct loop_watch *watch = data;
+	struct loop_signal *handler = data;
 
-	loop_detect_stall(watch->loop);
-	watch->on_signal(number, watch->data);
+	loop_detect_stall(handler->loop);
+	handler->on_signal(number, handler->data);
 	return 0;
 }
 
 int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *), void *data)
 {
-	struct loop_watch *watch = calloc(1, sizeof(*watch));
+	AUTO_FREE struct loop_signal *handler = malloc(sizeof(*handler));
 	int r;
 
-	if (!watch)
+	if (!handler)
 		return -ENOMEM;
-	*watch = (struct loop_watch){.next = loop->signals,
-				     .loop = loop,
-				     .fd = number,
-				     .on_signal = on_signal,
-				     .data = data};
-	r = qb_loop_signal_add(loop->qb, QB_LOOP_MED, number, watch, loop_dispatch_signal,
-			       &watch->handle);
-	if (r) {
-		free(watch);
-		return r;
-	}
-	loop->signals = watch;
-	return 0;
+	*handler = (struct loop_signal){
+		.next = loop->signals, .loop = loop, .on_signal = on_signal, .data = data};
+	r = qb_loop_signal_add(loop->qb, QB_LOOP_MED, number, handler, loop_dispatch_signal,
+			       &handler->handle);
+	if (!r)
+		loop->signals = TAKE(handler);
+	return r;
 }
 
 int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long long, void *),

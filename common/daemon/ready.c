@@ -45,17 +45,8 @@ int daemon_find_program(const char *name, char path[DAEMON_PROGRAM_PATH_MAX], st
 			 strerror(errno));
 }
 
-/* Environment variables that mark a daemon and its children. */
-struct daemon_env_variables {
-	char lock[600];
-	char predecessor_pid[48]; /* "" unless the daemon replaces another one */
-};
-
-/*
- * Returns this process's environment plus the variables in `variables`, or NULL. Free only the array,
- * not the strings.
- */
-static const char **build_daemon_environment(const struct daemon_env_variables *variables)
+/* Returns this process's environment plus the marks, or NULL. Free only the array, not the strings. */
+static const char **build_daemon_environment(const char *lock_mark, const char *successor_mark)
 {
 	size_t count = 0, kept = 0;
 	const char **list;
@@ -69,9 +60,8 @@ static const char **build_daemon_environment(const struct daemon_env_variables *
 		if (!is_daemon_env_variable(environ[i]))
 			list[kept++] = environ[i];
 	list[kept++] = READY_VARIABLE "=1";
-	list[kept++] = variables->lock;
-	if (*variables->predecessor_pid)
-		list[kept] = variables->predecessor_pid;
+	list[kept++] = lock_mark;
+	list[kept] = successor_mark; /* may be NULL */
 	return list;
 }
 
@@ -150,18 +140,20 @@ static void kill_started_processes(pid_t pid, const char *mark)
 	(void)proc_kill_by_env(mark, &deadline);
 }
 
-static int launch_and_await_ready(const char *const argv[],
-				  const struct daemon_env_variables *variables,
-				  const struct deadline *deadline, struct fault *fault)
+int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
+		  const struct deadline *deadline, struct fault *fault)
 {
+	char lock_mark[600], successor_mark[48], line[READY_LINE_MAX] = "";
+	AUTO_FREE const char **environment = NULL;
+	AUTO_CLOSE int status_fd = -1, pidfd = -1;
 	struct launch launch = LAUNCH_INIT;
-	AUTO_FREE const char **environment = build_daemon_environment(variables);
-	char line[READY_LINE_MAX] = "";
-	AUTO_CLOSE int status_fd = -1;
-	AUTO_CLOSE int child = -1;
 	int ends[2], r;
 	pid_t pid;
 
+	(void)snprintf(lock_mark, sizeof(lock_mark), DAEMON_LOCK_VARIABLE "=%s", lock);
+	(void)snprintf(successor_mark, sizeof(successor_mark), DAEMON_PREDECESSOR_VARIABLE "=%d",
+		       (int)predecessor);
+	environment = build_daemon_environment(lock_mark, predecessor ? successor_mark : NULL);
 	if (!environment || pipe2(ends, O_CLOEXEC) < 0)
 		return fault_errno(fault, -errno, "cannot start %s", argv[0]);
 	status_fd = ends[0];
@@ -170,7 +162,7 @@ static int launch_and_await_ready(const char *const argv[],
 	launch.directory = "/";
 	launch.extra_fd = ends[1];
 	launch.session = true;
-	r = launch_start(&launch, &pid, &child);
+	r = launch_start(&launch, &pid, &pidfd);
 	(void)close(ends[1]);
 	if (r)
 		return fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r,
@@ -182,45 +174,20 @@ static int launch_and_await_ready(const char *const argv[],
 	else
 		r = parse_startup_status(line, pid, argv[0], fault);
 	if (r)
-		kill_started_processes(pid, *variables->predecessor_pid ?
-						    variables->predecessor_pid :
-						    variables->lock);
+		kill_started_processes(pid, predecessor ? successor_mark : lock_mark);
 	return r;
-}
-
-int daemon_launch(const char *const argv[], const char *lock, const struct deadline *deadline,
-		  struct fault *fault)
-{
-	struct daemon_env_variables variables = {.predecessor_pid = ""};
-
-	(void)snprintf(variables.lock, sizeof(variables.lock), DAEMON_LOCK_VARIABLE "=%s", lock);
-	return launch_and_await_ready(argv, &variables, deadline, fault);
-}
-
-int daemon_launch_successor(const char *const argv[], const char *lock, pid_t predecessor,
-			    const struct deadline *deadline, struct fault *fault)
-{
-	struct daemon_env_variables variables;
-
-	(void)snprintf(variables.lock, sizeof(variables.lock), DAEMON_LOCK_VARIABLE "=%s", lock);
-	(void)snprintf(variables.predecessor_pid, sizeof(variables.predecessor_pid),
-		       DAEMON_PREDECESSOR_VARIABLE "=%d", (int)predecessor);
-	return launch_and_await_ready(argv, &variables, deadline, fault);
 }
 
 bool notify_ready(const struct fault *fault)
 {
+	const int kind = !fault ? FAULT_NONE : fault->kind ? (int)fault->kind : FAULT_GENERIC;
 	char line[READY_LINE_MAX];
 	int length;
 
 	if (!getenv(READY_VARIABLE))
 		return false;
 	(void)unsetenv(READY_VARIABLE);
-	if (fault)
-		length = snprintf(line, sizeof(line), "%d %d %s\n",
-				  fault->kind ? (int)fault->kind : FAULT_GENERIC, 0, fault->reason);
-	else
-		length = snprintf(line, sizeof(line), "%d %d \n", FAULT_NONE, 0);
+	length = snprintf(line, sizeof(line), "%d 0 %s\n", kind, fault ? fault->reason : "");
 	(void)!write(READY_FD, line, (size_t)length);
 	(void)close(READY_FD);
 	return true;

@@ -3,7 +3,7 @@
  * Synchronous start of a daemon: the agent waits until the daemon reports that it is ready, or why
  * it failed.
  *
- *	agent:   r = daemon_launch(argv, lock, &call->deadline, &call->fault);
+ *	agent:   r = daemon_launch(argv, lock, 0, &call->deadline, &call->fault);
  *	daemon:  ... initialize ...; notify_ready(NULL);  or  notify_ready(&fault); return 1;
  *
  * The status is sent over a pipe on descriptor READY_FD. The daemon inherits the environment (log,
@@ -35,21 +35,15 @@ int daemon_find_program(const char *name, char path[DAEMON_PROGRAM_PATH_MAX], st
 
 /*
  * Starts the daemon and waits until it is ready. argv[0] is an absolute path, and `lock` is the
- * path of the daemon's lock file (daemon/daemon_ctl.h).
+ * path of the daemon's lock file (daemon/daemon_ctl.h). Unless `predecessor` is 0, it is the PID of a
+ * running daemon, which the new one replaces (daemon_ctl_take_over()) before it reports ready.
  *
  * Returns 0, or -errno with the fault set: the daemon's own error, -EIO if it exited without
- * reporting one, or -ETIMEDOUT. On failure, all started processes have been killed.
+ * reporting one, or -ETIMEDOUT. On failure, all started processes have been killed, and the
+ * predecessor keeps running.
  */
-int daemon_launch(const char *const argv[], const char *lock, const struct deadline *deadline,
-		  struct fault *fault);
-
-/*
- * Like daemon_launch(), but while the old daemon, whose PID is `predecessor`, is still running. The
- * new daemon replaces it (daemon_ctl_take_over()) before reporting ready. On failure, the predecessor
- * keeps running.
- */
-int daemon_launch_successor(const char *const argv[], const char *lock, pid_t predecessor,
-			    const struct deadline *deadline, struct fault *fault);
+int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
+		  const struct deadline *deadline, struct fault *fault);
 
 /*
  * Reports success (if `fault` is NULL) or the error to the caller of daemon_launch(). The daemon

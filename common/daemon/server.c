@@ -50,15 +50,21 @@ struct server {
 	struct loop_timer pause;
 };
 
+static struct server_client *server_find_free_slot(struct server *server)
+{
+	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++)
+		if (server->clients[i].fd < 0)
+			return &server->clients[i];
+	return NULL;
+}
+
 /* Accepts connections only while a client slot is free. */
 static void server_listen(void *data)
 {
 	struct server *server = data;
-	bool has_free_slot = false;
 
-	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++)
-		has_free_slot |= server->clients[i].fd < 0;
-	(void)loop_modify_watch(server->loop, server->fd, has_free_slot ? POLLIN : 0);
+	(void)loop_modify_watch(server->loop, server->fd,
+				server_find_free_slot(server) ? POLLIN : 0);
 }
 
 static void server_drop_client(void *data)
@@ -114,8 +120,8 @@ static void server_dispatch(struct server_client *client, size_t length)
 	server->requests = request;
 	client->request = request;
 	loop_timer_clear(&client->timeout);
-	(void)loop_modify_watch(server->loop, client->fd,
-				0); /* poll(2) still reports a closed connection */
+	/* poll(2) still reports a closed connection. */
+	(void)loop_modify_watch(server->loop, client->fd, 0);
 	if (!strcmp(line, "ping")) {
 		(void)snprintf(line, sizeof(line), "pong %d\n", (int)getpid());
 		server_answer(request, 0, line);
@@ -131,17 +137,14 @@ static void server_receive(struct server_client *client)
 	char bytes[1024];
 	size_t length = 0;
 	ssize_t n = recv(client->fd, bytes, sizeof(bytes), MSG_DONTWAIT);
-	int r;
+	int r = -ECONNRESET;
 
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n > 0)
 		buf_add(&client->in, bytes, (size_t)n);
-	if (n <= 0 || buf_error(&client->in)) {
-		server_drop_client(client);
-		return;
-	}
-	r = control_parse_request(client->in.data, client->in.length, &length);
+	if (n > 0 && !buf_error(&client->in))
+		r = control_parse_request(client->in.data, client->in.length, &length);
 	if (r > 0)
 		server_dispatch(client, length);
 	else if (r < 0)
@@ -171,19 +174,16 @@ static bool server_is_peer_allowed(int fd)
 
 static void server_add_client(struct server *server, int fd)
 {
-	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++) {
-		struct server_client *client = &server->clients[i];
+	struct server_client *client = server_find_free_slot(server);
 
-		if (client->fd >= 0)
-			continue;
-		if (loop_watch(server->loop, fd, POLLIN, server_on_client_ready, client))
-			break;
-		client->fd = fd;
-		loop_timer_set(&client->timeout, SERVER_CLIENT_TIMEOUT_MS);
-		server_listen(server);
+	if (!client || !server_is_peer_allowed(fd) ||
+	    loop_watch(server->loop, fd, POLLIN, server_on_client_ready, client)) {
+		(void)close(fd);
 		return;
 	}
-	(void)close(fd);
+	client->fd = fd;
+	loop_timer_set(&client->timeout, SERVER_CLIENT_TIMEOUT_MS);
+	server_listen(server);
 }
 
 static void server_accept(int listener, short events, void *data)
@@ -191,19 +191,13 @@ static void server_accept(int listener, short events, void *data)
 	struct server *server = data;
 	const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
-	if (fd >= 0 && server_is_peer_allowed(fd)) {
+	if (fd >= 0) {
 		server_add_client(server, fd);
-		return;
+	} else if (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
+		/* Out of descriptors. The socket stays readable, so the loop would spin without a pause. */
+		(void)loop_modify_watch(server->loop, listener, 0);
+		loop_timer_set(&server->pause, ACCEPT_RETRY_DELAY_MS);
 	}
-	cleanup_close(&fd);
-	if (fd >= 0 || errno == EAGAIN || errno == EINTR || errno == ECONNABORTED)
-		return;
-	/*
-	 * Out of descriptors. Pause, because the listening socket stays readable and the loop would
-	 * spin.
-	 */
-	(void)loop_modify_watch(server->loop, listener, 0);
-	loop_timer_set(&server->pause, ACCEPT_RETRY_DELAY_MS);
 }
 
 static int server_bind(const char *path, struct stat *ret_identity, int *ret_fd)
@@ -231,26 +225,13 @@ static int server_bind(const char *path, struct stat *ret_identity, int *ret_fd)
 	return 0;
 }
 
-/* Removes the socket file, unless a new daemon has replaced it with its own. */
-static void server_remove_socket(const struct server *server)
-{
-	struct stat now;
-
-	if (!lstat(server->path, &now) && now.st_ino == server->identity.st_ino &&
-	    now.st_dev == server->identity.st_dev)
-		(void)unlink(server->path);
-}
-
 int server_open(struct loop *loop, const char *path,
 		void (*handle)(struct server_request *request, const char *line, void *data),
 		void *data, struct server **ret_server, struct fault *fault)
 {
 	AUTO_FREE struct server *server = calloc(1, sizeof(*server));
-	AUTO_CLOSE int fd = -1;
+	AUTO_CLOSE int fd = server ? handover_take_fd("socket") : -1;
 	int r = server ? 0 : -ENOMEM;
-
-	if (!r)
-		fd = handover_take_fd("socket");
 	if (!r && (fd < 0 || lstat(path, &server->identity) < 0))
 		r = server_bind(path, &server->identity, &fd);
 	if (!r)
@@ -292,12 +273,16 @@ static void server_drop_all_clients(struct server *self)
 void server_close(struct server **server)
 {
 	struct server *self = TAKE(*server);
+	struct stat now;
 
 	if (!self)
 		return;
 	server_drop_all_clients(self);
 	(void)close(self->fd);
-	server_remove_socket(self);
+	/* A new daemon may have replaced the socket file with its own. */
+	if (!lstat(self->path, &now) && now.st_ino == self->identity.st_ino &&
+	    now.st_dev == self->identity.st_dev)
+		(void)unlink(self->path);
 	free(self);
 }
 
@@ -316,7 +301,6 @@ void server_answer(struct server_request *request, int code, const char *text)
 {
 	struct server_request **link = &request->server->requests;
 	struct server_client *client = request->client;
-	size_t length = strlen(text);
 	char too_long[80];
 
 	while (*link != request)
@@ -326,15 +310,14 @@ void server_answer(struct server_request *request, int code, const char *text)
 	if (!client)
 		return;
 	client->request = NULL;
-	if (length > CONTROL_ANSWER_MAX) {
+	if (strlen(text) > CONTROL_ANSWER_MAX) {
 		code = -EFBIG;
 		(void)snprintf(too_long, sizeof(too_long), "the answer is larger than %u MiB",
 			       CONTROL_ANSWER_MAX >> 20);
 		text = too_long;
-		length = strlen(text);
 	}
-	control_print_header(&client->out, code, length);
-	buf_add(&client->out, text, length);
+	control_print_header(&client->out, code, strlen(text));
+	buf_adds(&client->out, text);
 	if (buf_error(&client->out)) {
 		server_drop_client(client);
 		return;

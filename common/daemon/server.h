@@ -18,8 +18,6 @@
  */
 #pragma once
 
-#include "base/attr.h"
-
 struct fault;
 struct handover;
 struct loop;
@@ -55,5 +53,3 @@ void server_hand_over(struct server **server, struct handover *handover);
  */
 void server_answer(struct server_request *request, int code, const char *text);
 void server_answer_fault(struct server_request *request, int code, const struct fault *fault);
-
-#define AUTO_SERVER CLEANUP(server_close)

@@ -35,7 +35,7 @@ static int start(const char *script, const char *lock, long long milliseconds, s
 	struct deadline deadline = deadline_in(milliseconds);
 
 	*fault = FAULT_INIT;
-	return daemon_launch(argv, lock, &deadline, fault);
+	return daemon_launch(argv, lock, 0, &deadline, fault);
 }
 
 static void expect_no_children(void)
@@ -137,7 +137,7 @@ static void test_missing_program_fails_start(void **state)
 	struct deadline deadline = deadline_in(1000);
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(daemon_launch(argv, "/l", &deadline, &fault), -ENOENT);
+	assert_int_equal(daemon_launch(argv, "/l", 0, &deadline, &fault), -ENOENT);
 	assert_int_equal(fault.kind, FAULT_INSTALLED);
 }
 

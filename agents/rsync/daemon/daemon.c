@@ -535,7 +535,7 @@ static void daemon_on_renewal_timer(void *data)
 		loop_stop(d->instance.loop);
 		return;
 	}
-	handover_begin(&d->handover);
+	d->handover = HANDOVER_INIT;
 	d->waiting_count = 0;
 	server_hand_over(&d->server, &d->handover);
 	/*

@@ -486,7 +486,7 @@ static void pass_remove_snapshot(struct pass *p, const char *name)
 	AUTO_CLOSE int store = -1;
 	const int r = snapshot_open_store(p->ctx->config->directory, &store, &fault);
 	const struct child_options plan = {
-		.argv = argv, .writable_dirs = (const int[]){store, store}, .ops = &ops, .data = p};
+		.argv = argv, .writable_dir = &store, .ops = &ops, .data = p};
 
 	if (r || child_start(p->ctx->loop, &plan, &p->child, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);

@@ -394,7 +394,7 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	const struct child_options plan = {
 		.argv = (const char *const *)pull->argv.items,
 		.environment = (const char *const *)pull->environment.items,
-		.writable_dirs = (const int[]){pull->work_dir, pull->work_dir},
+		.writable_dir = &pull->work_dir,
 		.input = pull->input.length ? pull->input.data : NULL,
 		.input_length = pull->input.length,
 		.deferred_input = pull->prewarmed,
