@@ -57,21 +57,6 @@ struct rsync_config {
 	long long lag_degraded, lag_fail;
 };
 
-struct config_file {
-	const char *name; /* of the parameter */
-	const char *path; /* NULL if it is not set */
-};
-
-/* An initializer for an array of the files that ssh or openssl reads. */
-#define CONFIG_TRANSPORT_FILES(c)                                                                  \
-	{                                                                                          \
-		{"ssh_key_file", (c)->ssh_key_file}, {"tls_key_file", (c)->tls_key_file},          \
-			{"tls_certificate_file", (c)->tls_certificate_file},                       \
-		{                                                                                  \
-			"tls_ca_file", (c)->tls_ca_file                                            \
-		}                                                                                  \
-	}
-
 /*
  * The agent's private directory (mode 0700) inside the replicated directory. It is never
  * replicated, and contains the generation token (rsync/state/guard.h), rsync's temporary and
@@ -94,6 +79,11 @@ extern const struct param rsync_params[];
 
 /* Validates the combination of parameters. Implements agent.check. */
 int rsync_check_config(const void *config, struct fault *fault);
+
+/* Checks each file that ssh or openssl reads, up to the first error. `path` is NULL if it is not set. */
+typedef int config_file_check(const char *parameter, const char *path, struct fault *fault);
+int config_check_transport_files(const struct rsync_config *config, config_file_check *check,
+				 struct fault *fault);
 
 /*
  * Builds the configuration from the "param." entries of an instance's run record (ocf/record.h),

@@ -461,64 +461,67 @@ static int config_check_path(const char *name, const char *path, struct fault *f
 	return 0;
 }
 
-/* Validates the paths that are used in a shell command line (RSYNC_CONNECT_PROG, rsync -e). */
-static int config_check_shell_safe(const struct rsync_config *c, struct fault *fault)
+/* Validates a path that is used in a shell command line (RSYNC_CONNECT_PROG, rsync -e). */
+static int config_check_shell_safe(const char *name, const char *path, struct fault *fault)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				    "0123456789/._+-";
-	const struct config_file files[] = CONFIG_TRANSPORT_FILES(c);
 
-	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
-		if (files[i].path && files[i].path[strspn(files[i].path, plain)])
-			return fault_set(
-				fault, FAULT_CONFIGURED, -EINVAL,
-				"%s may contain only letters, digits and /._+-, not '%.60s'",
-				files[i].name, files[i].path);
-	return 0;
+	if (!path || !path[strspn(path, plain)])
+		return 0;
+	return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
+			 "%s may contain only letters, digits and /._+-, not '%.60s'", name, path);
 }
 
-static int config_check_transport(const struct rsync_config *c, struct fault *fault)
+int config_check_transport_files(const struct rsync_config *c, config_file_check *check,
+				 struct fault *fault)
+{
+	int r = check("ssh_key_file", c->ssh_key_file, fault);
+
+	if (!r)
+		r = check("tls_key_file", c->tls_key_file, fault);
+	if (!r)
+		r = check("tls_certificate_file", c->tls_certificate_file, fault);
+	return r ? r : check("tls_ca_file", c->tls_ca_file, fault);
+}
+
+/* Returns the message for an invalid combination of the transport's parameters, or NULL. */
+static const char *config_transport_error(const struct rsync_config *c)
 {
 	const bool tls = c->tls_certificate_file || c->tls_key_file || c->tls_ca_file;
 
 	if (c->transport == CONFIG_TRANSPORT_TLS &&
 	    (!c->tls_certificate_file || !c->tls_key_file || !c->tls_ca_file))
-		return fault_set(
-			fault, FAULT_CONFIGURED, -EINVAL,
-			"transport=tls needs tls_certificate_file, tls_key_file and tls_ca_file");
+		return "transport=tls needs tls_certificate_file, tls_key_file and tls_ca_file";
 	if (c->transport != CONFIG_TRANSPORT_TLS && tls)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "tls_* parameters need transport=tls");
+		return "tls_* parameters need transport=tls";
 	if (c->transport != CONFIG_TRANSPORT_SSH && c->ssh_key_file)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "ssh_key_file needs transport=ssh");
+		return "ssh_key_file needs transport=ssh";
 	if (c->transport == CONFIG_TRANSPORT_RSYNC && !c->secrets_file)
-		return fault_set(
-			fault, FAULT_CONFIGURED, -EINVAL,
-			"secrets_file is required: a file owned by root, with mode 0600 and the line \"quorate:SECRET\", identical on all nodes");
+		return "secrets_file is required: a file owned by root, with mode 0600 and the line \"quorate:SECRET\", identical on all nodes";
 	if (c->transport == CONFIG_TRANSPORT_SSH && c->secrets_file)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "secrets_file cannot be combined with transport=ssh");
-	return 0;
+		return "secrets_file cannot be combined with transport=ssh";
+	return NULL;
 }
 
-static int config_check_combinations(const struct rsync_config *c, struct fault *fault)
+/* The same for the other parameters. */
+static const char *config_combination_error(const struct rsync_config *c)
 {
 	if (c->network.family && c->network.prefix == INET_NO_PREFIX)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "network must include a prefix length, as in 10.0.0.0/24");
+		return "network must include a prefix length, as in 10.0.0.0/24";
 	if (c->lag_fail && c->lag_fail < c->lag_degraded)
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-				 "lag_fail must not be shorter than lag_degraded");
+		return "lag_fail must not be shorter than lag_degraded";
 	if (c->mode == CONFIG_MODE_SNAPSHOT && c->conflict_dir == NULL)
-		return fault_set(
-			fault, FAULT_CONFIGURED, -EINVAL,
-			"mode=snapshot needs conflict_dir: a path outside the replicated directory");
+		return "mode=snapshot needs conflict_dir: a path outside the replicated directory";
 	if (c->mode == CONFIG_MODE_SNAPSHOT && c->mountpoint)
-		return fault_set(
-			fault, FAULT_CONFIGURED, -EINVAL,
-			"mountpoint=yes cannot be combined with mode=snapshot, which makes the directory a symbolic link");
-	return 0;
+		return "mountpoint=yes cannot be combined with mode=snapshot, which makes the directory a symbolic link";
+	return NULL;
+}
+
+/* Returns 0 if `error` is NULL. */
+static int config_reject(const char *error, struct fault *fault)
+{
+	return error ? fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s", error) : 0;
 }
 
 int rsync_check_config(const void *config, struct fault *fault)
@@ -533,21 +536,18 @@ int rsync_check_config(const void *config, struct fault *fault)
 	if (!r)
 		r = config_check_path("secrets_file", c->secrets_file, fault);
 	if (!r && c->conflict_dir && entry_is_within(c->conflict_dir, c->directory))
-		r = fault_set(fault, FAULT_CONFIGURED, -EINVAL,
-			      "conflict_dir must be outside the replicated directory");
+		r = config_reject("conflict_dir must be outside the replicated directory", fault);
 	if (!r)
-		r = config_check_transport(c, fault);
+		r = config_reject(config_transport_error(c), fault);
 	if (!r)
-		r = config_check_shell_safe(c, fault);
+		r = config_check_transport_files(c, config_check_shell_safe, fault);
 	if (!r)
-		r = config_check_combinations(c, fault);
+		r = config_reject(config_combination_error(c), fault);
 	if (!r) /* filter_file is checked on each host */
-		r = filter_add_words(&filter, c->exclude, fault);
+		r = filter_add_patterns(&filter, c->exclude, fault);
 	if (!r)
-		r = filter_add_words(&filter, c->max_delete_exempt, fault);
-	if (!r)
-		r = hook_list_read(c->hooks, &hooks, fault);
-	return r;
+		r = filter_add_patterns(&filter, c->max_delete_exempt, fault);
+	return r ? r : hook_list_read(c->hooks, &hooks, fault);
 }
 
 /* A reduced agent description, with which the daemon parses the parameters. It needs no actions. */

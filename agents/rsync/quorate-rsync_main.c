@@ -33,10 +33,9 @@
 #include "rsync/state/trusted_path.h"
 
 #define CLI_PROGRAM "quorate-rsync"
-#define CLI_SYNC_TIMEOUT_MS                                                                        \
-	86400000LL /* request timeout; the initial synchronization may take hours */
+#define CLI_SYNC_TIMEOUT_MS 86400000LL /* the initial synchronization may take hours */
 #define CLI_PROGRESS_INTERVAL_MS 200
-#define CLI_PROGRESS_BAR_WIDTH 40 /* width of the progress bar in characters */
+#define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
 /* The state of "conflicts" or "restore". */
 struct cli_conflicts_context {
@@ -72,10 +71,7 @@ static int cli_restart(const struct local_daemon *daemon, const struct deadline 
 	return r ? r : daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->base, deadline, fault);
 }
 
-/*
- * Replaces the running daemon with the installed program, for "quorate-rsync renew". Implements
- * daemon_kind.replace.
- */
+/* Implements daemon_kind.replace, for "quorate-rsync renew". */
 static int cli_renew(const struct local_daemon *daemon, const struct deadline *deadline,
 		     struct fault *fault)
 {
@@ -104,11 +100,10 @@ static void cli_show_progress(const char *socket)
 {
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
-	struct fault fault = FAULT_INIT;
 	unsigned long done, expected;
 	char bar[CLI_PROGRESS_BAR_WIDTH], *end;
 
-	if (control_query(socket, "progress", &deadline, &answer, &fault) ||
+	if (control_query(socket, "progress", &deadline, &answer, NULL) ||
 	    !(done = strtoul(answer.data, &end, 10)))
 		return;
 	expected = strtoul(end, NULL, 10);
@@ -205,10 +200,7 @@ static int cli_conflicts_move(int store, const struct entry *saved, int destinat
 	return r;
 }
 
-/*
- * Matches `name` against the real path, and against the sanitized one that cli_conflicts_print()
- * shows.
- */
+/* Also matches the sanitized path that cli_conflicts_print() shows. */
 static bool cli_conflicts_matches(const char *path, const char *name)
 {
 	AUTO_FREE char *listed = strdup(path);
@@ -259,14 +251,14 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store, bool replaced)
 {
 	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
-	const char *since = v->since;
 	AUTO_WALK struct walk walk = WALK_INIT;
 	int r = sets.count < 0 ? sets.count : 0;
 
 	for (int i = 0; i < sets.count; i++) {
 		const char *set = sets.items[i]->d_name;
 
-		if (conflicts_set_is_replaced(set) != replaced || (since && strcmp(set, since) < 0))
+		if (conflicts_set_is_replaced(set) != replaced ||
+		    (v->since && strcmp(set, v->since) < 0))
 			continue;
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);)
 			cli_conflicts_visit_entry(v, store, &walk.entry);

@@ -42,12 +42,10 @@ static int rsync_daemon_ctl(struct call *call, struct daemon_ctl *ret_ctl)
 			   call->record_path);
 }
 
-static int rsync_status(struct call *call, const struct daemon_ctl *daemon_ctl,
-			struct status *ret_status)
+static int rsync_status(struct call *call, const struct daemon_ctl *ctl, struct status *ret_status)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
-	int r = control_query(daemon_ctl->socket, "monitor", &call->deadline, &answer,
-			      &call->fault);
+	int r = control_query(ctl->socket, "monitor", &call->deadline, &answer, &call->fault);
 
 	if (!r)
 		r = status_read(answer.data, ret_status);
@@ -73,15 +71,15 @@ static bool rsync_is_starting_or_stopping(const struct call *call)
  * if it was started (its run record contains a role), and is stopped otherwise.
  */
 static enum role_state rsync_evaluate_health(struct call *call, const struct rsync_config *config,
-					     const struct daemon_ctl *daemon_ctl)
+					     const struct daemon_ctl *ctl)
 {
-	const bool runs = daemon_ctl_pid(daemon_ctl);
+	const bool runs = daemon_ctl_pid(ctl);
 	struct status status;
 
-	if (runs && !rsync_status(call, daemon_ctl, &status))
+	if (runs && !rsync_status(call, ctl, &status))
 		return health_evaluate(config, &status, &call->fault);
 	/* the daemon is still running, but gave no valid status */
-	if (runs && daemon_ctl_pid(daemon_ctl))
+	if (runs && daemon_ctl_pid(ctl))
 		return ROLE_BROKEN;
 	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "the daemon of %s is not running",
 			config->directory);
@@ -105,16 +103,16 @@ static bool rsync_is_unexpected_state(const struct call *call, enum role_state s
 static int rsync_observe(struct call *call, const void *config, void *observation)
 {
 	enum role_state *ret_state = observation;
-	struct daemon_ctl daemon_ctl;
-	int r = rsync_daemon_ctl(call, &daemon_ctl);
+	struct daemon_ctl ctl;
+	int r = rsync_daemon_ctl(call, &ctl);
 
 	if (r)
 		return r;
-	*ret_state = rsync_evaluate_health(call, config, &daemon_ctl);
+	*ret_state = rsync_evaluate_health(call, config, &ctl);
 	if (rsync_is_unexpected_state(call, *ret_state) &&
 	    pause_await(call->record_path, &call->deadline) > 0) {
 		call->fault = FAULT_INIT;
-		*ret_state = rsync_evaluate_health(call, config, &daemon_ctl);
+		*ret_state = rsync_evaluate_health(call, config, &ctl);
 	}
 	if (*ret_state != ROLE_ACTIVE && *ret_state != ROLE_STANDBY &&
 	    rsync_is_starting_or_stopping(call)) {
@@ -124,10 +122,7 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 	return 0;
 }
 
-/*
- * If a healthy source reports a message, it has unresolved conflicts. That is a warning, not a
- * failure.
- */
+/* A healthy source reports a message only for unresolved conflicts, which are not a failure. */
 static struct role_decision rsync_decide(const void *config, const void *observation,
 					 struct fault *fault)
 {
@@ -141,15 +136,13 @@ static struct role_decision rsync_decide(const void *config, const void *observa
 static int rsync_request(struct call *call, const char *request)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
-	struct daemon_ctl daemon_ctl;
-	int r = rsync_daemon_ctl(call, &daemon_ctl);
+	struct daemon_ctl ctl;
+	int r = rsync_daemon_ctl(call, &ctl);
 
 	if (!r)
-		r = daemon_ctl_start(&daemon_ctl, RSYNC_DAEMON, call->record_path, &call->deadline,
+		r = daemon_ctl_start(&ctl, RSYNC_DAEMON, call->record_path, &call->deadline,
 				     &call->fault);
-	return r ? r :
-		   control_query(daemon_ctl.socket, request, &call->deadline, &answer,
-				 &call->fault);
+	return r ? r : control_query(ctl.socket, request, &call->deadline, &answer, &call->fault);
 }
 
 static int rsync_activate(struct call *call, const void *config)
@@ -162,10 +155,7 @@ static int rsync_make_standby(struct call *call, const void *config)
 	char request[32];
 	int r;
 
-	/*
-	 * Let the daemon wait for the targets to catch up for at most three quarters of the
-	 * action's remaining time.
-	 */
+	/* The daemon may wait for the targets for three quarters of the remaining time. */
 	(void)snprintf(request, sizeof(request), "demote %d",
 		       deadline_left(&call->deadline) / 1000 * 3 / 4);
 	r = rsync_request(call, request);
@@ -226,8 +216,8 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 	if (!node_attribute_attrd_pid())
 		return;
 	position_print(&state.lineage.last_change, &value);
-	(void)spawn_run((const char *const[]){NODE_ATTRIBUTE_PROGRAM, "-p", "-n",
-					      state_file_attribute(path), "-U", value.data, NULL},
+	(void)spawn_run((const char *const[]){NODE_ATTRIBUTE_PROGRAM, "-p", "-n", basename(path),
+					      "-U", value.data, NULL},
 			&deadline, NULL, &status);
 }
 
@@ -245,13 +235,13 @@ static int rsync_halt(struct call *call, const void *config)
 	static const char *const leftovers[] = {RSYNCD_CONF_SUFFIX, RSYNCD_TLS_CONF_SUFFIX,
 						RSYNCD_SECRETS_SUFFIX, ".rules"};
 	char path[sizeof(call->record_path) + 32];
-	struct daemon_ctl daemon_ctl;
-	int r = rsync_daemon_ctl(call, &daemon_ctl);
+	struct daemon_ctl ctl;
+	int r = rsync_daemon_ctl(call, &ctl);
 	/* The lock file of a daemon does not survive a reboot. */
-	const bool same_boot = !r && !access(daemon_ctl.lock, F_OK);
+	const bool same_boot = !r && !access(ctl.lock, F_OK);
 
 	if (!r)
-		r = daemon_ctl_stop(&daemon_ctl, &call->deadline, &call->fault);
+		r = daemon_ctl_stop(&ctl, &call->deadline, &call->fault);
 	if (r)
 		return r;
 	for (size_t i = 0; i < ARRAY_SIZE(leftovers); i++) {
@@ -266,10 +256,10 @@ static int rsync_score(struct call *call, const void *config, enum role_state st
 {
 	struct fault fault = call->fault;
 	struct status status = {.score = 1};
-	struct daemon_ctl daemon_ctl;
+	struct daemon_ctl ctl;
 
-	if (!rsync_daemon_ctl(call, &daemon_ctl))
-		(void)rsync_status(call, &daemon_ctl, &status);
+	if (!rsync_daemon_ctl(call, &ctl))
+		(void)rsync_status(call, &ctl, &status);
 	call->fault = fault;
 	return status.score;
 }
@@ -282,23 +272,17 @@ static int rsync_require_program(struct call *call, const char *program, const c
 			 program, package);
 }
 
-/* Checks the files that openssl or ssh will read. */
-static int rsync_check_files(struct call *call, const struct rsync_config *c)
+/* Checks a file that openssl or ssh will read. */
+static int rsync_check_file(const char *parameter, const char *path, struct fault *fault)
 {
-	const struct config_file files[] = CONFIG_TRANSPORT_FILES(c);
 	int r = 0;
 
-	for (size_t i = 0; !r && i < ARRAY_SIZE(files); i++) {
-		const char *path = files[i].path;
-
-		if (path && access(path, R_OK) < 0)
-			r = fault_set(&call->fault, FAULT_ARGS, -errno, "%s: %s", path,
-				      strerror(errno));
-		else if (path)
-			r = secret_check_no_bom(path, &call->fault);
-		if (r)
-			fault_prefix(&call->fault, "%s: ", files[i].name);
-	}
+	if (path && access(path, R_OK) < 0)
+		r = fault_set(fault, FAULT_ARGS, -errno, "%s: %s", path, strerror(errno));
+	else if (path)
+		r = secret_check_no_bom(path, fault);
+	if (r)
+		fault_prefix(fault, "%s: ", parameter);
 	return r;
 }
 
@@ -338,10 +322,8 @@ static int rsync_check_host(struct call *call, const void *config)
 	if (!r)
 		r = other_resource_check_directory(call->record_path, c, &call->fault);
 	if (!r)
-		r = rsync_check_files(call, c);
-	if (!r)
-		r = filter_read(c, &filter, &call->fault);
-	return r;
+		r = config_check_transport_files(c, rsync_check_file, &call->fault);
+	return r ? r : filter_read(c, &filter, &call->fault);
 }
 
 static const struct role_ops rsync_role = {

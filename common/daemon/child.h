@@ -71,7 +71,6 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
  */
 int child_write_input(struct child *child, const void *bytes, size_t length);
 
-/* Replaces the child's callbacks and their data. */
 void child_set_callbacks(struct child *child, const struct child_ops *ops, void *data);
 
 /*

@@ -17,7 +17,6 @@
 #pragma once
 
 #include <stddef.h>
-#include <sys/types.h>
 
 #include "base/buf.h"
 

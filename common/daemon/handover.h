@@ -27,6 +27,7 @@ struct handover {
 };
 
 #define HANDOVER_INIT ((struct handover){.values = BUF_INIT})
+
 void handover_add(struct handover *handover, const char *key, long long value);
 void handover_add_fd(struct handover *handover, const char *key, int fd); /* ignores an fd of -1 */
 

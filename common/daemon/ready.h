@@ -19,10 +19,8 @@ struct deadline;
 struct fault;
 
 #define READY_FD 3
-#define READY_VARIABLE "QUORATE_READY" /* set if an agent waits for the status on READY_FD */
-#define DAEMON_LOCK_VARIABLE                                                                       \
-	"QUORATE_DAEMON" /* path of the daemon's lock file; children inherit it */
-
+#define READY_VARIABLE "QUORATE_READY"	      /* set if an agent waits for the status on READY_FD */
+#define DAEMON_LOCK_VARIABLE "QUORATE_DAEMON" /* path of the lock file; children inherit it */
 #define DAEMON_PREDECESSOR_VARIABLE "QUORATE_SUCCEEDS" /* PID of the daemon to be replaced */
 
 #define DAEMON_PROGRAM_PATH_MAX 512

@@ -232,6 +232,7 @@ int server_open(struct loop *loop, const char *path,
 	AUTO_FREE struct server *server = calloc(1, sizeof(*server));
 	AUTO_CLOSE int fd = server ? handover_take_fd("socket") : -1;
 	int r = server ? 0 : -ENOMEM;
+
 	if (!r && (fd < 0 || lstat(path, &server->identity) < 0))
 		r = server_bind(path, &server->identity, &fd);
 	if (!r)

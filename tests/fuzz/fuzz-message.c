@@ -35,7 +35,7 @@ static void write_again(const struct message *received, struct changes *changes)
 		demand(bytes.length <= MESSAGE_SIZE_MAX);
 		demand(!message_read(bytes.data, bytes.length, &d));
 		demand(d.generation == received->generation && d.sequence == received->sequence);
-		message_take_changes(&d, &again);
+		message_get_changes(&d, &again);
 	} while (from < changes->count);
 	demand(again.full == changes->full && again.count == changes->count);
 	for (size_t i = 0; i < changes->count; i++) {
@@ -60,7 +60,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		       received.state.role == MESSAGE_ROLE_SOURCE);
 		return 0;
 	}
-	message_take_changes(&received, &changes);
+	message_get_changes(&received, &changes);
 	for (size_t i = 0; i < changes.count; i++)
 		demand(changes_is_valid_path(changes.items[i].path));
 	write_again(&received, &changes);

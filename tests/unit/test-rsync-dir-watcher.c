@@ -465,24 +465,20 @@ static void test_queued_events_use_new_path_of_renamed_directory(void **state)
 	assert_told(w, "a", CHANGE_DELETED);
 }
 
-static void found_outside(struct dir_watcher *tree, const char *path, bool directory, void *data)
-{
-	fail_msg("%s", path);
-}
-
 /* A directory that has become a link is not followed. */
 static void test_links_are_not_followed(void **state)
 {
+	AUTO_CHANGES struct changes found = CHANGES_INIT(0);
 	struct watch *w = *state;
 
 	watch_open(w, NULL);
 	make_directory(w, "a");
 	make_directory(w, "a/b");
 	assert_int_equal(symlink("a", scratch_path(w->scratch, "link")), 0);
-	assert_int_equal(dir_watcher_list_directory(w->tree, "link", found_outside, NULL), -ELOOP);
-	assert_int_equal(dir_watcher_list_directory(w->tree, "link/b", found_outside, NULL),
-			 -ELOOP);
-	assert_int_equal(dir_watcher_list_directory(w->tree, "a/b", found_outside, NULL), 0);
+	assert_int_equal(dir_watcher_list_directory(w->tree, "link", 0, &found), -ELOOP);
+	assert_int_equal(dir_watcher_list_directory(w->tree, "link/b", 0, &found), -ELOOP);
+	assert_int_equal(dir_watcher_list_directory(w->tree, "a/b", 0, &found), 0);
+	assert_false(changes_any(&found));
 }
 
 #define OF_KIND(kind, test)                                                                        \

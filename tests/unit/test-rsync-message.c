@@ -33,7 +33,7 @@ static void test_changes_round_trip(void **state)
 	assert_int_equal(d.sequence, 1ULL << 40);
 	assert_false(d.full);
 	assert_int_equal(d.count, 3);
-	message_take_changes(&d, &received);
+	message_get_changes(&d, &received);
 	assert_int_equal(received.count, 3);
 	assert_int_equal(changes_find(&received, "a/b")->kind, CHANGE_FILE);
 	assert_int_equal(changes_find(&received, "c\nd")->kind, CHANGE_DELETED);
@@ -51,7 +51,7 @@ static void test_full_sync_announcement_round_trips(void **state)
 	assert_int_equal(message_print_changes(1, 2, &sent, &from, &bytes), 0);
 	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
 	assert_true(d.full);
-	message_take_changes(&d, &received);
+	message_get_changes(&d, &received);
 	assert_true(received.full);
 }
 
@@ -72,7 +72,7 @@ static void test_large_change_list_is_split_into_messages(void **state)
 		assert_int_equal(message_print_changes(1, pieces++, &sent, &from, &bytes), 0);
 		assert_true(bytes.length <= MESSAGE_SIZE_MAX);
 		assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
-		message_take_changes(&d, &received);
+		message_get_changes(&d, &received);
 	}
 	assert_int_equal(received.count, 3000);
 	assert_in_range(pieces, 18, 20);

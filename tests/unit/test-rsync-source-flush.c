@@ -50,6 +50,11 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 	return 0;
 }
 
+bool rsyncd_is_serving(const struct rsyncd *module)
+{
+	return false;
+}
+
 void rsyncd_stop(struct rsyncd **module)
 {
 	*module = NULL;

@@ -41,7 +41,7 @@ void cluster_check_states_received(struct cluster *c)
 static void cluster_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct cluster *c = data;
-	const struct node_table_entry *source;
+	const struct node_table_entry *entry;
 	struct message message;
 
 	if (message_read(bytes, length, &message)) {
@@ -50,20 +50,20 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 			 instance_node_name(c->instance, from.node));
 		return;
 	}
-	if (message.kind != MESSAGE_CHANGES) {
-		/* This node's state was recorded when it was sent. */
-		if (from.node != c->instance->nodes.local &&
-		    !(message.state.flags & MESSAGE_DUPLICATE_STATE)) {
-			node_table_update(&c->node_table, from.node, from.pid, &message);
-			if (node_table_find(&c->node_table, from.node))
-				c->ops->state(node_table_find(&c->node_table, from.node), c->data);
-		}
-		cluster_check_states_received(c);
+	if (message.kind == MESSAGE_CHANGES) {
+		entry = node_table_find_source(&c->node_table);
+		if (entry && entry->node == from.node)
+			c->ops->changes(&message, c->data);
 		return;
 	}
-	source = node_table_find_source(&c->node_table);
-	if (source && source->node == from.node)
-		c->ops->changes(&message, c->data);
+	/* This node's state was recorded when it was sent. */
+	if (from.node != c->instance->nodes.local &&
+	    !(message.state.flags & MESSAGE_DUPLICATE_STATE)) {
+		node_table_update(&c->node_table, from.node, from.pid, &message);
+		if ((entry = node_table_find(&c->node_table, from.node)))
+			c->ops->state(entry, c->data);
+	}
+	cluster_check_states_received(c);
 }
 
 static void cluster_on_membership(const struct peers_change *changes, size_t count, void *data)

@@ -23,14 +23,10 @@ struct cluster_ops {
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*members)(bool source_left, void *data);
 
-	void (*connection)(enum peers_state state,
-			   void *data);		     /* the connection to Corosync has changed */
+	void (*connection)(enum peers_state state, void *data); /* to Corosync */
 	void (*quorum)(unsigned events, void *data); /* `events` is a mask of enum quorum_event */
 
-	/*
-	 * Called when the node table lists all members for the first time, so a promotion score can be
-	 * calculated.
-	 */
+	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
 	void (*all_states_received)(void *data);
 };
 

@@ -3,6 +3,7 @@
 #include "rsync/daemon/daemon.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,16 +24,13 @@
 #include "rsync/state/trusted_path.h"
 #include "text/json.h"
 
-#define DAEMON_READY_TIMEOUT_MS                                                                    \
-	5000			   /* without a cluster, the daemon reports ready after this time */
-#define QUORUM_RESUME_DELAY_MS 100 /* wait for the other nodes' states after quorum returns */
-#define DAEMON_TICK_INTERVAL_MS                                                                    \
-	5000 /* interval for time-dependent attributes and the directory check */
+#define DAEMON_READY_TIMEOUT_MS 5000 /* reports ready even without a cluster */
+#define QUORUM_RESUME_DELAY_MS 100   /* wait for the other nodes' states after quorum returns */
+#define DAEMON_TICK_INTERVAL_MS 5000 /* for attributes and the directory check */
 /* time for the other nodes to learn that the source is about to re-execute itself */
 #define DAEMON_REEXEC_DELAY_MS 100
-/* interval of checks whether a renewed daemon has resumed its role */
+/* A renewed daemon polls until it has resumed its role, and after the last poll answers anyway. */
 #define DAEMON_RENEWAL_POLL_INTERVAL_MS 20
-/* maximum number of those checks; the daemon then answers requests anyway */
 #define DAEMON_RENEWAL_POLLS_MAX 500
 #define STATUS_QUERY_TIMEOUT_MS 2000 /* timeout for the other nodes' states */
 
@@ -74,13 +72,12 @@ static uint64_t requests_node_sequence(const struct node_table_entry *e)
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
 }
 
-static void requests_print_unreplicated(const struct unreplicated_scan *unreplicated_scan,
-					struct buf *text)
+static void requests_print_unreplicated(const struct unreplicated_scan *scan, struct buf *text)
 {
-	if (unreplicated_scan->omitted.length)
-		buf_addf(text, "  %s\n", unreplicated_scan->omitted.data);
-	if (unreplicated_scan->database.length)
-		buf_addf(text, "  %s\n", unreplicated_scan->database.data);
+	if (scan->omitted.length)
+		buf_addf(text, "  %s\n", scan->omitted.data);
+	if (scan->database.length)
+		buf_addf(text, "  %s\n", scan->database.data);
 }
 
 static void requests_status_text(struct daemon *d, uint64_t updates, struct buf *text)
@@ -101,22 +98,19 @@ static void requests_status_text(struct daemon *d, uint64_t updates, struct buf 
 		 "LAG", "PENDING");
 	for (size_t i = 0; i < d->cluster.node_table.count; i++) {
 		const struct node_table_entry *e = &d->cluster.node_table.entries[i];
+		const char *role = requests_role_name(e->state.role);
 		const bool stale = node_table_is_stale(e, updates);
+		const struct position *at = &e->lineage.position;
 
-		buf_addf(text, "%c %-16s %-7s %10llu %10llu %7us %8u",
+		buf_addf(text, "%c %-16s %-7s %10" PRIu64 " %10" PRIu64 " %7us %8u",
 			 e->node == d->instance.nodes.local ? '*' : ' ',
-			 instance_node_name(&d->instance, e->node),
-			 stale ? "unknown" : requests_role_name(e->state.role),
-			 (unsigned long long)e->lineage.position.generation,
-			 (unsigned long long)requests_node_sequence(e), e->state.lag,
-			 e->state.pending);
+			 instance_node_name(&d->instance, e->node), stale ? "unknown" : role,
+			 at->generation, requests_node_sequence(e), e->state.lag, e->state.pending);
 		if (stale)
-			buf_addf(text, NOT_RESPONDING_TEXT "%s)",
-				 requests_role_name(e->state.role));
-		if (!e->lineage.position.generation && e->lineage.position.sequence)
-			buf_addf(text, ", %llu pre-existing files",
-				 (unsigned long long)CONTENT_SIZE_FILE_COUNT(
-					 e->lineage.position.sequence));
+			buf_addf(text, NOT_RESPONDING_TEXT "%s)", role);
+		if (!at->generation && at->sequence)
+			buf_addf(text, ", %" PRIu64 " pre-existing files",
+				 CONTENT_SIZE_FILE_COUNT(at->sequence));
 		if (e->state.flags & MESSAGE_DELETIONS_HELD)
 			buf_adds(text, ", deletions are held: run quorate-rsync allow");
 		if (e->state.flags & MESSAGE_DIR_REJECTED)
@@ -150,37 +144,32 @@ static json_t *requests_node_json(const struct daemon *d, const struct node_tabl
 static void requests_status_json(struct daemon *d, uint64_t updates, struct buf *text)
 {
 	const struct status s = daemon_status(d);
-	const struct source_status source = source_get_status(d->source);
+	const struct dir_watcher_status watcher = source_get_status(d->source).watcher;
 	const struct target_status target = target_get_status(d->target);
-	json_t *nodes = json_array();
+	const struct node_table *table = &d->cluster.node_table;
+	const struct instance *in = &d->instance;
+	json_t *nodes = json_array(), *pass = json_null(), *status;
 
-	for (size_t i = 0; i < d->cluster.node_table.count; i++)
+	for (size_t i = 0; i < table->count; i++)
 		if (json_array_append_new(nodes,
-					  requests_node_json(d, &d->cluster.node_table.entries[i],
-							     updates)))
+					  requests_node_json(d, &table->entries[i], updates)))
 			json_release(&nodes);
-	json_print_and_free(
-		json_pack(
-			"{s:b, s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
-			"quorate", s.quorate, "serving", s.serving, "sick", s.rejected, "rejected",
-			s.rejected, "held", s.deletions_held, "score", s.score, "watches",
-			(json_int_t)source.watcher.watches, "watch_bytes",
-			(json_int_t)source.watcher.memory, "scanning", source.watcher.scanning,
-			"resource", json_sanitized_string(d->instance.resource), "node",
-			json_sanitized_string(
-				instance_node_name(&d->instance, d->instance.nodes.local)),
-			"directory", json_sanitized_string(d->instance.config->directory), "role",
-			s.source ? "source" : "target", "error", json_sanitized_string(s.text),
-			"pass",
-			target.busy ? json_pack("{s:I, s:I}", "done", (json_int_t)target.paths_done,
-						"total", (json_int_t)target.paths_total) :
-				      json_null(),
-			"omitted",
-			json_sanitized_string(d->instance.unreplicated_scan.omitted.data),
-			"warning",
-			json_sanitized_string(d->instance.unreplicated_scan.database.data), "nodes",
-			nodes),
-		JSON_COMPACT, text);
+	if (target.busy)
+		pass = json_pack("{s:I, s:I}", "done", (json_int_t)target.paths_done, "total",
+				 (json_int_t)target.paths_total);
+	status = json_pack(
+		"{s:b, s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
+		"quorate", s.quorate, "serving", s.serving, "sick", s.rejected, "rejected",
+		s.rejected, "held", s.deletions_held, "score", s.score, "watches",
+		(json_int_t)watcher.watches, "watch_bytes", (json_int_t)watcher.memory, "scanning",
+		watcher.scanning, "resource", json_sanitized_string(in->resource), "node",
+		json_sanitized_string(instance_node_name(in, in->nodes.local)), "directory",
+		json_sanitized_string(in->config->directory), "role",
+		s.source ? "source" : "target", "error", json_sanitized_string(s.text), "pass",
+		pass, "omitted", json_sanitized_string(in->unreplicated_scan.omitted.data),
+		"warning", json_sanitized_string(in->unreplicated_scan.database.data), "nodes",
+		nodes);
+	json_print_and_free(status, JSON_COMPACT, text);
 }
 
 static bool status_request_must_wait(const struct daemon *d, const struct status_request *waiting)
@@ -242,10 +231,7 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 	if (source && !strncmp(source->state.error, UNREPLICATED_MESSAGE_PREFIX,
 			       strlen(UNREPLICATED_MESSAGE_PREFIX)))
 		buf_addf(&text, "  on the source, %s\n", source->state.error);
-	if (result)
-		server_answer_fault(TAKE(d->sync), result, fault);
-	else
-		server_answer(TAKE(d->sync), 0, text.data);
+	server_answer(TAKE(d->sync), result, result ? fault->reason : text.data);
 }
 
 static void requests_handle_sync(struct server_request *request, const char *line, struct daemon *d)
@@ -285,7 +271,7 @@ static void requests_handle_reload(struct server_request *request, struct daemon
 
 	if (!r && d->target)
 		target_reload(d->target);
-	answer_request(&request, r, &fault);
+	answer_request(&request, r, fault.reason);
 }
 
 /*
@@ -308,7 +294,7 @@ static void requests_handle_accept(struct server_request *request, struct daemon
 	const int r = local_copy_accept(&d->copy, resumes || accept_promotes_node(d), &fault);
 
 	daemon_check_local_copy(d);
-	answer_request(&request, r, &fault);
+	answer_request(&request, r, fault.reason);
 	role_change_resume(d);
 	publish_state(d);
 	follower_update_source(d);
@@ -332,7 +318,6 @@ static void requests_handle_renew(struct server_request *request, const char *li
 				  struct daemon *d)
 {
 	const char *program = strchr(line + strlen("renew "), ' ');
-	const enum node_role role = d->role;
 	const long long number = strtoll(line + strlen("renew "), NULL, 10);
 
 	if (number == d->completed_renew_id) {
@@ -342,7 +327,7 @@ static void requests_handle_renew(struct server_request *request, const char *li
 			      "cannot renew: the new program is missing or not executable");
 	} else if (d->sync) {
 		server_answer(request, -EBUSY, "cannot renew while a sync request is running");
-	} else if (role != ROLE_TARGET && role != ROLE_SOURCE) {
+	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
 		server_answer(request, -EBUSY, "cannot renew during a role change");
 	} else {
 		/* The request is not answered. The client repeats it, and the new program answers. */
@@ -451,7 +436,7 @@ static void daemon_on_connection(enum peers_state state, void *data)
 		attribute_resend(&d->attributes[i]);
 }
 
-static void daemon_on_all_states_received(void *data)
+static void daemon_on_all_states(void *data)
 {
 	struct daemon *d = data;
 
@@ -501,11 +486,11 @@ static int daemon_open_server(struct daemon *d, struct fault *fault)
 static void daemon_finish_renewal(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
-	const bool settled = d->role == ROLE_SOURCE ? source_get_status(d->source).serving :
-						      quorum_is_confirmed(d->cluster.quorum) &&
-							      d->cluster.all_states_received;
+	const bool ranked = quorum_is_confirmed(d->cluster.quorum) &&
+			    d->cluster.all_states_received;
+	const bool resumed = d->role == ROLE_SOURCE ? source_get_status(d->source).serving : ranked;
 
-	if (!settled && d->resume_polls++ < DAEMON_RENEWAL_POLLS_MAX) {
+	if (!resumed && d->resume_polls++ < DAEMON_RENEWAL_POLLS_MAX) {
 		loop_timer_set(&d->renewal_timer, DAEMON_RENEWAL_POLL_INTERVAL_MS);
 		return;
 	}
@@ -539,9 +524,9 @@ static void daemon_on_renewal_timer(void *data)
 	d->waiting_count = 0;
 	server_hand_over(&d->server, &d->handover);
 	/*
- * The source first announces that there is no source, because the others would treat its
- * disappearance as a failure and save their files as conflicts.
- */
+	 * The source first announces that there is no source, because the others would treat its
+	 * disappearance as a failure and save their files as conflicts.
+	 */
 	d->paused = d->role == ROLE_SOURCE;
 	if (d->paused) {
 		d->role = ROLE_TARGET;
@@ -566,8 +551,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 						       .members = daemon_on_membership,
 						       .connection = daemon_on_connection,
 						       .quorum = daemon_on_quorum,
-						       .all_states_received =
-							       daemon_on_all_states_received};
+						       .all_states_received = daemon_on_all_states};
 	struct loop *loop = d->instance.loop;
 	int r;
 
@@ -596,21 +580,16 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	return 0;
 }
 
+/* The daemon's own timers outlive the loop, so they need not be cleared. */
 static void daemon_end(struct daemon *d)
 {
-	loop_timer_clear(&d->step_timer);
 	source_stop(&d->source);
 	follower_stop(d);
-	loop_timer_clear(&d->hooks_timer);
 	quorum_close(&d->cluster.quorum);
 	peers_close(&d->cluster.peers);
 	local_copy_close(&d->copy);
 	election_close(d);
 	publish_close(d);
-	loop_timer_clear(&d->resume_timer);
-	loop_timer_clear(&d->ready_timeout);
-	loop_timer_clear(&d->renewal_timer);
-	loop_timer_clear(&d->status_timeout);
 	server_close(&d->server);
 	instance_close(&d->instance);
 }

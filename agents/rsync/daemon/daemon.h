@@ -70,11 +70,10 @@ struct daemon {
 
 	/* role_change.c */
 	enum node_role role;
-	struct source *source; /* while the node is the source and there is quorum */
-	/* MESSAGE_CERT_HAS_NAME and MESSAGE_CERT_HAS_ADDRESS, from the certificate */
-	uint32_t certificate_flags;
-	bool checkpoint_due; /* at the next change, because the membership has changed */
-	bool failing;	     /* the source has a problem, described in local_copy.problem */
+	struct source *source;	    /* while the node is the source and there is quorum */
+	uint32_t certificate_flags; /* from certificate_read() */
+	bool checkpoint_due;	    /* at the next change, because the membership has changed */
+	bool failing;		    /* the source has a problem, described in local_copy.problem */
 	struct loop_timer step_timer;
 	long long step_deadline; /* timeout of the pending role change, in monotonic seconds */
 	/* extended demotion timeout for targets that are still catching up, in monotonic seconds */
@@ -115,7 +114,7 @@ struct daemon {
 int daemon_run(const char *record);
 
 /* role_change.c */
-void answer_request(struct server_request **request, int result, const struct fault *fault);
+void answer_request(struct server_request **request, int result, const char *reason);
 void role_change_promote(struct daemon *d, struct server_request *request);
 void role_change_demote(struct daemon *d, struct server_request *request, long long seconds);
 void role_change_step(void *data);

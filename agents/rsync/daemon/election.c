@@ -3,7 +3,7 @@
  * Finds out whether a node that is not in the node table, or not ranked by it, has a better copy.
  *
  * Before the first promotion each node may have different content. The one with the most is preferred,
- * so each announces the "weight" of its directory (guard_measure_content()).
+ * so each announces the content size of its directory (guard_measure_content()).
  *
  * Afterwards, a node may have missed changes while it was stopped, stalled or without quorum. Running
  * nodes report their last change in their state messages. For a stopped one, the agent leaves it in a
@@ -16,7 +16,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/fault.h"
 #include "cluster/node_attribute.h"
 #include "daemon/blocking_job.h"
 #include "daemon/child.h"
@@ -67,15 +66,14 @@ static void election_measure_content(struct daemon *d)
 	static const struct blocking_job_ops ops = {content_size_job_run, content_size_job_done,
 						    content_size_job_free};
 	const struct instance *instance = &d->instance;
-	struct fault fault = FAULT_INIT;
 	struct content_size_job *job = calloc(1, sizeof(*job));
 
 	if (!job)
 		return;
 	job->daemon = d;
 	job->directory = strdup(instance->config->directory);
-	if (!job->directory || filter_read(instance->config, &job->filter, &fault) ||
-	    blocking_job_start(instance->loop, &ops, job, &d->content_size_job, &fault))
+	if (!job->directory || filter_read(instance->config, &job->filter, NULL) ||
+	    blocking_job_start(instance->loop, &ops, job, &d->content_size_job, NULL))
 		content_size_job_free(job);
 }
 
@@ -130,8 +128,7 @@ static void election_query_attributes(struct daemon *d)
 {
 	static const struct child_ops ops = {.output = election_on_query_output,
 					     .done = election_on_query_done};
-	const char *const argv[] =
-		NODE_ATTRIBUTE_QUERY_ALL(state_file_attribute(d->copy.state_path));
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(basename(d->copy.state_path));
 	const struct child_options plan = {
 		.argv = argv, .milliseconds = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
 

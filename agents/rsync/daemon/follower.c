@@ -17,8 +17,8 @@
 
 #define FOLLOWER_HOOKS_DELAY_MS 500 /* idle time that ends a burst of passes */
 #define FOLLOWER_HOOKS_DELAY_MAX_S 10
-#define FOLLOWER_ANNOUNCE_DELAY_MAX_S                                                              \
-	3 /* a source announces a write within this time after the debounce */
+/* a source announces a write within this time after the debounce */
+#define FOLLOWER_ANNOUNCE_DELAY_MAX_S 3
 /* time for Pacemaker to promote a node whose generation is higher than the source's */
 #define FOLLOWER_TAKEOVER_TIMEOUT_S 30
 
@@ -101,7 +101,6 @@ static void follower_record_pass(struct daemon *d, const struct target_status *s
 static void follower_on_pass_done(const struct target_status *status, bool completed, void *data)
 {
 	struct daemon *d = data;
-	struct state_file *state = &d->copy.state;
 
 	if (hooks_due(&d->instance.hooks)) {
 		if (!d->hooks_deadline)
@@ -116,7 +115,7 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 		follower_record_pass(d, status);
 	}
 	if (status->in_sync)
-		state->last_in_sync = time(NULL);
+		d->copy.state.last_in_sync = time(NULL);
 	publish_state_soon(d);
 	if (d->role == ROLE_PROMOTING)
 		loop_timer_set(&d->step_timer, 0);
@@ -261,7 +260,6 @@ void follower_lose_source(struct daemon *d)
 	local_copy_save(&d->copy);
 }
 
-/* Passes the changes that the source has announced on to the target. */
 void follower_on_changes(const struct message *changes, void *data)
 {
 	struct daemon *d = data;

@@ -80,10 +80,9 @@ static int instance_rate_address(const struct node *own, const struct ifaddrs *a
 			return 4;
 	if (a->ifa_flags & IFF_LOOPBACK)
 		return 1;
-	return address_from_sockaddr(a->ifa_netmask, &other) &&
-			       other.bytes[inet_bits(other.family) / 8 - 1] == 0xff ?
-		       2 :
-		       3;
+	if (!address_from_sockaddr(a->ifa_netmask, &other))
+		return 3;
+	return other.bytes[inet_size(other.family) - 1] == 0xff ? 2 : 3;
 }
 
 static bool instance_address_in_network(const struct node *own, const struct inet *network,
@@ -114,9 +113,9 @@ static bool instance_address_in_network(const struct node *own, const struct ine
 static int instance_find_address(struct instance *i, struct fault *fault)
 {
 	const struct node *own = node_by_id(&i->nodes, i->nodes.local);
-	struct addrinfo *found = NULL;
+	struct addrinfo *found;
 	char text[INET_TEXT_MAX];
-	bool known;
+	bool known = false;
 
 	if (i->config->network.family) {
 		if (instance_address_in_network(own, &i->config->network, &i->address))
@@ -128,15 +127,16 @@ static int instance_find_address(struct instance *i, struct fault *fault)
 	}
 	if (!inet_parse(own->address, &i->address))
 		return 0;
-	known = !getaddrinfo(own->address, NULL, NULL, &found) && found &&
-		address_from_sockaddr(found->ai_addr, &i->address);
-	if (found)
+	if (!getaddrinfo(own->address, NULL, NULL, &found)) {
+		known = address_from_sockaddr(found->ai_addr, &i->address);
 		freeaddrinfo(found);
-	return known ? 0 :
-		       fault_set(
-			       fault, FAULT_GENERIC, -EADDRNOTAVAIL,
-			       "ring0_addr %.80s of this node cannot be resolved: set the network parameter",
-			       own->address);
+	}
+	if (known)
+		return 0;
+	return fault_set(
+		fault, FAULT_GENERIC, -EADDRNOTAVAIL,
+		"ring0_addr %.80s of this node cannot be resolved: set the network parameter",
+		own->address);
 }
 
 int instance_open(struct instance *i, const char *record, struct fault *fault)
@@ -147,6 +147,12 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 
 	/* No core dumps: child programs have the secret in their environment. */
 	(void)setrlimit(RLIMIT_CORE, &none);
+	i->ctx = (struct daemon_context){.hooks = &i->hooks,
+					 .filter = &i->filter,
+					 .unreplicated_scan = &i->unreplicated_scan,
+					 .run_prefix = record,
+					 .tls_verify_option = i->tls_verify_option,
+					 .log = &i->log};
 	i->lock = -1;
 	i->record_path = record;
 	if (*record != '/')
@@ -165,14 +171,7 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 	r = daemon_ctl_lock(&i->daemon_ctl, &i->lock, fault);
 	if (!r)
 		r = instance_read_parameters(i, fault);
-	if (!r)
-		r = filter_read(i->config, &i->filter, fault);
-	i->ctx.hooks = &i->hooks;
-	i->ctx.filter = &i->filter;
-	i->ctx.run_prefix = i->record_path;
-	i->ctx.tls_verify_option = i->tls_verify_option;
-	i->ctx.log = &i->log;
-	return r;
+	return r ? r : filter_read(i->config, &i->filter, fault);
 }
 
 int instance_join_cluster(struct instance *i, struct fault *fault)
@@ -184,11 +183,9 @@ int instance_join_cluster(struct instance *i, struct fault *fault)
 	if (!r)
 		r = instance_find_address(i, fault);
 	i->ctx.loop = i->loop;
-	if (r)
-		return r;
-	unreplicated_scan_open(&i->unreplicated_scan, &i->ctx);
-	i->ctx.unreplicated_scan = &i->unreplicated_scan;
-	return 0;
+	if (!r)
+		unreplicated_scan_open(&i->unreplicated_scan, &i->ctx);
+	return r;
 }
 
 void instance_close(struct instance *i)

@@ -33,7 +33,6 @@ struct instance {
 	struct loop *loop;
 	struct node_list nodes;
 	struct inet address; /* where this node serves */
-	/* buffer that daemon_context.tls_verify_option points to */
 	char tls_verify_option[CERTIFICATE_OPTION_MAX];
 	struct unreplicated_scan unreplicated_scan;
 	struct daemon_context ctx;

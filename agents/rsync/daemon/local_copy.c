@@ -189,13 +189,12 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 /* Returns the generation in the state file, or in the token if that file is corrupt. */
 static uint64_t local_copy_generation(const struct local_copy *copy)
 {
-	const struct state_file *state = &copy->state;
+	const uint64_t generation = copy->state.lineage.position.generation;
 	struct directory_state dir = {.has_token = false};
 
 	if (copy->damaged && !guard_inspect_directory(copy->instance->config, NULL, &dir, NULL))
 		return dir.generation;
-	return state->lineage.position.generation ? state->lineage.position.generation :
-						    state->highest_generation;
+	return generation ? generation : copy->state.highest_generation;
 }
 
 int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
@@ -237,16 +236,15 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 static bool local_copy_rewind_if_restored(struct local_copy *copy)
 {
 	struct lineage *lineage = &copy->state.lineage;
+	const char *directory = copy->instance->config->directory;
 	const bool stamped = lineage->position.id && lineage->position.sequence;
-	AUTO_CLOSE int receipts = stamped ? receipts_open(copy->instance->config->directory, true) :
-					    -1;
+	AUTO_CLOSE int receipts = stamped ? receipts_open(directory, true) : -1;
 	const struct position stamp = receipts_position(receipts);
 
 	if (receipts < 0 || !position_is_after(&lineage->position, &stamp))
 		return false;
 	log_line(&copy->instance->log, LOG_WARNING,
-		 "%s is older than its state file; it may have been restored",
-		 copy->instance->config->directory);
+		 "%s is older than its state file; it may have been restored", directory);
 	lineage_set_sequence(
 		lineage, position_same_generation(&stamp, &lineage->position) ? stamp.sequence : 0);
 	copy->up_to_date = false;

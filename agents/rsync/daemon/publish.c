@@ -14,12 +14,8 @@
 #include "rsync/daemon/daemon.h"
 #include "rsync/source/source.h"
 
-#define PUBLISH_STATE_DELAY_MS 100 /* changes within this time are sent as one message */
-/*
- * Delay of promotion score updates, because the nodes' ranking fluctuates during a burst of
- * changes.
- */
-#define PUBLISH_SCORE_DELAY_MS 1000
+#define PUBLISH_STATE_DELAY_MS 100  /* changes within this time are sent as one message */
+#define PUBLISH_SCORE_DELAY_MS 1000 /* the nodes' ranking fluctuates during a burst of changes */
 #define PUBLISH_LAG_AFTER_TICKS 6
 
 /* While there is a source, an outdated node simply catches up. */
@@ -30,10 +26,10 @@ static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
 }
 
 /* Selects the most urgent message for a status. */
-static void daemon_select_status_message(const struct daemon *d, const char *error,
-					 const char *hook, struct status *s)
+static void daemon_select_message(const struct daemon *d, const char *error, struct status *s)
 {
 	static const char prefix[] = "the source ";
+	const char *hook = d->instance.hooks.error;
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const struct local_copy *copy = &d->copy;
 	struct fault fault = FAULT_INIT;
@@ -57,16 +53,13 @@ static void daemon_select_status_message(const struct daemon *d, const char *err
 /* Collects the status that the agent, the other nodes and the administrator receive. */
 struct status daemon_status(const struct daemon *d)
 {
-	const struct node_table_entry *source_entry =
-		node_table_find_source(&d->cluster.node_table);
+	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
 	const struct local_copy *copy = &d->copy;
 	const bool serves = d->role == ROLE_SOURCE || d->role == ROLE_DEMOTING;
 	/* During a deployment at the source a target may lack files or hold back deletions. */
-	const bool refilling = d->following && source_entry &&
-			       source_entry->state.flags & MESSAGE_DIR_REFILLING;
+	const bool refilling = d->following && entry && entry->state.flags & MESSAGE_DIR_REFILLING;
 	const struct target_status target = target_get_status(d->target);
 	const struct source_status source = source_get_status(d->source);
-	const char *hook = d->instance.hooks.error;
 	struct status status = {
 		.source = serves,
 		.quorate = quorum_is_confirmed(d->cluster.quorum),
@@ -74,7 +67,7 @@ struct status daemon_status(const struct daemon *d)
 		.rejected = target.rejected || copy->rejected,
 		.deletions_held = target.deletions_held && !refilling,
 		.failing = serves ? d->failing :
-				    (target.failing && !refilling) || *hook ||
+				    (target.failing && !refilling) || *d->instance.hooks.error ||
 					    *copy->history.newest_conflicts ||
 					    daemon_waits_for_node(d, NULL),
 		.conflicts = *copy->history.newest_conflicts,
@@ -85,7 +78,7 @@ struct status daemon_status(const struct daemon *d)
 		.score = score_calculate(d),
 	};
 
-	daemon_select_status_message(d, target.error, hook, &status);
+	daemon_select_message(d, target.error, &status);
 	return status;
 }
 
@@ -148,17 +141,16 @@ static uint32_t build_state_flags(const struct daemon *d, const struct status *s
 	       (status->source ? d->certificate_flags : 0);
 }
 
-/* Sends this node's state to the other nodes now. */
 void publish_state(void *data)
 {
 	struct daemon *d = data;
 	const struct status status = daemon_status(d);
-	struct message_state state = {.role = status.source ? MESSAGE_ROLE_SOURCE :
-							      MESSAGE_ROLE_TARGET,
+	const enum message_role role = status.source ? MESSAGE_ROLE_SOURCE : MESSAGE_ROLE_TARGET;
+	struct message_state state = {.role = role,
 				      .flags = build_state_flags(d, &status),
 				      .pending = (uint32_t)status.pending,
 				      .lag = (uint32_t)status.lag};
-	const struct unreplicated_scan *unreplicated_scan = &d->instance.unreplicated_scan;
+	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
 	struct lineage lineage = d->copy.state.lineage;
 
 	if (score_is_first_election(d))
@@ -168,9 +160,9 @@ void publish_state(void *data)
 		state.port = (uint16_t)d->instance.config->port;
 	}
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
-		       *status.text			 ? status.text :
-		       unreplicated_scan->omitted.length ? unreplicated_scan->omitted.data :
-							   unreplicated_scan->database.data);
+		       *status.text	    ? status.text :
+		       scan->omitted.length ? scan->omitted.data :
+					      scan->database.data);
 	loop_timer_clear(&d->state_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
 		loop_timer_set(&d->state_timer, PUBLISH_SCORE_DELAY_MS);

@@ -26,20 +26,16 @@
 
 #define PROMOTE_TIMEOUT_S 10	 /* wait for quorum, and for the old source to step down */
 #define PROMOTE_PASS_TIMEOUT_S 3 /* wait for a running pass, which is then aborted */
-#define PROMOTE_SCORE_SETTLE_DELAY_S                                                               \
-	15		    /* wait after a membership change, until Pacemaker has all scores */
+/* wait after a membership change, until Pacemaker has all scores */
+#define PROMOTE_SCORE_SETTLE_DELAY_S 15
 #define DEMOTE_TIMEOUT_S 10 /* wait for the targets to catch up */
-#define ROLE_CHANGE_POLL_INTERVAL_MS 50 /* polling interval during a role change */
+#define ROLE_CHANGE_POLL_INTERVAL_MS 50
 
-/* Answers a request, if there is one, with "done" or the fault, and clears the pointer. */
-void answer_request(struct server_request **request, int result, const struct fault *fault)
+/* Answers a request, if there is one, with "done" or after an error the reason, and clears the pointer. */
+void answer_request(struct server_request **request, int result, const char *reason)
 {
-	struct server_request *taken = TAKE(*request);
-
-	if (taken && result)
-		server_answer_fault(taken, result, fault);
-	else if (taken)
-		server_answer(taken, 0, "done\n");
+	if (*request)
+		server_answer(TAKE(*request), result, result ? reason : "done\n");
 }
 
 static void role_change_start_target(struct daemon *d)
@@ -144,24 +140,22 @@ static void on_source_failing(const struct fault *fault, void *data)
 static void on_source_refilling(void *data)
 {
 	struct daemon *d = data;
-	char *text = d->copy.problem;
+	const char *text = d->copy.problem;
 	const struct source_status status = source_get_status(d->source);
 
-	*text = '\0';
+	*d->copy.problem = '\0';
 	if (status.emptied)
 		(void)snprintf(
-			text, sizeof(d->copy.problem),
+			d->copy.problem, sizeof(d->copy.problem),
 			"%.80s is empty; waiting for new content before another node takes over",
 			d->instance.config->directory);
-	log_line(
-		&d->instance.log, LOG_INFO, "%s",
-		status.emptied ?
-			text :
-		status.refilled ?
-			"deployment complete; the targets run a full comparison" :
-		status.refilling ?
-			"the replicated directory has new content after it was emptied or replaced" :
-			"deployment grace period has ended; targets report held deletions and failed transfers again");
+	else if (status.refilled)
+		text = "deployment complete; the targets run a full comparison";
+	else if (status.refilling)
+		text = "the replicated directory has new content after it was emptied or replaced";
+	else
+		text = "deployment grace period has ended; targets report held deletions and failed transfers again";
+	log_line(&d->instance.log, LOG_INFO, "%s", text);
 	publish_state(d);
 }
 
@@ -268,13 +262,13 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 	return 0;
 }
 
-static void role_change_abort_promotion(struct daemon *d, int result, const struct fault *fault)
+static void role_change_abort_promotion(struct daemon *d, int result, const char *reason)
 {
 	source_stop(&d->source);
 	d->role = ROLE_TARGET;
 	d->failing = false;
-	log_line(&d->instance.log, LOG_ERR, "cannot become the source: %s", fault->reason);
-	answer_request(&d->promote, result, fault);
+	log_line(&d->instance.log, LOG_ERR, "cannot become the source: %s", reason);
+	answer_request(&d->promote, result, reason);
 	role_change_start_target(d);
 }
 
@@ -293,7 +287,7 @@ static void role_change_try_to_promote(struct daemon *d)
 	if (!r)
 		r = role_change_become_source(d, &fault);
 	if (r)
-		role_change_abort_promotion(d, r, &fault);
+		role_change_abort_promotion(d, r, fault.reason);
 }
 
 /* The server is restarted after a failure, but a promotion that waits for it gets its error in the end. */
@@ -305,7 +299,8 @@ static void role_change_await_server(struct daemon *d)
 		loop_timer_set(&d->step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 	else
 		role_change_abort_promotion(
-			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->copy.problem), &fault);
+			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->copy.problem),
+			fault.reason);
 }
 
 /* Answers the request when the promotion has completed or failed. */
@@ -410,13 +405,8 @@ static void role_change_try_to_demote(struct daemon *d)
  */
 void role_change_demote(struct daemon *d, struct server_request *request, long long seconds)
 {
-	struct fault fault = FAULT_INIT;
-
-	if (d->promote) {
-		(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED,
-				"promotion cancelled by a demotion");
-		role_change_abort_promotion(d, -ECANCELED, &fault);
-	}
+	if (d->promote)
+		role_change_abort_promotion(d, -ECANCELED, "promotion cancelled by a demotion");
 	if (d->demote) {
 		server_answer(request, -EBUSY, "another role change is in progress");
 		return;
@@ -438,13 +428,10 @@ void role_change_demote(struct daemon *d, struct server_request *request, long l
 /* Another node became the source during a partition. Later changes here exist on no other node. */
 static void role_change_step_down(struct daemon *d)
 {
-	struct fault fault = FAULT_INIT;
-
 	log_line(&d->instance.log, LOG_WARNING,
 		 "stepping down: another node is the source of a newer generation");
 	role_change_become_target(d, true);
-	(void)fault_set(&fault, FAULT_GENERIC, -ECANCELED, "another node is the source");
-	answer_request(&d->promote, -ECANCELED, &fault);
+	answer_request(&d->promote, -ECANCELED, "another node is the source");
 	answer_request(&d->demote, 0, NULL);
 	role_change_start_target(d);
 }
@@ -457,19 +444,19 @@ void role_change_step(void *data)
 	struct daemon *d = data;
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
-	if (d->role == ROLE_PROMOTING) {
+	if (d->role == ROLE_TARGET)
+		return;
+	if (d->role == ROLE_PROMOTING)
 		role_change_try_to_promote(d);
-	} else if (d->role == ROLE_SOURCE || d->role == ROLE_DEMOTING) {
-		if (source && source->node != d->instance.nodes.local &&
-		    source->lineage.position.generation > d->copy.state.lineage.position.generation)
-			role_change_step_down(d);
-		else if (d->promote && d->failing)
-			role_change_await_server(d);
-		else if (d->copy.rejected && d->source)
-			source_stop(&d->source);
-		else if (d->role == ROLE_DEMOTING)
-			role_change_try_to_demote(d);
-	}
+	else if (source && source->node != d->instance.nodes.local &&
+		 source->lineage.position.generation > d->copy.state.lineage.position.generation)
+		role_change_step_down(d);
+	else if (d->promote && d->failing)
+		role_change_await_server(d);
+	else if (d->copy.rejected && d->source)
+		source_stop(&d->source);
+	else if (d->role == ROLE_DEMOTING)
+		role_change_try_to_demote(d);
 }
 
 /*
@@ -509,9 +496,8 @@ void role_change_resume(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 
 	role_change_step(d);
-	if (d->role != ROLE_SOURCE || d->source || d->copy.rejected)
-		return;
-	if (role_change_open_source(d, &fault))
+	if (d->role == ROLE_SOURCE && !d->source && !d->copy.rejected &&
+	    role_change_open_source(d, &fault))
 		on_source_failing(&fault, d);
 }
 
@@ -533,6 +519,6 @@ void role_change_roll_back_snapshot(struct daemon *d, struct server_request *req
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
 		r = role_change_write_token(d, d->copy.state.lineage.position.generation, &fault);
-	answer_request(&request, r, &fault);
+	answer_request(&request, r, fault.reason);
 	role_change_resume(d);
 }

@@ -44,23 +44,21 @@ static void dir_watcher_on_overflow(struct dir_watcher *watcher, struct changes 
 	watcher->top_level_entries = (struct top_level_entries){.count = 0};
 }
 
-/* Like lstat(2) for a relative path, but follows no symbolic link at all. Returns 0 or -errno. */
-static int dir_watcher_stat(const struct dir_watcher *watcher, const char *path,
-			    struct statx *ret_st)
+/* Like lstat(2) for a relative path, but follows no symbolic link at all. All zero after an error. */
+static struct statx dir_watcher_stat(const struct dir_watcher *watcher, const char *path)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
-	const int r = entry_open(watcher->top_fd, path, &e);
 
-	*ret_st = e.st;
-	return e.st.stx_mode ? 0 : r;
+	(void)entry_open(watcher->top_fd, path, &e);
+	return e.st;
 }
 
 /* Returns whether a close event will follow the creation, as for a file but not for a link or a device. */
 static bool dir_watcher_awaits_close(const struct dir_watcher *watcher, const char *path)
 {
-	struct statx st;
+	const struct statx st = dir_watcher_stat(watcher, path);
 
-	return !dir_watcher_stat(watcher, path, &st) && S_ISREG(st.stx_mode) && st.stx_nlink == 1;
+	return S_ISREG(st.stx_mode) && st.stx_nlink == 1;
 }
 
 void dir_watcher_note_present(struct dir_watcher *watcher, const char *path)
@@ -87,34 +85,6 @@ void dir_watcher_note_deleted(struct dir_watcher *watcher, const char *path, boo
 		return;
 	e->remaining--;
 	e->deleted += directory ? 2 : 1;
-}
-
-int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path,
-			       void (*found)(struct dir_watcher *watcher, const char *path,
-					     bool directory, void *data),
-			       void *data)
-{
-	AUTO_WALK struct walk walk = WALK_INIT;
-	AUTO_CLOSE int directory = -1;
-	const int r = dir_watcher_open_root(watcher) ?
-			      owned_dir_enter(watcher->top_fd, *path ? path : ".", &directory) :
-			      -ENOENT;
-	struct stat st;
-
-	if (r)
-		return r;
-	/* Another filesystem is not replicated, but a bind mount of the same one is. */
-	if (fstat(directory, &st) < 0 || st.st_dev != watcher->identity.st_dev)
-		return -EXDEV;
-	for (walk_start_listing(&walk, TAKE_FD(directory), path, watcher->filter); walk_next(&walk);
-	     walk.descend = false)
-		if (!walk.excluded) {
-			dir_watcher_note_present(watcher, walk.entry.path);
-			if (found)
-				found(watcher, walk.entry.path, entry_is_directory(&walk.entry),
-				      data);
-		}
-	return walk.error;
 }
 
 /* inotify -------------------------------------------------------------------------------------- */
@@ -283,8 +253,7 @@ static void inotify_free(struct dir_watcher *watcher)
 {
 	for (size_t i = 0; i < watcher->count; i++)
 		free(watcher->dirs[i].name);
-	free(watcher->dirs);
-	watcher->dirs = NULL;
+	free(TAKE(watcher->dirs));
 	watcher->count = watcher->capacity = watcher->first_queued = 0;
 	watcher->status.watches = watcher->status.memory = 0;
 }
@@ -294,9 +263,9 @@ static int inotify_start_scan(struct dir_watcher *watcher)
 {
 	watcher->status.watch_error = 0;
 	inotify_watch(watcher, 0, "", false);
-	return watcher->status.watch_error ? -watcher->status.watch_error :
-	       watcher->status.watches	   ? 0 :
-					     -ENOENT;
+	if (watcher->status.watch_error)
+		return -watcher->status.watch_error;
+	return watcher->status.watches ? 0 : -ENOENT;
 }
 
 static int inotify_open(struct dir_watcher *watcher, struct fault *fault)
@@ -329,14 +298,13 @@ static void inotify_restart(struct dir_watcher *watcher, struct changes *changes
 static void inotify_recheck_moved_name(struct dir_watcher *watcher, int parent, const char *path,
 				       struct changes *changes)
 {
-	struct statx st;
+	const mode_t mode = dir_watcher_stat(watcher, path).stx_mode;
 
-	if (dir_watcher_stat(watcher, path, &st) ||
-	    filter_excludes_entry(watcher->filter, path, S_ISDIR(st.stx_mode)))
+	if (!mode || filter_excludes_entry(watcher->filter, path, S_ISDIR(mode)))
 		return;
-	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
+	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	dir_watcher_note_present(watcher, path);
-	if (S_ISDIR(st.stx_mode))
+	if (S_ISDIR(mode))
 		inotify_watch(watcher, parent, path, true);
 }
 
@@ -352,15 +320,13 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	if (filter_excludes_entry(watcher->filter, path.data, directory) ||
 	    (event->mask & IN_CREATE && dir_watcher_awaits_close(watcher, path.data)))
 		return;
-	if (gone)
+	if (gone) {
 		dir_watcher_note_deleted(watcher, path.data, directory);
-	else
+		changes_add(changes, CHANGE_DELETED, path.data);
+	} else {
 		dir_watcher_note_present(watcher, path.data);
-	changes_add(changes,
-		    gone      ? CHANGE_DELETED :
-		    directory ? CHANGE_DIRECTORY :
-				CHANGE_FILE,
-		    path.data);
+		changes_add(changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path.data);
+	}
 	if (directory && event->mask & (IN_CREATE | IN_MOVED_TO))
 		inotify_watch(watcher, event->wd, path.data, true);
 	if (!(event->mask & IN_MOVED_FROM))
@@ -375,57 +341,28 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	inotify_recheck_moved_name(watcher, event->wd, path.data, changes);
 }
 
-static int inotify_handle_event(struct dir_watcher *watcher, const struct inotify_event *event,
-				struct changes *changes)
-{
-	struct watched_dir *w = inotify_find(watcher, event->wd);
-
-	if (event->mask & IN_Q_OVERFLOW)
-		inotify_restart(watcher, changes);
-	else if (w && !w->parent && event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
-		return DIR_WATCHER_ROOT_LOST;
-	else if (w && event->mask & IN_IGNORED)
-		inotify_drop_watch(watcher, w, false);
-	else if (w && event->len)
-		inotify_on_entry_event(watcher, event, w, changes);
-	return 0;
-}
-
 static int inotify_read_events(struct dir_watcher *watcher, struct changes *changes)
 {
-	char bytes[DIR_WATCHER_READ_BYTES]
-		__attribute__((aligned(__alignof__(struct inotify_event))));
+	_Alignas(struct inotify_event) char bytes[DIR_WATCHER_READ_BYTES];
 	ssize_t n = read(watcher->fd, bytes, sizeof(bytes));
-	const size_t overflows = watcher->status.overflows;
-	int r = 0;
 
-	for (ssize_t at = 0; !r && at < n;) {
+	for (ssize_t at = 0; at < n;) {
 		const struct inotify_event *event = (const struct inotify_event *)(bytes + at);
+		struct watched_dir *w = inotify_find(watcher, event->wd);
 
 		at += (ssize_t)(sizeof(*event) + event->len);
-		r = inotify_handle_event(watcher, event, changes);
-		/* Events after an overflow refer to watches that have been removed. */
-		if (watcher->status.overflows != overflows)
-			break;
+		if (event->mask & IN_Q_OVERFLOW) {
+			inotify_restart(watcher, changes);
+			break; /* later events refer to watches that have been removed */
+		}
+		if (w && !w->parent && event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
+			return DIR_WATCHER_ROOT_LOST;
+		if (w && event->mask & IN_IGNORED)
+			inotify_drop_watch(watcher, w, false);
+		else if (w && event->len)
+			inotify_on_entry_event(watcher, event, w, changes);
 	}
-	return !r && n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : r;
-}
-
-struct inotify_listing {
-	int parent;
-	bool report_entries;
-	struct changes *changes;
-};
-
-static void inotify_on_entry_listed(struct dir_watcher *watcher, const char *path, bool directory,
-				    void *data)
-{
-	const struct inotify_listing *listing = data;
-
-	if (listing->report_entries)
-		changes_add(listing->changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (directory)
-		inotify_watch(watcher, listing->parent, path, listing->report_entries);
+	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
 static int inotify_list_queued(struct dir_watcher *watcher, struct changes *changes)
@@ -433,7 +370,6 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 	for (size_t done = 0;
 	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->first_queued < watcher->count;) {
 		struct watched_dir *w = &watcher->dirs[watcher->first_queued++];
-		struct inotify_listing listing = {w->wd, w->report_entries, changes};
 		AUTO_BUF struct buf path = BUF_INIT;
 		int r;
 
@@ -445,8 +381,8 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 		buf_adds(&path, w->name);
 		r = buf_error(&path) ?
 			    -ENOMEM :
-			    dir_watcher_list_directory(watcher, path.data, inotify_on_entry_listed,
-						       &listing);
+			    dir_watcher_list_directory(watcher, path.data, w->wd,
+						       w->report_entries ? changes : NULL);
 		if (r == -ENOMEM)
 			watcher->status.watch_error = ENOMEM;
 		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
@@ -465,17 +401,15 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 
 static int fanotify_open(struct dir_watcher *watcher, struct fault *fault)
 {
-	int r = 0;
-
 	watcher->fd = fanotify_init(FAN_CLASS_NOTIF | FAN_REPORT_DFID_NAME | FAN_NONBLOCK |
 					    FAN_CLOEXEC | FAN_UNLIMITED_QUEUE,
 				    O_RDONLY | O_CLOEXEC);
-	if (watcher->fd < 0 || fanotify_mark(watcher->fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM,
-					     FANOTIFY_MASK, watcher->top_fd, NULL) < 0)
-		r = -errno;
-	if (r == -EPERM)
-		return fault_set(fault, FAULT_PERM, r, "fanotify needs CAP_SYS_ADMIN");
-	return fault_errno(fault, r, "fanotify: cannot watch the filesystem of %s",
+	if (watcher->fd >= 0 && !fanotify_mark(watcher->fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM,
+					       FANOTIFY_MASK, watcher->top_fd, NULL))
+		return 0;
+	if (errno == EPERM)
+		return fault_set(fault, FAULT_PERM, -EPERM, "fanotify needs CAP_SYS_ADMIN");
+	return fault_errno(fault, -errno, "fanotify: cannot watch the filesystem of %s",
 			   watcher->directory);
 }
 
@@ -520,14 +454,15 @@ static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, c
 				   struct changes *changes)
 {
 	const bool directory = mask & FAN_ONDIR;
-	struct statx st;
+	mode_t mode;
 
 	if (filter_excludes_path(watcher->filter, path, directory))
 		return;
 	if (mask & (FAN_DELETE | FAN_MOVED_FROM))
 		dir_watcher_note_deleted(watcher, path, directory);
 	/* The kernel merges the events of one name, so only the current state counts. */
-	if (dir_watcher_stat(watcher, path, &st)) {
+	mode = dir_watcher_stat(watcher, path).stx_mode;
+	if (!mode) {
 		changes_add(changes, CHANGE_DELETED, path);
 		return;
 	}
@@ -536,17 +471,16 @@ static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, c
 	if (!(mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
 	    dir_watcher_awaits_close(watcher, path))
 		return;
-	changes_add(changes, S_ISDIR(st.stx_mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (S_ISDIR(st.stx_mode) && mask & FAN_MOVED_TO)
+	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
+	if (S_ISDIR(mode) && mask & FAN_MOVED_TO)
 		fanotify_queue_directory(&watcher->pending_dirs, path, changes);
 }
 
-static void fanotify_handle_event(struct dir_watcher *watcher,
-				  const struct fanotify_event_metadata *event,
+static void fanotify_handle_event(struct dir_watcher *watcher, const void *bytes,
 				  struct changes *changes)
 {
-	const struct fanotify_event_info_fid *info =
-		(const struct fanotify_event_info_fid *)(event + 1);
+	const struct fanotify_event_metadata *event = bytes;
+	const struct fanotify_event_info_fid *info = (const void *)(event + 1);
 	AUTO_BUF struct buf path = BUF_INIT;
 
 	if (event->mask & FAN_Q_OVERFLOW)
@@ -561,7 +495,7 @@ static int fanotify_read_events(struct dir_watcher *watcher, struct changes *cha
 {
 	char bytes[DIR_WATCHER_READ_BYTES];
 	/* A copy, since the kernel does not align the events in its buffer. */
-	char event[FANOTIFY_EVENT_SIZE_MAX] __attribute__((aligned(__alignof__(uint64_t))));
+	_Alignas(uint64_t) char event[FANOTIFY_EVENT_SIZE_MAX];
 	uint32_t length;
 	const ssize_t n = read(watcher->fd, bytes, sizeof(bytes));
 
@@ -572,20 +506,9 @@ static int fanotify_read_events(struct dir_watcher *watcher, struct changes *cha
 			break;
 		}
 		memcpy(event, bytes + at, length);
-		fanotify_handle_event(watcher, (const struct fanotify_event_metadata *)event,
-				      changes);
+		fanotify_handle_event(watcher, event, changes);
 	}
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
-}
-
-static void fanotify_on_entry_listed(struct dir_watcher *watcher, const char *path, bool directory,
-				     void *data)
-{
-	struct changes *changes = data;
-
-	changes_add(changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	if (directory)
-		fanotify_queue_directory(&watcher->pending_dirs, path, changes);
 }
 
 static int fanotify_list_queued(struct dir_watcher *watcher, struct changes *changes)
@@ -593,20 +516,51 @@ static int fanotify_list_queued(struct dir_watcher *watcher, struct changes *cha
 	struct buf *pending = &watcher->pending_dirs;
 
 	if (watcher->status.scanning)
-		(void)dir_watcher_list_directory(watcher, "", NULL, NULL);
+		(void)dir_watcher_list_directory(watcher, "", 0, NULL);
 	for (size_t i = 0; i < DIR_WATCHER_DIRS_PER_STEP && pending->length; i++) {
 		char *last = memrchr(pending->data, '\0', pending->length);
 		AUTO_FREE char *path = strdup(last + 1);
 
 		pending->length = (size_t)(last - pending->data);
-		if (!path || dir_watcher_list_directory(watcher, path, fanotify_on_entry_listed,
-							changes) == -ENOMEM)
+		if (!path || dir_watcher_list_directory(watcher, path, 0, changes) == -ENOMEM)
 			changes_require_full_sync(changes);
 	}
 	return pending->length ? DIR_WATCHER_MORE_WORK : 0;
 }
 
 /* Entry points --------------------------------------------------------------------------------- */
+
+int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, int wd,
+			       struct changes *changes)
+{
+	AUTO_WALK struct walk walk = WALK_INIT;
+	const struct entry *e = &walk.entry;
+	AUTO_CLOSE int directory = -1;
+	struct stat st;
+	int r = -ENOENT;
+
+	if (dir_watcher_open_root(watcher))
+		r = owned_dir_enter(watcher->top_fd, *path ? path : ".", &directory);
+	if (r)
+		return r;
+	/* Another filesystem is not replicated, but a bind mount of the same one is. */
+	if (fstat(directory, &st) < 0 || st.st_dev != watcher->identity.st_dev)
+		return -EXDEV;
+	walk_start_listing(&walk, TAKE_FD(directory), path, watcher->filter);
+	for (; walk_next(&walk); walk.descend = false) {
+		if (walk.excluded)
+			continue;
+		dir_watcher_note_present(watcher, e->path);
+		if (changes)
+			changes_add(changes, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE,
+				    e->path);
+		if (entry_is_directory(e) && !watcher->fanotify)
+			inotify_watch(watcher, wd, e->path, changes != NULL);
+		else if (entry_is_directory(e) && changes)
+			fanotify_queue_directory(&watcher->pending_dirs, e->path, changes);
+	}
+	return walk.error;
+}
 
 int dir_watcher_open(const char *directory, const struct filter *filter, bool fanotify,
 		     struct dir_watcher **ret_watcher, struct fault *fault)

@@ -69,8 +69,7 @@ int dir_watcher_open(const char *directory, const struct filter *filter, bool fa
 void dir_watcher_close(struct dir_watcher **watcher);
 
 enum dir_watcher_outcome {
-	DIR_WATCHER_MORE_WORK =
-		1, /* more work is pending: call again after the loop's other work */
+	DIR_WATCHER_MORE_WORK = 1, /* call again after the loop's other work */
 	DIR_WATCHER_ROOT_LOST = 2, /* the directory was unmounted, moved or removed: close it */
 };
 
@@ -93,10 +92,8 @@ void dir_watcher_note_present(struct dir_watcher *watcher, const char *path);
 void dir_watcher_note_deleted(struct dir_watcher *watcher, const char *path, bool directory);
 
 /*
- * Calls found(), unless it is NULL, for each entry of a directory that is not excluded. The path is relative, "" for the top.
- * Returns 0 or -errno.
+ * Lists one directory ("" for the top), and queues its subdirectories. Unless `changes` is NULL, its
+ * entries are added to them. `wd` is its inotify watch. Returns 0 or -errno.
  */
-int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path,
-			       void (*found)(struct dir_watcher *watcher, const char *path,
-					     bool directory, void *data),
-			       void *data);
+int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, int wd,
+			       struct changes *changes);

@@ -41,9 +41,8 @@
 #define RSYNCD_CWD "/proc/self/cwd"
 #define RSYNCD_CONF_SIZE_MAX 65536
 #define RSYNCD_PROBE_INTERVAL_MS 10
-#define RSYNCD_POLL_INTERVAL_MS 5000 /* interval of checks for abandoned connections */
-#define RSYNCD_STABLE_UPTIME_MS                                                                    \
-	60000 /* the count of failures is reset if the server has run this long */
+#define RSYNCD_POLL_INTERVAL_MS 5000  /* interval of checks for abandoned connections */
+#define RSYNCD_STABLE_UPTIME_MS 60000 /* resets the count of failures */
 
 /* The server may read any file, but write only files that root owns. */
 #define RSYNCD_PRIVILEGES                                                                          \
@@ -52,21 +51,20 @@
 
 struct rsyncd {
 	const struct daemon_context *ctx; /* a reload replaces its `config` */
-	const struct rsyncd_ops *ops;
+	struct rsyncd_ops ops;
 	void *data;
 	struct inet address;
 	char conf[PATH_MAX], tls_conf[PATH_MAX], secrets[PATH_MAX]; /* the generated files */
-	/* stat(2) result of secrets_file when it was last read */
-	struct stat secrets_stat;
-	bool serves_cwd;     /* the server's working directory is the one to serve */
-	bool secrets_copied; /* rsync reads a cleaned copy of the secrets */
+	struct stat secrets_stat; /* of secrets_file, when it was last read */
+	bool serves_cwd;	  /* the server's working directory is the one to serve */
+	bool secrets_copied;	  /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct rsync_output output;
 	struct loop_timer timer; /* the next readiness check, or the next start of the server */
-	struct loop_timer poll_timer;  /* the next check for abandoned connections */
+	struct loop_timer poll_timer;  /* set while it serves: checks for abandoned connections */
 	struct changes abandoned_pids; /* the process IDs that the last check has found */
 	unsigned failures;
-	long long started; /* when the server was started, from clock_ns(CLOCK_MONOTONIC) */
+	struct deadline stable_at; /* when the server will have run for RSYNCD_STABLE_UPTIME_MS */
 };
 
 /*
@@ -91,7 +89,6 @@ static bool rsyncd_conf_can_contain(const char *path)
 	return !strpbrk(path, "\r\n") && last != '\\' && !isspace((unsigned char)last);
 }
 
-/* Writes one of the generated files. */
 static int rsyncd_write_file(const char *path, const struct buf *text, struct fault *fault)
 {
 	const int r = buf_error(text) ? -ENOMEM : file_replace(path, text->data, text->length);
@@ -99,7 +96,6 @@ static int rsyncd_write_file(const char *path, const struct buf *text, struct fa
 	return fault_errno(fault, r, "cannot write %s", path);
 }
 
-/* Generates rsyncd.conf for serving `path`. */
 static int rsyncd_write_conf(const struct rsyncd *server, const char *path, struct fault *fault)
 {
 	AUTO_BUF struct buf conf = BUF_INIT;
@@ -113,12 +109,11 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 	buf_adds(&conf, "socket options = TCP_NODELAY\nreverse lookup = no\nforward lookup = no\n"
 			"use chroot = yes\nuid = 0\ngid = 0\nnumeric ids = yes\n"
 			"munge symlinks = no\nmax connections = 64\n"
-			"transfer logging = no\ndont compress = *\n");
+			"transfer logging = no\ndont compress = *\n[" RSYNC_MODULE_NAME "]\n");
 	if (config->transport == CONFIG_TRANSPORT_SSH)
-		buf_addf(&conf, "[" RSYNC_MODULE_NAME "]\npath = /proc/%d/cwd\n",
-			 (int)child_pid(server->child));
+		buf_addf(&conf, "path = /proc/%d/cwd\n", (int)child_pid(server->child));
 	else
-		buf_addf(&conf, "[" RSYNC_MODULE_NAME "]\npath = %s\n", path);
+		buf_addf(&conf, "path = %s\n", server->serves_cwd ? RSYNCD_CWD : path);
 	buf_adds(&conf,
 		 "read only = yes\nlist = no\nrefuse options = " RSYNCD_REFUSED_OPTIONS "\n");
 	/* This is the maximum; each target requests the timeout that it needs. */
@@ -179,22 +174,23 @@ static int rsyncd_write_secrets(struct rsyncd *server, struct fault *fault)
 
 static int rsyncd_write_confs(struct rsyncd *server, struct fault *fault)
 {
-	AUTO_FREE char *path = trusted_path_resolve(server->ctx->config->directory);
+	const struct rsync_config *config = server->ctx->config;
+	AUTO_FREE char *path = trusted_path_resolve(config->directory);
 	int r;
 
 	if (!path)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s",
-				 server->ctx->config->directory);
+				 config->directory);
 	r = rsyncd_write_secrets(server, fault);
 	if (!r && !rsyncd_conf_can_contain(path))
 		r = fault_set(fault, FAULT_GENERIC, -EINVAL,
 			      "rsync cannot serve a directory with this name; rename it: '%s'",
 			      path);
 	if (!r)
-		r = rsyncd_write_conf(server, server->serves_cwd ? RSYNCD_CWD : path, fault);
-	return r || server->ctx->config->transport != CONFIG_TRANSPORT_TLS ?
-		       r :
-		       rsyncd_write_tls_conf(server, fault);
+		r = rsyncd_write_conf(server, path, fault);
+	if (!r && config->transport == CONFIG_TRANSPORT_TLS)
+		r = rsyncd_write_tls_conf(server, fault);
+	return r;
 }
 
 /*
@@ -203,14 +199,14 @@ static int rsyncd_write_confs(struct rsyncd *server, struct fault *fault)
  */
 static void rsyncd_reload_secrets(struct rsyncd *server)
 {
-	const struct stat *seen = &server->secrets_stat;
+	const char *path = server->ctx->config->secrets_file;
+	const struct stat *old = &server->secrets_stat;
 	struct fault fault = FAULT_INIT;
 	struct stat now;
 
-	if (!server->ctx->config->secrets_file ||
-	    stat(server->ctx->config->secrets_file, &now) < 0 ||
-	    (now.st_ino == seen->st_ino && now.st_ctim.tv_sec == seen->st_ctim.tv_sec &&
-	     now.st_ctim.tv_nsec == seen->st_ctim.tv_nsec))
+	if (!path || stat(path, &now) < 0 ||
+	    (now.st_ino == old->st_ino && now.st_ctim.tv_sec == old->st_ctim.tv_sec &&
+	     now.st_ctim.tv_nsec == old->st_ctim.tv_nsec))
 		return;
 	if (rsyncd_write_confs(server, &fault))
 		log_line(server->ctx->log, LOG_WARNING, "cannot load the changed secrets_file: %s",
@@ -340,7 +336,7 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
 			server->ctx->log, LOG_INFO,
 			"the server can follow symbolic links within the directory; preventing that needs Linux 5.14, CAP_SYS_ADMIN and a shared root mount");
 	loop_timer_set(&server->poll_timer, RSYNCD_POLL_INTERVAL_MS);
-	server->ops->ready(server->data);
+	server->ops.ready(server->data);
 }
 
 /*
@@ -371,7 +367,7 @@ static void rsyncd_on_timer(void *data)
 	if (server->child) {
 		rsyncd_probe_readiness(server);
 	} else if (rsyncd_run(server, &fault)) {
-		server->ops->failed(&fault, server->data);
+		server->ops.failed(&fault, server->data);
 		loop_timer_set(&server->timer, retry_delay_ms(++server->failures));
 	}
 }
@@ -392,14 +388,14 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 	loop_timer_clear(&server->poll_timer);
 	file_remove(server->conf); /* it may name the process, whose ID can now be reused */
 	rsync_output_end(&server->output);
-	if (clock_ns(CLOCK_MONOTONIC) - server->started > RSYNCD_STABLE_UPTIME_MS * 1000000LL)
+	if (deadline_passed(&server->stable_at))
 		server->failures = 0;
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "the rsync daemon exited with %s %d%s%s",
 			WIFSIGNALED(status) ? "signal" : "status",
 			WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 			*server->output.error ? ": " : "", server->output.error);
 	loop_timer_set(&server->timer, retry_delay_ms(++server->failures));
-	server->ops->failed(&fault, server->data);
+	server->ops.failed(&fault, server->data);
 }
 
 /* With transport=ssh, a process only holds the directory, and sshd's rsync enters it through /proc. */
@@ -426,7 +422,7 @@ static int rsyncd_run(struct rsyncd *server, struct fault *fault)
 
 	rsync_output_release(&server->output);
 	rsync_output_init(&server->output, NULL, NULL);
-	server->started = clock_ns(CLOCK_MONOTONIC);
+	server->stable_at = deadline_in(RSYNCD_STABLE_UPTIME_MS);
 	if (!child_adopt(server->ctx->loop, &ops, server, &server->child))
 		/* A server that an earlier release has started does not run in the directory. */
 		server->serves_cwd = !file_read(server->conf, RSYNCD_CONF_SIZE_MAX, &conf) &&
@@ -457,7 +453,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 
 	if (!server)
 		return -ENOMEM;
-	*server = (struct rsyncd){.ctx = ctx, .ops = ops, .data = data, .address = *address};
+	*server = (struct rsyncd){.ctx = ctx, .ops = *ops, .data = data, .address = *address};
 	loop_timer_init(&server->timer, ctx->loop, rsyncd_on_timer, server);
 	loop_timer_init(&server->poll_timer, ctx->loop, rsyncd_on_poll_timer, server);
 	(void)snprintf(server->conf, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_prefix);
@@ -467,6 +463,11 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 	if (!r)
 		*ret_rsyncd = TAKE(server);
 	return r;
+}
+
+bool rsyncd_is_serving(const struct rsyncd *rsyncd)
+{
+	return rsyncd && rsyncd->poll_timer.set;
 }
 
 void rsyncd_kill_inherited(struct loop *loop)
@@ -501,9 +502,7 @@ void rsyncd_stop(struct rsyncd **rsyncd)
 	rsyncd_free(server);
 }
 
-/*
- * The generated files are not removed, because rsync rereads its configuration for each connection.
- */
+/* The generated files stay, because rsync rereads its configuration for each connection. */
 void rsyncd_hand_over(struct rsyncd **rsyncd, struct handover *handover)
 {
 	if (!*rsyncd)

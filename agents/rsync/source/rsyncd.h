@@ -35,6 +35,7 @@ struct rsyncd_ops {
 int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		 const struct rsyncd_ops *ops, void *data, struct rsyncd **ret_rsyncd,
 		 struct fault *fault);
+bool rsyncd_is_serving(const struct rsyncd *rsyncd); /* from ready() until it exits; accepts NULL */
 void rsyncd_stop(struct rsyncd **rsyncd); /* all connections are closed when it returns */
 
 /*

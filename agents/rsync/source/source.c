@@ -30,13 +30,11 @@
 
 #define ANNOUNCE_RETRY_DELAY_MS 1000 /* retry delay for an announcement that could not be sent */
 #define SOURCE_REFILL_TIMEOUT_S 60   /* how long the directory may be empty during a deployment */
-#define SOURCE_REFILL_SETTLE_DELAY_MS                                                              \
-	3000				 /* idle time after which new content counts as complete */
-#define TARGET_COMPARE_TIMEOUT_MS 60000	 /* time for the targets to compare the whole directory */
-#define SOURCE_IMMEDIATE_DELETIONS_MAX 1 /* up to this many deletions are announced immediately */
+#define SOURCE_REFILL_SETTLE_DELAY_MS 3000 /* idle time that completes the new content */
+#define TARGET_COMPARE_TIMEOUT_MS 60000	   /* time for the targets to compare the whole directory */
+#define SOURCE_IMMEDIATE_DELETIONS_MAX 1   /* up to this many deletions are announced immediately */
 /* time to wait for more deletions, which may be the start of a deployment */
 #define SOURCE_DELETION_DELAY_MS 500
-/* longest time that deletions are held back for that reason */
 #define SOURCE_DELETION_DELAY_MAX_S 5
 #define SOURCE_LISTING_TIMEOUT_S 2 /* longest wait for the listing of a renamed directory */
 /* how long ongoing deletions may delay rewriting a missing generation token */
@@ -110,16 +108,12 @@ struct source {
 	struct changes open_files; /* files open for writing, found by `flush_walk` */
 	struct loop_timer flush_timer;
 	bool flushing, flushed;
-	/*
-	 * when an announcement began to wait for the watcher to list directories; 0 if none waits
-	 */
-	long long listing_since;
-	bool serving;
 	/* Times in monotonic seconds, 0 for none. */
 	long long token_missing_since; /* since when the generation token has been missing */
 	long long emptied_at;	       /* since when the directory has been empty */
 	long long refilled_at;	       /* when content reappeared */
 	long long deleting_since;      /* since when deletions have been held back */
+	long long listing_since;       /* since when an announcement has waited for a listing */
 	bool refilling;
 	bool comparison_requested; /* the targets were told to compare everything */
 	size_t deletions;	   /* number of unannounced deletions at the last check */
@@ -130,7 +124,7 @@ struct source {
 
 static void inventory_save(struct inventory *i)
 {
-	i->replaced_unsaved = i->replaced_unsaved && !replaced_save(&i->replaced, i->top_fd);
+	i->replaced_unsaved = !replaced_save(&i->replaced, i->top_fd);
 }
 
 static void inventory_add_replaced(struct inventory *i, const char *path, long long time)
@@ -263,7 +257,7 @@ static void inventory_scan_step(void *data)
 		receipts_end_expiry(i->receipts);
 	if (i->finds_replaced) {
 		i->replaced.scanning = false;
-		i->replaced_unsaved = !replaced_save(&i->replaced, i->top_fd);
+		inventory_save(i);
 	}
 	if (i->rescan)
 		inventory_start_scan(i);
@@ -309,7 +303,7 @@ static void inventory_open_directory(struct inventory *i, bool first)
 	if (!lstat(i->ctx->config->directory, &st) && S_ISLNK(st.st_mode) &&
 	    st.st_ctime > i->replaced.all_replaced_at)
 		i->replaced.all_replaced_at = st.st_ctime;
-	i->replaced_unsaved = i->replaced.scanning = true;
+	i->replaced.scanning = true;
 	inventory_save(i);
 }
 
@@ -346,7 +340,7 @@ static void source_close(struct source *s)
 	loop_timer_clear(&s->announce_timer);
 	loop_timer_clear(&s->refill_timer);
 	loop_timer_clear(&s->token_timer);
-	s->serving = s->refilling = false;
+	s->refilling = false;
 }
 
 /* Checks the directory at the configured path. Returns an enum guard_dir_status, or -errno with the fault set. */
@@ -395,7 +389,6 @@ static void source_restore_token(void *data)
 	if (source_check_directory(s, &fault) == GUARD_TOKEN_MISSING &&
 	    guard_set_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->failing(&fault, s->data);
-	s->inventory.replaced_unsaved = true;
 	inventory_save(&s->inventory);
 }
 
@@ -433,7 +426,7 @@ static bool source_can_announce(struct source *s)
 	}
 	if (r != GUARD_DIR_UNCHANGED)
 		return false;
-	if (!s->token_missing_since)
+	if (!s->token_missing_since && s->inventory.replaced_unsaved)
 		inventory_save(&s->inventory);
 	if (s->emptied_at) {
 		dir_watcher_set_baseline(s->watcher);
@@ -503,23 +496,11 @@ static bool source_announce_changes(struct source *s, const struct changes *chan
 		source_send_changes(s, &source_everything));
 }
 
-/* Returns whether to wait for the watcher, which is still listing new directories. */
-static bool source_is_listing(struct source *s)
-{
-	if (!s->listing_since)
-		s->listing_since = clock_sec(CLOCK_MONOTONIC);
-	if (s->step_timer.set &&
-	    clock_sec(CLOCK_MONOTONIC) - s->listing_since < SOURCE_LISTING_TIMEOUT_S)
-		return true;
-	s->listing_since = 0;
-	return false;
-}
-
 /* Announces the existing paths, and keeps the deletions for later. */
 static void source_announce_existing_paths(struct source *s)
 {
-	AUTO_CHANGES struct changes present = CHANGES_INIT(0),
-				    gone = CHANGES_INIT(s->changes.limit);
+	AUTO_CHANGES struct changes present = CHANGES_INIT(0);
+	AUTO_CHANGES struct changes gone = CHANGES_INIT(s->changes.limit);
 
 	for (size_t i = 0; i < s->changes.count; i++) {
 		const struct change *c = &s->changes.items[i];
@@ -542,10 +523,15 @@ static void source_on_announce_timer(void *data)
 
 	if (!source_can_announce(s) || !changes_any(&s->changes))
 		return;
-	if (source_is_listing(s)) {
+	if (!s->listing_since)
+		s->listing_since = clock_sec(CLOCK_MONOTONIC);
+	/* Wait for the watcher if it is still listing new directories. */
+	if (s->step_timer.set &&
+	    clock_sec(CLOCK_MONOTONIC) - s->listing_since < SOURCE_LISTING_TIMEOUT_S) {
 		loop_timer_set(&s->announce_timer, 1);
 		return;
 	}
+	s->listing_since = 0;
 	if (source_expects_deletions(s)) {
 		source_announce_existing_paths(s);
 		return;
@@ -683,30 +669,13 @@ static void source_on_watcher_readable(int fd, short events, void *data)
 	source_step(data);
 }
 
-static void source_on_rsyncd_ready(void *data)
-{
-	struct source *s = data;
-
-	s->serving = true;
-	s->ops->serving(s->data);
-}
-
-static void source_on_rsyncd_failed(const struct fault *fault, void *data)
-{
-	struct source *s = data;
-
-	s->serving = false;
-	s->ops->failing(fault, s->data);
-}
-
 /*
  * Watches the current directory and then serves it, so that no change is missed. When the watcher's
  * initial scan ends, the targets are told to run a full comparison.
  */
 static int source_open(struct source *s, struct fault *fault)
 {
-	static const struct rsyncd_ops ops = {.ready = source_on_rsyncd_ready,
-					      .failed = source_on_rsyncd_failed};
+	const struct rsyncd_ops ops = {.ready = s->ops->serving, .failed = s->ops->failing};
 	const struct rsync_config *config = s->ctx->config;
 	int r = guard_create_private_dirs(config->directory, fault);
 
@@ -726,7 +695,7 @@ static int source_open(struct source *s, struct fault *fault)
 	if (r)
 		return r;
 	loop_timer_set(&s->step_timer, 0);
-	return rsyncd_start(s->ctx, &s->address, &ops, s, &s->rsyncd, fault);
+	return rsyncd_start(s->ctx, &s->address, &ops, s->data, &s->rsyncd, fault);
 }
 
 /*
@@ -742,7 +711,6 @@ static int source_switch_directory(struct source *s, struct fault *fault)
 	if (!s->refilling)
 		source_begin_refilling(s);
 	rsyncd_stop(&s->rsyncd);
-	s->serving = false;
 	r = guard_set_generation(s->ctx->config->directory, s->generation, fault);
 	return r ? r : source_open(s, fault);
 }
@@ -803,16 +771,17 @@ void source_hand_over(struct source **source, struct handover *handover)
 
 struct source_status source_get_status(const struct source *s)
 {
+	static const struct dir_watcher_status unwatched;
+
 	if (!s)
 		return (struct source_status){.serving = false};
-	return (struct source_status){.serving = s->serving,
+	return (struct source_status){.serving = rsyncd_is_serving(s->rsyncd),
 				      .emptied = s->emptied_at != 0,
 				      .refilling = s->refilling,
 				      .refilled = s->refilling && s->comparison_requested,
 				      .flushing = s->flushing,
 				      .flushed = s->flushed,
 				      .pending = s->changes.count + s->changes.full,
-				      .watcher = s->watcher ?
-							 dir_watcher_get_status(s->watcher) :
-							 (struct dir_watcher_status){.watches = 0}};
+				      .watcher = s->watcher ? dir_watcher_get_status(s->watcher) :
+							      unwatched};
 }

@@ -48,10 +48,8 @@ bool changes_is_valid_path(const char *path);
  */
 void changes_add(struct changes *changes, enum change_kind kind, const char *path);
 void changes_add_all(struct changes *changes, const struct changes *more);
-/* marks the set as full: anything may have changed */
-void changes_require_full_sync(struct changes *changes);
+void changes_require_full_sync(struct changes *changes); /* makes the set full */
 
-/* Returns the path's entry, or NULL. */
 const struct change *changes_find(const struct changes *changes, const char *path);
 bool changes_has(const struct changes *changes, enum change_kind kind, const char *path);
 

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/owned_dir.h"
 #include "rsync/config.h"
@@ -68,11 +69,10 @@ int conflicts_save(int store, const struct conflicts_set *set, int top_fd, const
 
 int conflicts_remove(int store, const struct entry *saved)
 {
+	const int flags = entry_is_directory(saved) ? AT_REMOVEDIR : 0;
 	AUTO_FREE char *part = strdup(saved->path);
 
-	if (unlinkat(saved->parent, saved->name, entry_is_directory(saved) ? AT_REMOVEDIR : 0) <
-		    0 &&
-	    errno != ENOENT)
+	if (unlinkat(saved->parent, saved->name, flags) < 0 && errno != ENOENT)
 		return -errno;
 	for (char *slash; part && (slash = strrchr(part, '/'));) {
 		AUTO_ENTRY struct entry parent = ENTRY_INIT;
@@ -122,9 +122,7 @@ time_t conflicts_set_time(const char *name)
 
 uint64_t conflicts_entry_usage(const struct entry *e)
 {
-	const uint64_t bytes = e->st.stx_blocks * 512;
-
-	return bytes > CONFLICTS_BLOCK_SIZE ? bytes : CONFLICTS_BLOCK_SIZE;
+	return MAX(e->st.stx_blocks * 512, CONFLICTS_BLOCK_SIZE);
 }
 
 uint64_t conflicts_usage(int store)
@@ -143,6 +141,9 @@ uint64_t conflicts_usage(int store)
 void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
 {
 	AUTO_CONFLICTS_SETS struct conflicts_sets sets = {.items = NULL};
+	const char *base = config->conflict_dir ? config->conflict_dir : config->directory;
+	const char *below = config->conflict_dir ? "" :
+						   CONFIG_PRIVATE_DIR "/" GUARD_CONFLICTS_DIR "/";
 	AUTO_CLOSE int store = -1;
 
 	*path = '\0';
@@ -150,11 +151,6 @@ void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICT
 		sets = conflicts_list_sets(store);
 	for (int i = sets.count - 1; i >= 0 && !*path; i--)
 		if (!conflicts_set_is_replaced(sets.items[i]->d_name))
-			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s/%s%.95s",
-				       config->conflict_dir ? config->conflict_dir :
-							      config->directory,
-				       config->conflict_dir ? "" :
-							      CONFIG_PRIVATE_DIR
-					       "/" GUARD_CONFLICTS_DIR "/",
+			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s/%s%.95s", base, below,
 				       sets.items[i]->d_name);
 }

@@ -58,9 +58,8 @@ void conflicts_release_sets(struct conflicts_sets *sets);
 time_t conflicts_set_time(const char *name);
 bool conflicts_set_is_replaced(const char *name);
 
-uint64_t conflicts_entry_usage(
-	const struct entry *entry); /* bytes that count against conflict_limit */
-/* total conflicts_entry_usage() of all saved files; reads the whole store */
+/* Return the bytes that count against conflict_limit. The second reads the whole store. */
+uint64_t conflicts_entry_usage(const struct entry *entry);
 uint64_t conflicts_usage(int store);
 
 /* Finds the absolute path of the newest set of conflicts, or "" if there is none. */

@@ -353,8 +353,7 @@ bool walk_next_replicated(struct walk *w)
 
 void walk_release(struct walk *w)
 {
-	if (w->directory)
-		(void)closedir(w->directory);
+	cleanup_closedir(&w->directory);
 	buf_release(&w->parent);
 	buf_release(&w->path);
 	buf_release(&w->pending_dirs);

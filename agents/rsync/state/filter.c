@@ -158,7 +158,7 @@ static int filter_add(struct filter *filter, bool include, const char *text, siz
 	return 0;
 }
 
-int filter_add_words(struct filter *filter, const char *text, struct fault *fault)
+int filter_add_patterns(struct filter *filter, const char *text, struct fault *fault)
 {
 	static const char blanks[] = " \t\r\n";
 	int r = 0;
@@ -201,7 +201,7 @@ int filter_read(const struct rsync_config *config, struct filter *filter, struct
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char reason[FILE_ERROR_TEXT_MAX];
-	int r = filter_add_words(filter, "/" CONFIG_PRIVATE_DIR, fault);
+	int r = filter_add_patterns(filter, "/" CONFIG_PRIVATE_DIR, fault);
 
 	if (!r && config->filter_file) {
 		r = file_read_text(config->filter_file, FILTER_FILE_SIZE_MAX, &text);
@@ -211,7 +211,7 @@ int filter_read(const struct rsync_config *config, struct filter *filter, struct
 					 file_error_text(r, FILTER_FILE_SIZE_MAX, reason));
 		r = filter_add_lines(filter, config->filter_file, text.data, fault);
 	}
-	return r ? r : filter_add_words(filter, config->exclude, fault);
+	return r ? r : filter_add_patterns(filter, config->exclude, fault);
 }
 
 void filter_release(struct filter *filter)

@@ -37,8 +37,7 @@ struct filter {
  * The caller releases the filter in either case.
  */
 int filter_read(const struct rsync_config *config, struct filter *filter, struct fault *fault);
-int filter_add_words(struct filter *filter, const char *text,
-		     struct fault *fault); /* as in exclude */
+int filter_add_patterns(struct filter *filter, const char *text, struct fault *fault);
 void filter_release(struct filter *filter);
 
 /* Returns whether a pattern matches the path. A trailing '/' also matches everything below it. */

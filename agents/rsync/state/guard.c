@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
@@ -22,8 +23,7 @@
 #include "rsync/state/trusted_path.h"
 
 #define GUARD_TOKEN_SIZE_MAX 64
-#define GUARD_DELETIONS_ALWAYS_ALLOWED                                                             \
-	10 /* this many deletions are allowed regardless of the percentage */
+#define GUARD_DELETIONS_ALWAYS_ALLOWED 10 /* regardless of the percentage */
 
 bool guard_is_empty(const char *path, const struct filter *filter)
 {
@@ -172,17 +172,14 @@ int guard_check_deletions(const struct rsync_config *config, size_t deletions, s
 	const size_t limit = (size_t)config->max_delete;
 	const size_t percent = (size_t)config->max_delete_percent;
 
-	if (!deletions)
-		return 0;
 	if (deletions > limit)
 		return fault_set(
 			fault, FAULT_GENERIC, -EDQUOT,
 			"%zu paths would be deleted, max_delete is %zu: quorate-rsync allow confirms them",
 			deletions, limit);
-	if (!paths)
-		return 0;
 	if ((deletions >= paths && paths > 1) ||
-	    (deletions > GUARD_DELETIONS_ALWAYS_ALLOWED && deletions * 100 > percent * paths))
+	    (paths && deletions > GUARD_DELETIONS_ALWAYS_ALLOWED &&
+	     deletions * 100 > percent * paths))
 		return fault_set(
 			fault, FAULT_GENERIC, -EDQUOT,
 			"%zu of %zu paths would be deleted, max_delete_percent is %zu: quorate-rsync allow confirms them",
@@ -202,9 +199,7 @@ uint64_t guard_measure_content(const char *directory, const struct filter *filte
 		files += !entry_is_directory(&walk.entry);
 		bytes += entry_is_file(&walk.entry) ? walk.entry.st.stx_size : 0;
 	}
-	if (files > INT32_MAX)
-		files = INT32_MAX;
-	return files << 32 | (bytes < INT32_MAX ? bytes : INT32_MAX);
+	return MIN(files, INT32_MAX) << 32 | MIN(bytes, INT32_MAX);
 }
 
 int guard_write_token(const char *directory, uint64_t generation, struct fault *fault)
@@ -229,9 +224,8 @@ int guard_create_private_dirs(const char *directory, struct fault *fault)
 	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
 		AUTO_CLOSE int dir = -1;
 
-		r = owned_dir_make(private_dir, names[i], &dir);
-		if (r)
-			return private_dir_fault(directory, names[i], r, fault);
+		r = private_dir_fault(directory, names[i],
+				      owned_dir_make(private_dir, names[i], &dir), fault);
 	}
 	/* Opening the conflict store later reports any error, and follows no symbolic link. */
 	if (!r)

@@ -3,6 +3,7 @@
 #include "rsync/state/history.h"
 
 #include <stdint.h>
+#include <sys/param.h>
 
 #include "base/deadline.h"
 #include "daemon/blocking_job.h"
@@ -58,10 +59,7 @@ size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t
 
 void recent_deletions_add(struct recent_deletions *r, long long now, size_t count)
 {
-	const long long from = r->last > now - DELETION_WINDOW_S ? r->last :
-								   now - DELETION_WINDOW_S;
-
-	for (long long s = from + 1; s <= now; s++)
+	for (long long s = MAX(r->last, now - DELETION_WINDOW_S) + 1; s <= now; s++)
 		r->count[s % DELETION_WINDOW_S] = 0;
 	r->last = now;
 	r->count[now % DELETION_WINDOW_S] += count;
@@ -69,11 +67,10 @@ void recent_deletions_add(struct recent_deletions *r, long long now, size_t coun
 
 size_t recent_deletions_sum(const struct recent_deletions *r, long long now)
 {
-	const long long last_expired = now - DELETION_WINDOW_S;
+	const long long last_expired = MAX(now, r->last) - DELETION_WINDOW_S;
 	size_t sum = 0;
 
-	for (long long s = r->last; s >= 0 && s > last_expired && s > r->last - DELETION_WINDOW_S;
-	     s--)
+	for (long long s = r->last; s >= 0 && s > last_expired; s--)
 		sum += r->count[s % DELETION_WINDOW_S];
 	return sum;
 }

@@ -185,7 +185,7 @@ int message_read(const void *bytes, size_t length, struct message *ret_message)
 	return r;
 }
 
-void message_take_changes(const struct message *message, struct changes *changes)
+void message_get_changes(const struct message *message, struct changes *changes)
 {
 	if (message->full)
 		changes_require_full_sync(changes);

@@ -47,8 +47,7 @@ enum message_role {
 #define MESSAGE_SYNC_STALLED 256U     /* transfers to this target are failing */
 #define MESSAGE_HIDDEN_BY_MOUNT 512U  /* a mount on this target covers paths of the source */
 #define MESSAGE_STATE_QUERY 1024U     /* requests a state message from every other node */
-#define MESSAGE_SUPPORTS_QUERY                                                                     \
-	2048U /* the sender responds to MESSAGE_STATE_QUERY; earlier releases do not */
+#define MESSAGE_SUPPORTS_QUERY 2048U  /* earlier releases do not respond to that */
 #define MESSAGE_DUPLICATE_STATE 4096U /* the state repeats a history message */
 
 struct message_state {
@@ -64,12 +63,12 @@ struct message_state {
 struct message {
 	enum message_kind kind;
 	uint64_t generation, sequence;
-	bool full; /* in a changes message: anything may have changed */
-	/* in a changes message: the announcement continues in the next message */
-	bool more;
-	/* in a changes message: borrowed from the input; see message_take_changes() */
-	const char *paths;
-	size_t length, count;	    /* size of `paths` in bytes, and their number */
+	/* In a changes message: */
+	bool full;	      /* anything may have changed */
+	bool more;	      /* the announcement continues in the next message */
+	const char *paths;    /* borrowed from the input; see message_get_changes() */
+	size_t length, count; /* size of `paths` in bytes, and their number */
+
 	struct message_state state; /* in a state or history message */
 	struct lineage lineage;	    /* in a history message */
 };
@@ -88,5 +87,4 @@ int message_print_history(const struct lineage *lineage, const struct message_st
 /* Parses a message, which borrows from the bytes. Returns 0 or -EBADMSG. */
 int message_read(const void *bytes, size_t length, struct message *ret_message);
 
-/* Adds the paths of a message to the changes. */
-void message_take_changes(const struct message *message, struct changes *changes);
+void message_get_changes(const struct message *message, struct changes *changes);

@@ -26,21 +26,21 @@ static struct lineage node_table_lineage(const struct node_table_entry *before,
 	return lineage;
 }
 
-void node_table_update(struct node_table *node_table, uint32_t node, uint32_t pid,
+void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
 		       const struct message *message)
 {
-	const struct node_table_entry *before = node_table_find(node_table, node);
+	const struct node_table_entry *before = node_table_find(table, node);
 	const struct lineage lineage = node_table_lineage(before, message);
-	const size_t index = before ? (size_t)(before - node_table->entries) : node_table->count;
+	const size_t index = before ? (size_t)(before - table->entries) : table->count;
 
 	if (index == NODE_TABLE_ENTRIES_MAX)
 		return;
-	node_table->count += !before;
-	node_table->entries[index] = (struct node_table_entry){.node = node,
-							       .pid = pid,
-							       .lineage = lineage,
-							       .state = message->state,
-							       .update = ++node_table->updates};
+	table->count += !before;
+	table->entries[index] = (struct node_table_entry){.node = node,
+							  .pid = pid,
+							  .lineage = lineage,
+							  .state = message->state,
+							  .update = ++table->updates};
 }
 
 bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates)
@@ -48,48 +48,46 @@ bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates)
 	return entry->state.flags & MESSAGE_SUPPORTS_QUERY && entry->update <= updates;
 }
 
-void node_table_remove(struct node_table *node_table, uint32_t node, uint32_t pid)
+void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid)
 {
-	for (size_t i = 0; i < node_table->count; i++)
-		if (node_table->entries[i].node == node && node_table->entries[i].pid == pid)
-			node_table->entries[i] = node_table->entries[--node_table->count];
+	for (size_t i = 0; i < table->count; i++)
+		if (table->entries[i].node == node && table->entries[i].pid == pid)
+			table->entries[i] = table->entries[--table->count];
 }
 
-const struct node_table_entry *node_table_find(const struct node_table *node_table, uint32_t node)
+const struct node_table_entry *node_table_find(const struct node_table *table, uint32_t node)
 {
-	for (size_t i = 0; i < node_table->count; i++)
-		if (node_table->entries[i].node == node)
-			return &node_table->entries[i];
+	for (size_t i = 0; i < table->count; i++)
+		if (table->entries[i].node == node)
+			return &table->entries[i];
 	return NULL;
 }
 
-const struct node_table_entry *node_table_find_source(const struct node_table *node_table)
+const struct node_table_entry *node_table_find_source(const struct node_table *table)
 {
 	const struct node_table_entry *source = NULL;
 	bool ambiguous = false;
 
-	for (size_t i = 0; i < node_table->count; i++) {
-		const struct node_table_entry *e = &node_table->entries[i];
+	for (size_t i = 0; i < table->count; i++) {
+		const struct node_table_entry *e = &table->entries[i];
+		const uint64_t generation = e->lineage.position.generation;
 
-		if (e->state.role != MESSAGE_ROLE_SOURCE)
+		if (e->state.role != MESSAGE_ROLE_SOURCE ||
+		    (source && generation < source->lineage.position.generation))
 			continue;
-		if (source && e->lineage.position.generation == source->lineage.position.generation)
-			ambiguous = true;
-		if (source && e->lineage.position.generation <= source->lineage.position.generation)
-			continue;
+		ambiguous = source && generation == source->lineage.position.generation;
 		source = e;
-		ambiguous = false;
 	}
 	return ambiguous ? NULL : source;
 }
 
-uint64_t node_table_highest_generation(const struct node_table *node_table)
+uint64_t node_table_highest_generation(const struct node_table *table)
 {
 	uint64_t highest = 0;
 
-	for (size_t i = 0; i < node_table->count; i++)
-		if (node_table->entries[i].lineage.position.generation > highest)
-			highest = node_table->entries[i].lineage.position.generation;
+	for (size_t i = 0; i < table->count; i++)
+		if (table->entries[i].lineage.position.generation > highest)
+			highest = table->entries[i].lineage.position.generation;
 	return highest;
 }
 
@@ -123,40 +121,40 @@ static int node_table_compare_copies(const struct node_table_entry *a,
  * Counts the other nodes whose copy is worse (`direction` below 0) or better (above 0) than this
  * node's.
  */
-static size_t node_table_count_by_rank(const struct node_table *node_table, uint32_t node,
-				       int direction, bool by_lag)
+static size_t node_table_count_by_rank(const struct node_table *table, uint32_t node, int direction,
+				       bool by_lag)
 {
-	const struct node_table_entry *own = node_table_find(node_table, node);
+	const struct node_table_entry *own = node_table_find(table, node);
 	size_t count = 0;
 
-	for (size_t i = 0; own && i < node_table->count; i++)
-		if (&node_table->entries[i] != own &&
-		    node_table_compare_copies(&node_table->entries[i], own, by_lag) * direction > 0)
+	for (size_t i = 0; own && i < table->count; i++)
+		if (&table->entries[i] != own &&
+		    node_table_compare_copies(&table->entries[i], own, by_lag) * direction > 0)
 			count++;
 	return count;
 }
 
-size_t node_table_count_better_copies(const struct node_table *node_table, uint32_t node)
+size_t node_table_count_better_copies(const struct node_table *table, uint32_t node)
 {
-	return node_table_count_by_rank(node_table, node, 1, false);
+	return node_table_count_by_rank(table, node, 1, false);
 }
 
-bool node_table_has_content_sizes(const struct node_table *node_table, size_t nodes)
+bool node_table_has_content_sizes(const struct node_table *table, size_t nodes)
 {
 	size_t known = 0;
 
-	for (size_t i = 0; i < node_table->count; i++)
-		known += node_table->entries[i].lineage.position.generation ||
-			 node_table->entries[i].lineage.position.sequence;
+	for (size_t i = 0; i < table->count; i++)
+		known += table->entries[i].lineage.position.generation ||
+			 table->entries[i].lineage.position.sequence;
 	return known >= nodes;
 }
 
-bool node_table_is_first_source(const struct node_table *node_table, uint32_t node)
+bool node_table_is_first_source(const struct node_table *table, uint32_t node)
 {
-	const struct node_table_entry *own = node_table_find(node_table, node);
+	const struct node_table_entry *own = node_table_find(table, node);
 
-	for (size_t i = 0; own && i < node_table->count; i++) {
-		const struct node_table_entry *e = &node_table->entries[i];
+	for (size_t i = 0; own && i < table->count; i++) {
+		const struct node_table_entry *e = &table->entries[i];
 		const int order = node_table_compare_copies(e, own, false);
 
 		if (order > 0 || (!order && e->node < node))
@@ -165,10 +163,10 @@ bool node_table_is_first_source(const struct node_table *node_table, uint32_t no
 	return own;
 }
 
-int node_table_promotion_score(const struct node_table *node_table, uint32_t node)
+int node_table_promotion_score(const struct node_table *table, uint32_t node)
 {
-	const struct node_table_entry *source = node_table_find_source(node_table);
-	const struct node_table_entry *own = node_table_find(node_table, node);
+	const struct node_table_entry *source = node_table_find_source(table);
+	const struct node_table_entry *own = node_table_find(table, node);
 
 	if (!own)
 		return SCORE_TARGET_BASE;
@@ -183,5 +181,5 @@ int node_table_promotion_score(const struct node_table *node_table, uint32_t nod
 	 * abort Pacemaker's transition, so the exact order counts only when a source must be chosen.
 	 */
 	return SCORE_TARGET_BASE +
-	       SCORE_PER_RANK * (int)node_table_count_by_rank(node_table, node, -1, source != NULL);
+	       SCORE_PER_RANK * (int)node_table_count_by_rank(table, node, -1, source != NULL);
 }

@@ -28,13 +28,13 @@ struct node_table {
 };
 
 /* Stores a node's latest state. Nodes beyond NODE_TABLE_ENTRIES_MAX are ignored. */
-void node_table_update(struct node_table *node_table, uint32_t node, uint32_t pid,
+void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
 		       const struct message *message);
 
 /* Removes a daemon that has left. The entry of a newer daemon on that node stays. */
-void node_table_remove(struct node_table *node_table, uint32_t node, uint32_t pid);
+void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid);
 
-const struct node_table_entry *node_table_find(const struct node_table *node_table, uint32_t node);
+const struct node_table_entry *node_table_find(const struct node_table *table, uint32_t node);
 
 /*
  * Returns whether the node owes a response to a MESSAGE_STATE_QUERY that was sent when the node table had received
@@ -46,12 +46,12 @@ bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates)
  * Returns the source with the highest generation. Returns NULL if there is none, or if two share that
  * generation, since neither can then be trusted.
  */
-const struct node_table_entry *node_table_find_source(const struct node_table *node_table);
+const struct node_table_entry *node_table_find_source(const struct node_table *table);
 
-uint64_t node_table_highest_generation(const struct node_table *node_table); /* of any node, or 0 */
+uint64_t node_table_highest_generation(const struct node_table *table); /* of any node, or 0 */
 
 /* Returns how many other nodes have a better copy than this node. */
-size_t node_table_count_better_copies(const struct node_table *node_table, uint32_t node);
+size_t node_table_count_better_copies(const struct node_table *table, uint32_t node);
 
 /*
  * Before the first promotion, the `sequence` field of a state message carries the content size of the
@@ -59,8 +59,8 @@ size_t node_table_count_better_copies(const struct node_table *node_table, uint3
  * whether the content sizes of that many nodes are known. node_table_is_first_source() returns whether the node
  * should be the first source: the highest content size wins, and then the lowest node ID.
  */
-bool node_table_has_content_sizes(const struct node_table *node_table, size_t nodes);
-bool node_table_is_first_source(const struct node_table *node_table, uint32_t node);
+bool node_table_has_content_sizes(const struct node_table *table, size_t nodes);
+bool node_table_is_first_source(const struct node_table *table, uint32_t node);
 
 /*
  * Returns the node's promotion score: 1000 for the source; for a target 10, plus 5 for each worse copy, so
@@ -68,4 +68,4 @@ bool node_table_is_first_source(const struct node_table *node_table, uint32_t no
  * generation than the source's, which the administrator has accepted. While there is a source, targets that
  * lag by less than LAG_TOLERANCE_S count as equal.
  */
-int node_table_promotion_score(const struct node_table *node_table, uint32_t node);
+int node_table_promotion_score(const struct node_table *table, uint32_t node);

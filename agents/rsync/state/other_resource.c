@@ -34,19 +34,18 @@ static int other_resource_each(const char *own_record, const struct rsync_config
 	for (size_t i = 0; !r && i < records.count; i++) {
 		const struct sibling *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;
-		struct rsync_config config;
-		struct daemon_ctl daemon_ctl;
+		struct rsync_config config = {.port = 0};
+		struct daemon_ctl ctl;
 		long long port = 0;
 
-		if (record_load(&record, other->path) ||
-		    daemon_ctl_init(&daemon_ctl, other->path) || daemon_ctl_pid(&daemon_ctl) <= 0)
+		if (record_load(&record, other->path) || daemon_ctl_init(&ctl, other->path) ||
+		    daemon_ctl_pid(&ctl) <= 0)
 			continue;
 		(void)record_get_number(&record, "param.port", 1, 65535, &port);
-		config = (struct rsync_config){.directory = record_get(&record, "param.directory"),
-					       .exclude = record_get(&record, "param.exclude"),
-					       .filter_file =
-						       record_get(&record, "param.filter_file"),
-					       .port = (int)port};
+		config.port = (int)port;
+		config.directory = record_get(&record, "param.directory");
+		config.exclude = record_get(&record, "param.exclude");
+		config.filter_file = record_get(&record, "param.filter_file");
 		r = config.directory ? check(own, &config, other->name, fault) : 0;
 	}
 	return r;
@@ -89,8 +88,7 @@ static bool other_resource_includes(const struct filter *filter, const char *top
 	return !*path || !filter_excludes_path(filter, path + 1, true);
 }
 
-/* Returns whether the resource replicates the directory. */
-static bool other_resource_covers(const struct rsync_config *outer, const char *directory)
+static bool other_resource_replicates(const struct rsync_config *outer, const char *directory)
 {
 	AUTO_FREE char *top = trusted_path_resolve(outer->directory);
 	AUTO_FREE char *real = trusted_path_resolve(directory);
@@ -108,8 +106,8 @@ static int other_resource_check_overlap(const struct rsync_config *own,
 					const struct rsync_config *other, const char *name,
 					struct fault *fault)
 {
-	const bool inside = other_resource_covers(other, own->directory);
-	const bool contains = other_resource_covers(own, other->directory);
+	const bool inside = other_resource_replicates(other, own->directory);
+	const bool contains = other_resource_replicates(own, other->directory);
 
 	if (inside && contains)
 		return fault_set(

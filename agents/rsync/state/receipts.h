@@ -62,13 +62,12 @@ void receipts_end_expiry(int receipts);
 
 /*
  * Marks a directory that was created after the initial synchronization. It may be a new release of
- * a deployed application (rsync/target/deletions.h).
+ * a deployed application (rsync/target/deletions.c).
  */
 void receipts_mark_added(int receipts, const char *path);
 bool receipts_was_added(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
-#define RECEIPTS_NO_GENERATION                                                                     \
-	UINT64_MAX /* the receipts file was just created, as after an upgrade */
+#define RECEIPTS_NO_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */
 uint64_t receipts_generation(int receipts);
 void receipts_set_generation(int receipts, uint64_t generation);

@@ -19,7 +19,7 @@
 #include "rsync/state/changes.h"
 
 #define REPLACED_RECORD_PATH CONFIG_PRIVATE_DIR "/replaced"
-#define REPLACED_PATHS_MAX 2048 /* paths */
+#define REPLACED_PATHS_MAX 2048
 
 struct replaced_record {
 	long long all_replaced_at; /* the time for the whole directory */
@@ -37,5 +37,4 @@ int replaced_parse(struct replaced_record *replaced, const char *bytes, size_t l
 
 /* Adds the record below a directory. Returns 0, also if there is none, or -errno. */
 int replaced_load(struct replaced_record *replaced, int top_fd);
-bool replaced_save(const struct replaced_record *replaced,
-		   int top_fd); /* returns whether it succeeded */
+bool replaced_save(const struct replaced_record *replaced, int top_fd); /* true on success */

@@ -123,15 +123,6 @@ static void rsync_output_parse_notice(struct rsync_output *output, char *line)
 	}
 }
 
-/*
- * Recognizes the lines that openssl prints before an error: the address (since OpenSSL 3.2) and the
- * certificate.
- */
-static bool rsync_output_is_progress(const char *line)
-{
-	return !strncmp(line, "Connecting to ", 14) || !strncmp(line, "depth=", 6);
-}
-
 static void rsync_output_parse_message(struct rsync_output *output, bool errors, char *line)
 {
 	static const char files[] = "Number of files: ", created[] = "Number of created files: ";
@@ -147,7 +138,10 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 		output->full_disk = true;
 	if (!errors)
 		rsync_output_parse_notice(output, line);
-	if (!errors || !*line || *output->error || rsync_output_is_progress(line))
+	if (!errors || !*line || *output->error)
+		return;
+	/* Before an error, openssl prints the address (since OpenSSL 3.2) and the certificate. */
+	if (!strncmp(line, "Connecting to ", 14) || !strncmp(line, "depth=", 6))
 		return;
 	/* The cause follows the paths, which can be long. */
 	if (length < sizeof(output->error))

@@ -14,7 +14,7 @@
 #include "base/owned_dir.h"
 #include "ocf/record.h"
 
-#define STATE_FILE_SIZE_MAX 4096 /* maximum file size in bytes */
+#define STATE_FILE_SIZE_MAX 4096
 
 static int state_file_position(const struct record *record, const char *key,
 			       struct position *ret_value)
@@ -132,9 +132,4 @@ int state_file_path(const char *name, const char *directory, char path[STATE_FIL
 			 name, hash_text(directory));
 
 	return n < STATE_FILE_PATH_MAX ? 0 : -ENAMETOOLONG;
-}
-
-const char *state_file_attribute(const char *path)
-{
-	return strrchr(path, '/') + 1;
 }

@@ -55,8 +55,7 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	struct trash_usage before, usage;
 	uint64_t evicted; /* entries discarded because the disk was short */
 	struct trash_path_counter counters[TRASH_PATH_COUNTER_SLOTS];
-	uint64_t ranks
-		[TRASH_EVICTION_RANKS]; /* the cost of the entries of each trash_eviction_rank() */
+	uint64_t cost_by_rank[TRASH_EVICTION_RANKS]; /* see trash_eviction_rank() */
 };
 
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault)
@@ -219,7 +218,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 	bool discarded = false;
 
 	memset(s->counters, 0, sizeof(s->counters));
-	memset(s->ranks, 0, sizeof(s->ranks));
+	memset(s->cost_by_rank, 0, sizeof(s->cost_by_rank));
 	s->usage = (struct trash_usage){.cost = 0};
 	for (int i = sets->count - 1; i >= 0; i--) {
 		const uint64_t newer_cost = s->usage.cost;
@@ -233,8 +232,8 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 			const unsigned rank = trash_eviction_rank(
 				newer_cost / 16 + trash_add_path_cost(s, path, i, 0));
 
-			s->ranks[rank] += cost;
-			if (rank > last || (rank == last && s->ranks[rank] > kept)) {
+			s->cost_by_rank[rank] += cost;
+			if (rank > last || (rank == last && s->cost_by_rank[rank] > kept)) {
 				discarded = !conflicts_remove(s->store, e) || discarded;
 				continue;
 			}
@@ -262,9 +261,10 @@ static bool trash_shrink(struct trash_sweep *s)
 	excess = trash_excess(&usage, &disk, s->limit);
 	if (!excess)
 		return false;
-	for (; last && excess > s->ranks[last]; last--)
-		excess -= s->ranks[last];
-	if (trash_rank_and_evict(s, &sets, last, s->ranks[last] - MIN(excess, s->ranks[last])))
+	for (; last && excess > s->cost_by_rank[last]; last--)
+		excess -= s->cost_by_rank[last];
+	if (trash_rank_and_evict(s, &sets, last,
+				 s->cost_by_rank[last] - MIN(excess, s->cost_by_rank[last])))
 		return true;
 	s->usage = usage;
 	return false;

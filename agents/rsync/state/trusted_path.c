@@ -32,7 +32,6 @@ static bool trusted_path_is_privileged(uid_t user)
 	return !user || user == geteuid();
 }
 
-/* Returns whether an unprivileged user can replace the entry in its directory. */
 static bool is_replaceable_by_others(const struct stat *parent, const struct statx *entry)
 {
 	if (!trusted_path_is_privileged(parent->st_uid))

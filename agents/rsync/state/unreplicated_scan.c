@@ -15,9 +15,8 @@
 #include "rsync/state/trusted_path.h"
 
 #define SCAN_INTERVAL_MAX_MS 3600000
-#define REPORTED_PATHS_MAX 20 /* further omitted paths are only counted */
-#define DATABASE_IDLE_TIMEOUT_NS                                                                   \
-	(7200 * 1000000000LL) /* how long a database stays live after a write */
+#define REPORTED_PATHS_MAX 20		 /* further omitted paths are only counted */
+#define DATABASE_IDLE_TIMEOUT_MS 7200000 /* how long a database stays live after a write */
 
 static bool is_sqlite_database(const struct daemon_context *ctx, const char *path)
 {
@@ -55,7 +54,7 @@ void unreplicated_scan_note_change(struct unreplicated_scan *s, const char *path
 	if (!database || (s->database.length && !strstr(s->database.data, database)) ||
 	    !is_sqlite_database(s->ctx, database))
 		return;
-	s->database_written = clock_ns(CLOCK_MONOTONIC);
+	s->database_expiry = deadline_in(DATABASE_IDLE_TIMEOUT_MS);
 	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
 		 database);
 	unreplicated_scan_report(s, &s->database, &text);
@@ -116,7 +115,7 @@ static void unreplicated_scan_step(void *data)
 	if (s->count > REPORTED_PATHS_MAX)
 		buf_addf(&s->omitted_so_far, " and %zu more", s->count - REPORTED_PATHS_MAX);
 	unreplicated_scan_report(s, &s->omitted, &s->omitted_so_far);
-	if (clock_ns(CLOCK_MONOTONIC) - s->database_written > DATABASE_IDLE_TIMEOUT_NS)
+	if (deadline_passed(&s->database_expiry))
 		buf_clear(&s->database);
 	unreplicated_scan_end(s);
 	/* Nanoseconds to milliseconds, times a thousand. */

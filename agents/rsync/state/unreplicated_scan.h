@@ -30,21 +30,19 @@ struct unreplicated_scan {
 	struct walk walk;
 	struct buf omitted_so_far;
 	size_t count;
-	/* nanoseconds spent; clock_ns(CLOCK_MONOTONIC) when `database` was last live */
-	long long elapsed_ns, database_written;
+	long long elapsed_ns;		 /* spent in the scan */
+	struct deadline database_expiry; /* until then, `database` counts as live */
 };
 
-void unreplicated_scan_open(struct unreplicated_scan *unreplicated_scan,
-			    const struct daemon_context *ctx);
-void unreplicated_scan_close(
-	struct unreplicated_scan *unreplicated_scan); /* also accepts a zeroed struct */
+void unreplicated_scan_open(struct unreplicated_scan *scan, const struct daemon_context *ctx);
+void unreplicated_scan_close(struct unreplicated_scan *scan); /* also accepts a zeroed struct */
 
 /* Starts a scan if one is due. Call it every few seconds. */
-void unreplicated_scan_run_if_due(struct unreplicated_scan *unreplicated_scan);
+void unreplicated_scan_run_if_due(struct unreplicated_scan *scan);
 
-/* The following functions do nothing if `unreplicated_scan` is NULL. */
-void unreplicated_scan_set_role(struct unreplicated_scan *unreplicated_scan, bool source);
-void unreplicated_scan_note_change(struct unreplicated_scan *unreplicated_scan, const char *path);
+/* The following functions do nothing if `scan` is NULL. */
+void unreplicated_scan_set_role(struct unreplicated_scan *scan, bool source);
+void unreplicated_scan_note_change(struct unreplicated_scan *scan, const char *path);
 
 /* Updates the results now, if that takes only a moment. */
-void unreplicated_scan_refresh(struct unreplicated_scan *unreplicated_scan);
+void unreplicated_scan_refresh(struct unreplicated_scan *scan);

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "rsync/target/deletions.h"
+/*
+ * The deletion guard of a pass: expands confirmed deletions into single entries, counts the losses
+ * among them, and approves or holds them.
+ *
+ * These are not losses: local files (they are saved as conflicts), renamed files, paths that arrived
+ * within the last minute, and paths inside a remaining directory that matches max_delete_exempt.
+ *
+ * A deleted directory is a release of a deployed application if most of its file names also exist in
+ * a remaining sibling. It is no loss if a symbolic link in the same or the parent directory names
+ * that sibling. Without a link it counts only against max_delete_percent, provided that one of the
+ * two arrived after the first copy.
+ */
 
 #include <errno.h>
 #include <limits.h>
@@ -12,8 +22,7 @@
 #include "rsync/state/guard.h"
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
-#include "rsync/target/install.h"
-#include "rsync/target/pass.h"
+#include "rsync/target/pass_steps.h"
 
 /* minimum number of paths in a directory that counts as a deployed release */
 #define DELETIONS_RELEASE_MIN_PATHS 10
@@ -102,7 +111,7 @@ static void deletions_read_links(const struct install *in, const char *directory
 	}
 }
 
-/* Returns DELETION_DATA_LOSS unless the deleted directory is a release; see the header. */
+/* Returns DELETION_DATA_LOSS unless the deleted directory is a release, as defined above. */
 static enum deletion_class deletions_classify_release(const struct deletions *d, const char *root)
 {
 	const struct install *in = d->install;
@@ -146,7 +155,7 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 	AUTO_FREE char *parent = entry_parent_path(root);
 
 	return parent && *parent &&
-	       (d->exempt.count || !filter_add_words(&d->exempt, patterns, NULL)) &&
+	       (d->exempt.count || !filter_add_patterns(&d->exempt, patterns, NULL)) &&
 	       filter_excludes_path(&d->exempt, parent, true);
 }
 
@@ -164,6 +173,7 @@ static void deletions_finish_subtree(struct deletions *d, const char *root)
 			d->classes.data[i] = (char)class;
 }
 
+/* Lists one more entry to delete. Returns false after the last. Errors go to install_fail(). */
 bool deletions_expand_step(struct deletions *d)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
@@ -232,6 +242,7 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 	       guard_check_deletions(&limits, losses + d->pruned + earlier, paths + earlier, fault);
 }
 
+/* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
 bool deletions_evaluate_batch(struct deletions *d)
 {
 	d->losses = deletions_count(d, DELETION_DATA_LOSS);
@@ -301,7 +312,7 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 
 	/*
 	 * A small number of new deletions is held only for this pass. They are not added to
-	 * history.held, so the next full pass evaluates them again.
+	 * history.deletions_held, so the next full pass evaluates them again.
 	 */
 	if (exceeded && d->losses + d->pruned > MASS_DELETION_THRESHOLD)
 		deletions_hold_new(d);
@@ -312,6 +323,7 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 	(void)snprintf(d->reason, sizeof(d->reason), "%s", reason);
 }
 
+/* Approves or holds the deletions. `local_paths` is the number of local paths before the pass. */
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths)
 {
 	const size_t deletions_held = deletions_count(d, DELETION_HELD);
@@ -320,10 +332,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	d->losses = deletions_count(d, DELETION_DATA_LOSS);
 	d->pruned = deletions_count(d, DELETION_OLD_RELEASE);
 	if (!d->options->force && !source_paths && d->entries.count) {
-		/*
-		 * Called for its side effect: it records the number of
-		 * paths before the source was emptied.
-		 */
+		/* This only records the number of paths before the source was emptied. */
 		(void)deletions_is_deployment(d, local_paths, source_paths);
 		deletions_reclassify(d, DELETION_UNCOUNTED, DELETION_HELD);
 		deletions_hold_new(d);
@@ -350,6 +359,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	d->install->ctx->history->paths_before_hold = 0;
 }
 
+/* Returns whether the path or anything below it is withheld. */
 bool deletions_is_path_held(const struct deletions *d, const char *path)
 {
 	for (size_t i = 0; d->withheld_deletions && i < d->entries.count; i++)

@@ -22,8 +22,7 @@
 
 #define LARGE_FILES_THRESHOLD_MIN 65536 /* lower bound of large_files_size_threshold(), in bytes */
 #define LARGE_FILES_TICK_INTERVAL_MS 10000
-#define LARGE_FILES_TRANSFER_SLOTS                                                                 \
-	2 /* one for files up to LARGE_FILES_HUGE_THRESHOLD, and one for larger ones */
+#define LARGE_FILES_SLOT_COUNT 2 /* for files up to and above LARGE_FILES_HUGE_THRESHOLD */
 
 struct large_file {
 	char *path, *origin;
@@ -63,7 +62,7 @@ struct large_files {
 	bool paused, overflowed;
 	struct large_file *items[LARGE_FILES_QUEUED_MAX];
 	size_t count;
-	struct large_files_slot slots[LARGE_FILES_TRANSFER_SLOTS];
+	struct large_files_slot slots[LARGE_FILES_SLOT_COUNT];
 	struct pull *query; /* for the sizes of the `queried` files */
 	struct changes queried;
 	struct loop_timer timer;
@@ -96,11 +95,10 @@ static void large_files_free(struct large_files *queue, size_t index)
 {
 	struct large_file *file = queue->items[index];
 
-	for (struct large_files_slot *slot = queue->slots;
-	     slot < queue->slots + LARGE_FILES_TRANSFER_SLOTS; slot++)
-		if (slot->file && slot->file == file) {
-			pass_kill(&slot->pass);
-			slot->file = NULL;
+	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
+		if (queue->slots[i].file == file) {
+			pass_kill(&queue->slots[i].pass);
+			queue->slots[i].file = NULL;
 		}
 	queue->items[index] = queue->items[--queue->count];
 	free(file->path);
@@ -111,7 +109,7 @@ static void large_files_free(struct large_files *queue, size_t index)
 static void large_files_remove(struct large_files *queue, size_t index)
 {
 	large_files_free(queue, index);
-	for (size_t i = 0; !queue->count && i < LARGE_FILES_TRANSFER_SLOTS; i++)
+	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
 		disk_remove_partial_files(queue->ctx->config->directory, queue->slots[i].name);
 	loop_timer_set(&queue->timer, 0);
 }
@@ -148,7 +146,6 @@ static void large_files_query_sizes(struct large_files *queue)
 					     .pass = &queue->options,
 					     .directory = queue->ctx->config->directory,
 					     .paths = &queue->queried};
-	struct fault fault = FAULT_INIT;
 
 	if (queue->query)
 		return;
@@ -163,7 +160,7 @@ static void large_files_query_sizes(struct large_files *queue)
 		changes_add(&queue->queried, CHANGE_FILE, file->path);
 	}
 	if (changes_any(&queue->queried) &&
-	    pull_start(queue->ctx, &options, &ops, queue, &queue->query, &fault))
+	    pull_start(queue->ctx, &options, &ops, queue, &queue->query, NULL))
 		large_files_on_query_done(NULL, queue);
 }
 
@@ -291,7 +288,7 @@ static void large_files_run_queue(void *data)
 	}
 	if (queue->paused || !queue->count)
 		return;
-	for (size_t i = 0; i < LARGE_FILES_TRANSFER_SLOTS; i++)
+	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		for (struct large_file *file;
 		     !queue->slots[i].file && (file = large_files_choose_next(queue, i));) {
 			large_files_start(&queue->slots[i], file);
@@ -335,7 +332,7 @@ void large_files_clear(struct large_files *queue)
 	changes_clear(&queue->queried);
 	while (queue->count)
 		large_files_free(queue, 0);
-	for (size_t i = 0; i < LARGE_FILES_TRANSFER_SLOTS; i++)
+	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		changes_clear(&queue->slots[i].paths);
 	queue->overflowed = false;
 }
@@ -402,7 +399,7 @@ static void large_files_pause(struct large_files *queue, bool pause)
 	if (queue->paused == pause)
 		return;
 	queue->paused = pause;
-	for (size_t i = 0; i < LARGE_FILES_TRANSFER_SLOTS; i++)
+	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		if (queue->slots[i].pass)
 			pass_pause(queue->slots[i].pass, pause);
 	loop_timer_set(&queue->timer, 0);

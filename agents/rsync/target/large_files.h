@@ -26,19 +26,14 @@ struct pass_options;
 /* largest file, in bytes, that a pass transfers itself */
 #define LARGE_FILES_THRESHOLD (16ULL << 20)
 #define LARGE_FILES_HUGE_THRESHOLD (1ULL << 30)
-#define LARGE_FILES_QUEUED_MAX                                                                     \
-	1000 /* queue length; after an overflow, a full pass finds the rest */
+#define LARGE_FILES_QUEUED_MAX 1000 /* after an overflow, a full pass finds the rest */
 
 struct large_files_status {
-	size_t pending; /* outstanding files */
-	/*
-	 * If files are outstanding: the sequence number of the last change message that is fully
-	 * applied.
-	 */
-	uint64_t sequence;
-	bool failing;	/* a file cannot be transferred; see `text` */
-	bool refused;	/* its transfer could not start, typically for lack of space */
-	char text[160]; /* the progress or the error, or "" */
+	size_t pending;	   /* outstanding files */
+	uint64_t sequence; /* if there are any: the last change message that is fully applied */
+	bool failing;	   /* a file cannot be transferred; see `text` */
+	bool refused;	   /* its transfer could not start, typically for lack of space */
+	char text[160];	   /* the progress or the error, or "" */
 };
 
 /*

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -52,12 +53,10 @@ static void pass_set_outcome(struct pass *p, enum outcome outcome, const char *r
 
 static void pass_note_install_error(struct pass *p)
 {
-	const int error = p->install.error;
+	const bool disk_full = p->install.error == -ENOSPC || p->install.error == -EDQUOT;
 
-	if (error)
-		pass_set_outcome(p,
-				 error == -ENOSPC || error == -EDQUOT ? OUTCOME_DISK_FULL :
-									OUTCOME_PARTIAL,
+	if (p->install.error)
+		pass_set_outcome(p, disk_full ? OUTCOME_DISK_FULL : OUTCOME_PARTIAL,
 				 p->install.fault.reason);
 }
 
@@ -137,10 +136,9 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  */
 static int64_t adoption_verified_until(const struct daemon_context *ctx, const struct entry *token)
 {
-	const int64_t passed = entry_time_ns(token->st.stx_mtime);
 	const int64_t served = ctx->history->source_until - 2 * ctx->config->interval * 1000000;
 
-	return served > passed ? served : passed;
+	return MAX(served, entry_time_ns(token->st.stx_mtime));
 }
 
 /* Returns false if there is nothing to do. */
@@ -369,7 +367,7 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 						      const struct entry *file)
 {
 	const uint64_t percent = (uint64_t)p->ctx->config->checksum_slice;
-	const uint64_t hash = hash_text(file->path);
+	const uint64_t hash = hash_text(file->path), part = (hash ^ hash >> 32) % 100;
 	const long long since = p->options.missed_since;
 
 	/* Pre-existing content never came from the source. */
@@ -381,10 +379,9 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 	if (since && file->st.stx_mtime.tv_sec >= since)
 		return CHECKSUM_MAYBE_CONFLICT;
 	/* The sample rotates through 100 parts, so that it covers every file in turn. */
-	return ((hash ^ hash >> 32) % 100 + 100 - p->options.sample_round * percent % 100) % 100 <
-			       percent ?
-		       CHECKSUM_MAYBE_CONFLICT :
-		       CHECKSUM_NOT_NEEDED;
+	if ((part + 100 - p->options.sample_round * percent % 100) % 100 < percent)
+		return CHECKSUM_MAYBE_CONFLICT;
+	return CHECKSUM_NOT_NEEDED;
 }
 
 static enum pass_step pass_choose_checksum_files(struct pass *p)

@@ -68,10 +68,7 @@ struct pass_result {
 	bool freed_space;     /* the disk was full, and the trash has given way */
 	size_t transferred, deleted;
 	size_t losses, pruned; /* deletions that count against the limits */
-	/*
-	 * existing entries that were replaced although they had not changed recently on the source
-	 */
-	size_t repaired;
+	size_t repaired; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
 	/*
 	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state of a running pass, shared by the two files that implement its steps. A step handles one
+ * The state of a running pass, shared by the three files that implement its steps. A step handles one
  * entry per call, and returns the step to run next. Functions are documented at their definitions.
  */
 #pragma once
@@ -12,8 +12,8 @@
 #include "daemon/loop.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/entry.h"
+#include "rsync/state/filter.h"
 #include "rsync/state/replaced.h"
-#include "rsync/target/deletions.h"
 #include "rsync/target/install.h"
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
@@ -37,6 +37,39 @@ struct transfer_item {
 	bool sent; /* rsync has started to transfer its content */
 	/* the renamed file used as the seed; NULL if the seed has the same path */
 	const struct rename_origin *origin;
+};
+
+enum deletion_class {
+	DELETION_UNCOUNTED,
+	DELETION_DATA_LOSS,
+	DELETION_OLD_RELEASE, /* part of a release of a deployed application */
+	DELETION_HELD,	      /* waits for the administrator */
+};
+
+struct deletions {
+	struct install *install;
+	const struct pass_options *options;
+	/*
+	 * The topmost paths to delete. CHANGE_FILE marks a directory that a file replaces, of which
+	 * only the contents are listed.
+	 */
+	const struct changes *roots;
+	const struct changes *moved;
+	/* receipts were only just issued, so a missing one does not prove that a file is local */
+	bool count_local;
+
+	struct changes entries; /* parents before their children */
+	struct buf classes;	/* one enum deletion_class per entry */
+	size_t losses, pruned;	/* approved DELETION_DATA_LOSS and DELETION_OLD_RELEASE entries */
+	size_t withheld_deletions;
+	bool replaced;	  /* approved because a deployment has replaced the content */
+	char reason[256]; /* why entries are withheld */
+
+	struct filter exempt; /* max_delete_exempt; read when it is first needed */
+	struct walk walk;
+	bool walking;
+	size_t next_root, root_start; /* `root_start` is the current root's position in `entries` */
+	size_t files, renamed;	      /* below the current root */
 };
 
 struct transfer {
@@ -166,3 +199,10 @@ enum pass_step transfer_confirm_deletions(struct pass *p);
 void transfer_start_cutover(struct transfer *t, const char *directory);
 enum pass_step transfer_cutover(struct pass *p);
 void transfer_queue_large_files(const struct pass *p);
+
+/* The deletion guard, in deletions.c. */
+void deletions_release(struct deletions *d);
+bool deletions_expand_step(struct deletions *d);
+bool deletions_evaluate_batch(struct deletions *d);
+void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);
+bool deletions_is_path_held(const struct deletions *d, const char *path);

@@ -2,13 +2,14 @@
 
 #include "rsync/target/pull.h"
 
+#include <argz.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/buf.h"
 #include "base/fault.h"
@@ -35,8 +36,8 @@
 #define PULL_HOST_MAX (INET_TEXT_MAX + 2)
 #define PULL_CONNECT_TIMEOUT_S 10
 #define PULL_IO_TIMEOUT_S 60 /* I/O timeout for both ends */
-#define PULL_IDLE_RESTART_INTERVAL_MS                                                              \
-	(PULL_IO_TIMEOUT_S * 750LL) /* before the source closes an idle connection */
+/* before the source closes an idle connection */
+#define PULL_IDLE_RESTART_INTERVAL_MS (PULL_IO_TIMEOUT_S * 750LL)
 
 /* Includes CAP_SYS_RESOURCE, so that quotas do not limit replication. */
 #define PULL_PRIVILEGES                                                                            \
@@ -52,13 +53,9 @@ enum pull_run {
 	PULL_RUN_LIST_MISSING, /* after an error: lists the paths that the source lacks */
 };
 
-struct argv {
-	char **items; /* owned; NULL-terminated unless empty */
-	size_t count;
-	int error; /* -ENOMEM if any allocation has failed */
-};
-
+/* The command line and the environment are each a struct buf with NUL-terminated words, as in argz(3). */
 #define ARGV_ADD(argv, ...) argv_add_all(argv, (const char *const[]){__VA_ARGS__, NULL})
+#define ARGV_ADDF(argv, format, ...) buf_addf(argv, format "%c", __VA_ARGS__, '\0')
 
 enum pull_progress {
 	PULL_PATH_UNLISTED,
@@ -74,7 +71,7 @@ struct pull {
 	enum pull_run run;
 	enum outcome outcome; /* of the runs so far */
 	struct child *child;
-	struct argv argv, environment;
+	struct buf argv, environment;
 	const char *warning; /* a likely mistake in secrets_file, or NULL */
 	int work_dir;	     /* rsync's working directory, outside which it cannot write */
 	struct buf input;
@@ -91,53 +88,25 @@ struct pull {
 
 /* The command line ----------------------------------------------------------------------------- */
 
-/* Takes ownership of the word, which is NULL if memory has run out. */
-static void argv_add_owned(struct argv *argv, char *word)
+static void argv_add_all(struct buf *argv, const char *const *words)
 {
-	char **items = word ? reallocarray(argv->items, argv->count + 2, sizeof(*items)) : NULL;
-
-	if (!items) {
-		free(word);
-		argv->error = -ENOMEM;
-		return;
-	}
-	argv->items = items;
-	items[argv->count++] = word;
-	items[argv->count] = NULL;
+	for (; *words; words++)
+		buf_add(argv, *words, strlen(*words) + 1);
 }
 
-static void argv_add_all(struct argv *argv, const char *const *words)
+static bool argv_same(const struct buf *a, const struct buf *b)
 {
-	while (*words)
-		argv_add_owned(argv, strdup(*words++));
+	return a->length == b->length && !memcmp(a->data, b->data, a->length);
 }
 
-PRINTF_LIKE(2, 3) static void argv_addf(struct argv *argv, const char *format, ...)
+/* Returns an array that points into `argv` and that the caller frees, or NULL. */
+static const char **argv_split(const struct buf *argv)
 {
-	char *word = NULL;
-	va_list args;
+	char **words = calloc(argz_count(argv->data, argv->length) + 1, sizeof(*words));
 
-	va_start(args, format);
-	if (vasprintf(&word, format, args) < 0)
-		word = NULL;
-	va_end(args);
-	argv_add_owned(argv, word);
-}
-
-static bool argv_same(const struct argv *a, const struct argv *b)
-{
-	for (size_t i = 0; i < a->count && i < b->count; i++)
-		if (strcmp(a->items[i], b->items[i]))
-			return false;
-	return a->count == b->count;
-}
-
-static void argv_release(struct argv *argv)
-{
-	for (size_t i = 0; i < argv->count; i++)
-		free(argv->items[i]);
-	free(argv->items);
-	*argv = (struct argv){.items = NULL};
+	if (words)
+		argz_extract(argv->data, argv->length, words);
+	return (void *)words;
 }
 
 /* An IPv6 address needs brackets in a URL and before a port. */
@@ -152,7 +121,7 @@ static const char *pull_host(const struct pull *pull, char host[PULL_HOST_MAX])
 }
 
 /* Appends the transport's options and the source. The timeout allows for checksumming `bytes` in silence. */
-static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct argv *argv)
+static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct buf *argv)
 {
 	const char *shortened = getenv("QUORATE_RSYNC_SILENT"); /* by tests */
 	const struct rsync_config *config = pull->ctx->config;
@@ -163,29 +132,28 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 	if (shortened)
 		(void)num_parse(shortened, 1, PULL_IO_TIMEOUT_S, &timeout);
 	timeout += (long long)(bytes / PULL_MIN_DISK_SPEED);
-	argv_addf(argv, "--timeout=%lld",
-		  timeout < RSYNC_IO_TIMEOUT_MAX_S ? timeout : RSYNC_IO_TIMEOUT_MAX_S);
+	ARGV_ADDF(argv, "--timeout=%lld", MIN(timeout, RSYNC_IO_TIMEOUT_MAX_S));
 	if (config->transport != CONFIG_TRANSPORT_SSH) {
-		argv_addf(argv, "--contimeout=%d", PULL_CONNECT_TIMEOUT_S);
+		ARGV_ADDF(argv, "--contimeout=%d", PULL_CONNECT_TIMEOUT_S);
 		/* Without TCP_NODELAY, Nagle's algorithm and delayed acknowledgements add 80 ms to each pull. */
 		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
-		argv_addf(argv, "rsync://%s%s:%d/" RSYNC_MODULE_NAME "/",
+		ARGV_ADDF(argv, "rsync://%s%s:%d/" RSYNC_MODULE_NAME "/",
 			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull_host(pull, host),
 			  pull->options.pass->port);
 		return;
 	}
 	/* ssh is confined like the rsync that starts it, so it cannot write a control socket or known_hosts. */
-	argv_addf(argv,
+	ARGV_ADDF(argv,
 		  "--rsh=ssh -l root -p %d -o BatchMode=yes -o StrictHostKeyChecking=yes "
 		  "-o ConnectTimeout=%d -o ServerAliveInterval=15 -o LogLevel=ERROR "
 		  "-o ControlMaster=no -o UpdateHostKeys=no%s%s",
 		  pull->options.pass->port, PULL_CONNECT_TIMEOUT_S, key ? " -i " : "",
 		  key ? key : "");
 	/* With the module's configuration, the directory is read-only and served only by the source. */
-	argv_addf(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
+	ARGV_ADDF(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
 		  pull->ctx->run_prefix);
 	ARGV_ADD(argv, "--");
-	argv_addf(argv, "%s::" RSYNC_MODULE_NAME "/", pull_host(pull, host));
+	ARGV_ADDF(argv, "%s::" RSYNC_MODULE_NAME "/", pull_host(pull, host));
 }
 
 /* Adds the secret from the line "quorate:SECRET" to the environment; other users can read arguments. */
@@ -202,8 +170,8 @@ static int pull_add_secret(struct pull *pull, const char *path, struct fault *fa
 	for (char *rest = file.text, *line; (line = strsep(&rest, "\n"));)
 		if (!strncmp(line, user, strlen(user))) {
 			pull->warning = secret_warning(line + strlen(user));
-			argv_addf(&pull->environment, "RSYNC_PASSWORD=%s", line + strlen(user));
-			return pull->environment.error;
+			ARGV_ADDF(&pull->environment, "RSYNC_PASSWORD=%s", line + strlen(user));
+			return buf_error(&pull->environment);
 		}
 	return fault_set(fault, FAULT_ARGS, -EINVAL, "secrets_file: %s has no line \"%sSECRET\"",
 			 path, user);
@@ -220,7 +188,7 @@ static int pull_build_environment(struct pull *pull, struct fault *fault)
 			ARGV_ADD(&pull->environment, *e);
 	ARGV_ADD(&pull->environment, "LC_ALL=C");
 	if (config->transport == CONFIG_TRANSPORT_TLS)
-		argv_addf(&pull->environment,
+		ARGV_ADDF(&pull->environment,
 			  "RSYNC_CONNECT_PROG=exec openssl s_client -quiet -verify_quiet "
 			  "-verify_return_error -noservername -CAfile %s -cert %s -key %s "
 			  "-connect %s:%d %s",
@@ -228,17 +196,14 @@ static int pull_build_environment(struct pull *pull, struct fault *fault)
 			  pull_host(pull, host), pull->options.pass->port,
 			  pull->ctx->tls_verify_option ? pull->ctx->tls_verify_option : "");
 	return config->secrets_file ? pull_add_secret(pull, config->secrets_file, fault) :
-				      pull->environment.error;
+				      buf_error(&pull->environment);
 }
 
-static void pull_add_attribute_args(const struct rsync_config *config, struct argv *argv)
+static void pull_add_attribute_args(const struct rsync_config *config, struct buf *argv)
 {
 	/* Compare nanoseconds, or two edits of the same size within one second would look equal. */
 	ARGV_ADD(argv, "--modify-window=-1", "-lptD");
-	/*
-	 * Directory times are not replicated, because excluded local files make them differ from
-	 * the source's.
-	 */
+	/* Excluded local files make directory times differ from the source's. */
 	ARGV_ADD(argv, "--omit-dir-times");
 	if (config->owner)
 		ARGV_ADD(argv, "-go", "--numeric-ids");
@@ -246,14 +211,12 @@ static void pull_add_attribute_args(const struct rsync_config *config, struct ar
 		ARGV_ADD(argv, "--acls");
 	if (config->xattrs)
 		ARGV_ADD(argv, "--xattrs");
-	if (config->hard_links) {
-		ARGV_ADD(argv, "--hard-links");
-		/* With hard links, an incremental dry run can stall until rsync's timeout. */
-		ARGV_ADD(argv, "--no-inc-recursive");
-	}
+	/* With hard links, an incremental dry run can stall until rsync's timeout. */
+	if (config->hard_links)
+		ARGV_ADD(argv, "--hard-links", "--no-inc-recursive");
 }
 
-static void pull_add_run_args(const struct pull *pull, struct argv *argv)
+static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 {
 	static const char *const words[][5] = {
 		/* Without -r, a listed directory comes without its contents. -ii lists unchanged paths too. */
@@ -285,7 +248,7 @@ static void pull_add_run_args(const struct pull *pull, struct argv *argv)
 	if (pull->run == PULL_RUN_BY_CHECKSUM)
 		ARGV_ADD(argv, "--checksum");
 	if (pull->run == PULL_RUN_BY_MTIME && options->kind == PULL_PATHS && options->max_size) {
-		argv_addf(argv, "--max-size=%llu", (unsigned long long)options->max_size);
+		ARGV_ADDF(argv, "--max-size=%llu", (unsigned long long)options->max_size);
 		ARGV_ADD(argv, "--info=skip1");
 	}
 	ARGV_ADD(argv, pull->output.with_sizes ? "--out-format=" RSYNC_OUTPUT_FORMAT_SIZED :
@@ -297,16 +260,16 @@ static void pull_add_run_args(const struct pull *pull, struct argv *argv)
 static int pull_build_argv(struct pull *pull, uint64_t bytes)
 {
 	const struct daemon_context *ctx = pull->ctx;
-	struct argv *argv = &pull->argv;
+	struct buf *argv = &pull->argv;
 
-	argv_release(argv);
+	buf_release(argv);
 	ARGV_ADD(argv, RSYNC_PROGRAM, "--one-file-system");
 	pull_add_attribute_args(ctx->config, argv);
 	pull_add_run_args(pull, argv);
 	/* Two rsync processes share the pipe, and block buffering would mix their lines. */
 	ARGV_ADD(argv, "--outbuf=Line", "--no-motd");
 	if (ctx->config->bwlimit)
-		argv_addf(argv, "--bwlimit=%ld", ctx->config->bwlimit);
+		ARGV_ADDF(argv, "--bwlimit=%ld", ctx->config->bwlimit);
 	/* The source's watcher has filtered the paths of a list; rsync does not filter them. */
 	if (pull->options.kind != PULL_SCAN_DIFFERENCES)
 		ARGV_ADD(argv, "--files-from=-", "--from0");
@@ -314,16 +277,16 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 	     i++) {
 		const struct filter_rule *rule = &ctx->filter->rules[i];
 
-		argv_addf(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
+		ARGV_ADDF(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
 			  rule->directory ? "/" : "");
 	}
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
-	argv_addf(argv, CHILD_EXTRA_DIR_FD_PATH "/%s/",
+	ARGV_ADDF(argv, CHILD_EXTRA_DIR_FD_PATH "/%s/",
 		  pull->options.kind != PULL_PATHS ? "." :
 		  pull->options.pass->slot.name	   ? STAGE_LARGE_FILE_DIR :
 						     STAGE_PASS_DIR);
-	return argv->error;
+	return buf_error(argv);
 }
 
 /* rsync's output ------------------------------------------------------------------------------- */
@@ -391,9 +354,11 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	const bool ssh = config->transport == CONFIG_TRANSPORT_SSH;
 	const struct privileges all = {.capabilities = UINT64_MAX,
 				       .no_new_privs = ssh && selinux_has_label(pull->work_dir)};
+	AUTO_FREE const char **argv = argv_split(&pull->argv);
+	AUTO_FREE const char **environment = argv_split(&pull->environment);
 	const struct child_options plan = {
-		.argv = (const char *const *)pull->argv.items,
-		.environment = (const char *const *)pull->environment.items,
+		.argv = argv,
+		.environment = environment,
 		.writable_dir = &pull->work_dir,
 		.input = pull->input.length ? pull->input.data : NULL,
 		.input_length = pull->input.length,
@@ -403,6 +368,8 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 		.data = pull,
 	};
 
+	if (!argv || !environment)
+		return fault_no_memory(fault);
 	return child_start(pull->ctx->loop, &plan, &pull->child, fault);
 }
 
@@ -493,8 +460,9 @@ static int pull_prepare_next(struct pull *pull)
 		pull->run = PULL_RUN_LIST_MISSING;
 		pull_request_unlisted(pull);
 	}
-	return buf_error(&pull->input) || pull_build_argv(pull, bytes) ? -ENOMEM :
-									 pull->input.length != 0;
+	if (buf_error(&pull->input) || pull_build_argv(pull, bytes))
+		return -ENOMEM;
+	return pull->input.length != 0;
 }
 
 static void pull_report_failed(const struct pull *pull)
@@ -637,6 +605,9 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 		    struct pull **ret_pull, struct fault *fault)
 {
 	const bool stages = options->kind == PULL_PATHS;
+	const bool snapshot = stages && !options->fetch_replaced &&
+			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
+	const size_t path_count = options->paths ? options->paths->count : 0;
 	const uint64_t size = options->pass->slot.size;
 	struct pull *pull = calloc(1, sizeof(*pull));
 	int r = 0;
@@ -646,14 +617,11 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	*ret_pull = pull;
 	*pull = (struct pull){.ctx = ctx,
 			      .options = *options,
-			      .run = stages && !options->fetch_replaced &&
-						     ctx->config->mode == CONFIG_MODE_SNAPSHOT ?
-					     PULL_RUN_SUM_SIZES :
-					     PULL_RUN_BY_MTIME,
+			      .run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
 			      .work_dir = -1,
+			      .environment = BUF_INIT,
 			      .input = BUF_INIT,
-			      .progress =
-				      calloc(options->paths ? options->paths->count + 1 : 1, 1)};
+			      .progress = calloc(path_count + 1, 1)};
 	loop_timer_init(&pull->renew_timer, ctx->loop, pull_restart_idle_rsync, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_reconnect, pull);
 	pull_reset_output(pull);
@@ -707,9 +675,8 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *options)
 {
 	CLEANUP(pull_kill) struct pull *pull = NULL;
-	struct fault fault = FAULT_INIT;
 
-	if (pull_new(ctx, options, &pull, &fault) ||
+	if (pull_new(ctx, options, &pull, NULL) ||
 	    pull_can_reuse_idle_rsync(*options->pass->idle_rsync, pull))
 		return;
 	pull_kill(options->pass->idle_rsync);
@@ -738,8 +705,8 @@ void pull_kill(struct pull **pull)
 	child_kill(&p->child);
 	loop_timer_clear(&p->renew_timer);
 	loop_timer_clear(&p->response_timer);
-	argv_release(&p->argv);
-	argv_release(&p->environment);
+	buf_release(&p->argv);
+	buf_release(&p->environment);
 	cleanup_close(&p->work_dir);
 	buf_release(&p->input);
 	rsync_output_release(&p->output);

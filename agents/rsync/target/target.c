@@ -25,9 +25,8 @@
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_REPAIR_PASSES_MAX 4
 #define TARGET_REJECTED_RETRY_DELAY_MS 10000
-#define CLOCK_SKEW_MARGIN_S 60 /* seconds; exceeds any clock difference between nodes */
-#define TARGET_SYNC_REPEATS_MAX                                                                    \
-	2 /* of a requested pass, for changes that were announced meanwhile */
+#define CLOCK_SKEW_MARGIN_S 60	  /* seconds; exceeds any clock difference between nodes */
+#define TARGET_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
 /* Only `retry_timer`, a new source or the administrator ends the last two states. */
 enum target_state {
@@ -634,7 +633,7 @@ void target_notify_changes(struct target *t, const struct message *changes)
 	t->latest_sequence = changes->sequence;
 	/* Pending paths are kept even for a full pass, which compares them by content. */
 	if (!changes->full)
-		message_take_changes(changes, &t->pending);
+		message_get_changes(changes, &t->pending);
 	/* The old and the new name of a renamed file may be in different messages. */
 	if (changes->more)
 		loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);

@@ -35,11 +35,8 @@ struct target_status {
 	bool busy;     /* a pass is running */
 	bool complete; /* a full pass of this generation has succeeded */
 	bool in_sync;
-	/*
-	 * held: deletions wait for the administrator. rejected: the checks of
-	 * rsync/state/guard.h have rejected the directory.
-	 */
-	bool deletions_held, rejected;
+	bool deletions_held; /* deletions wait for the administrator */
+	bool rejected;	     /* the checks of rsync/state/guard.h have rejected the directory */
 	bool failing;	   /* the last pass failed, and not because files had vanished meanwhile */
 	bool stalled;	   /* passes fail as a whole, or the disk is full; not just single paths */
 	bool blocked;	   /* the last pass has applied everything except paths that keep failing */

@@ -8,7 +8,7 @@
  *  3. Pull: rsync updates the staging directory, and lists every path that the source has.
  *  4. Install the directories and files. The displaced version goes to the trash or becomes a conflict.
  *  5. Confirm the deletion of each path that a pull has neither listed nor reported as failed.
- *  6. Guard: approve or hold these deletions (rsync/target/deletions.h).
+ *  6. Guard: approve or hold these deletions (rsync/target/deletions.c).
  *  7. Cut over: switch the symbolic links, and then delete.
  *
  * Steps 2 to 4 repeat for each chunk of the paths, which bounds both the extra disk space and the
@@ -32,7 +32,7 @@
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass_steps.h"
 
-#define TRANSFER_CHUNK_PATHS 2500 /* paths per chunk */
+#define TRANSFER_CHUNK_PATHS 2500
 /* replacing a file that was modified more recently on the source does not count as a repair */
 #define RECENT_MTIME_WINDOW_NS 60000000000LL
 #define CUTOVER_GRACE_PERIOD_MS 2000
@@ -60,26 +60,23 @@ void transfer_init(struct pass *p)
 
 void transfer_release(struct transfer *t)
 {
-	struct changes *sets[] = {&t->requested,
-				  &t->chunk,
-				  &t->listed,
-				  &t->updated,
-				  &t->skipped,
-				  &t->staged_replacements,
-				  &t->deleted,
-				  &t->moved,
-				  &t->retry,
-				  &t->checksum_mismatches,
-				  &t->blocked,
-				  &t->deferred,
-				  &t->incomplete,
-				  &t->in_use,
-				  &t->switched_paths,
-				  &t->unannounced_paths,
-				  &t->link_destinations};
-
-	for (size_t i = 0; i < ARRAY_SIZE(sets); i++)
-		changes_clear(sets[i]);
+	changes_clear(&t->requested);
+	changes_clear(&t->chunk);
+	changes_clear(&t->listed);
+	changes_clear(&t->updated);
+	changes_clear(&t->skipped);
+	changes_clear(&t->staged_replacements);
+	changes_clear(&t->deleted);
+	changes_clear(&t->moved);
+	changes_clear(&t->retry);
+	changes_clear(&t->checksum_mismatches);
+	changes_clear(&t->blocked);
+	changes_clear(&t->deferred);
+	changes_clear(&t->incomplete);
+	changes_clear(&t->in_use);
+	changes_clear(&t->switched_paths);
+	changes_clear(&t->unannounced_paths);
+	changes_clear(&t->link_destinations);
 	deletions_release(&t->deletions);
 	free(TAKE(t->real_path));
 	free(TAKE(t->items));
@@ -571,9 +568,7 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	c = &t->requested.items[t->confirmed++];
 	if (!transfer_is_missing(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
-	/*
-	 * An unannounced deletion shows that the source has changes that it has not announced yet.
-	 */
+	/* The source has changes that it has not announced yet. */
 	if (c->kind != CHANGE_DELETED || !changes_find(t->changes, c->path))
 		t->outdated = true;
 	/*
@@ -793,11 +788,14 @@ static void cutover_start_grace_period(const struct transfer *t, const char *pat
 				       DEPLOYMENT_REFILL_TIMEOUT_S * 1000000000LL);
 }
 
+/* Returns whether the path's grace period had not ended when the pass started, and reports that. */
 static bool cutover_grace_period_lasts(const struct transfer *t, const char *path)
 {
 	const long long start = path_times_get(&t->history->grace_starts, path);
+	const bool lasts = start && t->started < start + CUTOVER_GRACE_PERIOD_MS * 1000000LL;
 
-	return start && t->started < start + CUTOVER_GRACE_PERIOD_MS * 1000000LL;
+	t->result->in_grace_period = t->result->in_grace_period || lasts;
+	return lasts;
 }
 
 /*
@@ -829,10 +827,8 @@ static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
 		return true;
 	if (!destination)
 		return false;
-	if (cutover_in_grace_period(t, live, destination)) {
-		t->result->in_grace_period = true;
+	if (cutover_in_grace_period(t, live, destination))
 		return true;
-	}
 	/*
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
@@ -908,10 +904,7 @@ static bool cutover_awaits_new_name(const struct transfer *t, const char *root)
 		return false;
 	if (!changes_has(&t->requested, CHANGE_DELETED, root))
 		cutover_start_grace_period(t, root);
-	if (!cutover_grace_period_lasts(t, root))
-		return false;
-	t->result->in_grace_period = true;
-	return true;
+	return cutover_grace_period_lasts(t, root);
 }
 
 static bool cutover_is_large_file(const struct transfer *t, const char *path)
@@ -949,14 +942,12 @@ static void cutover_remove(struct transfer *t, const char *path)
 enum pass_step transfer_cutover(struct pass *p)
 {
 	struct transfer *t = &p->transfer;
-	const struct changes *staged_replacements = &t->staged_replacements;
+	const size_t count = t->staged_replacements.count;
 	const struct deletions *d = &t->deletions;
 
-	if (staged_replacements->count &&
-	    t->switched < CUTOVER_ROUND_COUNT * staged_replacements->count) {
-		cutover_switch_path(
-			t, &staged_replacements->items[t->switched % staged_replacements->count],
-			(enum cutover_round)(t->switched / staged_replacements->count));
+	if (count && t->switched < CUTOVER_ROUND_COUNT * count) {
+		cutover_switch_path(t, &t->staged_replacements.items[t->switched % count],
+				    (enum cutover_round)(t->switched / count));
 		t->switched++;
 	} else if (t->searching_links) {
 		t->searching_links = walk_next_replicated(&t->walk);
