@@ -551,7 +551,7 @@ int rsync_check_config(const void *config, struct fault *fault)
 }
 
 /* A reduced agent description, with which the daemon parses the parameters. It needs no actions. */
-static const struct agent rsync_table = {
+static const struct agent rsync_params_only_agent = {
 	.name = "rsync",
 	.params = rsync_params,
 	.config_size = sizeof(struct rsync_config),
@@ -569,7 +569,8 @@ static const char *config_get_recorded_param(const char *name, const void *conte
 int config_read(const struct record *record, struct rsync_config **ret_config, struct fault *fault)
 {
 	void *config = NULL;
-	int r = params_read(&rsync_table, config_get_recorded_param, record, &config, fault);
+	int r = params_read(&rsync_params_only_agent, config_get_recorded_param, record, &config,
+			    fault);
 
 	if (!r)
 		*ret_config = config;
@@ -579,6 +580,6 @@ int config_read(const struct record *record, struct rsync_config **ret_config, s
 void config_free(struct rsync_config **config)
 {
 	if (*config)
-		params_release(&rsync_table, *config);
+		params_release(&rsync_params_only_agent, *config);
 	*config = NULL;
 }

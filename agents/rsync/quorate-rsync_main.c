@@ -88,11 +88,11 @@ static int cli_renew(const struct local_daemon *daemon, const struct deadline *d
 	if (r != -EINVAL)
 		return r;
 	*fault = FAULT_INIT;
-	r = pause_begin(daemon->base, deadline, &pause);
+	r = restart_lock_take(daemon->base, deadline, &pause);
 	if (r)
 		return fault_errno(fault, r, "cannot lock the daemon for its restart");
 	r = cli_restart(daemon, deadline, fault);
-	pause_end(daemon->base, pause);
+	restart_lock_release(daemon->base, pause);
 	return r;
 }
 
@@ -166,7 +166,7 @@ static void cli_conflicts_print(FILE *stream, const char *prefix, const char *pa
 }
 
 /* Moves an entry to its original path below the destination. Never overwrites. */
-static int cli_conflicts_move(int store, const struct entry *saved, int destination)
+static int cli_conflicts_restore_entry(int store, const struct entry *saved, int destination)
 {
 	const char *path = strchr(saved->path, '/') + 1;
 	AUTO_FREE char *name = strndup(saved->path, (size_t)(path - 1 - saved->path));
@@ -240,7 +240,7 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 		return;
 	}
 	changes_add(&v->restored, CHANGE_FILE, path);
-	r = cli_conflicts_move(store, e, v->destination);
+	r = cli_conflicts_restore_entry(store, e, v->destination);
 	if (r && !v->error)
 		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s", e->path,
 				     strerror(-r),
@@ -269,7 +269,8 @@ static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store
 				       v->trash ? "trash" : "conflict store");
 }
 
-static int cli_conflicts_run(const struct rsync_config *config, struct cli_conflicts_context *v)
+static int cli_conflicts_list_or_restore(const struct rsync_config *config,
+					 struct cli_conflicts_context *v)
 {
 	AUTO_CLOSE int store = -1, trash = -1, top_fd = -1;
 	int r = conflicts_open(config, true, &store, v->fault);
@@ -352,7 +353,7 @@ static int cli_conflicts(const struct command_line *line)
 	if (!r && conflict && !v.to)
 		r = cli_require_source(&daemon, &fault);
 	if (!r)
-		r = cli_conflicts_run(config, &v);
+		r = cli_conflicts_list_or_restore(config, &v);
 	changes_clear(&v.restored);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;

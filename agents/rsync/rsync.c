@@ -42,7 +42,8 @@ static int rsync_daemon_ctl(struct call *call, struct daemon_ctl *ret_ctl)
 			   call->record_path);
 }
 
-static int rsync_status(struct call *call, const struct daemon_ctl *ctl, struct status *ret_status)
+static int rsync_query_status(struct call *call, const struct daemon_ctl *ctl,
+			      struct status *ret_status)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	int r = control_query(ctl->socket, "monitor", &call->deadline, &answer, &call->fault);
@@ -76,7 +77,7 @@ static enum role_state rsync_evaluate_health(struct call *call, const struct rsy
 	const bool runs = daemon_ctl_pid(ctl);
 	struct status status;
 
-	if (runs && !rsync_status(call, ctl, &status))
+	if (runs && !rsync_query_status(call, ctl, &status))
 		return health_evaluate(config, &status, &call->fault);
 	/* the daemon is still running, but gave no valid status */
 	if (runs && daemon_ctl_pid(ctl))
@@ -110,7 +111,7 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 		return r;
 	*ret_state = rsync_evaluate_health(call, config, &ctl);
 	if (rsync_is_unexpected_state(call, *ret_state) &&
-	    pause_await(call->record_path, &call->deadline) > 0) {
+	    restart_lock_await(call->record_path, &call->deadline) > 0) {
 		call->fault = FAULT_INIT;
 		*ret_state = rsync_evaluate_health(call, config, &ctl);
 	}
@@ -259,7 +260,7 @@ static int rsync_score(struct call *call, const void *config, enum role_state st
 	struct daemon_ctl ctl;
 
 	if (!rsync_daemon_ctl(call, &ctl))
-		(void)rsync_status(call, &ctl, &status);
+		(void)rsync_query_status(call, &ctl, &status);
 	call->fault = fault;
 	return status.score;
 }

@@ -136,7 +136,7 @@ static int control_send(int fd, const char *request, const struct deadline *dead
 	return 0;
 }
 
-static int control_fault(const char *path, int error, struct fault *fault)
+static int control_explain_error(const char *path, int error, struct fault *fault)
 {
 	switch (error) {
 	case -ESRCH:
@@ -198,7 +198,7 @@ int control_query(const char *path, const char *request, const struct deadline *
 	if (r == -ECONNRESET) /* a new daemon may have replaced the old one */
 		r = control_query_once(path, request, deadline, &bytes, &code, &offset);
 	if (r)
-		return control_fault(path, r == -ECONNRESET ? -ESRCH : r, fault);
+		return control_explain_error(path, r == -ECONNRESET ? -ESRCH : r, fault);
 	if (code)
 		return fault_set(fault, FAULT_GENERIC, code, "%s", bytes.data + offset);
 	buf_add(answer, bytes.data + offset, bytes.length - offset);

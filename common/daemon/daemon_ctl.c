@@ -27,8 +27,8 @@
 
 #define DAEMON_PING_TRIES 3
 #define DAEMON_TAKEOVER_TIMEOUT_MS 5000
-#define PAUSE_PATH_MAX 600
-#define PAUSE_SUFFIX ".pause"
+#define RESTART_LOCK_PATH_MAX 600
+#define RESTART_LOCK_SUFFIX ".pause"
 
 int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 {
@@ -268,35 +268,35 @@ int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char 
 	return r ? r : daemon_launch(argv, ctl->lock, 0, deadline, fault);
 }
 
-int pause_begin(const char *base, const struct deadline *deadline, int *ret_fd)
+int restart_lock_take(const char *base, const struct deadline *deadline, int *ret_fd)
 {
-	char path[PAUSE_PATH_MAX];
+	char path[RESTART_LOCK_PATH_MAX];
 
-	(void)LINE_JOIN(path, base, PAUSE_SUFFIX);
+	(void)LINE_JOIN(path, base, RESTART_LOCK_SUFFIX);
 	return lockfile_take(path, deadline, ret_fd);
 }
 
-void pause_end(const char *base, int fd)
+void restart_lock_release(const char *base, int fd)
 {
-	char path[PAUSE_PATH_MAX];
+	char path[RESTART_LOCK_PATH_MAX];
 
-	(void)LINE_JOIN(path, base, PAUSE_SUFFIX);
+	(void)LINE_JOIN(path, base, RESTART_LOCK_SUFFIX);
 	(void)unlink(path);
 	(void)close(fd);
 }
 
-int pause_await(const char *base, const struct deadline *deadline)
+int restart_lock_await(const char *base, const struct deadline *deadline)
 {
-	char path[PAUSE_PATH_MAX];
+	char path[RESTART_LOCK_PATH_MAX];
 	int fd = -1, r;
 
-	(void)LINE_JOIN(path, base, PAUSE_SUFFIX);
+	(void)LINE_JOIN(path, base, RESTART_LOCK_SUFFIX);
 	if (access(path, F_OK) < 0)
 		return 0;
 	r = lockfile_take(path, deadline, &fd);
 	if (r)
 		return r;
 	/* The lock's previous holder has just removed the file, or was killed before it could. */
-	pause_end(base, fd);
+	restart_lock_release(base, fd);
 	return 1;
 }

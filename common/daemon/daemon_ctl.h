@@ -95,14 +95,14 @@ int daemon_ctl_stop(const struct daemon_ctl *ctl, const struct deadline *deadlin
 		    struct fault *fault);
 
 /*
- * A pause is a lock that is held while an upgrade stops and restarts a daemon whose release cannot
+ * The restart lock is held while an upgrade stops and restarts a daemon whose release cannot
  * be replaced while running. A monitor that finds the daemon missing, or in another role, waits for
- * the pause to end and checks again.
+ * that lock and checks again.
  */
 
-/* Starts a pause. Returns 0 and an fd for pause_end(), or -errno. */
-int pause_begin(const char *base, const struct deadline *deadline, int *ret_fd);
-void pause_end(const char *base, int fd);
+/* Takes the lock. Returns 0 and an fd for restart_lock_release(), or -errno. */
+int restart_lock_take(const char *base, const struct deadline *deadline, int *ret_fd);
+void restart_lock_release(const char *base, int fd);
 
-/* Waits for a pause to end. Returns 1 if one has ended, 0 if there was none, or -ETIMEDOUT. */
-int pause_await(const char *base, const struct deadline *deadline);
+/* Waits for a restart to end. Returns 1 if one has ended, 0 if there was none, or -ETIMEDOUT. */
+int restart_lock_await(const char *base, const struct deadline *deadline);

@@ -59,7 +59,7 @@ static struct server_client *server_find_free_slot(struct server *server)
 }
 
 /* Accepts connections only while a client slot is free. */
-static void server_listen(void *data)
+static void server_update_accepting(void *data)
 {
 	struct server *server = data;
 
@@ -82,7 +82,7 @@ static void server_drop_client(void *data)
 	buf_release(&client->out);
 	client->sent = 0;
 	if (!server->pause.set)
-		server_listen(server);
+		server_update_accepting(server);
 }
 
 static void server_send(struct server_client *client)
@@ -183,7 +183,7 @@ static void server_add_client(struct server *server, int fd)
 	}
 	client->fd = fd;
 	loop_timer_set(&client->timeout, SERVER_CLIENT_TIMEOUT_MS);
-	server_listen(server);
+	server_update_accepting(server);
 }
 
 static void server_accept(int listener, short events, void *data)
@@ -244,7 +244,7 @@ int server_open(struct loop *loop, const char *path,
 	server->fd = TAKE_FD(fd);
 	server->handle = handle;
 	server->data = data;
-	loop_timer_init(&server->pause, loop, server_listen, server);
+	loop_timer_init(&server->pause, loop, server_update_accepting, server);
 	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++) {
 		struct server_client *client = &server->clients[i];
 

@@ -433,12 +433,12 @@ static void test_too_many_top_level_entries_disable_replacement_detection(void *
 
 	for (int i = 0; i < 2 * PATH_TIMES_ENTRIES_MAX + 1; i++) {
 		(void)snprintf(name, sizeof(name), "%d", i);
-		dir_watcher_note_present(&tree, name);
+		top_level_entry_add(&tree, name);
 	}
 	dir_watcher_set_baseline(&tree);
 	for (int i = 0; i < 2 * PATH_TIMES_ENTRIES_MAX + 1; i++) {
 		(void)snprintf(name, sizeof(name), "%d", i);
-		dir_watcher_note_deleted(&tree, name, false);
+		top_level_entry_remove(&tree, name, false);
 		facts = dir_watcher_get_status(&tree);
 		assert_false(facts.replaced);
 	}

@@ -171,8 +171,8 @@ static void test_reads_receipts_in_version_1_format(void **state)
 	blocks[2 - ((stale ^ stale >> 32) & 1)][4] = stale;
 	assert_int_equal(write(old, blocks, sizeof(blocks)), sizeof(blocks));
 	receipts = open_receipts(scratch);
-	assert_true(receipts_was_added(receipts, "valid"));
-	assert_false(receipts_was_added(receipts, "stale"));
+	assert_true(receipts_is_new_directory(receipts, "valid"));
+	assert_false(receipts_is_new_directory(receipts, "stale"));
 	assert_int_equal(receipts_generation(receipts), 0);
 }
 

@@ -67,7 +67,7 @@ static const char *requests_role_name(enum message_role role)
  * Before the first promotion, the `sequence` field carries the directory's content size (guard_measure_content())
  * instead of a sequence number.
  */
-static uint64_t requests_node_sequence(const struct node_table_entry *e)
+static uint64_t displayed_sequence(const struct node_table_entry *e)
 {
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
 }
@@ -80,7 +80,7 @@ static void requests_print_unreplicated(const struct unreplicated_scan *scan, st
 		buf_addf(text, "  %s\n", scan->database.data);
 }
 
-static void requests_status_text(struct daemon *d, uint64_t updates, struct buf *text)
+static void requests_print_status(struct daemon *d, uint64_t updates, struct buf *text)
 {
 	const struct source_status source = source_get_status(d->source);
 	const struct status status = daemon_status(d);
@@ -105,7 +105,7 @@ static void requests_status_text(struct daemon *d, uint64_t updates, struct buf 
 		buf_addf(text, "%c %-16s %-7s %10" PRIu64 " %10" PRIu64 " %7us %8u",
 			 e->node == d->instance.nodes.local ? '*' : ' ',
 			 instance_node_name(&d->instance, e->node), stale ? "unknown" : role,
-			 at->generation, requests_node_sequence(e), e->state.lag, e->state.pending);
+			 at->generation, displayed_sequence(e), e->state.lag, e->state.pending);
 		if (stale)
 			buf_addf(text, NOT_RESPONDING_TEXT "%s)", role);
 		if (!at->generation && at->sequence)
@@ -119,8 +119,8 @@ static void requests_status_text(struct daemon *d, uint64_t updates, struct buf 
 	}
 }
 
-static json_t *requests_node_json(const struct daemon *d, const struct node_table_entry *e,
-				  uint64_t updates)
+static json_t *requests_build_node_json(const struct daemon *d, const struct node_table_entry *e,
+					uint64_t updates)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 	const uint32_t flags = e->state.flags;
@@ -130,7 +130,7 @@ static json_t *requests_node_json(const struct daemon *d, const struct node_tabl
 	return json_pack(
 		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b}",
 		"id", (json_int_t)e->node, "generation", (json_int_t)e->lineage.position.generation,
-		"sequence", (json_int_t)requests_node_sequence(e), "lag", (json_int_t)e->state.lag,
+		"sequence", (json_int_t)displayed_sequence(e), "lag", (json_int_t)e->state.lag,
 		"pending", (json_int_t)e->state.pending, "whole", !!(flags & MESSAGE_COPY_COMPLETE),
 		"dirty", !!(flags & MESSAGE_OUT_OF_SYNC), "held",
 		!!(flags & MESSAGE_DELETIONS_HELD), "sick", !!(flags & MESSAGE_DIR_REJECTED),
@@ -141,7 +141,7 @@ static json_t *requests_node_json(const struct daemon *d, const struct node_tabl
 		!!(flags & MESSAGE_COPY_COMPLETE), "rejected", !!(flags & MESSAGE_DIR_REJECTED));
 }
 
-static void requests_status_json(struct daemon *d, uint64_t updates, struct buf *text)
+static void requests_print_status_json(struct daemon *d, uint64_t updates, struct buf *text)
 {
 	const struct status s = daemon_status(d);
 	const struct dir_watcher_status watcher = source_get_status(d->source).watcher;
@@ -152,7 +152,7 @@ static void requests_status_json(struct daemon *d, uint64_t updates, struct buf 
 
 	for (size_t i = 0; i < table->count; i++)
 		if (json_array_append_new(nodes,
-					  requests_node_json(d, &table->entries[i], updates)))
+					  requests_build_node_json(d, &table->entries[i], updates)))
 			json_release(&nodes);
 	if (target.busy)
 		pass = json_pack("{s:I, s:I}", "done", (json_int_t)target.paths_done, "total",
@@ -192,9 +192,9 @@ static void requests_answer_waiting(void *data)
 
 		memmove(d->waiting, d->waiting + 1, --d->waiting_count * sizeof(*d->waiting));
 		if (oldest.json)
-			requests_status_json(d, oldest.updates, &text);
+			requests_print_status_json(d, oldest.updates, &text);
 		else
-			requests_status_text(d, oldest.updates, &text);
+			requests_print_status(d, oldest.updates, &text);
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->waiting_count)
@@ -338,7 +338,7 @@ static void requests_handle_renew(struct server_request *request, const char *li
 }
 
 /* Answers a request from the agent or from quorate-rsync(8), immediately or later. */
-static void requests_handle(struct server_request *request, const char *line, void *data)
+static void requests_dispatch(struct server_request *request, const char *line, void *data)
 {
 	struct daemon *d = data;
 
@@ -395,7 +395,7 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 	/* Only a live source counts. After a crash every target stalls, and one must take over. */
 	if (source && source->node == now->node && follower_is_stalled(d))
 		d->copy.up_to_date = false;
-	election_note_state(d, now);
+	election_on_node_state(d, now);
 	d->copy.history.source_refilled = source && source->state.flags & MESSAGE_DIR_REFILLED;
 	publish_score_soon(d);
 	role_change_step(d);
@@ -411,7 +411,7 @@ static void daemon_on_membership(bool source_left, void *data)
 
 	d->checkpoint_due = true;
 	if (source_left)
-		follower_lose_source(d);
+		follower_on_source_lost(d);
 	election_gather_inputs(d);
 	publish_state(d);
 	/* Pacemaker is about to choose a new source, and needs the latest score. */
@@ -475,7 +475,7 @@ static void daemon_on_resume_timer(void *data)
 
 static int daemon_open_server(struct daemon *d, struct fault *fault)
 {
-	return server_open(d->instance.loop, d->instance.daemon_ctl.socket, requests_handle, d,
+	return server_open(d->instance.loop, d->instance.daemon_ctl.socket, requests_dispatch, d,
 			   &d->server, fault);
 }
 
@@ -581,7 +581,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 }
 
 /* The daemon's own timers outlive the loop, so they need not be cleared. */
-static void daemon_end(struct daemon *d)
+static void daemon_shut_down(struct daemon *d)
 {
 	source_stop(&d->source);
 	follower_stop(d);
@@ -608,7 +608,7 @@ static void daemon_reexec(struct daemon *d)
 	}
 	handover_add_fd(&d->handover, "lock", d->instance.lock);
 	handover_add(&d->handover, "number", d->renew_id);
-	daemon_end(d);
+	daemon_shut_down(d);
 	r = handover_exec(&d->handover, d->program, record);
 	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->program, strerror(-r));
 }
@@ -641,6 +641,6 @@ int daemon_run(const char *record)
 	if (d->reexec)
 		daemon_reexec(d);
 	else
-		daemon_end(d);
+		daemon_shut_down(d);
 	return r || d->reexec ? EXIT_FAILURE : EXIT_SUCCESS;
 }

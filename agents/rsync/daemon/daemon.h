@@ -129,12 +129,12 @@ int follower_start(struct daemon *d, struct fault *fault);
 void follower_stop(struct daemon *d);
 void follower_update_source(struct daemon *d);
 bool follower_is_stalled(const struct daemon *d);
-void follower_lose_source(struct daemon *d);
+void follower_on_source_lost(struct daemon *d);
 void follower_on_changes(const struct message *changes, void *data);
 
 /* election.c */
 void election_gather_inputs(struct daemon *d);
-void election_note_state(struct daemon *d, const struct node_table_entry *entry);
+void election_on_node_state(struct daemon *d, const struct node_table_entry *entry);
 void election_close(struct daemon *d);
 
 /* publish.c */
@@ -152,6 +152,6 @@ void publish_open(struct daemon *d);
 void publish_close(struct daemon *d);
 
 /* score.c */
-int score_check_copy(const struct daemon *d, struct fault *fault);
+int score_check_promotable(const struct daemon *d, struct fault *fault);
 bool score_is_first_election(const struct daemon *d);
 int score_calculate(const struct daemon *d);

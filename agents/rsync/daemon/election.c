@@ -83,8 +83,8 @@ static bool election_may_have_missed_changes(const struct daemon *d)
 	       d->copy.state.lineage.position.generation;
 }
 
-static void election_note_change(struct local_copy *copy, uint32_t node,
-				 const struct position *changed)
+static void election_record_missed_change(struct local_copy *copy, uint32_t node,
+					  const struct position *changed)
 {
 	struct state_file *state = &copy->state;
 
@@ -120,7 +120,7 @@ static void election_on_query_done(int status, bool timed_out, void *data)
 			if (!strcmp(n->name, name) &&
 			    !node_table_find(&d->cluster.node_table, n->id) &&
 			    !position_parse(value, strlen(value), &changed))
-				election_note_change(&d->copy, n->id, &changed);
+				election_record_missed_change(&d->copy, n->id, &changed);
 	publish_state_and_score(d);
 }
 
@@ -148,7 +148,7 @@ void election_gather_inputs(struct daemon *d)
 }
 
 /* Call for each state message of another node. */
-void election_note_state(struct daemon *d, const struct node_table_entry *entry)
+void election_on_node_state(struct daemon *d, const struct node_table_entry *entry)
 {
 	const bool rejected = entry->state.flags & MESSAGE_DIR_REJECTED;
 	struct state_file *state = &d->copy.state;
@@ -160,7 +160,7 @@ void election_note_state(struct daemon *d, const struct node_table_entry *entry)
 		local_copy_save(&d->copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
-		election_note_change(&d->copy, entry->node, &entry->lineage.last_change);
+		election_record_missed_change(&d->copy, entry->node, &entry->lineage.last_change);
 }
 
 void election_close(struct daemon *d)

@@ -246,7 +246,7 @@ bool follower_is_stalled(const struct daemon *d)
 }
 
 /* Call when the source has left without a demotion, before follower_update_source(). */
-void follower_lose_source(struct daemon *d)
+void follower_on_source_lost(struct daemon *d)
 {
 	struct state_file *state = &d->copy.state;
 

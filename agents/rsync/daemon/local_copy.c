@@ -21,9 +21,9 @@
 #define STATE_PARENT_DIRECTORY "/var/lib/quorate" /* parent of STATE_FILE_DIRECTORY */
 /* The kernel writes dirty pages back after this time anyway, so a checkpoint adds little I/O. */
 #define CHECKPOINT_INTERVAL_MS 30000
-#define LOCAL_COPY_RETRY_DELAY_MS 1000
+#define CHECKPOINT_RETRY_DELAY_MS 1000
 
-struct local_copy_flush { /* owned by the thread until it is done */
+struct checkpoint_job { /* owned by the thread until it is done */
 	struct local_copy *copy;
 	struct lineage lineage;
 	int directory, error;
@@ -79,25 +79,25 @@ void local_copy_save(struct local_copy *copy)
 		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
 }
 
-static struct local_copy_flush local_copy_flush_open(struct local_copy *copy)
+static struct checkpoint_job checkpoint_job_init(struct local_copy *copy)
 {
-	struct local_copy_flush flush = {
+	struct checkpoint_job flush = {
 		.copy = copy, .lineage = copy->state.lineage, .directory = -1};
 
 	flush.error = trusted_path_open(copy->instance->config->directory, &flush.directory, NULL);
 	return flush;
 }
 
-static void local_copy_flush_run(void *data)
+static void checkpoint_job_sync(void *data)
 {
-	struct local_copy_flush *flush = data;
+	struct checkpoint_job *flush = data;
 
 	if (!flush->error && syncfs(flush->directory) < 0)
 		flush->error = -errno;
 	cleanup_close(&flush->directory);
 }
 
-static int local_copy_flush_store(const struct local_copy_flush *flush, struct fault *fault)
+static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct fault *fault)
 {
 	if (flush->error)
 		return fault_errno(fault, flush->error, "cannot flush %s to disk",
@@ -106,43 +106,42 @@ static int local_copy_flush_store(const struct local_copy_flush *flush, struct f
 	return local_copy_write(flush->copy, fault);
 }
 
-static void local_copy_flush_done(void *data)
+static void checkpoint_job_done(void *data)
 {
-	AUTO_FREE struct local_copy_flush *flush = data;
+	AUTO_FREE struct checkpoint_job *flush = data;
 	struct fault fault = FAULT_INIT;
 
 	flush->copy->checkpoint = NULL;
-	if (!local_copy_flush_store(flush, &fault))
+	if (!checkpoint_job_save_state(flush, &fault))
 		return;
 	log_line(&flush->copy->instance->log, LOG_ERR, "%s", fault.reason);
 	local_copy_checkpoint_soon(flush->copy, false);
 }
 
-static void local_copy_flush_start(void *data)
+static void checkpoint_job_start(void *data)
 {
-	static const struct blocking_job_ops ops = {local_copy_flush_run, local_copy_flush_done,
-						    free};
+	static const struct blocking_job_ops ops = {checkpoint_job_sync, checkpoint_job_done, free};
 	struct local_copy *copy = data;
-	struct local_copy_flush *flush = copy->checkpoint ? NULL : malloc(sizeof(*flush));
+	struct checkpoint_job *flush = copy->checkpoint ? NULL : malloc(sizeof(*flush));
 
 	if (flush) {
-		*flush = local_copy_flush_open(copy);
+		*flush = checkpoint_job_init(copy);
 		if (!blocking_job_start(copy->instance->loop, &ops, flush, &copy->checkpoint, NULL))
 			return;
 		cleanup_close(&flush->directory);
 		free(flush);
 	}
-	loop_timer_set(&copy->checkpoint_timer, LOCAL_COPY_RETRY_DELAY_MS);
+	loop_timer_set(&copy->checkpoint_timer, CHECKPOINT_RETRY_DELAY_MS);
 }
 
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 {
-	struct local_copy_flush flush = local_copy_flush_open(copy);
+	struct checkpoint_job flush = checkpoint_job_init(copy);
 
 	blocking_job_abandon(&copy->checkpoint);
 	loop_timer_clear(&copy->checkpoint_timer);
-	local_copy_flush_run(&flush);
-	return local_copy_flush_store(&flush, fault);
+	checkpoint_job_sync(&flush);
+	return checkpoint_job_save_state(&flush, fault);
 }
 
 void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
@@ -153,8 +152,7 @@ void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
 
 void local_copy_open(struct local_copy *copy)
 {
-	loop_timer_init(&copy->checkpoint_timer, copy->instance->loop, local_copy_flush_start,
-			copy);
+	loop_timer_init(&copy->checkpoint_timer, copy->instance->loop, checkpoint_job_start, copy);
 	copy->instance->ctx.history = &copy->history;
 	copy->instance->ctx.receipts_basis = &copy->basis;
 	copy->instance->ctx.lineage = &copy->state.lineage;

@@ -22,11 +22,11 @@
 static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
 {
 	return d->copy.state.missed.generation && !node_table_find_source(&d->cluster.node_table) &&
-	       score_check_copy(d, fault);
+	       score_check_promotable(d, fault);
 }
 
 /* Selects the most urgent message for a status. */
-static void daemon_select_message(const struct daemon *d, const char *error, struct status *s)
+static void select_status_text(const struct daemon *d, const char *error, struct status *s)
 {
 	static const char prefix[] = "the source ";
 	const char *hook = d->instance.hooks.error;
@@ -78,7 +78,7 @@ struct status daemon_status(const struct daemon *d)
 		.score = score_calculate(d),
 	};
 
-	daemon_select_message(d, target.error, &status);
+	select_status_text(d, target.error, &status);
 	return status;
 }
 

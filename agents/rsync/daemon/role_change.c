@@ -246,7 +246,7 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 	if (source && source->node != own)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "%s is still the source",
 				 instance_node_name(&d->instance, source->node));
-	if (score_check_copy(d, fault))
+	if (score_check_promotable(d, fault))
 		return -ESTALE;
 	if (node_table_count_better_copies(node_table, own) &&
 	    clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed <

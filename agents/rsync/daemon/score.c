@@ -18,7 +18,7 @@
 #define PREFERRED_SOURCE_TIMEOUT_S 20
 
 /* Returns 0 if the local copy may be promoted, or -ESTALE with the fault (may be NULL) set. */
-int score_check_copy(const struct daemon *d, struct fault *fault)
+int score_check_promotable(const struct daemon *d, struct fault *fault)
 {
 	const char *directory = d->instance.config->directory;
 	const struct local_copy *copy = &d->copy;
@@ -65,7 +65,7 @@ static bool score_is_undecided(const struct daemon *d)
 
 int score_calculate(const struct daemon *d)
 {
-	if (score_check_copy(d, NULL) || score_is_undecided(d))
+	if (score_check_promotable(d, NULL) || score_is_undecided(d))
 		return SCORE_NEVER_PROMOTE;
 	if (!d->cluster.all_states_received && d->role != ROLE_SOURCE)
 		return SCORE_NEVER_PROMOTE;

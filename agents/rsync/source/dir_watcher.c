@@ -61,7 +61,7 @@ static bool dir_watcher_awaits_close(const struct dir_watcher *watcher, const ch
 	return S_ISREG(st.stx_mode) && st.stx_nlink == 1;
 }
 
-void dir_watcher_note_present(struct dir_watcher *watcher, const char *path)
+void top_level_entry_add(struct dir_watcher *watcher, const char *path)
 {
 	struct top_level_entries *e = &watcher->top_level_entries;
 
@@ -72,7 +72,7 @@ void dir_watcher_note_present(struct dir_watcher *watcher, const char *path)
 	e->count += !e->overflowed;
 }
 
-void dir_watcher_note_deleted(struct dir_watcher *watcher, const char *path, bool directory)
+void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool directory)
 {
 	struct top_level_entries *e = &watcher->top_level_entries;
 	const int64_t appeared = strchr(path, '/') ? 0 : path_times_get(&e->names, path);
@@ -129,12 +129,12 @@ static struct watched_dir *inotify_find(const struct dir_watcher *watcher, int w
 }
 
 /* Appends the directory's relative path and a slash; nothing for the top directory. */
-static void inotify_path(const struct dir_watcher *watcher, const struct watched_dir *w,
-			 struct buf *path)
+static void inotify_append_path(const struct dir_watcher *watcher, const struct watched_dir *w,
+				struct buf *path)
 {
 	if (!w || !w->parent)
 		return;
-	inotify_path(watcher, inotify_find(watcher, w->parent), path);
+	inotify_append_path(watcher, inotify_find(watcher, w->parent), path);
 	buf_adds(path, w->name);
 	buf_adds(path, "/");
 }
@@ -303,7 +303,7 @@ static void inotify_recheck_moved_name(struct dir_watcher *watcher, int parent, 
 	if (!mode || filter_excludes_entry(watcher->filter, path, S_ISDIR(mode)))
 		return;
 	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
-	dir_watcher_note_present(watcher, path);
+	top_level_entry_add(watcher, path);
 	if (S_ISDIR(mode))
 		inotify_watch(watcher, parent, path, true);
 }
@@ -315,16 +315,16 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	const bool gone = event->mask & (IN_DELETE | IN_MOVED_FROM);
 	AUTO_BUF struct buf path = BUF_INIT;
 
-	inotify_path(watcher, parent, &path);
+	inotify_append_path(watcher, parent, &path);
 	buf_adds(&path, event->name);
 	if (filter_excludes_entry(watcher->filter, path.data, directory) ||
 	    (event->mask & IN_CREATE && dir_watcher_awaits_close(watcher, path.data)))
 		return;
 	if (gone) {
-		dir_watcher_note_deleted(watcher, path.data, directory);
+		top_level_entry_remove(watcher, path.data, directory);
 		changes_add(changes, CHANGE_DELETED, path.data);
 	} else {
-		dir_watcher_note_present(watcher, path.data);
+		top_level_entry_add(watcher, path.data);
 		changes_add(changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path.data);
 	}
 	if (directory && event->mask & (IN_CREATE | IN_MOVED_TO))
@@ -377,7 +377,7 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 			continue;
 		w->queued = false;
 		done++;
-		inotify_path(watcher, inotify_find(watcher, w->parent), &path);
+		inotify_append_path(watcher, inotify_find(watcher, w->parent), &path);
 		buf_adds(&path, w->name);
 		r = buf_error(&path) ?
 			    -ENOMEM :
@@ -427,8 +427,8 @@ static void fanotify_queue_directory(struct buf *pending, const char *path, stru
  * Builds the event's relative path. Returns false if it is outside the watched
  * directory, or if its parent directory was deleted (that deletion has its own event).
  */
-static bool fanotify_path(struct dir_watcher *watcher, const struct fanotify_event_info_fid *info,
-			  struct buf *relative)
+static bool fanotify_resolve_path(struct dir_watcher *watcher,
+				  const struct fanotify_event_info_fid *info, struct buf *relative)
 {
 	const struct file_handle *handle = (const struct file_handle *)info->handle;
 	const char *name = (const char *)handle->f_handle + handle->handle_bytes;
@@ -459,14 +459,14 @@ static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, c
 	if (filter_excludes_path(watcher->filter, path, directory))
 		return;
 	if (mask & (FAN_DELETE | FAN_MOVED_FROM))
-		dir_watcher_note_deleted(watcher, path, directory);
+		top_level_entry_remove(watcher, path, directory);
 	/* The kernel merges the events of one name, so only the current state counts. */
 	mode = dir_watcher_stat(watcher, path).stx_mode;
 	if (!mode) {
 		changes_add(changes, CHANGE_DELETED, path);
 		return;
 	}
-	dir_watcher_note_present(watcher, path);
+	top_level_entry_add(watcher, path);
 	/* A new file is reported when it is closed. */
 	if (!(mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
 	    dir_watcher_awaits_close(watcher, path))
@@ -487,7 +487,7 @@ static void fanotify_handle_event(struct dir_watcher *watcher, const void *bytes
 		dir_watcher_on_overflow(watcher, changes);
 	else if (event->event_len > sizeof(*event) &&
 		 info->hdr.info_type == FAN_EVENT_INFO_TYPE_DFID_NAME &&
-		 fanotify_path(watcher, info, &path))
+		 fanotify_resolve_path(watcher, info, &path))
 		fanotify_report_change(watcher, event->mask, path.data, changes);
 }
 
@@ -550,7 +550,7 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 	for (; walk_next(&walk); walk.descend = false) {
 		if (walk.excluded)
 			continue;
-		dir_watcher_note_present(watcher, e->path);
+		top_level_entry_add(watcher, e->path);
 		if (changes)
 			changes_add(changes, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE,
 				    e->path);

@@ -88,8 +88,8 @@ void dir_watcher_set_baseline(struct dir_watcher *watcher);
 struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watcher);
 
 /* For the backends: these keep top_level_entries up to date. They ignore paths below the top directory. */
-void dir_watcher_note_present(struct dir_watcher *watcher, const char *path);
-void dir_watcher_note_deleted(struct dir_watcher *watcher, const char *path, bool directory);
+void top_level_entry_add(struct dir_watcher *watcher, const char *path);
+void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool directory);
 
 /*
  * Lists one directory ("" for the top), and queues its subdirectories. Unless `changes` is NULL, its

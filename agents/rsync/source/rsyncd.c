@@ -38,7 +38,7 @@
 
 #define STUNNEL_PROGRAM "/usr/bin/stunnel"
 #define SLEEP_PROGRAM "/bin/sleep"
-#define RSYNCD_CWD "/proc/self/cwd"
+#define RSYNCD_CWD_PATH "/proc/self/cwd"
 #define RSYNCD_CONF_SIZE_MAX 65536
 #define RSYNCD_PROBE_INTERVAL_MS 10
 #define RSYNCD_POLL_INTERVAL_MS 5000  /* interval of checks for abandoned connections */
@@ -113,7 +113,7 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 	if (config->transport == CONFIG_TRANSPORT_SSH)
 		buf_addf(&conf, "path = /proc/%d/cwd\n", (int)child_pid(server->child));
 	else
-		buf_addf(&conf, "path = %s\n", server->serves_cwd ? RSYNCD_CWD : path);
+		buf_addf(&conf, "path = %s\n", server->serves_cwd ? RSYNCD_CWD_PATH : path);
 	buf_adds(&conf,
 		 "read only = yes\nlist = no\nrefuse options = " RSYNCD_REFUSED_OPTIONS "\n");
 	/* This is the maximum; each target requests the timeout that it needs. */
@@ -357,7 +357,7 @@ static int rsyncd_chdir(struct rsyncd *server, struct fault *fault)
 	return 0;
 }
 
-static int rsyncd_run(struct rsyncd *server, struct fault *fault);
+static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault);
 
 static void rsyncd_on_timer(void *data)
 {
@@ -366,7 +366,7 @@ static void rsyncd_on_timer(void *data)
 
 	if (server->child) {
 		rsyncd_probe_readiness(server);
-	} else if (rsyncd_run(server, &fault)) {
+	} else if (rsyncd_spawn_or_adopt(server, &fault)) {
 		server->ops.failed(&fault, server->data);
 		loop_timer_set(&server->timer, retry_delay_ms(++server->failures));
 	}
@@ -399,7 +399,7 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 }
 
 /* With transport=ssh, a process only holds the directory, and sshd's rsync enters it through /proc. */
-static int rsyncd_run(struct rsyncd *server, struct fault *fault)
+static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 {
 	static const struct child_ops ops = {.output = rsyncd_on_output, .done = rsyncd_on_exit};
 	const struct rsync_config *config = server->ctx->config;
@@ -426,7 +426,7 @@ static int rsyncd_run(struct rsyncd *server, struct fault *fault)
 	if (!child_adopt(server->ctx->loop, &ops, server, &server->child))
 		/* A server that an earlier release has started does not run in the directory. */
 		server->serves_cwd = !file_read(server->conf, RSYNCD_CONF_SIZE_MAX, &conf) &&
-				     strstr(conf.data, "\npath = " RSYNCD_CWD "\n");
+				     strstr(conf.data, "\npath = " RSYNCD_CWD_PATH "\n");
 	else if (!ssh && rsyncd_port_is_used(server)) /* rsync would not name the other program */
 		r = other_resource_report_port_in_use(server->ctx->run_prefix, config, fault);
 	else
@@ -459,7 +459,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 	(void)snprintf(server->conf, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_prefix);
 	(void)snprintf(server->tls_conf, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX, ctx->run_prefix);
 	(void)snprintf(server->secrets, PATH_MAX, "%s" RSYNCD_SECRETS_SUFFIX, ctx->run_prefix);
-	r = rsyncd_run(server, fault);
+	r = rsyncd_spawn_or_adopt(server, fault);
 	if (!r)
 		*ret_rsyncd = TAKE(server);
 	return r;

@@ -122,7 +122,7 @@ struct source {
 
 /* The inventory -------------------------------------------------------------------------------- */
 
-static void inventory_save(struct inventory *i)
+static void inventory_save_replaced(struct inventory *i)
 {
 	i->replaced_unsaved = !replaced_save(&i->replaced, i->top_fd);
 }
@@ -155,7 +155,7 @@ static void inventory_add_backdated(struct inventory *i, const char *path, long 
 	inventory_add_replaced(i, part, now);
 }
 
-static void inventory_note_events(struct inventory *i, const struct changes *changes)
+static void inventory_record_events(struct inventory *i, const struct changes *changes)
 {
 	const long long now = time(NULL);
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
@@ -257,7 +257,7 @@ static void inventory_scan_step(void *data)
 		receipts_end_expiry(i->receipts);
 	if (i->finds_replaced) {
 		i->replaced.scanning = false;
-		inventory_save(i);
+		inventory_save_replaced(i);
 	}
 	if (i->rescan)
 		inventory_start_scan(i);
@@ -265,7 +265,7 @@ static void inventory_scan_step(void *data)
 		inventory_end_scan(i);
 }
 
-static void inventory_note_announced(struct inventory *i, const struct changes *changes)
+static void inventory_issue_receipts(struct inventory *i, const struct changes *changes)
 {
 	AUTO_CLOSE int receipts = receipts_open(i->ctx->config->directory, false);
 	const bool scan = changes->full || receipts < 0;
@@ -304,7 +304,7 @@ static void inventory_open_directory(struct inventory *i, bool first)
 	    st.st_ctime > i->replaced.all_replaced_at)
 		i->replaced.all_replaced_at = st.st_ctime;
 	i->replaced.scanning = true;
-	inventory_save(i);
+	inventory_save_replaced(i);
 }
 
 /* The directory -------------------------------------------------------------------------------- */
@@ -389,7 +389,7 @@ static void source_restore_token(void *data)
 	if (source_check_directory(s, &fault) == GUARD_TOKEN_MISSING &&
 	    guard_set_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->failing(&fault, s->data);
-	inventory_save(&s->inventory);
+	inventory_save_replaced(&s->inventory);
 }
 
 /*
@@ -427,7 +427,7 @@ static bool source_can_announce(struct source *s)
 	if (r != GUARD_DIR_UNCHANGED)
 		return false;
 	if (!s->token_missing_since && s->inventory.replaced_unsaved)
-		inventory_save(&s->inventory);
+		inventory_save_replaced(&s->inventory);
 	if (s->emptied_at) {
 		dir_watcher_set_baseline(s->watcher);
 		s->emptied_at = 0;
@@ -462,13 +462,13 @@ static bool source_expects_deletions(struct source *s)
 	return false;
 }
 
-static const struct changes source_everything = {.full = true};
+static const struct changes full_sync_request = {.full = true};
 
 static bool source_send_changes(struct source *s, const struct changes *changes)
 {
 	if (!s->ops->announce(changes, s->data))
 		return false;
-	inventory_note_announced(&s->inventory, changes);
+	inventory_issue_receipts(&s->inventory, changes);
 	return true;
 }
 
@@ -490,10 +490,11 @@ static bool source_has_hard_link(const struct source *s, const struct changes *c
 static bool source_announce_changes(struct source *s, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
-		unreplicated_scan_note_change(s->ctx->unreplicated_scan, changes->items[i].path);
+		unreplicated_scan_detect_database(s->ctx->unreplicated_scan,
+						  changes->items[i].path);
 	return source_send_changes(s, changes) &&
 	       (!s->ctx->config->hard_links || !source_has_hard_link(s, changes) ||
-		source_send_changes(s, &source_everything));
+		source_send_changes(s, &full_sync_request));
 }
 
 /* Announces the existing paths, and keeps the deletions for later. */
@@ -591,7 +592,7 @@ static void source_check_watcher(struct source *s)
 	}
 }
 
-static void source_step(void *data)
+static void source_read_watcher(void *data)
 {
 	struct source *s = data;
 	AUTO_CHANGES struct changes seen = CHANGES_INIT(0);
@@ -603,7 +604,7 @@ static void source_step(void *data)
 		(void)source_can_announce(s);
 		return;
 	}
-	inventory_note_events(&s->inventory, &seen);
+	inventory_record_events(&s->inventory, &seen);
 	source_check_watcher(s);
 	if (r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->step_timer, 0);
@@ -633,7 +634,7 @@ static void source_flush_step(void *data)
 		}
 	}
 	if (s->watcher)
-		source_step(s);
+		source_read_watcher(s);
 	if (!s->flushing || !source_can_announce(s)) {
 		source_end_flush(s);
 		return;
@@ -641,7 +642,7 @@ static void source_flush_step(void *data)
 	if (!s->changes.full)
 		changes_add_all(&s->open_files, &s->changes);
 	if ((s->open_files.count && !source_send_changes(s, &s->open_files)) ||
-	    !source_send_changes(s, &source_everything)) {
+	    !source_send_changes(s, &full_sync_request)) {
 		loop_timer_set(&s->flush_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
@@ -666,7 +667,7 @@ void source_flush(struct source *s)
 
 static void source_on_watcher_readable(int fd, short events, void *data)
 {
-	source_step(data);
+	source_read_watcher(data);
 }
 
 /*
@@ -734,7 +735,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 					   .top_fd = -1,
 					   .receipts = -1},
 			     .changes = CHANGES_INIT((size_t)ctx->config->list_max)};
-	loop_timer_init(&s->step_timer, ctx->loop, source_step, s);
+	loop_timer_init(&s->step_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
 	loop_timer_init(&s->flush_timer, ctx->loop, source_flush_step, s);
 	loop_timer_init(&s->token_timer, ctx->loop, source_restore_token, s);

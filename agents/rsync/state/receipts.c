@@ -322,12 +322,12 @@ void receipts_remove(int fd, const struct entry *e)
 		receipts_erase(fd, hash_text(e->path));
 }
 
-void receipts_mark_added(int fd, const char *path)
+void receipts_mark_new_directory(int fd, const char *path)
 {
 	receipts_insert(fd, hash_text(path), NULL);
 }
 
-bool receipts_was_added(int fd, const char *path)
+bool receipts_is_new_directory(int fd, const char *path)
 {
 	struct position stamp;
 

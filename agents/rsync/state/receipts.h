@@ -64,8 +64,8 @@ void receipts_end_expiry(int receipts);
  * Marks a directory that was created after the initial synchronization. It may be a new release of
  * a deployed application (rsync/target/deletions.c).
  */
-void receipts_mark_added(int receipts, const char *path);
-bool receipts_was_added(int receipts, const char *path);
+void receipts_mark_new_directory(int receipts, const char *path);
+bool receipts_is_new_directory(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
 #define RECEIPTS_NO_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */

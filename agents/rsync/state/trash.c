@@ -106,7 +106,7 @@ static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 }
 
 /* Returns the entry's share of the disk space of its inode. */
-static uint64_t trash_bytes(const struct entry *e)
+static uint64_t trash_entry_bytes(const struct entry *e)
 {
 	return e->st.stx_blocks * 512 / (entry_is_directory(e) ? 1 : MAX(e->st.stx_nlink, 1));
 }
@@ -116,8 +116,8 @@ static uint64_t trash_bytes(const struct entry *e)
  * automatic limit does not count the largest set, so that one mass deletion always fits. Apart from
  * that set, the trash takes at most half of the space that other files leave.
  */
-static uint64_t trash_excess(const struct trash_usage *u, const struct trash_disk_space *d,
-			     uint64_t limit)
+static uint64_t trash_cost_over_limit(const struct trash_usage *u, const struct trash_disk_space *d,
+				      uint64_t limit)
 {
 	const uint64_t rest = u->cost - u->largest;
 	uint64_t allowed = ((uint64_t)MAX(d->spare_bytes, 0) + rest) / 2, excess;
@@ -154,7 +154,7 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
 				continue;
 			evicted += !old;
 			if (entry_is_directory(&walk.entry) || walk.entry.st.stx_nlink == 1) {
-				d.spare_bytes += (int64_t)trash_bytes(&walk.entry);
+				d.spare_bytes += (int64_t)trash_entry_bytes(&walk.entry);
 				d.spare_inodes++;
 			}
 		}
@@ -227,7 +227,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 		while (walk_next_replicated(&walk)) {
 			const struct entry *e = &walk.entry;
 			const char *path = strchr(e->path, '/');
-			const uint64_t cost = MAX(trash_bytes(e), min_cost);
+			const uint64_t cost = MAX(trash_entry_bytes(e), min_cost);
 			/* Newer trash elsewhere counts a little, so that age breaks ties. */
 			const unsigned rank = trash_eviction_rank(
 				newer_cost / 16 + trash_add_path_cost(s, path, i, 0));
@@ -239,7 +239,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 			}
 			if (!entry_is_directory(e))
 				(void)trash_add_path_cost(s, path, i, cost);
-			s->usage.bytes += trash_bytes(e);
+			s->usage.bytes += trash_entry_bytes(e);
 			s->usage.cost += cost;
 		}
 		s->usage.largest = MAX(s->usage.largest, s->usage.cost - newer_cost);
@@ -258,7 +258,7 @@ static bool trash_shrink(struct trash_sweep *s)
 
 	(void)trash_rank_and_evict(s, &sets, TRASH_EVICTION_RANKS, 0);
 	usage = s->usage;
-	excess = trash_excess(&usage, &disk, s->limit);
+	excess = trash_cost_over_limit(&usage, &disk, s->limit);
 	if (!excess)
 		return false;
 	for (; last && excess > s->cost_by_rank[last]; last--)
@@ -329,7 +329,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
 	      disk.spare_bytes < (int64_t)t->bytes_needed || disk.spare_inodes < 0 ||
-	      trash_excess(&t->usage, &disk, limit);
+	      trash_cost_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.cost && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
 		return;
@@ -402,8 +402,8 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 		const uint64_t min_cost =
 			trash_measure_disk(*store, config->trash_limit != 0).min_cost;
 
-		t->usage.bytes += trash_bytes(e);
-		t->usage.cost += MAX(trash_bytes(e), min_cost) + min_cost;
+		t->usage.bytes += trash_entry_bytes(e);
+		t->usage.cost += MAX(trash_entry_bytes(e), min_cost) + min_cost;
 	}
 	/* On a full disk, only deletions can free space, so they must not depend on the trash. */
 	return r > 0 || r == -ENOSPC || r == -EDQUOT ? 0 : r;

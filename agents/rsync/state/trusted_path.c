@@ -27,21 +27,21 @@ struct path_resolution {
 	char refused_name[NAME_MAX + 1];
 };
 
-static bool trusted_path_is_privileged(uid_t user)
+static bool is_privileged_user(uid_t user)
 {
 	return !user || user == geteuid();
 }
 
 static bool is_replaceable_by_others(const struct stat *parent, const struct statx *entry)
 {
-	if (!trusted_path_is_privileged(parent->st_uid))
+	if (!is_privileged_user(parent->st_uid))
 		return true;
 	return parent->st_mode & (S_IWGRP | S_IWOTH) &&
-	       !(parent->st_mode & S_ISVTX && trusted_path_is_privileged(entry->stx_uid));
+	       !(parent->st_mode & S_ISVTX && is_privileged_user(entry->stx_uid));
 }
 
 /* A rename updates the ctime. The margin allows for "ln -sfn", which renames a new link. */
-static bool trusted_path_is_unchanged(const struct statx *link)
+static bool link_was_never_renamed(const struct statx *link)
 {
 	return link->stx_ctime.tv_sec - 1 <=
 	       (link->stx_mask & STATX_BTIME ? link->stx_btime : link->stx_mtime).tv_sec;
@@ -73,10 +73,10 @@ static int trusted_path_follow(struct path_resolution *at, const char *name, int
 	if (++at->links > TRUSTED_PATH_SYMLINKS_MAX)
 		return -ELOOP;
 	trusted = !at->replaceable_by_others || trusted_path_is_snapshot(name, text);
-	if (trusted || trusted_path_is_privileged(st->stx_uid)) {
+	if (trusted || is_privileged_user(st->stx_uid)) {
 		r = trusted_path_walk(at, text);
 		if (r || trusted || !is_replaceable_by_others(parent, st) ||
-		    trusted_path_is_unchanged(st) ||
+		    link_was_never_renamed(st) ||
 		    (parent->st_uid && !fstat(at->directory, &reached) &&
 		     reached.st_uid == parent->st_uid))
 			return r;
@@ -86,7 +86,7 @@ static int trusted_path_follow(struct path_resolution *at, const char *name, int
 }
 
 /* The component is inspected through its descriptor, so that it cannot change after the check. */
-static int trusted_path_step(struct path_resolution *at, const char *name)
+static int trusted_path_open_component(struct path_resolution *at, const char *name)
 {
 	AUTO_CLOSE int next =
 		openat(at->directory, name, O_PATH | O_NOFOLLOW | O_DIRECTORY | O_CLOEXEC);
@@ -118,7 +118,7 @@ static int trusted_path_walk(struct path_resolution *at, const char *path)
 		at->directory = open(*path == '/' ? "/" : ".", O_PATH | O_CLOEXEC);
 	}
 	for (char *rest = copy, *name; !r && (name = strsep(&rest, "/"));)
-		r = *name ? trusted_path_step(at, name) : 0;
+		r = *name ? trusted_path_open_component(at, name) : 0;
 	return r;
 }
 
@@ -146,8 +146,9 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 	return fault_errno(fault, r, "cannot open %s", path);
 }
 
-static int trusted_path_parent(const char *path, int (*get)(const char *, int *, struct fault *),
-			       int *ret_dir, struct fault *fault)
+static int trusted_path_apply_to_parent(const char *path,
+					int (*get)(const char *, int *, struct fault *),
+					int *ret_dir, struct fault *fault)
 {
 	const char *slash = strrchr(path, '/');
 	AUTO_FREE char *parent = strndup(path, slash > path ? (size_t)(slash - path) : 1);
@@ -157,7 +158,7 @@ static int trusted_path_parent(const char *path, int (*get)(const char *, int *,
 
 int trusted_path_open_parent(const char *path, int *ret_dir, struct fault *fault)
 {
-	return trusted_path_parent(path, trusted_path_open, ret_dir, fault);
+	return trusted_path_apply_to_parent(path, trusted_path_open, ret_dir, fault);
 }
 
 int trusted_path_make(const char *path, int *ret_dir, struct fault *fault)
@@ -167,7 +168,7 @@ int trusted_path_make(const char *path, int *ret_dir, struct fault *fault)
 
 	if (!r)
 		return 0;
-	if (r == -ENOENT && !trusted_path_parent(path, trusted_path_make, &parent, NULL))
+	if (r == -ENOENT && !trusted_path_apply_to_parent(path, trusted_path_make, &parent, NULL))
 		(void)mkdirat(parent, strrchr(path, '/') + 1, 0755);
 	return trusted_path_open(path, ret_dir, fault);
 }

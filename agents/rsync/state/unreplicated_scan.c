@@ -44,7 +44,7 @@ static void unreplicated_scan_report(const struct unreplicated_scan *s, struct b
 	buf_adds(result, text->data);
 }
 
-void unreplicated_scan_note_change(struct unreplicated_scan *s, const char *path)
+void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *path)
 {
 	const char *suffix = s && s->source ? strrchr(path, '-') : NULL;
 	const bool journal = suffix && (!strcmp(suffix, "-wal") || !strcmp(suffix, "-journal"));
@@ -101,7 +101,7 @@ static void unreplicated_scan_step(void *data)
 	while (!deadline_passed(&slice) && (more = walk_next(&s->walk))) {
 		const char *reason = s->walk.excluded ? NULL : unreplicated_reason(s);
 
-		unreplicated_scan_note_change(s, s->walk.entry.path);
+		unreplicated_scan_detect_database(s, s->walk.entry.path);
 		if (reason && s->count++ < REPORTED_PATHS_MAX)
 			buf_addf(&s->omitted_so_far, "%s%s (%s)",
 				 s->omitted_so_far.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,

@@ -42,7 +42,7 @@ void unreplicated_scan_run_if_due(struct unreplicated_scan *scan);
 
 /* The following functions do nothing if `scan` is NULL. */
 void unreplicated_scan_set_role(struct unreplicated_scan *scan, bool source);
-void unreplicated_scan_note_change(struct unreplicated_scan *scan, const char *path);
+void unreplicated_scan_detect_database(struct unreplicated_scan *scan, const char *path);
 
 /* Updates the results now, if that takes only a moment. */
 void unreplicated_scan_refresh(struct unreplicated_scan *scan);

@@ -140,8 +140,8 @@ static enum deletion_class deletions_classify_release(const struct deletions *d,
 		    deletions_dir_resembles_sibling(d, root, sibling->path))
 			return DELETION_UNCOUNTED;
 		if (class == DELETION_DATA_LOSS && size >= limit / 10 &&
-		    (receipts_was_added(in->receipts, sibling->path) ||
-		     receipts_was_added(in->receipts, root)) &&
+		    (receipts_is_new_directory(in->receipts, sibling->path) ||
+		     receipts_is_new_directory(in->receipts, root)) &&
 		    deletions_dir_resembles_sibling(d, root, sibling->path))
 			class = DELETION_OLD_RELEASE;
 	}

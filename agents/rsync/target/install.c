@@ -244,7 +244,7 @@ void install_close(struct install *in)
 }
 
 /* Everything that one pass displaces is in one set, dated by its first entry. */
-static const struct conflicts_set *install_conflict_set(struct install *in)
+static const struct conflicts_set *install_get_conflict_set(struct install *in)
 {
 	if (!in->set.time)
 		in->set.time = time(NULL);
@@ -268,7 +268,7 @@ static int install_save_conflict(struct install *in, const struct entry *e,
 		in->conflict_bytes = conflicts_usage(in->conflict_store);
 	if (limit && !in->unlimited && in->conflict_bytes >= limit)
 		return -ENOBUFS;
-	r = conflicts_save(in->conflict_store, install_conflict_set(in), in->top_fd, e, false);
+	r = conflicts_save(in->conflict_store, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;
 	in->conflict_bytes += conflicts_entry_usage(e);
@@ -280,7 +280,7 @@ static int install_save_conflict(struct install *in, const struct entry *e,
 	return 0;
 }
 
-static bool install_has_content(const struct entry *e)
+static bool is_file_or_link(const struct entry *e)
 {
 	return entry_is_file(e) || entry_is_link(e);
 }
@@ -295,7 +295,7 @@ static int install_save_if_local(struct install *in, const struct entry *e,
 	bool differs;
 	int r;
 
-	if (!install_has_content(e) || receipts_has(in->receipts, e))
+	if (!is_file_or_link(e) || receipts_has(in->receipts, e))
 		return 0;
 	differs = !successor || !entry_same_content(e, successor);
 	r = differs ? install_save_conflict(in, e, quota) : 0;
@@ -306,8 +306,8 @@ static int install_save_if_local(struct install *in, const struct entry *e,
 
 static int install_save_to_trash(struct install *in, int top_fd, const struct entry *e)
 {
-	return install_has_content(e) || entry_is_directory(e) ?
-		       trash_put(in->ctx, &in->trash, install_conflict_set(in), top_fd, e) :
+	return is_file_or_link(e) || entry_is_directory(e) ?
+		       trash_put(in->ctx, &in->trash, install_get_conflict_set(in), top_fd, e) :
 		       0;
 }
 
@@ -358,7 +358,7 @@ static int install_recheck_displaced(struct install *in, struct entry *e)
 
 /* Installing ----------------------------------------------------------------------------------- */
 
-static int install_note_change(const struct install *in, const char *path)
+static int install_trigger_hooks(const struct install *in, const char *path)
 {
 	if (in->ctx->hooks)
 		hooks_match_path(in->ctx->hooks, path);
@@ -381,7 +381,7 @@ static int install_displace_contents(struct install *in, const char *path, enum 
 		else if (phase == INSTALL_PHASE_PRESERVE)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_recheck_displaced(in, &walk.entry)))
-			in->deleted += (size_t)install_note_change(in, walk.entry.path);
+			in->deleted += (size_t)install_trigger_hooks(in, walk.entry.path);
 	}
 	return r < 0 ? r : walk.error;
 }
@@ -456,7 +456,7 @@ static int install_lookup(const struct install *in, const char *path, struct ent
 
 static bool install_same_special_file(const struct entry *a, const struct entry *b)
 {
-	return !install_has_content(a) && !entry_is_directory(a) &&
+	return !is_file_or_link(a) && !entry_is_directory(a) &&
 	       (a->st.stx_mode & S_IFMT) == (b->st.stx_mode & S_IFMT) &&
 	       a->st.stx_rdev_major == b->st.stx_rdev_major &&
 	       a->st.stx_rdev_minor == b->st.stx_rdev_minor;
@@ -483,7 +483,7 @@ static int install_update_special_file(struct install *in, const struct entry *s
 	    chmod(path, to->stx_mode & 07777) < 0 || utimensat(AT_FDCWD, path, times, 0) < 0)
 		return install_fail(in, "update", live->path, -errno);
 	receipts_remove(in->receipts, live);
-	return install_note_change(in, live->path);
+	return install_trigger_hooks(in, live->path);
 }
 
 /*
@@ -527,7 +527,7 @@ int install_entry(struct install *in, const char *path)
 	else if (r == -ENOENT && live.parent >= 0)
 		r = install_move(&staged, &live);
 	if (!r)
-		return install_note_change(in, path);
+		return install_trigger_hooks(in, path);
 	receipts_remove(in->receipts, &arriving);
 	return install_fail(in, "install", path, r == -EXDEV ? -EBUSY : r);
 }
@@ -607,7 +607,7 @@ static int install_create_directory(struct install *in, const char *path)
 		return r ? r : -ENOTDIR;
 	receipts_add(in->receipts, &live);
 	if (missing && in->initial_sync_done)
-		receipts_mark_added(in->receipts, path);
+		receipts_mark_new_directory(in->receipts, path);
 	return missing;
 }
 
@@ -624,7 +624,7 @@ int install_directory(struct install *in, const char *path)
 	if (r < 0)
 		return r == -EXDEV ? 0 :
 				     install_fail(in, "update directory", *path ? path : ".", r);
-	return *path && (r || created) ? install_note_change(in, path) : r;
+	return *path && (r || created) ? install_trigger_hooks(in, path) : r;
 }
 
 void install_revoke_receipt(struct install *in, const struct entry *staged,
@@ -650,7 +650,7 @@ void install_keep_existing_file(struct install *in, const struct stage_seed *see
 				stage_is_intact(seed, staged) && !entry_has_writer(staged))
 		receipts_add(in->receipts, staged);
 	if (updated)
-		(void)install_note_change(in, staged->path);
+		(void)install_trigger_hooks(in, staged->path);
 }
 
 /* Deleting ------------------------------------------------------------------------------------- */
@@ -707,5 +707,5 @@ int install_remove(struct install *in, const char *path, bool renamed)
 	if (r)
 		return install_fail(in, "delete", path, r);
 	in->deleted++;
-	return install_note_change(in, path);
+	return install_trigger_hooks(in, path);
 }

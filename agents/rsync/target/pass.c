@@ -51,7 +51,7 @@ static void pass_set_outcome(struct pass *p, enum outcome outcome, const char *r
 	(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", reason);
 }
 
-static void pass_note_install_error(struct pass *p)
+static void pass_report_install_error(struct pass *p)
 {
 	const bool disk_full = p->install.error == -ENOSPC || p->install.error == -EDQUOT;
 
@@ -134,7 +134,8 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  * each full pass, which left no local file behind. On the source, they replicated open files only
  * in the targets' periodic full passes, so two intervals are subtracted.
  */
-static int64_t adoption_verified_until(const struct daemon_context *ctx, const struct entry *token)
+static int64_t adoption_replicated_before(const struct daemon_context *ctx,
+					  const struct entry *token)
 {
 	const int64_t served = ctx->history->source_until - 2 * ctx->config->interval * 1000000;
 
@@ -154,7 +155,7 @@ static bool adoption_start(struct pass *p)
 	if (generation == p->options.generation && !p->options.conflicts && !p->basis->unclean)
 		return false;
 	if (generation == RECEIPTS_NO_GENERATION && has_token && !p->options.conflicts)
-		p->replicated_before = adoption_verified_until(p->ctx, &token);
+		p->replicated_before = adoption_replicated_before(p->ctx, &token);
 	walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
 	return true;
 }
@@ -549,7 +550,7 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 							NULL;
 	struct fault fault = FAULT_INIT;
 
-	pass_note_install_error(p);
+	pass_report_install_error(p);
 	if (!pass_may_switch_snapshot(p) ||
 	    (p->install.error && p->result.outcome == OUTCOME_DISK_FULL))
 		return PASS_END;
@@ -633,7 +634,7 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
  * Turns a batch into a full pass, to decide on its deletions. The announced paths do not show what
  * has replaced the deleted ones; a full comparison does.
  */
-static enum pass_step pass_become_full(struct pass *p)
+static enum pass_step pass_upgrade_to_full(struct pass *p)
 {
 	struct fault fault = FAULT_INIT;
 	const long long started = p->transfer.started;
@@ -659,7 +660,7 @@ static enum pass_step pass_check_deletion_limits(struct pass *p)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_paths,
 					     (size_t)p->result.path_count);
 	else if (!deletions_evaluate_batch(&p->transfer.deletions))
-		return pass_become_full(p);
+		return pass_upgrade_to_full(p);
 	p->result.losses = p->transfer.deletions.losses;
 	p->result.pruned = p->transfer.deletions.pruned;
 	transfer_start_cutover(&p->transfer, p->directory.data);
@@ -783,7 +784,7 @@ static void pass_finish(void *data)
 
 	if (p->stopping)
 		pass_set_outcome(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
-	pass_note_install_error(p);
+	pass_report_install_error(p);
 	if (p->options.full && result->outcome == OUTCOME_DONE) {
 		if (p->transfer.hidden_by_mount && !p->ctx->history->hidden_by_mount)
 			log_line(

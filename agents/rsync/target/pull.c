@@ -386,7 +386,7 @@ static void pull_request_path(struct pull *pull, const char *path)
 	buf_add(&pull->input, path, strlen(path) + 1);
 }
 
-static void pull_request_unlisted(struct pull *pull)
+static void pull_request_remaining(struct pull *pull)
 {
 	for (size_t i = 0; pull->options.paths && i < pull->options.paths->count; i++)
 		if (pull->progress[i] == PULL_PATH_UNLISTED)
@@ -451,14 +451,14 @@ static int pull_prepare_next(struct pull *pull)
 		pull->outcome = OUTCOME_DONE;
 		pull->run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
-		pull_request_unlisted(pull);
+		pull_request_remaining(pull);
 		if (!pull_fits_on_disk(pull))
 			pull->run = PULL_RUN_LIST_MISSING;
 	} else if ((bytes = pull_request_chunk(pull))) {
 		pull->run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->failed) {
 		pull->run = PULL_RUN_LIST_MISSING;
-		pull_request_unlisted(pull);
+		pull_request_remaining(pull);
 	}
 	if (buf_error(&pull->input) || pull_build_argv(pull, bytes))
 		return -ENOMEM;
@@ -636,7 +636,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	if (options->fetch_replaced)
 		pull_request_path(pull, REPLACED_RECORD_PATH);
 	if (pull->progress)
-		pull_request_unlisted(pull);
+		pull_request_remaining(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (!pull->progress || buf_error(&pull->input) ||
 	    pull_build_argv(pull, stages && !options->max_size && !size ? PULL_ASSUMED_SIZE : size))

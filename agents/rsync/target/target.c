@@ -126,7 +126,7 @@ static bool target_in_sync(const struct target *t)
 	       t->state != TARGET_DIR_REJECTED && (!t->pass || t->options.full);
 }
 
-static void target_note_lag(struct target *t)
+static void target_update_lag(struct target *t)
 {
 	if (target_in_sync(t)) {
 		t->out_of_sync_since = 0;
@@ -185,7 +185,7 @@ static void target_report_status(struct target *t)
 	struct target_status status;
 	bool completed;
 
-	target_note_lag(t);
+	target_update_lag(t);
 	status = target_get_status(t);
 	/* The daemon writes the generation token now. Only from then on may the guard require it. */
 	completed = t->copy == TARGET_COPY_COMPARED && status.complete;
@@ -335,7 +335,7 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
  * A full pass that repairs something while the source announces nothing is repeated, to prove that
  * the repair has lasted. Returns false if it never does.
  */
-static bool target_converges(struct target *t)
+static bool target_check_convergence(struct target *t)
 {
 	if (!t->options.full)
 		return true;
@@ -377,7 +377,7 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 		target_requeue_paths(t);
 	} else {
 		t->state = TARGET_READY;
-		if (applied && target_converges(t))
+		if (applied && target_check_convergence(t))
 			target_on_pass_succeeded(t, result);
 		else
 			target_on_pass_failed(t);
@@ -464,7 +464,7 @@ static void target_start_next_pass(struct target *t)
 			  t->copy == TARGET_COPY_UNCOMPARED || t->sync.stage == TARGET_SYNC_WAITING;
 
 	if (t->state != TARGET_READY || t->pass) {
-		target_note_lag(t);
+		target_update_lag(t);
 		return;
 	}
 	if (full || changes_any(&t->pending) ||
@@ -481,7 +481,7 @@ static void target_start_next_pass(struct target *t)
 		target_set_options(t, false);
 		pass_prewarm_rsync(t->ctx, &t->options);
 	}
-	target_note_lag(t);
+	target_update_lag(t);
 }
 
 /* Events --------------------------------------------------------------------------------------- */

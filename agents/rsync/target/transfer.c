@@ -131,7 +131,7 @@ static void renames_add_candidate(struct renames *r, const char *root, const str
  * Returns whether the part of `path` before its suffix `key` is in the same directory as the
  * deleted path `root`.
  */
-static bool renames_is_in_place(const char *root, const char *path, const char *key)
+static bool renames_have_same_parent(const char *root, const char *path, const char *key)
 {
 	const char *slash = strrchr(root, '/');
 	const size_t parent = slash ? (size_t)(slash + 1 - root) : 0;
@@ -152,7 +152,7 @@ static const struct rename_origin *renames_take_origin_by_key(struct renames *r,
 			continue;
 		if (examined++ == RENAME_CANDIDATES_MAX)
 			break;
-		if (in_place && !renames_is_in_place(r->items[i].root, path, key))
+		if (in_place && !renames_have_same_parent(r->items[i].root, path, key))
 			continue;
 		hash_index_remove(&r->lookup, hash, i);
 		r->items[i].key = NULL;
@@ -410,7 +410,7 @@ static void transfer_record_result(struct transfer *t, enum change_kind kind,
 		history_record_new_path(t->history, live->path);
 }
 
-static void transfer_add_directory(struct transfer *t, const struct entry *live)
+static void transfer_install_directory(struct transfer *t, const struct entry *live)
 {
 	int r;
 
@@ -442,8 +442,8 @@ static void transfer_add_large_file(struct transfer *t, const struct entry *live
  * Handles a file whose seed (the hard link to the local version) rsync has kept, because the source
  * has the same content.
  */
-static void transfer_add_seed(struct transfer *t, const struct entry *staged,
-			      const struct entry *live)
+static void transfer_install_kept_seed(struct transfer *t, const struct entry *staged,
+				       const struct entry *live)
 {
 	const struct transfer_item *item = transfer_item(t, live->path);
 	const bool intact = t->complete && stage_is_intact(&item->seed, staged);
@@ -484,12 +484,12 @@ static bool transfer_is_unchanged(const struct transfer *t, const struct entry *
 	       (!entry_is_link(staged) || entry_same_content(staged, live));
 }
 
-static void transfer_add_file(struct transfer *t, const struct entry *staged,
-			      const struct entry *live)
+static void transfer_install_file(struct transfer *t, const struct entry *staged,
+				  const struct entry *live)
 {
 	large_files_forget(t->options->large_files, live->path);
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
-		transfer_add_seed(t, staged, live);
+		transfer_install_kept_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
 		path_times_drop(&t->history->grace_starts, live->path);
 	} else if (entry_is_link(staged) || entry_is_directory(live)) {
@@ -507,7 +507,7 @@ static void transfer_add_file(struct transfer *t, const struct entry *staged,
 }
 
 /* New names come first: in a log rotation, the old content must arrive before it is overwritten. */
-static void transfer_add_path(struct transfer *t, const struct change *c, bool overwrite)
+static void transfer_install_path(struct transfer *t, const struct change *c, bool overwrite)
 {
 	const struct transfer_item *item = transfer_item(t, c->path);
 	const bool directory = c->kind == CHANGE_DIRECTORY;
@@ -531,9 +531,9 @@ static void transfer_add_path(struct transfer *t, const struct change *c, bool o
 	else if (found == -ENOTDIR)
 		receipts_add(in->receipts, &staged);
 	else if (entry_is_directory(&staged))
-		transfer_add_directory(t, &live);
+		transfer_install_directory(t, &live);
 	else
-		transfer_add_file(t, &staged, &live);
+		transfer_install_file(t, &staged, &live);
 }
 
 enum pass_step transfer_install(struct pass *p)
@@ -541,9 +541,9 @@ enum pass_step transfer_install(struct pass *p)
 	struct transfer *t = &p->transfer;
 
 	if (t->added < t->listed.count) {
-		transfer_add_path(t, &t->listed.items[t->added++], false);
+		transfer_install_path(t, &t->listed.items[t->added++], false);
 	} else if (t->overwritten < t->listed.count) {
-		transfer_add_path(t, &t->listed.items[t->overwritten++], true);
+		transfer_install_path(t, &t->listed.items[t->overwritten++], true);
 	} else {
 		if (t->top_dir_listed && t->complete)
 			t->result->transferred += install_directory(t->install, "") > 0;
@@ -872,7 +872,7 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 }
 
 /* Defers a link whose destination this pass found deleted, so that the next pass reads it again. */
-static void cutover_check_link(struct transfer *t, const struct entry *live)
+static void cutover_defer_broken_link(struct transfer *t, const struct entry *live)
 {
 	AUTO_FREE char *needed = NULL;
 
@@ -952,7 +952,7 @@ enum pass_step transfer_cutover(struct pass *p)
 	} else if (t->searching_links) {
 		t->searching_links = walk_next_replicated(&t->walk);
 		if (t->searching_links)
-			cutover_check_link(t, &t->walk.entry);
+			cutover_defer_broken_link(t, &t->walk.entry);
 	} else if (t->removed < d->entries.count) {
 		const size_t i = d->entries.count - ++t->removed;
 
