@@ -58,6 +58,11 @@ bool quorum_expired(const struct quorum *quorum)
 	return quorum->expired;
 }
 
+bool quorum_is_confirmed(const struct quorum *quorum)
+{
+	return quorum->status.quorate && !quorum->expired;
+}
+
 void attribute_init(struct attribute *attribute, struct loop *loop, const char *name)
 {
 }
@@ -294,6 +299,21 @@ static void test_does_not_restart_stopped_resource(void **state)
 	assert_null(simulated_job());
 }
 
+static void test_fence_may_act_without_quorum_and_until_writes_stop(void **state)
+{
+	assert_false(write_fence_may_act(w));
+	world.quorum.expired = true;
+	assert_true(write_fence_may_act(w));
+	world.config.write_fence = false;
+	assert_false(write_fence_may_act(w));
+	world.config.write_fence = true;
+	write_fence_evaluate(w);
+	world.quorum.expired = false;
+	assert_true(write_fence_may_act(w));
+	end_job(0);
+	assert_false(write_fence_may_act(w));
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 
 int main(void)
@@ -311,6 +331,7 @@ int main(void)
 		TEST(test_reports_failure_once_when_quorum_returns),
 		TEST(test_restarts_killed_server),
 		TEST(test_does_not_restart_stopped_resource),
+		TEST(test_fence_may_act_without_quorum_and_until_writes_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -14,7 +14,6 @@
 
 #include "base/num.h"
 #include "base/owned_dir.h"
-#include "cluster/quorum.h"
 #include "host/privileges.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher/private.h"
@@ -128,21 +127,17 @@ static void health_note_commit(struct watcher *w)
 	w->health.no_commit_yet = false;
 }
 
-/* A commit that waits for its acknowledgement is already part of the position. */
-static bool status_shows_new_commit(const struct server_status *last,
-				    const struct server_status *next)
-{
-	if (last->read_only || next->read_only)
-		return false;
-	return next->semisync_source ? next->acked_commits != last->acked_commits :
-				       gtid_compare(&next->executed, &last->executed) != GTID_EQUAL;
-}
-
 void health_on_poll_done(struct watcher *w, const struct server_status *next)
 {
+	const struct server_status *last = &w->server.status;
+	/* A commit that waits for its acknowledgement is already part of the position. */
+	const bool committed = next->semisync_source ?
+				       next->acked_commits != last->acked_commits :
+				       gtid_compare(&next->executed, &last->executed) != GTID_EQUAL;
+
 	if (!w->server.has_status)
 		w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
-	else if (status_shows_new_commit(&w->server.status, next))
+	else if (committed && !last->read_only && !next->read_only)
 		health_note_commit(w);
 }
 
@@ -172,11 +167,8 @@ void health_start_commit_probe(struct watcher *w)
 	const struct server_job plan = {.run = health_probe_commit, .done = health_on_probe_done};
 
 	/* A probe that races with the write fence would become an errant transaction. */
-	if (w->fence.stopping_since >= 0 || (w->config->write_fence && w->fence.armed &&
-					     w->quorum && !quorum_is_confirmed(w->quorum)))
-		return;
-	if (w->config->commit_probe && idle && health_is_primary(w) && !w->server.result &&
-	    w->server.results.verdict == DATA_VERIFIED && !w->server.stalled &&
+	if (w->config->commit_probe && idle && !write_fence_may_act(w) && health_is_primary(w) &&
+	    !w->server.result && w->server.results.verdict == DATA_VERIFIED && !w->server.stalled &&
 	    health_check_is_due(&h->probe))
 		health_check_begin(&h->probe,
 				   server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
@@ -252,11 +244,9 @@ int health_test_storage(const struct command_line *line)
 	const char *user = line->operands[0], *datadir = line->operands[1];
 	AUTO_FREE char *copy = strdup(line->operands[2]);
 	char *rest = copy, *directory;
-	struct fault fault = FAULT_INIT;
 	int r;
 
-	if (privileges_switch_user(user, user, &(struct privileges){.no_new_privs = true},
-				   &fault) ||
+	if (privileges_switch_user(user, user, &(struct privileges){.no_new_privs = true}, NULL) ||
 	    disk_is_full(datadir, START_FREE_BYTES_MIN))
 		return EXIT_FAILURE;
 	r = chdir(datadir) < 0 ? -errno : health_write_test_file(".");

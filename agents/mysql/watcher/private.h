@@ -137,8 +137,7 @@ struct health {
 	struct health_check logins[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_yet;			    /* no commit was seen since the promotion */
 	long long committed_at;
-	long long
-		baseline_client_id; /* poll_results.last_client_id when this node became unreachable */
+	long long baseline_client_id; /* last_client_id when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
 	long long failed_at, epoch;
@@ -148,8 +147,7 @@ struct health {
 
 struct refresh {
 	struct child *child;
-	uint64_t seen_hash,
-		handled_hash; /* the cluster's state at the last tick and the last run */
+	uint64_t hash_at_tick, hash_at_run; /* the last hash_cluster_state() at those times */
 	long long started;
 	const char *failure; /* the reason of a failure report that waits for `child` to end */
 	struct child *report;
@@ -179,7 +177,7 @@ struct copy_jobs {
 struct report_round {
 	struct report_request {
 		struct server_request *request;
-		enum {
+		enum report_answer {
 			ANSWER_VOTES,
 			ANSWER_STATUS,
 			ANSWER_STATUS_JSON
@@ -224,7 +222,6 @@ struct watcher {
 
 /* jobs.c: work outside the event loop ---------------------------------------------------------- */
 
-/* Returns whether the server accepts writes. */
 bool watcher_is_writable(const struct watcher *w);
 
 /* Returns whether the server is running, but has not answered for longer than a poll waits. */
@@ -324,10 +321,12 @@ void write_fence_open(struct watcher *w);
  */
 void write_fence_evaluate(struct watcher *w);
 
+/* Returns whether writes are being stopped, or may be at any moment because quorum is unconfirmed. */
+bool write_fence_may_act(const struct watcher *w);
+
 /* Compares the epoch that a poll has just read with the other nodes', and takes a step. */
 void write_fence_on_poll_done(struct watcher *w);
 
-/* Handles quorum events (cluster/quorum.h). */
 void write_fence_on_quorum_changed(struct watcher *w, unsigned events);
 
 /* Restarts the server after the fence has killed it. */

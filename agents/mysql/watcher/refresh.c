@@ -115,13 +115,13 @@ void refresh_tick(struct watcher *w)
 					   .data = w};
 	struct fault fault = FAULT_INIT;
 	const uint64_t hash = hash_cluster_state(w);
-	const bool changed = hash != w->refresh.handled_hash && hash == w->refresh.seen_hash;
+	const bool changed = hash != w->refresh.hash_at_run && hash == w->refresh.hash_at_tick;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	w->refresh.seen_hash = hash;
+	w->refresh.hash_at_tick = hash;
 	if (w->refresh.child || !(changed || now - w->refresh.started >= refresh_interval(w)))
 		return;
-	w->refresh.handled_hash = hash;
+	w->refresh.hash_at_run = hash;
 	w->refresh.started = now;
 	if (watcher_spawn(w, plan, &w->refresh.child, &fault))
 		log_line(&w->log, LOG_WARNING,
@@ -131,7 +131,7 @@ void refresh_tick(struct watcher *w)
 
 void refresh_schedule(struct watcher *w)
 {
-	w->refresh.handled_hash = 0;
+	w->refresh.hash_at_run = 0;
 }
 
 void refresh_cancel(struct watcher *w)

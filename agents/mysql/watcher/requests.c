@@ -132,8 +132,10 @@ void end_report_round_if_complete(struct watcher *w)
 		end_report_round(w);
 }
 
-static void requests_await_reports(struct watcher *w, const struct report_request waiting)
+static void requests_await_reports(struct watcher *w, struct server_request *request,
+				   enum report_answer answer)
 {
+	const struct report_request waiting = {request, .answer = answer};
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
 	if (!joined && waiting.answer == ANSWER_VOTES) {
@@ -190,13 +192,11 @@ static void requests_handle(struct server_request *request, const char *line, vo
 	else if (!strcmp(line, WATCHER_QUERY_STORAGE))
 		health_reply_storage_state(w, request);
 	else if (!strcmp(line, "votes"))
-		requests_await_reports(w, (struct report_request){request, .answer = ANSWER_VOTES});
+		requests_await_reports(w, request, ANSWER_VOTES);
 	else if (!strcmp(line, "status"))
-		requests_await_reports(w,
-				       (struct report_request){request, .answer = ANSWER_STATUS});
+		requests_await_reports(w, request, ANSWER_STATUS);
 	else if (!strcmp(line, "status --json"))
-		requests_await_reports(w, (struct report_request){request,
-								  .answer = ANSWER_STATUS_JSON});
+		requests_await_reports(w, request, ANSWER_STATUS_JSON);
 	else
 		server_answer(request, -EINVAL, "unknown request");
 }

@@ -135,13 +135,24 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
 
+static bool write_fence_is_enabled(const struct watcher *w)
+{
+	return w->clustered && w->config->write_fence && w->fence.armed;
+}
+
+bool write_fence_may_act(const struct watcher *w)
+{
+	return w->fence.stopping_since >= 0 ||
+	       (write_fence_is_enabled(w) && !quorum_is_confirmed(w->quorum));
+}
+
 void write_fence_evaluate(struct watcher *w)
 {
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
 	const struct write_fence *f = &w->fence;
 	const struct write_fence_facts facts = {
 		.writable = watcher_is_writable(w),
-		.enabled = w->clustered && w->config->write_fence && f->armed,
+		.enabled = write_fence_is_enabled(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
 		.expired = w->quorum && quorum_expired(w->quorum),
