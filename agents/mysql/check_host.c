@@ -30,7 +30,7 @@
 static int report_setting_violations(struct call *call, const struct rows *settings,
 				     const struct settings_scope *scope)
 {
-	struct fault first_error = FAULT_INIT;
+	int r = 0;
 
 	for (const struct setting_rule *rule = NULL;
 	     (rule = settings_next_violation(rule, settings, scope));) {
@@ -39,15 +39,12 @@ static int report_setting_violations(struct call *call, const struct rows *setti
 		settings_explain_violation(rule, settings, scope, &text);
 		if (buf_error(&text))
 			return fault_no_memory(&call->fault);
-		if (rule->needed && first_error.kind == FAULT_NONE)
-			(void)fault_set(&first_error, FAULT_ARGS, -EINVAL, "%s", text.data);
+		if (rule->needed && !r)
+			r = fault_set(&call->fault, FAULT_ARGS, -EINVAL, "%s", text.data);
 		else
 			log_line(&call->log, rule->needed ? LOG_ERR : LOG_WARNING, "%s", text.data);
 	}
-	if (first_error.kind == FAULT_NONE)
-		return 0;
-	call->fault = first_error;
-	return -EINVAL;
+	return r;
 }
 
 /* Replication identifies a server by its server_id, so two servers must not share one. */
@@ -70,7 +67,6 @@ static int check_host_server_id(struct context *ctx, const struct config_node *n
 		own, node->name);
 }
 
-/* Logs the warning for every name that the query returns. */
 static int warn_for_each_row(struct context *ctx, const char *query, const char *warning)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;

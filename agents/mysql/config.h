@@ -77,14 +77,11 @@ const struct config_node *config_find_node(const struct config_nodes *nodes, con
 /* Returns whether a space-separated list, which may be NULL, contains the name. */
 bool name_list_contains(const char *list, const char *name);
 
-/* Returns whether two primaries are configured (promoted-max=2; roles/dual_primary.c). */
-bool config_is_dual_primary(const struct config_nodes *nodes);
-
 /*
- * Returns the node's number (1 or 2) in dual-primary mode, otherwise 0. It selects the GTID domain
+ * Returns the node's number (1 or 2) with promoted-max=2, otherwise 0. It selects the GTID domain
  * and auto-increment offset, which are set at startup because sessions keep their initial values.
  */
-int config_dual_primary_number(const struct mysql_config *config, const char *node);
+int config_dual_primary_number(const struct config_nodes *nodes, const char *node);
 
 /* Gets the name by which Pacemaker knows this node. */
 void config_local_node_name(char name[NODE_NAME_MAX]);

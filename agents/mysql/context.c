@@ -23,21 +23,18 @@
 
 int context_read_password(struct context *ctx)
 {
-	const struct mysql_config *c = ctx->config;
-	const char *text = c->replication_passwd;
+	const char *file = ctx->config->replication_passwd_file;
 	AUTO_SECRET struct secret secret = SECRET_INIT;
-	int r = 0;
+	const int r = file ? secret_read_password(file, ctx->fault, &secret) : 0;
+	const char *text = file ? secret.text : ctx->config->replication_passwd;
 
-	if (c->replication_passwd_file) {
-		r = secret_read_password(c->replication_passwd_file, ctx->fault, &secret);
-		text = secret.text;
-	}
-	if (!r && text && strlen(text) >= sizeof(ctx->password))
-		r = fault_set(ctx->fault, FAULT_ARGS, -EINVAL,
-			      "the replication password is too long");
-	if (!r && text)
-		(void)snprintf(ctx->password, sizeof(ctx->password), "%s", text);
-	return r;
+	if (r || !text)
+		return r;
+	if (strlen(text) >= sizeof(ctx->password))
+		return fault_set(ctx->fault, FAULT_ARGS, -EINVAL,
+				 "the replication password is too long");
+	(void)snprintf(ctx->password, sizeof(ctx->password), "%s", text);
+	return 0;
 }
 
 /* A missing or unreadable state file is treated as that of a new node. */
@@ -152,14 +149,13 @@ bool replicates_from(const struct server_status *status, const struct config_nod
 
 int context_open(struct context *ctx, struct call *call, const struct mysql_config *config)
 {
-	int r = 0;
+	int r;
 
 	*ctx = (struct context){.config = config, .call = call, .fault = &call->fault};
 	ctx->deadline.at = call->deadline.at - CONTEXT_DEADLINE_MARGIN_MS * 1000000LL;
 	ctx->apply_timeout_ms = DEFAULT_APPLY_TIMEOUT_MS;
 	config_local_node_name(ctx->self);
-	if (config->node_list)
-		r = config_read_nodes(config, &ctx->nodes, ctx->fault);
+	r = config->node_list ? config_read_nodes(config, &ctx->nodes, ctx->fault) : 0;
 	if (!r) {
 		r = context_read_password(ctx);
 		/*
@@ -197,7 +193,7 @@ bool context_uses_replication(const struct context *ctx)
 
 bool context_is_dual_primary(const struct context *ctx)
 {
-	return context_is_clustered(ctx) && config_is_dual_primary(&ctx->nodes);
+	return context_is_clustered(ctx) && config_dual_primary_number(&ctx->nodes, ctx->self);
 }
 
 int context_connect(struct context *ctx, pid_t server)
@@ -245,12 +241,11 @@ int context_set_tainted(struct context *ctx, bool tainted)
 	if (!r)
 		r = tainted ? owned_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
 			      owned_dir_remove(dir, CONTEXT_TAINT_FILE);
-	if (r)
-		return fault_errno(ctx->fault, r,
-				   "cannot create or remove quorate.tainted in data directory %s",
-				   ctx->config->datadir);
-	ctx->tainted = tainted;
-	return 0;
+	if (!r)
+		ctx->tainted = tainted;
+	return fault_errno(ctx->fault, r,
+			   "cannot create or remove quorate.tainted in data directory %s",
+			   ctx->config->datadir);
 }
 
 void context_alert(struct context *ctx, const char *message)
@@ -290,8 +285,7 @@ int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfil
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
 		return fault_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
-	(void)snprintf(logs->path, sizeof(logs->path), "%s", path);
-	logs->index = logs->path;
+	(void)snprintf(logs->index, sizeof(logs->index), "%s", path);
 	logs->user = home.st_uid;
 	return 0;
 }
@@ -487,6 +481,7 @@ int context_peer_status(struct context *ctx, const struct config_node *node, lon
 	AUTO_SQL struct sql *sql = NULL;
 	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
 
+	status_release(ret_status);
 	*ret_status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
 	if (!r)
 		r = context_query_status(ctx, ret_status, dialect, sql, &deadline);

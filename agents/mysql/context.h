@@ -28,10 +28,9 @@ struct context {
 	long long connect_timeout_ms; /* for other nodes; see struct sql_target */
 	struct sql *sql;	      /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct server_status
-		status;		 /* snapshot of the local server, from context_update_status() */
-	struct node_state state; /* read from the state file */
-	bool tainted;		 /* see context_set_tainted() */
+	struct server_status status; /* from context_update_status() */
+	struct node_state state;     /* read from the state file */
+	bool tainted;		     /* see context_set_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
@@ -48,16 +47,14 @@ struct context {
 #define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
 #define RECORD_RESYNC "resync"		 /* why the node waits for a full copy */
 #define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
-#define RECORD_REPAIR "repair"		 /* "yes" during repair_run(); "failed" after its failure */
+#define RECORD_REPAIR "repair"		 /* "yes" during repair_replica(), or "failed" */
 #define RECORD_FAIL_COUNT "fail_count"	 /* its value before the watcher reported a failure */
 #define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
 #define RECORD_CRASHED "crashed"	 /* see dual_primary_needs_peer_vote() */
 #define RECORD_REPAIR_ERROR "problem"	 /* why the last repair failed */
-#define RECORD_UNRESPONSIVE_SINCE                                                                  \
-	"silent_since"		   /* since when the server has not answered (a timer) */
-#define RECORD_STARTING "starting" /* a start has left the server in crash recovery */
-#define RECORD_CATCH_UP_POSITION                                                                   \
-	"catch_up" /* the position that the applier must reach before a promotion */
+#define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
+#define RECORD_STARTING "starting"		 /* a start has left the server in crash recovery */
+#define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
 #define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
 
 /*
@@ -77,7 +74,7 @@ void context_load_state(struct context *ctx);
 bool context_is_action(const struct context *ctx, const char *action);
 bool context_has_role(const struct context *ctx, const char *role);
 
-/* Returns whether the server belongs to a repair (see repair_run()), which every action except stop respects. */
+/* Returns whether the server belongs to a repair (see repair_replica()), which every action except stop respects. */
 bool context_is_repairing(const struct call *call);
 
 /* Returns a value of the run record, or NULL. */
@@ -103,7 +100,6 @@ void context_log_fault(struct context *ctx, int priority);
 /* Returns the node that ctx->repl names as primary; NULL if that is this node or none. */
 const struct config_node *context_other_primary(const struct context *ctx);
 
-/* Returns whether this node is in the in-sync set. */
 bool context_is_in_sync(const struct context *ctx);
 
 /* Returns whether the replication state allows this node to accept writes. */
@@ -135,7 +131,7 @@ void context_alert(struct context *ctx, const char *message);
 /* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
 int context_update_status(struct context *ctx);
 
-/* Locates the running server's logs; logs->index is NULL if it has none. Returns 0 or -errno. */
+/* Locates the running server's logs; logs->index is empty if it has none. Returns 0 or -errno. */
 int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs);
 
 /* context_connect(), then context_update_status(). The second allows at most `ms` for both. */
@@ -181,8 +177,8 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 int context_save_state(struct context *ctx, enum server_state state);
 
 /*
- * Queries another node's server as the replication user, within `ms`. Returns 0 and a snapshot of its status
- * that the caller releases, or -errno with the fault set.
+ * Queries another node's server as the replication user, within `ms`. Replaces *ret_status, which is
+ * zeroed or an earlier snapshot, and which the caller releases. Returns 0, or -errno with the fault set.
  */
 int context_peer_status(struct context *ctx, const struct config_node *node, long long ms,
 			struct server_status *ret_status);

@@ -3,7 +3,6 @@
 #include "mysql/decide.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include "mysql/roles/roles.h"
 
@@ -343,16 +342,6 @@ bool decide_may_discard_data(const struct observation *o)
 	return !o->ctx.repl.revision || !context_is_in_sync(&o->ctx) || o->verdict != DATA_VERIFIED;
 }
 
-/* Returns whether the node is in sync with a primary that is running. */
-static bool is_in_sync_with_primary(const struct observation *o)
-{
-	const struct context *ctx = &o->ctx;
-
-	return !o->no_primary && replication_is_configured(ctx) && ctx->status.receiving &&
-	       ctx->repl.trust == TRUST_CURRENT && context_is_in_sync(ctx) &&
-	       o->verdict == DATA_VERIFIED;
-}
-
 /*
  * Returns whether replication from the primary must be set up or restarted. A stopped applier is
  * left to the administrator, because backup tools stop it on purpose.
@@ -443,11 +432,14 @@ static struct decision decide_candidacy(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool applied = action_was_run(o, ACTION_APPLY_RELAY_LOG);
+	const bool replicates = !o->no_primary && replication_is_configured(ctx) &&
+				ctx->status.receiving;
 
 	if (replica_is_catching_up(ctx) && !ctx->status.receiving && !applied &&
 	    (ctx->status.applying ? !replica_backlog(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
-	if (is_in_sync_with_primary(o))
+	if (replicates && ctx->repl.trust == TRUST_CURRENT && context_is_in_sync(ctx) &&
+	    o->verdict == DATA_VERIFIED)
 		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return NO_ACTION;

@@ -104,7 +104,7 @@ enum decide_action {
 	ACTION_RECORD_DEMOTION,
 	ACTION_FOLLOW,
 	ACTION_APPLY_RELAY_LOG,
-	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_run() */
+	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
 	ACTION_SUSPEND, /* see recovery_suspend_server() */
@@ -137,7 +137,6 @@ struct decision {
  */
 struct decision decide(const struct observation *observation, struct fault *problem);
 
-/* Returns whether the action was executed in this run. */
 bool action_was_run(const struct observation *observation, enum decide_action action);
 
 /* Returns the promotion score. Pacemaker demotes a primary with SCORE_UNELECTABLE. */

@@ -30,12 +30,11 @@
 #define CANDIDATE_APPLY_TIMEOUT_MS 10000 /* the default --max-lag of quorate switchover */
 
 /* Keys of the resource's run record. */
-#define RECORD_READER_ATTRIBUTE "reader" /* the last value of the reader attribute */
-#define RECORD_READER_GRACE_SINCE                                                                  \
-	"grace_since" /* when the reader attribute's grace period started */
-#define RECORD_ATTRIBUTES_SENT_AT "sent_since" /* when the attributes were last resent */
-#define RECORD_FIRST_WARNING "grace_reason"    /* the first warning of the grace period */
-#define RECORD_NEXT_SCORE "rank"	       /* passes this monitor's score to publish_score() */
+#define RECORD_READER_ATTRIBUTE "reader"	/* the last value of the reader attribute */
+#define RECORD_READER_GRACE_SINCE "grace_since" /* a timer for its grace period */
+#define RECORD_ATTRIBUTES_SENT_AT "sent_since"	/* when the attributes were last resent */
+#define RECORD_FIRST_WARNING "grace_reason"	/* the first warning of the grace period */
+#define RECORD_NEXT_SCORE "rank"		/* passes this monitor's score to publish_score() */
 
 #define READER_GRACE_PERIOD_MS 20000
 #define FIRST_WARNING_RETENTION_MS 10000
@@ -53,8 +52,7 @@
 #define UNRESPONSIVE_QUERY_TIMEOUT_MS 1000
 #define COMMIT_STALL_THRESHOLD_MS 1500
 
-#define RECORD_STARTUP_IDLE_SINCE                                                                  \
-	"idle_since" /* a timer: since when a starting server has done no I/O */
+#define RECORD_STARTUP_IDLE_SINCE "idle_since" /* a timer: a starting server does no I/O */
 #define STARTUP_IDLE_TIMEOUT_MS 300000
 
 void observe_release(void *observation)
@@ -230,8 +228,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 
 /* 2. Repairing --------------------------------------------------------------------------------- */
 
-/* Sets the score outside a monitor. Returns the result of cached_attribute_set(). */
-static int publish_set_score(struct call *call, int value)
+int publish_set_score(struct call *call, int value)
 {
 	char name[sizeof(call->instance) + 8], score[16];
 
@@ -754,9 +751,4 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 		(void)num_parse(last, INT_MIN, stays ? SCORE_PRIMARY : score, &score);
 	}
 	return (int)score;
-}
-
-void publish_primary_score(struct call *call)
-{
-	(void)publish_set_score(call, SCORE_PRIMARY);
 }

@@ -31,7 +31,7 @@ int publish_score(struct call *call, const void *config, enum role_state state);
 void publish_unreadable(struct call *call, const struct mysql_config *config);
 
 /*
- * Gives a promoted node the primary's score before its first monitor. With the score that it had as
- * a replica, Pacemaker could demote it in favour of a node that has caught up meanwhile.
+ * Sets the score outside a monitor, and returns the result of cached_attribute_set(). A promoted node
+ * needs that: with a replica's score, Pacemaker could demote it in favour of a node that has caught up.
  */
-void publish_primary_score(struct call *call);
+int publish_set_score(struct call *call, int value);

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -140,7 +139,7 @@ static int mysql_activate(struct call *call, const void *config)
 		mysql_start_watcher(&ctx);
 		/* If a notification follows, it does that, and clients need not wait for it. */
 		if (!getenv("OCF_RESKEY_CRM_meta_notify_promote_uname"))
-			publish_primary_score(call);
+			(void)publish_set_score(call, SCORE_PRIMARY);
 		return 0;
 	}
 	r = context_execute(&ctx, "SET GLOBAL relay_log_purge=1");
@@ -205,7 +204,8 @@ static int mysql_check_node_order(struct call *call, const struct mysql_config *
 	r = context_connect(&ctx, process_find(config));
 	if (!r)
 		r = context_query(&ctx, &rows, "SELECT @@global.auto_increment_offset AS number");
-	if (r || rows_number(&rows, 0, "number", 0) == config_dual_primary_number(config, ctx.self))
+	if (r ||
+	    rows_number(&rows, 0, "number", 0) == config_dual_primary_number(&ctx.nodes, ctx.self))
 		return r;
 	return context_fail(&ctx, -EINVAL,
 			    "changing the order of node_list in dual-primary mode needs a restart");
@@ -384,7 +384,7 @@ static int notify_run(struct call *call)
 	notify_observe(&o);
 	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
 	    node_names_has(&o.candidates, ctx->self))
-		publish_primary_score(call);
+		(void)publish_set_score(call, SCORE_PRIMARY);
 	if (!r)
 		r = decide_and_act(&o);
 	if (!r && o.follow) {

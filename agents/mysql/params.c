@@ -26,13 +26,9 @@
 #define ONE_HOUR_MS 3600000
 #define TEN_YEARS_S 315360000
 
-/* In the order of enum config_rejoin. */
+/* In the order of the enums in config.h. */
 static const char *const rejoin_choices[] = {"manual", "safe", "auto", NULL};
-
-/* In the order of enum config_resync. */
 static const char *const resync_choices[] = {"none", "backup", "clone", NULL};
-
-/* In the order of enum config_boolean. */
 static const char *const boolean_choices[] = {"false", "true", NULL};
 
 const struct param mysql_params[] = {
@@ -461,11 +457,9 @@ int config_read_nodes(const struct mysql_config *config, struct config_nodes *no
 	nodes->count = nodes->names.count = 0;
 	if (!copy)
 		return fault_no_memory(fault);
-	while ((entry = strsep(&rest, " \t\n,"))) {
+	while ((entry = strtok_r(rest, " \t\n,", &rest))) {
 		char entry_text[64];
 
-		if (!*entry)
-			continue;
 		(void)snprintf(entry_text, sizeof(entry_text), "%s", entry);
 		if (nodes->count == NODE_NAMES_MAX)
 			return config_reject(fault, "node_list has more than %d nodes",
@@ -509,20 +503,13 @@ bool name_list_contains(const char *list, const char *name)
 	return false;
 }
 
-bool config_is_dual_primary(const struct config_nodes *nodes)
+int config_dual_primary_number(const struct config_nodes *nodes, const char *node)
 {
 	const char *max = call_meta("promoted_max");
 
-	return nodes->count == 2 && max && !strcmp(max, "2");
-}
-
-int config_dual_primary_number(const struct mysql_config *config, const char *node)
-{
-	struct config_nodes nodes = {.count = 0};
-
-	if (config_read_nodes(config, &nodes, NULL) || !config_is_dual_primary(&nodes))
+	if (nodes->count != 2 || !max || strcmp(max, "2") != 0)
 		return 0;
-	return strcmp(nodes.nodes[0].name, node) ? 2 : 1;
+	return strcmp(nodes->nodes[0].name, node) ? 2 : 1;
 }
 
 long long config_peers_hash(const struct mysql_config *c)

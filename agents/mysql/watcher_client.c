@@ -28,10 +28,7 @@ bool watcher_client_is_installed(void)
 	return !daemon_find_program(WATCHER_CLIENT_PROGRAM, program, NULL);
 }
 
-/* Starts the watcher by calling `start`, which is daemon_ctl_start() or daemon_ctl_renew(). */
-static int watcher_client_start(struct call *call,
-				int (*start)(const struct daemon_ctl *, const char *, const char *,
-					     const struct deadline *, struct fault *))
+static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_start) *start)
 {
 	const struct mysql_config *config = call->config;
 	struct daemon_ctl daemon_ctl;

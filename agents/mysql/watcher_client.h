@@ -44,8 +44,7 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 /* Returns whether a watcher answers one of these queries with yes. */
 bool watcher_client_query_bool(const struct call *call, const char *query);
 #define WATCHER_IS_RECOVERING "recovering" /* it restarts or repairs the server, or stops writes */
-#define WATCHER_IS_UNHEALTHY                                                                       \
-	"unhealthy" /* this is or just was a failing primary with a successor */
+#define WATCHER_IS_UNHEALTHY "unhealthy"   /* see health_has_failed() */
 #define WATCHER_IS_QUORATE "quorum"
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */
@@ -66,7 +65,7 @@ enum storage_state watcher_client_query_storage(const struct call *call);
  */
 int watcher_client_release_commits(struct call *call, const struct deadline *deadline);
 
-/* Requests a repair of the replica (see repair_run()); idempotent. Returns 0 or -errno, without a fault. */
+/* Requests a repair of the replica (see repair_replica()); idempotent. Returns 0 or -errno, without a fault. */
 int watcher_client_repair(const struct call *call);
 
 /*

@@ -96,11 +96,11 @@ static void compare_with_itself(int fd)
 {
 	const struct deadline deadline = deadline_in(600000);
 	AUTO_CLOSE int index = memfd_create("index", MFD_CLOEXEC);
-	struct logfile_set logs = {.index = logs.path, .user = geteuid()};
+	struct logfile_set logs = {.user = geteuid()};
 	struct conflicts search = {.relay.offset = 0};
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);
-	(void)snprintf(logs.path, sizeof(logs.path), "/proc/self/fd/%d", index);
+	(void)snprintf(logs.index, sizeof(logs.index), "/proc/self/fd/%d", index);
 	demand(!conflicts_find(&search, &logs, &logs, &deadline));
 }
 

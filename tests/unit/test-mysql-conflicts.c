@@ -48,10 +48,10 @@ static void rotate(struct log *log)
 
 static void open_log(struct log *log, enum logfile_kind kind)
 {
-	*log = (struct log){.set = {.kind = kind, .index = log->set.path, .user = geteuid()},
+	*log = (struct log){.set = {.kind = kind, .user = geteuid()},
 			    .index = memfd_create("index", MFD_CLOEXEC),
 			    .checksums = kind == LOGFILE_RELAY};
-	(void)snprintf(log->set.path, sizeof(log->set.path), "/proc/self/fd/%d", log->index);
+	(void)snprintf(log->set.index, sizeof(log->set.index), "/proc/self/fd/%d", log->index);
 	rotate(log);
 }
 

@@ -35,12 +35,11 @@ static int setup(void **state)
 
 static void make_index(struct scratch *scratch, const char *lines, struct logfile_set *logs)
 {
-	static char path[SCRATCH_PATH_MAX];
-
+	*logs = (struct logfile_set){.user = user};
 	scratch_write(scratch, "relay.index", lines);
-	(void)snprintf(path, sizeof(path), "%s", scratch_path(scratch, "relay.index"));
-	assert_int_equal(chmod(path, 0644), 0);
-	*logs = (struct logfile_set){.index = path, .user = user};
+	(void)snprintf(logs->index, sizeof(logs->index), "%s",
+		       scratch_path(scratch, "relay.index"));
+	assert_int_equal(chmod(logs->index, 0644), 0);
 }
 
 static void names_are_relative_to_index(void **state)
@@ -95,10 +94,10 @@ static void missing_index_means_empty_log(void **state)
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_LOG_SCAN struct log_scan relay = {.count = 1};
-	const struct logfile_set logs = {.index = scratch_path(scratch, "relay.index"),
-					 .user = user};
+	struct logfile_set logs = {.user = user};
 	struct fault fault = FAULT_INIT;
 
+	(void)snprintf(logs.index, sizeof(logs.index), "%s", scratch_path(scratch, "relay.index"));
 	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
 	assert_false(relay.count);

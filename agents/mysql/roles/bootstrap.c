@@ -49,16 +49,12 @@
 	" AND schema_name NOT LIKE '#mysql50#%%' AND (schema_name <> 'test' OR "                               \
 	"EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = 'test'))"
 
-struct bootstrap_data {
-	long long names;      /* number of databases and tables */
-	uint32_t fingerprint; /* fingerprint of their names and AUTO_INCREMENT counters */
-};
-
 /*
- * Counts and fingerprints the user databases and tables. Binary logging is off meanwhile: the query
- * opens every table, and MariaDB would log the truncation of each MEMORY table.
+ * Hashes the names and AUTO_INCREMENT counters of the user databases and tables. Returns 1, 0 if there
+ * are none, or -errno. Binary logging is off meanwhile: the query opens every table, and MariaDB would
+ * log the truncation of each MEMORY table.
  */
-static int bootstrap_fingerprint_data(struct context *ctx, struct bootstrap_data *data)
+static int bootstrap_fingerprint_data(struct context *ctx, uint32_t *ret_fingerprint)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_execute(ctx, "SET sql_log_bin=0");
@@ -70,9 +66,10 @@ static int bootstrap_fingerprint_data(struct context *ctx, struct bootstrap_data
 			"(" USER_SCHEMAS_SQL " UNION ALL SELECT CONCAT_WS('.', table_schema, "
 			"table_name, auto_increment) FROM information_schema.tables WHERE "
 			"table_schema NOT IN " SYSTEM_SCHEMAS ") AS own");
-	data->names = rows_number(&rows, 0, "names", 0);
-	data->fingerprint = (uint32_t)rows_number(&rows, 0, "mark", 0);
-	return r ? r : context_execute(ctx, "SET sql_log_bin=1");
+	if (!r)
+		r = context_execute(ctx, "SET sql_log_bin=1");
+	*ret_fingerprint = (uint32_t)rows_number(&rows, 0, "mark", 0);
+	return r ? r : rows_number(&rows, 0, "names", 0) != 0;
 }
 
 /*
@@ -81,18 +78,18 @@ static int bootstrap_fingerprint_data(struct context *ctx, struct bootstrap_data
  */
 static int bootstrap_set_gtid_purged(struct context *ctx)
 {
-	struct bootstrap_data data = {.names = 0};
-	int r = ctx->status.executed.count ? 0 : bootstrap_fingerprint_data(ctx, &data);
+	uint32_t fingerprint = 0;
+	int r = ctx->status.executed.count ? 0 : bootstrap_fingerprint_data(ctx, &fingerprint);
 
-	if (r || !data.names)
+	if (r <= 0)
 		return r;
 	context_log(
 		ctx, LOG_INFO,
 		"existing databases predate the first GTID; adding a placeholder transaction for them to gtid_purged, with a UUID that starts with %08" PRIx32,
-		data.fingerprint);
+		fingerprint);
 	r = context_execute(ctx,
 			    "SET GLOBAL gtid_purged='%08" PRIx32 "-0000-0000-0000-000000000000:1'",
-			    data.fingerprint);
+			    fingerprint);
 	return r ? r : context_update_status(ctx);
 }
 
@@ -127,7 +124,7 @@ int bootstrap_set_position(struct context *ctx)
 {
 	AUTO_BUF struct buf state = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	struct bootstrap_data data;
+	uint32_t fingerprint;
 	const char *now;
 	int r;
 
@@ -138,15 +135,15 @@ int bootstrap_set_position(struct context *ctx)
 	now = rows_get(&rows, 0, "state");
 	if (r || !now || *now || !rows_is_true(&rows, 0, "log"))
 		return r;
-	r = bootstrap_fingerprint_data(ctx, &data);
-	if (r || !data.names)
+	r = bootstrap_fingerprint_data(ctx, &fingerprint);
+	if (r <= 0)
 		return r;
 	if (ctx->repl.epoch)
 		bootstrap_add_backup_position(ctx, &ctx->status.applied);
 	gtid_print(&ctx->status.applied, &state);
 	if (!state.length)
 		buf_addf(&state, "0-%" PRIu32 "-1",
-			 BOOTSTRAP_SERVER_ID | (data.fingerprint & BOOTSTRAP_FINGERPRINT_MASK));
+			 BOOTSTRAP_SERVER_ID | (fingerprint & BOOTSTRAP_FINGERPRINT_MASK));
 	if (buf_error(&state))
 		return fault_no_memory(ctx->fault);
 	context_log(ctx, LOG_INFO,
@@ -185,12 +182,12 @@ static bool bootstrap_has_diverged(const struct context *ctx, const struct serve
 
 static int bootstrap_report_divergence(struct context *ctx, const char *other)
 {
-	struct bootstrap_data data = {.names = 0};
-	int r = bootstrap_fingerprint_data(ctx, &data);
+	uint32_t fingerprint;
+	const int r = bootstrap_fingerprint_data(ctx, &fingerprint);
 
-	if (r)
+	if (r < 0)
 		return r;
-	if (!data.names)
+	if (!r)
 		return fault_set(
 			ctx->fault, FAULT_ARGS, -ESTALE,
 			"this server has no databases but has transactions that %s lacks; run RESET MASTER on this server",
@@ -305,9 +302,7 @@ enum bootstrap_rank bootstrap_rank(struct context *ctx)
 	return rank;
 }
 
-/*
- * Returns whether another node needs this server's binary logs, because it is behind but not empty.
- */
+/* Another node needs them if it is behind, but not empty. */
 static bool bootstrap_peer_needs_logs(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -406,7 +401,7 @@ int bootstrap_archive_logs(struct context *ctx)
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return 0;
 	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
-	if (r || !logs.index)
+	if (r || !*logs.index)
 		return r;
 	r = bootstrap_log_is_complete(ctx, &logs);
 	if (r)

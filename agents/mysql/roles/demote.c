@@ -15,9 +15,8 @@
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 
-#define DEMOTE_GRACE_MS 1000 /* time for running writes to finish */
-#define DEMOTE_UNHEALTHY_TIMEOUT_MS                                                                \
-	3000 /* commits that wait on a failing primary will not finish */
+#define DEMOTE_GRACE_MS 1000		 /* time for running writes to finish */
+#define DEMOTE_UNHEALTHY_TIMEOUT_MS 3000 /* a failing primary's waiting commits will not finish */
 #define DEMOTE_POLL_INTERVAL_MS 5
 #define DEMOTE_PEER_TIMEOUT_MS 500
 /* Key in the run record: the primary's position when its demotion completed. */

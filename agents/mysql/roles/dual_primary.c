@@ -60,7 +60,7 @@ static int dual_primary_block_writes(struct context *ctx, bool blocked)
 
 int dual_primary_set_variables(struct context *ctx)
 {
-	const int number = config_dual_primary_number(ctx->config, ctx->self);
+	const int number = config_dual_primary_number(&ctx->nodes, ctx->self);
 	int r = dual_primary_block_writes(ctx, false);
 
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
@@ -145,7 +145,7 @@ int dual_primary_join(struct context *ctx)
 static const struct gtid_set *dual_primary_resume_position(const struct context *ctx,
 							   struct server_status *theirs)
 {
-	const uint32_t own = (uint32_t)config_dual_primary_number(ctx->config, ctx->self);
+	const uint32_t own = (uint32_t)config_dual_primary_number(&ctx->nodes, ctx->self);
 	const struct gtid_range applied = gtid_last(&theirs->applied, own);
 
 	for (size_t i = 0; applied.to && i < theirs->executed.count; i++)

@@ -59,7 +59,6 @@ static void errant_close(struct errant_job *e)
 {
 	cleanup_close(&e->dir);
 	logfile_list_release(&e->files);
-	log_scan_release(&e->tail);
 }
 
 #define AUTO_ERRANT CLEANUP(errant_close)
@@ -85,19 +84,18 @@ static int errant_open(struct errant_job *e, bool running)
 	e->group = st.st_gid;
 	if (running) {
 		r = context_find_logs(ctx, LOGFILE_BINARY, &e->logs);
-		return r || !e->logs.index ? r : logfile_list_read(&e->files, &e->logs, ctx->fault);
+		return r || !*e->logs.index ? r :
+					      logfile_list_read(&e->files, &e->logs, ctx->fault);
 	}
 	r = owned_dir_read(e->dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
-	(void)snprintf(e->logs.path, sizeof(e->logs.path), "%s", index.data);
-	e->logs.index = e->logs.path;
+	(void)snprintf(e->logs.index, sizeof(e->logs.index), "%s", index.data);
 	e->logs.user = st.st_uid;
 	r = logfile_list_read(&e->files, &e->logs, ctx->fault);
-	if (r != -ENOENT)
-		return r;
-	*ctx->fault = FAULT_INIT;
-	return 0;
+	if (r == -ENOENT)
+		*ctx->fault = FAULT_INIT;
+	return r == -ENOENT ? 0 : r;
 }
 
 int errant_save_index_path(struct context *ctx)
@@ -107,7 +105,7 @@ int errant_save_index_path(struct context *ctx)
 	struct logfile_set logs;
 	int r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
 
-	if (r || !logs.index)
+	if (r || !*logs.index)
 		return r;
 	r = owned_dir_open(ctx->config->datadir, &dir);
 	if (!r && (owned_dir_read(dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &kept) ||
@@ -465,7 +463,6 @@ static int errant_save_online(struct errant_job *e)
 			    e->tail.from, e->tail.to);
 }
 
-/* Saves errant data changes and, if possible, undoes them. */
 static int errant_save_and_undo(struct errant_job *e)
 {
 	struct context *ctx = e->ctx;
@@ -484,12 +481,11 @@ static int errant_save_and_undo(struct errant_job *e)
 	return r ? r : errant_run_flashback(e);
 }
 
-/* Finds the errant transactions of the running server. */
 static int errant_find(struct errant_job *e, const struct server_status *primary)
 {
 	const int r = errant_open(e, true);
 
-	if (r || !e->logs.index)
+	if (r || !*e->logs.index)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
 	return log_scan_tail(&e->tail, &e->logs, &primary->binlog_state, e->ctx->fault);
 }
@@ -593,10 +589,8 @@ int errant_truncate(struct context *ctx, const struct gtid_set *known)
 	if (!r)
 		r = errant_copy_range(file, log, tail.begin, tail.end);
 	r = errant_finish_transaction_file(&e, file, r, tail.count, tail.from, tail.to);
-	if (r)
-		return r;
-	r = errant_truncate_log(&e, log, tail.begin);
-	return fault_errno(ctx->fault, r, "%s", name);
+	return r ? r :
+		   fault_errno(ctx->fault, errant_truncate_log(&e, log, tail.begin), "%s", name);
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
@@ -624,14 +618,15 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(GTID_MYSQL),
 				  kept = GTID_SET_INIT(GTID_MYSQL);
 	AUTO_FREE char *text = NULL;
+	uint64_t count;
 	int r;
 
 	if (status_find_errant(&ctx->status, primary, &errant) ||
 	    gtid_subtract(&ctx->status.executed, &errant, &kept))
 		return fault_no_memory(ctx->fault);
+	count = gtid_count_transactions(&errant);
 	r = errant_open(e, true);
-	if (!r && errant_count_maintenance(e, &kept, gtid_count_transactions(&errant)) !=
-			  gtid_count_transactions(&errant))
+	if (!r && errant_count_maintenance(e, &kept, count) != count)
 		r = errant_refuse_rollback(ctx, "MySQL has no flashback");
 	if (r)
 		return r;
@@ -648,7 +643,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 		context_log(ctx, LOG_WARNING,
 			    "removed %" PRIu64
 			    " errant maintenance statements from the GTID history",
-			    gtid_count_transactions(&errant));
+			    count);
 	return r;
 }
 

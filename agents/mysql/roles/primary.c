@@ -21,9 +21,8 @@
 /* Keys of the resource's run record. Those that end in "_since" are timers (context.h). */
 #define RECORD_COMMITS_WAITING_SINCE "waiting_since" /* since when commits wait without progress */
 #define RECORD_ACK_COUNT "waiting_acked" /* epoch and count of acknowledged commits at that time */
-#define RECORD_REPLICA_MISSING_SINCE                                                               \
-	"missing_since" /* since when an in-sync replica is disconnected */
-#define RECORD_COMMITS_RELEASED_AT "released_since" /* when stalled commits were last released */
+#define RECORD_REPLICA_MISSING_SINCE "missing_since" /* an in-sync replica is disconnected */
+#define RECORD_COMMITS_RELEASED_AT "released_since"  /* when stalled commits were last released */
 /*
  * When stalled commits were released for the second time within SYNC_REJOIN_DELAY_MS; no replica may
  * join for that long afterwards.
@@ -113,7 +112,6 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 	return r;
 }
 
-/* Returns whether the list of connected replicas has a row with that value. */
 static bool primary_has_replica_row(const struct rows *replicas, const char *column,
 				    const char *value)
 {
@@ -258,8 +256,6 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 	struct node_names unlisted = ctx->repl.acks;
 
 	node_names_remove(&unlisted, EXTERNAL_REPLICA_NAME);
-	for (size_t i = 0; i < ctx->nodes.count; i++)
-		node_names_remove(&unlisted, ctx->nodes.nodes[i].name);
 	if (!count)
 		return; /* the local watcher did not answer, so nothing is known about the others */
 	for (size_t i = 0; i < count; i++) {
@@ -272,7 +268,8 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 		peer_report_release(&reports[i]);
 	}
 	for (size_t i = 0; i < unlisted.count; i++)
-		(void)node_names_add(&facts->stopped, unlisted.names[i]);
+		if (!config_find_node(&ctx->nodes, unlisted.names[i]))
+			(void)node_names_add(&facts->stopped, unlisted.names[i]);
 }
 
 /*

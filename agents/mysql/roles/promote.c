@@ -258,7 +258,6 @@ bool peers_can_elect_primary(struct context *ctx)
 	AUTO_VOTES struct votes votes = {.count = 0};
 
 	votes_query_servers(ctx, &votes); /* not the watchers: this may run in one */
-	*ctx->fault = FAULT_INIT;
 	for (size_t i = 0; i < ctx->repl.sync.count; i++) {
 		const char *node = ctx->repl.sync.names[i];
 

@@ -167,7 +167,7 @@ static int recovery_spawn(struct context *ctx, struct process_options *plan)
 
 	if (context_is_clustered(ctx)) /* only an action holds the lock, and the watcher has time */
 		plan->wait_ms = ctx->call->lock < 0 ? half : MIN(half, RECOVERY_START_TIMEOUT_MS);
-	r = process_start(ctx->config, plan, ctx->self, &ctx->deadline, ctx->fault);
+	r = process_start(ctx->config, plan, &ctx->deadline, ctx->fault);
 	if (r == -EINPROGRESS) {
 		context_log(
 			ctx, LOG_WARNING,
@@ -193,6 +193,9 @@ int recovery_start_server(struct context *ctx)
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	struct process_options plan = {.options = &options,
 				       .log = &ctx->call->log,
+				       .node = ctx->self,
+				       .primary_number =
+					       config_dual_primary_number(&ctx->nodes, ctx->self),
 				       .replicates = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);
 

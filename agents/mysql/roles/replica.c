@@ -95,9 +95,8 @@ static int replica_set_position(struct context *ctx, const struct gtid_set *thei
 	text = gtid_text(&position);
 	if (!r)
 		r = context_execute_quoted(ctx, "SET GLOBAL gtid_slave_pos=", text);
-	if (!r) /* enable strict mode even if the agent did not start the server */
-		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
-	return r;
+	/* Enable strict mode even if the agent did not start the server. */
+	return r ? r : context_execute(ctx, "SET GLOBAL gtid_strict_mode=1");
 }
 
 int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, const char *position)
@@ -310,7 +309,7 @@ int replica_taint_if_unlogged(struct context *ctx)
 	if (r <= 0)
 		return r;
 	r = replica_find_logs(ctx, &rows, &logs);
-	if (r || !logs.index)
+	if (r || !*logs.index)
 		return r;
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
@@ -346,7 +345,7 @@ static int replica_replay_relay_log(struct context *ctx)
 	struct logfile_set logs;
 	int r = replica_find_logs(ctx, &rows, &logs);
 
-	if (r || !logs.index)
+	if (r || !*logs.index)
 		return r;
 	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed, &ctx->status.binlog_state,
 			       ctx->fault);

@@ -274,7 +274,7 @@ int dual_primary_detach(struct context *ctx);
 bool recovery_defer_to_watcher(struct context *ctx, bool starts);
 
 /*
- * Kills the server, and leaves its start to a repair (see repair_run()). A monitor requests that
+ * Kills the server, and leaves its start to a repair (see repair_replica()). A monitor requests that
  * when the storage works, and a primary that has stepped down has a successor.
  */
 int recovery_suspend_server(struct context *ctx);

@@ -50,13 +50,11 @@ int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, 
 		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->text);
 	if (r)
 		return fault_errno(fault, r, "cannot read log index %s", set->index);
-	list->count = 0;
 	list->names = calloc(list->text.length + 1, sizeof(*list->names));
 	if (!list->names)
 		return fault_no_memory(fault);
-	for (char *rest = list->text.data, *line; (line = strsep(&rest, "\n"));)
-		if (*line)
-			list->names[list->count++] = line;
+	for (char *rest = list->text.data, *line; (line = strtok_r(rest, "\n", &rest));)
+		list->names[list->count++] = line;
 	return 0;
 }
 
@@ -78,12 +76,10 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name)
 char *logfile_path(const struct logfile_set *set, const char *name)
 {
 	const char *slash = strrchr(set->index, '/');
-	char *path = NULL;
+	const int directory_length = *name == '/' || !slash ? 0 : (int)(slash + 1 - set->index);
+	char *path;
 
-	if (asprintf(&path, "%.*s%s", *name == '/' || !slash ? 0 : (int)(slash + 1 - set->index),
-		     set->index, name) < 0)
-		path = NULL;
-	return path;
+	return asprintf(&path, "%.*s%s", directory_length, set->index, name) < 0 ? NULL : path;
 }
 
 int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
@@ -433,9 +429,7 @@ bool binlog_has_all_databases(const struct binlog_search *search)
 	return true;
 }
 
-/*
- * Notes a CREATE DATABASE statement. The server logs it with the new database as the default one.
- */
+/* The server logs CREATE DATABASE with the new database as the default one. */
 static void binlog_note_create_database(struct binlog_search *search, struct binlog_query *query)
 {
 	const size_t size = query->database_length;

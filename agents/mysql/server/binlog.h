@@ -30,12 +30,11 @@ enum logfile_kind {
 };
 
 struct logfile_set {
-	const char *index; /* path of the index, which lists one file per line */
-	uid_t user;	   /* the user that runs the server */
+	char index[PATH_MAX]; /* path of the index, which lists one file per line */
+	uid_t user;	      /* the user that runs the server */
 	enum logfile_kind kind;
 	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
 	const struct deadline *deadline;
-	char path[PATH_MAX]; /* storage for `index` */
 };
 
 /* The entries of an index, oldest first. */

@@ -300,7 +300,7 @@ enum gtid_order gtid_compare(const struct gtid_set *a, const struct gtid_set *b)
 
 int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 {
-	struct gtid_set merged = GTID_SET_INIT(set->flavour);
+	const size_t count = set->count;
 	int r = 0;
 
 	for (size_t i = 0; i < set->count; i++) {
@@ -310,18 +310,13 @@ int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 		if (found && gtid_conflicts(found, &set->ranges[i]))
 			return -ESTALE;
 	}
-	for (size_t i = 0; !r && i < set->count; i++)
-		r = gtid_append(&merged, &set->ranges[i]);
 	for (size_t i = 0; !r && i < other->count; i++)
-		r = gtid_append(&merged, &other->ranges[i]);
-	if (r) {
-		gtid_release(&merged);
-		return r;
-	}
-	gtid_normalize(&merged);
-	gtid_release(set);
-	*set = merged;
-	return 0;
+		r = gtid_append(set, &other->ranges[i]);
+	if (r)
+		set->count = count;
+	else
+		gtid_normalize(set);
+	return r;
 }
 
 int gtid_copy(struct gtid_set *set, const struct gtid_set *other)

@@ -71,8 +71,8 @@ enum gtid_order gtid_compare(const struct gtid_set *a, const struct gtid_set *b)
 bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b);
 
 /*
- * Adds the transactions of `other` to the set. Returns 0, -ENOMEM, or -ESTALE without changes if
- * they conflict in a MariaDB domain.
+ * Adds the transactions of a different set. Returns 0, or without changes -ENOMEM, -E2BIG, or -ESTALE
+ * if they conflict in a MariaDB domain.
  */
 int gtid_merge(struct gtid_set *set, const struct gtid_set *other);
 

@@ -2,6 +2,7 @@
 
 #include "mysql/server/log_tail.h"
 
+#include <byteswap.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -204,19 +205,6 @@ struct tail_transaction {
 	bool errant, committed, statement;
 };
 
-static void tail_print_uuid(const uint8_t *uuid, char text[GTID_SOURCE_TEXT_MAX])
-{
-	static const char digits[] = "0123456789abcdef";
-
-	for (size_t i = 0; i < UUID_SIZE; i++) {
-		if (i == 4 || i == 6 || i == 8 || i == 10)
-			*text++ = '-';
-		*text++ = digits[uuid[i] >> 4];
-		*text++ = digits[uuid[i] & 15];
-	}
-	*text = '\0';
-}
-
 /*
  * Ends the current transaction. The last one in the file may be incomplete, in which case crash
  * recovery truncates it.
@@ -237,13 +225,16 @@ static void tail_begin_transaction(struct mysql_binlog_tail *tail,
 				   struct tail_transaction *transaction, const uint8_t *body,
 				   uint64_t offset, const struct gtid_set *known)
 {
+	const uint64_t high = bswap_64(binlog_u64(body + 1)), low = bswap_64(binlog_u64(body + 9));
 	const uint64_t number = binlog_u64(body + 1 + UUID_SIZE);
 	struct gtid_range id = {.from = number, .to = number};
 
 	tail_end_transaction(tail, transaction, false);
 	if (!tail->head)
 		tail->head = offset;
-	tail_print_uuid(body + 1, id.source);
+	(void)snprintf(id.source, sizeof(id.source), "%08x-%04x-%04x-%04x-%012" PRIx64,
+		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
+		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
 	if (!(tail->include_known && tail->count) &&
 	    gtid_contains(known, &(struct gtid_set){GTID_MYSQL, &id, 1})) {
 		tail->count = 0;
@@ -270,18 +261,17 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 		if (event->length < MYSQL_GTID_BODY_SIZE)
 			return -EINVAL;
 		tail_begin_transaction(tail, transaction, event->body, event->position, known);
-		return 0;
+		break;
 	case BINLOG_XID:
 	case BINLOG_MYSQL_PAYLOAD:
 		transaction->committed = true;
-		return 0;
+		break;
 	case BINLOG_QUERY:
 		tail->maintenance += transaction->errant && binlog_query_is_maintenance(event);
 		transaction->statement |= !binlog_query_starts_with(event, "BEGIN");
-		return 0;
-	default:
-		return 0;
+		break;
 	}
+	return 0;
 }
 
 int mysql_binlog_tail_find(int fd, const struct gtid_set *known, bool include_known,

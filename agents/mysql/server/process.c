@@ -532,11 +532,9 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 
 /* The options that the agent requires come last, and so override the others. */
 static int process_fill_arguments(struct buf *args, const struct mysql_config *c,
-				  const struct dialect *dialect, const struct process_options *plan,
-				  const char *name)
+				  const struct dialect *dialect, const struct process_options *plan)
 {
 	const bool is_mariadb = dialect->flavour == GTID_MARIADB;
-	const int primary_number = config_dual_primary_number(c, name);
 	AUTO_FREE char *copy = strdup(c->additional_parameters ? c->additional_parameters : "");
 	char *rest = copy, *option;
 
@@ -551,16 +549,15 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 		process_add_argument(args, "--slave-parallel-mode=minimal"); /* keeps the order */
 	if (is_mariadb)
 		process_add_argument(args, "--ignore-db-dirs=.quorate"); /* see copy/staging.h */
-	while ((option = strsep(&rest, " \t\n")))
-		if (*option)
-			process_add_argument(args, "%s", option);
+	while ((option = strtok_r(rest, " \t\n", &rest)))
+		process_add_argument(args, "%s", option);
 	process_add_argument(args, "--datadir=%s", c->datadir);
 	process_add_argument(args, "--socket=%s", c->socket);
 	process_add_argument(args, "--pid-file=%s", c->pid);
 	process_add_argument(args, "--log-error=%s", c->log);
 	if (geteuid() == 0)
 		process_add_argument(args, "--user=%s", c->user);
-	process_add_argument(args, "--report-host=%s", name);
+	process_add_argument(args, "--report-host=%s", plan->node);
 	process_add_argument(args, "--read-only=1");
 	process_add_argument(args, "--relay-log-recovery=0");
 	process_add_argument(args, NON_VOTER_MARKER_OPTION);
@@ -577,11 +574,11 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	 */
 	if (!is_mariadb && plan->replicates)
 		process_add_argument(args, "--replicate-same-server-id");
-	if (primary_number && is_mariadb)
-		process_add_argument(args, "--gtid-domain-id=%d", primary_number);
-	if (primary_number) {
+	if (plan->primary_number && is_mariadb)
+		process_add_argument(args, "--gtid-domain-id=%d", plan->primary_number);
+	if (plan->primary_number) {
 		process_add_argument(args, "--auto-increment-increment=2");
-		process_add_argument(args, "--auto-increment-offset=%d", primary_number);
+		process_add_argument(args, "--auto-increment-offset=%d", plan->primary_number);
 	}
 	if (plan->events_off)
 		process_add_argument(args, PROCESS_EVENTS_OFF);
@@ -770,8 +767,8 @@ static void process_launch_release(struct process_launch *launch)
 }
 
 static int process_start_as(const struct mysql_config *config, const struct process_options *plan,
-			    const struct server_account *account, const char *name,
-			    const struct deadline *deadline, struct fault *fault)
+			    const struct server_account *account, const struct deadline *deadline,
+			    struct fault *fault)
 {
 	AUTO_BUF struct buf arguments = BUF_INIT;
 	CLEANUP(process_launch_release)
@@ -785,7 +782,7 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 		r = process_query_version(config, deadline, fault, &dialect);
 	if (r)
 		return r;
-	r = process_fill_arguments(&arguments, config, dialect, plan, name);
+	r = process_fill_arguments(&arguments, config, dialect, plan);
 	if (r)
 		return fault_set(fault, r == -E2BIG ? FAULT_CONFIGURED : FAULT_GENERIC, r,
 				 "additional_parameters: %s",
@@ -814,7 +811,7 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 }
 
 int process_start(const struct mysql_config *config, const struct process_options *plan,
-		  const char *name, const struct deadline *deadline, struct fault *fault)
+		  const struct deadline *deadline, struct fault *fault)
 {
 	struct server_account account;
 	const char *root_reason;
@@ -824,7 +821,7 @@ int process_start(const struct mysql_config *config, const struct process_option
 	root_reason = account.user ? settings_need_root(plan->options, config, &account, deadline) :
 				     NULL;
 	if (!root_reason)
-		r = process_start_as(config, plan, &account, name, deadline, fault);
+		r = process_start_as(config, plan, &account, deadline, fault);
 	if (r == PROCESS_ACCESS_DENIED && account.user)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
@@ -833,7 +830,7 @@ int process_start(const struct mysql_config *config, const struct process_option
 			 root_reason);
 		*fault = FAULT_INIT;
 		account.user = 0;
-		r = process_start_as(config, plan, &account, name, deadline, fault);
+		r = process_start_as(config, plan, &account, deadline, fault);
 		if (r == -ECHILD || r == PROCESS_ACCESS_DENIED)
 			fault_prefix(fault, "started as root: ");
 	}
@@ -871,13 +868,11 @@ static int process_remove_files(const struct mysql_config *config)
 static bool process_has_started(const struct mysql_config *config)
 {
 	const pid_t server = process_find_lock_holder(config);
-	AUTO_CLOSE int fd = -1;
+	const bool lacks_pid_file = server && process_started_by_agent(server) &&
+				    access(config->pid, F_OK) < 0;
+	AUTO_CLOSE int fd = lacks_pid_file ? process_connect(config) : -1;
 
-	if (server && process_started_by_agent(server) && access(config->pid, F_OK) < 0) {
-		fd = process_connect(config);
-		return fd >= 0;
-	}
-	return server > 0;
+	return lacks_pid_file ? fd >= 0 : server > 0;
 }
 
 int process_stop(const struct mysql_config *config, bool kill, const struct deadline *deadline,

@@ -58,6 +58,8 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 struct process_options {
 	const struct rows *options; /* from settings_read(); they replace the agent's defaults */
 	const struct log *log;
+	const char *node;   /* identifies this node in replica lists */
+	int primary_number; /* see config_dual_primary_number() */
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
 	bool as_replica;
 	bool events_off; /* turns the event scheduler off */
@@ -68,14 +70,13 @@ struct process_options {
 
 /*
  * Starts the server read-only, without replication. Returns when it is ready, when it exits (the
- * fault quotes its log), or at the deadline, which kills it. `name` identifies this node in replica
- * lists. Under systemd, the server gets a scope of its own.
+ * fault quotes its log), or at the deadline, which kills it. Under systemd, it gets a scope of its own.
  *
  * The server's user executes it, because SELinux does not let the server change its user. Root does
  * so only for a configuration that would not work otherwise.
  */
 int process_start(const struct mysql_config *config, const struct process_options *plan,
-		  const char *name, const struct deadline *deadline, struct fault *fault);
+		  const struct deadline *deadline, struct fault *fault);
 
 /*
  * Sends SIGTERM and waits for the server to exit. Sends SIGKILL when less than SIGKILL_DEADLINE_MARGIN_MS

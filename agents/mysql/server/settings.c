@@ -19,8 +19,7 @@
 #include "host/spawn.h"
 #include "mysql/config.h"
 
-#define BINLOG_RETENTION_MIN_S                                                                     \
-	86400 /* a day of logs lets a node catch up after an overnight outage */
+#define BINLOG_RETENTION_MIN_S 86400 /* lets a node catch up after an overnight outage */
 #define MYSQL_GTID_DEFAULT_VERSION 9 /* later MySQL 9 releases enable GTIDs by default */
 
 #define SETTING_OFF "@(|0|off|false|no)"

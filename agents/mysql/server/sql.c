@@ -364,9 +364,8 @@ pid_t sql_server_pid(const struct sql *sql)
 	struct ucred owner = {.pid = 0};
 	socklen_t length = sizeof(owner);
 
-	if (getsockopt(sql->lib.mysql_get_socket(sql->mysql), SOL_SOCKET, SO_PEERCRED, &owner,
-		       &length) < 0)
-		return 0;
+	(void)getsockopt(sql->lib.mysql_get_socket(sql->mysql), SOL_SOCKET, SO_PEERCRED, &owner,
+			 &length);
 	return owner.pid;
 }
 
@@ -388,18 +387,6 @@ void sql_quote(struct buf *buf, const char *text)
 	buf_adds(buf, "'");
 }
 
-/* Copies an identifier that is already in backquotes. Returns the text after it. */
-static const char *sql_copy_quoted_name(struct buf *buf, const char *text)
-{
-	const char *end = text + 1;
-
-	while (*end && (*end != '`' || end[1] == '`'))
-		end += *end == '`' ? 2 : 1;
-	buf_add(buf, text, (size_t)(end - text));
-	buf_adds(buf, "`");
-	return *end ? end + 1 : end;
-}
-
 static void sql_quote_bytes(struct buf *buf, const char *name, size_t length)
 {
 	buf_adds(buf, "`");
@@ -414,25 +401,28 @@ void sql_quote_identifier(struct buf *buf, const char *name)
 }
 
 /*
- * Appends the unquoted identifier at the start of `text` in backquotes, without trailing spaces.
- * Returns the text after it.
+ * Appends the identifier at the start of `text`, in backquotes. An unquoted one ends at a delimiter,
+ * without trailing spaces. Returns the text after it.
  */
-static const char *sql_quote_name(struct buf *buf, const char *text, const char *end)
+static const char *sql_quote_name(struct buf *buf, const char *text, const char *delimiters)
 {
-	const size_t length = strcspn(text, end);
-	size_t trimmed = length;
+	const char *end = text + strcspn(text, delimiters);
 
-	while (trimmed && text[trimmed - 1] == ' ')
-		trimmed--;
-	sql_quote_bytes(buf, text, trimmed);
-	return text + length;
+	if (*text != '`') {
+		while (end > text && end[-1] == ' ')
+			end--;
+		sql_quote_bytes(buf, text, (size_t)(end - text));
+		return end;
+	}
+	for (end = text + 1; *end && (*end != '`' || end[1] == '`');)
+		end += *end == '`' ? 2 : 1;
+	buf_addf(buf, "%.*s`", (int)(end - text), text);
+	return *end ? end + 1 : end;
 }
 
 void sql_quote_table(struct buf *buf, const char *text)
 {
-	text += strspn(text, " ");
-	text = *text == '`' ? sql_copy_quoted_name(buf, text) : sql_quote_name(buf, text, ".");
-	text += strspn(text, " .");
+	text = sql_quote_name(buf, text + strspn(text, " "), ".");
 	buf_adds(buf, ".");
-	(void)(*text == '`' ? sql_copy_quoted_name(buf, text) : sql_quote_name(buf, text, ""));
+	(void)sql_quote_name(buf, text + strspn(text, " ."), "");
 }

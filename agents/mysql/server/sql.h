@@ -67,8 +67,7 @@ struct sql_target {
 	const char *socket; /* path of a UNIX socket; if NULL, `host` and `port` are used */
 	const char *host;   /* an address or a name */
 	int port;
-	long long
-		connect_timeout_ms; /* limit for the TCP handshake, if below the deadline; 0: none */
+	long long connect_timeout_ms; /* for the TCP handshake; 0: only the deadline applies */
 	/* If NULL, taken from the option file; `user` defaults to the process's user name. */
 	const char *user, *password;
 	const char *option_file;  /* file whose [client] section is read; NULL: none */

@@ -60,23 +60,20 @@ int node_state_parse(struct node_state *state, const char *text)
 int node_state_load(struct node_state *state, int dir)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = owned_dir_read(dir, NODE_STATE_FILE, NODE_STATE_BYTES_MAX, &text);
+	const int r = owned_dir_read(dir, NODE_STATE_FILE, NODE_STATE_BYTES_MAX, &text);
 
 	if (r)
 		return r == -EFBIG ? -EINVAL : r;
-	if (memchr(text.data, '\0', text.length))
-		return -EINVAL;
-	return node_state_parse(state, text.data);
+	return memchr(text.data, '\0', text.length) ? -EINVAL : node_state_parse(state, text.data);
 }
 
 int node_state_save(const struct node_state *state, int dir)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r;
 
 	node_state_print(state, &text);
-	r = buf_error(&text);
-	return r ? r : owned_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
+	return buf_error(&text) ? -ENOMEM :
+				  owned_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
 }
 
 /* The files in /var/lib/quorate ---------------------------------------------------------------- */

@@ -76,7 +76,7 @@ struct peer_report {
 	long long errant; /* number of transactions that were written on this replica */
 	bool copying; /* waits for a full copy, and acknowledges nothing before its next start */
 	long long
-		backlog; /* transactions to apply, if the receiver is stopped or the applier slow */
+		backlog; /* unapplied transactions, if the receiver stops or the applier is slow */
 	long long longest_write; /* the primary's sessions_longest_write() */
 	struct peer_health health;
 	enum semisync_role semisync;
@@ -142,5 +142,4 @@ const struct peer_entry *peer_reports_find(const struct peer_reports *reports, c
 /* Returns the writable node with the latest epoch, or NULL. */
 const struct peer_entry *peer_reports_primary(const struct peer_reports *reports);
 
-/* Returns the highest epoch in any report. */
 long long peer_reports_epoch(const struct peer_reports *reports);

@@ -66,10 +66,8 @@ struct repl_state {
 	 * complete.
 	 */
 	bool forced;
-	char min_position
-		[REPL_STATE_FIELD_MAX]; /* a position that the next primary must contain, or "" */
-	long long
-		min_transactions; /* transactions in that position if `min_position` holds only a part, or 0 */
+	char min_position[REPL_STATE_FIELD_MAX]; /* the next primary must contain it; may be "" */
+	long long min_transactions;		 /* its size, if only a part of it fits; or 0 */
 	char events[REPL_STATE_FIELD_MAX]; /* the disabled events (roles/events.c); "" if unknown */
 	enum repl_state_trust trust;
 };
@@ -102,7 +100,6 @@ bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
  */
 void repl_state_set_min_position(struct repl_state *repl, const struct gtid_set *position);
 
-/* Returns whether the position contains the minimum position. */
 bool repl_state_min_position_reached(const struct repl_state *repl,
 				     const struct gtid_set *position);
 

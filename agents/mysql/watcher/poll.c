@@ -72,18 +72,6 @@ static int skipped_gtid_check_read(struct context *ctx, struct skipped_gtid_chec
 	return 0;
 }
 
-/*
- * Returns whether gtid_slave_pos is ahead of the binary log, which indicates a skip: the applier
- * logs a transaction before it updates that position.
- */
-static bool applier_is_ahead_of_log(const struct gtid_set *applied, const struct gtid_set *logged)
-{
-	for (size_t i = 0; i < logged->count; i++)
-		if (gtid_last(applied, logged->ranges[i].domain).to > logged->ranges[i].to)
-			return true;
-	return false;
-}
-
 /* Reads the log from where the previous check ended, and updates now->pending. */
 static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 				   struct skipped_gtid_check *now, struct context *ctx)
@@ -97,13 +85,17 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 	if (r)
 		return fault_errno(ctx->fault, r, "cannot check for skipped transactions");
 	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
-	if (r || !logs.index)
+	if (r || !*logs.index)
 		return r;
 	r = binlog_check_gaps(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
 	if (r)
 		return r;
 	now->pending = now->starts != last->starts || !sequence.advanced;
-	if (!sequence.gap && !applier_is_ahead_of_log(&ctx->status.applied, &position))
+	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
+	for (size_t i = 0; i < position.count; i++)
+		sequence.gap |= gtid_last(&ctx->status.applied, position.ranges[i].domain).to >
+				position.ranges[i].to;
+	if (!sequence.gap)
 		return 0;
 	r = poll_sum_counters(ctx, "Com_reset", &resets);
 	if (r || resets != now->resets) /* the log was replaced while it was read */
@@ -150,20 +142,6 @@ static int skipped_gtid_check_run(struct skipped_gtid_check *skipped_gtids, stru
 
 /* The queries, which run in a thread ----------------------------------------------------------- */
 
-static int inspect_last_client_id(struct server_job *job)
-{
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = 0;
-
-	if (job->options.last_client_id)
-		r = context_query(
-			&job->ctx, &rows,
-			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
-			"WHERE host LIKE '%%:%%' AND host NOT RLIKE '^(127[.]|::1:|localhost:)'");
-	job->results.last_client_id = rows_number(&rows, 0, "id", -1);
-	return r;
-}
-
 /* Reads the options, because a server that cannot start on its storage cannot be queried. */
 static void inspect_locate_logs(struct server_job *job)
 {
@@ -173,7 +151,7 @@ static void inspect_locate_logs(struct server_job *job)
 	AUTO_BUF struct buf paths = BUF_INIT;
 	const char *tmpdir;
 
-	if (settings_read(&options, job->ctx.config, &job->ctx.deadline, &(struct fault){0}))
+	if (settings_read(&options, job->ctx.config, &job->ctx.deadline, NULL))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		const char *path = settings_get(&options, names[i]);
@@ -199,7 +177,7 @@ static void inspect_locate_logs(struct server_job *job)
 static int inspect_conflicts(struct context *ctx, struct conflicts *search)
 {
 	const struct deadline limit = deadline_within(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
-	struct logfile_set relay, binary = {.index = NULL};
+	struct logfile_set relay, binary;
 	uint64_t sequence;
 	int r;
 
@@ -208,7 +186,7 @@ static int inspect_conflicts(struct context *ctx, struct conflicts *search)
 	r = context_find_logs(ctx, LOGFILE_RELAY, &relay);
 	if (!r)
 		r = context_find_logs(ctx, LOGFILE_BINARY, &binary);
-	if (r || !relay.index || !binary.index)
+	if (r || !*relay.index || !*binary.index)
 		return r;
 	sequence = conflicts_find(search, &relay, &binary, &limit);
 	if (!sequence)
@@ -232,6 +210,8 @@ static int inspect_status(struct server_job *job)
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->results;
 	const long long limit = headroom_max_connections(&results->headroom, &ctx->status);
+	AUTO_ROWS struct rows clients = ROWS_INIT;
+	int r = 0;
 
 	if (skipped_gtid_check_run(&results->skipped_gtids, ctx, job->server) ||
 	    (!job->options.query_count && inspect_conflicts(ctx, &results->conflicts)))
@@ -257,12 +237,18 @@ static int inspect_status(struct server_job *job)
 			context_log_fault(ctx, LOG_WARNING);
 	}
 	if (job->options.release_commits && ctx->repl.sync.count == 1)
-		return sessions_set_semisync(ctx, false);
-	return 0;
+		r = sessions_set_semisync(ctx, false);
+	if (!r && job->options.last_client_id)
+		r = context_query(
+			ctx, &clients,
+			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
+			"WHERE host LIKE '%%:%%' AND host NOT RLIKE '^(127[.]|::1:|localhost:)'");
+	results->last_client_id = rows_number(&clients, 0, "id", -1);
+	return r;
 }
 
 /*
- * Carries out job->options, and fills job->found and job->ctx.status.
+ * Carries out job->options, and fills job->results and job->ctx.status.
  * The stored replication state is reloaded after the query, so that it is at least as new as the
  * status of the server.
  */
@@ -294,8 +280,6 @@ static int inspect_server(struct server_job *job)
 			    status->connections >= status->max_connections;
 	if (!r)
 		r = inspect_status(job);
-	if (!r)
-		r = inspect_last_client_id(job);
 	if (!*job->results.log_prefixes &&
 	    (job->server || context_recorded_value(ctx, RECORD_REPAIR)))
 		inspect_locate_logs(job);
@@ -469,7 +453,6 @@ static bool poll_expects_connections(const struct watcher *w)
 		s->status.semisync_clients + 1 < (long long)w->reports.count);
 }
 
-/* Adds the watcher's own observations to the server's status. */
 static void poll_add_to_status(struct watcher *w)
 {
 	struct local_server *s = &w->server;
