@@ -251,6 +251,9 @@ static const struct command force_election_command = {
 	.run = force_election_run,
 };
 
+#define COPY_COMMAND(word, work)                                                                   \
+	(&(const struct copy_command){{.name = (word), .run = copy_process_run}, work}.command)
+
 static const struct command *const commands[] = {
 	&status_command,
 	&reinit_command,
@@ -258,11 +261,11 @@ static const struct command *const commands[] = {
 	&renewal_command,
 	&(const struct command){
 		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = watcher_run},
-	&(const struct command){.name = "donate", .run = donor_run},
-	&(const struct command){.name = "receive", .run = joiner_run},
-	&(const struct command){.name = "request", .run = reinit_request_run},
-	&(const struct command){.name = "repair", .run = repair_run},
-	&(const struct command){.name = "layout", .run = check_layout_run},
+	COPY_COMMAND("donate", donor_listen),
+	COPY_COMMAND("receive", joiner_copy),
+	COPY_COMMAND("request", joiner_request_copy),
+	COPY_COMMAND("repair", repair_replica),
+	COPY_COMMAND("layout", copy_process_check_layout),
 	&(const struct command){.name = "test-storage",
 				.operands = "USER DATADIR PREFIXES",
 				.min = 3,

@@ -30,50 +30,40 @@
 #define COPY_LISTEN_BACKLOG 64
 #define REPAIR_TIMEOUT_MS (24 * 3600 * 1000LL)
 #define REPAIR_STOP_TIMEOUT_MS 60000
-#define WORKER_STDERR_TAIL_BYTES                                                                   \
-	4096 /* bytes at the end of stderr that are searched for an error message */
+#define WORKER_STDERR_TAIL_BYTES 4096 /* searched for an error message */
 
-static int copy_process_open(struct copy_process *process)
+/* The replication password is the first line of stdin. */
+static int copy_process_read_password(struct context *ctx)
+{
+	if (!fgets(ctx->password, sizeof(ctx->password), stdin))
+		*ctx->password = '\0';
+	ctx->password[strcspn(ctx->password, "\r\n")] = '\0';
+	return ferror(stdin) ? -errno : 0;
+}
+
+int copy_process_run(const struct command_line *line)
 {
 	const struct rlimit no_core = {0, 0};
-	struct context *ctx = &process->ctx;
-	size_t length = 0;
-	ssize_t n;
-	int r;
+	struct copy_process process = {.reported_at = 0};
+	struct call *call = &process.call;
+	int r = call_init(call, &agent, "daemon");
 
 	(void)setrlimit(RLIMIT_CORE, &no_core);
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
-	r = call_init(&process->call, &agent, "daemon");
 	if (!r)
-		r = call_load(&process->call);
-	if (r)
-		return r;
-	process->call.deadline = deadline_in(COPY_QUERY_TIMEOUT_MS);
-	r = context_open(ctx, &process->call, process->call.config);
-	if (r)
-		return r;
-	/* The replication password is the first line of stdin. */
-	while ((n = read(STDIN_FILENO, ctx->password + length,
-			 sizeof(ctx->password) - 1 - length)) > 0)
-		length += (size_t)n;
-	ctx->password[length] = '\0';
-	ctx->password[strcspn(ctx->password, "\r\n")] = '\0';
-	return n < 0 ? -errno : 0;
-}
-
-int copy_process_run(int (*work)(struct copy_process *))
-{
-	struct copy_process process = {.reported_at = 0};
-	int r = copy_process_open(&process);
-
+		r = call_load(call);
+	call->deadline = deadline_in(COPY_QUERY_TIMEOUT_MS);
 	if (!r)
-		r = work(&process);
+		r = context_open(&process.ctx, call, call->config);
+	if (!r)
+		r = copy_process_read_password(&process.ctx);
+	if (!r)
+		r = ((const struct copy_command *)line->command)->work(&process);
 	if (r)
-		(void)printf("failed %s\n",
-			     process.call.fault.kind ? process.call.fault.reason : strerror(-r));
+		(void)printf("failed %s\n", call->fault.kind ? call->fault.reason : strerror(-r));
 	context_close(&process.ctx);
-	call_release(&process.call);
+	call_release(call);
 	return r ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
@@ -143,17 +133,12 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 	(void)printf("at %s %s %lld %lld\n", process->peer, phase, process->done, process->total);
 }
 
-static int copy_process_check_layout(struct copy_process *process)
+int copy_process_check_layout(struct copy_process *process)
 {
 	AUTO_STAGING struct staging staging = STAGING_INIT;
 	const int r = staging_open(&staging, &process->call, process->ctx.config);
 
 	return r ? r : staging_check_installable(&staging);
-}
-
-int check_layout_run(const struct command_line *line)
-{
-	return copy_process_run(copy_process_check_layout);
 }
 
 int copy_process_parse_status(const char *line, struct copy_status *ret_status)
@@ -199,7 +184,7 @@ static bool repair_needs_restart(struct context *ctx)
 	       !faccessat(staging.datadir_fd, STAGING_COPY_INFO_FILE, F_OK, 0);
 }
 
-static int repair_replica(struct copy_process *process)
+int repair_replica(struct copy_process *process)
 {
 	struct context *ctx = &process->ctx;
 	struct call *call = &process->call;
@@ -229,11 +214,6 @@ static int repair_replica(struct copy_process *process)
 	if (!lockfile_take(call->lock_path, &call->deadline, &call->lock))
 		(void)call_store(call, RECORD_REPAIR, r ? "failed" : NULL);
 	return r;
-}
-
-int repair_run(const struct command_line *line)
-{
-	return copy_process_run(repair_replica);
 }
 
 /* Workers -------------------------------------------------------------------------------------- */

@@ -15,6 +15,7 @@
  */
 #pragma once
 
+#include "command/command.h"
 #include "mysql/context.h"
 
 #define MARIADB_BACKUP_PATH "/usr/bin/mariadb-backup"
@@ -23,7 +24,6 @@
 #define COPY_IDLE_TIMEOUT_MS 30000L	/* timeout of each message from the peer */
 #define COPY_KEEPALIVE_INTERVAL_MS 5000 /* keepalive interval while there is no data */
 
-struct command_line;
 struct passwd;
 
 struct copy_status {
@@ -39,8 +39,14 @@ struct copy_process {
 	long long reported_at; /* time of the last progress line */
 };
 
-/* Loads the parameters and the password, calls `work` and reports its failure. Returns the exit status. */
-int copy_process_run(int (*work)(struct copy_process *));
+/* The subcommand of one of these processes. `work` returns 0 or -errno. */
+struct copy_command {
+	struct command command;
+	int (*work)(struct copy_process *process);
+};
+
+/* Runs a copy_command with the parameters and the password, and reports its failure. */
+int copy_process_run(const struct command_line *line);
 
 /* Returns a connected or a non-blocking listening TCP socket, or -errno. A NULL host is any address. */
 int copy_process_open_socket(const char *host, int port, bool listens);
@@ -58,17 +64,17 @@ int copy_process_connect(struct copy_process *process);
 /* Writes a progress line to stdout: at most one per second, unless `force` is set. */
 void copy_process_report_progress(struct copy_process *process, bool force, const char *phase);
 
-int donor_run(const struct command_line *line);
-int joiner_run(const struct command_line *line);
-int reinit_request_run(const struct command_line *line);
-int check_layout_run(const struct command_line *line);
+int donor_listen(struct copy_process *process);
+int joiner_copy(struct copy_process *process);
+int joiner_request_copy(struct copy_process *process);
+int copy_process_check_layout(struct copy_process *process);
 
 /*
  * Does what a restart of the resource would, without a failure that Pacemaker would count, and without
  * its timeouts. RECORD_REPAIR keeps the agent's actions away instead of the instance lock, so that
  * none of them has to wait.
  */
-int repair_run(const struct command_line *line);
+int repair_replica(struct copy_process *process);
 
 /* Parses a progress line. Returns 0, or -EINVAL for any other line. */
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);

@@ -192,7 +192,7 @@ static void donor_serve(struct copy_process *p, struct tls_psk *tls)
 }
 
 /* Listens on this node's address in node_list, or on all addresses if it cannot bind to that one. */
-static int donor_listen(struct copy_process *p)
+int donor_listen(struct copy_process *p)
 {
 	const struct config_node *self = config_find_node(&p->ctx.nodes, p->ctx.self);
 	const int port = p->ctx.config->resync_port;
@@ -220,9 +220,4 @@ static int donor_listen(struct copy_process *p)
 			donor_serve(p, tls);
 	}
 	return r;
-}
-
-int donor_run(const struct command_line *line)
-{
-	return copy_process_run(donor_listen);
 }

@@ -88,20 +88,16 @@ static int joiner_prepare(struct joiner *j, bool check_only)
 static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 {
 	struct context *ctx = j->ctx;
-	const struct server_status *status = &j->donor_status;
-	int r;
+	struct server_status *status = &j->donor_status;
+	int r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 
-	status_release(&j->donor_status);
-	r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, &j->donor_status);
 	if (r || node == context_other_primary(ctx))
 		return r;
 	if (status->receiving && status->applying) {
 		r = context_await_position(ctx, node, &j->primary.executed,
 					   DONOR_CATCH_UP_TIMEOUT_MS);
-		status_release(&j->donor_status);
 		if (!r)
-			r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS,
-						&j->donor_status);
+			r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 	}
 	if (!r && (!status->receiving || !status->applying || status->conflict || status->errant ||
 		   !status->may_vote || !node_names_has(&ctx->repl.sync, node->name)))
@@ -248,7 +244,7 @@ static int joiner_read_position(struct joiner *j, struct buf *text)
 	static const char *const names[] = {"mariadb_backup_binlog_info", "xtrabackup_binlog_info"};
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MARIADB);
 	char path[sizeof(j->data) + 64];
-	char *gtid = NULL;
+	char *gtid;
 	int r = -ENOENT;
 
 	for (size_t i = 0; r == -ENOENT && i < ARRAY_SIZE(names); i++) {
@@ -321,9 +317,7 @@ static void *clone_thread(void *data)
 static int clone_run(struct copy_process *process, const char *statement)
 {
 	struct clone clone = {.ctx = &process->ctx, .statement = statement};
-	struct fault ignored = FAULT_INIT;
-	struct context observer = {
-		.config = process->ctx.config, .call = &process->call, .fault = &ignored};
+	struct context observer = {.config = process->ctx.config, .call = &process->call};
 	struct timespec until;
 	pthread_t thread;
 	int r = pthread_create(&thread, NULL, clone_thread, &clone);
@@ -408,7 +402,7 @@ static int joiner_clone(struct joiner *j)
 	return r;
 }
 
-static int joiner_copy(struct copy_process *process)
+int joiner_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
 	int r = joiner_prepare(&j, false);
@@ -429,13 +423,8 @@ static int joiner_copy(struct copy_process *process)
 	return r;
 }
 
-int joiner_run(const struct command_line *line)
-{
-	return copy_process_run(joiner_copy);
-}
-
 /* Asks the agent for a copy, if there is a donor, and room for one that is as large as the local data. */
-static int joiner_request_copy(struct copy_process *process)
+int joiner_request_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
 	AUTO_STAGING struct staging sibling = STAGING_SIBLING_INIT;
@@ -456,9 +445,4 @@ static int joiner_request_copy(struct copy_process *process)
 	if (!r)
 		r = role_lock(call);
 	return r ? r : call_store(call, RECORD_REINIT, "yes");
-}
-
-int reinit_request_run(const struct command_line *line)
-{
-	return copy_process_run(joiner_request_copy);
 }

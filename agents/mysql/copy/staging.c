@@ -219,11 +219,10 @@ int staging_check_space(const struct staging *s, long long size)
 {
 	struct statvfs disk;
 	const long long needed = size + STAGING_SPARE_BYTES(size);
-	const long long available = fstatvfs(s->is_mount_point ? s->datadir_fd : s->parent, &disk) <
-						    0 ?
-					    0 :
-					    (long long)(disk.f_bavail * disk.f_frsize);
+	long long available = 0;
 
+	if (!fstatvfs(s->is_mount_point ? s->datadir_fd : s->parent, &disk))
+		available = (long long)(disk.f_bavail * disk.f_frsize);
 	if (available >= needed)
 		return 0;
 	return fault_set(
@@ -258,8 +257,8 @@ int staging_begin(struct staging *s)
 	return staging_set_fault(s, s->root, r);
 }
 
-/* Opens the marker file, which the server's user may have replaced with a link or a pipe. */
-static int staging_open_marker(int root)
+/* The server's user may have replaced the marker file with a link or a pipe. */
+static int staging_write_marker(int root, const struct buf *text)
 {
 	AUTO_CLOSE int fd =
 		openat(root, "wanted", O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
@@ -267,21 +266,21 @@ static int staging_open_marker(int root)
 
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return -errno;
-	return S_ISREG(st.st_mode) && st.st_nlink == 1 ? TAKE_FD(fd) : -EPERM;
+	return S_ISREG(st.st_mode) && st.st_nlink == 1 ?
+		       file_write_fd(fd, text->data, text->length) :
+		       -EPERM;
 }
 
 int staging_finish(const struct staging *s, const struct record *copied)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_CLOSE int root = -1, data = -1, fd = -1;
+	AUTO_CLOSE int root = -1, data = -1;
 	int r = record_print(copied, &text);
 
 	if (!r)
 		r = staging_open_copy_dirs(s, &root, &data);
 	if (!r)
-		fd = staging_open_marker(root);
-	if (!r)
-		r = fd < 0 ? fd : file_write_fd(fd, text.data, text.length);
+		r = staging_write_marker(root, &text);
 	if (!r && (syncfs(root) < 0 || renameat(root, "wanted", data, STAGING_COPY_INFO_FILE) < 0 ||
 		   syncfs(root) < 0))
 		r = -errno;

@@ -59,7 +59,6 @@ int staging_move_from(const struct staging *staging, const struct staging *sibli
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check_installable(const struct staging *staging);
 
-/* Checks that there is space for a copy of `size` bytes. */
 int staging_check_space(const struct staging *staging, long long size);
 
 /* Creates an empty staging directory for the server's user, removing an earlier attempt. */

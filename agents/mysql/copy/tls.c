@@ -254,7 +254,6 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_message_type *ret_kind,
 	return tls_psk_read(tls, bytes, *ret_length, fault);
 }
 
-/* Removes a client from the list, and returns it. */
 static struct tls_psk *tls_listener_remove(struct tls_listener *listener, size_t index)
 {
 	struct tls_psk *client = listener->clients[index];
