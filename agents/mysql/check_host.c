@@ -48,8 +48,8 @@ static int report_setting_violations(struct call *call, const struct rows *setti
 }
 
 /* Replication identifies a server by its server_id, so two servers must not share one. */
-static int check_host_server_id(struct context *ctx, const struct config_node *node,
-				const char *own)
+static int check_server_id_is_unique(struct context *ctx, const struct config_node *node,
+				     const char *own)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 
@@ -95,7 +95,7 @@ static struct settings_scope make_settings_scope(const struct context *ctx,
  * Reads the local server's variables and checks them. If `needed` is set, checks only the required
  * settings and plugins.
  */
-static int check_host_variables(struct context *ctx, bool needed, struct rows *variables)
+static int check_server_variables(struct context *ctx, bool needed, struct rows *variables)
 {
 	struct settings_scope scope = make_settings_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
@@ -109,17 +109,17 @@ int check_started_server(struct context *ctx)
 {
 	AUTO_ROWS struct rows variables = ROWS_INIT;
 
-	return ctx->dialect->flavour == GTID_MYSQL ? check_host_variables(ctx, true, &variables) :
+	return ctx->dialect->flavour == GTID_MYSQL ? check_server_variables(ctx, true, &variables) :
 						     0;
 }
 
-static int check_host_server(struct context *ctx, pid_t server)
+static int check_running_server(struct context *ctx, pid_t server)
 {
 	AUTO_ROWS struct rows variables = ROWS_INIT;
 	int r = context_connect(ctx, server);
 
 	if (!r)
-		r = check_host_variables(ctx, false, &variables);
+		r = check_server_variables(ctx, false, &variables);
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
 		r = warn_for_each_row(
 			ctx,
@@ -136,8 +136,8 @@ static int check_host_server(struct context *ctx, pid_t server)
 			"is a MEMORY table: a restart empties it on one node, which can stop replication; convert it to InnoDB");
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++)
 		if (strcmp(ctx->nodes.nodes[i].name, ctx->self) != 0)
-			r = check_host_server_id(ctx, &ctx->nodes.nodes[i],
-						 settings_get(&variables, "server_id"));
+			r = check_server_id_is_unique(ctx, &ctx->nodes.nodes[i],
+						      settings_get(&variables, "server_id"));
 	return r;
 }
 
@@ -145,7 +145,7 @@ static int check_host_server(struct context *ctx, pid_t server)
  * Checks that node_list contains this node; mixing short and fully qualified names is a common
  * mistake. An unlisted node that already replicates without acknowledging only gets a warning.
  */
-static int check_host_node_name(struct context *ctx)
+static int check_node_is_listed(struct context *ctx)
 {
 	const struct repl_state *known = &ctx->state.repl;
 
@@ -164,7 +164,7 @@ static int check_host_node_name(struct context *ctx)
 }
 
 /* Compares resync_port with that of the other resources on this node, from their run records. */
-static int check_host_port(struct call *call, const struct mysql_config *config)
+static int check_resync_port_is_unique(struct call *call, const struct mysql_config *config)
 {
 	AUTO_SIBLINGS struct siblings others = SIBLINGS_INIT;
 
@@ -208,7 +208,7 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 	if (!r && config->sql_option_file)
 		r = secret_check_no_bom(config->sql_option_file, ctx.fault);
 	if (!r)
-		r = check_host_node_name(&ctx);
+		r = check_node_is_listed(&ctx);
 	if (!r)
 		r = process_query_version(config, &call->deadline, &call->fault, &dialect);
 	if (!r)
@@ -223,14 +223,14 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 	if (config->resync != RESYNC_NONE)
 		r = copy_check_prerequisites(&ctx, dialect);
 	if (!r && config->resync == RESYNC_BACKUP)
-		r = check_host_port(call, config);
+		r = check_resync_port_is_unique(call, config);
 	/* Only validate-all fails if full copies cannot work: the server runs without them. */
 	if (!context_is_action(&ctx, "validate-all")) {
 		context_log_fault(&ctx, LOG_WARNING);
 		return 0;
 	}
 	server = process_find(config);
-	return r || !server ? r : check_host_server(&ctx, server);
+	return r || !server ? r : check_running_server(&ctx, server);
 }
 
 /* Rejects parameter combinations that cannot work on any node. */
@@ -256,7 +256,7 @@ static int check_host_parameters(struct call *call, const struct mysql_config *c
 	return 0;
 }
 
-static int check_host_file(struct call *call, const char *parameter, const char *path, int mode)
+static int check_file_access(struct call *call, const char *parameter, const char *path, int mode)
 {
 	if (!access(path, mode))
 		return 0;
@@ -306,9 +306,9 @@ int check_host(struct call *call, const void *config)
 	int r = check_host_parameters(call, c);
 
 	if (!r)
-		r = check_host_file(call, "binary", c->binary, X_OK);
+		r = check_file_access(call, "binary", c->binary, X_OK);
 	if (!r)
-		r = check_host_file(call, "config", c->config, R_OK);
+		r = check_file_access(call, "config", c->config, R_OK);
 	if (!r && !user)
 		r = fault_set(&call->fault, FAULT_INSTALLED, -ENOENT,
 			      "user: user '%.60s' does not exist", c->user);
@@ -325,19 +325,19 @@ int check_host(struct call *call, const void *config)
 
 /* Default paths -------------------------------------------------------------------------------- */
 
-static bool paths_is_missing(const char *path)
+static bool path_is_missing(const char *path)
 {
 	return access(path, F_OK) < 0 && errno == ENOENT;
 }
 
-static const char *paths_first_existing(const char *const *paths)
+static const char *first_existing_path(const char *const *paths)
 {
-	while (*paths && paths_is_missing(*paths))
+	while (*paths && path_is_missing(*paths))
 		paths++;
 	return *paths;
 }
 
-static const char *paths_option(const struct rows *options, const char *name)
+static const char *absolute_path_option(const struct rows *options, const char *name)
 {
 	const char *value = settings_get(options, name);
 
@@ -346,9 +346,9 @@ static const char *paths_option(const struct rows *options, const char *name)
 
 static void paths_default_from_options(struct call *call, const struct rows *options)
 {
-	(void)call_set_default(call, "socket", paths_option(options, "socket"));
-	(void)call_set_default(call, "pid", paths_option(options, "pid_file"));
-	(void)call_set_default(call, "log", paths_option(options, "log_error"));
+	(void)call_set_default(call, "socket", absolute_path_option(options, "socket"));
+	(void)call_set_default(call, "pid", absolute_path_option(options, "pid_file"));
+	(void)call_set_default(call, "log", absolute_path_option(options, "log_error"));
 }
 
 /* A server that the agent has started keeps its paths, even if the run record is lost. */
@@ -372,7 +372,7 @@ static int paths_default_to_builtin_socket(struct call *call, const struct mysql
 	const char *const argv[] = {c->binary, "--no-defaults", "--datadir=/nonexistent",
 				    "--help",  "--verbose",	NULL};
 	AUTO_BUF struct buf help = BUF_INIT;
-	const int r = settings_query(c, argv, &call->deadline, &help);
+	const int r = settings_query_binary(c, argv, &call->deadline, &help);
 	const char *row = strstr(help.data, "\nsocket  ");
 	char path[108];
 
@@ -390,19 +390,20 @@ int check_host_find_paths(struct call *call, void *config)
 	const char *const binaries[] = {c->binary, "/usr/libexec/mariadbd", "/usr/sbin/mysqld",
 					"/usr/libexec/mysqld", NULL};
 	const char *const files[] = {c->config, "/etc/my.cnf", NULL};
-	const bool debian = !paths_is_missing(params_find(call->agent, "config")->default_value);
+	const bool debian = !path_is_missing(params_find(call->agent, "config")->default_value);
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	int r = 0;
 
-	c->binary = call_set_default(call, "binary", paths_first_existing(binaries));
-	c->config = call_set_default(call, "config", paths_first_existing(files));
+	c->binary = call_set_default(call, "binary", first_existing_path(binaries));
+	c->config = call_set_default(call, "config", first_existing_path(files));
 	if (access(c->binary, X_OK) < 0 || access(c->config, R_OK) < 0)
 		return 0; /* check_host() reports that */
 	/* RPM packages install an empty directory, wherever the data is. */
 	if (!call_has_param(call, "datadir") &&
-	    (paths_is_missing(c->datadir) || (!debian && directory_is_empty(c->datadir)))) {
+	    (path_is_missing(c->datadir) || (!debian && directory_is_empty(c->datadir)))) {
 		r = settings_read(&options, c, &call->deadline, &call->fault);
-		c->datadir = call_set_default(call, "datadir", paths_option(&options, "datadir"));
+		c->datadir = call_set_default(call, "datadir",
+					      absolute_path_option(&options, "datadir"));
 	}
 	if (r || debian)
 		return r;

@@ -87,4 +87,4 @@ int config_dual_primary_number(const struct config_nodes *nodes, const char *nod
 void config_local_node_name(char name[NODE_NAME_MAX]);
 
 /* Returns a hash of node_list and the replication credentials, to detect that they have changed. */
-long long config_peers_hash(const struct mysql_config *config);
+long long config_replication_hash(const struct mysql_config *config);

@@ -17,7 +17,7 @@
 #define DEFAULT_APPLY_TIMEOUT_MS 1000 /* the default of `apply_timeout_ms` */
 #define CONTEXT_DEADLINE_MARGIN_MS 300
 #define CONTEXT_TAINT_FILE "quorate.tainted"
-#define CONTEXT_STORE(ctx)                                                                         \
+#define CONTEXT_REPL_STORE(ctx)                                                                    \
 	(&(const struct repl_store){(ctx)->call->instance, (ctx)->self, &(ctx)->deadline,          \
 				    (ctx)->fault})
 
@@ -230,7 +230,7 @@ static int context_query_status(struct context *ctx, struct server_status *statu
 
 	if (r || !ctx->repl.epoch || context_is_dual_primary(ctx) || !status->read_only)
 		return r;
-	return status_separate_errant(status) ? fault_no_memory(ctx->fault) : 0;
+	return status_exclude_errant(status) ? fault_no_memory(ctx->fault) : 0;
 }
 
 int context_set_tainted(struct context *ctx, bool tainted)
@@ -248,7 +248,7 @@ int context_set_tainted(struct context *ctx, bool tainted)
 			   ctx->config->datadir);
 }
 
-void context_alert(struct context *ctx, const char *message)
+void context_raise_alert(struct context *ctx, const char *message)
 {
 	context_log(ctx, LOG_ERR, "%s", message);
 	if (alert_save(ctx->call->instance, message))
@@ -340,7 +340,7 @@ int context_read_repl_state(struct context *ctx)
 	struct repl_state_copies copies = {.datadir = ctx->state.repl,
 					   .configured = ctx->nodes.names,
 					   .primary = writes ? ctx->self : NULL};
-	const int r = store_read(CONTEXT_STORE(ctx), &copies);
+	const int r = store_read(CONTEXT_REPL_STORE(ctx), &copies);
 
 	if (r)
 		return r;
@@ -355,7 +355,7 @@ int context_read_repl_state(struct context *ctx)
 		return 0;
 	if (!repl_state_is_storable(&ctx->repl))
 		return copies.stored.epoch ?
-			       store_publish_local_copy(CONTEXT_STORE(ctx), &copies.stored) :
+			       store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &copies.stored) :
 			       0;
 	/*
 	 * The offered copy decides only without an announcement, and starts and probes renew it then.
@@ -363,7 +363,7 @@ int context_read_repl_state(struct context *ctx)
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
 	    !ctx->version_holders.count || ctx->call->probe || context_is_action(ctx, "start"))
-		return store_publish_local_copy(CONTEXT_STORE(ctx), &ctx->repl);
+		return store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &ctx->repl);
 	return 0;
 }
 
@@ -382,12 +382,12 @@ int context_confirm_repl_state(struct context *ctx)
 
 int context_require_quorum(struct context *ctx)
 {
-	return store_read_members(CONTEXT_STORE(ctx), &ctx->nodes.names, &ctx->members);
+	return store_read_members(CONTEXT_REPL_STORE(ctx), &ctx->nodes.names, &ctx->members);
 }
 
-void context_withdraw_repl_state(struct context *ctx)
+void context_unpublish_repl_state(struct context *ctx)
 {
-	if (store_publish_local_copy(CONTEXT_STORE(ctx), NULL))
+	if (store_publish_local_copy(CONTEXT_REPL_STORE(ctx), NULL))
 		context_log_fault(ctx, LOG_INFO);
 }
 
@@ -423,7 +423,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    !node_names_has_all(&ctx->version_holders, &ctx->members)) {
 		struct repl_state announced = *next;
 
-		r = store_announce_repl_state(CONTEXT_STORE(ctx), &ctx->members, &announced);
+		r = store_announce_repl_state(CONTEXT_REPL_STORE(ctx), &ctx->members, &announced);
 		if (r)
 			return r;
 		ctx->cib_option_stale |= !repl_state_equal(&announced, &ctx->repl);
@@ -431,10 +431,10 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 		ctx->version_holders = ctx->members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
-			r = store_publish_local_copy(CONTEXT_STORE(ctx), &ctx->repl);
+			r = store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &ctx->repl);
 	}
 	if (!r && ctx->cib_option_stale)
-		r = store_write_cib_option(CONTEXT_STORE(ctx), &ctx->repl);
+		r = store_write_cib_option(CONTEXT_REPL_STORE(ctx), &ctx->repl);
 	if (r)
 		return r;
 	ctx->cib_option_stale = false;
@@ -567,7 +567,7 @@ long long timer_elapsed(const struct call *call, const char *key)
 	return since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since;
 }
 
-long long timer_run_while(struct call *call, const char *key, bool holds)
+long long timer_track_condition(struct call *call, const char *key, bool holds)
 {
 	const long long elapsed = timer_elapsed(call, key);
 
@@ -579,6 +579,6 @@ long long timer_run_while(struct call *call, const char *key, bool holds)
 
 void timer_restart(struct call *call, const char *key, bool holds)
 {
-	(void)timer_run_while(call, key, false);
-	(void)timer_run_while(call, key, holds);
+	(void)timer_track_condition(call, key, false);
+	(void)timer_track_condition(call, key, holds);
 }

@@ -44,14 +44,14 @@ struct context {
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
-#define RECORD_UNELECTABLE "unelectable" /* a promotion would fail */
-#define RECORD_RESYNC "resync"		 /* why the node waits for a full copy */
-#define RECORD_REINIT "reinit"		 /* the administrator has requested a full copy */
-#define RECORD_REPAIR "repair"		 /* "yes" during repair_replica(), or "failed" */
-#define RECORD_FAIL_COUNT "fail_count"	 /* its value before the watcher reported a failure */
-#define RECORD_WRITE_FENCED "fenced"	 /* the write fence has made the primary read-only */
-#define RECORD_CRASHED "crashed"	 /* see dual_primary_needs_peer_vote() */
-#define RECORD_REPAIR_ERROR "problem"	 /* why the last repair failed */
+#define RECORD_UNPROMOTABLE "unelectable" /* a promotion would fail */
+#define RECORD_RESYNC "resync"		  /* why the node waits for a full copy */
+#define RECORD_REINIT "reinit"		  /* the administrator has requested a full copy */
+#define RECORD_REPAIR "repair"		  /* "yes" during repair_replica(), or "failed" */
+#define RECORD_FAIL_COUNT "fail_count"	  /* its value before the watcher reported a failure */
+#define RECORD_WRITE_FENCED "fenced"	  /* the write fence has made the primary read-only */
+#define RECORD_CRASHED "crashed"	  /* see dual_primary_needs_peer_vote() */
+#define RECORD_REPAIR_ERROR "problem"	  /* why the last repair failed */
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_STARTING "starting"		 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
@@ -126,7 +126,7 @@ int context_connect(struct context *ctx, pid_t server);
 int context_set_tainted(struct context *ctx, bool tainted);
 
 /* Logs the message, and stores it with alert_save(). */
-void context_alert(struct context *ctx, const char *message);
+void context_raise_alert(struct context *ctx, const char *message);
 
 /* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
 int context_update_status(struct context *ctx);
@@ -162,7 +162,7 @@ int context_confirm_repl_state(struct context *ctx);
 int context_require_quorum(struct context *ctx);
 
 /* Deletes the node attribute that shows this node's stored replication state. Called at a stop. */
-void context_withdraw_repl_state(struct context *ctx);
+void context_unpublish_repl_state(struct context *ctx);
 
 /*
  * Makes `next` the cluster's replication state, and updates any outdated copies of it. Call
@@ -220,7 +220,7 @@ bool replicates_from(const struct server_status *status, const struct config_nod
 long long timer_elapsed(const struct call *call, const char *key);
 
 /* If `holds`, starts the timer unless it runs; otherwise clears it. Returns timer_elapsed(). */
-long long timer_run_while(struct call *call, const char *key, bool holds);
+long long timer_track_condition(struct call *call, const char *key, bool holds);
 
 /* If `holds`, restarts the timer from zero; otherwise clears it. */
 void timer_restart(struct call *call, const char *key, bool holds);

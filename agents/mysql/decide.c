@@ -20,20 +20,20 @@ bool action_was_run(const struct observation *o, enum decide_action action)
 }
 
 /* Returns whether this is a monitor of any kind, and not a role change or a notification. */
-static bool decide_is_monitor(const struct observation *o)
+static bool trigger_is_monitor(const struct observation *o)
 {
 	return o->trigger == TRIGGER_PROBE || o->trigger == TRIGGER_MONITOR ||
 	       o->trigger == TRIGGER_REFRESH;
 }
 
 /* A probe cancels a pending promotion, because Pacemaker may have promoted another node meanwhile. */
-static bool decide_is_promoting(const struct observation *o)
+static bool observed_pending_promotion(const struct observation *o)
 {
 	return o->trigger != TRIGGER_PROBE && o->trigger != TRIGGER_OTHER_ACTION &&
 	       promote_is_pending(&o->ctx);
 }
 
-static bool decide_lag_exceeds_limit(const struct context *ctx)
+static bool lag_exceeds_limit(const struct context *ctx)
 {
 	return ctx->status.has_source && ctx->status.lag > ctx->config->max_slave_lag;
 }
@@ -79,7 +79,7 @@ static bool decide_instance_failed(const struct observation *o, struct fault *fa
 
 	if (o->test_table_failed)
 		return true;
-	if (!context_is_clustered(ctx) || !decide_is_monitor(o))
+	if (!context_is_clustered(ctx) || !trigger_is_monitor(o))
 		return false;
 	if (!o->started_by_agent && ctx->repl.epoch && !context_recorded_value(ctx, "role"))
 		return REPORT_FAULT(
@@ -106,7 +106,7 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	 * was reset, not that data was lost. That is repaired without failing the resource.
 	 */
 	if (o->verdict != DATA_VERIFIED && !(o->started_by_agent && o->verdict == DATA_BEHIND))
-		return REPORT_FAULT(fault, "%s", data_verdict_text(o->verdict));
+		return REPORT_FAULT(fault, "%s", data_verdict_message(o->verdict));
 	/* Only the first of two primaries can record such a client in the replication state. */
 	if (context_other_primary(ctx) && ctx->status.semisync_clients > 1)
 		return REPORT_FAULT(fault, EXTERNAL_REPLICA_MESSAGE);
@@ -151,7 +151,7 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 		if (!node_names_has(&ctx->repl.sync, ctx->nodes.nodes[i].name))
 			return REPORT_FAULT(fault, "node %s is not in sync",
 					    ctx->nodes.nodes[i].name);
-	if (decide_lag_exceeds_limit(ctx))
+	if (lag_exceeds_limit(ctx))
 		return REPORT_FAULT(fault, "replication lag exceeds max_slave_lag");
 	if (ctx->status.saturated)
 		return REPORT_FAULT(fault,
@@ -187,7 +187,7 @@ static struct role_decision decide_primary_state(const struct observation *o, st
 }
 
 /* Returns whether the applier has stopped with an error that starting it again may resolve. */
-static bool decide_applier_failed(const struct observation *o)
+static bool applier_needs_restart(const struct observation *o)
 {
 	const struct server_status *status = &o->ctx.status;
 
@@ -224,10 +224,10 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 	if (status->conflict)
 		return REPORT_FAULT(fault,
 				    "the GTID positions of the server contradict each other");
-	if (decide_applier_failed(o) && !(o->watcher_answered && decide_may_repair(o)))
+	if (applier_needs_restart(o) && !(o->watcher_answered && decide_may_repair(o)))
 		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error);
-	if (decide_lag_exceeds_limit(ctx) && ctx->config->evict_outdated_slaves &&
-	    !decide_is_promoting(o))
+	if (lag_exceeds_limit(ctx) && ctx->config->evict_outdated_slaves &&
+	    !observed_pending_promotion(o))
 		return REPORT_FAULT(fault, "replication lag is %lld s, more than max_slave_lag",
 				    status->lag);
 	return false;
@@ -252,7 +252,7 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 					    status->copy) :
 			       REPORT_FAULT(fault,
 					    "waiting for a full copy; see quorate-mysql status");
-	if (replica_has_data_error(status, o->verdict) || decide_applier_failed(o))
+	if (replica_has_data_error(status, o->verdict) || applier_needs_restart(o))
 		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error);
 	if (replica_is_catching_up(ctx) && status->applying)
 		return REPORT_FAULT(
@@ -261,7 +261,7 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 	if (problem)
 		return REPORT_FAULT(fault, "%s", problem);
 	if (o->verdict != DATA_VERIFIED)
-		return REPORT_FAULT(fault, "%s", data_verdict_text(o->verdict));
+		return REPORT_FAULT(fault, "%s", data_verdict_message(o->verdict));
 	if (!context_other_primary(ctx) || status->no_primary)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
@@ -286,7 +286,7 @@ static bool decide_replica_warning(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(fault, "the disk of %s is full", ctx->config->datadir);
 	if (!ctx->status.applying)
 		return REPORT_FAULT(fault, "the applier is stopped; run START REPLICA SQL_THREAD");
-	if (decide_lag_exceeds_limit(ctx))
+	if (lag_exceeds_limit(ctx))
 		return REPORT_FAULT(fault, "replication lag exceeds max_slave_lag");
 	if (ctx->status.blocked)
 		return REPORT_FAULT(
@@ -304,7 +304,7 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 		return (struct role_decision){.state = ROLE_BROKEN};
 	if (!context_is_clustered(ctx))
 		return decision;
-	if (decide_is_promoting(o)) {
+	if (observed_pending_promotion(o)) {
 		(void)REPORT_FAULT(
 			fault,
 			"promoted, but read-only until the relay log is applied (see quorate-mysql status)");
@@ -314,7 +314,7 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 	if (decision.repair || decide_replica_warning(o, fault))
 		decision.state = ROLE_STANDBY_DEGRADED;
 	decision.repair |= ctx->status.outdated || ctx->status.may_vote != o->may_vote ||
-			   context_recorded_value(ctx, RECORD_UNELECTABLE) ||
+			   context_recorded_value(ctx, RECORD_UNPROMOTABLE) ||
 			   replica_is_catching_up(ctx);
 	return decision;
 }
@@ -327,13 +327,13 @@ static struct decision decide_for_primary(const struct observation *o, enum role
 	    o->members.stopped.count || o->members.unfit.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
-	if (!decide_is_monitor(o) || action_was_run(o, ACTION_READ_STATE) ||
+	if (!trigger_is_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
 	    action_was_run(o, ACTION_STOP_WRITES))
 		return NO_ACTION;
 	if (is_unexpectedly_writable(o) && o->trigger == TRIGGER_MONITOR)
 		return DECISION(STOP_WRITES, "this replica accepts writes");
 	if (state == ROLE_BROKEN || !o->ctx.repl.epoch)
-		return DECISION(READ_STATE, "the local replication state may be outdated");
+		return DECISION(READ_REPL_STATE, "the local replication state may be outdated");
 	return DECISION(MAINTAIN_PRIMARY, "the in-sync set or the settings may need an update");
 }
 
@@ -403,7 +403,7 @@ static struct decision decide_at_notification(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
-	if (o->trigger == TRIGGER_MEMBERS_CHANGED || decide_is_promoting(o))
+	if (o->trigger == TRIGGER_MEMBERS_CHANGED || observed_pending_promotion(o))
 		return NO_ACTION;
 	if (o->trigger != TRIGGER_POST_PROMOTE) {
 		/*
@@ -415,8 +415,8 @@ static struct decision decide_at_notification(const struct observation *o)
 			return NO_ACTION;
 		return DECISION(PREPARE_VOTE, "an election follows");
 	}
-	if (!action_was_run(o, ACTION_READ_STATE))
-		return DECISION(READ_STATE, "a node was promoted");
+	if (!action_was_run(o, ACTION_READ_REPL_STATE))
+		return DECISION(READ_REPL_STATE, "a node was promoted");
 	if (!o->follow && context_other_primary(ctx) && !standby_waits_for_copy(ctx))
 		return DECISION(FOLLOW, "another node was promoted");
 	/* If either node is not ready yet, the next monitor retries. */
@@ -443,7 +443,7 @@ static struct decision decide_candidacy(const struct observation *o)
 		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return NO_ACTION;
-	if (context_is_in_sync(ctx) && !context_recorded_value(ctx, RECORD_UNELECTABLE) &&
+	if (context_is_in_sync(ctx) && !context_recorded_value(ctx, RECORD_UNPROMOTABLE) &&
 	    !replica_is_catching_up(ctx))
 		return DECISION(ALLOW_CANDIDACY, "the replica is still in the in-sync set");
 	return DECISION(CHECK_CANDIDACY, "a promotion may not be possible");
@@ -488,16 +488,16 @@ static struct decision decide_for_replica(const struct observation *o)
 
 	if (o->trigger == TRIGGER_START)
 		return decide_at_start(o);
-	if (!decide_is_monitor(o))
+	if (!trigger_is_monitor(o))
 		return decide_at_notification(o);
 	if (o->follow)
 		return decide_after_follow(o);
 	if (context_recorded_value(ctx, RECORD_STARTING) && !action_was_run(o, ACTION_FINISH_START))
 		return DECISION(FINISH_START, "crash recovery has finished");
-	if (!action_was_run(o, ACTION_READ_STATE))
-		return DECISION(READ_STATE, "the local replication state may be outdated");
+	if (!action_was_run(o, ACTION_READ_REPL_STATE))
+		return DECISION(READ_REPL_STATE, "the local replication state may be outdated");
 	/* The watcher never makes a server writable. */
-	if (decide_is_promoting(o))
+	if (observed_pending_promotion(o))
 		return o->trigger == TRIGGER_MONITOR ?
 			       DECISION(FINISH_PROMOTION, "Pacemaker has promoted this node") :
 			       NO_ACTION;
@@ -521,7 +521,7 @@ static struct decision decide_for_replica(const struct observation *o)
 		return context_is_in_sync(ctx) ?
 			       NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
-	if (o->trigger == TRIGGER_MONITOR && decide_applier_failed(o))
+	if (o->trigger == TRIGGER_MONITOR && applier_needs_restart(o))
 		return decide_repair(o, "the applier has stopped with a temporary error");
 	if (o->trigger == TRIGGER_MONITOR && context_other_primary(ctx) &&
 	    needs_to_follow_primary(o))
@@ -539,7 +539,7 @@ static struct decision decide_next_action(const struct observation *o,
 	const bool repairing = o->done & ~(1U << ACTION_START_WATCHER);
 
 	if (!context_is_clustered(&o->ctx) || o->trigger == TRIGGER_OTHER_ACTION ||
-	    o->done >> ACTION_FIRST_FINAL)
+	    o->done >> ACTION_FIRST_TERMINAL)
 		return NO_ACTION;
 	if (o->trigger == TRIGGER_MONITOR && !repairing) {
 		if ((!o->watcher_answered || o->reload) && !o->done &&
@@ -578,8 +578,8 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 				   promoted ? primary_problem_text(PROBLEM_STORAGE) :
 					      "the storage hangs, fails or is full");
 	if (needs_restart && !promoted && !repairing && o->trigger == TRIGGER_MONITOR &&
-	    !action_was_run(o, ACTION_SUSPEND))
-		decision = DECISION(SUSPEND, "the storage has failed");
+	    !action_was_run(o, ACTION_SUSPEND_SERVER))
+		decision = DECISION(SUSPEND_SERVER, "the storage has failed");
 	decision.state = promoted ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 	decision.warning_only = true;
 	return decision;
@@ -623,19 +623,19 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	const struct server_status *status = &ctx->status;
 
 	if (status->step_down || (o->storage && (!o->server || o->error) && !o->within_timeout))
-		return SCORE_UNELECTABLE;
+		return SCORE_UNPROMOTABLE;
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
 	if (o->storage >= STORAGE_FAILING) /* a promotion would fail */
-		return SCORE_UNELECTABLE;
+		return SCORE_UNPROMOTABLE;
 	if (!o->server || o->error)
 		return SCORE_LAST_RESORT;
 	if (o->verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
 	    replica_has_data_error(status, o->verdict))
-		return SCORE_UNELECTABLE;
+		return SCORE_UNPROMOTABLE;
 	if (ctx->state.partial || o->disk_full)
 		return SCORE_LAST_RESORT;
-	if (decide_lag_exceeds_limit(ctx))
+	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;
 	if (gtid_contains(&status->executed, &status->received))
 		return SCORE_REPLICA;
@@ -655,15 +655,15 @@ enum decide_readable decide_readable(const struct observation *o, enum role_stat
 	if (o->error == -ETIMEDOUT && state == ROLE_DEGRADED)
 		return READABLE_DURING_GRACE;
 	/* One of two primaries can lag behind the other. */
-	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !decide_is_promoting(o) &&
+	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !observed_pending_promotion(o) &&
 	    o->server && o->error != -ECONNREFUSED)
-		return decide_lag_exceeds_limit(ctx) || (status->has_source && status->blocked) ?
+		return lag_exceeds_limit(ctx) || (status->has_source && status->blocked) ?
 			       READABLE_DURING_GRACE :
 			       READABLE_YES;
 	if (o->error == -EUSERS)
 		return READABLE_DURING_GRACE;
 	if (state == ROLE_BROKEN || !o->server || o->error || o->verdict != DATA_VERIFIED ||
-	    standby_waits_for_copy(ctx) || decide_lag_exceeds_limit(ctx) ||
+	    standby_waits_for_copy(ctx) || lag_exceeds_limit(ctx) ||
 	    (status->has_source && !status->applying))
 		return READABLE_NO;
 	if (!context_is_clustered(ctx))

@@ -81,7 +81,7 @@ enum decide_score {
 	SCORE_APPLIER_BLOCKED = 20,
 	SCORE_LAG_EXCEEDED = 10,
 	SCORE_LAST_RESORT = 5,
-	SCORE_UNELECTABLE = -1000000,
+	SCORE_UNPROMOTABLE = -1000000,
 };
 
 enum decide_readable {
@@ -100,14 +100,14 @@ enum decide_action {
 	ACTION_START_WATCHER,
 	ACTION_STOP_WRITES,
 	ACTION_FINISH_START,
-	ACTION_READ_STATE, /* read the cluster's replication state, and update the local copy */
+	ACTION_READ_REPL_STATE, /* read the cluster's replication state, and update the local copy */
 	ACTION_RECORD_DEMOTION,
 	ACTION_FOLLOW,
 	ACTION_APPLY_RELAY_LOG,
 	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
-	ACTION_SUSPEND, /* see recovery_suspend_server() */
+	ACTION_SUSPEND_SERVER, /* see recovery_suspend_server() */
 	ACTION_MAINTAIN_PRIMARY,
 	ACTION_UPDATE_SYNC_SET,
 	ACTION_FINISH_PROMOTION,
@@ -122,7 +122,7 @@ enum decide_action {
 	ACTION_DENY_CANDIDACY,
 };
 
-#define ACTION_FIRST_FINAL ACTION_FAIL
+#define ACTION_FIRST_TERMINAL ACTION_FAIL
 
 struct decision {
 	enum decide_action action;
@@ -139,7 +139,7 @@ struct decision decide(const struct observation *observation, struct fault *prob
 
 bool action_was_run(const struct observation *observation, enum decide_action action);
 
-/* Returns the promotion score. Pacemaker demotes a primary with SCORE_UNELECTABLE. */
+/* Returns the promotion score. Pacemaker demotes a primary with SCORE_UNPROMOTABLE. */
 enum decide_score decide_score(const struct observation *observation, enum role_state state);
 
 enum decide_readable decide_readable(const struct observation *observation, enum role_state state);

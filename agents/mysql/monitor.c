@@ -33,11 +33,11 @@
 #define RECORD_READER_ATTRIBUTE "reader"	/* the last value of the reader attribute */
 #define RECORD_READER_GRACE_SINCE "grace_since" /* a timer for its grace period */
 #define RECORD_ATTRIBUTES_SENT_AT "sent_since"	/* when the attributes were last resent */
-#define RECORD_FIRST_WARNING "grace_reason"	/* the first warning of the grace period */
-#define RECORD_NEXT_SCORE "rank"		/* passes this monitor's score to publish_score() */
+#define RECORD_HELD_WARNING "grace_reason"	/* the first warning of the grace period */
+#define RECORD_NEXT_SCORE "rank" /* passes this monitor's score to promotion_score() */
 
 #define READER_GRACE_PERIOD_MS 20000
-#define FIRST_WARNING_RETENTION_MS 10000
+#define WARNING_HOLD_TIME_MS 10000
 #define ATTRIBUTE_RESEND_INTERVAL_MS 25000
 #define ATTRIBUTE_DELIVERY_DELAY_MS 1000 /* for a node attribute to reach the controller */
 
@@ -65,7 +65,7 @@ void observe_release(void *observation)
  * and keep the rest to deal with a hung server. Clients wait for a primary that is known to be silent,
  * so its demotion gives it little more than retire_timeout.
  */
-static long long observe_timeout(const struct observation *o)
+static long long server_query_timeout(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool unresponsive = context_recorded_value(ctx, RECORD_UNRESPONSIVE_SINCE);
@@ -87,7 +87,7 @@ static long long observe_timeout(const struct observation *o)
 static int observe_server(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	const struct deadline wait = deadline_within(&ctx->deadline, observe_timeout(o));
+	const struct deadline wait = deadline_within(&ctx->deadline, server_query_timeout(o));
 	const int r = o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx) ?
 			      watcher_client_poll(ctx->call, &wait, o->server, &ctx->status) :
 			      -ESRCH;
@@ -119,7 +119,7 @@ static int observe_test_table(struct observation *o)
  * Returns whether a starting server has read or written anything recently. A recovery may take any
  * time, so only the lack of progress shows that it hangs.
  */
-static bool observe_startup_progress(struct call *call, pid_t server)
+static bool startup_makes_progress(struct call *call, pid_t server)
 {
 	AUTO_BUF struct buf io = BUF_INIT;
 	char text[32];
@@ -128,7 +128,7 @@ static bool observe_startup_progress(struct call *call, pid_t server)
 		return true;
 	(void)num_text(hash_text(io.data), text);
 	if (!strcmp(text, record_get(&call->record, RECORD_STARTING)))
-		return timer_run_while(call, RECORD_STARTUP_IDLE_SINCE, true) <
+		return timer_track_condition(call, RECORD_STARTUP_IDLE_SINCE, true) <
 		       STARTUP_IDLE_TIMEOUT_MS;
 	timer_restart(call, RECORD_STARTUP_IDLE_SINCE, false);
 	call_store(call, RECORD_STARTING, text);
@@ -154,7 +154,7 @@ static void observe_unresponsive(struct observation *o)
 	if (o->server && record_get(&call->record, RECORD_STARTING))
 		o->recovering = (o->error == -ECONNREFUSED || o->error == -ETIMEDOUT) &&
 				(o->trigger == TRIGGER_OTHER_ACTION ||
-				 observe_startup_progress(call, o->server));
+				 startup_makes_progress(call, o->server));
 	else if (!o->server || o->error == -ECONNREFUSED)
 		o->recovering = watcher_client_query_bool(call, WATCHER_IS_RECOVERING);
 	if (o->error != -EUSERS)
@@ -210,7 +210,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		return o->storage && !o->server ? context_open(ctx, call, config) : 0;
 	}
 	o->reload = o->watcher_answered && call->config &&
-		    ctx->status.peers_hash != config_peers_hash(config);
+		    ctx->status.peers_hash != config_replication_hash(config);
 	o->no_primary = ctx->status.no_primary;
 	o->live_primary = ctx->status.live_primary;
 	o->copy_complete = record_get(&call->record, RECORD_RESYNC) && staging_is_complete(config);
@@ -228,7 +228,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 
 /* 2. Repairing --------------------------------------------------------------------------------- */
 
-int publish_set_score(struct call *call, int value)
+int set_promotion_score(struct call *call, int value)
 {
 	char name[sizeof(call->instance) + 8], score[16];
 
@@ -268,7 +268,7 @@ static int act_finish_start(struct context *ctx)
 }
 
 /* A replica's monitor also updates whether the server may vote under the new state. */
-static int act_read_state(struct observation *o)
+static int act_read_repl_state(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
@@ -282,7 +282,7 @@ static int act_read_state(struct observation *o)
 	return r;
 }
 
-static enum follow_result act_follow(struct context *ctx)
+static enum follow_result act_follow_primary(struct context *ctx)
 {
 	switch (follow_primary(ctx, context_other_primary(ctx))) {
 	case 0:
@@ -338,7 +338,7 @@ static int act_resume_primary(struct context *ctx)
  * Returns whether the node being promoted needs transactions from this replica's relay log. That
  * node can fetch only transactions that have been applied here.
  */
-static bool act_candidate_needs_relay_log(struct observation *o)
+static bool candidate_needs_relay_log(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	bool needed = node_names_has(&o->candidates, ctx->self);
@@ -363,10 +363,10 @@ static int act_prepare_vote(struct observation *o)
 	int r = replica_stop_receiver(ctx);
 
 	/* The readers' grace period starts with the stop of the receiver; a monitor may come late. */
-	(void)timer_run_while(ctx->call, RECORD_READER_GRACE_SINCE, true);
+	(void)timer_track_condition(ctx->call, RECORD_READER_GRACE_SINCE, true);
 	if (!r && ctx->status.applying)
 		r = replica_publish_may_vote(ctx);
-	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !act_candidate_needs_relay_log(o))
+	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !candidate_needs_relay_log(o))
 		return r;
 	r = sessions_unblock_applier(ctx);
 	if (r || !ctx->status.applying || ctx->status.delayed ||
@@ -381,7 +381,7 @@ static int act_prepare_vote(struct observation *o)
 	fault_prefix(ctx->fault, "declining the promotion for now: ");
 	context_log_fault(ctx, LOG_WARNING);
 	/* The new score aborts the transition before the promote action, unless it arrives too late. */
-	if (publish_set_score(ctx->call, SCORE_UNELECTABLE) == CACHED_ATTRIBUTE_SENT)
+	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == CACHED_ATTRIBUTE_SENT)
 		(void)poll(NULL, 0, ATTRIBUTE_DELIVERY_DELAY_MS);
 	return 0;
 }
@@ -401,7 +401,7 @@ static void save_repair_error(struct context *ctx)
 }
 
 /* Returns whether a promotion would succeed and, in epoch 0, no other node is ahead. */
-static bool act_may_be_promoted(struct context *ctx)
+static bool is_promotion_candidate(struct context *ctx)
 {
 	return (ctx->repl.epoch || bootstrap_rank(ctx) == BOOTSTRAP_MOST_ADVANCED) &&
 	       promote_is_possible(ctx);
@@ -427,8 +427,8 @@ static int act_prepare_election(struct context *ctx)
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
 	 * unelectable until its next monitor, so that the first is promoted first.
 	 */
-	context_set_flag(ctx, RECORD_UNELECTABLE,
-			 r || dual_primary_is_promoted_second(ctx) || !act_may_be_promoted(ctx));
+	context_set_flag(ctx, RECORD_UNPROMOTABLE,
+			 r || dual_primary_is_promoted_second(ctx) || !is_promotion_candidate(ctx));
 	if (ctx->fault->kind != FAULT_NONE) {
 		const struct fault election = *ctx->fault;
 
@@ -462,7 +462,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 		r = replica_set_semisync(ctx, false);
 	if (r)
 		return r;
-	context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	call_store(ctx->call, RECORD_RESYNC, cause.reason);
 	context_set_flag(ctx, RECORD_REINIT, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
@@ -503,7 +503,7 @@ static int act_check_candidacy(struct context *ctx, bool live_primary)
 	*ctx->fault = FAULT_INIT;
 	if (replica_is_catching_up(ctx))
 		return sessions_unblock_applier(ctx);
-	context_set_flag(ctx, RECORD_UNELECTABLE, !act_may_be_promoted(ctx));
+	context_set_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
 	if (live_primary)
 		*ctx->fault = replication;
 	return 0;
@@ -527,7 +527,7 @@ static int act_repair(struct context *ctx, const char *reason)
 	context_log(ctx, LOG_WARNING, "repairing this replica: %s",
 		    cause.kind ? cause.reason : reason);
 	*ctx->fault = FAULT_INIT;
-	context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	return 0;
 }
 
@@ -544,14 +544,14 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_stop_writes(o);
 	case ACTION_FINISH_START:
 		return act_finish_start(ctx);
-	case ACTION_READ_STATE:
-		return act_read_state(o);
+	case ACTION_READ_REPL_STATE:
+		return act_read_repl_state(o);
 	case ACTION_RECORD_DEMOTION:
 		call_store(ctx->call, "role", "standby");
 		context_set_flag(ctx, RECORD_WRITE_FENCED, false);
 		break;
 	case ACTION_FOLLOW:
-		o->follow = act_follow(ctx);
+		o->follow = act_follow_primary(ctx);
 		break;
 	case ACTION_APPLY_RELAY_LOG:
 		return act_apply_relay_log(ctx);
@@ -559,7 +559,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_repair(ctx, decision->reason);
 	case ACTION_FAIL:
 		return ctx->fault->kind ? -EIO : context_fail(ctx, -EIO, "%s", decision->reason);
-	case ACTION_SUSPEND:
+	case ACTION_SUSPEND_SERVER:
 		return recovery_suspend_server(ctx);
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
@@ -583,7 +583,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_check_candidacy(ctx, o->live_primary);
 	case ACTION_ALLOW_CANDIDACY:
 	case ACTION_DENY_CANDIDACY:
-		context_set_flag(ctx, RECORD_UNELECTABLE,
+		context_set_flag(ctx, RECORD_UNPROMOTABLE,
 				 decision->action == ACTION_DENY_CANDIDACY);
 		if (o->trigger != TRIGGER_START)
 			context_set_flag(ctx, RECORD_REPAIR, false);
@@ -623,7 +623,7 @@ int act_reconcile(struct call *call, const void *config, void *observation)
 	if (r && (action_was_run(o, ACTION_FAIL) || action_was_run(o, ACTION_FINISH_PROMOTION)))
 		return r;
 	/* If no repair was attempted, the problem that the last one saved still applies. */
-	if (r || o->done >> ACTION_FIRST_FINAL)
+	if (r || o->done >> ACTION_FIRST_TERMINAL)
 		save_repair_error(ctx);
 	return 0;
 }
@@ -650,10 +650,10 @@ void publish_unreadable(struct call *call, const struct mysql_config *config)
 		publish_reader_attribute(call, config, false);
 }
 
-static bool publish_is_readable(struct call *call, enum decide_readable readers)
+static bool should_serve_reads(struct call *call, enum decide_readable readers)
 {
-	const long long grace =
-		timer_run_while(call, RECORD_READER_GRACE_SINCE, readers == READABLE_DURING_GRACE);
+	const long long grace = timer_track_condition(call, RECORD_READER_GRACE_SINCE,
+						      readers == READABLE_DURING_GRACE);
 	const char *last = record_get(&call->record, RECORD_READER_ATTRIBUTE);
 
 	if (readers != READABLE_DURING_GRACE)
@@ -665,16 +665,16 @@ static bool publish_is_readable(struct call *call, enum decide_readable readers)
  * During a failover, keeps reporting the replica's first warning instead of later ones. The warning
  * is a node attribute, and every change of it aborts Pacemaker's transition.
  */
-static void keep_first_warning(struct call *call)
+static void hold_warning_in_failover(struct call *call)
 {
-	const char *first = record_get(&call->record, RECORD_FIRST_WARNING);
+	const char *first = record_get(&call->record, RECORD_HELD_WARNING);
 	const long long grace = timer_elapsed(call, RECORD_READER_GRACE_SINCE);
-	const bool steady = call->fault.kind && grace >= 0 && grace < FIRST_WARNING_RETENTION_MS;
+	const bool steady = call->fault.kind && grace >= 0 && grace < WARNING_HOLD_TIME_MS;
 
 	if (steady && first)
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", first);
 	else if (steady || first)
-		call_store(call, RECORD_FIRST_WARNING, steady ? call->fault.reason : NULL);
+		call_store(call, RECORD_HELD_WARNING, steady ? call->fault.reason : NULL);
 }
 
 /*
@@ -703,7 +703,7 @@ int publish_result(struct call *call, const void *config, const void *observatio
 	}
 	/* Resend the attributes in case they were changed by hand: reading them would need a fork. */
 	if (o->trigger == TRIGGER_REFRESH &&
-	    timer_run_while(call, RECORD_ATTRIBUTES_SENT_AT, true) >=
+	    timer_track_condition(call, RECORD_ATTRIBUTES_SENT_AT, true) >=
 		    ATTRIBUTE_RESEND_INTERVAL_MS) {
 		char name[sizeof(call->instance) + 8];
 
@@ -713,18 +713,17 @@ int publish_result(struct call *call, const void *config, const void *observatio
 		if (o->ctx.config->reader_attribute)
 			cached_attribute_invalidate(call, o->ctx.config->reader_attribute);
 	}
-	(void)timer_run_while(call, RECORD_UNRESPONSIVE_SINCE, o->error == -ETIMEDOUT);
+	(void)timer_track_condition(call, RECORD_UNRESPONSIVE_SINCE, o->error == -ETIMEDOUT);
 	if (o->server && !o->error && !o->watcher_answered)
 		watermark_advance(&o->ctx);
-	publish_reader_attribute(call, config,
-				 publish_is_readable(call, decide_readable(o, state)));
+	publish_reader_attribute(call, config, should_serve_reads(call, decide_readable(o, state)));
 	if (o->ctx.repl.epoch)
-		keep_first_warning(call);
+		hold_warning_in_failover(call);
 	(void)record_set_number(&call->record, RECORD_NEXT_SCORE, decide_score(o, state));
 	return 0;
 }
 
-int publish_score(struct call *call, const void *config, enum role_state state)
+int promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const char *last = record_get(&call->record, "score");
 	const char *stopping = call_meta("notify_stop_uname");
@@ -737,9 +736,9 @@ int publish_score(struct call *call, const void *config, enum role_state state)
 	(void)record_set(&call->record, RECORD_NEXT_SCORE, NULL);
 	if (primary)
 		return (int)score;
-	if (record_get(&call->record, RECORD_UNELECTABLE) ||
+	if (record_get(&call->record, RECORD_UNPROMOTABLE) ||
 	    record_get(&call->record, RECORD_CATCH_UP_POSITION))
-		return SCORE_UNELECTABLE;
+		return SCORE_UNPROMOTABLE;
 	/*
 	 * A demotion never raises the score, because it does not find out whether the node is in
 	 * sync. Lowering it would abort the transition while clients wait, so that is left to the

@@ -25,7 +25,7 @@ int act_reconcile(struct call *call, const void *config, void *observation);
 /* The role_ops.publish and role_ops.score callbacks. */
 int publish_result(struct call *call, const void *config, const void *observation,
 		   enum role_state state);
-int publish_score(struct call *call, const void *config, enum role_state state);
+int promotion_score(struct call *call, const void *config, enum role_state state);
 
 /* Sets the reader attribute to 0, if it was ever set. */
 void publish_unreadable(struct call *call, const struct mysql_config *config);
@@ -34,4 +34,4 @@ void publish_unreadable(struct call *call, const struct mysql_config *config);
  * Sets the score outside a monitor, and returns the result of cached_attribute_set(). A promoted node
  * needs that: with a replica's score, Pacemaker could demote it in favour of a node that has caught up.
  */
-int publish_set_score(struct call *call, int value);
+int set_promotion_score(struct call *call, int value);

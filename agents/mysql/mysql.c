@@ -139,7 +139,7 @@ static int mysql_activate(struct call *call, const void *config)
 		mysql_start_watcher(&ctx);
 		/* If a notification follows, it does that, and clients need not wait for it. */
 		if (!getenv("OCF_RESKEY_CRM_meta_notify_promote_uname"))
-			(void)publish_set_score(call, SCORE_PRIMARY);
+			(void)set_promotion_score(call, SCORE_PRIMARY);
 		return 0;
 	}
 	r = context_execute(&ctx, "SET GLOBAL relay_log_purge=1");
@@ -158,11 +158,11 @@ static void mysql_leave_cluster(struct context *ctx, bool answers)
 	if (answers && ctx->status.read_only && !replica_stop_receiver(ctx)) {
 		if (!dual_primary_needs_peer_vote(ctx)) /* the next start must know of the crash */
 			watermark_save_exact(ctx);
-		if (demote_publish_position(ctx))
+		if (demote_publish_final_position(ctx))
 			context_log_fault(ctx, LOG_INFO);
 	}
 	ctx->deadline = deadline_in(mysql_stop_step_timeout(ctx->call));
-	context_withdraw_repl_state(ctx);
+	context_unpublish_repl_state(ctx);
 }
 
 static int mysql_halt(struct call *call, const void *config)
@@ -325,7 +325,7 @@ static bool notify_await_recovery(const struct context *ctx)
 		    !notify_list_contains("notify_promote_uname", node))
 			wait = deadline_in(0);
 	}
-	while (context_recorded_value(ctx, RECORD_UNELECTABLE) &&
+	while (context_recorded_value(ctx, RECORD_UNPROMOTABLE) &&
 	       watcher_client_query_bool(ctx->call, WATCHER_IS_RECOVERING)) {
 		if (deadline_passed(&wait))
 			return false;
@@ -350,7 +350,7 @@ static int notify_connect(struct context *ctx, pid_t server)
 	r = context_reconnect_within(ctx, server,
 				     unresponsive ? NOTIFY_UNRESPONSIVE_TIMEOUT_MS :
 						    NOTIFY_REPLICA_TIMEOUT_MS);
-	(void)timer_run_while(ctx->call, RECORD_UNRESPONSIVE_SINCE, r == -ETIMEDOUT);
+	(void)timer_track_condition(ctx->call, RECORD_UNRESPONSIVE_SINCE, r == -ETIMEDOUT);
 	return r;
 }
 
@@ -384,7 +384,7 @@ static int notify_run(struct call *call)
 	notify_observe(&o);
 	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
 	    node_names_has(&o.candidates, ctx->self))
-		(void)publish_set_score(call, SCORE_PRIMARY);
+		(void)set_promotion_score(call, SCORE_PRIMARY);
 	if (!r)
 		r = decide_and_act(&o);
 	if (!r && o.follow) {
@@ -420,7 +420,7 @@ static const struct role_ops mysql_role = {
 	.make_standby = mysql_make_standby,
 	.halt = mysql_halt,
 	.reload = mysql_reload,
-	.score = publish_score,
+	.score = promotion_score,
 	.defers_score = true,
 	.standby_has_process = true,
 };

@@ -18,7 +18,7 @@
 
 #define STRINGIFY_TOKEN(number) #number
 #define STRINGIFY(number) STRINGIFY_TOKEN(number)
-#define MAX_NODES_TEXT STRINGIFY(NODE_NAMES_MAX)
+#define NODE_NAMES_MAX_STRING STRINGIFY(NODE_NAMES_MAX)
 
 #define DEFAULT_PATH_NOTE                                                                          \
 	" On a host without /etc/mysql/my.cnf, the default follows the server's configuration."
@@ -131,7 +131,7 @@ const struct param mysql_params[] = {
 		.text = "Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as "
 			"'db1=192.0.2.1 db2=192.0.2.2'. NAME is the node name shown by 'crm_node "
 			"-l'. The other nodes connect to ADDRESS, which defaults to NAME. Required "
-			"for a promotable clone, with at most " MAX_NODES_TEXT
+			"for a promotable clone, with at most " NODE_NAMES_MAX_STRING
 			" nodes. Changes are reloaded without restarting the servers. An empty "
 			"server becomes the first primary only after all others have confirmed that"
 			" they are empty too.",
@@ -512,7 +512,7 @@ int config_dual_primary_number(const struct config_nodes *nodes, const char *nod
 	return strcmp(nodes->nodes[0].name, node) ? 2 : 1;
 }
 
-long long config_peers_hash(const struct mysql_config *c)
+long long config_replication_hash(const struct mysql_config *c)
 {
 	const char *const values[] = {c->node_list, c->replication_user, c->replication_passwd,
 				      c->replication_passwd_file};

@@ -44,7 +44,7 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 /* Returns whether a watcher answers one of these queries with yes. */
 bool watcher_client_query_bool(const struct call *call, const char *query);
 #define WATCHER_IS_RECOVERING "recovering" /* it restarts or repairs the server, or stops writes */
-#define WATCHER_IS_UNHEALTHY "unhealthy"   /* see health_has_failed() */
+#define WATCHER_IS_UNHEALTHY "unhealthy"   /* see health_primary_has_failed() */
 #define WATCHER_IS_QUORATE "quorum"
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */

@@ -85,7 +85,7 @@ static void read_as_binary_log(int fd, size_t size)
 	struct binlog_search search = {.names = {"app"}, .count = 1};
 	struct mysql_binlog_tail tail;
 
-	(void)binlog_scan(&search, fd);
+	(void)binlog_search_file(&search, fd);
 	demand(!gtid_parse(&known, "00000000-0000-0000-0000-000000000001:1"));
 	if (!mysql_binlog_tail_find(fd, &known, false, &tail) && tail.count)
 		demand(tail.head >= 4 && tail.head <= tail.begin && tail.begin < size &&

@@ -53,13 +53,13 @@ static void demand_binlog_states(const char *first, const char *second)
 	AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (binlog_state_add(&mine, first) || binlog_state_add(&theirs, second))
+	if (binlog_state_add_text(&mine, first) || binlog_state_add_text(&theirs, second))
 		return;
 	binlog_state_print_common(&mine, &theirs, &text);
-	demand(!binlog_state_add(&shared, text.data ? text.data : ""));
+	demand(!binlog_state_add_text(&shared, text.data ? text.data : ""));
 	demand(!binlog_state_has_errant(&shared, &theirs) &&
 	       !binlog_state_has_errant(&shared, &mine));
-	if (!binlog_state_common(&mine, &theirs, &common) &&
+	if (!binlog_state_common_position(&mine, &theirs, &common) &&
 	    !binlog_state_has_errant(&mine, &theirs))
 		demand(shared.count == mine.count);
 }

@@ -25,7 +25,7 @@ static void demand(bool holds)
 static void read_line(struct rows *rows, char *line)
 {
 	for (char *cell; (cell = strsep(&line, "\t"));)
-		if (rows_add(rows, strcmp(cell, "\\N") ? cell : NULL, strlen(cell)))
+		if (rows_add_cell(rows, strcmp(cell, "\\N") ? cell : NULL, strlen(cell)))
 			return;
 }
 
@@ -45,7 +45,7 @@ static void read_result(struct rows *rows, char **text)
 	for (char *line; *text && (line = strsep(text, "\n"));) {
 		if (!*line)
 			break;
-		if (!begun && rows_begin(rows, count_columns(line)))
+		if (!begun && rows_reset(rows, count_columns(line)))
 			break;
 		begun = true;
 		read_line(rows, line);

@@ -57,7 +57,7 @@ static void try_versioned(const char *text)
 	AUTO_FREE char *output = strdup(text);
 	struct repl_state again;
 
-	store_parse(output, &copies, repl_state_copies_add_announced);
+	store_parse_attributes(output, &copies, repl_state_copies_add_announced);
 	(void)repl_state_parse_full(&copies.announced, text);
 	repl_state_print_full(&copies.announced, &printed);
 	demand(!repl_state_parse_full(&again, printed.data));

@@ -94,15 +94,15 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 	if (d->local)
 		(void)snprintf(last, sizeof(last), "0-%d-%d", self, d->applied + d->local);
 	assert_int_equal(gtid_parse(&status->executed, last), 0);
-	assert_int_equal(binlog_state_add(&status->binlog_state, last), 0);
+	assert_int_equal(binlog_state_add_text(&status->binlog_state, last), 0);
 	for (int i = 0; i < d->applied; i++)
-		(void)binlog_state_put(
+		(void)binlog_state_add_entry(
 			&status->binlog_state,
 			&(struct binlog_state_entry){0, (uint32_t)d->received.commits[i].server,
 						     (uint64_t)i + 1});
 	assert_int_equal(gtid_merge(&status->received, &status->executed), 0);
 	status->conflict = gtid_merge(&status->received, &status->relayed) != 0;
-	assert_int_equal(status_separate_errant(status), 0);
+	assert_int_equal(status_exclude_errant(status), 0);
 }
 
 void node_acknowledge(struct world *w, struct node *primary, int up_to)

@@ -33,7 +33,8 @@ static void test_parses_gtid_binlog_state(void **state)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		AUTO_BINLOG_STATE struct binlog_state binlog_state = BINLOG_STATE_INIT;
 
-		assert_int_equal(binlog_state_add(&binlog_state, rows[i].text), rows[i].wanted);
+		assert_int_equal(binlog_state_add_text(&binlog_state, rows[i].text),
+				 rows[i].wanted);
 		assert_int_equal(binlog_state.count, rows[i].count);
 	}
 }
@@ -74,10 +75,10 @@ static void test_finds_errant_transactions_of_old_primary(void **state)
 		AUTO_GTID struct gtid_set common = GTID_SET_INIT(GTID_MARIADB);
 		AUTO_BUF struct buf text = BUF_INIT, rest = BUF_INIT;
 
-		assert_int_equal(binlog_state_add(&mine, rows[i].mine), 0);
-		assert_int_equal(binlog_state_add(&theirs, rows[i].theirs), 0);
+		assert_int_equal(binlog_state_add_text(&mine, rows[i].mine), 0);
+		assert_int_equal(binlog_state_add_text(&theirs, rows[i].theirs), 0);
 		assert_int_equal(binlog_state_has_errant(&mine, &theirs), rows[i].strays);
-		assert_int_equal(binlog_state_common(&mine, &theirs, &common),
+		assert_int_equal(binlog_state_common_position(&mine, &theirs, &common),
 				 rows[i].common ? 0 : -ENODATA);
 		if (!rows[i].common)
 			continue;
@@ -107,8 +108,8 @@ static void test_detects_server_that_lost_its_own_transactions(void **state)
 		AUTO_BINLOG_STATE struct binlog_state mine = BINLOG_STATE_INIT,
 						      theirs = BINLOG_STATE_INIT;
 
-		assert_int_equal(binlog_state_add(&mine, rows[i].mine), 0);
-		assert_int_equal(binlog_state_add(&theirs, rows[i].theirs), 0);
+		assert_int_equal(binlog_state_add_text(&mine, rows[i].mine), 0);
+		assert_int_equal(binlog_state_add_text(&theirs, rows[i].theirs), 0);
 		assert_int_equal(binlog_state_is_behind(&mine, &theirs, 1), rows[i].behind);
 	}
 }
@@ -119,8 +120,8 @@ static void test_prints_newest_gtid_of_each_domain_last(void **state)
 	AUTO_BINLOG_STATE struct binlog_state binlog_state = BINLOG_STATE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	assert_int_equal(binlog_state_add(&binlog_state, "1-2-7,0-2-150,0-1-140"), 0);
-	assert_int_equal(binlog_state_add(&binlog_state, "0-1-160,1-1-3"), 0);
+	assert_int_equal(binlog_state_add_text(&binlog_state, "1-2-7,0-2-150,0-1-140"), 0);
+	assert_int_equal(binlog_state_add_text(&binlog_state, "0-1-160,1-1-3"), 0);
 	binlog_state_print_common(&binlog_state, &binlog_state, &text);
 	assert_string_equal(text.data, "0-2-150,0-1-160,1-1-3,1-2-7");
 }

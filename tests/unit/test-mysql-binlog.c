@@ -23,7 +23,7 @@ static int scan(struct binlog_search *search, const struct buf *log)
 {
 	AUTO_CLOSE int fd = binlog_file_open(log);
 
-	return binlog_scan(search, fd);
+	return binlog_search_file(search, fd);
 }
 
 static void finds_create_database(void **state)

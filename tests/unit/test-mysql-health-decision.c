@@ -141,7 +141,7 @@ static void test_locks_and_overload_are_only_reported(void **state)
 	s.facts.probe = PROBE_PENDING;
 	expect(&s, 10 * TIMEOUT, PROBLEM_SLOW_COMMITS, false, false);
 	s.facts.probe = PROBE_FAILED;
-	expect(&s, 10 * TIMEOUT, PROBLEM_PROBE_FAILED, false, false);
+	expect(&s, 10 * TIMEOUT, PROBLEM_COMMIT_PROBE_FAILED, false, false);
 	s.facts.probe = PROBE_NONE;
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }

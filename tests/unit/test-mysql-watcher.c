@@ -102,7 +102,7 @@ static void test_watcher_keeps_latest_report_of_each_node(void **state)
 	fill(&reports);
 	assert_int_equal(reports.count, 3);
 	assert_string_equal(peer_reports_primary(&reports)->report.vote.node, "db1");
-	assert_int_equal(peer_reports_epoch(&reports), 7);
+	assert_int_equal(peer_reports_max_epoch(&reports), 7);
 	/*
 	 * A new watcher replaces the previous one of its node, whose departure is reported later.
 	 */
@@ -112,7 +112,7 @@ static void test_watcher_keeps_latest_report_of_each_node(void **state)
 	peer_reports_remove(&reports, 1, 11);
 	assert_int_equal(reports.count, 3);
 	assert_null(peer_reports_primary(&reports));
-	assert_int_equal(peer_reports_epoch(&reports), 8);
+	assert_int_equal(peer_reports_max_epoch(&reports), 8);
 	peer_reports_remove(&reports, 1, 12);
 	assert_null(peer_reports_find(&reports, "db1"));
 	assert_int_equal(reports.count, 2);
@@ -280,7 +280,7 @@ static long long headroom_step(struct headroom *headroom, long long limit, long 
 	const struct server_status status = {.max_connections = limit,
 					     .connections = connections,
 					     .saturated = connections >= limit};
-	const long long next = headroom_max_connections(headroom, &status);
+	const long long next = adjust_max_connections(headroom, &status);
 
 	return next ? next : limit;
 }

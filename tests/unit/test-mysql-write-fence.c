@@ -257,7 +257,7 @@ static void test_report_of_next_epoch_stops_writes(void **state)
 	assert_null(simulated_job());
 	w->reports.entries[0].report.vote.epoch = EPOCH + 1;
 	write_fence_on_poll_done(w);
-	assert_stops_writes(SCORE_UNELECTABLE);
+	assert_stops_writes(SCORE_UNPROMOTABLE);
 }
 
 static void test_state_with_another_primary_stops_writes(void **state)
@@ -269,7 +269,7 @@ static void test_state_with_another_primary_stops_writes(void **state)
 	assert_int_equal(repl_state_parse(&w->server.repl, "epoch=8 writer=b sync=a,b acks=a,b"),
 			 0);
 	write_fence_on_poll_done(w);
-	assert_stops_writes(SCORE_UNELECTABLE);
+	assert_stops_writes(SCORE_UNPROMOTABLE);
 }
 
 static void test_reports_failure_once_when_quorum_returns(void **state)

@@ -48,7 +48,7 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault, 
 }
 
 /* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
-static int donor_send(struct copy_process *p, struct tls_psk *tls, struct worker *backup)
+static int donor_send_stream(struct copy_process *p, struct tls_psk *tls, struct worker *backup)
 {
 	struct pollfd polled = {.fd = backup->stream, .events = POLLIN};
 	struct fault *fault = p->ctx.fault;
@@ -116,7 +116,7 @@ static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const st
 	if (!r)
 		r = worker_start(&backup, argv, WORKER_PIPE_STDOUT, user, p->ctx.fault);
 	if (!r)
-		r = donor_send(p, tls, &backup);
+		r = donor_send_stream(p, tls, &backup);
 	return r ? r : worker_finish(&backup, p->ctx.fault);
 }
 

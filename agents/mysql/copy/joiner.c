@@ -157,7 +157,7 @@ static int joiner_drop_privileges(struct joiner *j)
 }
 
 /* Handles one message. Returns 0, 1 when the stream is complete, or -errno. */
-static int joiner_receive(struct joiner *j, struct tls_psk *tls, struct worker *unpack)
+static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct worker *unpack)
 {
 	struct fault *fault = j->ctx->fault;
 	char message[TLS_PSK_MESSAGE_MAX + 1];
@@ -231,7 +231,7 @@ static int joiner_fetch_backup(struct joiner *j)
 	if (!r)
 		r = tls_psk_send(tls, TLS_PSK_REQUEST, request, strlen(request), fault);
 	while (!r)
-		r = joiner_receive(j, tls, &unpack);
+		r = joiner_receive_message(j, tls, &unpack);
 	tls_psk_close(&tls);
 	if (r > 0)
 		r = worker_finish(&unpack, fault);
@@ -282,7 +282,7 @@ static int joiner_finish(struct joiner *j)
 		r = joiner_read_position(j, &position);
 		if (r)
 			return r;
-		r = binlog_state_add(&j->donor_status.binlog_state, position.data);
+		r = binlog_state_add_text(&j->donor_status.binlog_state, position.data);
 	}
 	binlog_state_print_common(&j->donor_status.binlog_state, &j->donor_status.binlog_state,
 				  &binlog_state);
@@ -344,8 +344,8 @@ static int clone_run(struct copy_process *process, const char *statement)
 }
 
 /* Clones the donor into `path`, which must not exist. The local server keeps running. */
-static int clone_into(struct copy_process *process, const struct config_node *donor,
-		      const char *path)
+static int clone_into_directory(struct copy_process *process, const struct config_node *donor,
+				const char *path)
 {
 	struct context *ctx = &process->ctx;
 	AUTO_BUF struct buf statement = BUF_INIT;
@@ -393,7 +393,7 @@ static int joiner_clone(struct joiner *j)
 	(void)snprintf(path, sizeof(path), "%s/data", sibling.root);
 	if (!staging_open_copy_dirs(&sibling, &root, &data))
 		(void)unlinkat(root, "data", AT_REMOVEDIR); /* CLONE creates it */
-	r = clone_into(j->process, j->donor, path);
+	r = clone_into_directory(j->process, j->donor, path);
 	if (!j->staging.is_mount_point)
 		return r;
 	if (!r)

@@ -302,7 +302,7 @@ static void staging_layout_release(struct staging_layout *layout)
 #define AUTO_STAGING_LAYOUT CLEANUP(staging_layout_release)
 
 /* Keeps the entry of the data directory through which the path leads, if there is one. */
-static void staging_keep_path(struct staging_layout *layout, const char *path)
+static void staging_keep_in_place(struct staging_layout *layout, const char *path)
 {
 	const char *const datadirs[] = {layout->s->datadir, layout->s->config->datadir};
 
@@ -368,7 +368,7 @@ static int staging_open_location(struct staging_layout *layout, size_t i, const 
 	if (st.st_dev == s->owner.st_dev && st.st_ino == s->owner.st_ino)
 		return 0;
 	location->dir = TAKE_FD(dir);
-	staging_keep_path(layout, path);
+	staging_keep_in_place(layout, path);
 	return 0;
 }
 
@@ -383,7 +383,7 @@ static void staging_keep_configured_paths(struct staging_layout *layout, struct 
 
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
 		if (own[i])
-			staging_keep_path(layout, own[i]);
+			staging_keep_in_place(layout, own[i]);
 	for (size_t i = 0; i < rows_count(options); i++) {
 		const char *name = rows_get(options, i, "Variable_name");
 		const char *value = rows_get(options, i, "Value");
@@ -393,7 +393,8 @@ static void staging_keep_configured_paths(struct staging_layout *layout, struct 
 		for (size_t k = 0; k < ARRAY_SIZE(staging_options); k++)
 			path &= !settings_name_matches(name, staging_options[k].name);
 		if (path)
-			staging_keep_path(layout, strncmp(value, "FILE:", 5) ? value : value + 5);
+			staging_keep_in_place(layout,
+					      strncmp(value, "FILE:", 5) ? value : value + 5);
 	}
 }
 
@@ -403,7 +404,7 @@ static int staging_is_table_file(int dir, const char *name, void *data)
 }
 
 /* Checks that an entry of the data directory can be moved, or else holds no tables. */
-static int staging_check_entry(int dir, const char *name, void *data)
+static int staging_check_entry_movable(int dir, const char *name, void *data)
 {
 	const struct staging_layout *layout = data;
 	const bool kept = staging_is_kept(layout, name);
@@ -442,7 +443,7 @@ static int staging_read_layout(struct staging_layout *layout, const struct stagi
 		return fault_set(
 			&s->call->fault, FAULT_ARGS, -EXDEV,
 			"a full copy cannot be installed: innodb_data_file_path must list files named ibdata*, without directories");
-	r = staging_for_each(s->datadir_fd, staging_check_entry, layout);
+	r = staging_for_each(s->datadir_fd, staging_check_entry_movable, layout);
 	return staging_set_fault(s, s->datadir, r);
 }
 
@@ -528,7 +529,7 @@ static int staging_save_entry(int dir, const char *name, void *data)
 	return staging_set_fault(save->layout->s, name, r);
 }
 
-static int staging_remove_older(int dir, const char *name, void *data)
+static int staging_prune_old_backup(int dir, const char *name, void *data)
 {
 	const struct staging_save_old_data *save = data;
 	const size_t length = strlen(save->name) - strlen(strchr(save->layout->suffix, '-'));
@@ -559,7 +560,7 @@ static int staging_save_location(const struct staging_layout *layout, size_t loc
 	(void)snprintf(save.name, sizeof(save.name), "%.*s%s",
 		       is_datadir ? NAME_MAX : resource_name_length(owner), owner, layout->suffix);
 	if (prune)
-		return staging_for_each(parent, staging_remove_older, &save);
+		return staging_for_each(parent, staging_prune_old_backup, &save);
 	r = staging_make_directory(parent, save.name, &s->owner, &saved);
 	save.dir = saved;
 	if (!r)
@@ -587,7 +588,7 @@ static int staging_destination(const struct staging_layout *layout, const char *
 }
 
 /* Checks that a file of the copy fits into its place, which may be on another file system. */
-static int staging_check_file(int dir, const char *name, void *data)
+static int staging_check_file_fits(int dir, const char *name, void *data)
 {
 	const struct staging_layout *layout = data;
 	const int to = staging_destination(layout, name);
@@ -613,7 +614,7 @@ int staging_check_installable(const struct staging *s)
 	if (r || staging_open_copy_dirs(s, &root, &data) ||
 	    !staging_exists(data, STAGING_COPY_INFO_FILE))
 		return r;
-	return staging_for_each(data, staging_check_file, &layout);
+	return staging_for_each(data, staging_check_file_fits, &layout);
 }
 
 static int staging_install_entry(int dir, const char *name, void *data)

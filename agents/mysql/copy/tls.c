@@ -32,7 +32,7 @@ struct tls_psk {
  * Copies the secret into `key` as the pre-shared key. Returns its length, or 0 on failure. OpenSSL
  * passes no user data to its callbacks, so the secret is attached to the SSL object.
  */
-static unsigned tls_psk_key(SSL *ssl, unsigned char *key, unsigned key_size)
+static unsigned tls_psk_copy_key(SSL *ssl, unsigned char *key, unsigned key_size)
 {
 	struct openssl_tls lib;
 	const char *secret = openssl_load_tls(NULL, &lib) ? NULL : lib.SSL_get_ex_data(ssl, 0);
@@ -50,13 +50,13 @@ static unsigned tls_psk_client_key(SSL *ssl, const char *hint, char *identity, u
 	if (size < sizeof(TLS_PSK_IDENTITY))
 		return 0;
 	memcpy(identity, TLS_PSK_IDENTITY, sizeof(TLS_PSK_IDENTITY));
-	return tls_psk_key(ssl, key, key_size);
+	return tls_psk_copy_key(ssl, key, key_size);
 }
 
 static unsigned tls_psk_server_key(SSL *ssl, const char *identity, unsigned char *key,
 				   unsigned key_size)
 {
-	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_key(ssl, key, key_size);
+	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_copy_key(ssl, key, key_size);
 }
 
 /* Converts the result of a failed OpenSSL call into a fault. Returns -errno. */
@@ -100,7 +100,7 @@ void tls_psk_close(struct tls_psk **tls)
 }
 
 /* Configures TLS without certificates: only the secret authenticates the peers. */
-static int tls_psk_prepare(struct tls_psk *t)
+static int tls_psk_configure(struct tls_psk *t)
 {
 	t->context = t->lib.SSL_CTX_new(t->lib.TLS_method());
 	if (!t->context || t->lib.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_MIN_PROTO_VERSION,
@@ -121,8 +121,8 @@ static int tls_psk_prepare(struct tls_psk *t)
 }
 
 /* Takes ownership of the socket, even on failure. */
-static int tls_psk_begin(int fd, const struct tls_psk_options *options, struct fault *fault,
-			 struct tls_psk **ret_tls)
+static int tls_psk_create(int fd, const struct tls_psk_options *options, struct fault *fault,
+			  struct tls_psk **ret_tls)
 {
 	AUTO_TLS_PSK struct tls_psk *t = malloc(sizeof(*t));
 	int r;
@@ -143,7 +143,7 @@ static int tls_psk_begin(int fd, const struct tls_psk_options *options, struct f
 			fault, FAULT_ARGS, -EACCES,
 			"cannot authenticate a full copy: the replication password is empty");
 	if (!r)
-		r = tls_psk_prepare(t);
+		r = tls_psk_configure(t);
 	if (r)
 		return fault_errno(fault, r, "cannot initialize TLS");
 	*ret_tls = TAKE(t);
@@ -184,7 +184,7 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 		 struct tls_psk **ret_tls)
 {
 	AUTO_TLS_PSK struct tls_psk *t = NULL;
-	int r = tls_psk_begin(fd, options, fault, &t);
+	int r = tls_psk_create(fd, options, fault, &t);
 
 	while (t && (r = tls_psk_handshake(t, fault)) > 0)
 		(void)deadline_poll(&t->deadline, fd, t->poll_events);
@@ -287,7 +287,7 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 	if (listener->count == TLS_LISTENER_CLIENTS_MAX)
 		tls_listener_close_client(listener, 0,
 					  "TLS handshake aborted: too many pending connections");
-	r = tls_psk_begin(fd, &listener->options, fault, &listener->clients[listener->count]);
+	r = tls_psk_create(fd, &listener->options, fault, &listener->clients[listener->count]);
 	listener->count += !r;
 	return r;
 }

@@ -30,7 +30,7 @@
  * A synthetic server_id, above those derived from IPv4 addresses. The low bits hold the
  * fingerprint.
  */
-#define BOOTSTRAP_SERVER_ID 0xf0000000U
+#define SYNTHETIC_SERVER_ID_BASE 0xf0000000U
 #define BOOTSTRAP_FINGERPRINT_MASK 0x0fffffffU
 
 #define BOOTSTRAP_ARCHIVE_PREFIX "quorate.before-" /* prefix of an archived binary log */
@@ -120,7 +120,7 @@ static void bootstrap_add_backup_position(const struct context *ctx, struct gtid
 	}
 }
 
-int bootstrap_set_position(struct context *ctx)
+int bootstrap_set_initial_gtid(struct context *ctx)
 {
 	AUTO_BUF struct buf state = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
@@ -143,7 +143,7 @@ int bootstrap_set_position(struct context *ctx)
 	gtid_print(&ctx->status.applied, &state);
 	if (!state.length)
 		buf_addf(&state, "0-%" PRIu32 "-1",
-			 BOOTSTRAP_SERVER_ID | (fingerprint & BOOTSTRAP_FINGERPRINT_MASK));
+			 SYNTHETIC_SERVER_ID_BASE | (fingerprint & BOOTSTRAP_FINGERPRINT_MASK));
 	if (buf_error(&state))
 		return fault_no_memory(ctx->fault);
 	context_log(ctx, LOG_INFO,
@@ -219,7 +219,7 @@ static int bootstrap_inherit_history(struct context *ctx, const struct binlog_st
 		for (size_t k = 0; !r && k < backup.count; k++)
 			if (primary->entries[i].domain == backup.ranges[k].domain &&
 			    primary->entries[i].sequence < backup.ranges[k].to)
-				r = binlog_state_put(history, &primary->entries[i]);
+				r = binlog_state_add_entry(history, &primary->entries[i]);
 	binlog_state_print_common(history, history, &text);
 	return r || buf_error(&text) ? fault_no_memory(ctx->fault) :
 				       replica_reset_gtid_history(ctx, text.data, NULL);

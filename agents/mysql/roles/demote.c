@@ -85,7 +85,7 @@ static int demote_await_replica(struct context *ctx)
 	return 0;
 }
 
-int demote_publish_position(struct context *ctx)
+int demote_publish_final_position(struct context *ctx)
 {
 	const char *position = context_recorded_value(ctx, RECORD_FINAL_POSITION);
 	AUTO_GTID struct gtid_set final = GTID_SET_INIT(ctx->status.executed.flavour);
@@ -158,7 +158,7 @@ int demote_server(struct context *ctx)
 
 	ctx->deadline = deadline_within(&action_deadline, ctx->config->retire_timeout);
 	if (unhealthy) {
-		context_set_flag(ctx, RECORD_UNELECTABLE, true);
+		context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 		ctx->deadline = deadline_within(&ctx->deadline, DEMOTE_UNHEALTHY_TIMEOUT_MS);
 	}
 	r = ctx->sql ? demote_gracefully(ctx, server) : -ENOTCONN;

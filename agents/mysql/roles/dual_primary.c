@@ -117,7 +117,7 @@ int dual_primary_join(struct context *ctx)
 		return context_fail(ctx, -EBUSY,
 				    "%s accepts writes, and this node is not in sync with it yet",
 				    other);
-	r = eligibility_require(ctx);
+	r = eligibility_require_verified(ctx);
 	if (!r)
 		r = replica_publish_may_vote(ctx);
 	if (r)
@@ -146,7 +146,7 @@ static const struct gtid_set *dual_primary_resume_position(const struct context 
 							   struct server_status *theirs)
 {
 	const uint32_t own = (uint32_t)config_dual_primary_number(&ctx->nodes, ctx->self);
-	const struct gtid_range applied = gtid_last(&theirs->applied, own);
+	const struct gtid_range applied = gtid_last_in_domain(&theirs->applied, own);
 
 	for (size_t i = 0; applied.to && i < theirs->executed.count; i++)
 		if (theirs->executed.ranges[i].domain == own &&

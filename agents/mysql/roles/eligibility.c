@@ -68,7 +68,7 @@ bool eligibility_may_vote(const struct context *ctx)
 	return data_may_vote(&facts);
 }
 
-int eligibility_require(struct context *ctx)
+int eligibility_require_verified(struct context *ctx)
 {
 	const enum data_verdict verdict = eligibility_verdict(ctx);
 
@@ -77,7 +77,7 @@ int eligibility_require(struct context *ctx)
 	return context_fail(
 		ctx, -EPERM,
 		"cannot promote %s: %s; start any stopped node, or see quorate-mysql force-election",
-		ctx->self, data_verdict_text(verdict));
+		ctx->self, data_verdict_message(verdict));
 }
 
 /*
@@ -104,8 +104,9 @@ static int watermark_save_position(const struct context *ctx, struct watermark m
 }
 
 /* Stores positions in the current watermark, if the data is verified. An exact one names no files. */
-static void watermark_raise(const struct context *ctx, bool exact, const struct gtid_set *position,
-			    const struct gtid_set *durable)
+static void watermark_save_if_verified(const struct context *ctx, bool exact,
+				       const struct gtid_set *position,
+				       const struct gtid_set *durable)
 {
 	const struct watermark mark = {.epoch = ctx->state.repl.epoch,
 				       .local_count = ctx->watermark.position ?
@@ -129,14 +130,14 @@ void watermark_advance(const struct context *ctx)
 
 	if (status->read_only ? status->receiving :
 				context_is_primary(ctx) && !disk_is_full(ctx->config->datadir, 0))
-		watermark_raise(ctx, false,
-				status->read_only ? &status->received : &status->executed,
-				status->durable ? &status->executed : NULL);
+		watermark_save_if_verified(
+			ctx, false, status->read_only ? &status->received : &status->executed,
+			status->durable ? &status->executed : NULL);
 }
 
 void watermark_save_exact(const struct context *ctx)
 {
-	watermark_raise(ctx, true, &ctx->status.received, &ctx->status.received);
+	watermark_save_if_verified(ctx, true, &ctx->status.received, &ctx->status.received);
 }
 
 static int watermark_replace(struct context *ctx, struct watermark mark,
@@ -150,7 +151,7 @@ static int watermark_replace(struct context *ctx, struct watermark mark,
 			   "cannot store the GTID position of this node in /var/lib/quorate");
 }
 
-int watermark_note_missing_log(struct context *ctx)
+int watermark_mark_incomplete(struct context *ctx)
 {
 	const struct watermark mark = {.epoch = ctx->state.repl.epoch, .files = "incomplete"};
 

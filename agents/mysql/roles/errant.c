@@ -37,11 +37,11 @@
 #define MARIADB_CLIENT "/usr/bin/mariadb"
 #define ERRANT_BINLOG_FILES_MAX 60 /* binary log files that errant transactions may span */
 /* Newer clients verify the certificate by default, even on a UNIX socket. */
-#define ERRANT_NO_TLS_VERIFY "--loose-skip-ssl-verify-server-cert"
+#define CLIENT_NO_TLS_VERIFY_OPTION "--loose-skip-ssl-verify-server-cert"
 #define UNPRINTABLE_TABLE_MESSAGE "a table name contains control characters"
 #define ENCRYPTED_BINLOG_MESSAGE "the binary log is encrypted"
 #define MYSQL_UUID_FILE "auto.cnf" /* holds the server UUID; regenerated if missing */
-#define ERRANT_MYSQL_SYNTAX_ERROR 1064
+#define SQL_SYNTAX_ERROR 1064
 #define MYSQL_SCANNED_BINLOGS_MAX 4 /* errant transactions are detected within seconds */
 
 /* The data directory, whose owner can replace any file in it, and the binary logs. */
@@ -72,7 +72,7 @@ static int errant_refuse_rollback(struct context *ctx, const char *why)
  * Lists the binary logs. A stopped server has none if this node was never the primary, or if they
  * were removed.
  */
-static int errant_open(struct errant_job *e, bool running)
+static int errant_open_binlogs(struct errant_job *e, bool running)
 {
 	struct context *ctx = e->ctx;
 	AUTO_BUF struct buf index = BUF_INIT;
@@ -216,7 +216,7 @@ static int errant_run_program(struct context *ctx, const struct spawn_options *p
  * Writes an option file with which mariadb-binlog reads the log from the local server, logging in as
  * the other nodes do. Returns 0 or -errno.
  */
-static int errant_write_login(const struct context *ctx, int *ret_fd)
+static int errant_write_option_file(const struct context *ctx, int *ret_fd)
 {
 	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
 	char password[2 * sizeof(ctx->password)], *end = password;
@@ -233,7 +233,7 @@ static int errant_write_login(const struct context *ctx, int *ret_fd)
 		n = dprintf(
 			*ret_fd,
 			"[client]\nread-from-remote-server\nto-last-log\nprotocol=tcp\n%s\nssl=%d\nhost=%s\nport=%d\nuser=\"%s\"\npassword=\"%s\"\n",
-			&ERRANT_NO_TLS_VERIFY[2], ctx->config->replication_require_ssl,
+			&CLIENT_NO_TLS_VERIFY_OPTION[2], ctx->config->replication_require_ssl,
 			self->address, self->port, ctx->config->replication_user, password);
 	explicit_bzero(password, sizeof(password));
 	return n < 0 ? -errno : 0;
@@ -258,7 +258,7 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 	if (e->tail.encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
 		argv[5] = basename(e->tail.file);
-		r = errant_write_login(e->ctx, &login);
+		r = errant_write_option_file(e->ctx, &login);
 	}
 	for (size_t i = 0; !r && !e->tail.encrypted && first + i < e->files.count; i++) {
 		argv[5 + i] = paths[i] = logfile_path(&e->logs, e->files.names[first + i]);
@@ -318,7 +318,7 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
 {
 	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .dir = -1};
-	int r = errant_open(&e, false);
+	int r = errant_open_binlogs(&e, false);
 
 	if (r || !e.files.count)
 		return r;
@@ -348,7 +348,7 @@ static int errant_execute_script(struct context *ctx, int script)
 				    "--binary-mode",
 				    "--local-infile=0",
 				    "--loose-sandbox", /* older clients only warn */
-				    ERRANT_NO_TLS_VERIFY,
+				    CLIENT_NO_TLS_VERIFY_OPTION,
 				    c->sql_option_file ? NULL : "--user",
 				    c->sql_user,
 				    NULL};
@@ -483,7 +483,7 @@ static int errant_save_and_undo(struct errant_job *e)
 
 static int errant_find(struct errant_job *e, const struct server_status *primary)
 {
-	const int r = errant_open(e, true);
+	const int r = errant_open_binlogs(e, true);
 
 	if (r || !*e->logs.index)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
@@ -508,7 +508,8 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	/* Find the last position that this server shares with the primary. */
 	if (status->errant && status_contains(primary, &status->applied))
 		r = gtid_merge(&common, &status->applied) ? fault_no_memory(ctx->fault) : 0;
-	else if (binlog_state_common(&status->binlog_state, &primary->binlog_state, &common))
+	else if (binlog_state_common_position(&status->binlog_state, &primary->binlog_state,
+					      &common))
 		r = errant_refuse_rollback(
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
@@ -552,13 +553,13 @@ static int errant_truncate_log(struct errant_job *e, int log, uint64_t length)
 	return unlinkat(e->dir, MYSQL_UUID_FILE, 0) < 0 && errno != ENOENT ? -errno : 0;
 }
 
-int errant_truncate(struct context *ctx, const struct gtid_set *known)
+int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 {
 	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .dir = -1};
 	AUTO_CLOSE int log = -1, file = -1;
 	struct mysql_binlog_tail tail = {.count = 0};
 	const char *name;
-	int r = errant_open(&e, false);
+	int r = errant_open_binlogs(&e, false);
 
 	if (r || !e.files.count)
 		return r;
@@ -625,7 +626,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 	    gtid_subtract(&ctx->status.executed, &errant, &kept))
 		return fault_no_memory(ctx->fault);
 	count = gtid_count_transactions(&errant);
-	r = errant_open(e, true);
+	r = errant_open_binlogs(e, true);
 	if (!r && errant_count_maintenance(e, &kept, count) != count)
 		r = errant_refuse_rollback(ctx, "MySQL has no flashback");
 	if (r)
@@ -633,7 +634,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 	text = gtid_text(&kept);
 	r = text ? context_execute(ctx, "RESET BINARY LOGS AND GTIDS") :
 		   fault_no_memory(ctx->fault);
-	if (r == -EREMOTEIO && sql_error(ctx->sql) == ERRANT_MYSQL_SYNTAX_ERROR) { /* before 8.2 */
+	if (r == -EREMOTEIO && sql_error(ctx->sql) == SQL_SYNTAX_ERROR) { /* before 8.2 */
 		*ctx->fault = FAULT_INIT;
 		r = context_execute(ctx, "RESET MASTER");
 	}
@@ -664,7 +665,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
 	if (ctx->state.partial && (r == -ESTALE || e.tail.maintenance < e.tail.count))
-		context_alert(
+		context_raise_alert(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");
 	return r ? r : context_update_status(ctx);

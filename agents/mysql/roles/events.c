@@ -21,7 +21,8 @@
 
 #define EVENT_HASH_TEXT_SIZE 12
 
-static const char *events_hash(const struct rows *events, size_t i, char hash[EVENT_HASH_TEXT_SIZE])
+static const char *event_name_hash(const struct rows *events, size_t i,
+				   char hash[EVENT_HASH_TEXT_SIZE])
 {
 	const char *name = rows_text(events, i, "name");
 
@@ -57,7 +58,7 @@ int events_list_disabled(struct context *ctx, struct repl_state *next)
 	buf_adds(&list, "-");
 	for (size_t i = 0; i < rows_count(&events); i++)
 		if (!events_has_status(&events, i, "ENABLED"))
-			buf_adds(&list, events_hash(&events, i, hash));
+			buf_adds(&list, event_name_hash(&events, i, hash));
 	*next->events = '\0';
 	if (!buf_error(&list) && list.length < sizeof(next->events))
 		memcpy(next->events, list.data, list.length + 1);
@@ -133,7 +134,7 @@ int events_enable(struct context *ctx)
 				ctx, LOG_WARNING,
 				"event %s stays disabled: its status on the previous primary is unknown; use ALTER EVENT to enable it",
 				rows_text(&events, i, "name"));
-		else if (!strstr(ctx->repl.events, events_hash(&events, i, hash)))
+		else if (!strstr(ctx->repl.events, event_name_hash(&events, i, hash)))
 			r = events_alter(ctx, &events, i, "ENABLE");
 	}
 	if (!r && process_has_events_off(sql_server_pid(ctx->sql)))

@@ -134,9 +134,9 @@ static void replica_snapshot_release(struct replica_snapshot *survey)
 	rows_release(&survey->replicas);
 }
 
-static int primary_observe_node(struct context *ctx, const struct config_node *node,
-				struct replica_snapshot *survey, long long timeout_ms,
-				struct sync_facts *facts)
+static int primary_observe_replica(struct context *ctx, const struct config_node *node,
+				   struct replica_snapshot *survey, long long timeout_ms,
+				   struct sync_facts *facts)
 {
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
 	const struct gtid_set *position = &survey->position;
@@ -212,7 +212,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 		    !node_names_has(&facts->starting, node->name) &&
 		    (node_names_has(&ctx->members, node->name) ||
 		     node_names_has(&ctx->repl.acks, node->name)))
-			r = primary_observe_node(ctx, node, survey, timeout_ms, facts);
+			r = primary_observe_replica(ctx, node, survey, timeout_ms, facts);
 	}
 	if (MAX(clients, ctx->status.semisync_clients) <= (long long)survey->clients.count) {
 		(void)node_names_add(&facts->stopped, EXTERNAL_REPLICA_NAME);
@@ -224,7 +224,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	return r;
 }
 
-static int primary_observe_cluster(struct context *ctx, struct sync_facts *facts)
+static int primary_observe_membership(struct context *ctx, struct sync_facts *facts)
 {
 	const int r = context_require_quorum(ctx);
 
@@ -278,7 +278,7 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
  */
 static int primary_stop_requiring_acks(struct context *ctx, struct sync_facts *facts)
 {
-	const int r = primary_observe_cluster(ctx, facts);
+	const int r = primary_observe_membership(ctx, facts);
 
 	if (r || !sync_plan_may_commit_alone(&ctx->repl, facts))
 		return r;
@@ -340,7 +340,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_facts *fa
 	if (!facts->stalled && !node_names_has(&facts->stopped, first) &&
 	    !node_names_has(&facts->starting, first) && !node_names_has(&facts->unfit, first))
 		return 0;
-	r = primary_observe_cluster(ctx, facts);
+	r = primary_observe_membership(ctx, facts);
 	if (r || !sync_plan_may_commit_alone(&ctx->repl, facts))
 		return r;
 	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->repl.acks);
@@ -367,7 +367,7 @@ static int primary_update_sync_set(struct context *ctx, const struct sync_facts 
 			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
 	if (!facts.stalled)
 		primary_observe_watchers(ctx, &facts);
-	r = primary_observe_cluster(ctx, &facts);
+	r = primary_observe_membership(ctx, &facts);
 	if (!r)
 		r = primary_apply_sync_plan(ctx, facts, timeout_ms);
 	if (r > 0)
@@ -459,7 +459,7 @@ static bool primary_update_timers(struct context *ctx, struct sync_facts *facts)
 	}
 	facts->stalled = primary_ack_is_overdue(ctx, stalled);
 	facts->overdue = primary_ack_is_overdue(
-		ctx, timer_run_while(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
+		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
 	facts->joins_blocked = primary_timer_is_recent(ctx, RECORD_REJOIN_BLOCKED_SINCE);
 	return stalled >= 0 && !facts->stalled && ctx->config->ack_timeout;
 }
@@ -490,7 +490,7 @@ static int primary_log_gtid_gap(struct context *ctx)
 	return r;
 }
 
-static int primary_handle_gtid_reset(struct context *ctx)
+static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
 	int r = primary_update_sync_set(ctx, &(struct sync_facts){.stalled = true}, 0);
@@ -583,7 +583,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		return 0;
 	}
 	if (!r && reset)
-		return primary_handle_gtid_reset(ctx);
+		return primary_recover_from_gtid_reset(ctx);
 	if (!r)
 		r = dual_primary_follow(ctx);
 	if (!r)

@@ -2,7 +2,7 @@
 /*
  * Promotes the local server: stops receiving, collects votes, applies relay logs, catches up with
  * the most advanced voter, starts a new epoch, sets up semi-synchronous replication and finally
- * enables writes. promote_elect() lists these steps.
+ * enables writes. promote_by_election() lists these steps.
  *
  * A vote is a GTID position. Votes come from all watchers concurrently, then over SQL from each
  * server whose watcher supplied none.
@@ -120,7 +120,7 @@ static int votes_peer_status(struct context *ctx, const struct config_node *node
 		return r;
 	(void)gtid_parse(&known, ctx->repl.min_position);
 	if ((ctx->status.received.count && gtid_merge(&known, &ctx->status.received)) ||
-	    status_separate_errant_mysql(ret_status, &known))
+	    status_exclude_errant_mysql(ret_status, &known))
 		return fault_no_memory(ctx->fault);
 	return 0;
 }
@@ -287,7 +287,7 @@ bool promote_is_possible(struct context *ctx)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 
-	if (eligibility_require(ctx))
+	if (eligibility_require_verified(ctx))
 		return false;
 	votes_collect(ctx, &votes);
 	/* One of two primaries is promoted first. Their positions may differ until the other joins. */
@@ -334,7 +334,7 @@ static int promote_verify_data(struct context *ctx)
 			    context_is_in_sync(ctx);
 	const int r = behind || replica_is_replaying(ctx) ? replica_apply_relay_log(ctx) : 0;
 
-	return r ? r : eligibility_require(ctx);
+	return r ? r : eligibility_require_verified(ctx);
 }
 
 /*
@@ -478,7 +478,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	return r ? r : sessions_set_semisync(ctx, next.acks.count > 1);
 }
 
-static int promote_elect(struct context *ctx, struct promotion_timing *timing)
+static int promote_by_election(struct context *ctx, struct promotion_timing *timing)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 	const struct election_vote *ahead = NULL;
@@ -531,13 +531,13 @@ int promote_server(struct context *ctx)
 		return r;
 	r = context_is_dual_primary(ctx) ? dual_primary_join(ctx) : -EAGAIN;
 	if (r == -EAGAIN)
-		r = promote_elect(ctx, &timing);
+		r = promote_by_election(ctx, &timing);
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_PROMOTING, false);
 	context_set_flag(ctx, RECORD_CRASHED, false);
 	context_set_flag(ctx, RECORD_WRITE_FENCED, false);
-	context_set_flag(ctx, RECORD_UNELECTABLE, false);
+	context_set_flag(ctx, RECORD_UNPROMOTABLE, false);
 	context_set_flag(ctx, RECORD_REPAIR_ERROR, false);
 	return 0;
 }

@@ -59,7 +59,7 @@ static bool recovery_primary_was_replaced(struct context *ctx)
  * Returns whether another server accepts writes. Queries the servers directly: while Corosync
  * hangs, Pacemaker's tools still report the old quorum and replication state.
  */
-static bool recovery_sees_primary(struct context *ctx)
+static bool recovery_peer_is_writable(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
@@ -77,7 +77,7 @@ static bool recovery_sees_primary(struct context *ctx)
 static bool recovery_peer_replicates(struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && recovery_was_primary(ctx) &&
-	       !recovery_primary_was_replaced(ctx) && recovery_sees_primary(ctx);
+	       !recovery_primary_was_replaced(ctx) && recovery_peer_is_writable(ctx);
 }
 
 /* The GTID format depends on the version. The server is down, so query its executable. */
@@ -127,7 +127,7 @@ static int recovery_drop_errant(struct context *ctx)
 		return r;
 	if (ctx->dialect->flavour == GTID_MYSQL) {
 		r = recovery_query_primary(ctx, &known);
-		return r ? r : errant_truncate(ctx, &known);
+		return r ? r : errant_save_and_truncate(ctx, &known);
 	}
 	/* Merge the GTID histories of all other nodes that respond. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -137,9 +137,9 @@ static int recovery_drop_errant(struct context *ctx)
 		if (!context_peer_answers(ctx, &ctx->nodes.nodes[i], &status))
 			continue;
 		gtid_print(&status.received, &received);
-		(void)binlog_state_add(&theirs, received.data);
+		(void)binlog_state_add_text(&theirs, received.data);
 		for (size_t k = 0; k < status.binlog_state.count; k++)
-			(void)binlog_state_put(&theirs, &status.binlog_state.entries[k]);
+			(void)binlog_state_add_entry(&theirs, &status.binlog_state.entries[k]);
 	}
 	return errant_save_offline(ctx, &theirs);
 }
@@ -160,7 +160,7 @@ static void recovery_mark_discarded_commits(struct context *ctx, bool partial)
 }
 
 /* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
-static int recovery_spawn(struct context *ctx, struct process_options *plan)
+static int recovery_spawn_server(struct context *ctx, struct process_options *plan)
 {
 	const long long half = deadline_left(&ctx->deadline) / 2;
 	int r;
@@ -172,7 +172,7 @@ static int recovery_spawn(struct context *ctx, struct process_options *plan)
 		context_log(
 			ctx, LOG_WARNING,
 			"the server is not ready yet; its crash recovery continues in the background");
-		context_set_flag(ctx, RECORD_UNELECTABLE, true);
+		context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	}
 	if (plan->wait_ms)
 		context_set_flag(ctx, RECORD_STARTING, r == -EINPROGRESS);
@@ -224,7 +224,7 @@ int recovery_start_server(struct context *ctx)
 	context_log(ctx, LOG_INFO, "starting the server%s", plan.as_replica ? " as a replica" : "");
 	if (plan.as_replica)
 		recovery_mark_discarded_commits(ctx, true);
-	r = recovery_spawn(ctx, &plan);
+	r = recovery_spawn_server(ctx, &plan);
 	if (r != -ECHILD || !plan.as_replica || recovery_check_space(ctx))
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
@@ -232,7 +232,7 @@ int recovery_start_server(struct context *ctx)
 	context_log_fault(ctx, LOG_WARNING);
 	plan.as_replica = false;
 	recovery_mark_discarded_commits(ctx, false);
-	return recovery_spawn(ctx, &plan);
+	return recovery_spawn_server(ctx, &plan);
 }
 
 /* A single primary has no relay logs, so its binary log determines its vote. */
@@ -279,7 +279,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 	*ctx->fault = FAULT_INIT;
 	if (!deferred)
 		return false;
-	call_store(ctx->call, RECORD_UNELECTABLE, "yes");
+	call_store(ctx->call, RECORD_UNPROMOTABLE, "yes");
 	context_log(ctx, LOG_INFO,
 		    "deferring the server start until another node has been elected");
 	return true;
@@ -295,7 +295,7 @@ int recovery_suspend_server(struct context *ctx)
 	r = process_stop(ctx->config, true, &ctx->call->deadline, ctx->fault);
 	if (r)
 		return r;
-	context_set_flag(ctx, RECORD_UNELECTABLE, true);
+	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	context_set_flag(ctx, RECORD_STARTING, false);
 	return call_store(ctx->call, RECORD_REPAIR, "yes");
 }
@@ -314,7 +314,7 @@ bool recovery_waits_for_start(struct context *ctx)
  * After finding that no other node can be elected, the loop reads the replication state once more
  * before it starts the server, because an election may have finished in the meantime.
  */
-int recovery_run(struct context *ctx)
+int recovery_await_election_and_start(struct context *ctx)
 {
 	int r = recovery_choose_dialect(ctx), delay_ms = RECOVERY_POLL_INTERVAL_MS;
 	struct deadline election_deadline = {.at = 0};
@@ -324,8 +324,8 @@ int recovery_run(struct context *ctx)
 		r = context_require_quorum(ctx); /* otherwise the state may be out of date */
 		if (!r)
 			r = context_read_repl_state(ctx);
-		if (!r &&
-		    (recovery_primary_was_replaced(ctx) || (alone && !recovery_sees_primary(ctx))))
+		if (!r && (recovery_primary_was_replaced(ctx) ||
+			   (alone && !recovery_peer_is_writable(ctx))))
 			return recovery_restart_primary(ctx);
 		if (deadline_passed(&ctx->deadline))
 			return r ? r : -ETIMEDOUT;

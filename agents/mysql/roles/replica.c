@@ -50,7 +50,7 @@ static void replica_limit_position(struct gtid_set *position, const struct gtid_
 
 	for (size_t i = 0; i < position->count; i++) {
 		const struct gtid_range own = position->ranges[i],
-					other = gtid_last(theirs, own.domain);
+					other = gtid_last_in_domain(theirs, own.domain);
 
 		if (other.to)
 			position->ranges[kept++] = own.to < other.to ? own : other;
@@ -74,7 +74,7 @@ static int replica_require_space(struct context *ctx)
  * Sets gtid_slave_pos, where replication resumes, to include the transactions written here as a
  * primary. In dual-primary mode, the other node may lack part of this node's domain.
  */
-static int replica_set_position(struct context *ctx, const struct gtid_set *theirs)
+static int replica_set_resume_position(struct context *ctx, const struct gtid_set *theirs)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_FREE char *text = NULL;
@@ -187,7 +187,7 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 	int r = ctx->status.read_only ? replica_stop_other_channels(ctx) : 0;
 
 	if (!r)
-		r = replica_set_position(ctx, theirs);
+		r = replica_set_resume_position(ctx, theirs);
 	if (!r)
 		r = replica_configure_source(ctx, node);
 	if (r != -EREMOTEIO || sql_error(ctx->sql) != SQL_MASTER_INFO_ERROR)
@@ -351,7 +351,7 @@ static int replica_replay_relay_log(struct context *ctx)
 			       ctx->fault);
 	if (r == -ENOENT) { /* the remaining files may continue after a gap */
 		context_log_fault(ctx, LOG_WARNING);
-		return watermark_note_missing_log(ctx);
+		return watermark_mark_incomplete(ctx);
 	}
 	if (r || !relay.count)
 		return r;

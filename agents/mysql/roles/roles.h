@@ -60,7 +60,7 @@ int demote_stop_writes(struct context *ctx, pid_t server);
  * Saves the final position of a demoted primary in the replication state, as the minimum for the
  * next primary. Called before a stop, because a stopped node cannot vote.
  */
-int demote_publish_position(struct context *ctx);
+int demote_publish_final_position(struct context *ctx);
 
 /* primary.c ------------------------------------------------------------------------------------ */
 
@@ -286,7 +286,7 @@ int recovery_suspend_server(struct context *ctx);
 bool recovery_waits_for_start(struct context *ctx);
 
 /* Runs in a watcher thread: waits until the recovery mode is known, then starts the server. */
-int recovery_run(struct context *ctx);
+int recovery_await_election_and_start(struct context *ctx);
 
 /*
  * Starts a stopped server in the appropriate recovery mode. Returns 0 or -errno; -EINPROGRESS, with
@@ -307,7 +307,7 @@ bool eligibility_may_vote(const struct context *ctx);
 long long eligibility_errant_count(const struct context *ctx);
 
 /* Returns 0 if the data directory is verified, otherwise -EPERM with the fault set. */
-int eligibility_require(struct context *ctx);
+int eligibility_require_verified(struct context *ctx);
 
 /*
  * Raises the watermark to the server's position if the data is verified. Needs no lock.
@@ -324,7 +324,7 @@ void watermark_save_exact(const struct context *ctx);
  * Records that a relay log is missing. It may have held acknowledged commits, so the data counts as
  * replaced, unless the watermark is exact and can show that.
  */
-int watermark_note_missing_log(struct context *ctx);
+int watermark_mark_incomplete(struct context *ctx);
 
 /*
  * Replaces the watermark: the current data files count as complete once they contain every
@@ -348,7 +348,7 @@ int errant_save_offline(struct context *ctx, const struct binlog_state *theirs);
  * Saves the trailing transactions of a stopped MySQL server that are not in `known`, and then
  * truncates the binary log, so that crash recovery does not commit them.
  */
-int errant_truncate(struct context *ctx, const struct gtid_set *known);
+int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known);
 
 /* Saves the data changes on a running MariaDB server that the primary lacks. */
 int errant_export(struct context *ctx, const struct server_status *primary);
@@ -366,7 +366,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary);
  * Adds pre-existing data to the position of the read-only local server at its first start. Refreshes
  * ctx->status.
  */
-int bootstrap_set_position(struct context *ctx);
+int bootstrap_set_initial_gtid(struct context *ctx);
 
 enum bootstrap_rank {
 	BOOTSTRAP_MOST_ADVANCED, /* no node is known to be ahead */

@@ -47,7 +47,7 @@ static int standby_join_cluster(struct context *ctx)
 	int r = check_started_server(ctx);
 
 	if (!r && !ctx->state.repl.epoch)
-		r = bootstrap_set_position(ctx);
+		r = bootstrap_set_initial_gtid(ctx);
 	if (r || ctx->repl.epoch)
 		return r;
 	/* With a watermark, this node can vote even if it never connects to the first primary. */
@@ -197,7 +197,7 @@ static bool follow_applier_is_idle(const struct context *ctx)
 	return !ctx->status.applying || !replica_backlog(ctx);
 }
 
-static bool follow_has_connected(const struct context *ctx)
+static bool follow_connect_has_ended(const struct context *ctx)
 {
 	return !ctx->status.connecting;
 }
@@ -269,7 +269,7 @@ static int follow_refuse_tainted(struct context *ctx, const struct server_status
 	if (ctx->dialect->flavour == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    status_has_errant(&ctx->status, theirs))
 		r = errant_export(ctx, theirs);
-	return r ? r : context_fail(ctx, -ESTALE, "%s", data_verdict_text(DATA_TAINTED));
+	return r ? r : context_fail(ctx, -ESTALE, "%s", data_verdict_message(DATA_TAINTED));
 }
 
 /* Removes errant transactions, and sets the position from which the data count as complete. */
@@ -383,7 +383,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
  * Starts replication with `statement`, and waits for the connection. A receiver that cannot reach
  * the primary keeps trying, which is not a failure of this node.
  */
-static int follow_start(struct context *ctx, const char *statement)
+static int follow_start_replication(struct context *ctx, const char *statement)
 {
 	const struct server_status *status = &ctx->status;
 	const bool was_refused = status->io_error == IO_ERROR_FATAL;
@@ -392,7 +392,7 @@ static int follow_start(struct context *ctx, const char *statement)
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)
-		r = follow_wait_until(ctx, follow_has_connected, FOLLOW_CONNECT_TIMEOUT_MS);
+		r = follow_wait_until(ctx, follow_connect_has_ended, FOLLOW_CONNECT_TIMEOUT_MS);
 	if (!r && was_refused) /* the receiver shows as running until the refusal arrives */
 		r = follow_wait_until(ctx, follow_receiver_has_stopped,
 				      REPLICATION_THREAD_TIMEOUT_MS);
@@ -427,7 +427,7 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 		(verdict == DATA_BEHIND && status_contains_text(theirs, ctx->watermark.position)));
 }
 
-static int follow_replicate(struct context *ctx, const struct config_node *primary)
+static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
 	const struct server_status *status = &ctx->status;
@@ -438,20 +438,20 @@ static int follow_replicate(struct context *ctx, const struct config_node *prima
 	if (r)
 		return r;
 	if (status_may_reorder_commits(status))
-		context_alert(
+		context_raise_alert(
 			ctx,
 			"several GTID domains were applied in parallel, so this replica may differ from the primary: verify it, and set slave_parallel_mode=minimal");
 	if (!replication_is_configured(ctx) || status->delayed || !status->applying ||
 	    status->io_error || status_may_reorder_commits(status) || status->semisync_source ||
 	    replica_is_catching_up(ctx) || !replication_can_resume(ctx, &theirs)) {
 		r = follow_configure_source(ctx, primary);
-		return r ? r : follow_start(ctx, ctx->dialect->start);
+		return r ? r : follow_start_replication(ctx, ctx->dialect->start);
 	}
 	if (status->receiving && status->semisync_replica == follow_may_acknowledge(ctx))
 		return 0;
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_stop_receiver(ctx);
-	return r ? r : follow_start(ctx, ctx->dialect->start_io);
+	return r ? r : follow_start_replication(ctx, ctx->dialect->start_io);
 }
 
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
@@ -493,7 +493,7 @@ int follow_primary(struct context *ctx, const struct config_node *primary)
 	int r = ctx->state.repl.epoch ? 0 : bootstrap_check_replica(ctx, primary);
 
 	if (!r && !replication_is_refused(ctx)) {
-		r = follow_replicate(ctx, primary);
+		r = follow_set_up_replication(ctx, primary);
 		if (!r && !ctx->status.executed.count)
 			r = follow_await_first_event(ctx);
 	}

@@ -91,7 +91,7 @@ int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
 
 /* Events --------------------------------------------------------------------------------------- */
 
-uint32_t binlog_u32(const uint8_t *bytes)
+uint32_t binlog_read_le32(const uint8_t *bytes)
 {
 	uint32_t number;
 
@@ -99,9 +99,9 @@ uint32_t binlog_u32(const uint8_t *bytes)
 	return le32toh(number);
 }
 
-uint64_t binlog_u64(const uint8_t *bytes)
+uint64_t binlog_read_le64(const uint8_t *bytes)
 {
-	return binlog_u32(bytes) | (uint64_t)binlog_u32(bytes + 4) << 32;
+	return binlog_read_le32(bytes) | (uint64_t)binlog_read_le32(bytes + 4) << 32;
 }
 
 /* Loads `length` bytes at `position` into the buffer. Returns 0 or -errno. */
@@ -126,7 +126,7 @@ static int binlog_reader_peek(struct binlog_reader *reader, uint64_t position, s
 	return 0;
 }
 
-static int binlog_reader_start(struct binlog_reader *reader)
+static int binlog_reader_check_magic(struct binlog_reader *reader)
 {
 	const uint8_t *magic;
 	struct stat st;
@@ -179,7 +179,7 @@ static int64_t binlog_reader_event_size(struct binlog_reader *reader, uint64_t p
 	r = binlog_reader_peek(reader, position, BINLOG_HEADER_SIZE, &header);
 	if (r)
 		return r;
-	size = binlog_u32(header + 9);
+	size = binlog_read_le32(header + 9);
 	return size < BINLOG_HEADER_SIZE || size > reader->size - position ? 0 : size;
 }
 
@@ -238,7 +238,7 @@ static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t si
 
 int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
 {
-	int r = reader->position ? 0 : binlog_reader_start(reader);
+	int r = reader->position ? 0 : binlog_reader_check_magic(reader);
 	const int64_t size = r ? r : binlog_reader_event_size(reader, reader->position);
 	const uint8_t *header = NULL;
 	size_t length;
@@ -254,9 +254,9 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 		return r;
 	if (header)
 		*ret_event = (struct binlog_event){.position = reader->position,
-						   .time = binlog_u32(header),
+						   .time = binlog_read_le32(header),
 						   .type = header[4],
-						   .server = binlog_u32(header + 5),
+						   .server = binlog_read_le32(header + 5),
 						   .body = header + BINLOG_HEADER_SIZE,
 						   .length = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
@@ -296,9 +296,9 @@ bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret
 			      &ret_gtid->domain, &ret_gtid->server, &ret_gtid->sequence) == 3;
 	}
 	*ret_gtid =
-		(struct binlog_gtid){.domain = binlog_u32(event->body + 8),
+		(struct binlog_gtid){.domain = binlog_read_le32(event->body + 8),
 				     .server = event->server,
-				     .sequence = binlog_u64(event->body),
+				     .sequence = binlog_read_le64(event->body),
 				     .standalone = event->body[12] & BINLOG_GTID_STANDALONE,
 				     .ddl = event->body[12] & BINLOG_GTID_DDL,
 				     .transactional = event->body[12] & BINLOG_GTID_TRANSACTIONAL};
@@ -430,7 +430,7 @@ bool binlog_has_all_databases(const struct binlog_search *search)
 }
 
 /* The server logs CREATE DATABASE with the new database as the default one. */
-static void binlog_note_create_database(struct binlog_search *search, struct binlog_query *query)
+static void binlog_mark_created_database(struct binlog_search *search, struct binlog_query *query)
 {
 	const size_t size = query->database_length;
 
@@ -446,7 +446,7 @@ static void binlog_note_create_database(struct binlog_search *search, struct bin
 			search->created[i] = true;
 }
 
-int binlog_scan(struct binlog_search *search, int fd)
+int binlog_search_file(struct binlog_search *search, int fd)
 {
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
@@ -458,10 +458,10 @@ int binlog_scan(struct binlog_search *search, int fd)
 		if (!search->created_at)
 			search->created_at = event.time;
 		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files && event.length >= 4)
-			search->purged |= (binlog_u32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) !=
-					  0;
+			search->purged |=
+				(binlog_read_le32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) != 0;
 		if (binlog_query_parse(&event, &query))
-			binlog_note_create_database(search, &query);
+			binlog_mark_created_database(search, &query);
 	}
 	if (r && r != -EOPNOTSUPP)
 		return r;
@@ -480,7 +480,7 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)
-			r = binlog_scan(search, fd);
+			r = binlog_search_file(search, fd);
 		r = fault_errno(fault, r, "cannot read binary log %s", files.names[i]);
 	}
 	return r;

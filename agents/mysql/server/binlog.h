@@ -176,8 +176,8 @@ bool binlog_query_starts_with(const struct binlog_event *event, const char *pref
 bool binlog_query_is_maintenance(const struct binlog_event *event);
 
 /* Decodes an unaligned little-endian integer. */
-uint32_t binlog_u32(const uint8_t *bytes);
-uint64_t binlog_u64(const uint8_t *bytes);
+uint32_t binlog_read_le32(const uint8_t *bytes);
+uint64_t binlog_read_le64(const uint8_t *bytes);
 
 /*
  * Determines whether a MariaDB binary log is complete: it covers the databases since their creation, and
@@ -199,7 +199,7 @@ struct binlog_search {
 };
 
 /* Scans one open file. Returns 0, -EINVAL if it is not a binary log, or another -errno. */
-int binlog_scan(struct binlog_search *search, int fd);
+int binlog_search_file(struct binlog_search *search, int fd);
 
 /*
  * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,

@@ -77,7 +77,7 @@ static bool conflict_log_open(struct conflict_log *log)
 }
 
 /* Hashes only the rows, because the servers may split them into events differently. */
-static void conflict_add_rows(struct conflict_cursor *cursor, const struct binlog_event *event)
+static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binlog_event *event)
 {
 	const size_t images =
 		event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_UPDATE_ROWS ? 2 : 1;
@@ -86,11 +86,11 @@ static void conflict_add_rows(struct conflict_cursor *cursor, const struct binlo
 	size_t layout = ROWS_HEADER_SIZE, rows;
 
 	if (event->type >= EVENT_UPDATE_ROWS && event->length >= layout + 4)
-		layout += binlog_u32(body + layout) & UINT16_MAX; /* extra data */
+		layout += binlog_read_le32(body + layout) & UINT16_MAX; /* extra data */
 	if (event->length < layout + 4)
 		return;
 	rows = body[layout] == TWO_BYTE_COUNT_PREFIX ?
-		       3 + ((binlog_u32(body + layout) >> 8 & UINT16_MAX) + 7) / 8 * images :
+		       3 + ((binlog_read_le32(body + layout) >> 8 & UINT16_MAX) + 7) / 8 * images :
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->length < layout + rows + trailer)
 		return;
@@ -114,13 +114,13 @@ static void conflict_add_event(struct conflict_cursor *cursor, const struct binl
 	else if (event->type == BINLOG_MYSQL_GTID && event->length >= 1 + UUID_SIZE + 8)
 		*t = (struct conflict_transaction){
 			.source = is_local ? 0 : hash_update(HASH_INIT, event->body + 1, UUID_SIZE),
-			.sequence = binlog_u64(event->body + 1 + UUID_SIZE)};
+			.sequence = binlog_read_le64(event->body + 1 + UUID_SIZE)};
 	else if (event->type == BINLOG_XID)
 		t->complete = true;
 	else if (t->source &&
 		 (event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_DELETE_ROWS_V1 ||
 		  event->type == EVENT_UPDATE_ROWS || event->type == EVENT_DELETE_ROWS))
-		conflict_add_rows(cursor, event);
+		conflict_hash_rows(cursor, event);
 }
 
 /* Reads until the cursor holds a complete transaction. Returns false if there is none yet. */

@@ -103,7 +103,7 @@ static const char *gtid_parse_id(const char *text, struct binlog_state_entry *re
 	return text;
 }
 
-static int gtid_append_id(struct gtid_set *set, const struct binlog_state_entry *id)
+static int gtid_append_mariadb_id(struct gtid_set *set, const struct binlog_state_entry *id)
 {
 	return gtid_append(set, &(struct gtid_range){.domain = id->domain,
 						     .server = id->server,
@@ -116,10 +116,10 @@ static const char *gtid_parse_mariadb(struct gtid_set *set, const char *text, in
 	struct binlog_state_entry id;
 
 	text = gtid_parse_id(text, &id);
-	if (!text || gtid_last(set, id.domain).to)
+	if (!text || gtid_last_in_domain(set, id.domain).to)
 		return NULL;
 	if (id.sequence) /* 0 is the position before the domain's first transaction */
-		*error = gtid_append_id(set, &id);
+		*error = gtid_append_mariadb_id(set, &id);
 	return text;
 }
 
@@ -370,7 +370,7 @@ int gtid_subtract(const struct gtid_set *mine, const struct gtid_set *theirs,
 	return 0;
 }
 
-struct gtid_range gtid_last(const struct gtid_set *set, uint32_t domain)
+struct gtid_range gtid_last_in_domain(const struct gtid_set *set, uint32_t domain)
 {
 	for (size_t i = 0; i < set->count; i++)
 		if (set->ranges[i].domain == domain)
@@ -409,7 +409,7 @@ static struct binlog_state_entry *binlog_state_find(const struct binlog_state *s
 	return NULL;
 }
 
-int binlog_state_put(struct binlog_state *state, const struct binlog_state_entry *end)
+int binlog_state_add_entry(struct binlog_state *state, const struct binlog_state_entry *end)
 {
 	struct binlog_state_entry *known = binlog_state_find(state, end->domain, end->server);
 
@@ -426,7 +426,7 @@ int binlog_state_put(struct binlog_state *state, const struct binlog_state_entry
 	return 0;
 }
 
-int binlog_state_add(struct binlog_state *state, const char *text)
+int binlog_state_add_text(struct binlog_state *state, const char *text)
 {
 	AUTO_BINLOG_STATE struct binlog_state more = BINLOG_STATE_INIT;
 	struct binlog_state_entry end;
@@ -436,10 +436,10 @@ int binlog_state_add(struct binlog_state *state, const char *text)
 		at = gtid_parse_id(at + strspn(at, " \n"), &end);
 		if (!at || (*at && *at != ','))
 			return -EINVAL;
-		r = binlog_state_put(&more, &end);
+		r = binlog_state_add_entry(&more, &end);
 	}
 	for (size_t i = 0; !r && i < more.count; i++)
-		r = binlog_state_put(state, &more.entries[i]);
+		r = binlog_state_add_entry(state, &more.entries[i]);
 	return r;
 }
 
@@ -493,8 +493,8 @@ bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog
 	return false;
 }
 
-int binlog_state_common(const struct binlog_state *mine, const struct binlog_state *theirs,
-			struct gtid_set *ret_common)
+int binlog_state_common_position(const struct binlog_state *mine, const struct binlog_state *theirs,
+				 struct gtid_set *ret_common)
 {
 	gtid_release(ret_common);
 	for (size_t i = 0; i < mine->count; i++) {
@@ -504,8 +504,8 @@ int binlog_state_common(const struct binlog_state *mine, const struct binlog_sta
 		end.sequence = MIN(end.sequence, known);
 		if (!known)
 			return -ENODATA;
-		if (end.sequence > gtid_last(ret_common, end.domain).to &&
-		    gtid_append_id(ret_common, &end))
+		if (end.sequence > gtid_last_in_domain(ret_common, end.domain).to &&
+		    gtid_append_mariadb_id(ret_common, &end))
 			return -ENOMEM;
 		gtid_normalize(ret_common);
 	}
@@ -531,7 +531,7 @@ void binlog_state_print_common(const struct binlog_state *mine, const struct bin
 		const uint64_t known = binlog_state_sequence(theirs, end.domain, end.server);
 
 		end.sequence = MIN(end.sequence, known);
-		if (known && binlog_state_put(&common, &end))
+		if (known && binlog_state_add_entry(&common, &end))
 			text->error = -ENOMEM;
 	}
 	if (common.count)

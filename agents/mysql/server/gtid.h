@@ -87,7 +87,7 @@ int gtid_subtract(const struct gtid_set *mine, const struct gtid_set *theirs,
 		  struct gtid_set *ret_difference);
 
 /* Returns the last transaction of a MariaDB domain; its number is 0 if the set has none. */
-struct gtid_range gtid_last(const struct gtid_set *set, uint32_t domain);
+struct gtid_range gtid_last_in_domain(const struct gtid_set *set, uint32_t domain);
 
 /* Returns the number of transactions, at most GTID_NUMBER_MAX. */
 uint64_t gtid_count_transactions(const struct gtid_set *set);
@@ -123,8 +123,8 @@ struct binlog_state {
  * Parses `text`, which is a binlog state or a GTID position, and adds its entries. Returns 0,
  * -EINVAL (nothing was added), -E2BIG or -ENOMEM.
  */
-int binlog_state_add(struct binlog_state *state, const char *text);
-int binlog_state_put(struct binlog_state *state, const struct binlog_state_entry *end);
+int binlog_state_add_text(struct binlog_state *state, const char *text);
+int binlog_state_add_entry(struct binlog_state *state, const struct binlog_state_entry *end);
 void binlog_state_release(struct binlog_state *state);
 
 /* Returns the last sequence number that `server` wrote in `domain`, or 0 if it wrote none. */
@@ -144,8 +144,8 @@ bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog
  * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if `theirs` does not list a
  * server ID that `mine` lists, because its binary logs started later.
  */
-int binlog_state_common(const struct binlog_state *mine, const struct binlog_state *theirs,
-			struct gtid_set *ret_common);
+int binlog_state_common_position(const struct binlog_state *mine, const struct binlog_state *theirs,
+				 struct gtid_set *ret_common);
 
 /*
  * Appends the common prefix as a binlog state. The server requires the latest transaction of each

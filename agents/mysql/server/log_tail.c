@@ -225,8 +225,9 @@ static void tail_begin_transaction(struct mysql_binlog_tail *tail,
 				   struct tail_transaction *transaction, const uint8_t *body,
 				   uint64_t offset, const struct gtid_set *known)
 {
-	const uint64_t high = bswap_64(binlog_u64(body + 1)), low = bswap_64(binlog_u64(body + 9));
-	const uint64_t number = binlog_u64(body + 1 + UUID_SIZE);
+	const uint64_t high = bswap_64(binlog_read_le64(body + 1)),
+		       low = bswap_64(binlog_read_le64(body + 9));
+	const uint64_t number = binlog_read_le64(body + 1 + UUID_SIZE);
 	struct gtid_range id = {.from = number, .to = number};
 
 	tail_end_transaction(tail, transaction, false);

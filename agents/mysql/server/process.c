@@ -42,18 +42,18 @@
 #include "mysql/server/settings.h"
 #include "ocf/call.h"
 
-#define PROCESS_RESOURCE_VARIABLE "QUORATE_RESOURCE"
+#define RESOURCE_ENV_VARIABLE "QUORATE_RESOURCE"
 #define PROCESS_ARGUMENTS_MAX 128
-#define PROCESS_APPLIER_THREADS 4
+#define DEFAULT_APPLIER_THREADS 4
 /* The server may not vote yet; see `may_vote` in server/status.h. */
 #define NON_VOTER_MARKER_OPTION "--relay-log-purge=0"
-#define PROCESS_EVENTS_OFF "--loose-event-scheduler=OFF"
+#define EVENT_SCHEDULER_OFF_OPTION "--loose-event-scheduler=OFF"
 #define KILLED_EXIT_TIMEOUT_MS 2000 /* time for a killed server to finish its I/O */
 #define PROCESS_POLL_INTERVAL_MS 500
 #define SERVER_GREETING_TIMEOUT_MS 100
 #define NOTIFY_SOCKET_NAME_MAX 112
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
-#define PROCESS_STATUS_PREFIX "STATUS=Server "
+#define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
 #define PROCESS_ACCESS_DENIED (-EBADE) /* distinct from the errors of the system calls in a start */
 #define CALLER_GROUPS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
@@ -350,7 +350,7 @@ bool process_started_by_agent(pid_t server)
 
 bool process_has_events_off(pid_t server)
 {
-	return proc_has_entry(server, "cmdline", PROCESS_EVENTS_OFF);
+	return proc_has_entry(server, "cmdline", EVENT_SCHEDULER_OFF_OPTION);
 }
 
 /*
@@ -380,7 +380,7 @@ static bool process_is_foreign(pid_t pid, char owner[PROCESS_RESOURCE_NAME_MAX])
 	process_resource_name(own);
 	name = !*own || proc_read(pid, "environ", &text) ?
 		       NULL :
-		       envz_get(text.data, text.length, PROCESS_RESOURCE_VARIABLE);
+		       envz_get(text.data, text.length, RESOURCE_ENV_VARIABLE);
 	(void)snprintf(owner, PROCESS_RESOURCE_NAME_MAX, "%s", name ? name : "");
 	return *owner && strcmp(owner, own) != 0;
 }
@@ -423,7 +423,7 @@ static int process_match_command(pid_t pid, void *data)
  * A server that was just started does not hold the lock yet, and the action that started it may
  * have been killed. This also finds such a server, by the --datadir option on its command line.
  */
-static pid_t process_find_any(const struct mysql_config *config)
+static pid_t process_find_of_any_resource(const struct mysql_config *config)
 {
 	pid_t pid = process_find_lock_holder(config);
 
@@ -469,7 +469,7 @@ bool process_is_stuck(const struct mysql_config *config)
 
 pid_t process_find(const struct mysql_config *config)
 {
-	const pid_t pid = process_find_any(config);
+	const pid_t pid = process_find_of_any_resource(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
 	return pid && (process_cannot_exit(config, pid) || process_is_foreign(pid, owner)) ? 0 :
@@ -479,7 +479,7 @@ pid_t process_find(const struct mysql_config *config)
 pid_t process_find_foreign(const struct mysql_config *config,
 			   char resource[PROCESS_RESOURCE_NAME_MAX])
 {
-	const pid_t pid = process_find_any(config);
+	const pid_t pid = process_find_of_any_resource(config);
 
 	return pid && process_is_foreign(pid, resource) ? pid : 0;
 }
@@ -512,7 +512,7 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 {
 	const char *const argv[] = {config->binary, "--version", NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
-	const int r = settings_query(config, argv, deadline, &output);
+	const int r = settings_query_binary(config, argv, deadline, &output);
 	char *word = r ? NULL : strstr(output.data, "Ver ");
 
 	if (r)
@@ -544,7 +544,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	process_add_argument(args, "--defaults-file=%s", c->config);
 	if (is_mariadb && !settings_get(plan->options, "slave_parallel_threads") &&
 	    !settings_get(plan->options, "slave_parallel_workers"))
-		process_add_argument(args, "--slave-parallel-threads=%d", PROCESS_APPLIER_THREADS);
+		process_add_argument(args, "--slave-parallel-threads=%d", DEFAULT_APPLIER_THREADS);
 	if (is_mariadb && !settings_get(plan->options, "slave_parallel_mode"))
 		process_add_argument(args, "--slave-parallel-mode=minimal"); /* keeps the order */
 	if (is_mariadb)
@@ -581,7 +581,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 		process_add_argument(args, "--auto-increment-offset=%d", plan->primary_number);
 	}
 	if (plan->events_off)
-		process_add_argument(args, PROCESS_EVENTS_OFF);
+		process_add_argument(args, EVENT_SCHEDULER_OFF_OPTION);
 	return argz_count(args->data, args->length) > PROCESS_ARGUMENTS_MAX ? -E2BIG :
 									      buf_error(args);
 }
@@ -608,7 +608,7 @@ static int process_open_notify_socket(char name[NOTIFY_SOCKET_NAME_MAX])
 	struct sock_filter instructions[] = {
 		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0x52454144 /* READ */, 3, 0),
-		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, sizeof(PROCESS_STATUS_PREFIX) - 1),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, sizeof(SD_NOTIFY_STATUS_PREFIX) - 1),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0x73746172 /* star */, 1, 0),
 		BPF_STMT(BPF_RET | BPF_K, 0),
 		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
@@ -636,9 +636,9 @@ static int process_spawn(const struct buf *arguments, const char *notify,
 			 const struct server_account *account, struct process_launch *launch)
 {
 	char *argv[PROCESS_ARGUMENTS_MAX + 1], variable[NOTIFY_SOCKET_NAME_MAX + 16];
-	char resource_variable[sizeof(PROCESS_RESOURCE_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
-		PROCESS_RESOURCE_VARIABLE "=";
-	const char *const environment[] = {SERVER_PATH_VARIABLE, variable, resource_variable, NULL};
+	char resource_variable[sizeof(RESOURCE_ENV_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
+		RESOURCE_ENV_VARIABLE "=";
+	const char *const environment[] = {SERVER_ENV_PATH, variable, resource_variable, NULL};
 	const struct launch plan = {.argv = (const char *const *)argv,
 				    .environment = environment,
 				    .input = -1,
@@ -681,8 +681,8 @@ static void process_raise_file_limit(void)
  * Moves the server into its own systemd scope. A server that stays in Pacemaker's unit still works,
  * so a failure is only logged.
  */
-static void process_enter_scope(pid_t server, const struct log *log,
-				const struct deadline *deadline)
+static void process_enter_systemd_scope(pid_t server, const struct log *log,
+					const struct deadline *deadline)
 {
 	char resource[PROCESS_RESOURCE_NAME_MAX], description[PROCESS_RESOURCE_NAME_MAX + 48];
 	struct fault fault = FAULT_INIT;
@@ -798,7 +798,7 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 	if (r)
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));
-	process_enter_scope(launch.pid, plan->log, deadline);
+	process_enter_systemd_scope(launch.pid, plan->log, deadline);
 	wait = plan->wait_ms ? deadline_in(plan->wait_ms) : *deadline;
 	r = process_await_ready(config, &launch, &wait, fault);
 	if (r != -EINPROGRESS || plan->wait_ms)

@@ -19,11 +19,11 @@
 #include "host/spawn.h"
 #include "mysql/config.h"
 
-#define BINLOG_RETENTION_MIN_S 86400 /* lets a node catch up after an overnight outage */
-#define MYSQL_GTID_DEFAULT_VERSION 9 /* later MySQL 9 releases enable GTIDs by default */
+#define BINLOG_RETENTION_MIN_S 86400  /* lets a node catch up after an overnight outage */
+#define MYSQL_GTID_BY_DEFAULT_SINCE 9 /* later MySQL 9 releases enable GTIDs by default */
 
-#define SETTING_OFF "@(|0|off|false|no)"
-#define SETTING_ON "!(" SETTING_OFF ")"
+#define SETTING_OFF_PATTERN "@(|0|off|false|no)"
+#define SETTING_ON_PATTERN "!(" SETTING_OFF_PATTERN ")"
 
 /* An unknown value meets any pattern. */
 static bool setting_matches(const char *value, const char *pattern)
@@ -36,15 +36,16 @@ static bool setting_matches(const char *value, const char *pattern)
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin", "replication requires the binary log; set log_bin=binlog",
-	 .accepted = SETTING_ON, .must_exist = true, .needed = true, .mariadb = "OFF",
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .needed = true, .mariadb = "OFF",
 	 .mysql = "ON"},
 	{"log_slave_updates", "other nodes cannot catch up from a promoted replica; set it to ON",
-	 .accepted = SETTING_ON, .must_exist = true, .needed = true, .mariadb = "OFF",
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .needed = true, .mariadb = "OFF",
 	 .mysql = "ON", .alias = "log_replica_updates"},
-	{"server_id", "replication requires a unique, non-zero server_id", .accepted = SETTING_ON,
-	 .must_exist = true, .needed = true, .mariadb = "1", .mysql = "1"},
+	{"server_id", "replication requires a unique, non-zero server_id",
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .needed = true, .mariadb = "1",
+	 .mysql = "1"},
 	{"skip_networking", "the other nodes cannot connect to this server; remove this option",
-	 .accepted = SETTING_OFF, .needed = true, .mariadb = "OFF", .mysql = "OFF"},
+	 .accepted = SETTING_OFF_PATTERN, .needed = true, .mariadb = "OFF", .mysql = "OFF"},
 	{"bind_address",
 	 "the other nodes cannot connect to this server; bind to its address in node_list",
 	 .accepted = "!(127.*|::1|localhost)", .needed = true,
@@ -67,19 +68,24 @@ static const struct setting_rule setting_rules[] = {
 	 .must_exist = true, .applies_to = APPLIES_TO_CLONE_RESYNC},
 	{"innodb_force_recovery",
 	 "this mode is for data recovery and can block writes; remove this option",
-	 .accepted = SETTING_OFF, .needed = true, .applies_to = APPLIES_TO_ALL_SERVERS,
+	 .accepted = SETTING_OFF_PATTERN, .needed = true, .applies_to = APPLIES_TO_ALL_SERVERS,
 	 .mariadb = "0", .mysql = "0"},
-	{"replicate_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"replicate_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"replicate_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"replicate_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"replicate_wild_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"replicate_wild_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF,
+	{"replicate_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN, .needed = true},
+	{"replicate_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
 	 .needed = true},
-	{"binlog_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"binlog_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true},
-	{"slave_skip_errors", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF, .needed = true,
-	 .mariadb = "OFF", .mysql = "OFF", .alias = "replica_skip_errors"},
+	{"replicate_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .needed = true},
+	{"replicate_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .needed = true},
+	{"replicate_wild_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .needed = true},
+	{"replicate_wild_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .needed = true},
+	{"binlog_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN, .needed = true},
+	{"binlog_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .needed = true},
+	{"slave_skip_errors", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .needed = true, .mariadb = "OFF", .mysql = "OFF", .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
 	 .accepted = "!(IDEMPOTENT)", .mariadb = "STRICT", .mysql = "STRICT",
 	 .alias = "replica_exec_mode"},
@@ -93,7 +99,7 @@ static const struct setting_rule setting_rules[] = {
 	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb = "1", .mysql = "1"},
 	{"innodb_doublewrite",
 	 "a power failure can leave torn pages that prevent recovery; set it to ON",
-	 .accepted = SETTING_ON, .must_exist = true, .applies_to = APPLIES_TO_ALL_SERVERS,
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .applies_to = APPLIES_TO_ALL_SERVERS,
 	 .mariadb = "ON", .mysql = "ON"},
 	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
 	 .accepted = "ROW", .mariadb = "MIXED", .mysql = "ROW"},
@@ -104,13 +110,13 @@ static const struct setting_rule setting_rules[] = {
 	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb = "0", .mysql = "2592000"},
 	{"binlog_encryption",
 	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone",
-	 .accepted = SETTING_OFF, .mysql = "OFF"},
+	 .accepted = SETTING_OFF_PATTERN, .mysql = "OFF"},
 	{"init_slave",
 	 "its writes become errant transactions, because this statement runs on replicas; remove this option",
-	 .accepted = SETTING_OFF, .alias = "init_replica"},
+	 .accepted = SETTING_OFF_PATTERN, .alias = "init_replica"},
 	{"init_file",
 	 "it runs at every start and bypasses read_only, so its writes become errant transactions",
-	 .accepted = SETTING_OFF},
+	 .accepted = SETTING_OFF_PATTERN},
 	{"default_storage_engine",
 	 "tables of this engine can lose commits in a crash; set it to InnoDB",
 	 .accepted = "!(MyISAM|Aria)", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb = "InnoDB",
@@ -135,8 +141,8 @@ static int settings_add_option(struct rows *settings, const char *word, size_t l
 		name -= 5;
 		value = "0";
 	}
-	r = rows_add(settings, word, name);
-	return r ? r : rows_add(settings, value, size);
+	r = rows_add_cell(settings, word, name);
+	return r ? r : rows_add_cell(settings, value, size);
 }
 
 int settings_add_options(struct rows *settings, const char *text)
@@ -144,8 +150,8 @@ int settings_add_options(struct rows *settings, const char *text)
 	int r = 0;
 
 	if (!settings->columns &&
-	    (rows_begin(settings, 2) || rows_add(settings, "Variable_name", 13) ||
-	     rows_add(settings, "Value", 5)))
+	    (rows_reset(settings, 2) || rows_add_cell(settings, "Variable_name", 13) ||
+	     rows_add_cell(settings, "Value", 5)))
 		return -ENOMEM;
 	while (!r && (text = strstr(text, "--"))) {
 		const char *next = strstr(text, " --"), *end = next ? next : text + strlen(text);
@@ -182,7 +188,7 @@ void server_account_lookup(const struct mysql_config *config, struct server_acco
 static int settings_run_program(const char *const argv[], const struct server_account *account,
 				const struct deadline *deadline, struct buf *output)
 {
-	const char *const environment[] = {SERVER_PATH_VARIABLE, NULL};
+	const char *const environment[] = {SERVER_ENV_PATH, NULL};
 	struct spawn_options plan = {
 		.argv = argv, .environment = environment, .input = -1, .output = -1};
 	int status = 0, r;
@@ -199,8 +205,8 @@ static int settings_run_program(const char *const argv[], const struct server_ac
 	return WIFSIGNALED(status) ? -EINTR : WEXITSTATUS(status);
 }
 
-int settings_query(const struct mysql_config *config, const char *const argv[],
-		   const struct deadline *deadline, struct buf *output)
+int settings_query_binary(const struct mysql_config *config, const char *const argv[],
+			  const struct deadline *deadline, struct buf *output)
 {
 	struct server_account account;
 	int r;
@@ -261,7 +267,7 @@ const char *settings_need_root(const struct rows *options, const struct mysql_co
 {
 	AUTO_ROWS struct rows visible = ROWS_INIT;
 
-	if (!setting_matches(settings_get(options, "memlock"), SETTING_OFF))
+	if (!setting_matches(settings_get(options, "memlock"), SETTING_OFF_PATTERN))
 		return "memlock is set";
 	if (settings_get(options, "chroot"))
 		return "chroot is set";
@@ -298,7 +304,7 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 			return rows_get(settings, i, "Value");
 	}
 	if (scope->running || (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
-			       scope->release >= MYSQL_GTID_DEFAULT_VERSION))
+			       scope->release >= MYSQL_GTID_BY_DEFAULT_SINCE))
 		return NULL;
 	return scope->flavour == GTID_MARIADB ? rule->mariadb : rule->mysql;
 }
@@ -364,5 +370,5 @@ const char *settings_get(const struct rows *settings, const char *name)
 bool settings_enable_events(const struct rows *options)
 {
 	return !setting_matches(settings_get(options, "event_scheduler"),
-				"@(" SETTING_OFF "|DISABLED)");
+				"@(" SETTING_OFF_PATTERN "|DISABLED)");
 }

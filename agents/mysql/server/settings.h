@@ -64,7 +64,7 @@ void settings_explain_violation(const struct setting_rule *rule, const struct ro
  */
 int settings_add_options(struct rows *settings, const char *text);
 
-#define SERVER_PATH_VARIABLE "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
+#define SERVER_ENV_PATH "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
 #define SERVER_GROUPS_MAX 1024
 
 /* The account that executes the server. With user 0, the caller's identity is kept. */
@@ -81,8 +81,8 @@ void server_account_lookup(const struct mysql_config *config, struct server_acco
  * Runs the server's executable for an option such as --version, and appends its output. It runs as
  * the server's user or, if that fails, as the caller. Returns 0 or -errno; -EINTR if it was killed.
  */
-int settings_query(const struct mysql_config *config, const char *const argv[],
-		   const struct deadline *deadline, struct buf *output);
+int settings_query_binary(const struct mysql_config *config, const char *const argv[],
+			  const struct deadline *deadline, struct buf *output);
 
 /* Returns why these options take effect only if root executes the server, or NULL. */
 const char *settings_need_root(const struct rows *options, const struct mysql_config *config,

@@ -19,7 +19,7 @@
 
 #define SQL_SONAME "libmariadb.so.3"
 #define SQL_STATEMENT_MAX 65536
-#define SQL_SHUTDOWN_TRIES 8 /* attempts for the library to notice the socket shutdown */
+#define SQL_ABORT_CALL_TRIES 8 /* attempts for the library to notice the socket shutdown */
 
 /* Result sets ---------------------------------------------------------------------------------- */
 
@@ -31,7 +31,7 @@ void rows_release(struct rows *rows)
 	*rows = ROWS_INIT;
 }
 
-int rows_begin(struct rows *rows, size_t columns)
+int rows_reset(struct rows *rows, size_t columns)
 {
 	rows_release(rows);
 	if (!columns || columns > ROWS_CELLS_MAX)
@@ -40,7 +40,7 @@ int rows_begin(struct rows *rows, size_t columns)
 	return 0;
 }
 
-int rows_add(struct rows *rows, const char *text, size_t length)
+int rows_add_cell(struct rows *rows, const char *text, size_t length)
 {
 	AUTO_FREE char *copy = NULL;
 
@@ -151,7 +151,7 @@ static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline
 
 /* Completes a non-blocking library call. `status` is the result of its *_start() function. */
 #define SQL_AWAIT_ASYNC_CALL(sql, deadline, status, cont, ret_value)                               \
-	for (int sql_tries = 0; (status) && sql_tries < SQL_SHUTDOWN_TRIES;                        \
+	for (int sql_tries = 0; (status) && sql_tries < SQL_ABORT_CALL_TRIES;                      \
 	     sql_tries += (sql)->closed)                                                           \
 	(status) = (sql)->lib.cont((ret_value), (sql)->mysql, sql_wait((sql), (status), (deadline)))
 
@@ -295,15 +295,15 @@ static int sql_copy_result(struct sql *sql, MYSQL_RES *result, struct rows *rows
 {
 	const size_t columns = sql->lib.mysql_num_fields(result);
 	const MYSQL_FIELD *fields = sql->lib.mysql_fetch_fields(result);
-	int r = rows_begin(rows, columns);
+	int r = rows_reset(rows, columns);
 
 	for (size_t i = 0; !r && i < columns; i++)
-		r = rows_add(rows, fields[i].name, fields[i].name_length);
+		r = rows_add_cell(rows, fields[i].name, fields[i].name_length);
 	for (MYSQL_ROW row; !r && (row = sql->lib.mysql_fetch_row(result));) {
 		const unsigned long *lengths = sql->lib.mysql_fetch_lengths(result);
 
 		for (size_t i = 0; !r && i < columns; i++)
-			r = rows_add(rows, row[i], lengths[i]);
+			r = rows_add_cell(rows, row[i], lengths[i]);
 	}
 	return r;
 }
@@ -387,7 +387,7 @@ void sql_quote(struct buf *buf, const char *text)
 	buf_adds(buf, "'");
 }
 
-static void sql_quote_bytes(struct buf *buf, const char *name, size_t length)
+static void sql_quote_identifier_bytes(struct buf *buf, const char *name, size_t length)
 {
 	buf_adds(buf, "`");
 	for (size_t i = 0; i < length; i++)
@@ -397,7 +397,7 @@ static void sql_quote_bytes(struct buf *buf, const char *name, size_t length)
 
 void sql_quote_identifier(struct buf *buf, const char *name)
 {
-	sql_quote_bytes(buf, name, strlen(name));
+	sql_quote_identifier_bytes(buf, name, strlen(name));
 }
 
 /*
@@ -411,7 +411,7 @@ static const char *sql_quote_name(struct buf *buf, const char *text, const char 
 	if (*text != '`') {
 		while (end > text && end[-1] == ' ')
 			end--;
-		sql_quote_bytes(buf, text, (size_t)(end - text));
+		sql_quote_identifier_bytes(buf, text, (size_t)(end - text));
 		return end;
 	}
 	for (end = text + 1; *end && (*end != '`' || end[1] == '`');)

@@ -31,10 +31,10 @@ struct rows {
 #define ROWS_INIT ((struct rows){.cells = NULL})
 
 /* Resets the result. Add the column names next, then the cells by row. Returns 0 or -EINVAL. */
-int rows_begin(struct rows *rows, size_t columns);
+int rows_reset(struct rows *rows, size_t columns);
 
 /* Appends a copy of one cell. Returns 0, -ENOMEM or -E2BIG. */
-int rows_add(struct rows *rows, const char *text, size_t length);
+int rows_add_cell(struct rows *rows, const char *text, size_t length);
 void rows_release(struct rows *rows);
 
 size_t rows_count(const struct rows *rows); /* excluding the column names */

@@ -148,7 +148,8 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	if (!r)
 		r = gtid_merge(&status->relayed, &status->applied);
 	for (size_t i = 0; !r && dialect->flavour == GTID_MARIADB && i < ARRAY_SIZE(histories); i++)
-		r = binlog_state_add(&status->binlog_state, rows_text(positions, 0, histories[i]));
+		r = binlog_state_add_text(&status->binlog_state,
+					  rows_text(positions, 0, histories[i]));
 	for (size_t i = 0; !r && i < rows_count(channels); i++) {
 		const char *received = rows_text(channels, i, dialect->received);
 
@@ -184,7 +185,7 @@ int status_query(struct server_status *status, const struct dialect *dialect, st
 		   0;
 }
 
-int status_separate_errant(struct server_status *status)
+int status_exclude_errant(struct server_status *status)
 {
 	long long self = 0;
 
@@ -192,7 +193,7 @@ int status_separate_errant(struct server_status *status)
 		return 0;
 	for (size_t i = 0; i < status->executed.count; i++) {
 		const struct gtid_range *last = &status->executed.ranges[i];
-		const uint64_t applied = gtid_last(&status->applied, last->domain).to;
+		const uint64_t applied = gtid_last_in_domain(&status->applied, last->domain).to;
 
 		if (last->server == self && last->to > applied)
 			status->errant += (long long)((last->to - applied) & UINT32_MAX);
@@ -214,7 +215,7 @@ static void status_filter_by_uuid(struct gtid_set *set, const char *identity, bo
 	set->count = kept;
 }
 
-int status_separate_errant_mysql(struct server_status *status, const struct gtid_set *known)
+int status_exclude_errant_mysql(struct server_status *status, const struct gtid_set *known)
 {
 	AUTO_GTID struct gtid_set local = GTID_SET_INIT(GTID_MYSQL);
 	int r;
@@ -234,7 +235,7 @@ bool status_contains(const struct server_status *status, const struct gtid_set *
 	for (size_t i = 0; position->flavour == GTID_MARIADB && i < position->count; i++) {
 		const struct gtid_range *last = &position->ranges[i];
 
-		if (gtid_last(&status->received, last->domain).server != last->server &&
+		if (gtid_last_in_domain(&status->received, last->domain).server != last->server &&
 		    binlog_state_sequence(&status->binlog_state, last->domain, last->server) <
 			    last->to)
 			return false;
@@ -452,7 +453,7 @@ static int status_parse_field(enum status_field_type kind, void *member, size_t 
 	case STATUS_POSITION:
 		return gtid_parse(member, value);
 	case STATUS_BINLOG_STATE:
-		return binlog_state_add(member, value);
+		return binlog_state_add_text(member, value);
 	}
 	return -EINVAL;
 }

@@ -52,7 +52,7 @@ struct server_status {
 	long long connections, max_connections;
 	long long event_changes; /* CREATE, ALTER and DROP EVENT statements so far */
 	long long local_count;	 /* MySQL: executed transactions that originated on this server */
-	/* Number of transactions written on this replica (status_separate_errant()). */
+	/* Number of transactions written on this replica (status_exclude_errant()). */
 	long long errant;
 	char source_host[256];
 	long long source_port;
@@ -65,7 +65,7 @@ struct server_status {
 	bool conflict;			  /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
-	long long peers_hash; /* config_peers_hash() of the watcher's parameters */
+	long long peers_hash; /* config_replication_hash() of the watcher's parameters */
 	bool outdated;	      /* another node reports a different replication state */
 	bool no_primary;      /* the primary in the replication state accepts no writes */
 	bool live_primary;    /* it reports that it does; both are false without its report */
@@ -95,13 +95,13 @@ int status_query(struct server_status *status, const struct dialect *dialect, st
  * status->received. They take the sequence numbers of the primary's next transactions, and must not
  * be mistaken for those. Returns 0 or -ENOMEM.
  */
-int status_separate_errant(struct server_status *status);
+int status_exclude_errant(struct server_status *status);
 
 /*
- * Like status_separate_errant(), for a MySQL replica. `known` must contain every transaction that
+ * Like status_exclude_errant(), for a MySQL replica. `known` must contain every transaction that
  * this server wrote as a primary.
  */
-int status_separate_errant_mysql(struct server_status *status, const struct gtid_set *known);
+int status_exclude_errant_mysql(struct server_status *status, const struct gtid_set *known);
 
 /*
  * Returns whether the server has received the transactions of `position`, and not different ones

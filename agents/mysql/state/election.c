@@ -146,7 +146,7 @@ bool data_must_catch_up(const struct data_facts *f, bool rolls_back)
 	       (rolls_back && repl_state_needs_relay_log(f->repl, f->node, f->datadir));
 }
 
-const char *data_verdict_text(enum data_verdict verdict)
+const char *data_verdict_message(enum data_verdict verdict)
 {
 	static const char *const messages[] = {
 		[DATA_VERIFIED] = "the data directory is complete",

@@ -95,4 +95,4 @@ bool data_may_vote(const struct data_facts *facts);
  */
 bool data_must_catch_up(const struct data_facts *facts, bool rolls_back);
 
-const char *data_verdict_text(enum data_verdict verdict);
+const char *data_verdict_message(enum data_verdict verdict);

@@ -49,8 +49,8 @@ int node_state_parse(struct node_state *state, const char *text)
 
 	if (!rest || text[strlen(text) - 1] != '\n' || repl_state_parse(&read.repl, first))
 		return copy ? -EINVAL : -ENOMEM;
-	read.state = fields_choice(&f, "state=", state_names);
-	read.partial = fields_number(&f, "partial=", 0, 1);
+	read.state = fields_next_choice(&f, "state=", state_names);
+	read.partial = fields_next_number(&f, "partial=", 0, 1);
 	if (f.invalid || !line_is_key_value_list(f.rest))
 		return -EINVAL;
 	*state = read;

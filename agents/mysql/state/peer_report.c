@@ -32,7 +32,7 @@ static const struct {
 		 "no commit completes: the server is overloaded or writes a large transaction"},
 	[PROBLEM_LOCK_WAIT] = {"locked",
 			       "commits are blocked by a lock, such as a backup's read lock"},
-	[PROBLEM_PROBE_FAILED] = {"probe", "the commit probe fails; see the log"},
+	[PROBLEM_COMMIT_PROBE_FAILED] = {"probe", "the commit probe fails; see the log"},
 	[PROBLEM_STORAGE] = {"storage", "cannot commit: the storage hangs, fails or is full"},
 	[PROBLEM_UNREACHABLE] = {"unreachable",
 				 "no other node can connect to the port of the primary"},
@@ -97,7 +97,7 @@ static char *peer_message_body(const char *text, size_t length)
 /* Reads a field of the form NODE:NUMBER, where NODE is a Corosync node ID. Returns the number. */
 static long long parse_node_and_number(struct fields *f, const char *key, uint32_t *ret_node)
 {
-	char *second = fields_text(f, key);
+	char *second = fields_next_text(f, key);
 	const char *first = strsep(&second, ":");
 	long long node = 0, number = 0;
 
@@ -143,29 +143,29 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 
 	if (!body)
 		return -EINVAL;
-	fields_copy(&f, "node=", vote->node, sizeof(vote->node));
-	report->state = fields_choice(&f, "state=", state_names);
-	vote->epoch = fields_number(&f, "epoch=", 0, LLONG_MAX);
-	vote->partial = fields_number(&f, "partial=", 0, 1);
-	report->may_vote = fields_number(&f, "settled=", 0, 1);
+	fields_next_copy(&f, "node=", vote->node, sizeof(vote->node));
+	report->state = fields_next_choice(&f, "state=", state_names);
+	vote->epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX);
+	vote->partial = fields_next_number(&f, "partial=", 0, 1);
+	report->may_vote = fields_next_number(&f, "settled=", 0, 1);
 	vote->frozen = report->may_vote && state_may_vote(report->state);
 	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_node);
 	report->reply_to.number = parse_node_and_number(&f, "asked=", &report->reply_to.node);
-	report->lag = fields_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
-	report->semisync = fields_choice(&f, "semi=", semisync_role_names);
-	report->waiting = fields_number(&f, "waiting=", 0, LLONG_MAX);
-	if (node_names_parse(&report->sync, fields_text(&f, "sync=")))
+	report->lag = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
+	report->semisync = fields_next_choice(&f, "semi=", semisync_role_names);
+	report->waiting = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
+	if (node_names_parse(&report->sync, fields_next_text(&f, "sync=")))
 		return -EINVAL;
-	fields_copy(&f, "office=", report->promotion, sizeof(report->promotion));
-	position = fields_text(&f, "received=");
+	fields_next_copy(&f, "office=", report->promotion, sizeof(report->promotion));
+	position = fields_next_text(&f, "received=");
 	if (f.invalid || !line_is_key_value_list(f.rest) || !node_name_is_valid(vote->node) ||
 	    !promotion_timing_is_valid(report->promotion))
 		return -EINVAL;
-	report->errant = fields_number(&f, "errant=", 0, LLONG_MAX);
-	report->copying = fields_number(&f, "copying=", 0, 1);
-	report->backlog = fields_number(&f, "backlog=", 0, LLONG_MAX);
-	report->longest_write = fields_number(&f, "longest_write=", 0, LLONG_MAX);
-	peer_report_parse_health(report, fields_text(&f, "health="));
+	report->errant = fields_next_number(&f, "errant=", 0, LLONG_MAX);
+	report->copying = fields_next_number(&f, "copying=", 0, 1);
+	report->backlog = fields_next_number(&f, "backlog=", 0, LLONG_MAX);
+	report->longest_write = fields_next_number(&f, "longest_write=", 0, LLONG_MAX);
+	peer_report_parse_health(report, fields_next_text(&f, "health="));
 	vote->received.flavour = gtid_flavour_of(position, vote->received.flavour);
 	return gtid_parse(&vote->received, position) ? -EINVAL : 0;
 }
@@ -281,7 +281,7 @@ const struct peer_entry *peer_reports_primary(const struct peer_reports *reports
 	return primary;
 }
 
-long long peer_reports_epoch(const struct peer_reports *reports)
+long long peer_reports_max_epoch(const struct peer_reports *reports)
 {
 	long long epoch = 0;
 

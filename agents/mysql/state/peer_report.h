@@ -34,7 +34,7 @@ enum primary_problem {
 	PROBLEM_NONE,
 	PROBLEM_SLOW_COMMITS,
 	PROBLEM_LOCK_WAIT,
-	PROBLEM_PROBE_FAILED,
+	PROBLEM_COMMIT_PROBE_FAILED,
 	PROBLEM_STORAGE,
 	PROBLEM_UNREACHABLE,
 	PROBLEM_COUNT,
@@ -142,4 +142,4 @@ const struct peer_entry *peer_reports_find(const struct peer_reports *reports, c
 /* Returns the writable node with the latest epoch, or NULL. */
 const struct peer_entry *peer_reports_primary(const struct peer_reports *reports);
 
-long long peer_reports_epoch(const struct peer_reports *reports);
+long long peer_reports_max_epoch(const struct peer_reports *reports);

@@ -11,7 +11,7 @@
 #include "base/num.h"
 #include "mysql/server/gtid.h"
 
-char *fields_text(struct fields *f, const char *key)
+char *fields_next_text(struct fields *f, const char *key)
 {
 	char *value = f->rest, *end;
 
@@ -26,22 +26,22 @@ char *fields_text(struct fields *f, const char *key)
 	return value;
 }
 
-void fields_copy(struct fields *f, const char *key, char *to, size_t size)
+void fields_next_copy(struct fields *f, const char *key, char *to, size_t size)
 {
-	f->invalid |= (size_t)snprintf(to, size, "%s", fields_text(f, key)) >= size;
+	f->invalid |= (size_t)snprintf(to, size, "%s", fields_next_text(f, key)) >= size;
 }
 
-long long fields_number(struct fields *f, const char *key, long long min, long long max)
+long long fields_next_number(struct fields *f, const char *key, long long min, long long max)
 {
 	long long number = 0;
 
-	f->invalid |= num_parse(fields_text(f, key), min, max, &number) != 0;
+	f->invalid |= num_parse(fields_next_text(f, key), min, max, &number) != 0;
 	return number;
 }
 
-int fields_choice(struct fields *f, const char *key, const char *const names[])
+int fields_next_choice(struct fields *f, const char *key, const char *const names[])
 {
-	const char *value = fields_text(f, key);
+	const char *value = fields_next_text(f, key);
 
 	for (int i = 0; names[i]; i++)
 		if (!strcmp(names[i], value))
@@ -64,10 +64,10 @@ int repl_state_parse(struct repl_state *repl, const char *text)
 
 	if (!copy)
 		return -ENOMEM;
-	read.epoch = fields_number(&f, "epoch=", 0, LLONG_MAX - 1);
-	fields_copy(&f, "writer=", read.primary, sizeof(read.primary));
-	if (node_names_parse(&read.sync, fields_text(&f, "sync=")) ||
-	    node_names_parse(&read.acks, fields_text(&f, "acks=")) || f.invalid ||
+	read.epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX - 1);
+	fields_next_copy(&f, "writer=", read.primary, sizeof(read.primary));
+	if (node_names_parse(&read.sync, fields_next_text(&f, "sync=")) ||
+	    node_names_parse(&read.acks, fields_next_text(&f, "acks=")) || f.invalid ||
 	    !line_is_key_value_list(f.rest) || !repl_state_is_valid(&read))
 		return -EINVAL;
 	*repl = read;
@@ -91,16 +91,16 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 
 	if (!copy || repl_state_parse(&read, text))
 		return -EINVAL;
-	read.revision = fields_number(&f, "revision=", 0, LLONG_MAX - 1);
-	read.forced = fields_number(&f, "forced=", 0, 1);
+	read.revision = fields_next_number(&f, "revision=", 0, LLONG_MAX - 1);
+	read.forced = fields_next_number(&f, "forced=", 0, 1);
 	if (!strncmp(f.rest, "superseded=", 11)) /* obsolete, but stored files may contain it */
-		(void)fields_text(&f, "superseded=");
-	fields_copy(&f, "floor=", read.min_position, sizeof(read.min_position));
-	fields_copy(&f, "events=", read.events, sizeof(read.events));
+		(void)fields_next_text(&f, "superseded=");
+	fields_next_copy(&f, "floor=", read.min_position, sizeof(read.min_position));
+	fields_next_copy(&f, "events=", read.events, sizeof(read.events));
 	/* The values are passed to Pacemaker's tools, and read back from their quoted output. */
 	if (f.invalid || strchr(read.min_position, '"') || strchr(read.events, '"'))
 		return -EINVAL;
-	read.min_transactions = fields_number(&f, "floor_size=", 0, LLONG_MAX);
+	read.min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
 	*repl = read;
 	return 0;
 }

@@ -28,11 +28,11 @@ struct fields {
 	bool invalid;
 };
 
-char *fields_text(struct fields *f, const char *key);
-void fields_copy(struct fields *f, const char *key, char *to, size_t size);
-long long fields_number(struct fields *f, const char *key, long long min, long long max);
-int fields_choice(struct fields *f, const char *key,
-		  const char *const names[]); /* ends with NULL */
+char *fields_next_text(struct fields *f, const char *key);
+void fields_next_copy(struct fields *f, const char *key, char *to, size_t size);
+long long fields_next_number(struct fields *f, const char *key, long long min, long long max);
+int fields_next_choice(struct fields *f, const char *key,
+		       const char *const names[]); /* ends with NULL */
 
 #define REPL_STATE_FIELD_MAX 2048
 

@@ -16,7 +16,7 @@
 #define CRM_ATTRIBUTE_PATH "/usr/sbin/crm_attribute"
 #define CRM_NODE_PATH "/usr/sbin/crm_node"
 #define CIBADMIN_PATH "/usr/sbin/cibadmin"
-#define STORE_NAME_MAX 300
+#define STORE_ATTRIBUTE_NAME_MAX 300
 #define STORE_POLL_INTERVAL_MS 5
 #define STORE_POLL_MAX_INTERVAL_MS 320
 
@@ -98,22 +98,23 @@ static void tools_release(struct tools *tools)
 
 /* Builds the name RESOURCE-quorate-KIND. The instances of a clone ("db:0", "db:1") share it. */
 static const char *store_attribute_name(const struct repl_store *store, const char *kind,
-					char name[STORE_NAME_MAX])
+					char name[STORE_ATTRIBUTE_NAME_MAX])
 {
-	(void)snprintf(name, STORE_NAME_MAX, "%.*s-quorate-%s",
+	(void)snprintf(name, STORE_ATTRIBUTE_NAME_MAX, "%.*s-quorate-%s",
 		       resource_name_length(store->instance), store->instance, kind);
 	return name;
 }
 
-static struct tool store_query(const char *name)
+static struct tool attribute_query_tool(const char *name)
 {
 	return (struct tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
 			     .name = NODE_ATTRIBUTE_PROGRAM,
 			     .query = true};
 }
 
-void store_parse(char *output, struct repl_state_copies *copies,
-		 void (*add)(struct repl_state_copies *, const char *, const struct repl_state *))
+void store_parse_attributes(char *output, struct repl_state_copies *copies,
+			    void (*add)(struct repl_state_copies *, const char *,
+					const struct repl_state *))
 {
 	const char *node, *value;
 	struct repl_state repl;
@@ -128,23 +129,24 @@ static int store_read_attribute(const struct repl_store *store, const char *kind
 				void (*add)(struct repl_state_copies *, const char *,
 					    const struct repl_state *))
 {
-	char name[STORE_NAME_MAX];
-	AUTO_TOOLS struct tools tools = {{store_query(store_attribute_name(store, kind, name))}, 1};
+	char name[STORE_ATTRIBUTE_NAME_MAX];
+	AUTO_TOOLS struct tools tools = {
+		{attribute_query_tool(store_attribute_name(store, kind, name))}, 1};
 	const int r = tools_run(&tools, store->deadline, store->fault);
 
 	if (!r)
-		store_parse(tools.list[0].output.data, copies, add);
+		store_parse_attributes(tools.list[0].output.data, copies, add);
 	return r;
 }
 
 int store_read(const struct repl_store *store, struct repl_state_copies *copies)
 {
-	char option[STORE_NAME_MAX], current[STORE_NAME_MAX];
+	char option[STORE_ATTRIBUTE_NAME_MAX], current[STORE_ATTRIBUTE_NAME_MAX];
 	AUTO_TOOLS struct tools tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			   store_attribute_name(store, "ledger", option), "-G", "-q"},
 		  .query = true},
-		 store_query(store_attribute_name(store, "current", current))},
+		 attribute_query_tool(store_attribute_name(store, "current", current))},
 		2};
 	struct repl_state own;
 	int r;
@@ -161,7 +163,7 @@ int store_read(const struct repl_store *store, struct repl_state_copies *copies)
 	if (r)
 		return r;
 	(void)repl_state_parse(&copies->option, tools.list[0].output.data);
-	store_parse(tools.list[1].output.data, copies, repl_state_copies_add_announced);
+	store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_announced);
 	if (copies->announced.epoch && copies->option.epoch <= copies->announced.epoch &&
 	    !repl_state_is_newer(&copies->stored, &copies->announced))
 		return 0;
@@ -204,7 +206,8 @@ static int store_await_delivery(const struct repl_store *store, const struct nod
 }
 
 /* Runs tools that have `text` among their arguments. */
-static int store_write(const struct repl_store *store, struct tools *tools, const struct buf *text)
+static int store_run_write_tools(const struct repl_store *store, struct tools *tools,
+				 const struct buf *text)
 {
 	return buf_error(text) ? fault_no_memory(store->fault) :
 				 tools_run(tools, store->deadline, store->fault);
@@ -215,7 +218,7 @@ int store_announce_repl_state(const struct repl_store *store, const struct node_
 {
 	AUTO_TOOLS struct tools tools = {.count = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[STORE_NAME_MAX];
+	char name[STORE_ATTRIBUTE_NAME_MAX];
 	int r;
 
 	repl->revision++;
@@ -226,7 +229,7 @@ int store_announce_repl_state(const struct repl_store *store, const struct node_
 		tools.list[tools.count] =
 			(struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-p", "-N",
 					       members->names[tools.count], "-U", text.data}};
-	r = store_write(store, &tools, &text);
+	r = store_run_write_tools(store, &tools, &text);
 	return r ? r : store_await_delivery(store, members, repl);
 }
 
@@ -234,27 +237,27 @@ int store_write_cib_option(const struct repl_store *store, const struct repl_sta
 {
 	AUTO_TOOLS struct tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[STORE_NAME_MAX];
+	char name[STORE_ATTRIBUTE_NAME_MAX];
 
 	repl_state_print(repl, &text);
 	tools.list[0] = (struct tool){.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 					       store_attribute_name(store, "ledger", name), "-v",
 					       text.data}};
-	return store_write(store, &tools, &text);
+	return store_run_write_tools(store, &tools, &text);
 }
 
 int store_publish_local_copy(const struct repl_store *store, const struct repl_state *repl)
 {
 	AUTO_TOOLS struct tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
-	char name[STORE_NAME_MAX];
+	char name[STORE_ATTRIBUTE_NAME_MAX];
 
 	if (repl)
 		repl_state_print_full(repl, &text);
 	tools.list[0] = (struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n",
 					       store_attribute_name(store, "stored", name), "-p",
 					       repl ? "-U" : "-D", repl ? text.data : NULL}};
-	return store_write(store, &tools, &text);
+	return store_run_write_tools(store, &tools, &text);
 }
 
 /* The members ---------------------------------------------------------------------------------- */

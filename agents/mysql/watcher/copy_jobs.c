@@ -217,7 +217,7 @@ int copy_jobs_start_repair(struct watcher *w)
 	return copy_job_start(&w->copies.repair);
 }
 
-void copy_jobs_check_password(struct copy_jobs *jobs, const char *password)
+void copy_jobs_update_password(struct copy_jobs *jobs, const char *password)
 {
 	if (*password && jobs->donor.child && !jobs->donor.active &&
 	    jobs->donor.password != hash_text(password))

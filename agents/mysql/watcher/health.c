@@ -29,7 +29,7 @@
 /* How long a primary that has stepped down waits for its successor. */
 #define SUCCESSOR_WAIT_TIMEOUT_MS 60000
 /* How long a storage fault explains a server's failure. MariaDB retries a write only every 60 s. */
-#define HEALTH_STORAGE_GRACE_MS 90000
+#define STORAGE_FAULT_AFTERMATH_MS 90000
 
 #define WRITE_TEST_FILE "quorate.write-test"
 #define WRITE_TEST_BYTES 65536
@@ -121,7 +121,7 @@ static enum probe_outcome health_probe_outcome(const struct server_job *job)
 	return sql_is_storage_error(error) ? PROBE_STORAGE_ERROR : PROBE_FAILED;
 }
 
-static void health_note_commit(struct watcher *w)
+static void health_record_commit(struct watcher *w)
 {
 	w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
 	w->health.no_commit_yet = false;
@@ -138,7 +138,7 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 	if (!w->server.has_status)
 		w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
 	else if (committed && !last->read_only && !next->read_only)
-		health_note_commit(w);
+		health_record_commit(w);
 }
 
 static void health_on_probe_done(struct watcher *w, struct server_job *job)
@@ -151,7 +151,7 @@ static void health_on_probe_done(struct watcher *w, struct server_job *job)
 			 job->call.fault.reason);
 	health_check_end(&h->probe, (int)outcome);
 	if (!job->result)
-		health_note_commit(w);
+		health_record_commit(w);
 }
 
 static bool health_is_primary(const struct watcher *w)
@@ -277,11 +277,11 @@ static bool health_storage_failed_recently(const struct health *h)
 {
 	return health_storage_is_failing(h) ||
 	       (h->storage_failed_at &&
-		clock_ms(CLOCK_MONOTONIC) - h->storage_failed_at < HEALTH_STORAGE_GRACE_MS);
+		clock_ms(CLOCK_MONOTONIC) - h->storage_failed_at < STORAGE_FAULT_AFTERMATH_MS);
 }
 
 /* An action that has killed the server may have restarted it during the test, or asked for that. */
-static void health_handle_storage_result(struct watcher *w)
+static void health_report_crash_if_due(struct watcher *w)
 {
 	struct health *h = &w->health;
 
@@ -302,7 +302,7 @@ static void health_on_storage_test_done(int status, bool timed_out, void *data)
 	struct watcher *w = data;
 
 	health_check_end(&w->health.storage, status != 0);
-	health_handle_storage_result(w);
+	health_report_crash_if_due(w);
 }
 
 /*
@@ -330,7 +330,7 @@ void health_on_server_exit(struct watcher *w)
 		test->started = test->ended = 0;
 	w->health.crashed = true;
 	health_start_storage_test(w);
-	health_handle_storage_result(w);
+	health_report_crash_if_due(w);
 }
 
 /* The decision --------------------------------------------------------------------------------- */
@@ -353,7 +353,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 	return false;
 }
 
-void health_check_suspect_primary(struct watcher *w)
+void health_test_suspect_primary(struct watcher *w)
 {
 	if (!health_primary_is_suspect(w))
 		return;
@@ -432,7 +432,7 @@ static void health_evaluate(struct watcher *w)
 		health_start_storage_test(w);
 }
 
-bool health_has_failed(const struct watcher *w)
+bool health_primary_has_failed(const struct watcher *w)
 {
 	return w->health.failed_at &&
 	       clock_ms(CLOCK_MONOTONIC) - w->health.failed_at < SUCCESSOR_WAIT_TIMEOUT_MS;
@@ -441,7 +441,8 @@ bool health_has_failed(const struct watcher *w)
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */
 bool health_awaits_successor(const struct watcher *w)
 {
-	return health_has_failed(w) && peer_reports_epoch(&w->reports) <= w->health.epoch;
+	return health_primary_has_failed(w) &&
+	       peer_reports_max_epoch(&w->reports) <= w->health.epoch;
 }
 
 enum storage_state health_storage_state(const struct watcher *w)
@@ -469,7 +470,7 @@ void health_tick(struct watcher *w)
 	struct health *h = &w->health;
 
 	health_start_login_tests(w, false);
-	health_check_suspect_primary(w);
+	health_test_suspect_primary(w);
 	if (health_is_primary(w)) {
 		h->epoch = w->server.state.repl.epoch;
 		health_evaluate(w);
@@ -480,7 +481,7 @@ void health_tick(struct watcher *w)
 	}
 	if (watcher_server_hangs(w) || (w->server.result && health_storage_failed_recently(h)))
 		health_start_storage_test(w);
-	health_handle_storage_result(w);
+	health_report_crash_if_due(w);
 }
 
 void health_add_to_status(struct watcher *w, struct server_status *status)

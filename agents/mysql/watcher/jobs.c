@@ -139,7 +139,7 @@ static int server_job_start_server(struct server_job *job)
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
 	while (process_is_stuck(ctx->config) && !deadline_passed(&ctx->deadline))
 		(void)poll(NULL, 0, EXIT_POLL_INTERVAL_MS);
-	return process_find(ctx->config) ? 0 : recovery_run(ctx);
+	return process_find(ctx->config) ? 0 : recovery_await_election_and_start(ctx);
 }
 
 void server_job_on_recovery_done(struct watcher *w, struct server_job *job)

@@ -148,7 +148,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
 		 primary ? "the primary is " : "there is no primary",
-		 primary ? primary->report.vote.node : "", peer_reports_epoch(s->reports),
+		 primary ? primary->report.vote.node : "", peer_reports_max_epoch(s->reports),
 		 s->clustered && !s->quorate ? ", no quorum here" : "",
 		 s->fenced ? ", writes were stopped on this node after quorum loss" : "");
 	if (*s->error)
@@ -238,7 +238,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 			  "error", json_sanitized_string(s->error), "copy",
 			  json_sanitized_string(s->copy), "copy_progress",
 			  output_json_copy(s->receiving), "last_failover", output_json_failover(s),
-			  "epoch", (json_int_t)peer_reports_epoch(s->reports), "quorate",
+			  "epoch", (json_int_t)peer_reports_max_epoch(s->reports), "quorate",
 			  s->quorate, "fenced", s->fenced, "died", s->exited_at, "nodes", nodes,
 			  "primary", json_sanitized_string(name)),
 		JSON_COMPACT, text);
@@ -247,7 +247,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 /* The progress of a full copy ------------------------------------------------------------------ */
 
 #define PROGRESS_NS_PER_S 1000000000LL
-#define PROGRESS_LOG_INTERVAL (10 * PROGRESS_NS_PER_S)
+#define PROGRESS_LOG_INTERVAL_NS (10 * PROGRESS_NS_PER_S)
 #define PROGRESS_LOG_STEP_PERCENT 10 /* percent */
 
 static const char *const progress_units[] = {"B", "kB", "MB", "GB", "TB"};
@@ -292,7 +292,7 @@ bool progress_log_is_due(struct progress *p, long long now)
 {
 	const int percent = progress_percent(p);
 
-	if (now - p->logged < PROGRESS_LOG_INTERVAL &&
+	if (now - p->logged < PROGRESS_LOG_INTERVAL_NS &&
 	    percent < p->logged_percent + PROGRESS_LOG_STEP_PERCENT)
 		return false;
 	p->logged = now;

@@ -93,8 +93,9 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 	now->pending = now->starts != last->starts || !sequence.advanced;
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
 	for (size_t i = 0; i < position.count; i++)
-		sequence.gap |= gtid_last(&ctx->status.applied, position.ranges[i].domain).to >
-				position.ranges[i].to;
+		sequence.gap |=
+			gtid_last_in_domain(&ctx->status.applied, position.ranges[i].domain).to >
+			position.ranges[i].to;
 	if (!sequence.gap)
 		return 0;
 	r = poll_sum_counters(ctx, "Com_reset", &resets);
@@ -143,7 +144,7 @@ static int skipped_gtid_check_run(struct skipped_gtid_check *skipped_gtids, stru
 /* The queries, which run in a thread ----------------------------------------------------------- */
 
 /* Reads the options, because a server that cannot start on its storage cannot be queried. */
-static void inspect_locate_logs(struct server_job *job)
+static void inspect_log_directories(struct server_job *job)
 {
 	static const char *const names[] = {"log_bin", "relay_log", "innodb_log_group_home_dir",
 					    "innodb_undo_directory", "innodb_data_home_dir"};
@@ -199,17 +200,17 @@ static int inspect_conflicts(struct context *ctx, struct conflicts *search)
 		return context_set_tainted(ctx, true);
 	if (ctx->state.state == STATE_FOLLOWING ||
 	    (!ctx->status.read_only && ctx->repl.sync.count > 1))
-		context_alert(
+		context_raise_alert(
 			ctx,
 			"both primaries have changed the same row concurrently, so the servers may differ: verify them");
 	return 0;
 }
 
-static int inspect_status(struct server_job *job)
+static int inspect_replication(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->results;
-	const long long limit = headroom_max_connections(&results->headroom, &ctx->status);
+	const long long limit = adjust_max_connections(&results->headroom, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
@@ -279,10 +280,10 @@ static int inspect_server(struct server_job *job)
 	status->saturated = status->max_connections &&
 			    status->connections >= status->max_connections;
 	if (!r)
-		r = inspect_status(job);
+		r = inspect_replication(job);
 	if (!*job->results.log_prefixes &&
 	    (job->server || context_recorded_value(ctx, RECORD_REPAIR)))
-		inspect_locate_logs(job);
+		inspect_log_directories(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
@@ -461,10 +462,10 @@ static void poll_add_to_status(struct watcher *w)
 	s->status.no_primary = stored_primary && stored_primary->report.state != STATE_PRIMARY;
 	s->status.live_primary = stored_primary && !s->status.no_primary;
 	s->status.outdated =
-		peer_reports_epoch(&w->reports) > s->state.repl.epoch ||
+		peer_reports_max_epoch(&w->reports) > s->state.repl.epoch ||
 		(stored_primary && !node_names_equal(&stored_primary->report.sync, &s->repl.sync));
 	health_add_to_status(w, &s->status);
-	s->status.peers_hash = config_peers_hash(w->config);
+	s->status.peers_hash = config_replication_hash(w->config);
 	s->results.headroom.wanted = poll_expects_connections(w);
 	(void)snprintf(s->status.copy, sizeof(s->status.copy), "%s", copy_jobs_error(&w->copies));
 }
@@ -517,7 +518,7 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 		poll_broadcast_report(w, NULL);
 	for (size_t i = 0; i < job->options.query_count; i++)
 		poll_broadcast_report(w, &job->options.queries[i]);
-	copy_jobs_check_password(&w->copies, job->ctx.password);
+	copy_jobs_update_password(&w->copies, job->ctx.password);
 	if (q->refresh_allowed && (w->server.pid || health_storage_state(w)) && !w->change_job)
 		refresh_tick(w);
 	q->refresh_allowed = false;

@@ -178,9 +178,9 @@ struct report_round {
 	struct report_request {
 		struct server_request *request;
 		enum report_answer {
-			ANSWER_VOTES,
-			ANSWER_STATUS,
-			ANSWER_STATUS_JSON
+			REPLY_WITH_VOTES,
+			REPLY_WITH_STATUS,
+			REPLY_WITH_JSON
 		} answer;
 		bool queried;	 /* the outstanding query was sent after this request arrived */
 		long long first; /* the first query that was completed for it, or 0 */
@@ -297,7 +297,7 @@ int copy_jobs_start_repair(struct watcher *w);
 int copy_jobs_set_requested(struct watcher *w, bool wanted);
 
 /* Restarts an idle donor after a change of the replication password, which is its TLS key. */
-void copy_jobs_check_password(struct copy_jobs *jobs, const char *password);
+void copy_jobs_update_password(struct copy_jobs *jobs, const char *password);
 
 /* Returns whether this node waits for a copy, or for its installation. */
 bool copy_jobs_is_requested(const struct copy_jobs *jobs);
@@ -344,7 +344,7 @@ void health_tick(struct watcher *w);
 void health_start_commit_probe(struct watcher *w);
 
 /* Starts the additional checks if a report casts doubt on a primary. */
-void health_check_suspect_primary(struct watcher *w);
+void health_test_suspect_primary(struct watcher *w);
 
 /* Looks for commits between w->server.status and the next status of the same server. */
 void health_on_poll_done(struct watcher *w, const struct server_status *next);
@@ -353,7 +353,7 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next);
 void health_on_server_exit(struct watcher *w);
 
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
-bool health_has_failed(const struct watcher *w);
+bool health_primary_has_failed(const struct watcher *w);
 
 /* Returns whether that is so, and the successor has not been elected yet. */
 bool health_awaits_successor(const struct watcher *w);

@@ -45,7 +45,7 @@ static void requests_answer_status(struct watcher *w, const struct report_reques
 
 	copy_jobs_print(&w->copies, &copy);
 	status.copy = copy.data;
-	if (waiting->answer == ANSWER_STATUS)
+	if (waiting->answer == REPLY_WITH_STATUS)
 		cluster_status_print(&status, &text);
 	else
 		cluster_status_print_json(&status, &text);
@@ -103,10 +103,10 @@ static void end_report_round(void *data)
 	for (size_t i = 0; i < r->count; i++) {
 		struct report_request *waiting = &r->waiting[i];
 
-		if (!waiting->queried || (waiting->answer != ANSWER_VOTES && !waiting->first)) {
+		if (!waiting->queried || (waiting->answer != REPLY_WITH_VOTES && !waiting->first)) {
 			waiting->first = waiting->queried ? r->query : 0;
 			r->waiting[kept++] = *waiting;
-		} else if (waiting->answer == ANSWER_VOTES) {
+		} else if (waiting->answer == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
 		} else {
 			requests_answer_status(w, waiting);
@@ -138,7 +138,7 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 	const struct report_request waiting = {request, .answer = answer};
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
-	if (!joined && waiting.answer == ANSWER_VOTES) {
+	if (!joined && waiting.answer == REPLY_WITH_VOTES) {
 		server_answer(waiting.request, -ENOTCONN, "not connected to the cluster");
 	} else if (!joined) {
 		/* Without a cluster to deliver it, the local report is added for the duration of the answer. */
@@ -188,15 +188,15 @@ static void requests_handle(struct server_request *request, const char *line, vo
 	else if (!strcmp(line, WATCHER_IS_RECOVERING))
 		server_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, WATCHER_IS_UNHEALTHY))
-		server_answer(request, health_has_failed(w) ? 0 : -ENOENT, "");
+		server_answer(request, health_primary_has_failed(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, WATCHER_QUERY_STORAGE))
 		health_reply_storage_state(w, request);
 	else if (!strcmp(line, "votes"))
-		requests_await_reports(w, request, ANSWER_VOTES);
+		requests_await_reports(w, request, REPLY_WITH_VOTES);
 	else if (!strcmp(line, "status"))
-		requests_await_reports(w, request, ANSWER_STATUS);
+		requests_await_reports(w, request, REPLY_WITH_STATUS);
 	else if (!strcmp(line, "status --json"))
-		requests_await_reports(w, request, ANSWER_STATUS_JSON);
+		requests_await_reports(w, request, REPLY_WITH_JSON);
 	else
 		server_answer(request, -EINVAL, "unknown request");
 }

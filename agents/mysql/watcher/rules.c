@@ -111,7 +111,7 @@ static enum primary_problem diagnose_primary_problem(const struct health_facts *
 	if (!overdue || f->stalled || f->probe == PROBE_NONE) /* ack_timeout covers a stall */
 		return PROBLEM_NONE;
 	return f->probe == PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
-	       f->probe == PROBE_FAILED	      ? PROBLEM_PROBE_FAILED :
+	       f->probe == PROBE_FAILED	      ? PROBLEM_COMMIT_PROBE_FAILED :
 						PROBLEM_SLOW_COMMITS;
 }
 
@@ -148,7 +148,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	return d;
 }
 
-long long headroom_max_connections(struct headroom *h, const struct server_status *status)
+long long adjust_max_connections(struct headroom *h, const struct server_status *status)
 {
 	/* The limit was not raised, or the administrator has changed it. */
 	if (h->raised != status->max_connections) {
@@ -175,9 +175,9 @@ long long headroom_max_connections(struct headroom *h, const struct server_statu
  * Returns -EALREADY if a primary exists or a regular election would succeed. Without a primary, no
  * node can receive more commits, so every position counts as final.
  */
-static int force_election_check_need(const struct repl_state *repl,
-				     const struct peer_report *reports, size_t count,
-				     struct fault *fault)
+static int force_election_check_necessary(const struct repl_state *repl,
+					  const struct peer_report *reports, size_t count,
+					  struct fault *fault)
 {
 	struct election_vote votes[NODE_NAMES_MAX];
 	const struct election_vote *best = NULL;
@@ -219,7 +219,7 @@ int force_election_plan(const struct repl_state *repl, const struct peer_report 
 	const struct election_vote *best = NULL;
 	struct node_names survivors = {.count = 0};
 
-	if (force_election_check_need(repl, reports, count, fault))
+	if (force_election_check_necessary(repl, reports, count, fault))
 		return -EALREADY;
 	for (size_t i = 0; i < count; i++) {
 		const struct election_vote *vote = &reports[i].vote;

@@ -74,7 +74,7 @@ struct headroom {
  * restores it afterwards: the server reserves only one connection, and none for replicas. Returns the
  * new value, or 0 to leave it unchanged.
  */
-long long headroom_max_connections(struct headroom *headroom, const struct server_status *status);
+long long adjust_max_connections(struct headroom *headroom, const struct server_status *status);
 
 /*
  * Computes a replication state in which the surviving nodes, which `reports` describes, can elect a

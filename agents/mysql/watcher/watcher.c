@@ -75,10 +75,10 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
 	if (watcher_is_writable(w) && !w->polls.job &&
-	    peer_reports_epoch(&w->reports) > w->server.state.repl.epoch)
+	    peer_reports_max_epoch(&w->reports) > w->server.state.repl.epoch)
 		poll_start(w, POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
-	health_check_suspect_primary(w);
+	health_test_suspect_primary(w);
 	end_report_round_if_complete(w);
 }
 

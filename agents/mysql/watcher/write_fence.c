@@ -29,7 +29,7 @@
 #define SERVER_RESTART_TIMEOUT_MS 120000 /* time for a killed server to restart */
 
 /* Records that writes have stopped, and resets the state for the next decision. */
-static void write_fence_end(struct watcher *w)
+static void write_fence_mark_stopped(struct watcher *w)
 {
 	w->fence.stopping_since = -1;
 	w->fence.killed = w->fence.replaced = false;
@@ -67,7 +67,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 	if (w->fence.killed)
 		return; /* write_fence_restart_server() follows */
 	if (job->result == -ESRCH || job->server != w->server.pid) {
-		write_fence_end(w);
+		write_fence_mark_stopped(w);
 		return;
 	}
 	if (job->result) {
@@ -75,7 +75,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 		return;
 	}
 	log_line(&w->log, LOG_WARNING, "the server is read-only and all clients are disconnected");
-	write_fence_end(w);
+	write_fence_mark_stopped(w);
 	if (!w->server.sql)
 		w->server.sql = TAKE(job->ctx.sql);
 	w->server.status.read_only = true;
@@ -125,7 +125,7 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 	loop_timer_set(&w->fence.timer, facts->timeout);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
 	(void)snprintf(w->fence.low_score, sizeof(w->fence.low_score), "%d",
-		       facts->replaced ? SCORE_UNELECTABLE : SCORE_LAST_RESORT);
+		       facts->replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
 	if (server_job_start(w, &plan, facts->timeout, &w->change_job))
@@ -187,7 +187,7 @@ void write_fence_on_poll_done(struct watcher *w)
 	const long long epoch = w->server.state.repl.epoch;
 
 	w->fence.replaced = watcher_is_writable(w) &&
-			    (peer_reports_epoch(&w->reports) > epoch ||
+			    (peer_reports_max_epoch(&w->reports) > epoch ||
 			     (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
 	write_fence_evaluate(w);
 }
@@ -208,7 +208,7 @@ void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
 
 static void write_fence_on_server_restarted(struct watcher *w, struct server_job *job)
 {
-	write_fence_end(w);
+	write_fence_mark_stopped(w);
 	server_job_on_recovery_done(w, job);
 }
 
@@ -219,7 +219,7 @@ void write_fence_restart_server(struct watcher *w)
 	blocking_job_abandon(&w->change_job);
 	if (!record_get(&w->call.record, "role") ||
 	    server_job_recover(w, SERVER_RESTART_TIMEOUT_MS, write_fence_on_server_restarted))
-		write_fence_end(w);
+		write_fence_mark_stopped(w);
 }
 
 void write_fence_open(struct watcher *w)
