@@ -5,12 +5,13 @@
 #include "base/deadline.h"
 #include "cli/cluster/program.h"
 #include "cli/cluster/xml.h"
+#include "cli/text.h"
 
 #define COMPLETION_TIMEOUT_MS 3000
 
 /* Lists one attribute of the named elements in a section of the CIB. */
-static void completion_list(const char *section, const char *const elements[],
-			    const char *attribute, struct buf *candidates)
+static void completion_list(const char *section, const char *elements, const char *attribute,
+			    struct buf *candidates)
 {
 	const char *const argv[] = {"cibadmin", "--query", "--scope", section, NULL};
 	const struct deadline deadline = deadline_in(COMPLETION_TIMEOUT_MS);
@@ -21,19 +22,16 @@ static void completion_list(const char *section, const char *const elements[],
 	    xml_parse("the CIB", text.data, text.length, NULL, &document))
 		return;
 	XML_EACH_IN_TREE(node, xmlDocGetRootElement(document))
-		for (const char *const *element = elements; *element; element++)
-			if (xml_is(node, *element))
-				buf_addf(candidates, "%s\n", xml_attr(node, attribute));
+		if (word_is_in((const char *)node->name, elements))
+			buf_addf(candidates, "%s\n", xml_attr(node, attribute));
 }
 
 void completion_nodes(const struct command_line *line, struct buf *candidates)
 {
-	completion_list("nodes", (const char *const[]){"node", NULL}, "uname", candidates);
+	completion_list("nodes", "node", "uname", candidates);
 }
 
 void completion_resources(const struct command_line *line, struct buf *candidates)
 {
-	completion_list("resources",
-			(const char *const[]){"primitive", "group", "clone", "master", NULL}, "id",
-			candidates);
+	completion_list("resources", "primitive group clone master", "id", candidates);
 }

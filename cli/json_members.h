@@ -58,10 +58,10 @@ static inline void json_append(json_t *array, json_t *value)
 	(void)json_array_append_new(array, check_allocation(value));
 }
 
-/* Adds a key to an object that serves as a set. Returns false if it was already there. */
+/* Adds a key to an object that serves as a set. Returns false if it was already there. Ignores NULL. */
 static inline bool json_add_key(json_t *set, const char *key)
 {
-	if (json_object_get(set, key))
+	if (!key || json_object_get(set, key))
 		return false;
 	json_put(set, key, json_true());
 	return true;

@@ -30,6 +30,12 @@ static inline void *check_allocation(void *allocated)
 	return allocated;
 }
 
+/* Returns the buffer's text, or exits if an addition has failed. */
+static inline char *checked_text(const struct buf *buf)
+{
+	return check_allocation(buf_error(buf) ? NULL : buf->data);
+}
+
 static inline void *xcalloc(size_t count, size_t size)
 {
 	return check_allocation(calloc(count ? count : 1, size));

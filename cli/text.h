@@ -6,6 +6,7 @@
 
 #include <stdbool.h>
 #include <string.h>
+#include <strings.h>
 
 static inline bool starts_with(const char *text, const char *prefix)
 {
@@ -26,13 +27,30 @@ static inline const char *text_after(const char *text, const char *phrase)
 	return found ? found + strlen(phrase) : NULL;
 }
 
-/* Returns whether a space-separated list contains the word. */
-static inline bool word_is_in(const char *word, const char *list)
+static inline bool word_matches_any(const char *word, const char *list,
+				    int (*compare)(const char *, const char *, size_t))
 {
 	const size_t length = strlen(word);
 
 	for (; *list; list += strcspn(list, " "), list += strspn(list, " "))
-		if (strcspn(list, " ") == length && !strncmp(list, word, length))
+		if (strcspn(list, " ") == length && !compare(list, word, length))
 			return true;
+	return false;
+}
+
+/* Return whether a space-separated list contains the word. */
+#define word_is_in(word, list) word_matches_any(word, list, strncmp)
+#define word_is_in_nocase(word, list) word_matches_any(word, list, strncasecmp)
+
+/* Returns whether two lists, which may be NULL, share a name. An item's name ends at one of name_ends. */
+static inline bool lists_overlap(const char *one, const char *other, const char *separators,
+				 const char *name_ends)
+{
+	for (const char *a = one; a && *(a += strspn(a, separators)); a += strcspn(a, separators))
+		for (const char *b = other; b && *(b += strspn(b, separators));
+		     b += strcspn(b, separators))
+			if (strcspn(a, name_ends) == strcspn(b, name_ends) &&
+			    !strncmp(a, b, strcspn(a, name_ends)))
+				return true;
 	return false;
 }

@@ -213,7 +213,7 @@ static void read_host_maps(const struct cib *cib, struct fence_map *map)
 	if (!cib_fence_device(cib))
 		return;
 	xml_print(cib->configuration, NULL, NULL, &xml);
-	if (buf_error(&xml) || fence_map_parse_cib(map, xml.data))
+	if (fence_map_parse_cib(map, checked_text(&xml)))
 		memory_exhausted();
 }
 
@@ -250,16 +250,6 @@ static bool fencing_ignores_plug(const struct fence_device *device)
 	       (!argument || !strcmp(argument, "port") || !strcmp(argument, "plug"));
 }
 
-/* Returns whether two lists of plugs, such as "3,4" and "4", overlap. */
-static bool plugs_overlap(const char *plugs, const char *others)
-{
-	for (const char *a = plugs; *(a += strspn(a, ",")); a += strcspn(a, ","))
-		for (const char *b = others; *(b += strspn(b, ",")); b += strcspn(b, ","))
-			if (strcspn(a, ",") == strcspn(b, ",") && !strncmp(a, b, strcspn(a, ",")))
-				return true;
-	return false;
-}
-
 /* Returns an earlier mapping for another node that switches the same machine, or NULL. */
 static const struct plug_mapping *find_plug_conflict(const struct fence_map *map,
 						     const struct plug_mapping *mapping)
@@ -269,7 +259,7 @@ static const struct plug_mapping *find_plug_conflict(const struct fence_map *map
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
 		if (other->active && other->device->scope == mapping->device->scope &&
 		    strcasecmp(other->node, mapping->node) != 0 &&
-		    (fixed || plugs_overlap(other->plug, mapping->plug)))
+		    (fixed || lists_overlap(other->plug, mapping->plug, ",", ",")))
 			return other;
 	return NULL;
 }

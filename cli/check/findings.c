@@ -52,13 +52,6 @@ static void fixes_insert(struct fixes *fixes, enum fix_kind kind, const char *co
 	fixes->items[position] = (struct fix){kind, xstrdup(command)};
 }
 
-static void fixes_add_command(struct fixes *fixes, enum fix_kind kind, const struct buf *command)
-{
-	if (buf_error(command))
-		memory_exhausted();
-	fixes_insert(fixes, kind, command->data);
-}
-
 void fixes_add(struct fixes *fixes, enum fix_kind kind, const char *format, ...)
 {
 	AUTO_BUF struct buf command = BUF_INIT;
@@ -67,7 +60,7 @@ void fixes_add(struct fixes *fixes, enum fix_kind kind, const char *format, ...)
 	va_start(arguments, format);
 	shell_vformat(&command, format, arguments);
 	va_end(arguments);
-	fixes_add_command(fixes, kind, &command);
+	fixes_insert(fixes, kind, checked_text(&command));
 }
 
 void fixes_merge(struct fixes *fixes, const struct fixes *more)
@@ -246,7 +239,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	else if (!pair || !format_change_by_name(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
-	fixes_add_command(fixes, fix_kind_of(element), &command);
+	fixes_insert(fixes, fix_kind_of(element), checked_text(&command));
 }
 
 void fixes_add_update(struct fixes *fixes, const xmlNode *pair, const char *value)
@@ -258,7 +251,7 @@ void fixes_add_update(struct fixes *fixes, const xmlNode *pair, const char *valu
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr(pair, "id"), escaped.data);
-	fixes_add_command(fixes, fix_kind_of(pair), &command);
+	fixes_insert(fixes, fix_kind_of(pair), checked_text(&command));
 }
 
 void fixes_add_setting(struct fixes *fixes, const xmlNode *resource, const char *set,
@@ -334,7 +327,7 @@ void findings_add_tool_fix(struct findings *findings, bool crm, const char *form
 	va_start(arguments, format);
 	shell_vformat(&command, format, arguments);
 	va_end(arguments);
-	fixes_add_command(last_finding_fixes(findings), FIX_OTHER, &command);
+	fixes_insert(last_finding_fixes(findings), FIX_OTHER, checked_text(&command));
 }
 
 void findings_suggest_deletion(struct findings *findings, const xmlNode *element)

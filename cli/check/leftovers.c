@@ -124,12 +124,6 @@ static void rule_move_left_behind(const struct check_input *input, struct findin
 	}
 }
 
-static void add_node_name(json_t *names, const char *name)
-{
-	if (name)
-		json_add_key(names, name);
-}
-
 static void rule_node_unknown(const struct check_input *input, struct findings *findings)
 {
 	const struct cib *cib = &input->cib;
@@ -138,14 +132,14 @@ static void rule_node_unknown(const struct check_input *input, struct findings *
 	if (!xml_first(cib_section(cib, "nodes"), "node"))
 		return;
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		add_node_name(names, xml_get(node, "uname"));
+		json_add_key(names, xml_get(node, "uname"));
 	XML_EACH(node, state_section(&input->state, "nodes"), "node")
-		add_node_name(names, xml_get(node, "name"));
+		json_add_key(names, xml_get(node, "name"));
 	/* A remote node is defined by a resource, and a guest node by a resource's remote-node option. */
 	CIB_EACH_PRIMITIVE(primitive, cib)
-		add_node_name(names, cib_has_agent(primitive, "ocf:pacemaker:remote") ?
-					     primitive->id :
-					     cib_meta(cib, primitive, "remote-node"));
+		json_add_key(names, cib_has_agent(primitive, "ocf:pacemaker:remote") ?
+					    primitive->id :
+					    cib_meta(cib, primitive, "remote-node"));
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const char *node = xml_get(location, "node");
 

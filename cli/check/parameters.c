@@ -235,19 +235,6 @@ static void rule_rsync_directory_nested(const struct resource_check *check)
 	}
 }
 
-/* Returns whether two node_list values, which may be NULL, name the same node. */
-static bool node_lists_overlap(const char *one, const char *other)
-{
-	static const char spaces[] = " ,\t\n";
-
-	for (const char *a = one; a && *(a += strspn(a, spaces)); a += strcspn(a, spaces))
-		for (const char *b = other; b && *(b += strspn(b, spaces)); b += strcspn(b, spaces))
-			if (strcspn(a, "= ,\t\n") == strcspn(b, "= ,\t\n") &&
-			    !strncmp(a, b, strcspn(a, "= ,\t\n")))
-				return true;
-	return false;
-}
-
 static const char *parameter_or_default(const struct cib *cib, const struct cib_resource *resource,
 					const char *name, const char *fallback)
 {
@@ -302,8 +289,9 @@ static void rule_mysql_setting_shared(const struct resource_check *check)
 	for (const struct cib_resource *first = cib->resources;
 	     first < check->resource && check->findings->count == before; first++)
 		if (cib_has_agent(first, "ocf:quorate:mysql") &&
-		    node_lists_overlap(cib_parameter(cib, first, "node_list"),
-				       cib_parameter(cib, check->resource, "node_list")))
+		    lists_overlap(cib_parameter(cib, first, "node_list"),
+				  cib_parameter(cib, check->resource, "node_list"), " ,\t\n",
+				  "= ,\t\n"))
 			compare_mysql_settings(cib, first, check->resource, check->findings);
 }
 

@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "base/hash.h"
 #include "base/num.h"
+#include "cli/text.h"
 
 const xmlNode *cib_section(const struct cib *cib, const char *name)
 {
@@ -329,19 +330,12 @@ bool cib_is_within(const xmlNode *resource, const char *id)
 
 bool cib_is_promoted(const char *role)
 {
-	return role && (!strcasecmp(role, "Promoted") || !strcasecmp(role, "Master"));
+	return role && word_is_in_nocase(role, "Promoted Master");
 }
 
 bool cib_parse_bool(const char *text, bool fallback)
 {
-	static const char *const words[] = {"true", "yes", "on", "1", "y", "t"};
-
-	if (!text)
-		return fallback;
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		if (!strcasecmp(text, words[i]))
-			return true;
-	return false;
+	return text ? word_is_in_nocase(text, "true yes on 1 y t") : fallback;
 }
 
 bool cib_has_agent(const struct cib_resource *resource, const char *agent)

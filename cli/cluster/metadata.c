@@ -9,7 +9,6 @@
 #include "base/buf.h"
 #include "cli/cluster/program.h"
 #include "cli/memory.h"
-#include "ocf/record.h"
 
 int agent_catalog_add(struct agent_catalog *catalog, const char *agent, const char *text,
 		      size_t length)
@@ -61,24 +60,22 @@ void agent_catalog_load(struct agent_catalog *catalog, const char *agent,
 	const char *const argv[] = {"crm_resource", "--show-metadata", agent, NULL};
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (agent_name_is_valid(agent) && !program_read_output(argv, deadline, NULL, &text))
+	if (!agent_name_is_valid(agent) || record_get(&catalog->loaded_names, agent))
+		return;
+	(void)record_set(&catalog->loaded_names, agent, "");
+	if (!program_read_output(argv, deadline, NULL, &text))
 		(void)agent_catalog_add(catalog, agent, text.data, text.length);
 }
 
 void agent_catalog_read(struct agent_catalog *catalog, const struct cib *cib,
 			const struct deadline *deadline)
 {
-	AUTO_RECORD struct record tried = RECORD_INIT;
-
 	CIB_EACH_PRIMITIVE(resource, cib) {
 		AUTO_BUF struct buf agent = BUF_INIT;
 
 		buf_addf(&agent, "ocf:%s:%s", resource->provider, resource->type);
-		if (strcmp(resource->class, "ocf") || record_get(&tried, agent.data) ||
-		    agent_metadata_of(catalog, resource))
-			continue;
-		(void)record_set(&tried, agent.data, "");
-		agent_catalog_load(catalog, agent.data, deadline);
+		if (!strcmp(resource->class, "ocf"))
+			agent_catalog_load(catalog, agent.data, deadline);
 	}
 }
 
@@ -87,6 +84,7 @@ void agent_catalog_release(struct agent_catalog *catalog)
 	for (size_t i = 0; i < catalog->count; i++)
 		xml_release(&catalog->items[i].document);
 	free(catalog->items);
+	record_release(&catalog->loaded_names);
 	*catalog = AGENT_CATALOG_INIT;
 }
 

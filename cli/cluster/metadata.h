@@ -7,6 +7,7 @@
 #include <stddef.h>
 
 #include "cli/cluster/cib.h"
+#include "ocf/record.h"
 
 struct deadline;
 
@@ -18,6 +19,7 @@ struct agent_metadata {
 struct agent_catalog {
 	struct agent_metadata *items; /* owned */
 	size_t count;
+	struct record loaded_names; /* as keys; includes the agents that failed to run */
 };
 
 #define AGENT_CATALOG_INIT ((struct agent_catalog){.items = NULL})
@@ -50,6 +52,6 @@ const xmlNode *agent_metadata_action(const xmlNode *metadata, const char *name, 
  */
 bool agent_name_is_valid(const char *agent);
 
-/* Runs an installed agent to add its metadata. Does nothing if that fails or the name is invalid. */
+/* Runs an installed agent, once, to add its metadata. Does nothing if that fails or the name is invalid. */
 void agent_catalog_load(struct agent_catalog *catalog, const char *agent,
 			const struct deadline *deadline);

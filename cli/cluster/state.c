@@ -197,16 +197,10 @@ void state_failure_reason(const xmlNode *failure, struct buf *reason)
 	/* The exit code means nothing unless the agent ran to completion. */
 	if (*own && strcmp(own, "none") != 0)
 		state_unescape(own, reason);
-	else if (strcasecmp(status, "complete") != 0 && strcasecmp(status, "done") != 0)
+	else if (!word_is_in_nocase(status, "complete done"))
 		buf_adds(reason, status);
 	else
 		buf_adds(reason, state_failure_result(failure));
-}
-
-/* While an operation is pending, crm_mon prints its name ("Promoting") in place of the role. */
-static bool state_role_is_active(const char *role)
-{
-	return word_is_in(role, "Started Promoted Unpromoted Master Slave Promoting Demoting");
 }
 
 static struct state_instance state_instance(const struct cluster_state *state,
@@ -227,12 +221,15 @@ static struct state_instance state_instance(const struct cluster_state *state,
 
 	XML_EACH(on, element, "node")
 		instance.running |= state_node_is_present(state, xml_attr(on, "name"));
-	instance.running &= !instance.failed && state_role_is_active(instance.role);
+	/* While an operation is pending, crm_mon prints its name ("Promoting") in place of the role. */
+	instance.running &=
+		!instance.failed &&
+		word_is_in(instance.role,
+			   "Started Promoted Unpromoted Master Slave Promoting Demoting");
 	instance.promoted = instance.running && cib_is_promoted(instance.role);
 	/* crm_mon does not mark a bundle as promotable. */
 	instance.promotable |= cib_is_promoted(instance.role) ||
-			       !strcmp(instance.role, "Unpromoted") ||
-			       !strcmp(instance.role, "Slave");
+			       word_is_in(instance.role, "Unpromoted Slave");
 	return instance;
 }
 

@@ -4,9 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
-#include "base/attr.h"
 #include "cli/text.h"
 
 #define UNIT_FILE_BOM "\xef\xbb\xbf"
@@ -62,11 +60,5 @@ void unit_file_value(const char *text, const char *section, const char *key,
 
 bool unit_file_bool_equals(const char *value, bool wanted)
 {
-	static const char *const words[][6] = {{"0", "no", "n", "false", "f", "off"},
-					       {"1", "yes", "y", "true", "t", "on"}};
-
-	for (size_t i = 0; i < ARRAY_SIZE(words[wanted]); i++)
-		if (!strcasecmp(value, words[wanted][i]))
-			return true;
-	return false;
+	return word_is_in_nocase(value, wanted ? "1 yes y true t on" : "0 no n false f off");
 }

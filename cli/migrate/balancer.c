@@ -136,8 +136,8 @@ static void balancer_add_service(struct plan *plan, const char *balancer,
 {
 	const struct ipvs_key *key = &service->service.key;
 	char text[INET_TEXT_MAX];
-	const char *address =
-		key->fwmark ? NULL : plan_sprintf(plan, "%s", inet_host_text(&key->address, text));
+	const char *address = key->fwmark ? NULL :
+					    plan_intern(plan, inet_host_text(&key->address, text));
 
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *real = &service->servers[i];
@@ -295,7 +295,7 @@ static void balancer_add_addresses(struct plan *plan, const char *balancer, cons
 		return;
 	position = plan_sprintf(plan, "%s:1", resource->values[0].value);
 	vip = plan_add_resource(plan, plan_unique_id(plan, "%s-ip", balancer), "ocf:quorate:vip");
-	plan_set_parameter(plan, vip, "ip", plan_intern_buf(plan, &addresses));
+	plan_set_parameter(plan, vip, "ip", checked_text(&addresses));
 	plan_warn(
 		plan, NULL,
 		"%s takes over the service addresses that the given files do not manage, and deletes them from every node except the active one; remove any that belongs to a host (its own address, or one on lo) or to another resource: %s",

@@ -22,7 +22,7 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 
 	for (; *words; words++)
 		buf_addf(&line, " %s", *words);
-	return !plan_first_occurrence(plan, "line", plan_intern_buf(plan, &line));
+	return !plan_first_occurrence(plan, "line", checked_text(&line));
 }
 
 /* ha.cf: the nodes, the failure timeout, ping hosts and automatic failback --------------------- */

@@ -129,9 +129,7 @@ static int migrate_files(struct migration *m)
 	if (plan->error || (!plan->resource_count && !json_object_size(plan->nodes)))
 		return plan->error;
 	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan_find_by_agent(plan, plan->resources[i].agent, NULL) ==
-		    plan->resources[i].id)
-			migrate_load_agent(m, plan->resources[i].agent, crm);
+		migrate_load_agent(m, plan->resources[i].agent, crm);
 	validate_plan(plan, &m->catalog);
 	return commands_print(plan, &m->catalog, crm, &m->commands);
 }

@@ -46,17 +46,10 @@ void plan_release(struct plan *plan)
 	*plan = (struct plan){.strings = NULL};
 }
 
-static const char *plan_intern(struct plan *plan, const char *text)
+const char *plan_intern(struct plan *plan, const char *text)
 {
 	json_add_key(plan->strings, text);
 	return json_object_iter_key(json_object_iter_at(plan->strings, text));
-}
-
-const char *plan_intern_buf(struct plan *plan, const struct buf *buf)
-{
-	if (buf_error(buf))
-		memory_exhausted();
-	return plan_intern(plan, buf->data);
 }
 
 const char *plan_vsprintf(struct plan *plan, const char *format, va_list arguments)

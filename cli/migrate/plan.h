@@ -107,7 +107,7 @@ bool plan_first_occurrence(struct plan *plan, const char *list, const char *text
 const char *plan_sprintf(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
 const char *plan_vsprintf(struct plan *plan, const char *format, va_list arguments)
 	PRINTF_LIKE(2, 0);
-const char *plan_intern_buf(struct plan *plan, const struct buf *buf);
+const char *plan_intern(struct plan *plan, const char *text);
 const char *plan_sanitize(struct plan *plan, const char *text); /* see line_sanitize() */
 const char *plan_join_words(struct plan *plan, const char *list,
 			    const char *word); /* with a space */

@@ -349,7 +349,7 @@ static const char *mysql_conversion_blocker(const struct agent_conversion *chang
 
 	if (change->resource->clone && !change->resource->promotable)
 		return "it is a clone that is not promotable";
-	if (role && (!strcasecmp(role, "Unpromoted") || !strcasecmp(role, "Slave")))
+	if (role && word_is_in_nocase(role, "Unpromoted Slave"))
 		return "its target-role forbids promotion, and a restart would reset that";
 	if (max && strcmp(max, "1"))
 		return "it has more than one primary";
@@ -495,17 +495,6 @@ static void procedure_release(struct migration_procedure *procedure)
 	json_release(&procedure->referenced);
 }
 
-/* Returns an agent's metadata, or NULL. Each agent is run once, even if it is not installed. */
-static const xmlNode *stock_metadata(struct plan *plan, const char *provider, const char *type,
-				     const struct deadline *deadline, struct agent_catalog *catalog)
-{
-	const char *name = plan_sprintf(plan, "ocf:%s:%s", provider, type);
-
-	if (plan_first_occurrence(plan, "agent", name))
-		agent_catalog_load(catalog, name, deadline);
-	return agent_catalog_find(catalog, name);
-}
-
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
 static json_t *referenced_primitives(const struct cib *cib)
 {
@@ -513,10 +502,8 @@ static json_t *referenced_primitives(const struct cib *cib)
 
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		const xmlNode *target = cib_element(cib, xml_get(node, "id-ref"));
-		const char *id = xml_get(xml_enclosing(target, "primitive"), "id");
 
-		if (id)
-			json_add_key(ids, id);
+		json_add_key(ids, xml_get(xml_enclosing(target, "primitive"), "id"));
 	}
 	return ids;
 }
@@ -767,8 +754,10 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 
 		if (!agent)
 			continue;
-		(void)stock_metadata(plan, "quorate", agent->new_type, deadline, catalog);
-		(void)stock_metadata(plan, "heartbeat", agent->old_type, deadline, catalog);
+		agent_catalog_load(catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type),
+				   deadline);
+		agent_catalog_load(catalog, plan_sprintf(plan, "ocf:heartbeat:%s", agent->old_type),
+				   deadline);
 		count++;
 	}
 	if (count > PLAN_RESOURCES_MAX) {
@@ -782,10 +771,9 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 
 		if (!agent)
 			continue;
-		change.old_metadata =
-			stock_metadata(plan, "heartbeat", agent->old_type, deadline, catalog);
-		change.new_metadata =
-			stock_metadata(plan, "quorate", agent->new_type, deadline, catalog);
+		change.old_metadata = agent_metadata_of(catalog, primitive);
+		change.new_metadata = agent_catalog_find(
+			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type));
 		convert_resource(&change, agent, &procedure);
 	}
 	if (buf_error(&procedure.prepare) || buf_error(&procedure.verify) ||

@@ -34,9 +34,7 @@ bool text_lines_next(struct text_lines *lines)
 		lines->count = 0;
 		while (append_physical_line(lines))
 			;
-		if (buf_error(&lines->line))
-			memory_exhausted();
-		rest = lines->line.data;
+		rest = checked_text(&lines->line);
 		while (lines->count < TEXT_WORDS_MAX && (word = strsep(&rest, " \t\r")))
 			if (*word)
 				lines->words[lines->count++] = word;

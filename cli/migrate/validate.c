@@ -28,7 +28,7 @@ static const char *agent_path(struct plan *plan, const char *type)
 
 	if (!command_program_path(plan_sprintf(plan, "../agents/%s", type), built) &&
 	    !access(built, X_OK))
-		return plan_sprintf(plan, "%s", built);
+		return plan_intern(plan, built);
 	return plan_sprintf(plan, "%s/resource.d/quorate/%s", root && *root ? root : "/usr/lib/ocf",
 			    type);
 }

@@ -258,7 +258,7 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 			i++;
 		}
 	}
-	plan_set_parameter(plan, resource, "ip", plan_intern_buf(plan, &addresses));
+	plan_set_parameter(plan, resource, "ip", checked_text(&addresses));
 	if (*device)
 		plan_set_parameter(plan, resource, "nic",
 				   plan_sprintf(plan, "%s%s", device, kind.label));
@@ -290,7 +290,7 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	if (plan->error)
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
-	vrrp_routing_convert(plan, instance, plan_intern_buf(plan, &addresses), resource);
+	vrrp_routing_convert(plan, instance, plan_intern(plan, checked_text(&addresses)), resource);
 	return plan_top_id(resource);
 }
 
@@ -299,7 +299,7 @@ static const char *address_key(struct plan *plan, const json_t *line)
 	AUTO_FREE char *words =
 		check_allocation(json_dumps(json_object_get(line, "words"), JSON_COMPACT));
 
-	return plan_sprintf(plan, "%s", words);
+	return plan_intern(plan, words);
 }
 
 /* Returns a new object with the first line for each address_key(). */

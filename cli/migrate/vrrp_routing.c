@@ -293,7 +293,7 @@ static const char *translate_block(struct plan *plan, const json_t *instance,
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
 	}
-	return plan_intern_buf(plan, &list);
+	return plan_intern(plan, checked_text(&list));
 }
 
 void vrrp_routing_convert(struct plan *plan, const json_t *instance, const char *addresses,

@@ -16,6 +16,7 @@
 #include "base/num.h"
 #include "base/shell.h"
 #include "cli/json_members.h"
+#include "cli/memory.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
@@ -116,7 +117,7 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 			plan, line,
 			"%s contains special characters, which are now quoted; keepalived 2 passes them to the program as text, but keepalived 1 let a shell expand them",
 			keyword);
-		command = plan_intern_buf(plan, &quoted);
+		command = plan_intern(plan, checked_text(&quoted));
 		break;
 	case SCRIPT_PLAIN:
 		break;
@@ -253,8 +254,7 @@ static void track_set_poll_command(struct track_conversion *track, const char *f
 
 	buf_adds(&command, format);
 	shell_quote(&command, argument);
-	track_set_command(track, plan_intern_buf(track->plan, &command), TRACK_INTERVAL_MS,
-			  10 * TRACK_INTERVAL_MS);
+	track_set_command(track, checked_text(&command), TRACK_INTERVAL_MS, 10 * TRACK_INTERVAL_MS);
 }
 
 static const char *track_device(struct track_conversion *track, const char *name)

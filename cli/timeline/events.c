@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <time.h>
 
 #include "base/line.h"
@@ -370,17 +369,13 @@ static bool parse_operation_key(const char *key, struct event *event, char task[
 	return strcmp(interval, "_0") || strcmp(task, "monitor");
 }
 
-/* Takes the first word of a result. A cancelled monitor and a degraded result are not failures. */
-static bool result_is_failure(const char *result)
-{
-	return !strcasecmp(result, "error") || !strcasecmp(result, "not") ||
-	       !strcasecmp(result, "timed") || !strcasecmp(result, "failed");
-}
-
-/* Pacemaker 2 writes "ok", Pacemaker 3 "OK". */
+/*
+ * Takes the first word of a result; Pacemaker 2 writes "ok", Pacemaker 3 "OK". A cancelled monitor and a
+ * degraded result are not failures.
+ */
 static bool classify_result(const char *task, const char *result, struct event *event)
 {
-	const bool succeeded = !strcasecmp(result, "ok") || !strcasecmp(result, "promoted");
+	const bool succeeded = word_is_in_nocase(result, "ok promoted");
 
 	if (!strcmp(task, "start"))
 		event->kind = succeeded ? EVENT_STARTED : EVENT_START_FAILED;
@@ -388,7 +383,7 @@ static bool classify_result(const char *task, const char *result, struct event *
 		event->kind = succeeded ? EVENT_PROMOTED : EVENT_PROMOTE_FAILED;
 	else if (!strcmp(task, "monitor") && succeeded)
 		event->kind = EVENT_MONITOR_OK;
-	else if (!strcmp(task, "monitor") && result_is_failure(result))
+	else if (!strcmp(task, "monitor") && word_is_in_nocase(result, "error not timed failed"))
 		event->kind = EVENT_MONITOR_FAILED;
 	else
 		return false;

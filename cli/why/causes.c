@@ -311,8 +311,7 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 
 	if (!strcasecmp(role, "Stopped"))
 		cause_report_option(diagnosis, "is disabled", pair);
-	else if (diagnosis->promotion &&
-		 (!strcasecmp(role, "Unpromoted") || !strcasecmp(role, "Slave")))
+	else if (diagnosis->promotion && word_is_in_nocase(role, "Unpromoted Slave"))
 		cause_report_option(diagnosis, "cannot be promoted", pair);
 	else
 		return false;
