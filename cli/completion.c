@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/completion.h"
+/* Shell completion of names from the running cluster. Without a cluster there are no candidates. */
 
 #include "base/deadline.h"
 #include "cli/cluster/program.h"
 #include "cli/cluster/xml.h"
+#include "cli/subcommands.h"
 #include "cli/text.h"
 
 #define COMPLETION_TIMEOUT_MS 3000

@@ -232,14 +232,7 @@ const json_t *find_node_status(const json_t *status, const xmlNode *node)
 	return daemon_status_node(status, xml_attr(node, "name"));
 }
 
-PRINTF_LIKE(2, 3) static void add_problem(json_t *problems, const char *format, ...)
-{
-	va_list arguments;
-
-	va_start(arguments, format);
-	json_append(problems, json_vsprintf(format, arguments));
-	va_end(arguments);
-}
+#define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
 
 /*
  * Adds the problems in the per-node reports, which the local mysql or rsync daemon collects from

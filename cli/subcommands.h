@@ -12,6 +12,9 @@
 extern const struct command check_command, metrics_command, migrate_command, status_command,
 	switchover_command, timeline_command, why_command;
 
+/* Complete the names of the running cluster's nodes and resources. */
+command_completer completion_nodes, completion_resources;
+
 /* Implements command_program.usage_error. With --nagios, the usual exit status would mean CRITICAL. */
 int status_usage_error(const struct command_line *line, char **argv, const char *reason);
 

@@ -10,15 +10,12 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/check/report.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/cib_load.h"
 #include "cli/cluster/corosync_conf.h"
 #include "cli/cluster/program.h"
 #include "cli/cluster/saved.h"
-#include "cli/completion.h"
 #include "cli/host/host.h"
-#include "cli/outcome.h"
 #include "cli/subcommands.h"
 
 #define CHECK_TIMEOUT_MS 60000
@@ -81,7 +78,7 @@ static int check_read_input(const struct command_line *line, struct check_input 
 		r = corosync_load_file(corosync, fault, &input->corosync);
 	if (!r && !file) {
 		if (!corosync)
-			(void)corosync_load(&input->deadline, NULL, &input->corosync);
+			corosync_load(&input->deadline, &input->corosync);
 		local_node_name(&input->deadline, self);
 		if (node && strcmp(node, self) != 0)
 			r = read_remote_facts(node, input, fault);

@@ -85,7 +85,7 @@ static void cold_start_print(const struct cib *cib, const struct new_order *orde
 
 	buf_adds(text,
 		 "<cib admin_epoch='0' epoch='1' num_updates='0' have-quorum='1' validate-with=\"");
-	xml_escape(text, xml_get_or(xmlDocGetRootElement(cib->document), "validate-with", "none"));
+	xml_escape(text, xml_get_or(cib->root, "validate-with", "none"));
 	buf_adds(
 		text,
 		"\"><configuration><crm_config><cluster_property_set id='quorate.options'><nvpair id='quorate.fencing' name='stonith-enabled' value='false'/><nvpair id='quorate.probes' name='enable-startup-probes' value='false'/></cluster_property_set></crm_config><nodes>");

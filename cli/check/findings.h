@@ -8,12 +8,15 @@
  */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 
 #include "base/attr.h"
 #include "base/buf.h"
 #include "cli/cluster/cib.h"
+
+struct record;
 
 /* The order in which fixes are suggested. Those that remove a protection carry a warning. */
 enum fix_kind {
@@ -114,3 +117,16 @@ void findings_suggest_deletion(struct findings *findings, const xmlNode *element
 void findings_release(struct findings *findings);
 
 #define AUTO_FINDINGS CLEANUP(findings_release)
+
+/* Append each finding with its remedy, and the closing lines. not_examined may be NULL. */
+void report_findings(const struct findings *findings, struct buf *text);
+void report_total(size_t count, const char *not_examined, struct buf *text);
+
+/* Returns a new array of the findings. */
+json_t *findings_to_json(const struct findings *findings);
+
+/* The output of `quorate check`. The Corosync settings, which may be empty, give the detection time. */
+void report_text(const struct findings *findings, const struct record *corosync, struct buf *text);
+
+/* Returns 0 or -ENOMEM. */
+int report_json(const struct findings *findings, const struct record *corosync, struct buf *text);

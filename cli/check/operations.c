@@ -16,8 +16,6 @@
 #include "ocf/recovery.h"
 #include "text/json.h"
 
-#define DEFAULT_OP_TIMEOUT "20s" /* Pacemaker's default */
-
 /* Returns "Promoted" for an operation of that role, otherwise NULL. */
 static const char *operation_role(const xmlNode *op)
 {

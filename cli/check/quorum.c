@@ -13,8 +13,6 @@
 
 #define SLOW_DETECTION_THRESHOLD_MS 15000
 
-#define COROSYNC_CONF_PATH "/etc/corosync/corosync.conf"
-
 static bool quorum_option_enabled(const struct check_input *input, const char *option)
 {
 	return corosync_get_number(&input->corosync, option, 0) != 0;

@@ -29,7 +29,7 @@ static void pacemaker_verify(struct check_input *input)
 	AUTO_CLOSE int file = -1;
 	int r;
 
-	xml_print(xmlDocGetRootElement(input->cib.document), is_status_entry, NULL, &text);
+	xml_print(input->cib.root, is_status_entry, NULL, &text);
 	file = program_temp_file(&text, &fault, path);
 	r = file < 0 ? file : program_run(&call, &input->deadline, &fault, NULL);
 	if (r && r != -EIO && !input->pacemaker_fault.kind)

@@ -26,7 +26,7 @@ const xmlNode *cib_node(const struct cib *cib, const char *name)
 
 const char *cib_promoted_role(const struct cib *cib)
 {
-	const char *schema = xml_attr(xmlDocGetRootElement(cib->document), "validate-with");
+	const char *schema = xml_attr(cib->root, "validate-with");
 	const bool old = strstr(schema, "pacemaker-") && strverscmp(schema, "pacemaker-3.7") < 0;
 
 	return old ? "Master" : "Promoted";
@@ -422,14 +422,13 @@ static int cib_build_index(struct cib *cib)
 int cib_parse(const char *text, size_t length, struct fault *fault, struct cib *ret_cib)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
-	const xmlNode *root;
 	int r = xml_parse("the CIB", text, length, fault, &cib.document);
 
 	if (r)
 		return r;
-	root = xmlDocGetRootElement(cib.document);
-	cib.configuration = xml_is(root, "cib") ? xml_first(root, "configuration") : NULL;
-	cib.status = xml_first(root, "status");
+	cib.root = cib.root;
+	cib.configuration = xml_is(cib.root, "cib") ? xml_first(cib.root, "configuration") : NULL;
+	cib.status = xml_first(cib.root, "status");
 	if (!cib.configuration)
 		return fault_set(
 			fault, FAULT_GENERIC, -EBADMSG,

@@ -16,6 +16,7 @@
 #include "cli/cluster/xml.h"
 
 #define CIB_INFINITY 1000000L
+#define DEFAULT_OP_TIMEOUT "20s" /* Pacemaker's default for an operation */
 
 struct cib_resource {
 	const char *id;
@@ -34,8 +35,8 @@ enum cib_tool_support {
 
 struct cib {
 	xmlDoc *document;
-	const xmlNode *configuration, *status; /* status may be NULL */
-	struct cib_resource *resources;	       /* the primitives; owned */
+	const xmlNode *root, *configuration, *status; /* status may be NULL */
+	struct cib_resource *resources;		      /* the primitives; owned */
 	size_t count;
 	const xmlNode **elements; /* all elements that define an id; owned */
 	size_t element_count;

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -46,23 +47,18 @@ struct limit {
 
 struct cib_size {
 	const struct cib *cib;
-	long long *
-		members; /* by cib_element_index(): the resources that a tag or template stands for */
+	long long *members; /* by cib_element_index(): the resources of a tag or template */
 	long long elements, nodes, instances, largest_resource, constraint_pairs, results;
 };
-
-static long long larger_of(long long a, long long b)
-{
-	return a > b ? a : b;
-}
 
 static long long bundle_replicas(const xmlNode *bundle)
 {
 	long long replicas = 1;
 
 	XML_EACH(container, bundle, NULL)
-		replicas = larger_of(replicas, cib_parse_score(xml_get_or(
-						       container, "replicas",
+		replicas =
+			MAX(replicas,
+			    cib_parse_score(xml_get_or(container, "replicas",
 						       xml_get_or(container, "promoted-max",
 								  xml_get(container, "masters")))));
 	return replicas;
@@ -77,9 +73,8 @@ static long long clone_max(const struct cib_size *size, const xmlNode *clone)
 	XML_EACH(set, clone, "meta_attributes")
 		XML_EACH(other, cib_resolve_id_ref(size->cib, set), "nvpair")
 			if (xml_attr_equals(other, "name", "clone-max"))
-				copies =
-					larger_of(copies, cib_parse_score(xml_get(other, "value")));
-	return larger_of(copies, 1);
+				copies = MAX(copies, cib_parse_score(xml_get(other, "value")));
+	return MAX(copies, 1);
 }
 
 static void size_add_resources(struct cib_size *size)
@@ -93,9 +88,9 @@ static void size_add_resources(struct cib_size *size)
 		else if (xml_is(top, "clone") || xml_is(top, "master"))
 			primitives *= clone_max(size, top);
 		size->instances += primitives;
-		size->largest_resource =
-			larger_of(size->largest_resource,
-				  xml_is(top, "bundle") ? bundle_replicas(top) : primitives);
+		size->largest_resource = MAX(size->largest_resource, xml_is(top, "bundle") ?
+									     bundle_replicas(top) :
+									     primitives);
 	}
 }
 
@@ -105,14 +100,13 @@ static void size_add_history(struct cib_size *size)
 	XML_EACH(node, size->cib->status, "node_state") {
 		size->results +=
 			(long long)(xml_count(node, "lrm_rsc_op") + xml_count(node, "nvpair"));
-		size->instances =
-			larger_of(size->instances, (long long)xml_count(node, "lrm_resource"));
+		size->instances = MAX(size->instances, (long long)xml_count(node, "lrm_resource"));
 	}
 }
 
 static long long count_members(const struct cib_size *size, const char *id)
 {
-	return larger_of(size->members[cib_element_index(size->cib, id)], 1);
+	return MAX(size->members[cib_element_index(size->cib, id)], 1);
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
@@ -133,7 +127,7 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 
 		XML_EACH(member, set, "resource_ref")
 			members += count_members(size, xml_get(member, "id"));
-		pairs += members * larger_of(previous, 1);
+		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
 		    (xml_is(constraint, "rsc_colocation") &&
@@ -166,9 +160,9 @@ static void measure_cib(struct cib_size *size)
 	size->members[cib->element_count] = 0;
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		size->nodes += !xml_attr_equals(node, "type", "remote");
-	size->nodes = larger_of(larger_of(size->nodes + remote,
-					  (long long)xml_count(cib_section(cib, "nodes"), "node")),
-				(long long)xml_count(cib->status, "node_state"));
+	size->nodes = MAX(MAX(size->nodes + remote,
+			      (long long)xml_count(cib_section(cib, "nodes"), "node")),
+			  (long long)xml_count(cib->status, "node_state"));
 	size_add_resources(size);
 	size_add_history(size);
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)

@@ -19,7 +19,6 @@
 #define DEFAULT_QDEVICE_TIMEOUT_MS 30000 /* quorum.device.sync_timeout */
 #define COROSYNC_NAME_MAX 256
 #define COROSYNC_CONF_SIZE_MAX (1U << 20)
-#define COROSYNC_CONF_PATH "/etc/corosync/corosync.conf"
 
 /* Strips leading and trailing white space, in place. */
 static char *corosync_trim(char *text)
@@ -199,12 +198,13 @@ int corosync_load_file(const char *file, struct fault *fault, struct record *set
 		   0;
 }
 
-int corosync_load(const struct deadline *deadline, struct fault *fault, struct record *settings)
+void corosync_load(const struct deadline *deadline, struct record *settings)
 {
 	static const char *const argv[] = {"corosync-cmapctl", NULL};
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (program_read_output(argv, deadline, fault, &text))
-		return corosync_load_file(COROSYNC_CONF_PATH, fault, settings);
-	return corosync_parse_cmap(text.data, settings);
+	if (program_read_output(argv, deadline, NULL, &text))
+		(void)corosync_load_file(COROSYNC_CONF_PATH, NULL, settings);
+	else
+		(void)corosync_parse_cmap(text.data, settings);
 }

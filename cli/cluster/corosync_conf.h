@@ -14,8 +14,12 @@
 struct deadline;
 struct fault;
 
-/* Read Corosync's active settings, or its file if it is not running. Return 0, or -errno with a fault. */
-int corosync_load(const struct deadline *deadline, struct fault *fault, struct record *settings);
+#define COROSYNC_CONF_PATH "/etc/corosync/corosync.conf"
+
+/* Reads Corosync's active settings, or its file if it is not running. Ignores errors. */
+void corosync_load(const struct deadline *deadline, struct record *settings);
+
+/* Returns 0, or -errno with the fault set. */
 int corosync_load_file(const char *file, struct fault *fault, struct record *settings);
 
 /* Appends the settings of corosync.conf. Other lines are ignored. Returns 0 or -ENOMEM. */

@@ -10,16 +10,10 @@
 #include "cli/cluster/program.h"
 #include "cli/cluster/schedule.h"
 #include "cli/text.h"
+#include "ocf/exit.h"
 
 /* Every Pacemaker 2 supports this one. Below it, fail counts of individual operations are ignored. */
 #define SAVED_FEATURE_SET "3.0.14"
-
-enum {
-	EXIT_NOT_RUNNING = 7,
-	EXIT_PROMOTED = 8,
-	EXIT_DEGRADED = 190,
-	EXIT_DEGRADED_PROMOTED = 191,
-};
 
 static void set_bool_attribute(const xmlNode *element, const char *name, bool value)
 {
@@ -54,7 +48,6 @@ static bool saved_version_is_supported(const xmlNode *root, const struct deadlin
 
 void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
 {
-	xmlNode *root = xmlDocGetRootElement(cib->document);
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 
 	XML_EACH(node, cib->status, "node_state") {
@@ -69,13 +62,14 @@ void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
 	if (program_find("crm_mon", NULL, 0) || program_find("crm_simulate", NULL, 0) ||
 	    program_find("crm_verify", NULL, 0))
 		return;
-	if (saved_version_is_supported(root, deadline)) {
+	if (saved_version_is_supported(cib->root, deadline)) {
 		cib->support = CIB_SUPPORTED;
 		return;
 	}
-	xml_set(root, "validate-with", "none");
-	xml_set(root, "crm_feature_set", SAVED_FEATURE_SET);
-	if (saved_version_is_supported(root, deadline) && !state_read(cib, deadline, NULL, &state))
+	xml_set(cib->root, "validate-with", "none");
+	xml_set(cib->root, "crm_feature_set", SAVED_FEATURE_SET);
+	if (saved_version_is_supported(cib->root, deadline) &&
+	    !state_read(cib, deadline, NULL, &state))
 		cib->support = CIB_NEWER_THAN_TOOLS;
 }
 
@@ -116,11 +110,11 @@ static bool operation_has_failed(const xmlNode *operation)
 {
 	const long code = xml_number(operation, "rc-code");
 
-	if (code == EXIT_NOT_RUNNING)
+	if (code == OCF_NOT_RUNNING)
 		return !xml_attr_equals(operation, "operation", "monitor") ||
 		       xml_number(operation, "interval");
-	return code && code != EXIT_PROMOTED && code != EXIT_DEGRADED &&
-	       code != EXIT_DEGRADED_PROMOTED;
+	return code && code != OCF_RUNNING_PROMOTED && code != OCF_DEGRADED &&
+	       code != OCF_DEGRADED_PROMOTED;
 }
 
 static void saved_add_failure(const struct crm_mon_document *to, const char *id, const char *node,
@@ -162,12 +156,12 @@ static void saved_add_history(const struct crm_mon_document *to, const char *nod
 	}
 	code = xml_number(last, "rc-code");
 	if (!last || (!operation_has_failed(last) &&
-		      (code == EXIT_NOT_RUNNING || xml_attr_equals(last, "operation", "stop") ||
+		      (code == OCF_NOT_RUNNING || xml_attr_equals(last, "operation", "stop") ||
 		       xml_attr_equals(last, "operation", "migrate_to"))))
 		return;
 	instance = saved_add_instance(to, resource);
 	xml_set(instance, "role",
-		code == EXIT_PROMOTED || code == EXIT_DEGRADED_PROMOTED ||
+		code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED ||
 				xml_attr_equals(last, "operation", "promote") ?
 			"Promoted" :
 			"Started");

@@ -324,7 +324,7 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 	int r;
 
 	if (cib) {
-		xml_print(xmlDocGetRootElement(cib->document), NULL, NULL, &input);
+		xml_print(cib->root, NULL, NULL, &input);
 		file = program_temp_file(&input, fault, path);
 		if (file < 0)
 			return file;

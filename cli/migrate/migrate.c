@@ -21,7 +21,6 @@
 #include "cli/migrate/plan.h"
 #include "cli/migrate/stock.h"
 #include "cli/migrate/validate.h"
-#include "cli/outcome.h"
 #include "cli/subcommands.h"
 #include "cli/text.h"
 

@@ -52,8 +52,6 @@ struct stock_agent {
 
 /* The patch for one resource ------------------------------------------------------------------- */
 
-#define DEFAULT_OP_TIMEOUT "20s" /* Pacemaker's default for an operation */
-
 /* Adds a warning that starts with the resource's id. */
 PRINTF_LIKE(2, 3)
 static void stock_warn(const struct agent_conversion *change, const char *format, ...)

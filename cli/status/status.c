@@ -16,7 +16,6 @@
 #include "cli/daemons.h"
 #include "cli/fencing/fencing.h"
 #include "cli/json_members.h"
-#include "cli/outcome.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"

@@ -117,7 +117,7 @@ static int placement_print(const struct cib *cib, const struct placement_change 
 	AUTO_CIB struct cib copy = CIB_INIT;
 	int r;
 
-	xml_print(xmlDocGetRootElement(cib->document), placement_omits_element, change, text);
+	xml_print(cib->root, placement_omits_element, change, text);
 	if (!change->add)
 		return 0;
 	r = cib_parse(text->data, text->length, fault, &copy);

@@ -9,7 +9,6 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "cli/cluster/program.h"
-#include "cli/outcome.h"
 #include "cli/subcommands.h"
 #include "cli/timeline/failovers.h"
 #include "cli/timeline/logs.h"

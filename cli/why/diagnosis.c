@@ -20,7 +20,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 	if (!r && tools && !evidence->schedule.document) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		xml_print(xmlDocGetRootElement(cib->document), NULL, NULL, &text);
+		xml_print(cib->root, NULL, NULL, &text);
 		r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
 	}
 	if (r)
@@ -66,9 +66,7 @@ void evidence_release(struct evidence *evidence)
  */
 bool evidence_lacks_quorum(const struct evidence *evidence)
 {
-	const xmlNode *root = xmlDocGetRootElement(evidence->cib->document);
-
-	return !cib_parse_bool(xml_get(root, "have-quorum"),
+	return !cib_parse_bool(xml_get(evidence->cib->root, "have-quorum"),
 			       evidence->cib->support == CIB_NO_TOOLS) &&
 	       !xml_attr_equals(evidence->state.options, "no-quorum-policy", "ignore");
 }

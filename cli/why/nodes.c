@@ -3,14 +3,9 @@
 #include "cli/why/nodes.h"
 
 #include <string.h>
-#include "cli/text.h"
 
-/* After OCF exit codes 2 to 5 Pacemaker does not retry on the same node, and after 6 on any node. */
-enum {
-	EXIT_INVALID_PARAMETER = 2,
-	EXIT_NOT_INSTALLED = 5,
-	EXIT_NOT_CONFIGURED = 6,
-};
+#include "cli/text.h"
+#include "ocf/exit.h"
 
 static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *node,
 			      struct reason *exclusion)
@@ -104,6 +99,7 @@ static const xmlNode *find_fail_count(const struct diagnosis *diagnosis, const c
 	return history;
 }
 
+/* After OCF exit codes 2 to 5 Pacemaker does not retry on the same node, and after 6 on any node. */
 static bool excluded_by_failure(const struct diagnosis *diagnosis, struct reason *exclusion)
 {
 	const xmlNode *failure = state_failure(diagnosis->state, diagnosis->id, exclusion->node);
@@ -111,7 +107,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis, struct reason
 	const long code = cib_parse_score(xml_get(failure, "exitcode"));
 	const long count = cib_parse_score(xml_get(history, "fail-count"));
 	const long threshold = cib_parse_score(xml_get(history, "migration-threshold"));
-	const bool hard = code >= EXIT_INVALID_PARAMETER && code <= EXIT_NOT_INSTALLED;
+	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_INSTALLED;
 
 	if (!hard && (threshold <= 0 || count < threshold))
 		return false;
@@ -144,7 +140,7 @@ const xmlNode *find_rejected_probe(const xmlNode *history)
 
 		if (xml_attr_equals(operation, "operation", "monitor") &&
 		    xml_attr_equals(operation, "interval", "0") &&
-		    (code == EXIT_INVALID_PARAMETER || code == EXIT_NOT_INSTALLED))
+		    (code == OCF_ERR_ARGS || code == OCF_ERR_INSTALLED))
 			return operation;
 	}
 	return NULL;
@@ -155,7 +151,7 @@ void describe_probe_failure(const xmlNode *probe, struct buf *reason)
 	if (*xml_attr(probe, "exit-reason"))
 		state_unescape(xml_get(probe, "exit-reason"), reason);
 	else
-		buf_adds(reason, cib_parse_score(xml_get(probe, "rc-code")) == EXIT_NOT_INSTALLED ?
+		buf_adds(reason, cib_parse_score(xml_get(probe, "rc-code")) == OCF_ERR_INSTALLED ?
 					 "not installed" :
 					 "invalid parameter");
 }
@@ -321,7 +317,7 @@ bool diagnose_not_configured(const struct diagnosis *diagnosis)
 		const xmlNode *failure = state_failure(diagnosis->state, diagnosis->id, name);
 		AUTO_BUF struct buf reason = BUF_INIT;
 
-		if (cib_parse_score(xml_get(failure, "exitcode")) != EXIT_NOT_CONFIGURED)
+		if (cib_parse_score(xml_get(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
 		state_failure_reason(failure, &reason);
 		findings_add(

@@ -148,7 +148,7 @@ void print_fixed_cib(const struct diagnosis *diagnosis, struct buf *text)
 	/* Without a scope, everything is printed. */
 	if (scope_needs_capacity(&fix_filter.scope))
 		scope_release(&fix_filter.scope);
-	xml_print(xmlDocGetRootElement(cib->document), fix_omits_element, &fix_filter, text);
+	xml_print(cib->root, fix_omits_element, &fix_filter, text);
 	scope_release(&fix_filter.scope);
 }
 
@@ -260,7 +260,7 @@ static bool trial_is_in_scope(const struct simulation_trial *trial, const xmlNod
 /* Sorts the candidates by rank, by counting. */
 static void trial_collect_candidates(struct simulation_trial *trial)
 {
-	const xmlNode *root = xmlDocGetRootElement(trial->diagnosis->cib->document);
+	const xmlNode *root = trial->diagnosis->cib->root;
 	size_t next[RANK_NONE + 1] = {0};
 
 	for (int pass = 0; pass < 2; pass++) {
@@ -317,7 +317,7 @@ static bool trial_run(struct simulation_trial *trial, size_t omitted, struct sch
 	if (deadline_passed(evidence->deadline))
 		return false;
 	trial->omitted = omitted;
-	xml_print(xmlDocGetRootElement(evidence->cib->document), trial_omits_element, trial, &text);
+	xml_print(evidence->cib->root, trial_omits_element, trial, &text);
 	return !schedule_run(&text, evidence->deadline, NULL, schedule) &&
 	       trial_succeeded(trial, schedule);
 }

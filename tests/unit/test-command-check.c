@@ -15,7 +15,6 @@
 
 #include "base/fault.h"
 #include "base/file.h"
-#include "cli/check/report.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/corosync_conf.h"
 #include "cli/host/host.h"
