@@ -25,18 +25,16 @@
 static int check_read_cib(const char *file, struct check_input *input, struct findings *findings,
 			  struct fault *fault)
 {
-	struct fault stopped = FAULT_INIT;
 	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->now);
 
 	if (r != -ENOTCONN || file ||
-	    cib_load(ON_DISK_CIB_PATH, &input->deadline, &stopped, &input->cib, &input->now))
+	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->now))
 		return r;
 	findings->rule = "cluster-stopped";
 	findings_add(
 		findings,
 		"Pacemaker is not running on this node; checking its last saved configuration");
-	findings_add_pcs_fix(findings, "pcs cluster start");
-	findings_add_crm_fix(findings, "crm cluster start");
+	findings_add_fix(findings, findings->crm ? "crm cluster start" : "pcs cluster start");
 	return 0;
 }
 
@@ -97,8 +95,7 @@ static int check_read_input(const struct command_line *line, struct check_input 
 static int check_run(const struct command_line *line)
 {
 	CLEANUP(check_input_release)
-	struct check_input input = {.deadline = deadline_in(CHECK_TIMEOUT_MS),
-				    .verify_messages = BUF_INIT};
+	struct check_input input = {.deadline = deadline_in(CHECK_TIMEOUT_MS)};
 	const bool json = command_flag(line, "json"), facts = command_flag(line, "facts");
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;

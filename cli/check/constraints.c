@@ -11,6 +11,7 @@
 #include "cli/cluster/schedule.h"
 #include "cli/cluster/state.h"
 #include "cli/memory.h"
+#include "cli/text.h"
 
 enum new_order_verdict {
 	NEW_ORDER_UNTESTED, /* the scheduler could not be run */
@@ -36,9 +37,7 @@ static bool cold_start_omits_element(const xmlNode *element, const void *context
 {
 	return xml_is(element, "rsc_location") || xml_is(element, "rsc_ticket") ||
 	       (xml_is(element->parent, "meta_attributes") &&
-		(xml_attr_equals(element, "name", "target-role") ||
-		 xml_attr_equals(element, "name", "is-managed") ||
-		 xml_attr_equals(element, "name", "maintenance")));
+		word_is_in(xml_attr(element, "name"), "target-role is-managed maintenance"));
 }
 
 static void cold_start_print_status(const struct cib *cib, struct buf *text)
@@ -368,8 +367,7 @@ static void rule_clone_not_interleaved(const struct check_input *input, struct f
 			findings,
 			"%s is ordered after %s but is not interleaved: when a node rejoins, it restarts on the other nodes",
 			xml_get(then, "id"), xml_get(first, "id"));
-		fixes_add_setting(last_finding_fixes(findings), then, "meta_attributes",
-				  "interleave", "true");
+		findings_suggest_meta(findings, then, "interleave", "true");
 	}
 }
 

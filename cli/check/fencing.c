@@ -37,12 +37,11 @@ static void rule_fence_device_missing(const struct check_input *input, struct fi
 	findings_add(
 		findings,
 		"no fence device is configured: a failed node cannot be fenced, and with fencing enabled Pacemaker starts no resources");
-	findings_add_pcs_fix(
+	findings_add_fix(
 		findings,
-		"pcs stonith create FENCE-NAME AGENT ip=ADDRESS username=USER password_file=FILE pcmk_host_list=NODE");
-	findings_add_crm_fix(
-		findings,
-		"crm configure primitive FENCE-NAME stonith:AGENT params ip=ADDRESS username=USER password_file=FILE pcmk_host_list=NODE");
+		findings->crm ?
+			"crm configure primitive FENCE-NAME stonith:AGENT params ip=ADDRESS username=USER password_file=FILE pcmk_host_list=NODE" :
+			"pcs stonith create FENCE-NAME AGENT ip=ADDRESS username=USER password_file=FILE pcmk_host_list=NODE");
 }
 
 static void rule_fencing_off(const struct check_input *input, struct findings *findings)
@@ -54,19 +53,18 @@ static void rule_fencing_off(const struct check_input *input, struct findings *f
 	findings_add(
 		findings,
 		"fencing is disabled: the resources of an unresponsive node are started elsewhere while they may still be running on it");
-	fixes_add_update(last_finding_fixes(findings), pair, "true");
+	findings_suggest_update(findings, pair, "true");
 }
 
 static void rule_fence_device_failed(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
-	const xmlNode *failure = NULL;
+	const struct cluster_state *state = &check->input->state;
+	const xmlNode *failure = device->fence_device ? state_failure(state, device->id, NULL) :
+							NULL;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	if (device->fence_device &&
-	    !state_is_serving(state_resource(&check->input->state, device->id)))
-		failure = state_failure(&check->input->state, device->id, NULL);
-	if (!failure)
+	if (!failure || state_is_serving(state_resource(state, device->id)))
 		return;
 	state_failure_reason(failure, &reason);
 	findings_add(check->findings, "fence device %s failed on %s: %s", device->id,
@@ -114,8 +112,7 @@ static void rule_fence_device_banned(const struct resource_check *check)
 	findings_add(check->findings,
 		     "fence device %s is banned from every node and cannot be used", device->id);
 	location = xml_enclosing(cib_element(check->cib, xml_get(ban, "id")), "rsc_location");
-	if (location)
-		findings_suggest_deletion(check->findings, location);
+	findings_suggest_deletion(check->findings, location);
 }
 
 static void rule_fence_level_invalid(const struct check_input *input, struct findings *findings)
@@ -195,12 +192,11 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 			findings,
 			"no fence device lists %s in pcmk_host_list or pcmk_host_map: the node cannot be fenced",
 			name);
-		findings_add_pcs_fix(findings,
-				     "pcs stonith create fence-%s %s pcmk_host_list=%s PARAMETERS",
-				     name, example->type, name);
-		findings_add_crm_fix(
+		findings_add_fix(
 			findings,
-			"crm configure primitive fence-%s stonith:%s params pcmk_host_list=%s PARAMETERS",
+			findings->crm ?
+				"crm configure primitive fence-%s stonith:%s params pcmk_host_list=%s PARAMETERS" :
+				"pcs stonith create fence-%s %s pcmk_host_list=%s PARAMETERS",
 			name, example->type, name);
 	}
 }
@@ -288,14 +284,15 @@ static void rule_fence_machine_shared(const struct check_input *input, struct fi
 		findings_append(findings,
 				"for %s: one of them would count as fenced while it is running",
 				other->node);
-		if (fencing_ignores_plug(device))
-			findings_append(
-				findings,
-				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip");
-		else
-			findings_append(findings, "; correct plug or pcmk_host_map");
-		findings_add_pcs_fix(findings, "pcs stonith update %s PARAMETERS", device->id.data);
-		findings_add_crm_fix(findings, "crm configure edit %s", device->id.data);
+		findings_append(
+			findings,
+			fencing_ignores_plug(device) ?
+				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip" :
+				"; correct plug or pcmk_host_map");
+		findings_add_fix(findings,
+				 findings->crm ? "crm configure edit %s" :
+						 "pcs stonith update %s PARAMETERS",
+				 device->id.data);
 	}
 }
 

@@ -245,7 +245,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	fixes_insert(fixes, fix_kind_of(element), checked_text(&command));
 }
 
-void fixes_add_update(struct fixes *fixes, const xmlNode *pair, const char *value)
+void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value)
 {
 	AUTO_BUF struct buf command = BUF_INIT, escaped = BUF_INIT;
 
@@ -254,23 +254,22 @@ void fixes_add_update(struct fixes *fixes, const xmlNode *pair, const char *valu
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr(pair, "id"), escaped.data);
-	fixes_insert(fixes, fix_kind_of(pair), checked_text(&command));
+	fixes_insert(last_finding_fixes(findings), fix_kind_of(pair), checked_text(&command));
 }
 
-void fixes_add_setting(struct fixes *fixes, const xmlNode *resource, const char *set,
-		       const char *name, const char *value)
+void findings_suggest_setting(struct findings *findings, bool meta, const xmlNode *resource,
+			      const char *name, const char *value)
 {
-	XML_EACH(own, resource, set)
+	XML_EACH(own, resource, meta ? "meta_attributes" : "instance_attributes")
 		XML_EACH(pair, own, "nvpair")
 			if (xml_attr_equals(pair, "name", name) && xml_get(pair, "id")) {
-				fixes_add_update(fixes, pair, value);
+				findings_suggest_update(findings, pair, value);
 				return;
 			}
-	fixes_add(
-		fixes, FIX_OTHER,
-		strcmp(set, "meta_attributes") ?
-			"crm_resource --resource %s --set-parameter %s --parameter-value %s" :
-			"crm_resource --resource %s --meta --set-parameter %s --parameter-value %s",
+	findings_add_fix(
+		findings,
+		meta ? "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s" :
+		       "crm_resource --resource %s --set-parameter %s --parameter-value %s",
 		xml_attr(resource, "id"), name, value);
 }
 
@@ -320,19 +319,6 @@ struct fixes *last_finding_fixes(struct findings *findings)
 	return &findings->items[findings->count - 1].remedy;
 }
 
-void findings_add_tool_fix(struct findings *findings, bool crm, const char *format, ...)
-{
-	AUTO_BUF struct buf command = BUF_INIT;
-	va_list arguments;
-
-	if (findings->crm != crm)
-		return;
-	va_start(arguments, format);
-	shell_vformat(&command, format, arguments);
-	va_end(arguments);
-	fixes_insert(last_finding_fixes(findings), FIX_OTHER, checked_text(&command));
-}
-
 void findings_suggest_deletion(struct findings *findings, const xmlNode *element)
 {
 	fixes_add_deletion(last_finding_fixes(findings), element);
@@ -375,11 +361,6 @@ void report_total(size_t count, const char *not_examined, struct buf *text)
 		buf_addf(text, "%s\n", not_examined);
 }
 
-static double detection_seconds(const struct corosync_timeouts *timeouts)
-{
-	return (double)(timeouts->token + timeouts->consensus) / 1000;
-}
-
 void report_text(const struct findings *findings, const struct record *corosync, struct buf *text)
 {
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
@@ -389,7 +370,8 @@ void report_text(const struct findings *findings, const struct record *corosync,
 	report_total(findings->count, findings->not_examined, text);
 	if (!corosync_node_count(corosync))
 		return;
-	buf_addf(text, "A node failure is detected after %.1f s", detection_seconds(&timeouts));
+	buf_addf(text, "A node failure is detected after %.1f s",
+		 (double)timeouts.detection / 1000);
 	if (timeouts.device)
 		buf_addf(text, " (plus up to %.0f s for the quorum device)",
 			 (double)timeouts.device / 1000);
@@ -397,7 +379,7 @@ void report_text(const struct findings *findings, const struct record *corosync,
 	if (recommended.token >= timeouts.token)
 		return;
 	buf_addf(text, "A token timeout of %lld ms would reduce that to %.1f s:\n    %s\n",
-		 recommended.token, detection_seconds(&recommended),
+		 recommended.token, (double)recommended.detection / 1000,
 		 findings->crm ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
@@ -439,10 +421,9 @@ int report_json(const struct findings *findings, const struct record *corosync, 
 				   "not_examined", findings->not_examined);
 
 	if (corosync_node_count(corosync)) {
-		json_t *detection = json_integer(timeouts.token + timeouts.consensus);
-
-		json_put(report, "failure_detection_ms", detection);
-		json_put(report, "loss_noticed_ms", json_incref(detection)); /* the older name */
+		json_put(report, "failure_detection_ms", json_integer(timeouts.detection));
+		json_put(report, "loss_noticed_ms",
+			 json_integer(timeouts.detection)); /* older name */
 	}
 	json_print_and_free(report, JSON_INDENT(2), text);
 	return buf_error(text);

@@ -52,13 +52,6 @@ void fixes_merge(struct fixes *fixes, const struct fixes *more);
 /* Adds the command that deletes a constraint or an <nvpair>. The element may be NULL. */
 void fixes_add_deletion(struct fixes *fixes, const xmlNode *element);
 
-/* Adds the command that changes the value of an <nvpair>. */
-void fixes_add_update(struct fixes *fixes, const xmlNode *pair, const char *value);
-
-/* Adds the command that sets a resource's option (set is "meta_attributes") or parameter. */
-void fixes_add_setting(struct fixes *fixes, const xmlNode *resource, const char *set,
-		       const char *name, const char *value);
-
 /* Returns the kind of a fix that deletes a constraint or an <nvpair>. */
 enum fix_kind fix_kind_of(const xmlNode *element);
 
@@ -95,24 +88,26 @@ void findings_add(struct findings *findings, const char *format, ...) PRINTF_LIK
 /* Appends to the text of the last finding. */
 void findings_append(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/*
- * These add one command, quoted by shell_format(), to the last finding's remedy. Its kind is FIX_OTHER
- * unless it is given. findings_add_pcs_fix() and findings_add_crm_fix() do so only if the user's tool is pcs or crm,
- * respectively.
- */
+/* These add one command, quoted by shell_format(), to the last finding. The default kind is FIX_OTHER. */
 #define findings_suggest(findings, kind, ...)                                                      \
 	fixes_add(last_finding_fixes(findings), kind, __VA_ARGS__)
 #define findings_add_fix(findings, ...) findings_suggest(findings, FIX_OTHER, __VA_ARGS__)
-#define findings_add_pcs_fix(findings, ...) findings_add_tool_fix(findings, false, __VA_ARGS__)
-#define findings_add_crm_fix(findings, ...) findings_add_tool_fix(findings, true, __VA_ARGS__)
-void findings_add_tool_fix(struct findings *findings, bool crm, const char *format, ...)
-	PRINTF_LIKE(3, 4);
 
 /* Returns the last finding's remedy, for the fixes_*() functions. */
 struct fixes *last_finding_fixes(struct findings *findings);
 
 /* Adds the deletion of a constraint or an <nvpair> to the last finding's remedy. */
 void findings_suggest_deletion(struct findings *findings, const xmlNode *element);
+
+/* Adds the command that changes the value of an <nvpair>. */
+void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value);
+
+/* These add the command that sets a resource's meta attribute or parameter. */
+#define findings_suggest_meta(findings, ...) findings_suggest_setting(findings, true, __VA_ARGS__)
+#define findings_suggest_parameter(findings, ...)                                                  \
+	findings_suggest_setting(findings, false, __VA_ARGS__)
+void findings_suggest_setting(struct findings *findings, bool meta, const xmlNode *resource,
+			      const char *name, const char *value);
 
 void findings_release(struct findings *findings);
 

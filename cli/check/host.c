@@ -14,18 +14,9 @@
 #include "cli/host/host.h"
 #include "cli/text.h"
 
-/* Returns the name of the node that the facts describe. */
-static const char *host_name(const struct check_input *input)
+static const char *host_node_name(const struct check_input *input)
 {
 	return record_get(&input->host, "name") ?: "this node";
-}
-
-/* Returns whether the fact is known and has that value. */
-static bool host_fact_equals(const struct check_input *input, const char *fact, const char *value)
-{
-	const char *actual = record_get(&input->host, fact);
-
-	return actual && !strcmp(actual, value);
 }
 
 /* Returns the fact PREFIX followed by name, or NULL. */
@@ -35,6 +26,12 @@ static const char *host_fact(const struct check_input *input, const char *prefix
 
 	(void)LINE_JOIN(key, prefix, name);
 	return record_get(&input->host, key);
+}
+
+/* Returns whether the fact is known and has that value, which is not empty. */
+static bool host_fact_equals(const struct check_input *input, const char *fact, const char *value)
+{
+	return !strcmp(record_get(&input->host, fact) ?: "", value);
 }
 
 /* Returns the first resource of that agent ("ocf:quorate:ipvs"), or NULL. */
@@ -63,14 +60,14 @@ static void rule_secret_not_private(const struct check_input *input, struct find
 			findings_add(
 				findings,
 				"%s: %s does not exist, so the resource that uses it cannot start",
-				host_name(input), path);
+				host_node_name(input), path);
 			findings_add_fix(findings, "install -D -m 600 /dev/null %s && editor %s",
 					 path, path);
 		} else if (mode & 077 || strtol(owner, NULL, 10)) {
 			findings_add(
 				findings,
 				"%s: %s has mode %.4lo and owner %ld: a secret file must be owned by root and inaccessible to other users",
-				host_name(input), path, mode, strtol(owner, NULL, 10));
+				host_node_name(input), path, mode, strtol(owner, NULL, 10));
 			findings_add_fix(findings, "chown root: %s && chmod 600 %s", path, path);
 		}
 	}
@@ -85,7 +82,7 @@ static void rule_module_missing(const struct check_input *input, struct findings
 	findings_add(
 		findings,
 		"%s: the ip_vs module is not available for the running kernel, so %s cannot start",
-		host_name(input), balancer->id);
+		host_node_name(input), balancer->id);
 	findings_add_fix(findings, "modprobe ip_vs || reboot   # reboot if the kernel was updated");
 }
 
@@ -100,16 +97,15 @@ static void rule_program_missing(const struct check_input *input, struct finding
 		if (path && !strcmp(fact->value, "missing"))
 			buf_addf(&missing, "%s%s", missing.length ? " and " : "", path);
 	}
-	for (size_t i = 0; missing.length && i < input->cib.count; i++) {
-		const struct cib_resource *database = &input->cib.resources[i];
+	CIB_EACH_PRIMITIVE(database, &input->cib) {
 		const char *resync = cib_parameter(&input->cib, database, "resync");
 
-		if (!cib_has_agent(database, "ocf:quorate:mysql") || !resync ||
+		if (!missing.length || !cib_has_agent(database, "ocf:quorate:mysql") || !resync ||
 		    strcasecmp(resync, "backup"))
 			continue;
 		findings_add(findings,
 			     "%s: %s uses resync=backup, but cannot make a full copy without %s",
-			     host_name(input), database->id, missing.data);
+			     host_node_name(input), database->id, missing.data);
 		findings_add_fix(findings, "apt-get install mariadb-backup   # or dnf install");
 	}
 }
@@ -122,7 +118,7 @@ static void rule_copy_impossible(const struct resource_check *check)
 	if (!obstacle)
 		return;
 	findings_add(check->findings, "%s: %s cannot install a full copy: %s",
-		     host_name(check->input), id, obstacle);
+		     host_node_name(check->input), id, obstacle);
 	findings_add_fix(
 		check->findings,
 		"crm_resource --resource %s --delete-parameter resync   # or change the layout",
@@ -150,7 +146,7 @@ static void rule_forwarding_off(const struct resource_check *check)
 		return;
 	findings_add(check->findings,
 		     "%s: %s is 0: %s cannot forward packets to its NAT real servers",
-		     host_name(check->input), setting, balancer->id);
+		     host_node_name(check->input), setting, balancer->id);
 	suggest_sysctl(check->findings, setting, "1");
 }
 
@@ -163,7 +159,7 @@ static void rule_ipv6_off(const struct resource_check *check)
 	    !host_fact_equals(check->input, "setting.net.ipv6.conf.all.disable_ipv6", "1"))
 		return;
 	findings_add(check->findings, "%s: IPv6 is disabled, but %s has an IPv6 address",
-		     host_name(check->input), address->id);
+		     host_node_name(check->input), address->id);
 	suggest_sysctl(check->findings, "net.ipv6.conf.all.disable_ipv6", "0");
 }
 
@@ -174,7 +170,7 @@ static void rule_clock_unsynchronised(const struct check_input *input, struct fi
 	findings_add(
 		findings,
 		"%s: the clock is not synchronized: log timestamps cannot be compared between nodes, and failures may expire at the wrong time",
-		host_name(input));
+		host_node_name(input));
 	findings_add_fix(findings,
 			 "timedatectl set-ntp true   # with chrony or systemd-timesyncd installed");
 }
@@ -215,7 +211,7 @@ static void rule_clock_offset(const struct check_input *input, struct findings *
 
 	if (llabs(ahead) <= CLOCK_SKEW_MAX_S * 1000LL)
 		return;
-	findings_add(findings, "the clock on %s is %.1f s %s this node's", host_name(input),
+	findings_add(findings, "the clock on %s is %.1f s %s this node's", host_node_name(input),
 		     (double)llabs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind");
 	findings_add_fix(findings, "chronyc makestep   # on every node");
 }
@@ -281,7 +277,7 @@ static void rule_networkd_removes_addresses(const struct check_input *input,
 		findings_add(
 			findings,
 			"%s: restarting systemd-networkd, as a systemd update does, removes the virtual IPs of %s from %s: %s does not set KeepConfiguration=static",
-			host_name(input), resources.data, interface, fact->value);
+			host_node_name(input), resources.data, interface, fact->value);
 		findings_add_fix(findings, "mkdir -p /etc/systemd/network/%s.d", fact->value);
 		findings_add_fix(
 			findings,
@@ -307,7 +303,7 @@ static void rule_networkd_removes_rules(const struct check_input *input, struct 
 		findings_add(
 			findings,
 			"%s: restarting systemd-networkd, as a systemd update does, can remove the routing policy rules of %s: networkd.conf does not set ManageForeignRoutingPolicyRules=no",
-			host_name(input), address->id);
+			host_node_name(input), address->id);
 		findings_add_fix(findings, "mkdir -p /etc/systemd/networkd.conf.d");
 		findings_add_fix(
 			findings,
@@ -338,7 +334,7 @@ static bool report_replaced_daemons(const struct check_input *input, const char 
 	if (list.length)
 		findings_add(findings,
 			     "%s: still running an executable that an update has replaced: %s",
-			     host_name(input), list.data);
+			     host_node_name(input), list.data);
 	return list.length > 0;
 }
 
@@ -352,22 +348,20 @@ static void rule_daemon_replaced(const struct check_input *input, struct finding
 		{"quorate-mysql", "quorate-mysql"},
 		{"quorate-rsync", "quorate-rsync"},
 	};
-	const char *node = host_name(input);
+	const char *node = host_node_name(input);
 
-	if (report_replaced_daemons(input, "corosync", "pacemaker", findings)) {
-		findings_add_pcs_fix(findings, "pcs cluster stop %s && pcs cluster start %s", node,
-				     node);
-		findings_add_crm_fix(findings, "crm cluster stop %s && crm cluster start %s", node,
-				     node);
-	}
+	if (report_replaced_daemons(input, "corosync", "pacemaker", findings))
+		findings_add_fix(findings,
+				 findings->crm ? "crm cluster stop %s && crm cluster start %s" :
+						 "pcs cluster stop %s && pcs cluster start %s",
+				 node, node);
 	if (host_find_resource(input, "ocf:quorate:mysql") &&
-	    report_replaced_daemons(input, "mariadbd", "mysqld", findings)) {
-		findings_add_pcs_fix(findings,
-				     "pcs node standby %s --wait && pcs node unstandby %s", node,
-				     node);
-		findings_add_crm_fix(findings, "crm --wait node standby %s && crm node online %s",
-				     node, node);
-	}
+	    report_replaced_daemons(input, "mariadbd", "mysqld", findings))
+		findings_add_fix(findings,
+				 findings->crm ?
+					 "crm --wait node standby %s && crm node online %s" :
+					 "pcs node standby %s --wait && pcs node unstandby %s",
+				 node, node);
 	for (size_t i = 0; i < ARRAY_SIZE(renewable); i++)
 		if (report_replaced_daemons(input, renewable[i].command, renewable[i].child,
 					    findings))
@@ -397,7 +391,7 @@ static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 	findings_add(
 		check->findings,
 		"%s: MariaDB %s is installed, but the data directory of %s was last upgraded for %s: run mariadb-upgrade when the new server is running",
-		host_name(check->input), server, database->id, data);
+		host_node_name(check->input), server, database->id, data);
 	if (socket)
 		findings_add_fix(check->findings, "mariadb-upgrade --skip-write-binlog --socket=%s",
 				 socket);
@@ -434,7 +428,7 @@ static void rule_service_enabled(const struct check_input *input, struct finding
 			findings_add(
 				findings,
 				"%s: %s.service is enabled: at boot and after an update, systemd starts the server of %s outside the cluster's control",
-				host_name(input), service, resource->id);
+				host_node_name(input), service, resource->id);
 			findings_add_fix(findings, "systemctl disable %s", service);
 			break;
 		}
@@ -451,7 +445,7 @@ static void rule_needrestart_restarts_cluster(const struct check_input *input,
 	findings_add(
 		findings,
 		"%s: needrestart may restart %s after a library update, which stops every resource on the node",
-		host_name(input), units);
+		host_node_name(input), units);
 	findings_add_fix(
 		findings,
 		"echo '$nrconf{override_rc}{qr(^(pacemaker|corosync|sbd))} = 0;' >/etc/needrestart/conf.d/zz-cluster.conf");

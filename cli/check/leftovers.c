@@ -10,23 +10,18 @@
 #include "cli/text.h"
 #include "text/json.h"
 
-static void check_cluster_option(const struct check_input *input, const char *name,
-				 const char *effect, struct findings *findings)
+/* The rule is named after the option. */
+static void rule_cluster_option(const struct check_input *input, struct findings *findings)
 {
+	const char *name = findings->rule;
+
 	if (!cib_parse_bool(cib_option(&input->cib, name), false))
 		return;
-	findings->rule = name;
-	findings_add(findings, "%s is enabled: %s", name, effect);
-	fixes_add_update(last_finding_fixes(findings), cib_option_nvpair(&input->cib, name),
-			 "false");
-}
-
-static void rule_cluster_options(const struct check_input *input, struct findings *findings)
-{
-	check_cluster_option(input, "maintenance-mode",
-			     "Pacemaker does not start, stop or monitor any resource", findings);
-	check_cluster_option(input, "stop-all-resources", "Pacemaker keeps all resources stopped",
-			     findings);
+	findings_add(findings, "%s is enabled: %s", name,
+		     !strcmp(name, "maintenance-mode") ?
+			     "Pacemaker does not start, stop or monitor any resource" :
+			     "Pacemaker keeps all resources stopped");
+	findings_suggest_update(findings, cib_option_nvpair(&input->cib, name), "false");
 }
 
 static bool mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
@@ -48,9 +43,9 @@ static void report_node_mode(const struct cib *cib, const char *node, const char
 }
 
 /* crm_mon shows the mode only for nodes that have joined; the configuration covers the others. */
-static void check_node_mode(const struct check_input *input, const char *mode,
-			    struct findings *findings)
+static void rule_node_in_mode(const struct check_input *input, struct findings *findings)
 {
+	const char *mode = skip_prefix(findings->rule, "node-in-");
 	const struct cib *cib = &input->cib;
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
@@ -69,16 +64,6 @@ static void check_node_mode(const struct check_input *input, const char *mode,
 			     name);
 		findings_suggest(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
 	}
-}
-
-static void rule_node_in_standby(const struct check_input *input, struct findings *findings)
-{
-	check_node_mode(input, "standby", findings);
-}
-
-static void rule_node_in_maintenance(const struct check_input *input, struct findings *findings)
-{
-	check_node_mode(input, "maintenance", findings);
 }
 
 /* Reports each setting where it is made, not for every resource that inherits it. */
@@ -152,9 +137,10 @@ static void rule_node_unknown(const struct check_input *input, struct findings *
 }
 
 const struct rule leftover_rules[] = {
-	{"maintenance-mode", .check_cluster = rule_cluster_options},
-	{"node-in-standby", .check_cluster = rule_node_in_standby},
-	{"node-in-maintenance", .check_cluster = rule_node_in_maintenance},
+	{"maintenance-mode", .check_cluster = rule_cluster_option},
+	{"stop-all-resources", .check_cluster = rule_cluster_option},
+	{"node-in-standby", .check_cluster = rule_node_in_mode},
+	{"node-in-maintenance", .check_cluster = rule_node_in_mode},
 	{"resource-unmanaged", .check_cluster = rule_resource_unmanaged},
 	{"move-left-behind", .check_cluster = rule_move_left_behind},
 	{"node-unknown", .check_cluster = rule_node_unknown},

@@ -40,15 +40,13 @@ static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 }
 
 /* A monitor with role=Stopped does not check a running resource. */
-static const xmlNode *find_monitor(const struct resource_check *check, const char *role, bool on)
+static const xmlNode *find_monitor(const struct resource_check *check, const char *role,
+				   bool enabled)
 {
-	CIB_EACH_OPERATION(op, check->cib, check->resource) {
-		const char *own = operation_role(op);
-
-		if (operation_recurs(op) && operation_is_enabled(check->cib, op) == on &&
-		    !own == !role && !xml_attr_equals(op, "role", "Stopped"))
+	CIB_EACH_OPERATION(op, check->cib, check->resource)
+		if (operation_recurs(op) && operation_is_enabled(check->cib, op) == enabled &&
+		    !operation_role(op) == !role && !xml_attr_equals(op, "role", "Stopped"))
 			return op;
-	}
 	return NULL;
 }
 
@@ -87,7 +85,7 @@ static bool pcs_can_add_op(const struct resource_check *check, const char *name,
 		if (xml_attr_equals(op, "name", name) && !operation_role(op) == !role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
-	return strcmp(check->resource->class, "stonith") != 0 &&
+	return !check->resource->fence_device &&
 	       !xml_get(xml_first(check->resource->node, "operations"), "id-ref");
 }
 
@@ -112,10 +110,8 @@ static void operation_suggest_new(const struct resource_check *check, const char
 	}
 	buf_addf(&id, "%s-%s-%s", xml_attr(owner, "id"), name, interval);
 	cib_make_id_unique(check->cib, &id);
-	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"", id.data, name,
-		 interval, timeout);
-	if (restart)
-		buf_adds(&op, " on-fail=\"restart\"");
+	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"%s", id.data, name,
+		 interval, timeout, restart ? " on-fail=\"restart\"" : "");
 	if (role)
 		buf_addf(&op, " role=\"%s\"", cib_promoted_role(check->cib));
 	findings_add_fix(
@@ -137,8 +133,7 @@ static void suggest_monitor(const struct resource_check *check, json_t *interval
 		return;
 	}
 	pick_unused_interval(intervals,
-			     duration_parse(strcmp(check->resource->class, "stonith") ? wanted :
-											"60s"),
+			     duration_parse(check->resource->fence_device ? "60s" : wanted),
 			     &interval);
 	operation_suggest_new(check, "monitor", role, interval.data,
 			      xml_get_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
@@ -287,10 +282,9 @@ static void rule_notify_missing(const struct resource_check *check)
 	findings_add(check->findings,
 		     "%s does not set notify=true, although its agent uses notifications", clone);
 	if (xml_enclosing(pair, "resources"))
-		fixes_add_update(last_finding_fixes(check->findings), pair, "true");
+		findings_suggest_update(check->findings, pair, "true");
 	else
-		fixes_add_setting(last_finding_fixes(check->findings), check->resource->clone,
-				  "meta_attributes", "notify", "true");
+		findings_suggest_meta(check->findings, check->resource->clone, "notify", "true");
 }
 
 /* An operation that is not configured still runs, with the settings of op_defaults. */
@@ -338,7 +332,7 @@ static void check_on_fail(const struct resource_check *check)
 		if (own || pair == inherited)
 			operation_suggest_change(check, op, "on-fail", "restart");
 		else
-			fixes_add_update(last_finding_fixes(check->findings), pair, "restart");
+			findings_suggest_update(check->findings, pair, "restart");
 	}
 	check_inherited_on_fail(check, "start", xml_get(inherited, "value"));
 	if (check->resource->promotable)
@@ -364,8 +358,7 @@ static void check_failure_timeout(const struct resource_check *check)
 		check->findings,
 		"%s has a migration-threshold but no failure-timeout: after monitors have timed out on every node, it stays down until a manual cleanup",
 		check->resource->id);
-	fixes_add_setting(last_finding_fixes(check->findings), check->resource->node,
-			  "meta_attributes", "failure-timeout", "10min");
+	findings_suggest_meta(check->findings, check->resource->node, "failure-timeout", "10min");
 }
 
 static void check_migration_threshold(const struct resource_check *check)
@@ -377,11 +370,10 @@ static void check_migration_threshold(const struct resource_check *check)
 		check->findings,
 		"%s has no migration-threshold, and start-failure-is-fatal is false: it stays down on a node that cannot start it, instead of moving",
 		check->resource->id);
-	fixes_add_setting(last_finding_fixes(check->findings), check->resource->node,
-			  "meta_attributes", "migration-threshold", "3");
+	findings_suggest_meta(check->findings, check->resource->node, "migration-threshold", "3");
 	if (!cib_meta(check->cib, check->resource, "failure-timeout"))
-		fixes_add_setting(last_finding_fixes(check->findings), check->resource->node,
-				  "meta_attributes", "failure-timeout", "10min");
+		findings_suggest_meta(check->findings, check->resource->node, "failure-timeout",
+				      "10min");
 }
 
 /* The members of a group are adjacent in the list of resources. */

@@ -4,7 +4,6 @@
  */
 
 #include <fnmatch.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,13 +16,6 @@
 
 #define RSYNC_DEFAULT_PORT 1873 /* its agent's default */
 #define PORT_COUNT 65536
-
-static void suggest_parameter(struct findings *findings, const struct cib_resource *resource,
-			      const char *name, const char *value)
-{
-	fixes_add_setting(last_finding_fixes(findings), resource->node, "instance_attributes", name,
-			  value);
-}
 
 static void rule_parameter_unknown(const struct resource_check *check)
 {
@@ -59,7 +51,7 @@ static void rule_parameter_missing(const struct resource_check *check)
 			continue;
 		findings_add(check->findings, "%s lacks required parameter %s and cannot start",
 			     resource->id, name);
-		suggest_parameter(check->findings, resource, name, "VALUE");
+		findings_suggest_parameter(check->findings, resource->node, name, "VALUE");
 	}
 }
 
@@ -123,7 +115,7 @@ static void parameter_check_unique(const struct check_input *input,
 			continue;
 		findings_add(findings, "%s and %s both set %s=%s, which must be unique", owner,
 			     resource->id, name, cib_parameter(&input->cib, resource, name));
-		suggest_parameter(findings, resource, name, "VALUE");
+		findings_suggest_parameter(findings, resource->node, name, "VALUE");
 	}
 }
 
@@ -172,8 +164,8 @@ static void rule_rsync_port_twice(const struct check_input *input, struct findin
 			findings,
 			"rsync resources %s and %s both use port %lld: only one of them can be promoted on a node",
 			users[port], resource->id, port);
-		(void)snprintf(text, sizeof(text), "%lld", unused);
-		suggest_parameter(findings, resource, "port", text);
+		findings_suggest_parameter(findings, resource->node, "port",
+					   num_text(unused, text));
 	}
 }
 
@@ -231,7 +223,7 @@ static void rule_rsync_directory_nested(const struct resource_check *check)
 			primitive->id, outer->id);
 		buf_addf(&value, "%s%s%s/", exclude ? exclude : "", exclude ? " " : "",
 			 path + length);
-		suggest_parameter(check->findings, outer, "exclude", value.data);
+		findings_suggest_parameter(check->findings, outer->node, "exclude", value.data);
 	}
 }
 
@@ -274,7 +266,7 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 		else
 			findings_add(findings, "databases %s and %s both use %s=%s: %s", first->id,
 				     second->id, own[i].name, value, own[i].effect);
-		suggest_parameter(findings, second, own[i].name, "VALUE");
+		findings_suggest_parameter(findings, second->node, own[i].name, "VALUE");
 	}
 }
 

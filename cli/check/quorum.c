@@ -129,7 +129,7 @@ static void rule_quorum_ignored(const struct check_input *input, struct findings
 		quorum_option_enabled(input, "quorum.two_node") ?
 			"; with two_node, the surviving node keeps quorum anyway" :
 			"");
-	fixes_add_update(last_finding_fixes(findings), policy, "stop");
+	findings_suggest_update(findings, policy, "stop");
 }
 
 static void rule_failover_slow(const struct check_input *input, struct findings *findings)
@@ -137,17 +137,16 @@ static void rule_failover_slow(const struct check_input *input, struct findings 
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(&input->corosync);
 	const struct corosync_timeouts recommended =
 		corosync_recommended_timeouts(&input->corosync);
-	const long long detection_ms = timeouts.token + timeouts.consensus;
 
-	if (!corosync_node_count(&input->corosync) || detection_ms <= SLOW_DETECTION_THRESHOLD_MS)
+	if (!corosync_node_count(&input->corosync) ||
+	    timeouts.detection <= SLOW_DETECTION_THRESHOLD_MS)
 		return;
 	findings_add(
 		findings,
 		"detecting a node failure takes %.1f s (Corosync's token and consensus timeouts), which delays every failover; a token timeout of %lld ms reduces it to %.1f s",
-		(double)detection_ms / 1000, recommended.token,
-		(double)(recommended.token + recommended.consensus) / 1000);
-	findings_add_pcs_fix(findings, SET_TOKEN_PCS_COMMAND);
-	findings_add_crm_fix(findings, SET_TOKEN_CRM_COMMAND);
+		(double)timeouts.detection / 1000, recommended.token,
+		(double)recommended.detection / 1000);
+	findings_add_fix(findings, findings->crm ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
 const struct rule quorum_rules[] = {

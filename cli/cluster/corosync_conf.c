@@ -159,6 +159,7 @@ static struct corosync_timeouts corosync_timeouts_for(const struct record *setti
 	struct corosync_timeouts timeouts = {.token = token + (more > 0 ? more * coefficient : 0)};
 
 	timeouts.consensus = timeouts.token * 6 / 5;
+	timeouts.detection = timeouts.token + timeouts.consensus;
 	if (record_get(settings, "quorum.device.model"))
 		timeouts.device = corosync_get_number(settings, "quorum.device.sync_timeout",
 						      DEFAULT_QDEVICE_TIMEOUT_MS);
@@ -182,6 +183,7 @@ struct corosync_timeouts corosync_effective_timeouts(const struct record *settin
 		corosync_get_number(settings, "runtime.config.totem.token", timeouts.token);
 	timeouts.consensus =
 		corosync_get_number(settings, "runtime.config.totem.consensus", timeouts.consensus);
+	timeouts.detection = timeouts.token + timeouts.consensus;
 	return timeouts;
 }
 

@@ -3,7 +3,6 @@
 #include "cli/host/host.h"
 
 #include <errno.h>
-#include <ifaddrs.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,6 +25,8 @@
 #include "host/proc.h"
 #include "host/scope.h"
 #include "host/spawn.h"
+#include "net/addr.h"
+#include "net/netlink.h"
 
 #define LINK_STATE_SIZE_MAX (1U << 20)
 #define NETWORK_FILE_KEY "\nNETWORK_FILE="
@@ -93,34 +94,11 @@ static bool systemd_setting(const char *file, const char *key, const struct dead
 	return true;
 }
 
-/* Appends " ADDRESS/PREFIX" for each address of the interface. */
-static void systemd_list_networks(const struct ifaddrs *all, const char *interface,
-				  struct buf *list)
-{
-	for (; all; all = all->ifa_next) {
-		const int family = all->ifa_addr ? all->ifa_addr->sa_family : AF_UNSPEC;
-		const size_t offset = family == AF_INET ? offsetof(struct sockaddr_in, sin_addr) :
-							  offsetof(struct sockaddr_in6, sin6_addr);
-		char text[INET_TEXT_MAX];
-		struct inet network;
-
-		if ((family != AF_INET && family != AF_INET6) || !all->ifa_netmask ||
-		    strcmp(all->ifa_name, interface))
-			continue;
-		network = inet_from_bytes(family, (const char *)all->ifa_addr + offset);
-		network.prefix = 0;
-		for (size_t i = 0; i < inet_size(family); i++)
-			network.prefix += __builtin_popcount(
-				((const unsigned char *)all->ifa_netmask)[offset + i]);
-		buf_addf(list, " %s", inet_text(&network, text));
-	}
-}
-
-static void systemd_read_link(const struct if_nameindex *link, const struct ifaddrs *addresses,
+static void systemd_read_link(const struct if_nameindex *link, const struct addr_list *addresses,
 			      const struct deadline *deadline, struct record *facts)
 {
 	AUTO_BUF struct buf state = BUF_INIT, networks = BUF_INIT;
-	char path[320], keep[UNIT_FILE_VALUE_MAX], *file;
+	char path[320], keep[UNIT_FILE_VALUE_MAX], text[INET_TEXT_MAX], *file;
 
 	(void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->if_index);
 	if (file_read(path, LINK_STATE_SIZE_MAX, &state) ||
@@ -135,7 +113,13 @@ static void systemd_read_link(const struct if_nameindex *link, const struct ifad
 	if (!systemd_setting(path, "KeepConfiguration", deadline, keep) ||
 	    !strcmp(keep, "static") || unit_file_bool_equals(keep, true))
 		return;
-	systemd_list_networks(addresses, link->if_name, &networks);
+	for (size_t i = 0; i < addresses->count; i++) {
+		const struct addr *addr = &addresses->items[i];
+
+		if (addr->index == (int)link->if_index &&
+		    (!*addr->label || !strcmp(addr->label, link->if_name)))
+			buf_addf(&networks, " %s", inet_text(&addr->inet, text));
+	}
 	fact_set(facts, "networkd-drops.", link->if_name, file);
 	fact_set(facts, "networks.", link->if_name, networks.data + (networks.length > 0));
 }
@@ -144,17 +128,19 @@ static void systemd_read_networkd(const struct deadline *deadline, struct record
 {
 	const char *const argv[] = {"/bin/systemctl", "is-active", "systemd-networkd", NULL};
 	char value[UNIT_FILE_VALUE_MAX];
-	struct ifaddrs *addresses = NULL;
+	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
+	AUTO_ADDR_LIST struct addr_list addresses = ADDR_LIST_INIT;
 	struct if_nameindex *links;
 
-	if (!program_succeeds(argv, deadline, NULL) || getifaddrs(&addresses))
+	if (!program_succeeds(argv, deadline, NULL) ||
+	    netlink_open(&netlink, NETLINK_ROUTE, deadline, NULL) ||
+	    addr_list(&netlink, AF_UNSPEC, NULL, &addresses))
 		return;
 	links = if_nameindex();
 	for (const struct if_nameindex *link = links; link && link->if_index; link++)
-		systemd_read_link(link, addresses, deadline, facts);
+		systemd_read_link(link, &addresses, deadline, facts);
 	if (links)
 		if_freenameindex(links);
-	freeifaddrs(addresses);
 	if (systemd_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules", deadline,
 			    value) &&
 	    !unit_file_bool_equals(value, false))
@@ -266,17 +252,13 @@ const char *const secret_file_parameters[] = {
 	NULL,
 };
 
-static const char *const host_sysctls[] = {"net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding",
-					   "net.ipv6.conf.all.disable_ipv6"};
-
 static void host_read_file(const char *path, struct record *facts)
 {
 	char name[32], value[512];
 	const char *other;
 	struct stat st;
-	size_t n = 0;
 
-	for (;; n++) {
+	for (size_t n = 0;; n++) {
 		(void)snprintf(name, sizeof(name), "file.%zu", n);
 		other = record_get(facts, name);
 		if (!other)
@@ -325,20 +307,18 @@ static bool host_has_module(const char *name)
 	return false;
 }
 
-static void host_read_sysctls(struct record *facts)
+static void host_read_sysctl(const char *name, struct record *facts)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(host_sysctls); i++) {
-		AUTO_BUF struct buf value = BUF_INIT;
-		char path[128];
+	AUTO_BUF struct buf value = BUF_INIT;
+	char path[128];
 
-		(void)snprintf(path, sizeof(path), "/proc/sys/%s", host_sysctls[i]);
-		for (char *dot = path; (dot = strchr(dot, '.'));)
-			*dot = '/';
-		if (file_read(path, 64, &value))
-			continue;
-		line_sanitize(value.data);
-		fact_set(facts, "setting.", host_sysctls[i], value.data);
-	}
+	(void)snprintf(path, sizeof(path), "/proc/sys/%s", name);
+	for (char *dot = path; (dot = strchr(dot, '.'));)
+		*dot = '/';
+	if (file_read(path, 64, &value))
+		return;
+	line_sanitize(value.data);
+	fact_set(facts, "setting.", name, value.data);
 }
 
 /* Processes in containers do not belong to this node's cluster. */
@@ -384,7 +364,9 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	fact_set(facts, "name", "", node);
 	host_read_files(cib, facts);
 	fact_set(facts, "module.", "ip_vs", host_has_module("ip_vs") ? "there" : "missing");
-	host_read_sysctls(facts);
+	host_read_sysctl("net.ipv4.ip_forward", facts);
+	host_read_sysctl("net.ipv6.conf.all.forwarding", facts);
+	host_read_sysctl("net.ipv6.conf.all.disable_ipv6", facts);
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++)
 		fact_set(facts, "program.", programs[i],
 			 access(programs[i], X_OK) ? "missing" : "there");

@@ -257,7 +257,7 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 		return false;
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
 		     diagnosis->id, diagnosis->goal, option);
-	fixes_add_update(last_finding_fixes(diagnosis->findings), pair, "false");
+	findings_suggest_update(diagnosis->findings, pair, "false");
 	settings_add(diagnosis->settings, pair);
 	return true;
 }

@@ -246,8 +246,7 @@ static void test_prints_findings_as_json(void **state)
 	findings_add(&findings, "\"it\" is %d", 1);
 	findings_suggest(&findings, FIX_BAN, "three");
 	findings_add_fix(&findings, "one");
-	findings_add_crm_fix(&findings, "of crm");
-	findings_add_pcs_fix(&findings, "two");
+	findings_add_fix(&findings, "two");
 	assert_int_equal(record_set(&corosync, "nodelist.node.0.ring0_addr", "n1"), 0);
 	assert_int_equal(report_json(&findings, &corosync, &text), 0);
 	assert_int_equal(json_read(text.data, text.length, NULL, &json), 0);
