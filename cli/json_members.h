@@ -58,6 +58,15 @@ static inline void json_append(json_t *array, json_t *value)
 	(void)json_array_append_new(array, check_allocation(value));
 }
 
+/* Appends the strings of an array: the first after `before`, and the others after the separator. */
+static inline void json_join(const json_t *array, const char *before, const char *separator,
+			     struct buf *text)
+{
+	for (size_t i = 0; i < json_array_size(array); i++)
+		buf_addf(text, "%s%s", i ? separator : before,
+			 json_string_value(json_array_get(array, i)));
+}
+
 /* Adds a key to an object that serves as a set. Returns false if it was already there. Ignores NULL. */
 static inline bool json_add_key(json_t *set, const char *key)
 {

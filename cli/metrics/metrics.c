@@ -26,7 +26,7 @@
 
 struct metrics {
 	const struct command_line *line;
-	struct exposition out;
+	json_t *out; /* the exposition */
 	struct cluster_state state;
 	char node[256];
 };
@@ -38,8 +38,8 @@ struct metrics {
 static void metrics_add_source_up(struct metrics *m, const char *source, const char *resource,
 				  int result, const struct fault *fault)
 {
-	exposition_add(&m->out, "source_up", LABELS("source", source, "resource", resource),
-		       !result, "Whether this source of metrics could be queried.");
+	exposition_add(m->out, "source_up", LABELS("source", source, "resource", resource), !result,
+		       "Whether this source of metrics could be queried.");
 	if (result)
 		(void)command_fail(m->line, "cannot query %s%s%s: %s", source,
 				   *resource ? " of " : "", resource,
@@ -56,7 +56,7 @@ static void metrics_collect_fencing(struct metrics *m)
 
 	metrics_add_source_up(m, "fencing", "", r, &fault);
 	if (!r)
-		samples_add_fencing(&m->out, &m->state, failures);
+		samples_add_fencing(m->out, &m->state, failures);
 }
 
 static void metrics_collect_cluster(struct metrics *m)
@@ -81,7 +81,7 @@ static void metrics_collect_cluster(struct metrics *m)
 		return;
 	}
 	local_node_name(&deadline, m->node);
-	samples_add_cluster(&m->out, &m->state);
+	samples_add_cluster(m->out, &m->state);
 	metrics_collect_fencing(m);
 }
 
@@ -106,7 +106,7 @@ static void metrics_collect_conflicts(struct metrics *m, const char *resource)
 		return;
 	for (const char *end = list.data; (end = strchr(end, '\n')); end++)
 		files++;
-	exposition_add(&m->out, "rsync_conflict_files", LABELS("resource", resource), (double)files,
+	exposition_add(m->out, "rsync_conflict_files", LABELS("resource", resource), (double)files,
 		       "Files in this node's conflict store.");
 }
 
@@ -121,7 +121,7 @@ static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, c
 	if (!r && !json_object_get(status, "node"))
 		json_put(status, "node", json_sanitized_string(m->node));
 	if (!r)
-		samples_add_daemon(&m->out, agent, resource, status);
+		samples_add_daemon(m->out, agent, resource, status);
 	if (agent == DAEMON_RSYNC)
 		metrics_collect_conflicts(m, resource);
 }
@@ -189,19 +189,19 @@ static void metrics_on_exit(int status, void *path)
 
 static int metrics_run(const struct command_line *line)
 {
-	struct metrics m = {.line = line, .state = CLUSTER_STATE_INIT};
+	struct metrics m = {.line = line, .out = json_object()};
 	const char *path = command_value(line, "output");
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
 
 	(void)on_exit(metrics_on_exit, (void *)path);
-	exposition_add(&m.out, "metrics_timestamp_seconds", NULL, (double)time(NULL),
+	exposition_add(m.out, "metrics_timestamp_seconds", NULL, (double)time(NULL),
 		       "When these metrics were collected.");
 	metrics_collect_cluster(&m);
 	for (enum daemon_agent agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
 		metrics_collect_agent(&m, agent);
-	exposition_print(&m.out, &text);
-	exposition_release(&m.out);
+	exposition_print(m.out, &text);
+	json_decref(m.out);
 	state_release(&m.state);
 	if (!path)
 		return command_print(line, &text);

@@ -9,27 +9,6 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 
-struct exposition_family {
-	const char *name;
-	struct buf text;
-};
-
-static struct exposition_family *exposition_family(struct exposition *exposition, const char *name,
-						   const char *help)
-{
-	const char *suffix = strrchr(name, '_');
-	struct exposition_family *family;
-
-	for (size_t i = 0; i < exposition->count; i++)
-		if (!strcmp(exposition->families[i].name, name))
-			return &exposition->families[i];
-	family = check_allocation(ARRAY_APPEND(exposition->families, exposition->count));
-	*family = (struct exposition_family){name, BUF_INIT};
-	buf_addf(&family->text, "# HELP quorate_%s %s\n# TYPE quorate_%s %s\n", name, help, name,
-		 suffix && !strcmp(suffix, "_total") ? "counter" : "gauge");
-	return family;
-}
-
 static void exposition_add_labels(const char *const labels[], struct buf *series)
 {
 	for (size_t i = 0; labels[i]; i += 2) {
@@ -43,46 +22,48 @@ static void exposition_add_labels(const char *const labels[], struct buf *series
 	}
 }
 
-void exposition_add(struct exposition *exposition, const char *name, const char *const labels[],
-		    double value, const char *help)
+void exposition_add(json_t *exposition, const char *name, const char *const labels[], double value,
+		    const char *help)
 {
-	struct exposition_family *family = exposition_family(exposition, name, help);
-	AUTO_BUF struct buf series = BUF_INIT;
+	const char *suffix = strrchr(name, '_');
+	json_t *family = json_object_get(exposition, name);
+	AUTO_BUF struct buf series = BUF_INIT, line = BUF_INIT;
 
-	buf_addf(&series, "\nquorate_%s", name);
+	if (!family) {
+		family = json_object();
+		json_put(exposition, name, family);
+		buf_addf(&line, "# HELP quorate_%s %s\n# TYPE quorate_%s %s\n", name, help, name,
+			 suffix && !strcmp(suffix, "_total") ? "counter" : "gauge");
+	}
 	if (labels)
 		exposition_add_labels(labels, &series);
-	buf_adds(&series, " ");
-	if (series.length && !strstr(family->text.data, series.data))
-		buf_addf(&family->text, "%s%.15g\n", series.data + 1, value);
-	if (buf_error(&series) || buf_error(&family->text))
-		memory_exhausted();
+	buf_addf(&line, "quorate_%s%s %.15g\n", name, checked_text(&series), value);
+	if (!json_object_get(family, series.data))
+		json_put(family, series.data, json_string_nocheck(checked_text(&line)));
 }
 
-void exposition_print(const struct exposition *exposition, struct buf *text)
+void exposition_print(json_t *exposition, struct buf *text)
 {
-	for (size_t i = 0; i < exposition->count; i++)
-		buf_adds(text, exposition->families[i].text.data);
-}
+	for (void *metric = json_object_iter(exposition); metric;
+	     metric = json_object_iter_next(exposition, metric)) {
+		json_t *family = json_object_iter_value(metric);
 
-void exposition_release(struct exposition *exposition)
-{
-	for (size_t i = 0; i < exposition->count; i++)
-		buf_release(&exposition->families[i].text);
-	free(exposition->families);
-	*exposition = (struct exposition){.families = NULL};
+		for (void *line = json_object_iter(family); line;
+		     line = json_object_iter_next(family, line))
+			buf_adds(text, json_string_value(json_object_iter_value(line)));
+	}
 }
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
 struct samples {
-	struct exposition *out;
+	json_t *out;
 	enum daemon_agent agent;
 	const char *resource;
 	const json_t *status;
 };
 
 /* A lost node keeps its last results and attributes until it is fenced, so they are not reported. */
-static void add_instance_samples(struct exposition *out, const struct cluster_state *state,
+static void add_instance_samples(json_t *out, const struct cluster_state *state,
 				 const struct state_instance *instance, const char *node)
 {
 	const char *const *labels = LABELS("resource", instance->id, "node", node);
@@ -105,7 +86,7 @@ static void add_instance_samples(struct exposition *out, const struct cluster_st
 		       "Whether the node attribute RESOURCE-degraded is set.");
 }
 
-static void add_resource_samples(struct exposition *out, const struct cluster_state *state,
+static void add_resource_samples(json_t *out, const struct cluster_state *state,
 				 const struct state_resource *resource)
 {
 	const char *const *labels = LABELS("resource", resource->id);
@@ -123,7 +104,7 @@ static void add_resource_samples(struct exposition *out, const struct cluster_st
 		       "Whether the resource runs and, if promotable, is promoted on some node.");
 }
 
-void samples_add_cluster(struct exposition *out, const struct cluster_state *state)
+void samples_add_cluster(json_t *out, const struct cluster_state *state)
 {
 	exposition_add(out, "cluster_quorate", NULL, state->quorum,
 		       "Whether this node's partition has quorum.");
@@ -139,8 +120,7 @@ void samples_add_cluster(struct exposition *out, const struct cluster_state *sta
 		add_resource_samples(out, state, &state->resources[i]);
 }
 
-void samples_add_fencing(struct exposition *out, const struct cluster_state *state,
-			 const json_t *failures)
+void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures)
 {
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
@@ -314,7 +294,7 @@ static void add_ipvs_samples(const struct samples *s)
 	}
 }
 
-void samples_add_daemon(struct exposition *out, enum daemon_agent agent, const char *resource,
+void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resource,
 			const json_t *status)
 {
 	const struct samples s = {out, agent, resource, status};

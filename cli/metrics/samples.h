@@ -3,7 +3,8 @@
  * Translates Pacemaker's state and the daemons' status into samples in the Prometheus text format, version
  * 0.0.4. No I/O. A value that is not known is omitted, never reported as 0.
  *
- * Samples may be added in any order; the output groups them by metric, as the format requires.
+ * Samples may be added in any order; the output groups them by metric, as the format requires. An exposition
+ * is a JSON object, initially empty, that holds the lines of the output by metric and by series.
  */
 #pragma once
 
@@ -11,32 +12,23 @@
 #include "cli/cluster/state.h"
 #include "cli/daemons.h"
 
-struct exposition {
-	struct exposition_family *families; /* in the order of their first sample */
-	size_t count;
-};
-
 #define LABELS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 /*
  * Adds a sample. labels alternates names and values and ends with NULL; it may be NULL. A second sample with
  * the same name and labels is dropped, because a collector would reject it. The name lacks the prefix
- * "quorate_", ends in "_total" for a counter, and must outlive the exposition.
+ * "quorate_", and ends in "_total" for a counter.
  */
-void exposition_add(struct exposition *exposition, const char *name, const char *const labels[],
-		    double value, const char *help);
+void exposition_add(json_t *exposition, const char *name, const char *const labels[], double value,
+		    const char *help);
 
-void exposition_print(const struct exposition *exposition, struct buf *text);
-void exposition_release(struct exposition *exposition);
+void exposition_print(json_t *exposition, struct buf *text);
 
-#define AUTO_EXPOSITION CLEANUP(exposition_release)
-
-void samples_add_cluster(struct exposition *out, const struct cluster_state *state);
+void samples_add_cluster(json_t *out, const struct cluster_state *state);
 
 /* Takes the result of fencing_read_failures(). */
-void samples_add_fencing(struct exposition *out, const struct cluster_state *state,
-			 const json_t *failures);
+void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures);
 
 /* Adds samples from the status of the resource's daemon on this node. */
-void samples_add_daemon(struct exposition *out, enum daemon_agent agent, const char *resource,
+void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resource,
 			const json_t *status);

@@ -8,6 +8,7 @@
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/status/screen.h"
+#include "cli/text.h"
 
 /* NRPE 2 truncates the line, with its performance data, at 1023 bytes */
 #define NAGIOS_TEXT_MAX 700
@@ -23,16 +24,6 @@ static void nagios_add_problem(struct nagios *n, enum nagios_state state, const 
 {
 	if (state != NAGIOS_OK)
 		buf_addf(&n->problems[state], "%s: %s. ", name, text);
-}
-
-static enum nagios_state nagios_state_of_node(struct nagios *n, const json_t *node)
-{
-	const bool online = json_member_equals(node, "state", "online");
-	/* A guest node is offline, and healthy, while its resource is disabled. */
-	const bool offline = json_member_equals(node, "state", "offline");
-
-	n->online += online;
-	return online || offline ? NAGIOS_OK : NAGIOS_WARNING;
 }
 
 static enum nagios_state nagios_state_of_balancer(struct nagios *n, const char *id,
@@ -131,12 +122,16 @@ static void on_summary_row(const struct screen_item *row, void *data)
 	enum nagios_state state = NAGIOS_OK;
 	struct nagios *n = data;
 
-	if (!strcmp(row->list, "nodes"))
-		state = nagios_state_of_node(n, row->item);
-	else if (!strcmp(row->list, "failures"))
+	if (!strcmp(row->list, "nodes")) {
+		n->online += json_member_equals(row->item, "state", "online");
+		/* A guest node is offline, and healthy, while its resource is disabled. */
+		if (!word_is_in(json_get_text(row->item, "state"), "online offline"))
+			state = NAGIOS_WARNING;
+	} else if (!strcmp(row->list, "failures")) {
 		n->failures += !healthy;
-	else if (strcmp(row->list, "notices") != 0 && strcmp(row->list, "fencing.devices") != 0)
+	} else if (!word_is_in(row->list, "notices fencing.devices")) {
 		state = nagios_state_of_resource(n, row->name, row->item);
+	}
 	nagios_add_problem(n, state == NAGIOS_OK && !healthy ? NAGIOS_WARNING : state, row->name,
 			   row->text);
 }

@@ -57,12 +57,6 @@ static bool list_contains_node(const json_t *list, const json_t *node)
 	return false;
 }
 
-static void print_names(const json_t *names, struct buf *text)
-{
-	for (size_t i = 0; i < json_array_size(names); i++)
-		buf_addf(text, "%s%s", i ? " " : "", json_string_value(json_array_get(names, i)));
-}
-
 /* Returns the nodes on which the item is promoted or, if it is not promotable, active. */
 static const json_t *serving_nodes(const json_t *item)
 {
@@ -75,7 +69,7 @@ static const json_t *serving_nodes(const json_t *item)
 static void print_location(const json_t *item, const json_t *nodes, struct buf *text)
 {
 	if (json_array_size(nodes))
-		print_names(nodes, text);
+		json_join(nodes, "", " ", text);
 	else if (json_get_bool(item, "disabled"))
 		buf_adds(text, "disabled");
 	else
@@ -97,27 +91,9 @@ static void print_standbys(const json_t *item, const json_t *copies, struct buf 
 	}
 }
 
-static void print_conditions(const json_t *item, struct buf *text)
-{
-	const json_t *conditions = json_object_get(item, "conditions");
-
-	for (size_t i = 0; i < json_array_size(conditions); i++)
-		buf_addf(text, "%s%s", i ? "; " : " (",
-			 json_string_value(json_array_get(conditions, i)));
-	buf_adds(text, json_array_size(conditions) ? ")" : "");
-}
-
-static void print_node(const json_t *item, struct buf *text)
-{
-	buf_adds(text, json_get_text(item, "state"));
-}
-
 static void print_promoted(const json_t *item, struct buf *text)
 {
-	const json_t *promoted = json_object_get(item, "promoted");
-
-	buf_adds(text, json_array_size(promoted) ? "; promoted on " : "");
-	print_names(promoted, text);
+	json_join(json_object_get(item, "promoted"), "; promoted on ", " ", text);
 }
 
 static void print_other_resource(const json_t *item, struct buf *text)
@@ -135,20 +111,16 @@ static void print_address(const json_t *item, struct buf *text)
 	print_standbys(item, NULL, text);
 }
 
-static void print_service(const json_t *service, struct buf *text)
-{
-	buf_addf(text, "; %s: %lld of %lld servers up", json_get_text(service, "service"),
-		 json_get_integer(service, "alive"), json_get_integer(service, "count"));
-	JSON_EACH(server, json_object_get(service, "dead"))
-		buf_addf(text, ", %s is down: %s", json_get_text(server, "server"),
-			 json_get_text(server, "reason"));
-}
-
 static void print_balancer(const json_t *item, struct buf *text)
 {
 	print_location(item, serving_nodes(item), text);
-	JSON_EACH(service, json_object_get(item, "services"))
-		print_service(service, text);
+	JSON_EACH(service, json_object_get(item, "services")) {
+		buf_addf(text, "; %s: %lld of %lld servers up", json_get_text(service, "service"),
+			 json_get_integer(service, "alive"), json_get_integer(service, "count"));
+		JSON_EACH(server, json_object_get(service, "dead"))
+			buf_addf(text, ", %s is down: %s", json_get_text(server, "server"),
+				 json_get_text(server, "reason"));
+	}
 	print_promoted(item, text);
 	print_standbys(item, NULL, text);
 }
@@ -198,24 +170,20 @@ static void print_failure(const json_t *item, struct buf *text)
 		 json_get_text(item, "reason"));
 }
 
-static void print_notice(const json_t *item, struct buf *text)
-{
-	buf_adds(text, json_get_text(item, "text"));
-}
-
 static const struct screen_list {
 	const char *subject, *list, *key;
 	void (*print)(const json_t *item, struct buf *text);
+	const char *text_key; /* without a function, the member to print */
 } screen_lists[] = {
-	{"Nodes", "nodes", "name", print_node},
-	{NULL, "fencing.devices", "resource", print_other_resource},
-	{"Addresses", "addresses", "resource", print_address},
-	{"Balancers", "balancers", "resource", print_balancer},
-	{"Directories", "directories", "resource", print_directory},
-	{"Databases", "databases", "resource", print_database},
-	{"Others", "others", "resource", print_other_resource},
-	{"Failures", "failures", "resource", print_failure},
-	{"Notices", "notices", "subject", print_notice},
+	{"Nodes", "nodes", "name", .text_key = "state"},
+	{NULL, "fencing.devices", "resource", .print = print_other_resource},
+	{"Addresses", "addresses", "resource", .print = print_address},
+	{"Balancers", "balancers", "resource", .print = print_balancer},
+	{"Directories", "directories", "resource", .print = print_directory},
+	{"Databases", "databases", "resource", .print = print_database},
+	{"Others", "others", "resource", .print = print_other_resource},
+	{"Failures", "failures", "resource", .print = print_failure},
+	{"Notices", "notices", "subject", .text_key = "text"},
 };
 
 static void screen_list(const json_t *summary, const struct screen_list *kind,
@@ -224,13 +192,18 @@ static void screen_list(const json_t *summary, const struct screen_list *kind,
 	const json_t *list = json_at(summary, kind->list);
 
 	JSON_EACH(item, list) {
+		const json_t *conditions = json_object_get(item, "conditions");
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		kind->print(item, &text);
-		if (kind->print == print_node &&
+		if (kind->print)
+			kind->print(item, &text);
+		else
+			buf_adds(&text, json_get_text(item, kind->text_key));
+		if (!strcmp(kind->list, "nodes") &&
 		    json_member_equals(item, "name", json_get_text(summary, "dc")))
 			buf_adds(&text, ", DC");
-		print_conditions(item, &text);
+		json_join(conditions, " (", "; ", &text);
+		buf_adds(&text, json_array_size(conditions) ? ")" : "");
 		visit(&(struct screen_item){kind->list, item, json_get_text(item, kind->key),
 					    text.data},
 		      data);

@@ -66,7 +66,7 @@ static void entry_add_condition(struct resource_entry *entry, bool healthy, cons
 
 static bool role_is_unpromoted(const char *role)
 {
-	return !strcmp(role, "Unpromoted") || !strcmp(role, "Slave");
+	return word_is_in(role, "Unpromoted Slave");
 }
 
 /* Returns the nodes on which the entry is active in a role that passes the test (NULL: any). */
@@ -215,8 +215,8 @@ static json_t *summarize_database(struct resource_entry *entry)
 	AUTO_JSON json_t *nodes = entry_nodes(entry, role_is_unpromoted);
 	json_t *replicas = json_array();
 
-	for (size_t i = 0; i < json_array_size(nodes); i++) {
-		const char *node = json_string_value(json_array_get(nodes, i));
+	JSON_EACH(name, nodes) {
+		const char *node = json_string_value(name);
 		const json_t *report = daemon_status_node(entry->daemon, node);
 
 		if (json_get_bool(report, "stale"))
@@ -266,12 +266,12 @@ static void add_instance_conditions(struct resource_entry *entry,
 
 	XML_EACH(on, element, "node") {
 		const char *name = xml_attr(on, "name");
-		const xmlNode *host = state_node(entry->input->state, name);
 
 		buf_addf(&nodes, "%s%s", nodes.length ? " " : "", name);
 		if (!state_node_is_present(entry->input->state, name))
-			entry_add_condition(entry, false, "%s is %s", name,
-					    state_node_status(host));
+			entry_add_condition(
+				entry, false, "%s is %s", name,
+				state_node_status(state_node(entry->input->state, name)));
 	}
 	node = nodes.length ? nodes.data : "no node";
 	if (instance->failed)
@@ -350,7 +350,7 @@ static void summary_add_entry(struct summary *summary, const struct state_instan
 	size_t kind = 0;
 	json_t *item;
 
-	while (strncmp(entry_kinds[kind].agent, entry.agent, strlen(entry_kinds[kind].agent)) != 0)
+	while (!starts_with(entry.agent, entry_kinds[kind].agent))
 		kind++;
 	item = entry_kinds[kind].summarize(&entry);
 	json_put(item, "nodes", entry_nodes(&entry, NULL));
@@ -493,14 +493,13 @@ static void summary_add_degraded(const struct cluster_state *state, struct summa
 	XML_EACH(node, state_section(state, "node_attributes"), "node") {
 		XML_EACH(attribute, node, "attribute") {
 			const char *name = xml_attr(attribute, "name");
-			const char *reason = xml_attr(attribute, "value");
 			const size_t length = strlen(name);
 			AUTO_BUF struct buf plain = BUF_INIT;
 
-			if (!*reason || length < sizeof(suffix) ||
-			    strcmp(name + length - (sizeof(suffix) - 1), suffix) != 0)
+			if (!*xml_attr(attribute, "value") || length < sizeof(suffix) ||
+			    strcmp(name + length - strlen(suffix), suffix) != 0)
 				continue;
-			state_unescape(reason, &plain);
+			state_unescape(xml_attr(attribute, "value"), &plain);
 			summary_add(summary, "failures", false,
 				    failure_to_json(name, length - strlen(suffix),
 						    xml_attr(node, "name"), "monitor", plain.data,
@@ -530,23 +529,19 @@ static void summary_add_failures(const struct cluster_state *state, struct summa
 
 json_t *summary_make(const struct status_input *input)
 {
-	static const char *const lists[] = {"addresses", "balancers", "trees", "databases",
-					    "others"};
 	const struct cluster_state *state = input->state;
 	const xmlNode *update = xml_first(state_section(state, "summary"), "last_update");
-	json_t *json = json_pack("{s:b, s:s?, s:s, s:[]}", "quorum", state->quorum, "dc", state->dc,
-				 "time", xml_attr(update, "time"), "nodes");
+	json_t *directories = json_array();
+	json_t *fencing = json_pack("{s:b, s:[], s:o}", "enabled", state_has_fencing(state),
+				    "devices", "failures",
+				    json_incref(input->fencing) ?: json_array());
+	json_t *json = json_pack(
+		"{s:b, s:s?, s:s, s:[], s:[], s:[], s:O, s:[], s:[], s:o, s:o, s:[], s:[]}",
+		"quorum", state->quorum, "dc", state->dc, "time", xml_attr(update, "time"), "nodes",
+		"addresses", "balancers", "trees", directories, "databases", "others",
+		"directories", directories, "fencing", fencing, "failures", "notices");
 	struct summary summary = {input, json, state->quorum};
 
-	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
-		json_put(json, lists[i], json_array());
-	json_put(json, "directories", json_incref(json_object_get(json, "trees")));
-	json_put(json, "fencing",
-		 json_pack("{s:b, s:[], s:o}", "enabled", state_has_fencing(state), "devices",
-			   "failures",
-			   input->fencing ? json_incref(input->fencing) : json_array()));
-	json_put(json, "failures", json_array());
-	json_put(json, "notices", json_array());
 	summary_add_nodes(state, &summary);
 	for (size_t i = 0; i < state->instance_count; i++) {
 		const struct state_instance *instance = &state->instances[i];

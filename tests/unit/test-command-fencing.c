@@ -172,7 +172,7 @@ static void test_status_metrics_and_why_show_failed_fencing(void **state)
 {
 	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", "fencing/n2.log");
 	AUTO_BUF struct buf xml = BUF_INIT, metrics = BUF_INIT, screen = BUF_INIT;
-	AUTO_EXPOSITION struct exposition out = {.families = NULL};
+	AUTO_JSON json_t *out = json_object();
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *summary = NULL;
@@ -186,8 +186,8 @@ static void test_status_metrics_and_why_show_failed_fencing(void **state)
 	screen_print(summary, true, &screen);
 	expect(screen.data, "\033[31mn3              fencing (reboot) failed");
 
-	samples_add_fencing(&out, &stage.state, stage.failures);
-	exposition_print(&out, &metrics);
+	samples_add_fencing(out, &stage.state, stage.failures);
+	exposition_print(out, &metrics);
 	expect(metrics.data,
 	       "fencing_failed{node=\"n2\"} 0\nquorate_fencing_failed{node=\"n3\"} 1");
 	expect(metrics.data,

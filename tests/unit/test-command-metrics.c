@@ -19,7 +19,7 @@
 #define SOURCE "{'node':'a','role':'source','generation':4,'whole':true}"
 
 /* Each expectation is a part of the output; "!" negates it. */
-static void expect_output(const struct exposition *out, const char *const expected[])
+static void expect_output(json_t *out, const char *const expected[])
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
@@ -33,29 +33,29 @@ static void expect_output(const struct exposition *out, const char *const expect
 /* The status uses apostrophes for quotes. */
 static void expect(enum daemon_agent agent, const char *status, const char *const expected[])
 {
-	AUTO_EXPOSITION struct exposition out = {.families = NULL};
+	AUTO_JSON json_t *out = json_object();
 	AUTO_BUF struct buf quoted = BUF_INIT;
 	AUTO_JSON json_t *json = NULL;
 
 	for (const char *c = status; *c; c++)
 		buf_add(&quoted, *c == '\'' ? "\"" : c, 1);
 	assert_int_equal(json_read(quoted.data, quoted.length, NULL, &json), 0);
-	samples_add_daemon(&out, agent, "r", json);
-	expect_output(&out, expected);
+	samples_add_daemon(out, agent, "r", json);
+	expect_output(out, expected);
 }
 
 #define IS(name, value) "quorate_" name "{resource=\"r\"} " #value "\n"
 
 static void test_prints_metrics_in_prometheus_format(void **state)
 {
-	AUTO_EXPOSITION struct exposition out = {.families = NULL};
+	AUTO_JSON json_t *out = json_object();
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	exposition_add(&out, "a", LABELS("x", "\\\"\n", "y", ""), 0.5, "A.");
-	exposition_add(&out, "b_total", NULL, 1763790000, "B.");
-	exposition_add(&out, "a", LABELS("x", "2"), 2, "A.");
-	exposition_add(&out, "a", LABELS("x", "2"), 3, "A.");
-	exposition_print(&out, &text);
+	exposition_add(out, "a", LABELS("x", "\\\"\n", "y", ""), 0.5, "A.");
+	exposition_add(out, "b_total", NULL, 1763790000, "B.");
+	exposition_add(out, "a", LABELS("x", "2"), 2, "A.");
+	exposition_add(out, "a", LABELS("x", "2"), 3, "A.");
+	exposition_print(out, &text);
 	assert_string_equal(text.data,
 			    "# HELP quorate_a A.\n# TYPE quorate_a gauge\n"
 			    "quorate_a{x=\"\\\\\\\"\\n\",y=\"\"} 0.5\nquorate_a{x=\"2\"} 2\n"
@@ -132,7 +132,7 @@ static void test_stale_daemon_reports_are_not_exported_as_healthy(void **state)
 /* The resource is active on a and on b, which is lost and has left an attribute behind. */
 static void expect_cluster(const char *dc, const char *const expected[])
 {
-	AUTO_EXPOSITION struct exposition out = {.families = NULL};
+	AUTO_JSON json_t *out = json_object();
 	AUTO_CLUSTER_STATE struct cluster_state cluster = CLUSTER_STATE_INIT;
 	AUTO_BUF struct buf xml = BUF_INIT;
 
@@ -144,8 +144,8 @@ static void expect_cluster(const char *dc, const char *const expected[])
 		"<node_attributes><node name='b'><attribute name='r-degraded' value='x'/></node></node_attributes></r>",
 		dc);
 	assert_int_equal(state_parse(xml.data, xml.length, NULL, &cluster), 0);
-	samples_add_cluster(&out, &cluster);
-	expect_output(&out, expected);
+	samples_add_cluster(out, &cluster);
+	expect_output(out, expected);
 }
 
 static void test_stale_cluster_state_is_not_exported_as_current(void **state)
