@@ -66,9 +66,8 @@ static void rule_fence_device_failed(const struct resource_check *check)
 
 	if (!failure || state_is_serving(state_resource(state, device->id)))
 		return;
-	state_failure_reason(failure, &reason);
 	findings_add(check->findings, "fence device %s failed on %s: %s", device->id,
-		     xml_attr(failure, "node"), reason.data);
+		     xml_attr(failure, "node"), state_failure_reason(failure, &reason));
 	findings_add_fix(check->findings, "crm_resource --cleanup --resource %s", device->id);
 }
 

@@ -142,7 +142,7 @@ const xmlNode *state_failure(const struct cluster_state *state, const char *reso
 	return latest;
 }
 
-void state_unescape(const char *value, struct buf *plain)
+const char *state_unescape(const char *value, struct buf *plain)
 {
 	static const struct {
 		const char *name, *text;
@@ -158,6 +158,7 @@ void state_unescape(const char *value, struct buf *plain)
 		buf_add(plain, i < ARRAY_SIZE(entities) ? entities[i].text : value, 1);
 		value += i < ARRAY_SIZE(entities) ? strlen(entities[i].name) : 1;
 	}
+	return plain->data;
 }
 
 static bool state_failure_is_promotable(const xmlNode *failure)
@@ -189,18 +190,18 @@ static const char *state_failure_result(const xmlNode *failure)
 	return xml_get_or(failure, "exitstatus", "failed");
 }
 
-void state_failure_reason(const xmlNode *failure, struct buf *reason)
+const char *state_failure_reason(const xmlNode *failure, struct buf *reason)
 {
 	const char *own = xml_attr(failure, "exitreason");
 	const char *status = xml_get_or(failure, "status", "complete");
 
 	/* The exit code means nothing unless the agent ran to completion. */
 	if (*own && strcmp(own, "none") != 0)
-		state_unescape(own, reason);
-	else if (!word_is_in_nocase(status, "complete done"))
-		buf_adds(reason, status);
-	else
-		buf_adds(reason, state_failure_result(failure));
+		return state_unescape(own, reason);
+	buf_adds(reason, word_is_in_nocase(status, "complete done") ?
+				 state_failure_result(failure) :
+				 status);
+	return reason->data;
 }
 
 static struct state_instance state_instance(const struct cluster_state *state,

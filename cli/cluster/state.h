@@ -124,8 +124,8 @@ const xmlNode *state_failure(const struct cluster_state *state, const char *reso
 /* Returns whether a <failure> is a "degraded" result, from which Pacemaker does not recover. */
 bool state_failure_is_degraded(const xmlNode *failure);
 
-/* Appends the agent's exit reason, or else a description of the result. */
-void state_failure_reason(const xmlNode *failure, struct buf *reason);
+/* Appends the agent's exit reason, or else a description of the result. Returns the buffer's text. */
+const char *state_failure_reason(const xmlNode *failure, struct buf *reason);
 
-/* Appends an XML attribute's value, decoding the entities that Pacemaker 2.1 escapes twice. */
-void state_unescape(const char *value, struct buf *plain);
+/* Appends an XML attribute's value, decoding the entities that Pacemaker 2.1 escapes twice. Returns the text. */
+const char *state_unescape(const char *value, struct buf *plain);

@@ -194,7 +194,7 @@ const json_t *fencing_find_failure(const json_t *failures, const char *node, boo
 	return NULL;
 }
 
-void fencing_describe(const json_t *failure, struct buf *text)
+const char *fencing_describe(const json_t *failure, struct buf *text)
 {
 	const json_t *errors = json_object_get(failure, "errors");
 	const long long attempts = json_get_integer(failure, "attempts");
@@ -212,4 +212,5 @@ void fencing_describe(const json_t *failure, struct buf *text)
 		buf_adds(
 			text,
 			"; only the node that ran the device logs its error, see quorate timeline as root on each node");
+	return text->data;
 }

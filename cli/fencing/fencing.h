@@ -29,5 +29,5 @@ json_t *fencing_read_failures(const struct cluster_state *state, const struct de
 /* Returns the failure to fence (or to unfence) that node, or NULL. */
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing);
 
-/* Appends a description such as "fencing (reboot) failed at TIME: power on n1: ERROR". */
-void fencing_describe(const json_t *failure, struct buf *text);
+/* Appends a description such as "fencing (reboot) failed at TIME: power on n1: ERROR". Returns the text. */
+const char *fencing_describe(const json_t *failure, struct buf *text);

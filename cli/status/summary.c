@@ -413,9 +413,9 @@ static void add_fencing_notices(const struct status_input *input, struct summary
 	JSON_EACH(failure, input->fencing) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		fencing_describe(failure, &text);
 		add_notice(summary, json_get_text(failure, "node"),
-			   !json_get_bool(failure, "blocking"), "%s", text.data);
+			   !json_get_bool(failure, "blocking"), "%s",
+			   fencing_describe(failure, &text));
 	}
 	XML_EACH(event, history, "fence_event")
 		if (xml_attr_equals(event, "status", "pending"))
@@ -518,12 +518,11 @@ static void summary_add_failures(const struct cluster_state *state, struct summa
 		const bool degraded = state_failure_is_degraded(failure);
 		AUTO_BUF struct buf reason = BUF_INIT;
 
-		state_failure_reason(failure, &reason);
 		summary_add(summary, "failures", degraded,
 			    failure_to_json(state_failure_key(failure),
 					    state_failure_id_length(failure),
 					    xml_attr(failure, "node"), xml_attr(failure, "task"),
-					    reason.data, degraded));
+					    state_failure_reason(failure, &reason), degraded));
 	}
 }
 

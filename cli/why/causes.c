@@ -22,16 +22,15 @@ static void append_failed_devices(const struct evidence *evidence, struct findin
 {
 	CIB_EACH_PRIMITIVE(primitive, evidence->cib) {
 		const char *id = primitive->id;
+		const xmlNode *failure =
+			primitive->fence_device ? state_failure(&evidence->state, id, NULL) : NULL;
 		AUTO_BUF struct buf reason = BUF_INIT;
-		const xmlNode *failure = NULL;
 
-		if (primitive->fence_device)
-			failure = state_failure(&evidence->state, id, NULL);
 		if (!failure)
 			continue;
-		state_failure_reason(failure, &reason);
 		findings_append(findings, "; fence device %s failed on %s (%s: %s)", id,
-				xml_attr(failure, "node"), xml_attr(failure, "task"), reason.data);
+				xml_attr(failure, "node"), xml_attr(failure, "task"),
+				state_failure_reason(failure, &reason));
 		findings_add_fix(
 			findings,
 			"crm_resource --cleanup --resource %s   # after repairing the device", id);
@@ -67,8 +66,7 @@ void cause_add_fencing(const struct evidence *evidence, const char *node, struct
 
 	findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
 	if (failure) {
-		fencing_describe(failure, &text);
-		findings_append(findings, "; %s", text.data);
+		findings_append(findings, "; %s", fencing_describe(failure, &text));
 		findings_add_fix(
 			findings,
 			"stonith_admin --list %s   # the devices that can fence it; repair or add one first",
@@ -163,11 +161,9 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 			continue;
 		failure = state_failure(diagnosis->state, diagnosis->id, instance->node);
 		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->id, instance->node);
-		if (failure) {
-			state_failure_reason(failure, &reason);
+		if (failure)
 			findings_append(diagnosis->findings, " (%s: %s)", xml_attr(failure, "task"),
-					reason.data);
-		}
+					state_failure_reason(failure, &reason));
 		if (state_flag(instance->element, "blocked") || !instance->managed)
 			findings_append(diagnosis->findings,
 					"; recovery is blocked until the failure is cleaned up");
@@ -238,8 +234,8 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 	else
 		return false;
 	if (!pending && unfencing) {
-		fencing_describe(unfencing, &text);
-		findings_append(diagnosis->findings, "; on that node, %s", text.data);
+		findings_append(diagnosis->findings, "; on that node, %s",
+				fencing_describe(unfencing, &text));
 		findings_add_fix(diagnosis->findings, "stonith_admin --history %s --verbose",
 				 schedule_action_node(action));
 	}
@@ -371,9 +367,8 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 /* An inactive resource that the search has reached. */
 struct dependency_step {
 	const struct state_resource *resource;
-	const struct state_resource *direct_dependency; /* the direct dependency that leads to it */
-	const struct resource_link
-		*link; /* link to `direct_dependency`; NULL within a bundle's replica */
+	const struct state_resource *direct_dependency; /* the one that leads to it */
+	const struct resource_link *link; /* to that dependency; NULL within a bundle's replica */
 };
 
 struct dependency_search {
@@ -386,23 +381,20 @@ struct dependency_search {
 static const struct dependency_result *dependency_state(const struct evidence *evidence,
 							const struct state_resource *resource)
 {
-	struct dependency_result *dependency_cache =
+	struct dependency_result *result =
 		&evidence->dependency_cache[resource - evidence->state.resources];
 	AUTO_FINDINGS struct findings scratch = FINDINGS_INIT;
 	const struct diagnosis diagnosis = diagnosis_of(evidence, resource, &scratch);
 
-	if (dependency_cache->known)
-		return dependency_cache;
-	dependency_cache->known = true;
-	dependency_cache->starts =
-		resource->running ||
-		schedule_find_activation(&evidence->schedule, resource->id, false);
-	dependency_cache->promotes =
-		resource->promoted ||
-		schedule_find_activation(&evidence->schedule, resource->id, true);
-	dependency_cache->has_direct_cause = !state_is_serving(resource) &&
-					     diagnose_direct_cause(&diagnosis);
-	return dependency_cache;
+	if (result->known)
+		return result;
+	result->known = true;
+	result->starts = resource->running ||
+			 schedule_find_activation(&evidence->schedule, resource->id, false);
+	result->promotes = resource->promoted ||
+			   schedule_find_activation(&evidence->schedule, resource->id, true);
+	result->has_direct_cause = !state_is_serving(resource) && diagnose_direct_cause(&diagnosis);
+	return result;
 }
 
 /*
@@ -413,22 +405,19 @@ static bool queue_dependency(struct dependency_search *search, const struct depe
 			     const char *id, const struct resource_link *link)
 {
 	const struct state_resource *resource = state_resource(&search->evidence->state, id);
-	const struct dependency_result *dependency_cache =
+	const struct dependency_result *result =
 		resource ? dependency_state(search->evidence, resource) : NULL;
-	bool *seen;
+	struct dependency_step step = *from;
 
-	if (!dependency_cache ||
-	    (link && link->primary_promoted && resource->promotable ? dependency_cache->promotes :
-								      dependency_cache->starts))
+	if (!result || (link && link->primary_promoted && resource->promotable ? result->promotes :
+										 result->starts))
 		return false;
-	seen = &search->seen[resource - search->evidence->state.resources];
-	if (!*seen)
-		search->steps[search->count++] =
-			from->direct_dependency ?
-				(struct dependency_step){resource, from->direct_dependency,
-							 from->link} :
-				(struct dependency_step){resource, resource, link};
-	*seen = true;
+	if (!from->direct_dependency)
+		step = (struct dependency_step){.direct_dependency = resource, .link = link};
+	step.resource = resource;
+	if (!search->seen[resource - search->evidence->state.resources])
+		search->steps[search->count++] = step;
+	search->seen[resource - search->evidence->state.resources] = true;
 	return true;
 }
 

@@ -2,7 +2,7 @@
 /*
  * Explaining why one resource is not running, or not promoted.
  *
- * Pacemaker decides what runs and what is about to start. The cause_*() functions only name the setting
+ * Pacemaker decides what runs and what is about to start. The diagnose_*() functions only name the setting
  * or event that is responsible, and its fix. Each adds one finding and returns true if it applies.
  */
 #pragma once
@@ -20,12 +20,11 @@ struct evidence {
 	struct cluster_state state;
 	struct schedule schedule;
 	struct links links;
-	struct xml_index bans, fail_counts; /* crm_mon's <ban> and <resource_history> */
-	struct xml_index histories;	    /* the CIB's <lrm_resource> */
-	const struct deadline *deadline;    /* for further simulations */
-	struct schedule *
-		schedule_without_utilization; /* the last simulation that ignored utilization; owned */
-	struct dependency_result *dependency_cache; /* by resource of the state; owned */
+	struct xml_index bans, fail_counts;	       /* crm_mon's <ban> and <resource_history> */
+	struct xml_index histories;		       /* the CIB's <lrm_resource> */
+	const struct deadline *deadline;	       /* for further simulations */
+	struct schedule *schedule_without_utilization; /* the last such simulation; owned */
+	struct dependency_result *dependency_cache;    /* by resource of the state; owned */
 	const json_t *fencing; /* see fencing/fencing.h; NULL for a saved CIB */
 };
 

@@ -44,13 +44,12 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 
 	buf_addf(&exclusion->text, "banned by %s", id);
 	XML_EACH_IN_TREE(expression, element) {
-		const char *name = xml_get_or(expression, "attribute", "#"), *value;
+		const char *name = xml_get_or(expression, "attribute", "#");
 
 		if (*name == '#')
 			continue;
-		value = state_attribute(diagnosis->state, exclusion->node, name);
 		buf_addf(&exclusion->text, " (node attribute %s is %s)", name,
-			 value ? value : "not set");
+			 state_attribute(diagnosis->state, exclusion->node, name) ?: "not set");
 		fixes_add(&exclusion->fixes, FIX_OTHER, "attrd_updater --query --all --name %s",
 			  name);
 		return;
@@ -108,6 +107,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis, struct reason
 	const long count = cib_parse_score(xml_get(history, "fail-count"));
 	const long threshold = cib_parse_score(xml_get(history, "migration-threshold"));
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_INSTALLED;
+	AUTO_BUF struct buf reason = BUF_INIT;
 
 	if (!hard && (threshold <= 0 || count < threshold))
 		return false;
@@ -119,11 +119,8 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis, struct reason
 		buf_addf(&exclusion->text, "%s failed", xml_attr(failure, "task"));
 	else
 		buf_adds(&exclusion->text, "fail count is INFINITY");
-	if (failure) {
-		buf_adds(&exclusion->text, " (");
-		state_failure_reason(failure, &exclusion->text);
-		buf_adds(&exclusion->text, ")");
-	}
+	if (failure)
+		buf_addf(&exclusion->text, " (%s)", state_failure_reason(failure, &reason));
 	fixes_add(&exclusion->fixes, FIX_CLEANUP,
 		  "crm_resource --cleanup --resource %s   # after fixing the cause", diagnosis->id);
 	return true;
@@ -146,19 +143,19 @@ const xmlNode *find_rejected_probe(const xmlNode *history)
 	return NULL;
 }
 
-void describe_probe_failure(const xmlNode *probe, struct buf *reason)
+const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
 {
 	if (*xml_attr(probe, "exit-reason"))
-		state_unescape(xml_get(probe, "exit-reason"), reason);
-	else
-		buf_adds(reason, cib_parse_score(xml_get(probe, "rc-code")) == OCF_ERR_INSTALLED ?
-					 "not installed" :
-					 "invalid parameter");
+		return state_unescape(xml_get(probe, "exit-reason"), reason);
+	return cib_parse_score(xml_get(probe, "rc-code")) == OCF_ERR_INSTALLED ?
+		       "not installed" :
+		       "invalid parameter";
 }
 
 static bool excluded_by_probe(const struct diagnosis *diagnosis, struct reason *exclusion)
 {
 	const xmlNode *probe = NULL, *history;
+	AUTO_BUF struct buf reason = BUF_INIT;
 
 	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->histories,
 								diagnosis->id, &at));)
@@ -167,9 +164,7 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct reason *
 	if (!probe || schedule_score(diagnosis->schedule, diagnosis->id, exclusion->node) >= 0)
 		return false;
 	exclusion->rule = "failed";
-	buf_adds(&exclusion->text, "probe failed (");
-	describe_probe_failure(probe, &exclusion->text);
-	buf_adds(&exclusion->text, ")");
+	buf_addf(&exclusion->text, "probe failed (%s)", describe_probe_failure(probe, &reason));
 	fixes_add(&exclusion->fixes, FIX_CLEANUP,
 		  "crm_resource --refresh --resource %s   # after fixing the cause", diagnosis->id);
 	return true;
@@ -319,11 +314,11 @@ bool diagnose_not_configured(const struct diagnosis *diagnosis)
 
 		if (cib_parse_score(xml_get(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
-		state_failure_reason(failure, &reason);
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
-			diagnosis->id, diagnosis->goal, name, reason.data);
+			diagnosis->id, diagnosis->goal, name,
+			state_failure_reason(failure, &reason));
 		findings_suggest(diagnosis->findings, FIX_CLEANUP,
 				 "crm_resource --cleanup --resource %s   # after fixing the cause",
 				 diagnosis->id);
@@ -351,13 +346,11 @@ static void append_latest_failures(const struct diagnosis *diagnosis, struct buf
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
 		const xmlNode *failure = state_failure(state, diagnosis->id, name);
+		AUTO_BUF struct buf reason = BUF_INIT;
 
-		if (!failure)
-			continue;
-		buf_addf(reasons, "%s %s: %s failed (", reasons->length ? ";" : "", name,
-			 xml_attr(failure, "task"));
-		state_failure_reason(failure, reasons);
-		buf_adds(reasons, ")");
+		if (failure)
+			buf_addf(reasons, "%s %s: %s failed (%s)", reasons->length ? ";" : "", name,
+				 xml_attr(failure, "task"), state_failure_reason(failure, &reason));
 	}
 }
 

@@ -23,7 +23,7 @@ void cause_add_excluded_nodes(const struct diagnosis *diagnosis);
 
 /*
  * find_rejected_probe() returns the probe in an <lrm_resource> that reported "not installed" or
- * "invalid parameter", or NULL. describe_probe_failure() appends that probe's reason.
+ * "invalid parameter", or NULL. describe_probe_failure() returns that probe's reason, for which it may use the empty buffer.
  */
 const xmlNode *find_rejected_probe(const xmlNode *history);
-void describe_probe_failure(const xmlNode *probe, struct buf *reason);
+const char *describe_probe_failure(const xmlNode *probe, struct buf *reason);

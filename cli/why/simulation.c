@@ -114,22 +114,6 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 	return scope_find_root(scope, element) != scope_find_root(scope, NULL);
 }
 
-struct fix_filter {
-	const struct blocking_settings *settings;
-	struct simulation_scope scope;
-};
-
-static bool fix_omits_element(const xmlNode *element, const void *context)
-{
-	const struct fix_filter *fix_filter = context;
-
-	for (size_t i = 0; i < fix_filter->settings->count; i++)
-		if (cib_resolve_id_ref(fix_filter->scope.cib, element) ==
-		    fix_filter->settings->items[i])
-			return true;
-	return scope_excludes(&fix_filter->scope, element);
-}
-
 /* A resource that needs capacity competes with all others, whether or not constraints connect them. */
 static bool scope_needs_capacity(const struct simulation_scope *scope)
 {
@@ -140,30 +124,12 @@ static bool scope_needs_capacity(const struct simulation_scope *scope)
 	return false;
 }
 
-void print_fixed_cib(const struct diagnosis *diagnosis, struct buf *text)
-{
-	const struct cib *cib = diagnosis->cib;
-	struct fix_filter fix_filter = {diagnosis->settings, scope_of(cib, diagnosis->element)};
-
-	/* Without a scope, everything is printed. */
-	if (scope_needs_capacity(&fix_filter.scope))
-		scope_release(&fix_filter.scope);
-	xml_print(cib->root, fix_omits_element, &fix_filter, text);
-	scope_release(&fix_filter.scope);
-}
-
 /*
  * A trial finds out by simulation which elements of the CIB keep a resource from starting or being promoted.
  * The scheduler prints only final scores, which do not identify the constraint that produced them.
  */
 
 #define OBSTACLES_MAX 8
-
-/* Constraints, <nvpair> elements, and <lrm_resource> elements that record a failure. */
-struct obstacles {
-	const xmlNode *items[OBSTACLES_MAX];
-	size_t count;
-};
 
 /*
  * Candidates of a lower rank are preferred as the explanation. Up to FIX_OTHER, the rank is the kind of
@@ -184,7 +150,8 @@ struct simulation_trial {
 	size_t count;
 	struct hash_index by_address; /* over the candidates */
 	size_t omitted; /* this many leading candidates are omitted, in addition to those found */
-	struct obstacles found;
+	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
+	struct blocking_settings found;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
 	bool has_ordering_loop;
 };
@@ -257,28 +224,20 @@ static bool trial_is_in_scope(const struct simulation_trial *trial, const xmlNod
 	return true;
 }
 
-/* Sorts the candidates by rank, by counting. */
+/* Sorts the candidates by rank, and keeps the order of the document within a rank. */
 static void trial_collect_candidates(struct simulation_trial *trial)
 {
-	const xmlNode *root = trial->diagnosis->cib->root;
-	size_t next[RANK_NONE + 1] = {0};
+	AUTO_FREE const xmlNode **unsorted = NULL;
+	size_t count = 0;
 
-	for (int pass = 0; pass < 2; pass++) {
-		XML_EACH_IN_TREE(element, root) {
-			const int rank = rank_candidate(trial, element);
-
-			if (rank == RANK_NONE || !trial_is_in_scope(trial, element))
-				continue;
-			if (pass)
-				trial->candidates[next[rank]++] = element;
-			else
-				for (int later = rank + 1; later <= RANK_NONE; later++)
-					next[later]++;
-		}
-		if (!pass)
-			trial->candidates = xcalloc(next[RANK_NONE] + 1, sizeof(const xmlNode *));
-	}
-	trial->count = next[RANK_NONE];
+	XML_EACH_IN_TREE(element, trial->diagnosis->cib->root)
+		if (rank_candidate(trial, element) != RANK_NONE &&
+		    trial_is_in_scope(trial, element))
+			ARRAY_PUSH(unsorted, count, element);
+	for (int rank = 0; rank < RANK_NONE; rank++)
+		for (size_t i = 0; i < count; i++)
+			if (rank_candidate(trial, unsorted[i]) == rank)
+				ARRAY_PUSH(trial->candidates, trial->count, unsorted[i]);
 	hash_index_open(&trial->by_address, trial->count);
 	for (size_t i = 0; i < trial->count; i++)
 		hash_index_add(&trial->by_address, hash_element(trial->candidates[i]), i);
@@ -298,6 +257,19 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 		if (target == trial->candidates[i])
 			return i < trial->omitted;
 	return scope_excludes(&trial->scope, element);
+}
+
+void print_fixed_cib(const struct diagnosis *diagnosis, struct buf *text)
+{
+	struct simulation_trial trial = {.diagnosis = diagnosis,
+					 .scope = scope_of(diagnosis->cib, diagnosis->element),
+					 .found = *diagnosis->settings};
+
+	/* Without a scope, everything is printed. */
+	if (scope_needs_capacity(&trial.scope))
+		scope_release(&trial.scope);
+	xml_print(diagnosis->cib->root, trial_omits_element, &trial, text);
+	scope_release(&trial.scope);
 }
 
 static bool trial_succeeded(const struct simulation_trial *trial, const struct schedule *schedule)
@@ -333,16 +305,15 @@ static bool trial_activates_resource(struct simulation_trial *trial, size_t omit
 static bool trial_lacks_capacity(struct simulation_trial *trial)
 {
 	const xmlNode *strategy = cib_placement_strategy(trial->diagnosis->cib);
-	struct schedule *schedule_without_utilization =
-		trial->diagnosis->evidence->schedule_without_utilization;
+	struct schedule *last_schedule = trial->diagnosis->evidence->schedule_without_utilization;
 
 	if (!strategy)
 		return false;
-	trial->found = (struct obstacles){{strategy}, 1};
-	if (trial_succeeded(trial, schedule_without_utilization))
+	trial->found = (struct blocking_settings){{strategy}, 1};
+	if (trial_succeeded(trial, last_schedule))
 		return true;
-	schedule_release(schedule_without_utilization);
-	if (trial_run(trial, 0, schedule_without_utilization))
+	schedule_release(last_schedule);
+	if (trial_run(trial, 0, last_schedule))
 		return true;
 	trial->found.count = 0;
 	return false;
@@ -381,45 +352,38 @@ static void trial_release(struct simulation_trial *trial)
 }
 
 /*
- * Returns whether it found a set of elements without which the scheduler activates the resource. It
+ * Stores in trial->found a set of elements without which the scheduler activates the resource. It
  * returns false if there is no such set, or if the deadline passes.
  */
-static bool obstacles_find(const struct diagnosis *diagnosis, struct obstacles *ret_obstacles)
+static bool trial_find_obstacles(struct simulation_trial *trial)
 {
-	const struct cib *cib = diagnosis->cib;
-	CLEANUP(trial_release)
-	struct simulation_trial trial = {
-		.diagnosis = diagnosis,
-		.has_ordering_loop = schedule_is_stuck(diagnosis->schedule, diagnosis->id),
-	};
+	const struct diagnosis *diagnosis = trial->diagnosis;
 
-	if (cib->support == CIB_NO_TOOLS || deadline_passed(diagnosis->evidence->deadline))
+	if (diagnosis->cib->support == CIB_NO_TOOLS ||
+	    deadline_passed(diagnosis->evidence->deadline))
 		return false;
-	trial.scope = scope_of(cib, diagnosis->element);
-	if (trial_lacks_capacity(&trial)) {
-		*ret_obstacles = trial.found;
+	trial->has_ordering_loop = schedule_is_stuck(diagnosis->schedule, diagnosis->id);
+	trial->scope = scope_of(diagnosis->cib, diagnosis->element);
+	if (trial_lacks_capacity(trial))
 		return true;
-	}
 	/*
 	 * If the resource starts once the elements outside its scope are omitted, those elements do
 	 * matter, so search the whole CIB.
 	 */
-	if (trial_activates_resource(&trial, 0))
-		scope_release(&trial.scope);
-	trial_collect_candidates(&trial);
+	if (trial_activates_resource(trial, 0))
+		scope_release(&trial->scope);
+	trial_collect_candidates(trial);
 	/*
 	 * The last candidate of the shortest sufficient prefix is an obstacle. Any further
 	 * obstacles are among the candidates before it.
 	 */
-	for (size_t limit = trial.count; trial.found.count < OBSTACLES_MAX;) {
-		limit = shortest_sufficient_prefix(&trial, limit);
+	for (size_t limit = trial->count; trial->found.count < OBSTACLES_MAX;) {
+		limit = shortest_sufficient_prefix(trial, limit);
 		if (!limit)
 			return false;
-		trial.found.items[trial.found.count++] = trial.candidates[--limit];
-		if (trial_activates_resource(&trial, 0)) {
-			*ret_obstacles = trial.found;
+		settings_add(&trial->found, trial->candidates[--limit]);
+		if (trial_activates_resource(trial, 0))
 			return !deadline_passed(diagnosis->evidence->deadline);
-		}
 	}
 	return false;
 }
@@ -468,14 +432,11 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 	failure = state_failure(diagnosis->state, id.data, node);
 	to->rule = "failed";
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
-	if (failure) {
-		state_failure_reason(failure, &reason);
+	if (failure)
 		buf_addf(&to->text, " (%s: %s)", xml_get_or(failure, "task", "operation"),
-			 reason.data);
-	} else if (probe) {
-		describe_probe_failure(probe, &reason);
-		buf_addf(&to->text, " (probe: %s)", reason.data);
-	}
+			 state_failure_reason(failure, &reason));
+	else if (probe)
+		buf_addf(&to->text, " (probe: %s)", describe_probe_failure(probe, &reason));
 	fixes_add(&to->fixes, FIX_CLEANUP,
 		  "crm_resource --%s --resource %s   # after fixing the cause",
 		  probe ? "refresh" : "cleanup", id.data);
@@ -572,14 +533,14 @@ static void describe_colocations(const struct diagnosis *diagnosis)
 bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 {
 	AUTO_BUF struct buf described = BUF_INIT;
-	struct obstacles obstacles;
+	CLEANUP(trial_release) struct simulation_trial trial = {.diagnosis = diagnosis};
 
-	if (!obstacles_find(diagnosis, &obstacles))
+	if (!trial_find_obstacles(&trial))
 		return false;
-	for (size_t i = obstacles.count; i--;) {
+	for (size_t i = trial.found.count; i--;) {
 		CLEANUP(reason_release) struct reason reason = {.text = BUF_INIT};
 
-		describe_obstacle(diagnosis, obstacles.items[i], &reason);
+		describe_obstacle(diagnosis, trial.found.items[i], &reason);
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
@@ -592,8 +553,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		buf_adds(&described, reason.text.data);
 	}
-	if (!strcmp(diagnosis->findings->rule, "failed") ||
-	    !strcmp(diagnosis->findings->rule, "no-node"))
+	if (word_is_in(diagnosis->findings->rule, "failed no-node"))
 		describe_colocations(diagnosis);
 	cause_add_excluded_nodes(diagnosis);
 	return true;

@@ -55,12 +55,11 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 
 	buf_addf(&where, "%s is %s on", diagnosis->id, promotable ? "promoted" : "running");
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
-		XML_EACH(node,
-			 (promotable ? instance->promoted : instance->running) ? instance->element :
-										 NULL,
-			 "node")
-			buf_addf(&where, "%s %s%s", count++ ? "," : "", xml_attr(node, "name"),
-				 instance->managed ? "" : " (unmanaged)");
+		if (promotable ? instance->promoted : instance->running)
+			XML_EACH(node, instance->element, "node")
+				buf_addf(&where, "%s %s%s", count++ ? "," : "",
+					 xml_attr(node, "name"),
+					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
 		buf_addf(&explanation->active, "%s.\n", where.data);
 		return;
@@ -134,14 +133,13 @@ static void explain_daemon(const struct diagnosis *diagnosis, const char *id, co
 {
 	AUTO_JSON json_t *problems = daemon_health_problems(diagnosis->resource, id, status);
 	struct findings *findings = diagnosis->findings;
+	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (!json_array_size(problems))
 		return;
 	findings->rule = json_is_string(status) ? "cannot-determine" : "unhealthy";
-	findings_add(findings, "%s", id);
-	for (size_t i = 0; i < json_array_size(problems); i++)
-		findings_append(findings, "%s %s", i ? ";" : ":",
-				json_string_value(json_array_get(problems, i)));
+	json_join(problems, ": ", "; ", &text);
+	findings_add(findings, "%s%s", id, text.data);
 	(void)suggest_status_command(diagnosis);
 }
 
@@ -227,11 +225,10 @@ static void explain_fencing(const struct evidence *evidence, struct explanation 
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		fencing_describe(failure, &text);
-		if (!json_get_bool(failure, "blocking") ||
-		    findings_mention(&explanation->findings, text.data) ||
-		    findings_mention(&explanation->instances, text.data))
-			continue;
-		explain_unclean(evidence, node, &explanation->findings);
+		if (json_get_bool(failure, "blocking") &&
+		    !findings_mention(&explanation->findings, text.data) &&
+		    !findings_mention(&explanation->instances, text.data))
+			explain_unclean(evidence, node, &explanation->findings);
 	}
 }
 
@@ -302,9 +299,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 		explain_cluster(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	if (buf_error(&explanation->active))
-		return fault_no_memory(fault);
-	return 0;
+	return buf_error(&explanation->active) ? fault_no_memory(fault) : 0;
 }
 
 void explanation_release(struct explanation *explanation)
