@@ -12,7 +12,6 @@
 #include "cli/memory.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
-#include "cli/text.h"
 #include "net/addr.h"
 #include "net/netlink.h"
 #include "text/json.h"
@@ -80,8 +79,7 @@ static void convert_sync_daemon(struct plan *plan, const json_t *line,
 
 bool is_balancer_block(const json_t *line)
 {
-	return word_is_in(block_word(line, 0),
-			  "virtual_server virtual_server_group SSL track_file");
+	return block_keyword_is(line, "virtual_server virtual_server_group SSL track_file");
 }
 
 /*
@@ -97,11 +95,10 @@ static void mark_balancer_lines(struct plan *plan, const json_t *lines,
 			continue;
 		}
 		JSON_EACH(line, block_lines(block))
-			if (block_keyword_is(line, "lvs_timeouts") ||
-			    block_keyword_is(line, "script_user"))
+			if (block_keyword_is(line, "lvs_timeouts script_user"))
 				mark_converted(line);
-			else if (block_keyword_is(line, "lvs_sync_daemon") ||
-				 block_keyword_is(line, "lvs_sync_daemon_interface"))
+			else if (block_keyword_is(line,
+						  "lvs_sync_daemon lvs_sync_daemon_interface"))
 				convert_sync_daemon(plan, line, balancer);
 	}
 }
@@ -216,11 +213,9 @@ static void balancer_add_named_hosts(const json_t *lines, json_t *hosts)
 	JSON_EACH(line, lines) {
 		if (block_keyword_is(line, "vrrp_instance"))
 			balancer_add_named_hosts(block_lines(line), hosts);
-		if (block_keyword_is(line, "unicast_src_ip") ||
-		    block_keyword_is(line, "mcast_src_ip"))
+		if (block_keyword_is(line, "unicast_src_ip mcast_src_ip"))
 			balancer_add_host(block_word(line, 1), hosts);
-		if (block_keyword_is(line, "unicast_peer") ||
-		    block_keyword_is(line, "static_ipaddress"))
+		if (block_keyword_is(line, "unicast_peer static_ipaddress"))
 			JSON_EACH(inner, block_lines(line))
 				balancer_add_host(block_word(inner, 0), hosts);
 	}
@@ -288,8 +283,7 @@ static void balancer_add_addresses(struct plan *plan, const char *balancer, cons
 				service->address, balancer);
 			continue;
 		}
-		buf_adds(&addresses, addresses.length ? " " : "");
-		buf_adds(&addresses, service->address);
+		buf_addf(&addresses, "%s%s", addresses.length ? " " : "", service->address);
 	}
 	if (!addresses.length || !resource)
 		return;

@@ -12,6 +12,7 @@
 #include "base/num.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
+#include "cli/text.h"
 #include "text/json.h"
 
 #define DEFAULT_PRIORITY 100
@@ -69,9 +70,9 @@ const char *block_argument(const json_t *line, size_t index)
 	return json_string_value(json_array_get(json_object_get(line, "arguments"), index)) ?: "";
 }
 
-bool block_keyword_is(const json_t *line, const char *keyword)
+bool block_keyword_is(const json_t *line, const char *keywords)
 {
-	return !strcmp(block_word(line, 0), keyword);
+	return word_is_in(block_word(line, 0), keywords);
 }
 
 const char *block_position(const json_t *line)
@@ -150,60 +151,39 @@ enum line_mark {
 	MARK_REPORTED
 };
 
-#define REASON_USE_COROSYNC "Corosync provides cluster membership"
-#define REASON_USE_ALERTS "configure a Pacemaker alert instead (pcs alert create)"
-#define REASON_NO_GARP_INTERVAL                                                                    \
-	"ocf:quorate:vip announces all addresses of a resource without a pause"
-#define REASON_USE_HOST_NETWORK                                                                    \
-	"it does not move with an address; add it to the host's network configuration"
-#define REASON_NO_VMAC "the addresses use the MAC address of their interface"
-#define REASON_NO_BALANCER "no usable virtual_server was found"
-#define REASON_UNTRACKED "no converted vrrp_instance tracks it"
-#define REASON_UNSUPPORTED "it has no equivalent in the cluster"
-
 /*
  * Why a keyword of keepalived.conf is not carried over. The first pattern that matches the keyword
  * applies.
  */
 static const struct {
-	const char *pattern, *reason;
+	const char *patterns[10], *reason; /* the patterns end with NULL */
 } skip_reasons[] = {
-	{"state", "Pacemaker selects the node"},
-	{"preempt_delay", "an address moves back without delay"},
-	{"virtual_router_id", REASON_USE_COROSYNC},
-	{"router_id", REASON_USE_COROSYNC},
-	{"advert_int", REASON_USE_COROSYNC},
-	{"authentication", REASON_USE_COROSYNC},
-	{"unicast_*", REASON_USE_COROSYNC},
-	{"*mcast_*", REASON_USE_COROSYNC},
-	{"*version", REASON_USE_COROSYNC},
-	{"vrrp_strict", REASON_USE_COROSYNC},
-	{"vrrp_skip_check_adv_addr", REASON_USE_COROSYNC},
-	{"*mail*", REASON_USE_ALERTS},
-	{"smtp_*", REASON_USE_ALERTS},
-	{"*vmac*", REASON_NO_VMAC},
-	{"*garp_extra_if", REASON_NO_VMAC},
-	{"*garp_lower_prio_*", "quorum and fencing prevent a second master"},
-	{"vrrp_garp_master_*", "no converted vrrp_instance uses it"},
-	{"vrrp_min_garp", "no converted vrrp_instance uses it"},
-	{"*garp_*", REASON_NO_GARP_INTERVAL},
-	{"vrrp_gna_interval", REASON_NO_GARP_INTERVAL},
-	{"static_*", REASON_USE_HOST_NETWORK},
-	{"virtual_server*", REASON_NO_BALANCER},
-	{"lvs_sync_daemon*", REASON_NO_BALANCER},
-	{"lvs_timeouts", REASON_NO_BALANCER},
-	{"vrrp_instance", "it is inside another block; a } may be missing"},
-	{"vrrp_script", REASON_UNTRACKED},
-	{"vrrp_track_process", REASON_UNTRACKED},
-	{"vrrp_sync_group", "it contains no converted vrrp_instance"},
-	{"weight", "the weight in the track_script or track_process block overrides it"},
-	{"script_user", "no converted script uses it"},
-	{"enable_script_security", "the agents do not check who can modify a script"},
-	{"dont_track_primary",
+	{{"state"}, "Pacemaker selects the node"},
+	{{"preempt_delay"}, "an address moves back without delay"},
+	{{"virtual_router_id", "router_id", "advert_int", "authentication", "unicast_*", "*mcast_*",
+	  "*version", "vrrp_strict", "vrrp_skip_check_adv_addr"},
+	 "Corosync provides cluster membership"},
+	{{"*mail*", "smtp_*"}, "configure a Pacemaker alert instead (pcs alert create)"},
+	{{"*vmac*", "*garp_extra_if"}, "the addresses use the MAC address of their interface"},
+	{{"*garp_lower_prio_*"}, "quorum and fencing prevent a second master"},
+	{{"vrrp_garp_master_*", "vrrp_min_garp"}, "no converted vrrp_instance uses it"},
+	{{"*garp_*", "vrrp_gna_interval"},
+	 "ocf:quorate:vip announces all addresses of a resource without a pause"},
+	{{"static_*"},
+	 "it does not move with an address; add it to the host's network configuration"},
+	{{"virtual_server*", "lvs_sync_daemon*", "lvs_timeouts"},
+	 "no usable virtual_server was found"},
+	{{"vrrp_instance"}, "it is inside another block; a } may be missing"},
+	{{"vrrp_script", "vrrp_track_process"}, "no converted vrrp_instance tracks it"},
+	{{"vrrp_sync_group"}, "it contains no converted vrrp_instance"},
+	{{"weight"}, "the weight in the track_script or track_process block overrides it"},
+	{{"script_user"}, "no converted script uses it"},
+	{{"enable_script_security"}, "the agents do not check who can modify a script"},
+	{{"dont_track_primary"},
 	 "to keep the addresses without a carrier, set check_link_status=false on ocf:quorate:vip"},
-	{"net_namespace",
+	{{"net_namespace"},
 	 "set network_namespace on each ocf:quorate:vip; checks, scripts and the load balancer run in the host's namespace"},
-	{"*track_file", "use ocf:quorate:track with a command that tests the file"},
+	{{"*track_file"}, "use ocf:quorate:track with a command that tests the file"},
 };
 
 static enum line_mark get_mark(const json_t *line)
@@ -235,6 +215,12 @@ void report_line(struct plan *plan, const json_t *line, const char *format, ...)
 	plan_warn(plan, block_position(line), "%s", plan_vsprintf(plan, format, arguments));
 	va_end(arguments);
 	set_mark(line, MARK_REPORTED);
+}
+
+void report_invalid_value(struct plan *plan, const json_t *line)
+{
+	report_line(plan, line, "%s is not carried over: invalid value '%s'", block_word(line, 0),
+		    block_word(line, 1));
 }
 
 bool line_is_handled(const json_t *line)
@@ -270,9 +256,10 @@ static const char *skip_reason(const json_t *line, const json_t *last)
 	if (!block_lines(line) && last != line && get_mark(last) == MARK_CONVERTED)
 		return "a later line overrides it";
 	for (size_t i = 0; i < ARRAY_SIZE(skip_reasons); i++)
-		if (!fnmatch(skip_reasons[i].pattern, block_word(line, 0), 0))
-			return skip_reasons[i].reason;
-	return REASON_UNSUPPORTED;
+		for (const char *const *pattern = skip_reasons[i].patterns; *pattern; pattern++)
+			if (!fnmatch(*pattern, block_word(line, 0), 0))
+				return skip_reasons[i].reason;
+	return "it has no equivalent in the cluster";
 }
 
 void report_unconverted(struct plan *plan, const json_t *lines)

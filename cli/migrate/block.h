@@ -26,8 +26,8 @@ const char *block_word(const json_t *line, size_t index);
 /* Like block_word(), with the quoting rules that keepalived applies to lines that name a script. */
 const char *block_argument(const json_t *line, size_t index);
 
-bool block_keyword_is(const json_t *line, const char *keyword);
-const char *block_position(const json_t *line); /* "FILE:LINE" */
+bool block_keyword_is(const json_t *line, const char *keywords); /* any of these words */
+const char *block_position(const json_t *line);			 /* "FILE:LINE" */
 
 /* Returns the lines between the line's braces, or NULL. */
 const json_t *block_lines(const json_t *line);
@@ -63,6 +63,7 @@ void mark_block_converted(const json_t *line);
  * Reports a line as "FILE:LINE: message". The lines in its block are then not reported separately.
  */
 void report_line(struct plan *plan, const json_t *line, const char *format, ...) PRINTF_LIKE(3, 4);
+void report_invalid_value(struct plan *plan, const json_t *line);
 
 /* Returns whether the line has been marked or reported. */
 bool line_is_handled(const json_t *line);

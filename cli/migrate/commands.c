@@ -190,9 +190,7 @@ static void print_crm_resource(const struct plan *plan, const struct plan_resour
 	const bool promotable = resource->variant == PLAN_PROMOTABLE;
 
 	buf_addf(text, "primitive %s ", resource->id);
-	shell_quote(text, resource->agent);
-	if (resource->count)
-		buf_adds(text, " params");
+	shell_format(text, resource->count ? "%s params" : "%s", resource->agent);
 	print_parameters(text, resource);
 	print_crm_operations(resource, agent_catalog_find(catalog, resource->agent), text);
 	print_crm_stickiness(plan, resource->id, text);
@@ -202,7 +200,7 @@ static void print_crm_resource(const struct plan *plan, const struct plan_resour
 	buf_addf(text, "clone %s-clone %s", resource->id, resource->id);
 	if (promotable)
 		buf_addf(text, " meta promotable=true%s%s", resource->options ? " " : "",
-			 resource->options ? resource->options : "");
+			 resource->options ?: "");
 	buf_adds(text, "\n");
 }
 
@@ -331,11 +329,9 @@ int commands_print(const struct plan *plan, const struct agent_catalog *catalog,
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const struct plan_resource *resource = &plan->resources[i];
 
-		if (strcmp(resource->agent, "ocf:quorate:ipvs"))
-			continue;
-		buf_adds(text, "# Every node needs this file: ");
-		shell_quote(text, resource->values[0].value);
-		buf_adds(text, "\n");
+		if (!strcmp(resource->agent, "ocf:quorate:ipvs"))
+			shell_format(text, "# Every node needs this file: %s\n",
+				     resource->values[0].value);
 	}
 	if (crm)
 		print_crm_commands(plan, catalog, text);

@@ -44,7 +44,7 @@ static bool is_authkeys(const char *text)
 			continue;
 		if (!strcasecmp(first, "auth") && is_number(second))
 			return true;
-		if (is_number(first) && (!strcasecmp(second, "sha1") || !strcasecmp(second, "md5")))
+		if (is_number(first) && word_is_in_nocase(second, "sha1 md5"))
 			return true;
 	}
 	return false;
@@ -61,30 +61,13 @@ static bool is_balancer_config(const char *text)
 		if (!strcmp(first, "include") || starts_with(first, "virtual=") ||
 		    starts_with(first, "virtual6=") ||
 		    (lines.count > 1 && *lines.words[1] == '=' &&
-		     (!strcmp(first, "virtual") || !strcmp(first, "virtual6"))))
+		     word_is_in(first, "virtual virtual6")))
 			return true;
 		for (size_t i = 0; i < lines.count; i++)
 			if (strchr(lines.words[i], '{'))
 				return true;
 	}
 	return false;
-}
-
-/*
- * Returns whether most lines start with a keyword of ha.cf. One line is not enough, because a node
- * in haresources can be named like a keyword.
- */
-static bool is_ha_cf(const char *text)
-{
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
-	int score = 0;
-
-	while (text_lines_next(&lines))
-		score += ha_cf_is_keyword(lines.words[0]) &&
-					 !(lines.count > 1 && strstr(lines.words[1], "::")) ?
-				 1 :
-				 -1;
-	return score > 0;
 }
 
 static bool is_in_directory_of(const char *path, const char *sibling)
@@ -205,9 +188,9 @@ int files_read(struct plan *plan, const struct input_file *input, struct fault *
 			input->name);
 		return plan->error;
 	}
-	if (!is_ha_cf(input->text) && is_balancer_config(input->text))
+	if (!ha_cf_matches(input->text) && is_balancer_config(input->text))
 		return files_read_balancer(plan, input, fault);
-	if (is_ha_cf(input->text) || strstr(basename(input->name), "ha.cf"))
+	if (ha_cf_matches(input->text) || strstr(basename(input->name), "ha.cf"))
 		reader = ha_cf_read;
 	else if (haresources_matches(plan, input->text) ||
 		 strstr(basename(input->name), "haresources"))

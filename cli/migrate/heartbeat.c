@@ -4,7 +4,6 @@
 
 #include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/inet.h"
 #include "base/num.h"
@@ -60,16 +59,13 @@ static void convert_deadtime(const struct ha_line *line)
 
 static void convert_failback(const struct ha_line *line)
 {
-	static const char *const words[] = {"on",   "off",   "yes", "no", "y",	   "n",
-					    "true", "false", "1",   "0",  "legacy"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		if (!strcasecmp(line->value, words[i])) {
-			line->plan->no_failback = i % 2;
-			return;
-		}
-	plan_warn(line->plan, line->position,
-		  "auto_failback is not carried over: invalid value '%s'", line->value);
+	if (word_is_in_nocase(line->value, "on yes y true 1 legacy"))
+		line->plan->no_failback = false;
+	else if (word_is_in_nocase(line->value, "off no n false 0"))
+		line->plan->no_failback = true;
+	else
+		plan_warn(line->plan, line->position,
+			  "auto_failback is not carried over: invalid value '%s'", line->value);
 }
 
 static void convert_ping(const struct ha_line *line)
@@ -81,16 +77,13 @@ static void convert_ping(const struct ha_line *line)
 
 	if (line_is_repeated(plan, line->words->words))
 		return;
-	for (size_t i = first; i < line->words->count; i++) {
-		buf_adds(&hosts, hosts.length ? " " : "");
-		buf_adds(&hosts, line->words->words[i]);
-	}
-	buf_adds(&hosts, plan->ping_hosts.length && hosts.length ? " " : "");
-	buf_adds(&hosts, plan->ping_hosts.data);
+	for (size_t i = first; i < line->words->count; i++)
+		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->words->words[i]);
+	buf_addf(&hosts, "%s%s", plan->ping_hosts.length && hosts.length ? " " : "",
+		 plan->ping_hosts.data);
 	buf_clear(&plan->ping_hosts);
-	buf_adds(&plan->ping_hosts, hosts.data);
-	if (buf_error(&hosts) || buf_error(&plan->ping_hosts))
-		memory_exhausted();
+	buf_adds(&plan->ping_hosts, checked_text(&hosts));
+	(void)checked_text(&plan->ping_hosts);
 	plan->ping_position = line->position;
 }
 
@@ -105,57 +98,45 @@ static void convert_respawn(const struct ha_line *line)
 			  "respawn is not carried over: create a resource for %s", program);
 }
 
-#define REASON_USE_COROSYNC "configure the cluster network in corosync.conf"
-#define REASON_USE_CLUSTER_LOG "Pacemaker and Corosync have their own log settings"
-#define REASON_HEARTBEAT_ONLY "it only affects Heartbeat's processes"
-
 static const struct ha_key {
-	const char *name;
+	const char *names; /* separated by spaces */
 	void (*convert)(const struct ha_line *line);
 	const char *reason;
 } ha_keys[] = {
 	{"node", convert_node, NULL},
 	{"deadtime", convert_deadtime, NULL},
 	{"auto_failback", convert_failback, NULL},
-	{"ping", convert_ping, NULL},
-	{"ping_group", convert_ping, NULL},
+	{"ping ping_group", convert_ping, NULL},
 	{"respawn", convert_respawn, NULL},
-	{"keepalive", NULL, "Corosync derives its timers from the token timeout"},
-	{"warntime", NULL, "Corosync derives its timers from the token timeout"},
+	{"keepalive warntime", NULL, "Corosync derives its timers from the token timeout"},
 	{"initdead", NULL, "the cluster waits for quorum instead"},
 	{"deadping", NULL, "set dampen on " HA_PING_AGENT},
-	{"stonith", NULL, "configure a current fence agent (pcs stonith list)"},
-	{"stonith_host", NULL, "configure a current fence agent (pcs stonith list)"},
+	{"stonith stonith_host", NULL, "configure a current fence agent (pcs stonith list)"},
 	{"watchdog", NULL, "use SBD instead (pcs stonith sbd enable)"},
-	{"bcast", NULL, REASON_USE_COROSYNC},
-	{"mcast", NULL, REASON_USE_COROSYNC},
-	{"ucast", NULL, REASON_USE_COROSYNC},
-	{"udpport", NULL, REASON_USE_COROSYNC},
-	{"serial", NULL, REASON_USE_COROSYNC},
-	{"baud", NULL, REASON_USE_COROSYNC},
-	{"debug", NULL, REASON_USE_CLUSTER_LOG},
-	{"debugfile", NULL, REASON_USE_CLUSTER_LOG},
-	{"logfile", NULL, REASON_USE_CLUSTER_LOG},
-	{"logfacility", NULL, REASON_USE_CLUSTER_LOG},
-	{"use_logd", NULL, REASON_USE_CLUSTER_LOG},
-	{"apiauth", NULL, REASON_HEARTBEAT_ONLY},
-	{"hopfudge", NULL, REASON_HEARTBEAT_ONLY},
-	{"realtime", NULL, REASON_HEARTBEAT_ONLY},
-	{"compression", NULL, REASON_HEARTBEAT_ONLY},
-	{"crm", NULL, REASON_HEARTBEAT_ONLY},
+	{"bcast mcast ucast udpport serial baud", NULL,
+	 "configure the cluster network in corosync.conf"},
+	{"debug debugfile logfile logfacility use_logd", NULL,
+	 "Pacemaker and Corosync have their own log settings"},
+	{"apiauth hopfudge realtime compression crm", NULL,
+	 "it only affects Heartbeat's processes"},
 };
 
 static const struct ha_key *ha_key(const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(ha_keys); i++)
-		if (!strcmp(ha_keys[i].name, name))
+		if (word_is_in(name, ha_keys[i].names))
 			return &ha_keys[i];
 	return NULL;
 }
 
-bool ha_cf_is_keyword(const char *word)
+bool ha_cf_matches(const char *text)
 {
-	return ha_key(word) != NULL;
+	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	int score = 0;
+
+	while (text_lines_next(&lines))
+		score += ha_key(lines.words[0]) && !strstr(lines.words[1] ?: "", "::") ? 1 : -1;
+	return score > 0;
 }
 
 void ha_cf_read(struct plan *plan, const char *name, const char *text)
@@ -220,16 +201,12 @@ struct resource {
 
 /* The agents that replace Heartbeat's scripts, with their parameters in argument order. */
 static const struct script {
-	const char *name, *agent;
+	const char *names, *agent; /* names are separated by spaces */
 	const char *parameters[RESOURCE_ARGUMENTS_MAX];
 } scripts[] = {
 	{"Filesystem", "ocf:heartbeat:Filesystem", {"device", "directory", "fstype", "options"}},
-	{"apache", "ocf:heartbeat:apache", {"configfile"}},
-	{"apache2", "ocf:heartbeat:apache", {"configfile"}},
-	{"httpd", "ocf:heartbeat:apache", {"configfile"}},
-	{"mysql", "ocf:heartbeat:mysql", {NULL}},
-	{"mysqld", "ocf:heartbeat:mysql", {NULL}},
-	{"mariadb", "ocf:heartbeat:mysql", {NULL}},
+	{"apache apache2 httpd", "ocf:heartbeat:apache", {"configfile"}},
+	{"mysql mysqld mariadb", "ocf:heartbeat:mysql", {NULL}},
 	{"LVM", "ocf:heartbeat:LVM", {"volgrpname"}},
 	{"Raid1", "ocf:heartbeat:Raid1", {"raidconf", "raiddev"}},
 	{"MailTo", "ocf:heartbeat:MailTo", {"email", "subject"}},
@@ -288,8 +265,7 @@ static void convert_address(const struct resource *resource, char *text)
 			interface = part;
 	}
 	vip = resource_add(resource, "ip", "ocf:quorate:vip");
-	plan_set_parameter(plan, vip, "ip",
-			   plan_sprintf(plan, "%s%s", address, length ? length : ""));
+	plan_set_parameter(plan, vip, "ip", plan_sprintf(plan, "%s%s", address, length ?: ""));
 	plan_set_parameter(plan, vip, "nic", interface);
 	plan_set_parameter(plan, vip, "broadcast", broadcast);
 }
@@ -321,7 +297,7 @@ static void convert_drbddisk(const struct resource *resource)
 static void convert_ldirectord(const struct resource *resource)
 {
 	struct plan *plan = resource->plan;
-	const char *file = resource->arguments[0] ? resource->arguments[0] : "ldirectord.cf";
+	const char *file = resource->arguments[0] ?: "ldirectord.cf";
 	const char *path = *file == '/' ? file :
 					  plan_sprintf(plan, HA_CONFIG_DIRECTORY "/%s", file);
 
@@ -346,7 +322,7 @@ static void convert_script(const struct resource *resource)
 	struct plan_resource *added;
 
 	for (size_t i = 0; i < ARRAY_SIZE(scripts); i++)
-		if (!strcmp(scripts[i].name, resource->name))
+		if (word_is_in(resource->name, scripts[i].names))
 			script = &scripts[i];
 	added = resource_add(resource, resource->name,
 			     script ? script->agent :
@@ -401,7 +377,7 @@ static void resource_read(struct resource *resource, char *word)
 			  "%s: the arguments from %s on are not carried over", word, at + 2);
 	if (!is_valid_name(word))
 		resource_skip(resource, "invalid script name");
-	else if (!strcmp(word, "drbddisk") || !strcmp(word, "datadisk"))
+	else if (word_is_in(word, "drbddisk datadisk"))
 		convert_drbddisk(resource);
 	else if (!strcmp(word, "ldirectord"))
 		convert_ldirectord(resource);

@@ -18,8 +18,8 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text);
 /* Returns whether most lines list an address or a script with arguments after a node name. */
 bool haresources_matches(struct plan *plan, const char *text);
 
-/* Returns whether the word is a keyword of ha.cf. */
-bool ha_cf_is_keyword(const char *word);
+/* Returns whether most lines start with a keyword of ha.cf. A node in haresources can be named like one. */
+bool ha_cf_matches(const char *text);
 
 /* Applies the settings of ha.cf to every group. Call it after the last file. */
 void ha_cf_finish(struct plan *plan);

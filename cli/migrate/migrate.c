@@ -73,7 +73,7 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 	AUTO_FREE char *path = realpath(file, NULL);
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = file_read_text(file, MIGRATE_FILE_SIZE_MAX, &text);
-	const struct input_file input = {file, text.data, path ? path : file, node};
+	const struct input_file input = {file, text.data, path ?: file, node};
 	char reason[FILE_ERROR_TEXT_MAX];
 
 	if (r)
@@ -84,10 +84,10 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 			&m->fault, FAULT_ARGS, -EINVAL,
 			"%s: a CIB must be converted with --cib, without other files or --node",
 			file);
-	if (!shell_can_quote(node ? node : input.path))
+	if (!shell_can_quote(node ?: input.path))
 		return fault_set(&m->fault, FAULT_ARGS, -EINVAL,
 				 "cannot use a name with control characters in a command: %s",
-				 node ? node : input.path);
+				 node ?: input.path);
 	return files_read(&m->plan, &input, &m->fault);
 }
 
@@ -189,7 +189,6 @@ static int migrate_run(const struct command_line *line)
 const struct command migrate_command = {
 	.name = "migrate",
 	.operands = "[FILE...]",
-	.min = 0,
 	.max = OPERANDS_UNLIMITED,
 	.summary =
 		"convert keepalived, ldirectord, Heartbeat or stock agents into cluster commands",

@@ -96,7 +96,7 @@ const char *plan_unique_id(struct plan *plan, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	wanted = xstrdup(plan_vsprintf(plan, format, arguments));
+	wanted = xvasprintf(format, arguments);
 	va_end(arguments);
 	/* Replace the characters that are invalid in a Pacemaker id. */
 	for (char *c = wanted; *c; c++)
@@ -240,8 +240,7 @@ bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
 				       constraint->score, constraint->reverse, constraint->rsc,
-				       constraint->target,
-				       constraint->node ? constraint->node : "");
+				       constraint->target, constraint->node ?: "");
 
 	if (!plan_first_occurrence(plan, "link", key))
 		return false;

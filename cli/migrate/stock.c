@@ -31,15 +31,14 @@ struct agent_conversion {
 
 struct stock_agent {
 	const char *old_type, *new_type;
-	const char *
-		kept_parameters; /* parameters with the same name and meaning, separated by spaces */
+	const char *kept_parameters; /* those with the same name and meaning, separated by spaces */
 
 	/*
-	 * The other known parameters, each with the reason why it is dropped; ends with a NULL
-	 * name. A NULL reason means that adjust() translates the parameter.
+	 * The other known parameters, with the reason why they are dropped; ends with NULL
+	 * names. A NULL reason means that adjust() translates the parameter.
 	 */
 	const struct stock_parameter {
-		const char *name, *reason;
+		const char *names, *reason;
 	} * dropped_parameters;
 
 	/* Returns why the resource cannot be converted, or NULL. */
@@ -53,16 +52,7 @@ struct stock_agent {
 /* The patch for one resource ------------------------------------------------------------------- */
 
 /* Adds a warning that starts with the resource's id. */
-PRINTF_LIKE(2, 3)
-static void stock_warn(const struct agent_conversion *change, const char *format, ...)
-{
-	va_list arguments;
-
-	va_start(arguments, format);
-	plan_warn(change->plan, NULL, "%s: %s", change->resource->id,
-		  plan_vsprintf(change->plan, format, arguments));
-	va_end(arguments);
-}
+#define stock_warn(change, ...) plan_warn((change)->plan, (change)->resource->id, __VA_ARGS__)
 
 static void set_attribute(xmlNode *node, const char *name, const char *value)
 {
@@ -199,13 +189,12 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 {
 	const xmlNode *action = agent_metadata_action(change->new_metadata, name, role);
 	const char *advised = xml_get(action, "timeout"), *interval = xml_get(action, "interval");
-	const char *fallback = cib_value(change->cib, cib_section(change->cib, "op_defaults"),
-					 "meta_attributes", "timeout");
+	const char *fallback =
+		cib_value(change->cib, cib_section(change->cib, "op_defaults"), "meta_attributes", "timeout") ?:
+			DEFAULT_OP_TIMEOUT;
 	bool found = false, too_short;
 	xmlNode *added;
 
-	if (!fallback)
-		fallback = DEFAULT_OP_TIMEOUT;
 	XML_EACH(op, xml_first(change->resource->node, "operations"), "op") {
 		const char *timeout = cib_value(change->cib, op, "meta_attributes", "timeout") ?:
 					      fallback;
@@ -255,8 +244,6 @@ static void adjust_operations(struct agent_conversion *change)
 /* How the parameters of each agent (resource-agents 4.12) map to Quorate's --------------------- */
 
 #define REASON_NO_CLUSTERIP "load sharing with CLUSTERIP is not supported"
-#define REASON_BUILTIN_ARP "the agent sends its own announcements"
-#define REASON_SOCKET_LOGIN "the agent logs in as root over the socket, or with sql_option_file"
 
 static const char address_kept[] =
 	"ip nic cidr_netmask netmask broadcast iflabel lvs_support lvs_ipv6_addrlabel "
@@ -265,10 +252,8 @@ static const char address_kept[] =
 	"check_link_status proto table metric";
 
 static const struct stock_parameter address_dropped[] = {
-	{"mac", REASON_NO_CLUSTERIP},
-	{"clusterip_hash", REASON_NO_CLUSTERIP},
-	{"arp_sender", REASON_BUILTIN_ARP},
-	{"send_arp_opts", REASON_BUILTIN_ARP},
+	{"mac clusterip_hash", REASON_NO_CLUSTERIP},
+	{"arp_sender send_arp_opts", "the agent sends its own announcements"},
 	{NULL, NULL},
 };
 
@@ -328,8 +313,8 @@ static const char database_kept[] =
 static const struct stock_parameter database_dropped[] = {
 	{"group", "the server runs with the groups of its user"},
 	{"client_binary", "the agent connects without a client program"},
-	{"test_user", REASON_SOCKET_LOGIN},
-	{"test_passwd", REASON_SOCKET_LOGIN},
+	{"test_user test_passwd",
+	 "the agent logs in as root over the socket, or with sql_option_file"},
 	{"enable_creation", "the agent never creates a database"},
 	{NULL, NULL},
 };
@@ -549,7 +534,7 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 			      const xmlNode *pair)
 {
 	const char *name = xml_attr(pair, "name");
-	const struct stock_parameter *dropped_parameters = agent->dropped_parameters;
+	const struct stock_parameter *dropped = agent->dropped_parameters;
 
 	if (word_is_in(name, agent->kept_parameters)) {
 		(void)json_object_set_new(
@@ -557,12 +542,11 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 			json_string(cib_parameter(change->cib, change->resource, name)));
 		return;
 	}
-	while (dropped_parameters->name && strcmp(dropped_parameters->name, name))
-		dropped_parameters++;
-	if (!dropped_parameters->name || dropped_parameters->reason)
+	while (dropped->names && !word_is_in(name, dropped->names))
+		dropped++;
+	if (!dropped->names || dropped->reason)
 		stock_warn(change, "parameter %s is not carried over: %s", name,
-			   dropped_parameters->name ? dropped_parameters->reason :
-						      "the new agent has no equivalent");
+			   dropped->reason ?: "the new agent has no equivalent");
 	if (agent->offline)
 		json_array_append_new(change->removed, json_string(xml_attr(pair, "id")));
 }
@@ -574,7 +558,7 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 static const char *options_without_secrets(struct plan *plan, const char *options)
 {
 	static const char *const marks[] = {"pass", "auth", "secret", "token", "filekey"};
-	const char *kept_parameters = "";
+	const char *kept = "";
 	bool secret = false;
 
 	for (options += strspn(options, " \t\n"); *options; options += strspn(options, " \t\n")) {
@@ -586,10 +570,10 @@ static const char *options_without_secrets(struct plan *plan, const char *option
 		for (size_t i = 0; *word == '-' && i < ARRAY_SIZE(marks); i++)
 			secret = secret || strcasestr(name, marks[i]);
 		if (!secret)
-			kept_parameters = plan_join_words(plan, kept_parameters, word);
+			kept = plan_join_words(plan, kept, word);
 		options += length;
 	}
-	return kept_parameters;
+	return kept;
 }
 
 static void print_validation(const struct agent_conversion *change, const struct stock_agent *agent,

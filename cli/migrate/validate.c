@@ -34,22 +34,22 @@ static const char *agent_path(struct plan *plan, const char *type)
 }
 
 /* The parameters may contain passwords, so they are not passed as arguments. Returns 0 or -errno. */
-static int validate_run(struct plan *plan, const struct validation *validation, const char *program,
-			struct buf *output, int *ret_status)
+static int validate_run(struct plan *plan, json_t *values, const char *program, struct buf *output,
+			int *ret_status)
 {
 	AUTO_FREE const char **environment =
-		xcalloc(json_object_size(validation->values) + 2, sizeof(*environment));
+		xcalloc(json_object_size(values) + 2, sizeof(*environment));
 	const struct deadline deadline = deadline_in(VALIDATE_TIMEOUT_MS);
 	const char *const argv[] = {program, "validate-all", NULL};
 	const struct spawn_options spawn = {
 		.argv = argv, .input = -1, .output = -1, .environment = environment};
-	const char *name;
 	size_t count = 0;
-	json_t *value;
 
 	environment[count++] = "HA_LOGFACILITY=none";
-	json_object_foreach((json_t *)validation->values, name, value) environment[count++] =
-		plan_sprintf(plan, "OCF_RESKEY_%s=%s", name, json_string_value(value));
+	for (void *at = json_object_iter(values); at; at = json_object_iter_next(values, at))
+		environment[count++] = plan_sprintf(plan, "OCF_RESKEY_%s=%s",
+						    json_object_iter_key(at),
+						    json_string_value(json_object_iter_value(at)));
 	return spawn_run_with(&spawn, &deadline, output, ret_status);
 }
 
@@ -75,7 +75,7 @@ bool validate_parameters(struct plan *plan, const struct validation *validation)
 	const char *program = agent_path(plan, validation->type), *reason;
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0;
-	const int r = validate_run(plan, validation, program, &output, &status);
+	const int r = validate_run(plan, validation->values, program, &output, &status);
 
 	if (r) {
 		plan_add_problem(plan, "cannot validate parameters: cannot run %s: %s", program,

@@ -16,7 +16,7 @@ struct plan;
 struct validation {
 	const char *id;
 	const char *type;      /* of an ocf:quorate agent */
-	const json_t *values;  /* an object with the parameters */
+	json_t *values;	       /* an object with the parameters */
 	bool config_from_copy; /* the file that `config` names was already parsed, from a copy */
 };
 

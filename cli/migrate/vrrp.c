@@ -100,20 +100,13 @@ static const json_t *find_peer_instance(struct plan *plan, const json_t *instanc
 	return is_unconverted_instance(named) ? named : NULL;
 }
 
-static void peer_init(struct plan *plan, struct vrrp_peer *peer, const json_t *file)
+static struct vrrp_peer peer_of_file(struct plan *plan, const json_t *file)
 {
 	const json_t *index = json_object_get(file, "index");
 
-	*peer = (struct vrrp_peer){.node = json_get_string(file, "node"),
-				   .lines = vrrp_lookup(plan, index, "all", ""),
-				   .index = index};
-}
-
-static bool vrrp_has_address(struct plan *plan, const json_t *instance)
-{
-	AUTO_JSON json_t *addresses = vrrp_address_list(plan, instance);
-
-	return json_array_size(addresses);
+	return (struct vrrp_peer){.node = json_get_string(file, "node"),
+				  .lines = vrrp_lookup(plan, index, "all", ""),
+				  .index = index};
 }
 
 static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
@@ -121,14 +114,17 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 {
 	struct vrrp_peer *peer = unit->peers;
 
-	peer_init(unit->plan, peer, file);
+	*peer = peer_of_file(unit->plan, file);
 	peer->group = vrrp_group_of(unit->plan, peer, instance);
 	JSON_EACH(line, peer->lines) {
+		AUTO_JSON json_t *addresses = NULL;
+
 		if ((line != instance &&
 		     (!peer->group || vrrp_group_of(unit->plan, peer, line) != peer->group)) ||
 		    !is_unconverted_instance(line) || unit->member_count == VRRP_MEMBERS_MAX)
 			continue;
-		if (!vrrp_has_address(unit->plan, line)) {
+		addresses = vrrp_address_list(unit->plan, line);
+		if (!json_array_size(addresses)) {
 			report_line(
 				unit->plan, line,
 				"vrrp_instance %s is not carried over: it has no valid virtual_ipaddress",
@@ -151,10 +147,9 @@ static bool vrrp_can_merge(const struct vrrp_failover_unit *unit, const char *no
 
 static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 {
-	struct vrrp_peer peer;
+	struct vrrp_peer peer = peer_of_file(unit->plan, file);
 	bool found = false;
 
-	peer_init(unit->plan, &peer, file);
 	for (size_t i = 0; i < unit->member_count; i++) {
 		const json_t *first = unit->peers[0].members[i];
 		const json_t *line = find_peer_instance(unit->plan, first, &peer);
@@ -311,11 +306,10 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 		plan_set_stickiness(unit->plan, unit->rsc, STICKINESS_NO_FAILBACK);
 	else
 		reason = "the node with the highest priority preempts";
-	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++) {
+	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
 		if (!uses_nopreempt(unit, peer, reason) && !reason)
 			plan_warn(unit->plan, block_position(top->members[0]),
 				  "nopreempt now also applies to node %s", peer->node);
-	}
 }
 
 /* Scores stay positive, because Pacemaker never uses a node with a negative score. */

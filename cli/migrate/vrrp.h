@@ -55,8 +55,8 @@ void vrrp_convert(struct plan *plan);
 void vrrp_assign_rule_priorities(const json_t *lines);
 
 /* Sets `routes` and `rules` of the resource. `addresses` lists those of the whole instance. */
-void vrrp_routing_convert(struct plan *plan, const json_t *instance, const char *addresses,
-			  struct plan_resource *resource);
+void vrrp_routing_convert(struct plan *plan, const json_t *instance,
+			  const struct inet_list *addresses, struct plan_resource *resource);
 
 /* Returns the instance's interface if `name` is that of its VMAC, which is not created; otherwise `name`. */
 const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const char *name);

@@ -31,19 +31,28 @@ struct address_settings {
 	bool noprefixroute;
 };
 
+/* keepalived treats an address without a prefix length as a host address. The family is 0 if it is invalid. */
+static struct inet address_of(const json_t *line)
+{
+	struct inet address;
+
+	if (inet_parse(block_word(line, 0), &address))
+		return (struct inet){.family = 0};
+	if (address.prefix == INET_NO_PREFIX)
+		address.prefix = inet_bits(address.family);
+	return address;
+}
+
 /* keepalived deprecates an IPv6 host address by default, so that outgoing connections do not use it. */
 static const char *address_lifetime(const json_t *line)
 {
-	const char *lifetime = block_option(line, "preferred_lft");
-	struct inet address;
+	const struct inet address = address_of(line);
 
-	if (inet_parse(block_word(line, 0), &address) || address.family != AF_INET6)
+	if (address.family != AF_INET6)
 		return NULL;
-	if (lifetime)
-		return lifetime;
-	return address.prefix == INET_NO_PREFIX || address.prefix == inet_bits(AF_INET6) ?
-		       "0" :
-		       "forever";
+	return block_option(line, "preferred_lft")	     ?:
+		       address.prefix == inet_bits(AF_INET6) ? "0" :
+							       "forever";
 }
 
 static struct address_settings address_settings(const char *interface, const json_t *line)
@@ -51,7 +60,7 @@ static struct address_settings address_settings(const char *interface, const jso
 	const char *label = block_option(line, "label"), *device = block_option(line, "dev");
 	const char *broadcast = block_option(line, "brd") ?: block_option(line, "broadcast");
 
-	return (struct address_settings){device ? device : interface, broadcast ? broadcast : "",
+	return (struct address_settings){device ?: interface, broadcast ?: "",
 					 label ? strchrnul(label, ':') : "", address_lifetime(line),
 					 block_has_flag(line, "noprefixroute")};
 }
@@ -68,33 +77,12 @@ static bool merge_settings(struct address_settings *kind, const struct address_s
 	return true;
 }
 
-/* keepalived treats an address without a prefix length as a host address. */
-static bool address_read(const json_t *line, char text[INET_TEXT_MAX])
+/* Returns the lines of a block that contains addresses, otherwise NULL. */
+static const json_t *address_lines(const json_t *block)
 {
-	struct inet address;
-
-	if (inet_parse(block_word(line, 0), &address))
-		return false;
-	if (address.prefix == INET_NO_PREFIX)
-		address.prefix = inet_bits(address.family);
-	(void)inet_text(&address, text);
-	return true;
-}
-
-static void address_add(const json_t *line, struct buf *text)
-{
-	char address[INET_TEXT_MAX];
-
-	if (!address_read(line, address))
-		return;
-	buf_adds(text, text->length ? " " : "");
-	buf_adds(text, address);
-}
-
-static bool is_address_block(const json_t *block)
-{
-	return block_keyword_is(block, address_blocks[0]) ||
-	       block_keyword_is(block, address_blocks[1]);
+	return block_keyword_is(block, "virtual_ipaddress virtual_ipaddress_excluded") ?
+		       block_lines(block) :
+		       NULL;
 }
 
 static const char *address_device(struct plan *plan, const json_t *instance, const json_t *line)
@@ -112,7 +100,7 @@ json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
 	size_t global = 0;
 
 	JSON_EACH(block, block_lines(instance))
-		JSON_EACH(line, is_address_block(block) ? block_lines(block) : NULL) {
+		JSON_EACH(line, address_lines(block)) {
 			if (inet_parse(block_word(line, 0), &address))
 				continue;
 			(void)inet_host_text(&address, text);
@@ -130,11 +118,9 @@ json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
 
 void vrrp_address_devices(struct plan *plan, const json_t *instance, json_t *devices)
 {
-	char text[INET_TEXT_MAX];
-
 	JSON_EACH(block, block_lines(instance))
-		JSON_EACH(line, is_address_block(block) ? block_lines(block) : NULL)
-			if (address_read(line, text))
+		JSON_EACH(line, address_lines(block))
+			if (address_of(line).family)
 				json_add_key(devices, address_device(plan, instance, line));
 }
 
@@ -160,7 +146,6 @@ static void address_check_options(struct plan *plan, const json_t *line)
 static json_t *address_collect(struct plan *plan, const json_t *instance)
 {
 	json_t *valid = json_array();
-	char address[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < ADDRESS_BLOCK_COUNT; i++) {
 		AUTO_JSON json_t *lines = collect_lines(instance, address_blocks[i]);
@@ -168,7 +153,7 @@ static json_t *address_collect(struct plan *plan, const json_t *instance)
 		JSON_EACH(line, lines) {
 			const char *label = block_option(line, "label");
 
-			if (address_read(line, address)) {
+			if (address_of(line).family) {
 				address_check_options(plan, line);
 				json_array_append(valid, (json_t *)line);
 			} else {
@@ -201,10 +186,8 @@ static void address_check_label(struct plan *plan, const json_t *line, const cha
 
 static void address_check_scope(struct plan *plan, const json_t *line, const char *device)
 {
-	struct inet address;
-
-	if (!strcmp(device, "lo") && !inet_parse(block_word(line, 0), &address) &&
-	    address.family == AF_INET && strcmp(block_option(line, "scope") ?: "", "host"))
+	if (!strcmp(device, "lo") && address_of(line).family == AF_INET &&
+	    strcmp(block_option(line, "scope") ?: "", "host"))
 		report_line(
 			plan, line,
 			"%s gets scope host on lo, while keepalived's default is global; if a routing daemon announces it, use a dummy interface",
@@ -238,9 +221,11 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 		plan, plan_unique_id(plan, "%s-ip", block_word(instance, 1)), "ocf:quorate:vip");
 	const char *device = vrrp_resolve_vmac(plan, instance, kind.interface);
 	AUTO_BUF struct buf addresses = BUF_INIT;
+	char text[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < json_array_size(lines);) {
 		const json_t *line = json_array_get(lines, i);
+		const struct inet address = address_of(line);
 		const struct address_settings own = address_settings(interface, line);
 		const char *subnet = address_subnet(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
@@ -252,7 +237,8 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 		if (joins) {
 			address_check_label(plan, line, device, own.label);
 			address_check_scope(plan, line, device);
-			address_add(line, &addresses);
+			buf_addf(&addresses, "%s%s", addresses.length ? " " : "",
+				 inet_text(&address, text));
 			(void)json_array_remove(lines, i);
 		} else {
 			i++;
@@ -277,10 +263,10 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 {
 	AUTO_JSON json_t *lines = address_collect(plan, instance), *pending = json_object();
 	struct plan_resource *resource = &plan->overflow_resource;
-	AUTO_BUF struct buf addresses = BUF_INIT;
+	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
-		address_add(line, &addresses);
+		ARRAY_PUSH(addresses.items, addresses.count, address_of(line));
 	while (json_array_size(lines) && !plan->error) {
 		resource = address_add_resource(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
@@ -290,7 +276,7 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	if (plan->error)
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
-	vrrp_routing_convert(plan, instance, plan_intern(plan, checked_text(&addresses)), resource);
+	vrrp_routing_convert(plan, instance, &addresses, resource);
 	return plan_top_id(resource);
 }
 
@@ -377,8 +363,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 
 	mark_converted(line);
 	if (line && num_parse(block_word(line, 1), 0, UINT_MAX, &value))
-		report_line(plan, line, "%s is not carried over: invalid value '%s'",
-			    block_word(line, 0), block_word(line, 1));
+		report_invalid_value(plan, line);
 	else if (value > max)
 		report_line(plan, line, "%s is lowered to %lld, the maximum of ocf:quorate:vip",
 			    block_word(line, 0), max);

@@ -7,7 +7,6 @@
  * Otherwise the whole line is, and the conversion is incomplete.
  */
 
-#include <errno.h>
 #include <string.h>
 
 #include "base/inet.h"
@@ -90,7 +89,7 @@ static bool routing_is_ipv6(const json_t *line)
 	const char *word;
 
 	for (size_t i = 0; *(word = block_word(line, i)); i++)
-		if (!strcmp(word, "inet6") || !strcmp(word, "default6") ||
+		if (word_is_in(word, "inet6 default6") ||
 		    (!inet_parse(word, &address) && address.family == AF_INET6))
 			return true;
 	return false;
@@ -127,7 +126,7 @@ static const char *next_option_value(struct routing_parser *r)
 
 	if (!strcmp(value, "lock"))
 		report_unsupported(r, value);
-	else if (strcmp(value, "inet") && strcmp(value, "inet6"))
+	else if (!word_is_in(value, "inet inet6"))
 		return value;
 	return block_word(r->line, r->next++);
 }
@@ -201,7 +200,7 @@ static bool may_collide_with_host_route(const struct routing_parser *r)
 
 	if (inet_parse(r->net, &net) || net.prefix == INET_NO_PREFIX ||
 	    net.prefix == inet_bits(net.family) || !strcmp(r->type, "local") ||
-	    (r->table && strcmp(r->table, "main") && strcmp(r->table, "254")))
+	    (r->table && !word_is_in(r->table, "main 254")))
 		return false;
 	/* In IPv6, the default metric is 1024, and that of a connected route is 256. */
 	if (!net.prefix)
@@ -296,17 +295,13 @@ static const char *translate_block(struct plan *plan, const json_t *instance,
 	return plan_intern(plan, checked_text(&list));
 }
 
-void vrrp_routing_convert(struct plan *plan, const json_t *instance, const char *addresses,
-			  struct plan_resource *resource)
+void vrrp_routing_convert(struct plan *plan, const json_t *instance,
+			  const struct inet_list *addresses, struct plan_resource *resource)
 {
-	AUTO_INET_LIST struct inet_list list = INET_LIST_INIT;
-	const char *at;
-	size_t length;
-
-	if (inet_list_parse(addresses, &list, &at, &length) == -ENOMEM)
-		memory_exhausted();
-	plan_set_parameter(plan, resource, "routes", translate_block(plan, instance, &list, false));
-	plan_set_parameter(plan, resource, "rules", translate_block(plan, instance, &list, true));
+	plan_set_parameter(plan, resource, "routes",
+			   translate_block(plan, instance, addresses, false));
+	plan_set_parameter(plan, resource, "rules",
+			   translate_block(plan, instance, addresses, true));
 }
 
 static void assign_priorities(const json_t *block, int priorities[2])

@@ -29,6 +29,7 @@ enum script_syntax {
 	SCRIPT_NEEDS_QUOTING, /* the shell would expand characters that keepalived passes as text */
 	SCRIPT_NEEDS_SHELL,   /* written for a shell, which keepalived 1 used */
 	SCRIPT_BROKEN,	      /* keepalived rejects it */
+	SCRIPT_UNPRINTABLE,   /* contains a control character */
 };
 
 /* Classifies the character at c, which is not a delimiting quote. */
@@ -76,9 +77,7 @@ static enum script_syntax script_split(const char *command, struct buf *quoted)
 			buf_add(&word, c, 1);
 		}
 		buf_adds(quoted, quoted->length ? " " : "");
-		shell_quote(quoted, word.data);
-		if (buf_error(&word))
-			quoted->error = buf_error(&word);
+		shell_quote(quoted, checked_text(&word));
 	}
 	return quote ? SCRIPT_BROKEN : syntax;
 }
@@ -89,42 +88,27 @@ static enum script_syntax script_split(const char *command, struct buf *quoted)
  */
 static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 {
-	const char *command = block_argument(line, 1), *keyword = block_word(line, 0);
+	static const char *const remarks[] = {
+		[SCRIPT_NEEDS_QUOTING] =
+			"contains special characters, which are now quoted; keepalived 2 passes them to the program as text, but keepalived 1 let a shell expand them",
+		[SCRIPT_NEEDS_SHELL] =
+			"contains shell syntax, which /bin/sh now interprets; keepalived 2 passes it to the program as arguments",
+		[SCRIPT_BROKEN] =
+			"is not carried over: the command has an unterminated quote or ends in a backslash, so keepalived does not run it",
+		[SCRIPT_UNPRINTABLE] =
+			"is not carried over: the command contains a control character; move it into a script file",
+	};
+	const char *command = block_argument(line, 1);
 	AUTO_BUF struct buf quoted = BUF_INIT;
+	const enum script_syntax syntax =
+		shell_can_quote(command) ? script_split(command, &quoted) : SCRIPT_UNPRINTABLE;
 
-	if (!shell_can_quote(command)) {
-		report_line(
-			plan, line,
-			"%s is not carried over: the command contains a control character; move it into a script file",
-			keyword);
+	if (syntax != SCRIPT_PLAIN)
+		report_line(plan, line, "%s %s", block_word(line, 0), remarks[syntax]);
+	if (syntax >= SCRIPT_BROKEN || !*command)
 		return "";
-	}
-	switch (script_split(command, &quoted)) {
-	case SCRIPT_BROKEN:
-		report_line(
-			plan, line,
-			"%s is not carried over: the command has an unterminated quote or ends in a backslash, so keepalived does not run it",
-			keyword);
-		return "";
-	case SCRIPT_NEEDS_SHELL:
-		report_line(
-			plan, line,
-			"%s contains shell syntax, which /bin/sh now interprets; keepalived 2 passes it to the program as arguments",
-			keyword);
-		break;
-	case SCRIPT_NEEDS_QUOTING:
-		report_line(
-			plan, line,
-			"%s contains special characters, which are now quoted; keepalived 2 passes them to the program as text, but keepalived 1 let a shell expand them",
-			keyword);
-		command = plan_intern(plan, checked_text(&quoted));
-		break;
-	case SCRIPT_PLAIN:
-		break;
-	}
-	if (*command)
-		mark_converted(line);
-	return command;
+	mark_converted(line);
+	return syntax == SCRIPT_NEEDS_QUOTING ? plan_intern(plan, checked_text(&quoted)) : command;
 }
 
 /*
@@ -167,12 +151,6 @@ static const char *format_duration(struct plan *plan, long long milliseconds)
 {
 	return milliseconds % 1000 ? plan_sprintf(plan, "%lldms", milliseconds) :
 				     plan_sprintf(plan, "%llds", milliseconds / 1000);
-}
-
-static void report_invalid_value(struct plan *plan, const json_t *line)
-{
-	report_line(plan, line, "%s is not carried over: invalid value '%s'", block_word(line, 0),
-		    block_word(line, 1));
 }
 
 /* Returns a setting in milliseconds. keepalived uses the default for 0. */
@@ -325,10 +303,9 @@ static void convert_track_weight(const struct track_conversion *track, struct vr
 static bool track_ignores_weights(const struct track_conversion *track)
 {
 	const json_t *group = track->peer->group;
-	const json_t *allowed = block_setting(group, "sync_group_tracking_weight");
+	const json_t *allowed = block_setting(group, "sync_group_tracking_weight") ?:
+					block_setting(group, "global_tracking");
 
-	if (!allowed)
-		allowed = block_setting(group, "global_tracking");
 	mark_converted(allowed);
 	return track->peer->priority == VRRP_PRIORITY_OWNER ||
 	       (group && track->owner != group && !allowed);
@@ -584,13 +561,12 @@ static const char *format_tracker_list(struct plan *plan, const struct vrrp_peer
 
 	for (const struct vrrp_tracker *t = peer->trackers;
 	     t < peer->trackers + peer->tracker_count; t++)
-		if (!t->weight || weights)
+		if (!t->weight && !t->reverse)
+			list = plan_join_words(plan, list, t->id);
+		else if (!t->weight || weights)
 			list = plan_join_words(plan, list,
-					       t->weight || t->reverse ?
-						       plan_sprintf(plan, "%s:%d%s", t->id,
-								    t->weight,
-								    t->reverse ? ":reverse" : "") :
-						       t->id);
+					       plan_sprintf(plan, "%s:%d%s", t->id, t->weight,
+							    t->reverse ? ":reverse" : ""));
 	return list;
 }
 
@@ -656,11 +632,11 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 			continue;
 		wanted[i].count = 0;
 		count++;
-		nodes = plan_join_words(plan, nodes, node ? node : "");
-		priorities = plan_join_words(
-			plan, priorities,
-			plan_sprintf(plan, "%s%s%d", node ? node : "", node ? "=" : "",
-				     block_priority(notify_owner(unit, i, index))));
+		nodes = plan_join_words(plan, nodes, node ?: "");
+		priorities =
+			plan_join_words(plan, priorities,
+					plan_sprintf(plan, "%s%s%d", node ?: "", node ? "=" : "",
+						     block_priority(notify_owner(unit, i, index))));
 	}
 	JSON_EACH(file, plan->files)
 		named += json_object_get(file, "node") != NULL;
