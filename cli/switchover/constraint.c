@@ -169,40 +169,34 @@ void constraint_release(struct constraint *constraint)
  * the constraint until the move no longer depends on it or has failed, and only then removes it.
  */
 
-struct constraint_cleanup {
-	const struct move *move;
-	struct constraint *constraint;
-	struct deadline creation, renewal;
-	struct move_watch watch;
-};
-
 /* Returns whether the constraint must stay, and postpones its expiry while the move is under way. */
-static bool constraint_is_needed(struct constraint_cleanup *takeover)
+static bool constraint_is_needed(const struct move *move, struct constraint *constraint,
+				 const struct deadline *creation, const struct deadline *renewal,
+				 struct move_watch *watch)
 {
-	const struct move *move = takeover->move;
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 
 	if (placement_read(NULL, &now))
 		return true;
-	if (!constraint_exists(takeover->constraint, &now.cib))
-		return !deadline_passed(&takeover->creation);
+	if (!constraint_exists(constraint, &now.cib))
+		return !deadline_passed(creation);
 	if (move_is_committed(move, &now.state))
 		return move_predict(move, &now, CONSTRAINT_ID, NULL) != 1;
-	if (!deadline_passed(&takeover->renewal))
-		constraint_renew(takeover->constraint);
-	return move_has_failed(move, &now, &takeover->watch, NULL) != 1;
+	if (!deadline_passed(renewal))
+		constraint_renew(constraint);
+	return move_has_failed(move, &now, watch, NULL) != 1;
 }
 
 /* Returns 0 once the constraint is removed, or -errno. */
 static int remove_constraint_after_move(const struct move *move, struct constraint *constraint)
 {
-	struct constraint_cleanup takeover = {move, constraint,
-					      deadline_in(CONSTRAINT_CREATION_TIMEOUT_MS),
-					      deadline_in(EXPIRY_EXTENSION_MAX_MS),
-					      MOVE_WATCH_INIT};
+	const struct deadline creation = deadline_in(CONSTRAINT_CREATION_TIMEOUT_MS);
+	const struct deadline renewal = deadline_in(EXPIRY_EXTENSION_MAX_MS);
+	struct move_watch watch = MOVE_WATCH_INIT;
 	int r = -EAGAIN;
 
-	while (constraint_is_needed(&takeover) && time(NULL) < constraint->expiry)
+	while (constraint_is_needed(move, constraint, &creation, &renewal, &watch) &&
+	       time(NULL) < constraint->expiry)
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
 	for (int attempt = 0; r && attempt < REMOVAL_ATTEMPTS_MAX; attempt++) {
 		(void)poll(NULL, 0, attempt * REMOVAL_RETRY_DELAY_MS);

@@ -113,24 +113,19 @@ static bool placement_omits_element(const xmlNode *node, const void *context)
 static int placement_print(const struct cib *cib, const struct placement_change *change,
 			   struct fault *fault, struct buf *text)
 {
-	AUTO_XML xmlDoc *added = NULL;
-	AUTO_CIB struct cib copy = CIB_INIT;
-	int r;
+	AUTO_BUF struct buf copy = BUF_INIT;
+	const char *end;
 
-	xml_print(cib->root, placement_omits_element, change, text);
+	xml_print(cib->root, placement_omits_element, change, change->add ? &copy : text);
 	if (!change->add)
 		return 0;
-	r = cib_parse(text->data, text->length, fault, &copy);
-	if (!r)
-		r = xml_parse("the constraint", change->add, strlen(change->add), fault, &added);
-	if (r)
-		return r;
-	if (!xmlAddChild((xmlNode *)cib_section(&copy, "constraints"),
-			 xmlDocCopyNode(xmlDocGetRootElement(added), copy.document, 1)))
+	/* xml_print() writes every end tag, and escapes "<" elsewhere. */
+	end = strstr(copy.data, "</constraints>");
+	if (!end || buf_error(&copy))
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM,
 				 "cannot add a constraint to the copy of the CIB");
-	buf_clear(text);
-	xml_print(xmlDocGetRootElement(copy.document), NULL, NULL, text);
+	buf_add(text, copy.data, (size_t)(end - copy.data));
+	buf_addf(text, "%s%s", change->add, end);
 	return 0;
 }
 
@@ -338,7 +333,7 @@ int move_resolve(struct move *move, const char *id, struct fault *fault)
 	const xmlNode *element = cib_element(cib, instance ? instance->id : id);
 	int r;
 
-	if (!element || !cib_is_resource(element))
+	if (!cib_is_resource(element))
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource");
 	move->resource = cib_top_resource_id(cib, xml_get(element, "id"));
 	if (xml_is(cib_element(cib, move->resource), "bundle"))

@@ -43,8 +43,7 @@ enum switchover_result {
 struct switchover {
 	struct move move;
 	struct constraint constraint;
-	struct placement start, predicted,
-		seen; /* before the move, simulated, and at the last poll */
+	struct placement start, predicted, seen; /* before, simulated, last poll */
 	struct fault fault;
 	sigset_t interrupts;
 	struct deadline deadline;

@@ -52,22 +52,21 @@ static struct member *find_or_add_member(struct failover_search *search, const c
 	return &search->members[search->count - 1];
 }
 
+/* A NULL subject matches any. */
 static bool failover_has_step(const struct failover *failover, enum event_kind kind,
 			      const char *subject)
 {
 	for (size_t i = 0; i < failover->count; i++)
-		if (failover->steps[i].kind == kind && !strcmp(failover->steps[i].subject, subject))
+		if (failover->steps[i].kind == kind &&
+		    (!subject || !strcmp(failover->steps[i].subject, subject)))
 			return true;
 	return false;
 }
 
-static bool failover_has_recovered(const struct failover *failover)
+static bool failover_has_recovered(const struct failover *failover, const char *resource)
 {
-	for (size_t i = 0; i < failover->count; i++)
-		if (failover->steps[i].kind == EVENT_STARTED ||
-		    failover->steps[i].kind == EVENT_PROMOTED)
-			return true;
-	return false;
+	return failover_has_step(failover, EVENT_STARTED, resource) ||
+	       failover_has_step(failover, EVENT_PROMOTED, resource);
 }
 
 /* A node attribute contains double quotes in place of single ones. */
@@ -129,7 +128,7 @@ static void failover_track_recovery(struct failover *failover, const struct even
 	failover->idle |= event->kind == EVENT_CONTROLLER_IDLE;
 	failover->has_dc_log |= event->kind == EVENT_TRANSITION;
 	if (event->kind == EVENT_MONITOR_FAILED && !failover->other_failure_at &&
-	    (failover_has_recovered(failover) ||
+	    (failover_has_recovered(failover, NULL) ||
 	     event->at - failover->last >= RELATED_FAILURE_WINDOW_MS))
 		failover->other_failure_at = event->at;
 }
@@ -174,8 +173,7 @@ static bool failover_includes(const struct failover *failover, const struct even
 	    !strcmp(event->detail, failover->start.subject))
 		return false;
 	if (event->kind == EVENT_MONITOR_OK)
-		return failover_has_step(failover, EVENT_STARTED, event->subject) ||
-		       failover_has_step(failover, EVENT_PROMOTED, event->subject);
+		return failover_has_recovered(failover, event->subject);
 	if (!failover_has_ended(failover, events, event))
 		return true;
 	return !failover->rejoined && pause < ELECTION_WINDOW_MS &&
@@ -356,7 +354,7 @@ const char *failover_remark(const struct failover *failover)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";
 	if (failover->truncated)
 		return "Further steps are omitted.";
-	if (failover_has_recovered(failover))
+	if (failover_has_recovered(failover, NULL))
 		return NULL;
 	return "These logs show no resource that was started or promoted on another node.";
 }

@@ -14,9 +14,8 @@ struct failover {
 	struct event start; /* the first sign of the failure; its subject is the failed node */
 	struct event steps[FAILOVER_STEPS_MAX];
 	size_t count;
-	long long last; /* time of the latest step, or of the start */
-	long long
-		other_failure_at; /* time of an unrelated resource failure after the latest step, or 0 */
+	long long last;		    /* time of the latest step, or of the start */
+	long long other_failure_at; /* of an unrelated resource after the latest step, or 0 */
 	bool has_dc_log; /* the logs show the DC's transitions, and therefore when they end */
 	bool node_lost; /* the node left the membership; false if it was fenced while still a member */
 	bool awaits_fencing; /* the cluster waits for fencing */

@@ -18,28 +18,28 @@
 #define CHART_BARS_X 320
 #define CHART_BARS_WIDTH 380
 
-/* The name of each kind of step, and the keys of its subject and detail. */
+/* For each kind of step: its name, the JSON keys of its subject and detail, and its colour unless black. */
 static const struct {
-	const char *name, *subject, *detail;
-} step_json_keys[] = {
-	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL},
-	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason"},
-	[EVENT_FENCE_DEVICE_ERROR] = {"fence-device-failed", "node", "reason"},
-	[EVENT_FENCE_FAILED] = {"fencing-failed", "node", "reason"},
-	[EVENT_FENCED] = {"fenced", "node", "by"},
-	[EVENT_START_FAILED] = {"start-failed", "resource", "node"},
-	[EVENT_STARTED] = {"started", "resource", "node"},
-	[EVENT_PROMOTE_FAILED] = {"promote-failed", "resource", "node"},
-	[EVENT_PROMOTED] = {"promoted", "resource", "node"},
-	[EVENT_MONITOR_OK] = {"answered", "resource", "node"},
+	const char *name, *subject, *detail, *colour;
+} step_formats[] = {
+	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, NULL},
+	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason", NULL},
+	[EVENT_FENCE_DEVICE_ERROR] = {"fence-device-failed", "node", "reason", NULL},
+	[EVENT_FENCE_FAILED] = {"fencing-failed", "node", "reason", NULL},
+	[EVENT_FENCED] = {"fenced", "node", "by", "#c0392b"},
+	[EVENT_START_FAILED] = {"start-failed", "resource", "node", NULL},
+	[EVENT_STARTED] = {"started", "resource", "node", "#2980b9"},
+	[EVENT_PROMOTE_FAILED] = {"promote-failed", "resource", "node", NULL},
+	[EVENT_PROMOTED] = {"promoted", "resource", "node", "#8e44ad"},
+	[EVENT_MONITOR_OK] = {"answered", "resource", "node", "#27ae60"},
 };
 
 static json_t *step_to_json(const struct event *step, long long start)
 {
-	const char *detail = step_json_keys[step->kind].detail;
+	const char *detail = step_formats[step->kind].detail;
 	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->at - start),
-				 "event", step_json_keys[step->kind].name,
-				 step_json_keys[step->kind].subject,
+				 "event", step_formats[step->kind].name,
+				 step_formats[step->kind].subject,
 				 json_sanitized_string(step->subject));
 
 	if (detail)
@@ -83,14 +83,6 @@ struct chart {
 	int row;
 };
 
-/* Other steps, which are failures, are black. */
-static const char *const chart_colours[EVENT_CONTROLLER_IDLE] = {
-	[EVENT_FENCED] = "#c0392b",
-	[EVENT_STARTED] = "#2980b9",
-	[EVENT_PROMOTED] = "#8e44ad",
-	[EVENT_MONITOR_OK] = "#27ae60",
-};
-
 static void chart_set_attribute(xmlNode *node, const char *name, long long value)
 {
 	char text[24];
@@ -115,7 +107,6 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 	const long long left = from * CHART_BARS_WIDTH / last;
 	const long long right = to * CHART_BARS_WIDTH / last;
 	xmlNode *bar = xmlNewChild(chart->top, NULL, BAD_CAST "rect", NULL);
-	const char *colour = chart_colours[step->kind];
 	char time[32];
 
 	failover_describe(step, &label);
@@ -124,7 +115,7 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 	chart_set_attribute(bar, "y", chart->row * CHART_ROW_HEIGHT + 4);
 	chart_set_attribute(bar, "width", right > left ? right - left : 1);
 	chart_set_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
-	xml_set(bar, "fill", colour ?: "black");
+	xml_set(bar, "fill", step_formats[step->kind].colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
 	chart_draw_text(chart, CHART_BARS_X + right + 6, time);
 }
