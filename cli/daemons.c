@@ -18,19 +18,11 @@
 #define HEALTH_QUERY_TIMEOUT_MS 5000 /* a hung daemon must not hide the rest of the output */
 
 static const struct {
-	const char *agent;
-	struct daemon_kind kind;
+	const char *agent, *file_prefix, *file_suffix, *status_request;
 } daemon_agents[DAEMON_NONE] = {
-	[DAEMON_MYSQL] = {"ocf:quorate:mysql",
-			  {.prefix = "mysql-",
-			   .suffix = ".state",
-			   .json_request = "status --json"}},
-	[DAEMON_RSYNC] = {"ocf:quorate:rsync",
-			  {.prefix = "rsync-",
-			   .suffix = ".state",
-			   .json_request = "status --json"}},
-	[DAEMON_IPVS] = {"ocf:quorate:ipvs",
-			 {.prefix = "ipvs-", .suffix = "", .json_request = "status json"}},
+	[DAEMON_MYSQL] = {"ocf:quorate:mysql", "mysql-", ".state", "status --json"},
+	[DAEMON_RSYNC] = {"ocf:quorate:rsync", "rsync-", ".state", "status --json"},
+	[DAEMON_IPVS] = {"ocf:quorate:ipvs", "ipvs-", "", "status json"},
 };
 
 enum daemon_agent daemon_agent_of(const char *agent)
@@ -48,7 +40,10 @@ const char *daemon_agent_type(enum daemon_agent agent)
 
 int daemon_status_list(enum daemon_agent agent, struct local_daemons *ret_daemons)
 {
-	return lookup_all_daemons(&daemon_agents[agent].kind, ret_daemons);
+	const struct daemon_kind kind = {.prefix = daemon_agents[agent].file_prefix,
+					 .suffix = daemon_agents[agent].file_suffix};
+
+	return lookup_all_daemons(&kind, ret_daemons);
 }
 
 const struct local_daemon *daemon_find(const struct local_daemons *daemons, const char *resource)
@@ -80,8 +75,8 @@ static int daemon_query(enum daemon_agent agent, const char *resource, long long
 	if (!daemon)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "the resource's daemon is not running on this node");
-	r = control_query(daemon->daemon_ctl.socket, daemon_agents[agent].kind.json_request,
-			  &deadline, &answer, fault);
+	r = control_query(daemon->daemon_ctl.socket, daemon_agents[agent].status_request, &deadline,
+			  &answer, fault);
 	if (!r)
 		r = json_read(answer.data, answer.length, fault, ret_status);
 	if (r || json_is_object(*ret_status))

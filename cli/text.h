@@ -27,6 +27,15 @@ static inline const char *text_after(const char *text, const char *phrase)
 	return found ? found + strlen(phrase) : NULL;
 }
 
+/* Strips these characters from both ends, in place. */
+static inline char *text_trim(char *text, const char *spaces)
+{
+	text += strspn(text, spaces);
+	for (size_t length = strlen(text); length && strchr(spaces, text[length - 1]);)
+		text[--length] = '\0';
+	return text;
+}
+
 static inline bool word_matches_any(const char *word, const char *list,
 				    int (*compare)(const char *, const char *, size_t))
 {

@@ -280,38 +280,27 @@ bool findings_prefer_crm(const char *tool)
 	return program_find("pcs", NULL, 0) && !program_find("crm", NULL, 0);
 }
 
-/*
- * Appends formatted text with control characters replaced by spaces, so that a line break in a name
- * cannot start a line that looks like a suggested command.
- */
-PRINTF_LIKE(2, 0)
-static void append_printable(struct buf *to, const char *format, va_list arguments)
-{
-	AUTO_FREE char *text = xvasprintf(format, arguments);
-
-	for (const char *c = text; *c; c++)
-		buf_add(to, iscntrl((unsigned char)*c) ? " " : c, 1);
-}
-
-void findings_add(struct findings *findings, const char *format, ...)
+struct findings *findings_add_empty(struct findings *findings)
 {
 	struct finding finding = {findings->rule, BUF_INIT, FIXES_INIT, BUF_INIT};
-	va_list arguments;
 
-	buf_adds(&finding.resource, findings->resource ? findings->resource : "");
-	va_start(arguments, format);
-	append_printable(&finding.text, format, arguments);
-	va_end(arguments);
+	buf_adds(&finding.resource, findings->resource ?: "");
 	ARRAY_PUSH(findings->items, findings->count, finding);
+	return findings;
 }
 
+/* A line break in a name must not start a line that looks like a suggested command. */
 void findings_append(struct findings *findings, const char *format, ...)
 {
+	AUTO_FREE char *text = NULL;
 	va_list arguments;
 
 	va_start(arguments, format);
-	append_printable(&findings->items[findings->count - 1].text, format, arguments);
+	text = xvasprintf(format, arguments);
 	va_end(arguments);
+	for (const char *c = text; *c; c++)
+		buf_add(&findings->items[findings->count - 1].text,
+			iscntrl((unsigned char)*c) ? " " : c, 1);
 }
 
 struct fixes *last_finding_fixes(struct findings *findings)

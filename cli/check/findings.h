@@ -83,9 +83,10 @@ struct findings {
 /* Returns whether the tool is "crm" or, if it is NULL, whether crm is installed and pcs is not. */
 bool findings_prefer_crm(const char *tool);
 
-void findings_add(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
+#define findings_add(findings, ...) findings_append(findings_add_empty(findings), __VA_ARGS__)
+struct findings *findings_add_empty(struct findings *findings); /* returns its argument */
 
-/* Appends to the text of the last finding. */
+/* Appends to the text of the last finding, with control characters replaced by spaces. */
 void findings_append(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* These add one command, quoted by shell_format(), to the last finding. The default kind is FIX_OTHER. */

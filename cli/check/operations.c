@@ -236,7 +236,7 @@ static bool action_is_used(const struct resource_check *check, const xmlNode *re
 
 	if (word_is_in(name, "start stop monitor"))
 		return !operation_role(recommended) || check->resource->promotable;
-	if (!strcmp(name, "promote") || !strcmp(name, "demote"))
+	if (word_is_in(name, "promote demote"))
 		return check->resource->promotable;
 	return !strcmp(name, "notify") &&
 	       cib_parse_bool(cib_meta(check->cib, check->resource, "notify"), false);
@@ -322,8 +322,7 @@ static void check_on_fail(const struct resource_check *check)
 		const char *own = xml_get(op, "on-fail"), *on_fail = own ?: xml_get(pair, "value");
 
 		if (!recovery_is_manual(on_fail) || !operation_is_enabled(check->cib, op) ||
-		    !(operation_recurs(op) || xml_attr_equals(op, "name", "start") ||
-		      xml_attr_equals(op, "name", "promote")))
+		    !(operation_recurs(op) || word_is_in(xml_attr(op, "name"), "start promote")))
 			continue;
 		findings_add(
 			check->findings,

@@ -15,7 +15,10 @@
 
 static bool quorum_option_enabled(const struct check_input *input, const char *option)
 {
-	return corosync_get_number(&input->corosync, option, 0) != 0;
+	char name[64];
+
+	(void)snprintf(name, sizeof(name), "quorum.%s", option);
+	return corosync_get_number(&input->corosync, name, 0) != 0;
 }
 
 /*
@@ -43,7 +46,7 @@ static void rule_two_node_mismatch(const struct check_input *input, struct findi
 {
 	const size_t nodes = corosync_node_count(&input->corosync);
 
-	if (!quorum_option_enabled(input, "quorum.two_node") || nodes == 2 || !nodes)
+	if (!quorum_option_enabled(input, "two_node") || nodes == 2 || !nodes)
 		return;
 	findings_add(
 		findings,
@@ -56,8 +59,8 @@ static void rule_two_nodes_without_quorum(const struct check_input *input,
 					  struct findings *findings)
 {
 	if (corosync_node_count(&input->corosync) != 2 ||
-	    quorum_option_enabled(input, "quorum.two_node") ||
-	    quorum_option_enabled(input, "quorum.auto_tie_breaker") ||
+	    quorum_option_enabled(input, "two_node") ||
+	    quorum_option_enabled(input, "auto_tie_breaker") ||
 	    record_get(&input->corosync, "quorum.device.model"))
 		return;
 	findings_add(
@@ -68,10 +71,10 @@ static void rule_two_nodes_without_quorum(const struct check_input *input,
 
 static void rule_wait_for_all_off(const struct check_input *input, struct findings *findings)
 {
-	const bool two = quorum_option_enabled(input, "quorum.two_node");
+	const bool two = quorum_option_enabled(input, "two_node");
 
 	if (corosync_get_number(&input->corosync, "quorum.wait_for_all", two) ||
-	    (!two && !quorum_option_enabled(input, "quorum.last_man_standing")))
+	    (!two && !quorum_option_enabled(input, "last_man_standing")))
 		return;
 	findings_add(
 		findings,
@@ -82,23 +85,17 @@ static void rule_wait_for_all_off(const struct check_input *input, struct findin
 
 static void rule_quorum_device_excluded(const struct check_input *input, struct findings *findings)
 {
-	static const struct {
-		const char *name, *effect;
-	} options[] = {
-		{"two_node", "Corosync will not start"},
-		{"last_man_standing", "Corosync ignores the device's vote"},
-		{"auto_tie_breaker", "Corosync ignores the device's vote"},
-	};
-	char name[64];
+	static const char *const options[] = {"two_node", "last_man_standing", "auto_tie_breaker"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
-		(void)snprintf(name, sizeof(name), "quorum.%s", options[i].name);
 		if (!record_get(&input->corosync, "quorum.device.model") ||
-		    !quorum_option_enabled(input, name))
+		    !quorum_option_enabled(input, options[i]))
 			continue;
-		findings_add(findings, "%s cannot be combined with a quorum device: %s",
-			     options[i].name, options[i].effect);
-		suggest_quorum_option(findings, options[i].name, 0);
+		findings_add(findings, "%s cannot be combined with a quorum device: %s", options[i],
+			     !strcmp(options[i], "two_node") ?
+				     "Corosync will not start" :
+				     "Corosync ignores the device's vote");
+		suggest_quorum_option(findings, options[i], 0);
 	}
 }
 
@@ -126,7 +123,7 @@ static void rule_quorum_ignored(const struct check_input *input, struct findings
 	findings_add(
 		findings,
 		"no-quorum-policy is ignore: after a network split, each partition runs all resources%s",
-		quorum_option_enabled(input, "quorum.two_node") ?
+		quorum_option_enabled(input, "two_node") ?
 			"; with two_node, the surviving node keeps quorum anyway" :
 			"");
 	findings_suggest_update(findings, policy, "stop");

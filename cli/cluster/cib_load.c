@@ -55,12 +55,13 @@ static long long bundle_replicas(const xmlNode *bundle)
 {
 	long long replicas = 1;
 
-	XML_EACH(container, bundle, NULL)
+	XML_EACH(container, bundle, NULL) {
+		const char *promoted =
+			xml_get_or(container, "promoted-max", xml_get(container, "masters"));
+
 		replicas =
-			MAX(replicas,
-			    cib_parse_score(xml_get_or(container, "replicas",
-						       xml_get_or(container, "promoted-max",
-								  xml_get(container, "masters")))));
+			MAX(replicas, cib_parse_score(xml_get_or(container, "replicas", promoted)));
+	}
 	return replicas;
 }
 
@@ -112,15 +113,13 @@ static long long count_members(const struct cib_size *size, const char *id)
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
 static long long count_constraint_pairs(const struct cib_size *size, const xmlNode *constraint)
 {
-	long long previous = 0,
-		  pairs = xml_get(constraint, "rsc-pattern") ?
-				  size->instances :
-				  count_members(size, xml_get_or(constraint, "rsc",
-								 xml_get(constraint, "then"))) *
-					  count_members(size,
-							xml_get_or(constraint, "with-rsc",
-								   xml_get(constraint, "first")));
+	const char *dependent = xml_get_or(constraint, "rsc", xml_get(constraint, "then"));
+	const char *primary = xml_get_or(constraint, "with-rsc", xml_get(constraint, "first"));
+	long long pairs = count_members(size, dependent) * count_members(size, primary),
+		  previous = 0;
 
+	if (xml_get(constraint, "rsc-pattern"))
+		pairs = size->instances;
 	XML_EACH(reference, constraint, "resource_set") {
 		const xmlNode *set = cib_resolve_id_ref(size->cib, reference);
 		long long members = 0;
@@ -151,11 +150,12 @@ static void measure_cib(struct cib_size *size)
 			size->members[cib_element_index(cib, xml_get(element->parent, "id"))]++;
 		if (xml_get(element, "template"))
 			size->members[cib_element_index(cib, xml_get(element, "template"))]++;
-		remote += xml_is(element, "bundle") ?
-				  bundle_replicas(element) :
-				  (xml_is(element, "primitive") &&
-				   xml_attr_equals(element, "type", "remote")) ||
-					  xml_attr_equals(element, "name", "remote-node");
+		if (xml_is(element, "bundle"))
+			remote += bundle_replicas(element);
+		else if (xml_attr_equals(element, "name", "remote-node") ||
+			 (xml_is(element, "primitive") &&
+			  xml_attr_equals(element, "type", "remote")))
+			remote++;
 	}
 	size->members[cib->element_count] = 0;
 	XML_EACH(node, cib_section(cib, "nodes"), "node")

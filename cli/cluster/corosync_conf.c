@@ -12,26 +12,15 @@
 #include "base/file.h"
 #include "cli/cluster/program.h"
 #include "cli/memory.h"
+#include "cli/text.h"
 
 #define DEFAULT_TOKEN_TIMEOUT_MS 3000	 /* corosync 3.1's defaults */
 #define DEFAULT_TOKEN_COEFFICIENT_MS 650 /* for each node after the second */
 #define RECOMMENDED_TOKEN_MS 1000
 #define DEFAULT_QDEVICE_TIMEOUT_MS 30000 /* quorum.device.sync_timeout */
+#define SPACES " \t\n\v\f\r"
 #define COROSYNC_NAME_MAX 256
 #define COROSYNC_CONF_SIZE_MAX (1U << 20)
-
-/* Strips leading and trailing white space, in place. */
-static char *corosync_trim(char *text)
-{
-	size_t length;
-
-	while (isspace((unsigned char)*text))
-		text++;
-	length = strlen(text);
-	while (length && isspace((unsigned char)text[length - 1]))
-		text[--length] = '\0';
-	return text;
-}
 
 static int corosync_set(struct record *settings, const char *name, const char *value)
 {
@@ -79,13 +68,14 @@ static int corosync_parse_line(struct section_path *sections, char *line, struct
 		return 0;
 	if (length && line[length - 1] == '{') {
 		line[length - 1] = '\0';
-		section_enter(sections, corosync_trim(line));
+		section_enter(sections, text_trim(line, SPACES));
 	} else if (*line == '}') {
 		section_leave(sections);
 	} else if (colon) {
 		*colon = '\0';
-		(void)snprintf(name, sizeof(name), "%s%.200s", sections->path, corosync_trim(line));
-		return corosync_set(settings, name, corosync_trim(colon + 1));
+		(void)snprintf(name, sizeof(name), "%s%.200s", sections->path,
+			       text_trim(line, SPACES));
+		return corosync_set(settings, name, text_trim(colon + 1, SPACES));
 	}
 	return 0;
 }
@@ -98,7 +88,7 @@ int corosync_parse_conf(const char *text, struct record *settings)
 	int r = 0;
 
 	while (!r && (line = strsep(&rest, "\n")))
-		r = corosync_parse_line(&sections, corosync_trim(line), settings);
+		r = corosync_parse_line(&sections, text_trim(line, SPACES), settings);
 	return r;
 }
 
@@ -114,7 +104,7 @@ int corosync_parse_cmap(const char *text, struct record *settings)
 		if (!type || !value)
 			continue;
 		*type = '\0';
-		r = corosync_set(settings, line, corosync_trim(value + 4));
+		r = corosync_set(settings, line, text_trim(value + 4, SPACES));
 	}
 	return r;
 }

@@ -33,8 +33,6 @@ void agent_catalog_read(struct agent_catalog *catalog, const struct cib *cib,
 			const struct deadline *deadline);
 void agent_catalog_release(struct agent_catalog *catalog);
 
-#define AUTO_AGENT_CATALOG CLEANUP(agent_catalog_release)
-
 /* Return the <resource-agent> of an agent, or of the resource's agent; or NULL. */
 const xmlNode *agent_catalog_find(const struct agent_catalog *catalog, const char *agent);
 const xmlNode *agent_metadata_of(const struct agent_catalog *catalog,

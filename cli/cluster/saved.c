@@ -73,17 +73,18 @@ void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
 		cib->support = CIB_NEWER_THAN_TOOLS;
 }
 
-/* The sections of the document that state_from_saved_cib() builds in the format of crm_mon. */
+/* The document that state_from_saved_cib() builds in the format of crm_mon. */
 struct crm_mon_document {
 	const struct cib *cib;
-	const xmlNode *nodes, *resources, *attributes, *histories, *failures;
+	const xmlNode *root;
 	bool fencing;
 };
 
 static const xmlNode *saved_add_instance(const struct crm_mon_document *to,
 					 const struct cib_resource *resource)
 {
-	const xmlNode *instance = xml_add(to->resources, "resource", "id", resource->id);
+	const xmlNode *instance =
+		xml_add(xml_first(to->root, "resources"), "resource", "id", resource->id);
 	AUTO_BUF struct buf agent = BUF_INIT;
 
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
@@ -120,7 +121,7 @@ static bool operation_has_failed(const xmlNode *operation)
 static void saved_add_failure(const struct crm_mon_document *to, const char *id, const char *node,
 			      const xmlNode *operation)
 {
-	const xmlNode *failure = xml_add(to->failures, "failure", "node", node);
+	const xmlNode *failure = xml_add(xml_first(to->root, "failures"), "failure", "node", node);
 	const char *task = xml_attr(operation, "operation");
 	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
 
@@ -172,8 +173,10 @@ static void saved_add_history(const struct crm_mon_document *to, const char *nod
 static void saved_add_attributes(const struct crm_mon_document *to, const char *node,
 				 const xmlNode *state)
 {
-	const xmlNode *attributes = xml_add(to->attributes, "node", "name", node);
-	const xmlNode *histories = xml_add(to->histories, "node", "name", node);
+	const xmlNode *attributes =
+		xml_add(xml_first(to->root, "node_attributes"), "node", "name", node);
+	const xmlNode *histories =
+		xml_add(xml_first(to->root, "node_history"), "node", "name", node);
 
 	XML_EACH_IN_TREE(pair, xml_first(state, "transient_attributes")) {
 		const char *name = xml_attr(pair, "name");
@@ -196,7 +199,7 @@ static void saved_add_attributes(const struct crm_mon_document *to, const char *
 static void saved_add_node(const struct crm_mon_document *to, const char *name,
 			   const xmlNode *state)
 {
-	const xmlNode *node = xml_add(to->nodes, "node", "name", name);
+	const xmlNode *node = xml_add(xml_first(to->root, "nodes"), "node", "name", name);
 	const xmlNode *histories = xml_first(xml_first(state, "lrm"), "lrm_resources");
 	const bool remote = cib_parse_bool(xml_get(state, "remote_node"), false);
 	const bool online = cib_parse_bool(xml_get(state, "in_ccm"), remote) &&
@@ -213,13 +216,13 @@ static void saved_add_node(const struct crm_mon_document *to, const char *name,
 		saved_add_history(to, name, history);
 }
 
-static void saved_add_configuration(const struct crm_mon_document *to, const xmlNode *root)
+static void saved_add_configuration(const struct crm_mon_document *to)
 {
 	const struct cib *cib = to->cib;
-	const xmlNode *summary = xml_add(root, "summary", NULL, NULL);
+	const xmlNode *summary = xml_add(to->root, "summary", NULL, NULL);
 	const xmlNode *options = xml_add(summary, "cluster_options", "no-quorum-policy",
 					 cib_option(cib, "no-quorum-policy"));
-	const xmlNode *bans = xml_add(root, "bans", NULL, NULL);
+	const xmlNode *bans = xml_add(to->root, "bans", NULL, NULL);
 
 	set_bool_attribute(options, "stonith-enabled", to->fencing);
 	set_bool_attribute(options, "maintenance-mode",
@@ -251,22 +254,15 @@ int state_from_saved_cib(const struct cib *cib, struct fault *fault,
 	const int r = xml_parse("the state", empty, strlen(empty), fault, &document);
 	const xmlNode *root = xmlDocGetRootElement(document);
 	const struct crm_mon_document to = {
-		.cib = cib,
-		.nodes = xml_first(root, "nodes"),
-		.resources = xml_first(root, "resources"),
-		.attributes = xml_first(root, "node_attributes"),
-		.histories = xml_first(root, "node_history"),
-		.failures = xml_first(root, "failures"),
-		.fencing = cib_parse_bool(cib_fencing_option(cib, "enabled"), true),
-	};
+		cib, root, cib_parse_bool(cib_fencing_option(cib, "enabled"), true)};
 
 	if (r)
 		return r;
-	saved_add_configuration(&to, root);
+	saved_add_configuration(&to);
 	XML_EACH(state, cib->status, "node_state")
 		saved_add_node(&to, xml_attr(state, "uname"), state);
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		if (!xml_find(to.nodes, "node", "name", xml_attr(node, "uname")))
+		if (!xml_find(xml_first(root, "nodes"), "node", "name", xml_attr(node, "uname")))
 			saved_add_node(&to, xml_attr(node, "uname"), NULL);
 	xml_print(root, NULL, NULL, &text);
 	if (buf_error(&text))

@@ -9,6 +9,7 @@
 #include "cli/cluster/program.h"
 #include "cli/cluster/state.h"
 #include "cli/memory.h"
+#include "cli/text.h"
 
 /* An action of the transition graph, by its number. */
 struct graph_action {
@@ -31,13 +32,11 @@ static const xmlNode *graph_action_of(const xmlNode *synapse)
 	return xml_first(xml_first(synapse, "action_set"), NULL);
 }
 
-/*
- * Simulates running every action whose inputs have run, as the controller would. queue has room for
- * all actions.
- */
+/* Simulates running every action whose inputs have run, as the controller would. */
 static void graph_execute(struct graph_action *actions, size_t count,
-			  const struct graph_edge *edges, size_t *queue)
+			  const struct graph_edge *edges)
 {
+	AUTO_FREE size_t *queue = xcalloc(count, sizeof(*queue));
 	size_t queued = 0;
 
 	for (size_t i = 0; i < count; i++)
@@ -54,7 +53,6 @@ static void schedule_find_stuck(struct schedule *schedule)
 	const xmlNode *graph = xmlDocGetRootElement(schedule->graph);
 	AUTO_FREE struct graph_action *actions = NULL;
 	AUTO_FREE struct graph_edge *edges = NULL;
-	AUTO_FREE size_t *queue = NULL;
 	size_t count = 1, edge_count = xml_count(graph, "trigger") + 1;
 
 	XML_EACH(synapse, graph, "synapse")
@@ -62,8 +60,6 @@ static void schedule_find_stuck(struct schedule *schedule)
 			count = graph_action_id(graph_action_of(synapse)) + 1;
 	actions = xcalloc(count, sizeof(*actions));
 	edges = xcalloc(edge_count, sizeof(*edges));
-	queue = xcalloc(count, sizeof(*queue));
-	schedule->stuck = xcalloc(count, sizeof(const char *));
 	XML_EACH(synapse, graph, "synapse") {
 		const size_t to = graph_action_id(graph_action_of(synapse));
 
@@ -78,15 +74,14 @@ static void schedule_find_stuck(struct schedule *schedule)
 			actions[to].pending_inputs++;
 		}
 	}
-	graph_execute(actions, count, edges, queue);
+	graph_execute(actions, count, edges);
 	for (size_t i = 0; i < count; i++) {
 		const xmlNode *action = actions[i].element;
 		const char *resource = xml_get(xml_first(action, "primitive"), "id");
 
 		if (actions[i].pending_inputs && resource &&
-		    (xml_attr_equals(action, "operation", "start") ||
-		     xml_attr_equals(action, "operation", "promote")))
-			schedule->stuck[schedule->stuck_count++] = resource;
+		    word_is_in(xml_attr(action, "operation"), "start promote"))
+			ARRAY_PUSH(schedule->stuck, schedule->stuck_count, resource);
 	}
 }
 

@@ -162,16 +162,14 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 		     struct xml_index *ret_index)
 {
 	struct xml_index index = {.attribute = attribute};
-	size_t count = xml_count(top, name);
 
-	index.elements = xcalloc(count + 1, sizeof(const xmlNode *));
 	XML_EACH_IN_TREE(element, top)
 		if (xml_is(element, name))
-			index.elements[index.count++] = element;
-	hash_index_open(&index.by_name, count);
-	while (count--)
+			ARRAY_PUSH(index.elements, index.count, element);
+	hash_index_open(&index.by_name, index.count);
+	for (size_t i = index.count; i--;)
 		hash_index_add(&index.by_name,
-			       instance_hash(xml_attr(index.elements[count], attribute)), count);
+			       instance_hash(xml_attr(index.elements[i], attribute)), i);
 	*ret_index = index;
 }
 

@@ -5,56 +5,41 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/memory.h"
 #include "cli/text.h"
 
 #define UNIT_FILE_BOM "\xef\xbb\xbf"
-
-struct unit_file_span {
-	const char *start, *end;
-};
-
-static struct unit_file_span unit_file_trim(const char *start, const char *end)
-{
-	while (start < end && strchr(" \t\r", *start))
-		start++;
-	while (start < end && strchr(" \t\r", end[-1]))
-		end--;
-	return (struct unit_file_span){start, end};
-}
-
-static bool unit_file_equals(struct unit_file_span span, const char *word)
-{
-	return (size_t)(span.end - span.start) == strlen(word) && starts_with(span.start, word);
-}
+#define SPACES " \t\r"
 
 void unit_file_value(const char *text, const char *section, const char *key,
 		     char value[UNIT_FILE_VALUE_MAX])
 {
+	AUTO_FREE char *copy = xstrdup(text);
 	bool inside = false, continued = false;
 
 	*value = '\0';
-	for (const char *end; *text; text = end + (*end != '\0')) {
-		struct unit_file_span line;
-		const char *equals;
+	for (char *rest = copy; rest;) {
+		char *line = strsep(&rest, "\n"), *equals;
+		const bool starts_entry = !continued;
+		size_t length;
 
-		end = strchrnul(text, '\n');
-		line = unit_file_trim(skip_prefix(text, UNIT_FILE_BOM) ?: text, end);
-		if (*line.start == '#' || *line.start == ';')
+		line = text_trim(line + (starts_with(line, UNIT_FILE_BOM) ? strlen(UNIT_FILE_BOM) :
+									    0),
+				 SPACES);
+		if (*line == '#' || *line == ';')
 			continue;
-		equals = memchr(line.start, '=', (size_t)(line.end - line.start));
-		if (!continued && *line.start == '[') {
-			inside = line.end[-1] == ']' &&
-				 unit_file_equals((struct unit_file_span){line.start + 1,
-									  line.end - 1},
-						  section);
-		} else if (!continued && inside && equals &&
-			   unit_file_equals(unit_file_trim(line.start, equals), key)) {
-			const struct unit_file_span found = unit_file_trim(equals + 1, line.end);
-
-			(void)snprintf(value, UNIT_FILE_VALUE_MAX, "%.*s",
-				       (int)(found.end - found.start), found.start);
+		length = strlen(line);
+		continued = length && line[length - 1] == '\\';
+		equals = strchr(line, '=');
+		if (starts_entry && *line == '[') {
+			inside = starts_with(line + 1, section) &&
+				 !strcmp(line + 1 + strlen(section), "]");
+		} else if (starts_entry && inside && equals) {
+			*equals = '\0';
+			if (!strcmp(text_trim(line, SPACES), key))
+				(void)snprintf(value, UNIT_FILE_VALUE_MAX, "%s",
+					       text_trim(equals + 1, SPACES));
 		}
-		continued = line.start < line.end && line.end[-1] == '\\';
 	}
 }
 

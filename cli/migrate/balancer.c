@@ -128,7 +128,7 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 }
 
 /* Records the service's address, and those of its real servers that use NAT. */
-static void balancer_add_service(struct plan *plan, const char *balancer,
+static void balancer_add_service(struct plan *plan, const struct plan_resource *balancer,
 				 const struct lb_service *service)
 {
 	const struct ipvs_key *key = &service->service.key;
@@ -140,12 +140,13 @@ static void balancer_add_service(struct plan *plan, const char *balancer,
 		const struct lb_server *real = &service->servers[i];
 
 		if (real->server.forward == IPVS_MASQ)
-			json_add_key(json_object_get(plan->nat_servers, balancer),
+			json_add_key(json_object_get(plan->nat_servers, balancer->id),
 				     real->name ?: inet_host_text(&real->server.address, text));
 	}
-	if (plan_first_occurrence(plan, "service", plan_join_words(plan, balancer, address ?: "")))
+	if (plan_first_occurrence(plan, "service",
+				  plan_join_words(plan, balancer->id, address ?: "")))
 		ARRAY_PUSH(plan->services, plan->service_count,
-			   (struct plan_service){balancer, address});
+			   (struct plan_service){balancer->id, balancer->values[0].value, address});
 }
 
 void balancer_read(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
@@ -165,7 +166,7 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
 	if (!json_object_get(plan->nat_servers, balancer->id))
 		json_object_set_new(plan->nat_servers, balancer->id, json_object());
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		balancer_add_service(plan, balancer->id, &lb_config->services[i]);
+		balancer_add_service(plan, balancer, &lb_config->services[i]);
 }
 
 static const struct plan_top_resource *find_top_resource(const struct plan *plan, const char *id)
@@ -260,12 +261,11 @@ static void index_address_owners(const struct plan_resource *resource, json_t *o
 }
 
 /* Adds one resource for the service addresses that neither another resource nor a host holds. */
-static void balancer_add_addresses(struct plan *plan, const char *balancer, const json_t *hosts,
-				   json_t *owners)
+static void balancer_add_addresses(struct plan *plan, const struct plan_service *first,
+				   const json_t *hosts, json_t *owners)
 {
 	AUTO_BUF struct buf addresses = BUF_INIT;
-	const struct plan_resource *resource = plan_find_by_id(plan, balancer);
-	const char *position;
+	const char *balancer = first->balancer;
 	struct plan_resource *vip;
 
 	for (size_t i = 0; i < plan->service_count; i++) {
@@ -285,16 +285,15 @@ static void balancer_add_addresses(struct plan *plan, const char *balancer, cons
 		}
 		buf_addf(&addresses, "%s%s", addresses.length ? " " : "", service->address);
 	}
-	if (!addresses.length || !resource)
+	if (!addresses.length)
 		return;
-	position = plan_sprintf(plan, "%s:1", resource->values[0].value);
 	vip = plan_add_resource(plan, plan_unique_id(plan, "%s-ip", balancer), "ocf:quorate:vip");
 	plan_set_parameter(plan, vip, "ip", checked_text(&addresses));
 	plan_warn(
 		plan, NULL,
 		"%s takes over the service addresses that the given files do not manage, and deletes them from every node except the active one; remove any that belongs to a host (its own address, or one on lo) or to another resource: %s",
 		vip->id, addresses.data);
-	plan_add_top_resource(plan, vip->id, vip->id, position);
+	plan_add_top_resource(plan, vip->id, vip->id, plan_sprintf(plan, "%s:1", first->config));
 	index_address_owners(vip, owners);
 }
 
@@ -368,7 +367,7 @@ void balancer_finish(struct plan *plan)
 		balancer_add_named_hosts(json_object_get(file, "blocks"), hosts);
 	for (size_t i = 0; i < plan->service_count; i++)
 		if (!i || strcmp(plan->services[i].balancer, plan->services[i - 1].balancer))
-			balancer_add_addresses(plan, plan->services[i].balancer, hosts, owners);
+			balancer_add_addresses(plan, &plan->services[i], hosts, owners);
 	for (size_t i = 0; i < plan->service_count; i++) {
 		const struct plan_service *service = &plan->services[i];
 		const char *rsc = json_get_string(owners, service->address ?: "");

@@ -64,10 +64,10 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 
 	switch (constraint->kind) {
 	case COLOCATE_WITH_PROMOTED:
-		buf_addf(text, "pcs constraint colocation add %s with Promoted %s-clone\n", rsc,
-			 target);
-		buf_addf(text, "pcs constraint order promote %s-clone then start %s\n", target,
-			 rsc);
+		buf_addf(text,
+			 "pcs constraint colocation add %1$s with Promoted %2$s-clone\n"
+			 "pcs constraint order promote %2$s-clone then start %1$s\n",
+			 rsc, target);
 		break;
 	case ORDER_AFTER:
 		buf_addf(text, "pcs constraint order start %s-clone then start %s kind=Optional\n",
@@ -93,15 +93,11 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
 		break;
 	case ORDER_NOTIFY_CLONE:
-		buf_addf(text, "pcs constraint colocation add Promoted %s-clone with %s\n", target,
-			 rsc);
 		buf_addf(
 			text,
-			"pcs constraint order start %s then promote %s-clone kind=Optional symmetrical=false\n",
-			rsc, target);
-		buf_addf(
-			text,
-			"pcs constraint order stop %s then demote %s-clone kind=Optional symmetrical=false\n",
+			"pcs constraint colocation add Promoted %2$s-clone with %1$s\n"
+			"pcs constraint order start %1$s then promote %2$s-clone kind=Optional symmetrical=false\n"
+			"pcs constraint order stop %1$s then demote %2$s-clone kind=Optional symmetrical=false\n",
 			rsc, target);
 		break;
 	}
@@ -187,8 +183,6 @@ static void print_crm_stickiness(const struct plan *plan, const char *id, struct
 static void print_crm_resource(const struct plan *plan, const struct plan_resource *resource,
 			       const struct agent_catalog *catalog, struct buf *text)
 {
-	const bool promotable = resource->variant == PLAN_PROMOTABLE;
-
 	buf_addf(text, "primitive %s ", resource->id);
 	shell_format(text, resource->count ? "%s params" : "%s", resource->agent);
 	print_parameters(text, resource);
@@ -198,7 +192,7 @@ static void print_crm_resource(const struct plan *plan, const struct plan_resour
 	if (resource->variant == PLAN_PRIMITIVE)
 		return;
 	buf_addf(text, "clone %s-clone %s", resource->id, resource->id);
-	if (promotable)
+	if (resource->variant == PLAN_PROMOTABLE)
 		buf_addf(text, " meta promotable=true%s%s", resource->options ? " " : "",
 			 resource->options ?: "");
 	buf_adds(text, "\n");
@@ -222,14 +216,12 @@ static void print_crm_group(const struct plan *plan, size_t first, struct buf *t
 
 static void print_crm_location(const struct constraint *constraint, size_t number, struct buf *text)
 {
-	buf_addf(text, "location %s-place-%zu %s %s", constraint->rsc, number, constraint->rsc,
-		 constraint->kind == LOCATION_RULE || constraint->kind == LOCATION_SCORE_ATTRIBUTE ?
-			 "rule " :
-			 "");
+	buf_addf(text, "location %s-place-%zu %s ", constraint->rsc, number, constraint->rsc);
 	if (constraint->kind == LOCATION_SCORE_ATTRIBUTE) {
-		buf_addf(text, "%s: defined %s\n", constraint->target, constraint->target);
+		buf_addf(text, "rule %s: defined %s\n", constraint->target, constraint->target);
 		return;
 	}
+	buf_adds(text, constraint->kind == LOCATION_RULE ? "rule " : "");
 	if (constraint->score)
 		buf_addf(text, "%d: ", constraint->score);
 	else
@@ -245,27 +237,23 @@ static void print_crm_constraint(const struct constraint *constraint, size_t num
 {
 	const char *rsc = constraint->rsc, *target = constraint->target;
 
-	if (constraint->kind == COLOCATE_WITH_PROMOTED) {
-		buf_addf(text, "colocation %s-with-%s inf: %s %s-clone:Promoted\n", rsc, target,
+	if (constraint->kind == COLOCATE_WITH_PROMOTED)
+		buf_addf(text,
+			 "colocation %1$s-with-%2$s inf: %1$s %2$s-clone:Promoted\n"
+			 "order %2$s-before-%1$s Mandatory: %2$s-clone:promote %1$s:start\n",
 			 rsc, target);
-		buf_addf(text, "order %s-before-%s Mandatory: %s-clone:promote %s:start\n", target,
-			 rsc, target, rsc);
-	} else if (constraint->kind == ORDER_AFTER) {
-		buf_addf(text, "order %s-before-%s Optional: %s-clone:start %s:start\n", target,
-			 rsc, target, rsc);
-	} else if (constraint->kind == ORDER_NOTIFY_CLONE) {
-		buf_addf(text, "colocation %s-with-%s inf: %s-clone:Promoted %s\n", target, rsc,
-			 target, rsc);
+	else if (constraint->kind == ORDER_AFTER)
+		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
+			 rsc, target);
+	else if (constraint->kind == ORDER_NOTIFY_CLONE)
 		buf_addf(
 			text,
-			"order %s-promotion Optional: %s:start %s-clone:promote symmetrical=false\n",
-			target, rsc, target);
-		buf_addf(text,
-			 "order %s-demotion Optional: %s:stop %s-clone:demote symmetrical=false\n",
-			 target, rsc, target);
-	} else {
+			"colocation %2$s-with-%1$s inf: %2$s-clone:Promoted %1$s\n"
+			"order %2$s-promotion Optional: %1$s:start %2$s-clone:promote symmetrical=false\n"
+			"order %2$s-demotion Optional: %1$s:stop %2$s-clone:demote symmetrical=false\n",
+			rsc, target);
+	else
 		print_crm_location(constraint, number, text);
-	}
 }
 
 /*
@@ -326,13 +314,10 @@ int commands_print(const struct plan *plan, const struct agent_catalog *catalog,
 		print_list(text, " ", plan->units);
 		buf_adds(text, "\n");
 	}
-	for (size_t i = 0; i < plan->resource_count; i++) {
-		const struct plan_resource *resource = &plan->resources[i];
-
-		if (!strcmp(resource->agent, "ocf:quorate:ipvs"))
+	for (size_t i = 0; i < plan->resource_count; i++)
+		if (!strcmp(plan->resources[i].agent, "ocf:quorate:ipvs"))
 			shell_format(text, "# Every node needs this file: %s\n",
-				     resource->values[0].value);
-	}
+				     plan->resources[i].values[0].value);
 	if (crm)
 		print_crm_commands(plan, catalog, text);
 	else

@@ -270,28 +270,32 @@ static void convert_address(const struct resource *resource, char *text)
 	plan_set_parameter(plan, vip, "broadcast", broadcast);
 }
 
+/* Returns the id of the clone that manages a DRBD resource, adding it if necessary. */
+static const char *find_or_add_drbd(struct plan *plan, const char *name)
+{
+	struct plan_resource *drbd;
+
+	for (size_t i = 0; i < plan->resource_count; i++) {
+		drbd = &plan->resources[i];
+		if (!strcmp(drbd->agent, "ocf:linbit:drbd") && drbd->count &&
+		    !strcmp(drbd->values[0].value, name))
+			return drbd->id;
+	}
+	drbd = plan_add_resource(plan, plan_unique_id(plan, "drbd-%s", name), "ocf:linbit:drbd");
+	drbd->variant = PLAN_PROMOTABLE;
+	drbd->options = "notify=true";
+	plan_set_parameter(plan, drbd, "drbd_resource", name);
+	return drbd->id;
+}
+
 /* The DRBD clone runs on both nodes; the group runs where it is promoted. */
 static void convert_drbddisk(const struct resource *resource)
 {
-	struct plan *plan = resource->plan;
-	const char *device = resource->arguments[0];
-	const char *id;
-
-	if (!device) {
+	if (resource->arguments[0])
+		plan_constrain(resource->plan, resource->group, COLOCATE_WITH_PROMOTED,
+			       find_or_add_drbd(resource->plan, resource->arguments[0]), 0);
+	else
 		resource_skip(resource, "ocf:linbit:drbd requires the DRBD resource name");
-		return;
-	}
-	id = plan_find_by_agent(plan, "ocf:linbit:drbd", device);
-	if (!id) {
-		struct plan_resource *drbd = plan_add_resource(
-			plan, plan_unique_id(plan, "drbd-%s", device), "ocf:linbit:drbd");
-
-		drbd->variant = PLAN_PROMOTABLE;
-		drbd->options = "notify=true";
-		plan_set_parameter(plan, drbd, "drbd_resource", device);
-		id = drbd->id;
-	}
-	plan_constrain(plan, resource->group, COLOCATE_WITH_PROMOTED, id, 0);
 }
 
 static void convert_ldirectord(const struct resource *resource)

@@ -153,26 +153,6 @@ bool plan_same_resource(const struct plan_resource *resource, const struct plan_
 	return true;
 }
 
-const char *plan_find_by_agent(const struct plan *plan, const char *agent, const char *value)
-{
-	for (size_t i = 0; i < plan->resource_count; i++) {
-		const struct plan_resource *resource = &plan->resources[i];
-
-		if (!strcmp(resource->agent, agent) &&
-		    (!value || (resource->count && !strcmp(resource->values[0].value, value))))
-			return resource->id;
-	}
-	return NULL;
-}
-
-struct plan_resource *plan_find_by_id(const struct plan *plan, const char *id)
-{
-	for (size_t i = 0; i < plan->resource_count; i++)
-		if (!strcmp(plan->resources[i].id, id))
-			return &plan->resources[i];
-	return NULL;
-}
-
 const char *plan_top_id(const struct plan_resource *resource)
 {
 	return resource->group ? resource->group : resource->id;

@@ -68,7 +68,7 @@ struct constraint {
 
 /* A virtual server. The address is NULL for a firewall mark. */
 struct plan_service {
-	const char *balancer, *address;
+	const char *balancer, *config, *address; /* config: the file that the balancer reads */
 };
 
 struct plan {
@@ -98,8 +98,6 @@ struct plan {
 void plan_init(struct plan *plan);
 void plan_release(struct plan *plan);
 
-#define AUTO_PLAN CLEANUP(plan_release)
-
 /* Returns true the first time that it is called with this text for this list. */
 bool plan_first_occurrence(struct plan *plan, const char *list, const char *text);
 
@@ -123,10 +121,6 @@ void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const
 
 /* Compares agent, monitor interval and parameters, except the parameter "attribute" of `other`. */
 bool plan_same_resource(const struct plan_resource *resource, const struct plan_resource *other);
-
-/* Returns the id of this agent's resource whose first parameter is `value` (NULL: any), or NULL. */
-const char *plan_find_by_agent(const struct plan *plan, const char *agent, const char *value);
-struct plan_resource *plan_find_by_id(const struct plan *plan, const char *id); /* or NULL */
 
 /* Returns a new list with the addresses of an ocf:quorate:vip resource; empty for any other agent. */
 struct inet_list plan_addresses(const struct plan_resource *resource);

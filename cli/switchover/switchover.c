@@ -50,7 +50,7 @@ struct switchover {
 	long long started;  /* clock_ms(CLOCK_MONOTONIC) */
 	long long duration; /* milliseconds until the resource served on the destination */
 	enum switchover_result result;
-	json_t *skipped, *warnings, *plan, *steps; /* owned; NULL for text */
+	json_t *lists; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
 };
 
 static void switchover_release(struct switchover *s)
@@ -59,19 +59,18 @@ static void switchover_release(struct switchover *s)
 	placement_release(&s->start);
 	placement_release(&s->predicted);
 	placement_release(&s->seen);
-	json_release(&s->skipped);
-	json_release(&s->warnings);
-	json_release(&s->plan);
-	json_release(&s->steps);
+	json_release(&s->lists);
 }
 
-/* Adds the item to the list and releases it. Without a list, prints the text instead. */
-PRINTF_LIKE(3, 4) static void report_add(json_t *list, json_t *item, const char *format, ...)
+/* Adds the item to that list of the report, and releases it. Without --json, prints the text instead. */
+PRINTF_LIKE(4, 5)
+static void report_add(const struct switchover *s, const char *list, json_t *item,
+		       const char *format, ...)
 {
 	va_list arguments;
 
-	if (list) {
-		json_append(list, item);
+	if (s->lists) {
+		json_append(json_object_get(s->lists, list), item);
 		return;
 	}
 	json_decref(item);
@@ -87,7 +86,7 @@ static void report_plan(struct switchover *s)
 	const struct move *move = &s->move;
 	const struct cluster_state *start = &move->start->state;
 
-	if (!s->plan)
+	if (!s->lists)
 		(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from,
 			     move->to);
 	for (size_t i = 0; i < start->count; i++) {
@@ -97,7 +96,7 @@ static void report_plan(struct switchover *s)
 		const char *action = start->resources[i].promotable ? "promote" : "move";
 
 		if (from && to && placement_instance_count(start, id) == 1 && strcmp(from, to) != 0)
-			report_add(s->plan,
+			report_add(s, "plan",
 				   json_pack("{s:s, s:o, s:o, s:o}", "action", action, "resource",
 					     json_sanitized_string(id), "from",
 					     json_sanitized_string(from), "to",
@@ -142,7 +141,7 @@ static void report_role_changes(const struct switchover *s, const struct placeme
 			if (!strcmp(role, instance_role(before, id, node)))
 				continue;
 			report_add(
-				s->steps,
+				s, "steps",
 				json_pack("{s:I, s:s, s:s, s:s}", "after_ms", (json_int_t)elapsed,
 					  "resource", id, "node", node, "role", role),
 				"%7.1f s  %s on %s: %s\n", (double)elapsed / 1000, id, node, role);
@@ -356,7 +355,7 @@ static int choose_destination(struct switchover *s)
 		r = candidate_check(move, &s->constraint, &s->fault, &s->predicted);
 		if (r != -EPERM)
 			return r;
-		report_add(s->skipped,
+		report_add(s, "skipped",
 			   json_pack("{s:o, s:o}", "node", json_sanitized_string(*node), "reason",
 				     json_sanitized_string(s->fault.reason)),
 			   "Skipping %s: %s\n", *node, s->fault.reason);
@@ -388,7 +387,7 @@ static void switchover_warn(struct switchover *s)
 			&text,
 			"a write to %s has been running on %s for %.0f s; the switchover rolls it back, which can take as long",
 			id, from, seconds);
-		report_add(s->warnings, json_sanitized_string(text.data), "Warning: %s\n",
+		report_add(s, "warnings", json_sanitized_string(text.data), "Warning: %s\n",
 			   text.data);
 	}
 }
@@ -434,15 +433,14 @@ static json_t *report_json(const struct switchover *s, const char *error)
 		[SWITCHOVER_MOVED] = "moved",
 	};
 	const struct move *move = &s->move;
+	json_t *report = json_pack(
+		"{s:s, s:o?, s:o?, s:o?, s:o?, s:o?}", "result", results[s->result], "error",
+		json_sanitized_string(error), "resource", json_sanitized_string(move->resource),
+		"from", json_sanitized_string(move->from), "to", json_sanitized_string(move->to),
+		"duration_ms", s->result == SWITCHOVER_MOVED ? json_integer(s->duration) : NULL);
 
-	return json_pack("{s:s, s:o?, s:o?, s:o?, s:o?, s:o?, s:O, s:O, s:O, s:O}", "result",
-			 results[s->result], "error", json_sanitized_string(error), "resource",
-			 json_sanitized_string(move->resource), "from",
-			 json_sanitized_string(move->from), "to", json_sanitized_string(move->to),
-			 "duration_ms",
-			 s->result == SWITCHOVER_MOVED ? json_integer(s->duration) : NULL,
-			 "skipped", s->skipped, "warnings", s->warnings, "plan", s->plan, "steps",
-			 s->steps);
+	(void)json_object_update(report, s->lists);
+	return report;
 }
 
 /* The exit status tells where the resource is, even if the output cannot be written. */
@@ -453,7 +451,7 @@ static int switchover_finish(const struct command_line *line, const struct switc
 	const char *to = move->to, *state = move->promotable ? "promoted" : "running";
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (s->steps)
+	if (s->lists)
 		json_print_and_free(report_json(s, error), JSON_INDENT(2), &text);
 	else if (s->result == SWITCHOVER_UNCHANGED)
 		buf_addf(&text, "%s is already %s on %s.\n", move->resource, state, move->to);
@@ -489,12 +487,9 @@ static int switchover_run(const struct command_line *line)
 	if (parse_duration_option(line, "timeout", 1, &s.move.timeout) ||
 	    parse_duration_option(line, "max-lag", 0, &s.move.max_lag))
 		return OUTCOME_USAGE;
-	if (command_flag(line, "json")) {
-		s.skipped = json_array();
-		s.warnings = json_array();
-		s.plan = json_array();
-		s.steps = json_array();
-	}
+	if (command_flag(line, "json"))
+		s.lists = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings", "plan",
+				    "steps");
 	r = placement_read(&s.fault, &s.start);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",

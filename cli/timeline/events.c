@@ -165,8 +165,7 @@ static void copy_until_last(const char *text, const char *end, char to[EVENT_DET
 
 	for (const char *found = strstr(text, end); found; found = strstr(found + 1, end))
 		length = (size_t)(found - text);
-	(void)snprintf(to, EVENT_DETAIL_MAX, "%.*s",
-		       (int)(length < EVENT_DETAIL_MAX ? length : EVENT_DETAIL_MAX - 1), text);
+	(void)snprintf(to, EVENT_DETAIL_MAX, "%.*s", (int)length, text);
 }
 
 /*
@@ -235,7 +234,7 @@ static bool parse_agent_result(struct fence_outputs *outputs, const char *line, 
 		    source->pid, event->subject, source->device, &start) != 4 &&
 	     sscanf(rest, "Operation '%15[^']' targeting %127s using %127s %n", action,
 		    event->subject, source->device, &start) != 3) ||
-	    (strcmp(action, "off") != 0 && strcmp(action, "reboot") != 0))
+	    !word_is_in(action, "off reboot"))
 		return false;
 	rest += start;
 	output = *source->pid ? fence_output_find(outputs, source) : NULL;
@@ -351,8 +350,7 @@ static const char *copy_until(const char *text, const char *delimiters, char to[
 {
 	const size_t length = strcspn(text, delimiters);
 
-	(void)snprintf(to, EVENT_NAME_MAX, "%.*s",
-		       (int)(length < EVENT_NAME_MAX ? length : EVENT_NAME_MAX - 1), text);
+	(void)snprintf(to, EVENT_NAME_MAX, "%.*s", (int)length, text);
 	return text + length;
 }
 
@@ -415,7 +413,7 @@ static bool parse_op_request(const char *line, struct event *event)
 	return rest &&
 	       sscanf(rest, "%15s operation for %127s on %127s", task, event->subject,
 		      event->detail) == 3 &&
-	       (!strcmp(task, "start") || !strcmp(task, "promote"));
+	       word_is_in(task, "start promote");
 }
 
 /* Every node logs "Setting fail-count-db#monitor_10000[n1]: (unset) -> 1", wherever the monitor ran. */

@@ -291,13 +291,15 @@ static bool diagnose_unfenceable_node(const struct diagnosis *diagnosis)
 	       diagnose_unclean_node(diagnosis);
 }
 
-static void cause_report_option(const struct diagnosis *diagnosis, const char *effect,
+/* Returns true, because the cause applies. */
+static bool cause_report_option(const struct diagnosis *diagnosis, const char *effect,
 				const xmlNode *pair)
 {
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->id, effect,
 		     xml_attr(pair, "name"), xml_attr(pair, "value"), cib_nvpair_owner(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
 	settings_add(diagnosis->settings, pair);
+	return true;
 }
 
 static bool diagnose_disabled(const struct diagnosis *diagnosis)
@@ -306,12 +308,9 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 	const char *role = xml_attr(pair, "value");
 
 	if (!strcasecmp(role, "Stopped"))
-		cause_report_option(diagnosis, "is disabled", pair);
-	else if (diagnosis->promotion && word_is_in_nocase(role, "Unpromoted Slave"))
-		cause_report_option(diagnosis, "cannot be promoted", pair);
-	else
-		return false;
-	return true;
+		return cause_report_option(diagnosis, "is disabled", pair);
+	return diagnosis->promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
+	       cause_report_option(diagnosis, "cannot be promoted", pair);
 }
 
 static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
@@ -321,9 +320,7 @@ static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (instance->managed)
 			return false;
-	if (pair)
-		cause_report_option(diagnosis, "is unmanaged", pair);
-	return pair != NULL;
+	return pair && cause_report_option(diagnosis, "is unmanaged", pair);
 }
 
 static const struct {

@@ -113,7 +113,7 @@ static void test_each_rule_reports_its_mistake(void **state)
 static void expect_level(const char *level, const char *timeout, const char *finding)
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_AGENT_CATALOG struct agent_catalog catalog = AGENT_CATALOG_INIT;
+	CLEANUP(agent_catalog_release) struct agent_catalog catalog = AGENT_CATALOG_INIT;
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *found = NULL;

@@ -84,9 +84,9 @@ static void print(const struct plan *plan, const struct agent_catalog *catalog, 
 
 static void expect(const char *folder)
 {
-	AUTO_AGENT_CATALOG struct agent_catalog catalog = AGENT_CATALOG_INIT;
+	CLEANUP(agent_catalog_release) struct agent_catalog catalog = AGENT_CATALOG_INIT;
 	AUTO_BUF struct buf output = BUF_INIT, expected = BUF_INIT;
-	AUTO_PLAN struct plan plan = {.strings = NULL};
+	CLEANUP(plan_release) struct plan plan = {.strings = NULL};
 	AUTO_FREE char *top = getcwd(NULL, 0);
 	char path[128];
 	bool crm;

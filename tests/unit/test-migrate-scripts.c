@@ -24,8 +24,7 @@ static const char *convert(struct plan *plan, const char *name, const char *comm
 			   const char *parameter)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const struct plan_resource *check;
-	const char *id;
+	const struct plan_resource *check = NULL;
 
 	buf_addf(&text, "vrrp_script %s {\nscript \"", name);
 	for (const char *c = command; *c; c++)
@@ -36,8 +35,9 @@ static const char *convert(struct plan *plan, const char *name, const char *comm
 	assert_int_equal(files_read(plan, &(struct input_file){"f", text.data, "/f", NULL}, NULL),
 			 0);
 	files_finish_plan(plan);
-	id = plan_find_by_agent(plan, "ocf:quorate:track", NULL);
-	check = id ? plan_find_by_id(plan, id) : NULL;
+	for (size_t i = 0; !check && i < plan->resource_count; i++)
+		if (!strcmp(plan->resources[i].agent, "ocf:quorate:track"))
+			check = &plan->resources[i];
 	for (size_t i = 0; check && i < check->count; i++)
 		if (!strcmp(check->values[i].name, parameter))
 			return check->values[i].value;
@@ -46,7 +46,7 @@ static const char *convert(struct plan *plan, const char *name, const char *comm
 
 static void expect(const char *name, const char *command, const char *parameter, const char *value)
 {
-	AUTO_PLAN struct plan plan = {.strings = NULL};
+	CLEANUP(plan_release) struct plan plan = {.strings = NULL};
 
 	assert_string_equal(convert(&plan, name, command, parameter), value);
 }
@@ -78,7 +78,7 @@ static void test_migrated_script_gets_same_arguments_as_in_keepalived(void **sta
 
 	for (unsigned seed = 1; seed <= SEEDS; seed++) {
 		AUTO_BUF struct buf command = BUF_INIT, wanted = BUF_INIT, seen = BUF_INIT;
-		AUTO_PLAN struct plan plan = {.strings = NULL};
+		CLEANUP(plan_release) struct plan plan = {.strings = NULL};
 		const struct deadline deadline = deadline_in(60000);
 		const char *argv[] = {"/bin/sh", "-c", NULL, NULL};
 		unsigned random = seed;
