@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "cli/outcome.h"
+#include "cli/subcommands.h"
 
 /* A subcommand that reports errors in another way registers an exit handler. */
 static inline _Noreturn void memory_exhausted(void)

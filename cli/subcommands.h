@@ -6,8 +6,15 @@
 
 #include <stdio.h>
 
-#include "cli/outcome.h"
 #include "command/command.h"
+
+/* The exit statuses. */
+enum outcome {
+	OUTCOME_OK = 0,			/* no problem was found, or the operation succeeded */
+	OUTCOME_PROBLEM = 1,		/* a problem was found, or the operation failed */
+	OUTCOME_USAGE = 2,		/* invalid command line; nothing was done */
+	OUTCOME_CLUSTER_UNREADABLE = 3, /* the cluster could not be read */
+};
 
 extern const struct command check_command, metrics_command, migrate_command, status_command,
 	switchover_command, timeline_command, why_command;

@@ -18,7 +18,7 @@
 #include "cli/fencing/fencing.h"
 #include "cli/json_members.h"
 #include "cli/metrics/samples.h"
-#include "cli/outcome.h"
+#include "cli/subcommands.h"
 #include "text/json.h"
 
 /* for each source, so that one that hangs does not hide the others */

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cli/migrate/files.h"
-
 #include <errno.h>
 #include <string.h>
 #include <strings.h>
@@ -13,8 +11,7 @@
 #include "cli/memory.h"
 #include "cli/migrate/balancer.h"
 #include "cli/migrate/block.h"
-#include "cli/migrate/heartbeat.h"
-#include "cli/migrate/plan.h"
+#include "cli/migrate/convert.h"
 #include "cli/migrate/text_lines.h"
 #include "cli/migrate/vrrp.h"
 #include "cli/text.h"

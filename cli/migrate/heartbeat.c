@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/migrate/heartbeat.h"
+/*
+ * Converts the files of Heartbeat 1. A line of haresources becomes a group; ha.cf describes the cluster.
+ *
+ * Source: the comments in both files as Heartbeat installs them, and the usage texts of its resource scripts.
+ */
 
 #include <ctype.h>
 #include <string.h>
@@ -10,7 +13,7 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/migrate/balancer.h"
-#include "cli/migrate/plan.h"
+#include "cli/migrate/convert.h"
 #include "cli/migrate/text_lines.h"
 #include "cli/text.h"
 

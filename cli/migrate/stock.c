@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/migrate/stock.h"
+/*
+ * Converts resources of ocf:heartbeat:IPaddr2, mysql, mariadb and ldirectord in a CIB.
+ *
+ * A resource is changed in place, so its id, group, clone, constraints and meta attributes stay as they
+ * are, and its passwords never appear in a command.
+ */
 
 #include <errno.h>
 #include <jansson.h>
@@ -9,11 +13,9 @@
 
 #include "base/num.h"
 #include "base/shell.h"
-#include "cli/cluster/cib.h"
-#include "cli/cluster/metadata.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
-#include "cli/migrate/plan.h"
+#include "cli/migrate/convert.h"
 #include "cli/migrate/validate.h"
 #include "cli/text.h"
 #include "text/json.h"

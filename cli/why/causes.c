@@ -13,7 +13,6 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 #include "cli/why/nodes.h"
-#include "cli/why/simulation.h"
 
 #define FIX_SIMULATIONS_MAX 8
 

@@ -87,6 +87,12 @@ struct diagnosis {
 struct diagnosis diagnosis_of(const struct evidence *evidence,
 			      const struct state_resource *resource, struct findings *findings);
 
+/* Applies if simulations find configuration elements without which the resource would start. */
+bool diagnose_by_simulation(const struct diagnosis *diagnosis);
+
+/* Prints the CIB without diagnosis->settings, and without the parts that cannot affect the resource. */
+void print_fixed_cib(const struct diagnosis *diagnosis, struct buf *text);
+
 /* Appends " NODE: REASON; ..." for each node with the attribute RESOURCE-degraded. */
 void cause_add_degraded(const struct diagnosis *diagnosis, struct buf *reasons);
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/why/simulation.h"
+/* Runs the scheduler on reduced copies of the CIB to find what keeps a resource inactive. */
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +9,7 @@
 #include "cli/cluster/cib.h"
 #include "cli/memory.h"
 #include "cli/text.h"
+#include "cli/why/diagnosis.h"
 #include "cli/why/nodes.h"
 #include "ocf/call.h"
 

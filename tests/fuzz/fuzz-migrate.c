@@ -13,7 +13,7 @@
 #include "base/buf.h"
 #include "cli/cluster/metadata.h"
 #include "cli/migrate/commands.h"
-#include "cli/migrate/files.h"
+#include "cli/migrate/convert.h"
 #include "cli/migrate/plan.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

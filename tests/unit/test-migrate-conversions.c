@@ -18,7 +18,7 @@
 #include "base/shell.h"
 #include "cli/cluster/metadata.h"
 #include "cli/migrate/commands.h"
-#include "cli/migrate/files.h"
+#include "cli/migrate/convert.h"
 #include "cli/migrate/plan.h"
 
 #define FOLDER "tests/unit/command/migrate"

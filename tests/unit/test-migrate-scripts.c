@@ -13,7 +13,7 @@
 
 #include "base/buf.h"
 #include "base/deadline.h"
-#include "cli/migrate/files.h"
+#include "cli/migrate/convert.h"
 #include "cli/migrate/plan.h"
 #include "host/spawn.h"
 

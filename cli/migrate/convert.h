@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The converters: each reads one kind of input into a plan.
+ */
+#pragma once
+
+#include "cli/cluster/metadata.h"
+#include "cli/migrate/plan.h"
+
+/* files.c reads files of keepalived, ldirectord and Heartbeat, and detects the format from the text. */
+struct input_file {
+	const char *name; /* for messages and relative includes */
+	const char *text;
+	/* absolute path; ocf:quorate:ipvs is configured to read it, unless `node` is set */
+	const char *path;
+	/* the node that the file was copied from and where it has its standard path; or NULL */
+	const char *node;
+};
+
+/*
+ * Returns 0, plan->error, or with the fault set -EINVAL for an unknown format and -E2BIG for a file that
+ * exceeds a limit. Never prints authkeys.
+ */
+int files_read(struct plan *plan, const struct input_file *input, struct fault *fault);
+
+/* Completes the plan after the last file. */
+void files_finish_plan(struct plan *plan);
+
+/* heartbeat.c converts the text of a haresources or ha.cf file. `name` is the file name for messages. */
+void haresources_read(struct plan *plan, const char *name, const char *text);
+void ha_cf_read(struct plan *plan, const char *name, const char *text);
+
+/* Returns whether most lines list an address or a script with arguments after a node name. */
+bool haresources_matches(struct plan *plan, const char *text);
+
+/* Returns whether most lines start with a keyword of ha.cf. A node in haresources can be named like one. */
+bool ha_cf_matches(const char *text);
+
+/* Applies the settings of ha.cf to every group. Call it after the last file. */
+void ha_cf_finish(struct plan *plan);
+
+/*
+ * stock.c converts the stock agents in a CIB. It appends a shell script to text, unless nothing can be
+ * converted. Adds a warning to the plan for each parameter that is not carried over, and a problem for each
+ * resource that is left unchanged. Loads the agents' metadata into `catalog`. Returns 0, -E2BIG or -ENOMEM.
+ */
+int stock_convert(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
+		  struct agent_catalog *catalog, bool crm, struct buf *text);
