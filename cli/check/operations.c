@@ -4,7 +4,6 @@
  * addresses and load balancers recover from a transient failure.
  */
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

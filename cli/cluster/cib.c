@@ -10,7 +10,6 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
-#include "base/hash.h"
 #include "base/num.h"
 #include "cli/text.h"
 

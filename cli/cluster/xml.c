@@ -11,7 +11,6 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
-#include "base/hash.h"
 #include "cli/memory.h"
 #include "ocf/call.h"
 

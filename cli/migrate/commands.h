@@ -6,8 +6,6 @@
 
 #include <stdbool.h>
 
-#include <libxml/tree.h>
-
 struct agent_catalog;
 struct buf;
 struct plan;
