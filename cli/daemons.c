@@ -38,7 +38,7 @@ const char *daemon_agent_type(enum daemon_agent agent)
 	return strrchr(daemon_agents[agent].agent, ':') + 1;
 }
 
-int daemon_status_list(enum daemon_agent agent, struct local_daemons *ret_daemons)
+int daemon_list_local(enum daemon_agent agent, struct local_daemons *ret_daemons)
 {
 	const struct daemon_kind kind = {.prefix = daemon_agents[agent].file_prefix,
 					 .suffix = daemon_agents[agent].file_suffix};
@@ -67,7 +67,7 @@ static int daemon_query(enum daemon_agent agent, const char *resource, long long
 	const struct deadline deadline = deadline_in(timeout_ms);
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 	AUTO_BUF struct buf answer = BUF_INIT;
-	int r = daemon_status_list(agent, &daemons);
+	int r = daemon_list_local(agent, &daemons);
 	const struct local_daemon *daemon = daemon_find(&daemons, resource);
 
 	if (r)
@@ -91,7 +91,7 @@ int daemon_status_read(enum daemon_agent agent, const char *resource, struct fau
 	return daemon_query(agent, resource, DAEMON_QUERY_TIMEOUT_MS, fault, ret_status);
 }
 
-static const json_t *daemon_status_find(const json_t *status, const char *key, const char *value)
+static const json_t *find_node_report(const json_t *status, const char *key, const char *value)
 {
 	JSON_EACH(node, json_object_get(status, "nodes"))
 		if (json_member_equals(node, key, value))
@@ -101,12 +101,12 @@ static const json_t *daemon_status_find(const json_t *status, const char *key, c
 
 const json_t *daemon_status_node(const json_t *status, const char *node)
 {
-	return daemon_status_find(status, "node", node);
+	return find_node_report(status, "node", node);
 }
 
 const json_t *daemon_status_primary(enum daemon_agent agent, const json_t *status)
 {
-	return daemon_status_find(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
+	return find_node_report(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
 }
 
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
@@ -162,22 +162,22 @@ const char *daemon_status_replica_problem(enum daemon_agent agent, const json_t 
 				       daemon_status_rsync_problem(status, node);
 }
 
-bool daemon_status_is_drained(const json_t *server)
+bool real_server_is_drained(const json_t *server)
 {
 	const char *manual = json_get_text(server, "manual");
 
 	return !strcmp(manual, "drain") || !strcmp(manual, "maint");
 }
 
-bool daemon_status_is_available(const json_t *server)
+bool real_server_is_available(const json_t *server)
 {
-	return json_member_equals(server, "state", "alive") && !daemon_status_is_drained(server) &&
+	return json_member_equals(server, "state", "alive") && !real_server_is_drained(server) &&
 	       !json_get_bool(server, "fallback") && json_get_bool(server, "in_table") &&
 	       json_get_number(server, "weight") > 0;
 }
 
 /* Returns the daemon's status, or a JSON string with the error. */
-static json_t *health_query(const struct state_instance *instance, enum daemon_agent agent)
+static json_t *query_daemon_health(const struct state_instance *instance, enum daemon_agent agent)
 {
 	struct fault fault = FAULT_INIT;
 	json_t *status = NULL;
@@ -204,7 +204,8 @@ void daemon_reports_add(struct daemon_reports *reports, const struct state_resou
 		if (!*reports->node)
 			local_node_name(deadline, reports->node);
 		if (!strcmp(instance->node, reports->node))
-			json_put(reports->by_id, instance->id, health_query(instance, agent));
+			json_put(reports->by_id, instance->id,
+				 query_daemon_health(instance, agent));
 	}
 }
 

@@ -25,7 +25,7 @@ enum daemon_agent daemon_agent_of(const char *agent);
 const char *daemon_agent_type(enum daemon_agent agent);
 
 /* Lists the agent's daemons on this node. Returns 0 or -errno. */
-int daemon_status_list(enum daemon_agent agent, struct local_daemons *ret_daemons);
+int daemon_list_local(enum daemon_agent agent, struct local_daemons *ret_daemons);
 
 /* Returns the daemon of that resource or, failing that, of one that only adds or omits ":N"; or NULL. */
 const struct local_daemon *daemon_find(const struct local_daemons *daemons, const char *resource);
@@ -52,10 +52,10 @@ bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status,
 				  const json_t *node);
 
 /* Returns whether an ipvs real server is drained or in maintenance. */
-bool daemon_status_is_drained(const json_t *server);
+bool real_server_is_drained(const json_t *server);
 
 /* Returns whether an ipvs real server can receive new connections and is not a fallback. */
-bool daemon_status_is_available(const json_t *server);
+bool real_server_is_available(const json_t *server);
 
 struct daemon_reports {
 	/* By instance id: the local daemon's status, or a string with the reason why it is unavailable. */

@@ -88,7 +88,7 @@ static int check_read_input(const struct command_line *line, struct check_input 
 	if (file)
 		saved_cib_adapt(&input->cib, &input->deadline);
 	agent_catalog_read(&input->catalog, &input->cib, &input->deadline);
-	check_input_complete(input);
+	check_input_run_tools(input);
 	return 0;
 }
 
@@ -106,7 +106,7 @@ static int check_run(const struct command_line *line)
 		return command_usage_error(line, "--cib cannot be combined with NODE");
 	if (facts && (json || line->operand_count))
 		return command_usage_error(line, "--facts cannot be combined with --json or NODE");
-	findings.crm = findings_prefer_crm(command_value(line, "tool"));
+	findings.crm = prefers_crm_shell(command_value(line, "tool"));
 	r = check_read_input(line, &input, &findings, &fault);
 	if (r)
 		return fail_unreadable("quorate check", fault.kind ? fault.reason : strerror(-r));

@@ -16,7 +16,7 @@
 enum new_order_verdict {
 	NEW_ORDER_UNTESTED, /* the scheduler could not be run */
 	NEW_ORDER_SAFE,
-	NEW_ORDER_BLOCKS, /* with this constraint, fewer resources can start or be promoted */
+	NEW_ORDER_BLOCKS_START, /* with this constraint, fewer resources can start or be promoted */
 };
 
 struct new_order {
@@ -116,7 +116,7 @@ static long cold_start_count_blocked(const struct cib *cib, const struct new_ord
 	if (schedule_run(&text, deadline, NULL, &schedule))
 		return -1;
 	for (size_t i = 0; i < schedule.actions.count; i++)
-		blocked += state_flag(schedule.actions.elements[i], "blocked");
+		blocked += xml_is_true(schedule.actions.elements[i], "blocked");
 	return blocked + (long)schedule.stuck_count;
 }
 
@@ -144,7 +144,7 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 		if (blocked < 0)
 			orders[i].verdict = NEW_ORDER_UNTESTED;
 		else if (blocked > before)
-			orders[i].verdict = NEW_ORDER_BLOCKS;
+			orders[i].verdict = NEW_ORDER_BLOCKS_START;
 	}
 }
 
@@ -242,7 +242,7 @@ static const xmlNode *find_order_after_start(const struct check_input *input,
 static size_t find_missing_orders(const struct check_input *input, struct order_graph *graph,
 				  struct new_order *orders)
 {
-	const struct links *links = &input->links;
+	const struct resource_links *links = &input->links;
 	size_t count = 0;
 
 	for (size_t i = 0; i < links->count; i++)
@@ -340,7 +340,7 @@ static void rule_colocation_without_order(const struct check_input *input,
 	new_orders_simulate(&input->cib, orders, count, &input->deadline);
 	/* An order that would block resources contradicts one that Pacemaker applies implicitly. */
 	for (size_t i = 0; i < count; i++)
-		if (orders[i].verdict != NEW_ORDER_BLOCKS)
+		if (orders[i].verdict != NEW_ORDER_BLOCKS_START)
 			constraint_report_order(&input->cib, &orders[i], findings);
 }
 

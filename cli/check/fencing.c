@@ -11,7 +11,7 @@
 #include "cli/text.h"
 #include "ocf/fence_map.h"
 
-static bool fencing_by_watchdog(const struct cib *cib)
+static bool uses_watchdog_fencing(const struct cib *cib)
 {
 	return cib_parse_score(cib_fencing_option(cib, "watchdog-timeout")) != 0;
 }
@@ -19,7 +19,7 @@ static bool fencing_by_watchdog(const struct cib *cib)
 /* Pacemaker sets have-watchdog when it starts, so a configuration that has never run lacks it. */
 static void rule_watchdog_missing(const struct check_input *input, struct findings *findings)
 {
-	if (!fencing_by_watchdog(&input->cib) ||
+	if (!uses_watchdog_fencing(&input->cib) ||
 	    cib_parse_bool(cib_option(&input->cib, "have-watchdog"),
 			   !xml_first(input->cib.status, "node_state")))
 		return;
@@ -32,7 +32,7 @@ static void rule_watchdog_missing(const struct check_input *input, struct findin
 
 static void rule_fence_device_missing(const struct check_input *input, struct findings *findings)
 {
-	if (cib_fence_device(&input->cib) || fencing_by_watchdog(&input->cib))
+	if (cib_fence_device(&input->cib) || uses_watchdog_fencing(&input->cib))
 		return;
 	findings_add(
 		findings,
@@ -60,8 +60,8 @@ static void rule_fence_device_failed(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
 	const struct cluster_state *state = &check->input->state;
-	const xmlNode *failure = device->fence_device ? state_failure(state, device->id, NULL) :
-							NULL;
+	const xmlNode *failure =
+		device->fence_device ? state_last_failure(state, device->id, NULL) : NULL;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	if (!failure || state_is_serving(state_resource(state, device->id)))
@@ -88,7 +88,7 @@ static const xmlNode *find_device_ban(const struct check_input *input,
 {
 	XML_EACH(ban, state_section(&input->state, "bans"), "ban")
 		if (xml_attr_equals(ban, "node", node) &&
-		    cib_is_within(device->node, xml_attr(ban, "resource")) &&
+		    cib_is_in_resource(device->node, xml_attr(ban, "resource")) &&
 		    cib_parse_score(xml_get(ban, "weight")) == -CIB_INFINITY)
 			return ban;
 	return NULL;
@@ -178,7 +178,7 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 	XML_EACH(node, cib_section(cib, "nodes"), "node") {
 		const char *name = xml_attr(node, "uname");
 		/* A guest node is fenced by restarting the resource that contains it. */
-		bool covered = !example || fencing_by_watchdog(cib) ||
+		bool covered = !example || uses_watchdog_fencing(cib) ||
 			       (xml_attr_equals(node, "type", "remote") &&
 				!cib_find_primitive(cib, name)) ||
 			       xml_get(state_node(&input->state, name), "id_as_resource");
@@ -232,7 +232,7 @@ static void rule_fence_host_map_invalid(const struct check_input *input, struct 
 }
 
 /* Returns whether the device is the BMC of one machine, whose agent ignores the plug. */
-static bool fencing_ignores_plug(const struct fence_device *device)
+static bool device_ignores_plug(const struct fence_device *device)
 {
 	static const char agents[] =
 		"fence_quorate_redfish fence_redfish fence_ipmilan fence_ipmilanplus fence_idrac "
@@ -249,7 +249,7 @@ static bool fencing_ignores_plug(const struct fence_device *device)
 static const struct plug_mapping *find_plug_conflict(const struct fence_map *map,
 						     const struct plug_mapping *mapping)
 {
-	const bool fixed = fencing_ignores_plug(mapping->device);
+	const bool fixed = device_ignores_plug(mapping->device);
 
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
 		if (other->active && other->device->scope == mapping->device->scope &&
@@ -259,7 +259,7 @@ static const struct plug_mapping *find_plug_conflict(const struct fence_map *map
 	return NULL;
 }
 
-static void rule_fence_machine_shared(const struct check_input *input, struct findings *findings)
+static void rule_nodes_share_fence_plug(const struct check_input *input, struct findings *findings)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	const char *reported = "";
@@ -285,7 +285,7 @@ static void rule_fence_machine_shared(const struct check_input *input, struct fi
 				other->node);
 		findings_append(
 			findings,
-			fencing_ignores_plug(device) ?
+			device_ignores_plug(device) ?
 				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip" :
 				"; correct plug or pcmk_host_map");
 		findings_add_fix(findings,
@@ -325,6 +325,6 @@ const struct rule fencing_rules[] = {
 	{"node-without-fencing", .check_cluster = rule_node_without_fencing},
 	{"stop-failure-ignored", .check_resource = rule_stop_failure_ignored},
 	{"fence-host-map-invalid", .check_cluster = rule_fence_host_map_invalid},
-	{"fence-machine-shared", .check_cluster = rule_fence_machine_shared},
+	{"fence-machine-shared", .check_cluster = rule_nodes_share_fence_plug},
 	{.name = NULL},
 };

@@ -17,16 +17,22 @@
 
 const char *fix_warning(const struct fix *fix)
 {
-	static const char *const warnings[FIX_FENCING + 1] = {
-		[FIX_MOVE_BAN] = "the resource may return to a node that it was moved away from",
-		[FIX_LIMIT] = "instances may run in places or numbers that this option prevents",
-		[FIX_BAN] = "resources may run on nodes that this constraint keeps them from",
-		[FIX_COLOCATION] = "resources that need each other may run on different nodes",
-		[FIX_ORDER] = "resources may start before, and stop after, those that they need",
-		[FIX_ANTI_COLOCATION] = "resources that must stay apart may run on the same node",
-		[FIX_QUORUM] =
+	static const char *const warnings[FIX_CONFIRM_FENCED + 1] = {
+		[FIX_CLEAR_MOVE_BAN] =
+			"the resource may return to a node that it was moved away from",
+		[FIX_REMOVE_LIMIT] =
+			"instances may run in places or numbers that this option prevents",
+		[FIX_REMOVE_BAN] =
+			"resources may run on nodes that this constraint keeps them from",
+		[FIX_REMOVE_COLOCATION] =
+			"resources that need each other may run on different nodes",
+		[FIX_REMOVE_ORDER] =
+			"resources may start before, and stop after, those that they need",
+		[FIX_REMOVE_ANTI_COLOCATION] =
+			"resources that must stay apart may run on the same node",
+		[FIX_WEAKEN_QUORUM] =
 			"one node has quorum without the other, so only fencing prevents a split brain",
-		[FIX_FENCING] =
+		[FIX_CONFIRM_FENCED] =
 			"if the node is still running, resources run twice and may corrupt their data",
 	};
 
@@ -89,10 +95,10 @@ static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 		return FIX_OTHER;
 	if (word_is_in(name, "target-role is-managed maintenance standby maintenance-mode "
 			     "stop-all-resources"))
-		return FIX_TEMPORARY_STATE;
+		return FIX_RETURN_TO_SERVICE;
 	if (word_is_in(name, "shutdown-lock container clone-max clone-node-max clone-min "
 			     "promoted-max promoted-node-max master-max master-node-max"))
-		return FIX_LIMIT;
+		return FIX_REMOVE_LIMIT;
 	return FIX_OTHER;
 }
 
@@ -109,18 +115,19 @@ enum fix_kind fix_kind_of(const xmlNode *element)
 	if (xml_is(element, "nvpair"))
 		return fix_kind_of_nvpair(element);
 	if (xml_is(element, "rsc_colocation"))
-		return has_negative_score(element) ? FIX_ANTI_COLOCATION : FIX_COLOCATION;
+		return has_negative_score(element) ? FIX_REMOVE_ANTI_COLOCATION :
+						     FIX_REMOVE_COLOCATION;
 	if (xml_is(element, "rsc_order"))
-		return FIX_ORDER;
+		return FIX_REMOVE_ORDER;
 	if (starts_with(xml_attr(element, "id"), "cli-ban-"))
-		return FIX_MOVE_BAN;
+		return FIX_CLEAR_MOVE_BAN;
 	if (starts_with(xml_attr(element, "id"), "cli-prefer-"))
-		return FIX_TEMPORARY_STATE;
+		return FIX_RETURN_TO_SERVICE;
 	/* Only a plain preference for a node is known to exclude none. */
 	return xml_get(element, "score") && !has_negative_score(element) &&
 			       !xml_get(element, "resource-discovery") ?
 		       FIX_OTHER :
-		       FIX_BAN;
+		       FIX_REMOVE_BAN;
 }
 
 /*
@@ -146,7 +153,7 @@ static bool nvpair_is_unambiguous(const xmlNode *pair)
  * Appends the start of a crm_resource or crm_attribute command that changes the <nvpair>, or deletes it
  * if value is NULL. Returns false if neither tool can address it.
  */
-static bool format_change_by_name(const xmlNode *pair, const char *value, struct buf *command)
+static bool format_nvpair_command(const xmlNode *pair, const char *value, struct buf *command)
 {
 	const xmlNode *owner = pair->parent->parent;
 	const char *name = xml_attr(pair, "name");
@@ -204,9 +211,9 @@ static bool location_is_clearable(const xmlNode *location)
 }
 
 /* Returns the element or a descendant that is referred to from elsewhere, or NULL. */
-static const xmlNode *find_referenced_part(const xmlNode *element)
+static const xmlNode *find_referenced_element(const xmlNode *element)
 {
-	for (const xmlNode *part = element; part; part = xml_walk(element, part))
+	for (const xmlNode *part = element; part; part = xml_next_in_tree(element, part))
 		if (cib_is_referenced(part))
 			return part;
 	return NULL;
@@ -215,7 +222,7 @@ static const xmlNode *find_referenced_part(const xmlNode *element)
 void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 {
 	const char *id = xml_attr(element, "id");
-	const xmlNode *shared = find_referenced_part(element);
+	const xmlNode *shared = find_referenced_element(element);
 	const bool pair = xml_is(element, "nvpair");
 	AUTO_BUF struct buf command = BUF_INIT;
 
@@ -239,7 +246,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	else if (starts_with(xml_attr(element, "id"), "cli-") && location_is_clearable(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
 			     xml_attr(element, "rsc"));
-	else if (!pair || !format_change_by_name(element, NULL, &command))
+	else if (!pair || !format_nvpair_command(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
 	fixes_insert(fixes, fix_kind_of(element), checked_text(&command));
@@ -250,7 +257,7 @@ void findings_suggest_update(struct findings *findings, const xmlNode *pair, con
 	AUTO_BUF struct buf command = BUF_INIT, escaped = BUF_INIT;
 
 	xml_escape(&escaped, value);
-	if (!format_change_by_name(pair, value, &command))
+	if (!format_nvpair_command(pair, value, &command))
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr(pair, "id"), escaped.data);
@@ -273,7 +280,7 @@ void findings_suggest_setting(struct findings *findings, bool meta, const xmlNod
 		xml_attr(resource, "id"), name, value);
 }
 
-bool findings_prefer_crm(const char *tool)
+bool prefers_crm_shell(const char *tool)
 {
 	if (tool)
 		return !strcmp(tool, "crm");
@@ -340,7 +347,7 @@ void report_findings(const struct findings *findings, struct buf *text)
 	}
 }
 
-void report_total(size_t count, const char *not_examined, struct buf *text)
+void report_finding_count(size_t count, const char *not_examined, struct buf *text)
 {
 	if (count || not_examined)
 		buf_addf(text, "%zu finding%s.\n", count, count == 1 ? "" : "s");
@@ -356,7 +363,7 @@ void report_text(const struct findings *findings, const struct record *corosync,
 	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
 
 	report_findings(findings, text);
-	report_total(findings->count, findings->not_examined, text);
+	report_finding_count(findings->count, findings->not_examined, text);
 	if (!corosync_node_count(corosync))
 		return;
 	buf_addf(text, "A node failure is detected after %.1f s",

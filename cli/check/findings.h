@@ -20,17 +20,17 @@ struct record;
 
 /* The order in which fixes are suggested. Those that remove a protection carry a warning. */
 enum fix_kind {
-	FIX_CLEANUP,	     /* clears a failure */
-	FIX_TEMPORARY_STATE, /* ends a state such as standby, maintenance, disabled or offline */
-	FIX_MOVE_BAN,	     /* lifts a ban that crm_resource has created */
-	FIX_OTHER,	     /* inspects something, or makes a change that removes no protection */
-	FIX_LIMIT,
-	FIX_BAN,
-	FIX_COLOCATION,
-	FIX_ORDER,
-	FIX_ANTI_COLOCATION,
-	FIX_QUORUM,
-	FIX_FENCING,
+	FIX_CLEANUP,	       /* clears a failure */
+	FIX_RETURN_TO_SERVICE, /* ends a state such as standby, maintenance, disabled or offline */
+	FIX_CLEAR_MOVE_BAN,    /* lifts a ban that crm_resource has created */
+	FIX_OTHER, /* inspects something, or makes a change that removes no protection */
+	FIX_REMOVE_LIMIT,
+	FIX_REMOVE_BAN,
+	FIX_REMOVE_COLOCATION,
+	FIX_REMOVE_ORDER,
+	FIX_REMOVE_ANTI_COLOCATION,
+	FIX_WEAKEN_QUORUM,
+	FIX_CONFIRM_FENCED,
 };
 
 struct fix {
@@ -81,7 +81,7 @@ struct findings {
 #define FINDINGS_INIT ((struct findings){.items = NULL})
 
 /* Returns whether the tool is "crm" or, if it is NULL, whether crm is installed and pcs is not. */
-bool findings_prefer_crm(const char *tool);
+bool prefers_crm_shell(const char *tool);
 
 #define findings_add(findings, ...) findings_append(findings_add_empty(findings), __VA_ARGS__)
 struct findings *findings_add_empty(struct findings *findings); /* returns its argument */
@@ -116,7 +116,7 @@ void findings_release(struct findings *findings);
 
 /* Append each finding with its remedy, and the closing lines. not_examined may be NULL. */
 void report_findings(const struct findings *findings, struct buf *text);
-void report_total(size_t count, const char *not_examined, struct buf *text);
+void report_finding_count(size_t count, const char *not_examined, struct buf *text);
 
 /* Returns a new array of the findings. */
 json_t *findings_to_json(const struct findings *findings);

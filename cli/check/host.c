@@ -73,7 +73,7 @@ static void rule_secret_not_private(const struct check_input *input, struct find
 	}
 }
 
-static void rule_module_missing(const struct check_input *input, struct findings *findings)
+static void rule_ipvs_module_missing(const struct check_input *input, struct findings *findings)
 {
 	const struct cib_resource *balancer = host_find_resource(input, "ocf:quorate:ipvs");
 
@@ -86,7 +86,7 @@ static void rule_module_missing(const struct check_input *input, struct findings
 	findings_add_fix(findings, "modprobe ip_vs || reboot   # reboot if the kernel was updated");
 }
 
-static void rule_program_missing(const struct check_input *input, struct findings *findings)
+static void rule_backup_tool_missing(const struct check_input *input, struct findings *findings)
 {
 	AUTO_BUF struct buf missing = BUF_INIT;
 
@@ -110,7 +110,7 @@ static void rule_program_missing(const struct check_input *input, struct finding
 	}
 }
 
-static void rule_copy_impossible(const struct resource_check *check)
+static void rule_mysql_resync_impossible(const struct resource_check *check)
 {
 	const char *id = check->resource->id;
 	const char *obstacle = host_fact(check->input, "copy-obstacle.", id);
@@ -132,7 +132,7 @@ static void suggest_sysctl(struct findings *findings, const char *name, const ch
 }
 
 /* Only NAT (masq) needs IP forwarding. */
-static void rule_forwarding_off(const struct resource_check *check)
+static void rule_ip_forwarding_off(const struct resource_check *check)
 {
 	const struct cib_resource *balancer = check->resource;
 	const char *servers = cib_parameter(check->cib, balancer, "realservers");
@@ -224,7 +224,7 @@ static void rule_clock_offset(const struct check_input *input, struct findings *
  */
 
 /* Returns whether one of the addresses is in one of the networks. Both are lists as inet_list_parse() reads them. */
-static bool host_network_contains(const char *networks, const char *addresses)
+static bool networks_contain_address(const char *networks, const char *addresses)
 {
 	AUTO_INET_LIST struct inet_list outer = INET_LIST_INIT, inner = INET_LIST_INIT;
 	const char *invalid;
@@ -256,8 +256,8 @@ static bool uses_interface(const struct check_input *input, const struct cib_res
 		return true;
 	if (nic && *nic)
 		return strcspn(nic, ":") == strlen(interface) && starts_with(nic, interface);
-	return !floating && host_network_contains(host_fact(input, "networks.", interface),
-						  cib_parameter(cib, resource, "ip"));
+	return !floating && networks_contain_address(host_fact(input, "networks.", interface),
+						     cib_parameter(cib, resource, "ip"));
 }
 
 static void rule_networkd_removes_addresses(const struct check_input *input,
@@ -339,7 +339,7 @@ static bool report_replaced_daemons(const struct check_input *input, const char 
 }
 
 /* Advises the least disruptive step that replaces each kind of daemon. */
-static void rule_daemon_replaced(const struct check_input *input, struct findings *findings)
+static void rule_daemon_binary_replaced(const struct check_input *input, struct findings *findings)
 {
 	static const struct {
 		const char *command, *child;
@@ -400,8 +400,8 @@ static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 }
 
 /* A resource with its own data directory and configuration can coexist with the packaged service. */
-static bool conflicts_with_service(const struct cib *cib, const struct cib_resource *resource,
-				   const char *service)
+static bool conflicts_with_unit(const struct cib *cib, const struct cib_resource *resource,
+				const char *service)
 {
 	const char *datadir = cib_parameter(cib, resource, "datadir");
 	const char *config = cib_parameter(cib, resource, "config");
@@ -415,7 +415,7 @@ static bool conflicts_with_service(const struct cib *cib, const struct cib_resou
 		!strcmp(config, "/etc/mysql/my.cnf") || !strcmp(config, "/etc/my.cnf"));
 }
 
-static void rule_service_enabled(const struct check_input *input, struct findings *findings)
+static void rule_systemd_unit_enabled(const struct check_input *input, struct findings *findings)
 {
 	for (size_t i = 0; i < input->host.count; i++) {
 		const char *service = skip_prefix(input->host.entries[i].key, "service.");
@@ -423,7 +423,7 @@ static void rule_service_enabled(const struct check_input *input, struct finding
 		for (size_t j = 0; service && j < input->cib.count; j++) {
 			const struct cib_resource *resource = &input->cib.resources[j];
 
-			if (!conflicts_with_service(&input->cib, resource, service))
+			if (!conflicts_with_unit(&input->cib, resource, service))
 				continue;
 			findings_add(
 				findings,
@@ -453,19 +453,19 @@ static void rule_needrestart_restarts_cluster(const struct check_input *input,
 
 const struct rule host_rules[] = {
 	{"secret-not-private", .check_cluster = rule_secret_not_private},
-	{"module-missing", .check_cluster = rule_module_missing},
-	{"program-missing", .check_cluster = rule_program_missing},
-	{"copy-impossible", .check_resource = rule_copy_impossible},
-	{"forwarding-off", .check_resource = rule_forwarding_off},
+	{"module-missing", .check_cluster = rule_ipvs_module_missing},
+	{"program-missing", .check_cluster = rule_backup_tool_missing},
+	{"copy-impossible", .check_resource = rule_mysql_resync_impossible},
+	{"forwarding-off", .check_resource = rule_ip_forwarding_off},
 	{"ipv6-off", .check_resource = rule_ipv6_off},
 	{"clock-unsynchronised", .check_cluster = rule_clock_unsynchronised},
 	{"clocks-differ", .check_cluster = rule_future_timestamps},
 	{"clocks-differ", .check_cluster = rule_clock_offset},
 	{"networkd-removes-addresses", .check_cluster = rule_networkd_removes_addresses},
 	{"networkd-removes-rules", .check_cluster = rule_networkd_removes_rules},
-	{"daemon-replaced", .check_cluster = rule_daemon_replaced},
+	{"daemon-replaced", .check_cluster = rule_daemon_binary_replaced},
 	{"mariadb-upgrade-pending", .check_resource = rule_mariadb_upgrade_pending},
-	{"service-enabled", .check_cluster = rule_service_enabled},
+	{"service-enabled", .check_cluster = rule_systemd_unit_enabled},
 	{"needrestart-restarts-cluster", .check_cluster = rule_needrestart_restarts_cluster},
 	{.name = NULL},
 };

@@ -24,9 +24,9 @@ static void rule_cluster_option(const struct check_input *input, struct findings
 	findings_suggest_update(findings, cib_option_nvpair(&input->cib, name), "false");
 }
 
-static bool mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
+static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
 {
-	return cib_parse_bool(cib_value(cib, node, "instance_attributes", mode), false);
+	return cib_parse_bool(cib_nvpair_value(cib, node, "instance_attributes", mode), false);
 }
 
 static void report_node_mode(const struct cib *cib, const char *node, const char *mode,
@@ -36,27 +36,28 @@ static void report_node_mode(const struct cib *cib, const char *node, const char
 
 	findings_add(findings, "node %s is in %s: resources cannot fail over to it", node, mode);
 	/* The mode may be set both until the next reboot and permanently. */
-	findings_suggest_deletion(findings, cib_node_flag(cib, node, mode));
-	if (mode_is_permanent(cib, entry, mode))
+	findings_suggest_deletion(findings, cib_node_flag_nvpair(cib, node, mode));
+	if (node_mode_is_permanent(cib, entry, mode))
 		findings_suggest_deletion(findings,
 					  cib_find_nvpair(cib, entry, "instance_attributes", mode));
 }
 
 /* crm_mon shows the mode only for nodes that have joined; the configuration covers the others. */
-static void rule_node_in_mode(const struct check_input *input, struct findings *findings)
+static void rule_standby_or_maintenance(const struct check_input *input, struct findings *findings)
 {
 	const char *mode = skip_prefix(findings->rule, "node-in-");
 	const struct cib *cib = &input->cib;
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		if (mode_is_permanent(cib, node, mode))
+		if (node_mode_is_permanent(cib, node, mode))
 			report_node_mode(cib, xml_attr(node, "uname"), mode, findings);
 	XML_EACH(node, state_section(&input->state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
 
-		if (!state_flag(node, mode) || mode_is_permanent(cib, cib_node(cib, name), mode))
+		if (!xml_is_true(node, mode) ||
+		    node_mode_is_permanent(cib, cib_node(cib, name), mode))
 			continue;
-		if (!state_flag(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
+		if (!xml_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
 			report_node_mode(cib, name, mode, findings);
 			continue;
 		}
@@ -91,7 +92,7 @@ static void rule_resource_unmanaged(const struct check_input *input, struct find
 }
 
 /* A constraint that crm_resource created with a lifetime contains a rule, and expires. */
-static void rule_move_left_behind(const struct check_input *input, struct findings *findings)
+static void rule_leftover_move(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(location, cib_section(&input->cib, "constraints"), "rsc_location") {
 		const char *id = xml_attr(location, "id");
@@ -109,7 +110,7 @@ static void rule_move_left_behind(const struct check_input *input, struct findin
 	}
 }
 
-static void rule_node_unknown(const struct check_input *input, struct findings *findings)
+static void rule_location_node_unknown(const struct check_input *input, struct findings *findings)
 {
 	const struct cib *cib = &input->cib;
 	AUTO_JSON json_t *names = json_object();
@@ -139,10 +140,10 @@ static void rule_node_unknown(const struct check_input *input, struct findings *
 const struct rule leftover_rules[] = {
 	{"maintenance-mode", .check_cluster = rule_cluster_option},
 	{"stop-all-resources", .check_cluster = rule_cluster_option},
-	{"node-in-standby", .check_cluster = rule_node_in_mode},
-	{"node-in-maintenance", .check_cluster = rule_node_in_mode},
+	{"node-in-standby", .check_cluster = rule_standby_or_maintenance},
+	{"node-in-maintenance", .check_cluster = rule_standby_or_maintenance},
 	{"resource-unmanaged", .check_cluster = rule_resource_unmanaged},
-	{"move-left-behind", .check_cluster = rule_move_left_behind},
-	{"node-unknown", .check_cluster = rule_node_unknown},
+	{"move-left-behind", .check_cluster = rule_leftover_move},
+	{"node-unknown", .check_cluster = rule_location_node_unknown},
 	{.name = NULL},
 };

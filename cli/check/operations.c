@@ -16,13 +16,13 @@
 #include "text/json.h"
 
 /* Returns "Promoted" for an operation of that role, otherwise NULL. */
-static const char *operation_role(const xmlNode *op)
+static const char *promoted_role_of(const xmlNode *op)
 {
-	return cib_is_promoted(xml_get(op, "role")) ? "Promoted" : NULL;
+	return role_is_promoted(xml_get(op, "role")) ? "Promoted" : NULL;
 }
 
 /* Pacemaker accepts more notations than duration_parse(), so an unknown one does not prove a missing monitor. */
-static bool operation_recurs(const xmlNode *op)
+static bool is_recurring_monitor(const xmlNode *op)
 {
 	return xml_attr_equals(op, "name", "monitor") &&
 	       duration_parse(xml_get_or(op, "interval", "0")) != 0;
@@ -32,10 +32,10 @@ static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 {
 	const char *enabled = xml_get(op, "enabled");
 
-	if (!enabled && cib_is_conditional(cib, op, "meta_attributes", "enabled"))
+	if (!enabled && cib_value_has_rule(cib, op, "meta_attributes", "enabled"))
 		return true;
-	return cib_parse_bool(enabled ? enabled : cib_value(cib, op, "meta_attributes", "enabled"),
-			      true);
+	return cib_parse_bool(
+		enabled ? enabled : cib_nvpair_value(cib, op, "meta_attributes", "enabled"), true);
 }
 
 /* A monitor with role=Stopped does not check a running resource. */
@@ -43,8 +43,8 @@ static const xmlNode *find_monitor(const struct resource_check *check, const cha
 				   bool enabled)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (operation_recurs(op) && operation_is_enabled(check->cib, op) == enabled &&
-		    !operation_role(op) == !role && !xml_attr_equals(op, "role", "Stopped"))
+		if (is_recurring_monitor(op) && operation_is_enabled(check->cib, op) == enabled &&
+		    !promoted_role_of(op) == !role && !xml_attr_equals(op, "role", "Stopped"))
 			return op;
 	return NULL;
 }
@@ -68,8 +68,8 @@ static void pick_unused_interval(json_t *intervals, long long wanted, struct buf
 }
 
 /* Unlike `pcs resource update`, this keeps the operation's other attributes, such as on-fail. */
-static void operation_suggest_change(const struct resource_check *check, const xmlNode *op,
-				     const char *name, const char *value)
+static void suggest_op_change(const struct resource_check *check, const xmlNode *op,
+			      const char *name, const char *value)
 {
 	findings_add_fix(
 		check->findings,
@@ -81,16 +81,15 @@ static void operation_suggest_change(const struct resource_check *check, const x
 static bool pcs_can_add_op(const struct resource_check *check, const char *name, const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (xml_attr_equals(op, "name", name) && !operation_role(op) == !role)
+		if (xml_attr_equals(op, "name", name) && !promoted_role_of(op) == !role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->fence_device &&
 	       !xml_get(xml_first(check->resource->node, "operations"), "id-ref");
 }
 
-static void operation_suggest_new(const struct resource_check *check, const char *name,
-				  const char *role, const char *interval, const char *timeout,
-				  bool restart)
+static void suggest_new_op(const struct resource_check *check, const char *name, const char *role,
+			   const char *interval, const char *timeout, bool restart)
 {
 	const xmlNode *list =
 		cib_resolve_id_ref(check->cib, xml_first(check->resource->node, "operations"));
@@ -128,23 +127,23 @@ static void suggest_monitor(const struct resource_check *check, json_t *interval
 	AUTO_BUF struct buf interval = BUF_INIT;
 
 	if (disabled) {
-		operation_suggest_change(check, disabled, "enabled", "true");
+		suggest_op_change(check, disabled, "enabled", "true");
 		return;
 	}
 	pick_unused_interval(intervals,
 			     duration_parse(check->resource->fence_device ? "60s" : wanted),
 			     &interval);
-	operation_suggest_new(check, "monitor", role, interval.data,
-			      xml_get_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
+	suggest_new_op(check, "monitor", role, interval.data,
+		       xml_get_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
 }
 
 /* One pass makes all suggestions about intervals, so that they do not collide with each other. */
-static void rule_monitors(const struct resource_check *check)
+static void rule_monitor_operations(const struct resource_check *check)
 {
 	AUTO_JSON json_t *intervals = json_object(), *seen = json_object();
 
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (operation_recurs(op))
+		if (is_recurring_monitor(op))
 			(void)reserve_interval(intervals, duration_parse(xml_get(op, "interval")));
 	check->findings->rule = "monitor-missing";
 	if (!find_monitor(check, NULL, true)) {
@@ -166,20 +165,20 @@ static void rule_monitors(const struct resource_check *check)
 		const long long interval = duration_parse(xml_get(op, "interval"));
 		AUTO_BUF struct buf unused = BUF_INIT;
 
-		if (!operation_recurs(op) || interval < 0 || reserve_interval(seen, interval))
+		if (!is_recurring_monitor(op) || interval < 0 || reserve_interval(seen, interval))
 			continue;
 		findings_add(check->findings,
 			     "two monitors of %s have the interval %s: Pacemaker runs only one",
 			     check->resource->id, xml_get(op, "interval"));
 		pick_unused_interval(intervals, interval, &unused);
-		operation_suggest_change(check, op, "interval", unused.data);
+		suggest_op_change(check, op, "interval", unused.data);
 	}
 }
 
 static bool same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
 	return xml_attr_equals(a, "name", xml_attr(b, "name")) &&
-	       !operation_role(a) == !operation_role(b);
+	       !promoted_role_of(a) == !promoted_role_of(b);
 }
 
 static long operation_depth(const xmlNode *recommended)
@@ -191,7 +190,8 @@ static long operation_depth(const xmlNode *recommended)
 static bool matches_check_level(const struct resource_check *check, const xmlNode *op,
 				const xmlNode *recommended)
 {
-	const char *text = cib_value(check->cib, op, "instance_attributes", "OCF_CHECK_LEVEL");
+	const char *text =
+		cib_nvpair_value(check->cib, op, "instance_attributes", "OCF_CHECK_LEVEL");
 	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
 
 	XML_EACH(other, xml_first(check->metadata, "actions"), "action")
@@ -210,7 +210,7 @@ static const xmlNode *find_configured_op(const struct resource_check *check,
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (same_name_and_role(op, recommended) &&
 		    (!monitor ||
-		     (operation_recurs(op) && matches_check_level(check, op, recommended))))
+		     (is_recurring_monitor(op) && matches_check_level(check, op, recommended))))
 			return op;
 	return NULL;
 }
@@ -222,19 +222,19 @@ static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 	const char *timeout = xml_get(op, "timeout");
 
 	for (size_t i = 0; !timeout && i < ARRAY_SIZE(owners); i++) {
-		if (cib_is_conditional(cib, owners[i], "meta_attributes", "timeout"))
+		if (cib_value_has_rule(cib, owners[i], "meta_attributes", "timeout"))
 			return NULL;
-		timeout = cib_value(cib, owners[i], "meta_attributes", "timeout");
+		timeout = cib_nvpair_value(cib, owners[i], "meta_attributes", "timeout");
 	}
 	return timeout ? timeout : DEFAULT_OP_TIMEOUT;
 }
 
-static bool action_is_used(const struct resource_check *check, const xmlNode *recommended)
+static bool resource_uses_action(const struct resource_check *check, const xmlNode *recommended)
 {
 	const char *name = xml_attr(recommended, "name");
 
 	if (word_is_in(name, "start stop monitor"))
-		return !operation_role(recommended) || check->resource->promotable;
+		return !promoted_role_of(recommended) || check->resource->promotable;
 	if (word_is_in(name, "promote demote"))
 		return check->resource->promotable;
 	return !strcmp(name, "notify") &&
@@ -252,7 +252,7 @@ static void rule_timeout_short(const struct resource_check *check)
 		const char *name = xml_attr(recommended, "name");
 		const bool recurs = !strcmp(name, "monitor");
 
-		if (!action_is_used(check, recommended) || (recurs && !op) || !timeout ||
+		if (!resource_uses_action(check, recommended) || (recurs && !op) || !timeout ||
 		    duration_parse(timeout) < 0 ||
 		    duration_parse(timeout) >= duration_parse(wanted))
 			continue;
@@ -261,12 +261,12 @@ static void rule_timeout_short(const struct resource_check *check)
 				     "%s has shorter timeouts than its agent recommends:",
 				     check->resource->id);
 		findings_append(check->findings, "%s %s%s %s instead of %s", count++ ? "," : "",
-				name, operation_role(recommended) ? " (Promoted)" : "", timeout,
+				name, promoted_role_of(recommended) ? " (Promoted)" : "", timeout,
 				wanted);
 		if (op)
-			operation_suggest_change(check, op, "timeout", wanted);
+			suggest_op_change(check, op, "timeout", wanted);
 		else
-			operation_suggest_new(check, name, NULL, "0s", wanted, false);
+			suggest_new_op(check, name, NULL, "0s", wanted, false);
 	}
 }
 
@@ -295,7 +295,7 @@ static void check_inherited_on_fail(const struct resource_check *check, const ch
 					"timeout", DEFAULT_OP_TIMEOUT);
 
 	if (!recovery_is_manual(on_fail) ||
-	    cib_is_conditional(check->cib, cib_section(check->cib, "op_defaults"),
+	    cib_value_has_rule(check->cib, cib_section(check->cib, "op_defaults"),
 			       "meta_attributes", "on-fail"))
 		return;
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
@@ -307,7 +307,7 @@ static void check_inherited_on_fail(const struct resource_check *check, const ch
 		check->resource->id, on_fail, name);
 	if (timeout && duration_parse(timeout) > duration_parse(wanted))
 		wanted = timeout;
-	operation_suggest_new(check, name, NULL, "0s", wanted, true);
+	suggest_new_op(check, name, NULL, "0s", wanted, true);
 }
 
 static void check_on_fail(const struct resource_check *check)
@@ -321,14 +321,15 @@ static void check_on_fail(const struct resource_check *check)
 		const char *own = xml_get(op, "on-fail"), *on_fail = own ?: xml_get(pair, "value");
 
 		if (!recovery_is_manual(on_fail) || !operation_is_enabled(check->cib, op) ||
-		    !(operation_recurs(op) || word_is_in(xml_attr(op, "name"), "start promote")))
+		    !(is_recurring_monitor(op) ||
+		      word_is_in(xml_attr(op, "name"), "start promote")))
 			continue;
 		findings_add(
 			check->findings,
 			"%s has on-fail=%s for its %s operation: after a transient failure on every node, it stays down until a manual cleanup",
 			check->resource->id, on_fail, xml_get(op, "name"));
 		if (own || pair == inherited)
-			operation_suggest_change(check, op, "on-fail", "restart");
+			suggest_op_change(check, op, "on-fail", "restart");
 		else
 			findings_suggest_update(check->findings, pair, "restart");
 	}
@@ -405,7 +406,7 @@ static void rule_no_auto_recovery(const struct resource_check *check)
 }
 
 const struct rule operation_rules[] = {
-	{"monitor-missing", .check_resource = rule_monitors},
+	{"monitor-missing", .check_resource = rule_monitor_operations},
 	{"timeout-short", .check_resource = rule_timeout_short},
 	{"notify-missing", .check_resource = rule_notify_missing},
 	{"stays-down", .check_resource = rule_no_auto_recovery},

@@ -15,7 +15,7 @@
 #include "text/json.h"
 
 #define RSYNC_DEFAULT_PORT 1873 /* its agent's default */
-#define PORT_COUNT 65536
+#define TCP_PORT_COUNT 65536
 
 static void rule_parameter_unknown(const struct resource_check *check)
 {
@@ -137,16 +137,16 @@ static long long parameter_rsync_port(const struct cib *cib, const struct cib_re
 	if (!cib_has_agent(resource, "ocf:quorate:rsync") ||
 	    (transport && !strcmp(transport, "ssh")))
 		return 0;
-	if (text && *text && num_parse(text, 1, PORT_COUNT - 1, &port))
+	if (text && *text && num_parse(text, 1, TCP_PORT_COUNT - 1, &port))
 		return 0;
 	return port;
 }
 
-static void rule_rsync_port_twice(const struct check_input *input, struct findings *findings)
+static void rule_rsync_port_conflict(const struct check_input *input, struct findings *findings)
 {
 	const struct cib *cib = &input->cib;
 	/* by port: the first resource that uses it, or to which it has been suggested */
-	AUTO_FREE const char **users = xcalloc(PORT_COUNT, sizeof(const char *));
+	AUTO_FREE const char **users = xcalloc(TCP_PORT_COUNT, sizeof(const char *));
 
 	for (size_t i = cib->count; i--;)
 		users[parameter_rsync_port(cib, &cib->resources[i])] = cib->resources[i].id;
@@ -158,7 +158,7 @@ static void rule_rsync_port_twice(const struct check_input *input, struct findin
 		if (!port || users[port] == resource->id)
 			continue;
 		while (users[unused])
-			unused = unused + 1 < PORT_COUNT ? unused + 1 : RSYNC_DEFAULT_PORT;
+			unused = unused + 1 < TCP_PORT_COUNT ? unused + 1 : RSYNC_DEFAULT_PORT;
 		users[unused] = resource->id;
 		findings_add(
 			findings,
@@ -292,13 +292,12 @@ static void rule_mysql_setting_shared(const struct resource_check *check)
  * prints a line break as "\n" and computes the checksum over the printed form; Pacemaker 3.0 does
  * not.
  */
-static bool parameter_has_two_checksums(const char *value)
+static bool checksum_differs_by_version(const char *value)
 {
 	return strchr(value, '\'') || strstr(value, "\\n") || strstr(value, "\\r");
 }
 
-static void rule_value_with_two_checksums(const struct check_input *input,
-					  struct findings *findings)
+static void rule_cib_checksum_mismatch(const struct check_input *input, struct findings *findings)
 {
 	const char *version = cib_option(&input->cib, "dc-version");
 
@@ -306,7 +305,7 @@ static void rule_value_with_two_checksums(const struct check_input *input,
 		return;
 	XML_EACH_IN_TREE(node, input->cib.configuration) {
 		if (!xml_is(node, "nvpair") ||
-		    !parameter_has_two_checksums(xml_attr(node, "value")))
+		    !checksum_differs_by_version(xml_attr(node, "value")))
 			continue;
 		findings_add(
 			findings,
@@ -338,8 +337,8 @@ const struct rule parameter_rules[] = {
 	{"parameter-missing", .check_resource = rule_parameter_missing},
 	{"parameter-not-unique", .check_cluster = rule_parameter_not_unique},
 	{"mysql-setting-shared", .check_resource = rule_mysql_setting_shared},
-	{"rsync-port-twice", .check_cluster = rule_rsync_port_twice},
+	{"rsync-port-twice", .check_cluster = rule_rsync_port_conflict},
 	{"rsync-directory-nested", .check_resource = rule_rsync_directory_nested},
-	{"value-with-two-checksums", .check_cluster = rule_value_with_two_checksums},
+	{"value-with-two-checksums", .check_cluster = rule_cib_checksum_mismatch},
 	{.name = NULL},
 };

@@ -27,7 +27,8 @@ static bool quorum_option_enabled(const struct check_input *input, const char *o
  */
 static void suggest_quorum_option(struct findings *findings, const char *option, int value)
 {
-	const enum fix_kind kind = value && !strcmp(option, "two_node") ? FIX_QUORUM : FIX_OTHER;
+	const enum fix_kind kind = value && !strcmp(option, "two_node") ? FIX_WEAKEN_QUORUM :
+									  FIX_OTHER;
 
 	if (findings->crm)
 		findings_suggest(
@@ -83,7 +84,7 @@ static void rule_wait_for_all_off(const struct check_input *input, struct findin
 	suggest_quorum_option(findings, "wait_for_all", 1);
 }
 
-static void rule_quorum_device_excluded(const struct check_input *input, struct findings *findings)
+static void rule_qdevice_option_conflict(const struct check_input *input, struct findings *findings)
 {
 	static const char *const options[] = {"two_node", "last_man_standing", "auto_tie_breaker"};
 
@@ -150,7 +151,7 @@ const struct rule quorum_rules[] = {
 	{"two-node-of-many", .check_cluster = rule_two_node_mismatch},
 	{"two-nodes-without-quorum", .check_cluster = rule_two_nodes_without_quorum},
 	{"wait-for-all-off", .check_cluster = rule_wait_for_all_off},
-	{"quorum-device-excluded", .check_cluster = rule_quorum_device_excluded},
+	{"quorum-device-excluded", .check_cluster = rule_qdevice_option_conflict},
 	{"expected-votes-low", .check_cluster = rule_expected_votes_low},
 	{"quorum-ignored", .check_cluster = rule_quorum_ignored},
 	{"failover-slow", .check_cluster = rule_failover_slow},

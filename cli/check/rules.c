@@ -19,7 +19,7 @@ static bool is_status_entry(const xmlNode *element, const void *context)
 	return xml_is(element->parent, "status");
 }
 
-static void pacemaker_verify(struct check_input *input)
+static void run_crm_verify(struct check_input *input)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[TEMP_FILE_PATH_MAX];
@@ -30,13 +30,13 @@ static void pacemaker_verify(struct check_input *input)
 	int r;
 
 	xml_print(input->cib.root, is_status_entry, NULL, &text);
-	file = program_temp_file(&text, &fault, path);
+	file = temp_file_create(&text, &fault, path);
 	r = file < 0 ? file : program_run(&call, &input->deadline, &fault, NULL);
 	if (r && r != -EIO && !input->pacemaker_fault.kind)
 		input->pacemaker_fault = fault;
 }
 
-void check_input_complete(struct check_input *input)
+void check_input_run_tools(struct check_input *input)
 {
 	input->verify_messages = BUF_INIT;
 	if (input->cib.support == CIB_NO_TOOLS)
@@ -46,7 +46,7 @@ void check_input_complete(struct check_input *input)
 				 &input->state);
 	/* An older crm_verify would report valid new syntax as errors. */
 	if (input->cib.support == CIB_SUPPORTED)
-		pacemaker_verify(input);
+		run_crm_verify(input);
 	links_read(&input->cib, &input->links);
 }
 

@@ -20,7 +20,7 @@ struct check_input {
 	struct record host;	  /* facts about one node's host (host/host.h) */
 	long long now;		  /* when the configuration was read, in seconds since 1970 */
 	struct deadline deadline; /* for Pacemaker's tools */
-	struct links links;
+	struct resource_links links;
 	struct cluster_state state;
 	struct buf verify_messages;   /* from crm_verify */
 	struct fault pacemaker_fault; /* why crm_mon or crm_verify could not be run */
@@ -43,7 +43,7 @@ struct rule {
 };
 
 /* Completes the input from its CIB with Pacemaker's tools. */
-void check_input_complete(struct check_input *input);
+void check_input_run_tools(struct check_input *input);
 void check_input_release(struct check_input *input);
 
 /* Add the findings of one table of rules, and of all rules. */

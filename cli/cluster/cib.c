@@ -109,12 +109,13 @@ const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const
 	return best;
 }
 
-const char *cib_value(const struct cib *cib, const xmlNode *node, const char *set, const char *name)
+const char *cib_nvpair_value(const struct cib *cib, const xmlNode *node, const char *set,
+			     const char *name)
 {
 	return xml_get(cib_find_nvpair(cib, node, set, name), "value");
 }
 
-bool cib_is_conditional(const struct cib *cib, const xmlNode *node, const char *set,
+bool cib_value_has_rule(const struct cib *cib, const xmlNode *node, const char *set,
 			const char *name)
 {
 	XML_EACH(reference, node, set) {
@@ -126,7 +127,7 @@ bool cib_is_conditional(const struct cib *cib, const xmlNode *node, const char *
 	return false;
 }
 
-const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char *name)
+const xmlNode *cib_node_flag_nvpair(const struct cib *cib, const char *node, const char *name)
 {
 	const xmlNode *owners[2] = {NULL, NULL};
 
@@ -164,13 +165,13 @@ void cib_set_option(struct cib *cib, const char *name, const char *value)
 		const xmlNode *set;
 
 		buf_addf(&id, "quorate.%s", name);
-		set = xml_add(cib_section(cib, "crm_config"), "cluster_property_set", "id",
-			      id.data);
+		set = xml_add_child(cib_section(cib, "crm_config"), "cluster_property_set", "id",
+				    id.data);
 		buf_adds(&id, ".value");
-		pair = xml_add(set, "nvpair", "id", id.data);
-		xml_set(pair, "name", name);
+		pair = xml_add_child(set, "nvpair", "id", id.data);
+		xml_set_attr(pair, "name", name);
 	}
-	xml_set(pair, "value", value);
+	xml_set_attr(pair, "value", value);
 }
 
 const xmlNode *cib_placement_strategy(const struct cib *cib)
@@ -269,8 +270,8 @@ static bool overrides_operation(const xmlNode *own, const xmlNode *inherited)
 {
 	XML_EACH(op, own, "op")
 		if (xml_attr_equals(op, "name", xml_attr(inherited, "name")) &&
-		    cib_is_promoted(xml_get(op, "role")) ==
-			    cib_is_promoted(xml_get(inherited, "role")))
+		    role_is_promoted(xml_get(op, "role")) ==
+			    role_is_promoted(xml_get(inherited, "role")))
 			return true;
 	return false;
 }
@@ -319,7 +320,7 @@ const char *cib_top_resource_id(const struct cib *cib, const char *id)
 	return xml_get_or(node, "id", id);
 }
 
-bool cib_is_within(const xmlNode *resource, const char *id)
+bool cib_is_in_resource(const xmlNode *resource, const char *id)
 {
 	for (; cib_is_resource(resource); resource = resource->parent)
 		if (xml_attr_equals(resource, "id", id))
@@ -327,7 +328,7 @@ bool cib_is_within(const xmlNode *resource, const char *id)
 	return false;
 }
 
-bool cib_is_promoted(const char *role)
+bool role_is_promoted(const char *role)
 {
 	return role && word_is_in_nocase(role, "Promoted Master");
 }
@@ -364,10 +365,10 @@ static void cib_resource_init(const struct cib *cib, const xmlNode *node,
 		if (xml_is(up, "clone") || xml_is(up, "master"))
 			resource->clone = up;
 	}
-	resource->promotable =
-		xml_is(resource->clone, "master") ||
-		cib_parse_bool(cib_value(cib, resource->clone, "meta_attributes", "promotable"),
-			       false);
+	resource->promotable = xml_is(resource->clone, "master") ||
+			       cib_parse_bool(cib_nvpair_value(cib, resource->clone,
+							       "meta_attributes", "promotable"),
+					      false);
 	XML_EACH(container, xml_enclosing(node, "bundle"), NULL)
 		if (cib_parse_score(
 			    xml_get_or(container, "promoted-max", xml_get(container, "masters"))))

@@ -93,18 +93,18 @@ const char *cib_nvpair_owner(const xmlNode *pair);
  */
 const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
 			       const char *name);
-const char *cib_value(const struct cib *cib, const xmlNode *node, const char *set,
-		      const char *name);
+const char *cib_nvpair_value(const struct cib *cib, const xmlNode *node, const char *set,
+			     const char *name);
 
 /*
  * Returns whether a rule restricts one of the element's sets that contain the name, so that its
  * value is unknown.
  */
-bool cib_is_conditional(const struct cib *cib, const xmlNode *node, const char *set,
+bool cib_value_has_rule(const struct cib *cib, const xmlNode *node, const char *set,
 			const char *name);
 
 /* Returns the <nvpair> that sets a node's boolean attribute to true, preferring a transient one; or NULL. */
-const xmlNode *cib_node_flag(const struct cib *cib, const char *node, const char *name);
+const xmlNode *cib_node_flag_nvpair(const struct cib *cib, const char *node, const char *name);
 
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
 	for (const struct cib_resource *(primitive) = (cib)->resources;                            \
@@ -141,12 +141,12 @@ const char *cib_top_resource_id(const struct cib *cib, const char *id);
 bool cib_is_resource(const xmlNode *node);
 
 /* Returns whether the resource element, or a resource that contains it, has that id. */
-bool cib_is_within(const xmlNode *resource, const char *id);
+bool cib_is_in_resource(const xmlNode *resource, const char *id);
 
 /* Parse a boolean, a score and a role as Pacemaker does. NULL gives `fallback`, 0 and false. */
 bool cib_parse_bool(const char *text, bool fallback);
 long cib_parse_score(const char *text);
-bool cib_is_promoted(const char *role);
+bool role_is_promoted(const char *role);
 
 /* Returns the first fence device, or NULL. */
 const struct cib_resource *cib_fence_device(const struct cib *cib);

@@ -40,7 +40,7 @@
 
 #define CIB_SIZE_MAX (64U << 20) /* bytes */
 
-struct limit {
+struct size_limit {
 	long long count, limit;
 	const char *what;
 };
@@ -105,7 +105,7 @@ static void size_add_history(struct cib_size *size)
 	}
 }
 
-static long long count_members(const struct cib_size *size, const char *id)
+static long long count_tagged(const struct cib_size *size, const char *id)
 {
 	return MAX(size->members[cib_element_index(size->cib, id)], 1);
 }
@@ -115,8 +115,7 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 {
 	const char *dependent = xml_get_or(constraint, "rsc", xml_get(constraint, "then"));
 	const char *primary = xml_get_or(constraint, "with-rsc", xml_get(constraint, "first"));
-	long long pairs = count_members(size, dependent) * count_members(size, primary),
-		  previous = 0;
+	long long pairs = count_tagged(size, dependent) * count_tagged(size, primary), previous = 0;
 
 	if (xml_get(constraint, "rsc-pattern"))
 		pairs = size->instances;
@@ -125,7 +124,7 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 		long long members = 0;
 
 		XML_EACH(member, set, "resource_ref")
-			members += count_members(size, xml_get(member, "id"));
+			members += count_tagged(size, xml_get(member, "id"));
 		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
@@ -170,7 +169,7 @@ static void measure_cib(struct cib_size *size)
 			size->constraint_pairs += count_constraint_pairs(size, constraint);
 }
 
-static int limits_enforce(const struct limit *limits, size_t count, struct fault *fault)
+static int limits_enforce(const struct size_limit *limits, size_t count, struct fault *fault)
 {
 	for (size_t i = 0; i < count; i++)
 		if (limits[i].count > limits[i].limit)
@@ -198,14 +197,14 @@ static const char *find_tag_end(const char *text, long long *ret_attributes)
 	return text;
 }
 
-int limits_check_text(const char *text, struct fault *fault)
+int check_xml_limits(const char *text, struct fault *fault)
 {
 	long long depth = 0, attributes;
 	int r = 0;
 
 	for (const char *tag = strchr(text, '<'); !r && tag;) {
 		const char *end = find_tag_end(tag, &attributes);
-		const struct limit limits[] = {
+		const struct size_limit limits[] = {
 			{depth, XML_DEPTH_MAX, "levels of nested elements"},
 			{attributes, XML_ATTRIBUTES_MAX, "attributes in one element"},
 			{end - tag, XML_TAG_BYTES_MAX, "bytes in one tag or comment"},
@@ -224,7 +223,7 @@ int limits_check_text(const char *text, struct fault *fault)
 
 static int check_cib_size(const struct cib_size *size, struct fault *fault)
 {
-	const struct limit limits[] = {
+	const struct size_limit limits[] = {
 		{size->nodes, NODES_MAX, "nodes"},
 		{size->instances, INSTANCES_MAX, "resource instances"},
 		{size->largest_resource, INSTANCES_PER_RESOURCE_MAX,
@@ -241,7 +240,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 }
 
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
-static int limits_check(const struct cib *cib, struct fault *fault)
+static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
 	AUTO_FREE long long *members = calloc(cib->element_count + 1, sizeof(*members));
 	struct cib_size size = {.cib = cib, .members = members};
@@ -290,7 +289,7 @@ static int decompress(const char *program, const struct deadline *deadline, stru
 	char path[TEMP_FILE_PATH_MAX];
 	const char *const argv[] = {program, "--decompress", "--stdout", path, NULL};
 	const struct program_call call = {.argv = argv, .output_max = CIB_SIZE_MAX};
-	AUTO_CLOSE int file = program_temp_file(bytes, fault, path);
+	AUTO_CLOSE int file = temp_file_create(bytes, fault, path);
 
 	buf_clear(bytes);
 	return file < 0 ? file : program_run(&call, deadline, fault, bytes);
@@ -326,14 +325,14 @@ int cib_load(const char *file, const struct deadline *deadline, struct fault *fa
 		       query_cib(NULL, deadline, fault, &text);
 
 	if (!r)
-		r = limits_check_text(text.data, fault);
+		r = check_xml_limits(text.data, fault);
 	if (r)
 		return r;
 	if (ret_time)
 		*ret_time = file && !stat(file, &st) ? (long long)st.st_mtime :
 						       (long long)time(NULL);
 	r = cib_parse(text.data, text.length, fault, ret_cib);
-	return r ? r : limits_check(ret_cib, fault);
+	return r ? r : check_cib_limits(ret_cib, fault);
 }
 
 void local_node_name(const struct deadline *deadline, char name[256])

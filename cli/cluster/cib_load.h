@@ -12,7 +12,7 @@ struct deadline;
  * Checks the shape of the XML, on which the parser's own time depends. Returns 0, or -E2BIG with the fault
  * set. Invalid XML is left to the parser.
  */
-int limits_check_text(const char *text, struct fault *fault);
+int check_xml_limits(const char *text, struct fault *fault);
 
 /*
  * Disables probes in this copy of the CIB if thousands are outstanding, as in a large cluster that has just

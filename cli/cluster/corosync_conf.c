@@ -142,8 +142,8 @@ long long corosync_total_votes(const struct record *settings)
 }
 
 /* Each node after the second extends the token timeout. */
-static struct corosync_timeouts corosync_timeouts_for(const struct record *settings,
-						      long long token, long long coefficient)
+static struct corosync_timeouts compute_timeouts(const struct record *settings, long long token,
+						 long long coefficient)
 {
 	const long long more = (long long)corosync_node_count(settings) - 2;
 	struct corosync_timeouts timeouts = {.token = token + (more > 0 ? more * coefficient : 0)};
@@ -158,12 +158,12 @@ static struct corosync_timeouts corosync_timeouts_for(const struct record *setti
 
 struct corosync_timeouts corosync_recommended_timeouts(const struct record *settings)
 {
-	return corosync_timeouts_for(settings, RECOMMENDED_TOKEN_MS, 0);
+	return compute_timeouts(settings, RECOMMENDED_TOKEN_MS, 0);
 }
 
 struct corosync_timeouts corosync_effective_timeouts(const struct record *settings)
 {
-	struct corosync_timeouts timeouts = corosync_timeouts_for(
+	struct corosync_timeouts timeouts = compute_timeouts(
 		settings, corosync_get_number(settings, "totem.token", DEFAULT_TOKEN_TIMEOUT_MS),
 		corosync_get_number(settings, "totem.token_coefficient",
 				    DEFAULT_TOKEN_COEFFICIENT_MS));

@@ -27,7 +27,7 @@ static const char *next_referenced_resource(const struct cib *cib, const char *i
 		*at = *at ? xml_next(*at, "obj_ref") : xml_first(element, "obj_ref");
 	} else if (xml_is(element, "template")) {
 		do
-			*at = xml_walk(top, *at ? *at : top);
+			*at = xml_next_in_tree(top, *at ? *at : top);
 		while (*at && !xml_attr_equals(*at, "template", id));
 	} else {
 		*at = *at ? NULL : element;
@@ -42,14 +42,14 @@ static bool is_start_or_promote(const char *action)
 
 static bool is_promoted_or_promote(const char *role)
 {
-	return cib_is_promoted(role) || (role && !strcmp(role, "promote"));
+	return role_is_promoted(role) || (role && !strcmp(role, "promote"));
 }
 
 /*
  * Adds the links between two sides of a constraint. `set` is the primary's resource set, whose
  * options override the constraint's; it may be NULL.
  */
-static void links_add(const struct cib *cib, struct links *links, const xmlNode *source,
+static void links_add(const struct cib *cib, struct resource_links *links, const xmlNode *source,
 		      const xmlNode *set, struct constraint_side dependent,
 		      struct constraint_side primary)
 {
@@ -75,7 +75,7 @@ static void links_add(const struct cib *cib, struct links *links, const xmlNode 
 			ARRAY_PUSH(links->items, links->count, link);
 }
 
-static struct constraint_side side_of_reference(const xmlNode *reference)
+static struct constraint_side side_of_resource_ref(const xmlNode *reference)
 {
 	const xmlNode *set = reference->parent;
 
@@ -92,7 +92,7 @@ static bool set_is_sequential(const xmlNode *set)
  * Links two resource sets. In a sequential set, only the first member depends on the other set, and
  * only the last member is depended on.
  */
-static void links_add_between_sets(const struct cib *cib, struct links *links,
+static void links_add_between_sets(const struct cib *cib, struct resource_links *links,
 				   const xmlNode *source, const xmlNode *dependents,
 				   const xmlNode *primaries)
 {
@@ -100,13 +100,15 @@ static void links_add_between_sets(const struct cib *cib, struct links *links,
 		XML_EACH(primary, primaries, "resource_ref")
 			if (!set_is_sequential(primaries) || !xml_next(primary, "resource_ref"))
 				links_add(cib, links, source, primaries,
-					  side_of_reference(dependent), side_of_reference(primary));
+					  side_of_resource_ref(dependent),
+					  side_of_resource_ref(primary));
 		if (set_is_sequential(dependents))
 			break;
 	}
 }
 
-static void links_add_sets(const struct cib *cib, struct links *links, const xmlNode *source)
+static void links_add_resource_sets(const struct cib *cib, struct resource_links *links,
+				    const xmlNode *source)
 {
 	const xmlNode *previous = NULL;
 
@@ -116,8 +118,8 @@ static void links_add_sets(const struct cib *cib, struct links *links, const xml
 		XML_EACH(member, set_is_sequential(set) ? set : NULL, "resource_ref")
 			if (xml_next(member, "resource_ref"))
 				links_add(cib, links, source, set,
-					  side_of_reference(xml_next(member, "resource_ref")),
-					  side_of_reference(member));
+					  side_of_resource_ref(xml_next(member, "resource_ref")),
+					  side_of_resource_ref(member));
 		/* Colocated sets depend on the next set, ordered sets on the previous one. */
 		if (xml_is(source, "rsc_order"))
 			links_add_between_sets(cib, links, source, set, previous);
@@ -127,7 +129,8 @@ static void links_add_sets(const struct cib *cib, struct links *links, const xml
 	}
 }
 
-static void links_add_constraint(const struct cib *cib, struct links *links, const xmlNode *source)
+static void links_add_constraint(const struct cib *cib, struct resource_links *links,
+				 const xmlNode *source)
 {
 	const char *action = xml_get(source, "first-action");
 
@@ -144,18 +147,20 @@ static void links_add_constraint(const struct cib *cib, struct links *links, con
 						   xml_get(source, "with-rsc-role")});
 	else
 		return;
-	links_add_sets(cib, links, source);
+	links_add_resource_sets(cib, links, source);
 }
 
-void links_read(const struct cib *cib, struct links *links)
+void links_read(const struct cib *cib, struct resource_links *links)
 {
 	for (size_t i = 1; i < cib->count; i++) {
 		const struct cib_resource *member = &cib->resources[i];
 		const xmlNode *group = member->group;
 
 		if (group && group == member[-1].group &&
-		    (cib_parse_bool(cib_value(cib, group, "meta_attributes", "ordered"), true) ||
-		     cib_parse_bool(cib_value(cib, group, "meta_attributes", "collocated"), true)))
+		    (cib_parse_bool(cib_nvpair_value(cib, group, "meta_attributes", "ordered"),
+				    true) ||
+		     cib_parse_bool(cib_nvpair_value(cib, group, "meta_attributes", "collocated"),
+				    true)))
 			links_add(cib, links, group, NULL,
 				  (struct constraint_side){member->id, NULL},
 				  (struct constraint_side){member[-1].id, NULL});
@@ -167,14 +172,14 @@ void links_read(const struct cib *cib, struct links *links)
 		hash_index_add(&links->by_dependent, hash_text(links->items[i].dependent), i);
 }
 
-void links_release(struct links *links)
+void links_release(struct resource_links *links)
 {
 	free(links->items);
 	hash_index_release(&links->by_dependent);
 	*links = LINKS_INIT;
 }
 
-const struct resource_link *links_next(const struct links *links, const char *dependent,
+const struct resource_link *links_next(const struct resource_links *links, const char *dependent,
 				       const struct resource_link *after)
 {
 	size_t i = after ? hash_index_next(&links->by_dependent, (size_t)(after - links->items)) :

@@ -18,17 +18,17 @@ struct resource_link {
 	bool mandatory; /* the dependent cannot be active unless the primary is */
 };
 
-struct links {
+struct resource_links {
 	struct resource_link *items; /* owned */
 	size_t count;
 	struct hash_index by_dependent;
 };
 
-#define LINKS_INIT ((struct links){.items = NULL})
+#define LINKS_INIT ((struct resource_links){.items = NULL})
 
-void links_read(const struct cib *cib, struct links *links);
-void links_release(struct links *links);
+void links_read(const struct cib *cib, struct resource_links *links);
+void links_release(struct resource_links *links);
 
 /* Returns the first link with that dependent after the given one (NULL: from the start), or NULL. */
-const struct resource_link *links_next(const struct links *links, const char *dependent,
+const struct resource_link *links_next(const struct resource_links *links, const char *dependent,
 				       const struct resource_link *after);

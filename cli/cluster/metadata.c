@@ -92,7 +92,7 @@ const xmlNode *agent_metadata_action(const xmlNode *metadata, const char *name, 
 {
 	XML_EACH(action, xml_first(metadata, "actions"), "action")
 		if (xml_attr_equals(action, "name", name) &&
-		    cib_is_promoted(xml_get(action, "role")) == (role != NULL))
+		    role_is_promoted(xml_get(action, "role")) == (role != NULL))
 			return action;
 	return NULL;
 }

@@ -24,7 +24,7 @@ enum {
 	EXIT_NOT_CONNECTED = 102,
 };
 
-static bool connection_is_permitted(void)
+static bool may_connect_to_pacemaker(void)
 {
 	const struct group *group;
 
@@ -34,7 +34,7 @@ static bool connection_is_permitted(void)
 	return group && (getegid() == group->gr_gid || group_member(group->gr_gid));
 }
 
-bool connection_is_local(void)
+bool uses_local_cluster(void)
 {
 	return !getenv("CIB_file") && !getenv("CIB_shadow") && !getenv("CIB_port");
 }
@@ -47,9 +47,9 @@ bool connection_is_local(void)
 static int explain_connection_error(int exit_status, struct fault *fault)
 {
 	if ((exit_status != EXIT_INSUFFICIENT_PRIVILEGES && exit_status != EXIT_NOT_CONNECTED) ||
-	    !connection_is_local())
+	    !uses_local_cluster())
 		return 0;
-	if (!connection_is_permitted())
+	if (!may_connect_to_pacemaker())
 		return fault_set(
 			fault, FAULT_PERM, -EACCES,
 			"cannot connect to Pacemaker: permission denied; run this command as root or as a member of the group haclient");
@@ -61,7 +61,7 @@ static int explain_connection_error(int exit_status, struct fault *fault)
 }
 
 /* Some distributions omit sbin from an ordinary user's PATH. */
-static const char program_root_path[] =
+static const char default_search_path[] =
 	"/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin";
 
 static int program_find_in(const char *directories, const char *name, char *path, size_t size)
@@ -92,10 +92,10 @@ int program_find(const char *name, char *path, size_t size)
 	}
 	if (own && !program_find_in(own, name, path, size))
 		return 0;
-	return program_find_in(program_root_path, name, path, size);
+	return program_find_in(default_search_path, name, path, size);
 }
 
-int program_temp_file(const struct buf *content, struct fault *fault, char path[TEMP_FILE_PATH_MAX])
+int temp_file_create(const struct buf *content, struct fault *fault, char path[TEMP_FILE_PATH_MAX])
 {
 	AUTO_CLOSE int file = memfd_create("quorate", MFD_CLOEXEC);
 	char pid[16] = "";
@@ -112,7 +112,7 @@ int program_temp_file(const struct buf *content, struct fault *fault, char path[
 	return TAKE_FD(file);
 }
 
-int program_temp_file_read(int file, struct buf *content)
+int temp_file_read(int file, struct buf *content)
 {
 	return lseek(file, 0, SEEK_SET) < 0 ? -errno :
 					      file_read_fd(file, PROGRAM_OUTPUT_MAX, content);
@@ -139,7 +139,7 @@ static int program_capture(const char *const argv[], size_t limit, const struct 
 		if (ftruncate(file, written) < 0)
 			return -errno;
 	}
-	return r || !output ? r : program_temp_file_read(file, output);
+	return r || !output ? r : temp_file_read(file, output);
 }
 
 int program_run(const struct program_call *call, const struct deadline *deadline,

@@ -13,7 +13,7 @@ struct deadline;
 struct fault;
 
 /* Returns false if the environment directs Pacemaker's tools to a file or to another host. */
-bool connection_is_local(void);
+bool uses_local_cluster(void);
 
 struct program_call {
 	const char *const *argv; /* argv[0] is searched for in PATH and in the sbin directories */
@@ -43,8 +43,7 @@ int program_find(const char *name, char *path, size_t size);
  * Creates an in-memory file that a child can open by path. A CIB may contain passwords, so copies of it
  * never reach the disk. Returns a descriptor that the caller closes, or -errno with the fault set.
  */
-int program_temp_file(const struct buf *content, struct fault *fault,
-		      char path[TEMP_FILE_PATH_MAX]);
+int temp_file_create(const struct buf *content, struct fault *fault, char path[TEMP_FILE_PATH_MAX]);
 
 /* Appends the entire content of such a file. Returns 0 or -errno. */
-int program_temp_file_read(int file, struct buf *content);
+int temp_file_read(int file, struct buf *content);

@@ -13,11 +13,11 @@
 #include "ocf/exit.h"
 
 /* Every Pacemaker 2 supports this one. Below it, fail counts of individual operations are ignored. */
-#define SAVED_FEATURE_SET "3.0.14"
+#define FALLBACK_FEATURE_SET "3.0.14"
 
 static void set_bool_attribute(const xmlNode *element, const char *name, bool value)
 {
-	xml_set(element, name, value ? "true" : "false");
+	xml_set_attr(element, name, value ? "true" : "false");
 }
 
 /* Pacemaker 2.1.7 replaced these flags with the time since when they are true, or 0. */
@@ -27,11 +27,11 @@ static void normalize_node_flag(const xmlNode *node, const char *name, const cha
 	const char *value = xml_attr(node, name);
 
 	if (isdigit((unsigned char)*value))
-		xml_set(node, name, cib_parse_score(value) ? yes : no);
+		xml_set_attr(node, name, cib_parse_score(value) ? yes : no);
 }
 
 /* Tries the version on an empty CIB, so that an error in the configuration is not mistaken for new syntax. */
-static bool saved_version_is_supported(const xmlNode *root, const struct deadline *deadline)
+static bool cib_version_is_supported(const xmlNode *root, const struct deadline *deadline)
 {
 	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -39,7 +39,7 @@ static bool saved_version_is_supported(const xmlNode *root, const struct deadlin
 	buf_adds(&text, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with=\"");
 	xml_escape(&text, xml_get_or(root, "validate-with", "none"));
 	buf_adds(&text, "\" crm_feature_set=\"");
-	xml_escape(&text, xml_get_or(root, "crm_feature_set", SAVED_FEATURE_SET));
+	xml_escape(&text, xml_get_or(root, "crm_feature_set", FALLBACK_FEATURE_SET));
 	buf_adds(
 		&text,
 		"\"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>");
@@ -62,13 +62,13 @@ void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
 	if (program_find("crm_mon", NULL, 0) || program_find("crm_simulate", NULL, 0) ||
 	    program_find("crm_verify", NULL, 0))
 		return;
-	if (saved_version_is_supported(cib->root, deadline)) {
+	if (cib_version_is_supported(cib->root, deadline)) {
 		cib->support = CIB_SUPPORTED;
 		return;
 	}
-	xml_set(cib->root, "validate-with", "none");
-	xml_set(cib->root, "crm_feature_set", SAVED_FEATURE_SET);
-	if (saved_version_is_supported(cib->root, deadline) &&
+	xml_set_attr(cib->root, "validate-with", "none");
+	xml_set_attr(cib->root, "crm_feature_set", FALLBACK_FEATURE_SET);
+	if (cib_version_is_supported(cib->root, deadline) &&
 	    !state_read(cib, deadline, NULL, &state))
 		cib->support = CIB_NEWER_THAN_TOOLS;
 }
@@ -80,16 +80,16 @@ struct crm_mon_document {
 	bool fencing;
 };
 
-static const xmlNode *saved_add_instance(const struct crm_mon_document *to,
-					 const struct cib_resource *resource)
+static const xmlNode *crm_mon_add_instance(const struct crm_mon_document *to,
+					   const struct cib_resource *resource)
 {
 	const xmlNode *instance =
-		xml_add(xml_first(to->root, "resources"), "resource", "id", resource->id);
+		xml_add_child(xml_first(to->root, "resources"), "resource", "id", resource->id);
 	AUTO_BUF struct buf agent = BUF_INIT;
 
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
 		 *resource->provider ? ":" : "", resource->type);
-	xml_set(instance, "resource_agent", agent.data);
+	xml_set_attr(instance, "resource_agent", agent.data);
 	set_bool_attribute(instance, "managed", !cib_unmanaged_nvpair(to->cib, resource->node));
 	return instance;
 }
@@ -118,24 +118,25 @@ static bool operation_has_failed(const xmlNode *operation)
 	       code != OCF_DEGRADED_PROMOTED;
 }
 
-static void saved_add_failure(const struct crm_mon_document *to, const char *id, const char *node,
-			      const xmlNode *operation)
+static void crm_mon_add_failure(const struct crm_mon_document *to, const char *id, const char *node,
+				const xmlNode *operation)
 {
-	const xmlNode *failure = xml_add(xml_first(to->root, "failures"), "failure", "node", node);
+	const xmlNode *failure =
+		xml_add_child(xml_first(to->root, "failures"), "failure", "node", node);
 	const char *task = xml_attr(operation, "operation");
 	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
 
 	buf_addf(&key, "%s_%s_0", id, task);
 	buf_addf(&result, "exit code %ld", xml_number(operation, "rc-code"));
-	xml_set(failure, "op_key", key.data);
-	xml_set(failure, "task", task);
-	xml_set(failure, "exitcode", xml_get(operation, "rc-code"));
-	xml_set(failure, "exitstatus", result.data);
-	xml_set(failure, "exitreason", xml_get(operation, "exit-reason"));
+	xml_set_attr(failure, "op_key", key.data);
+	xml_set_attr(failure, "task", task);
+	xml_set_attr(failure, "exitcode", xml_get(operation, "rc-code"));
+	xml_set_attr(failure, "exitstatus", result.data);
+	xml_set_attr(failure, "exitreason", xml_get(operation, "exit-reason"));
 }
 
-static void saved_add_history(const struct crm_mon_document *to, const char *node,
-			      const xmlNode *history)
+static void crm_mon_add_history(const struct crm_mon_document *to, const char *node,
+				const xmlNode *history)
 {
 	const struct cib_resource *resource =
 		find_primitive_by_key(to->cib, xml_attr(history, "id"));
@@ -149,7 +150,7 @@ static void saved_add_history(const struct crm_mon_document *to, const char *nod
 		if (xml_number(operation, "call-id") < 0)
 			continue;
 		if (operation_has_failed(operation))
-			saved_add_failure(to, resource->id, node, operation);
+			crm_mon_add_failure(to, resource->id, node, operation);
 		if (!last || later > 0 ||
 		    (!later &&
 		     xml_number(operation, "last-rc-change") >= xml_number(last, "last-rc-change")))
@@ -160,23 +161,23 @@ static void saved_add_history(const struct crm_mon_document *to, const char *nod
 		      (code == OCF_NOT_RUNNING || xml_attr_equals(last, "operation", "stop") ||
 		       xml_attr_equals(last, "operation", "migrate_to"))))
 		return;
-	instance = saved_add_instance(to, resource);
-	xml_set(instance, "role",
-		code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED ||
-				xml_attr_equals(last, "operation", "promote") ?
-			"Promoted" :
-			"Started");
+	instance = crm_mon_add_instance(to, resource);
+	xml_set_attr(instance, "role",
+		     code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED ||
+				     xml_attr_equals(last, "operation", "promote") ?
+			     "Promoted" :
+			     "Started");
 	set_bool_attribute(instance, "failed", operation_has_failed(last));
-	(void)xml_add(instance, "node", "name", node);
+	(void)xml_add_child(instance, "node", "name", node);
 }
 
-static void saved_add_attributes(const struct crm_mon_document *to, const char *node,
-				 const xmlNode *state)
+static void crm_mon_add_attributes(const struct crm_mon_document *to, const char *node,
+				   const xmlNode *state)
 {
 	const xmlNode *attributes =
-		xml_add(xml_first(to->root, "node_attributes"), "node", "name", node);
+		xml_add_child(xml_first(to->root, "node_attributes"), "node", "name", node);
 	const xmlNode *histories =
-		xml_add(xml_first(to->root, "node_history"), "node", "name", node);
+		xml_add_child(xml_first(to->root, "node_history"), "node", "name", node);
 
 	XML_EACH_IN_TREE(pair, xml_first(state, "transient_attributes")) {
 		const char *name = xml_attr(pair, "name");
@@ -185,44 +186,44 @@ static void saved_add_attributes(const struct crm_mon_document *to, const char *
 		const char *value = xml_get(pair, "value");
 		const xmlNode *history;
 
-		xml_set(xml_add(attributes, "attribute", "name", name), "value", value);
+		xml_set_attr(xml_add_child(attributes, "attribute", "name", name), "value", value);
 		if (!failed)
 			continue;
-		history = xml_add(histories, "resource_history", "id", failed->id);
-		xml_set(history, "fail-count", value);
-		xml_set(history, "migration-threshold",
-			cib_meta(to->cib, failed, "migration-threshold") ?: "INFINITY");
+		history = xml_add_child(histories, "resource_history", "id", failed->id);
+		xml_set_attr(history, "fail-count", value);
+		xml_set_attr(history, "migration-threshold",
+			     cib_meta(to->cib, failed, "migration-threshold") ?: "INFINITY");
 	}
 }
 
 /* state is the node's <node_state>, or NULL. */
-static void saved_add_node(const struct crm_mon_document *to, const char *name,
-			   const xmlNode *state)
+static void crm_mon_add_node(const struct crm_mon_document *to, const char *name,
+			     const xmlNode *state)
 {
-	const xmlNode *node = xml_add(xml_first(to->root, "nodes"), "node", "name", name);
+	const xmlNode *node = xml_add_child(xml_first(to->root, "nodes"), "node", "name", name);
 	const xmlNode *histories = xml_first(xml_first(state, "lrm"), "lrm_resources");
 	const bool remote = cib_parse_bool(xml_get(state, "remote_node"), false);
 	const bool online = cib_parse_bool(xml_get(state, "in_ccm"), remote) &&
 			    (remote || xml_attr_equals(state, "crmd", "online"));
 	const bool unclean = !online && to->fencing && xml_attr_equals(state, "expected", "member");
 
-	xml_set(node, "type", remote ? "remote" : "member");
+	xml_set_attr(node, "type", remote ? "remote" : "member");
 	set_bool_attribute(node, "online", online);
 	set_bool_attribute(node, "unclean", unclean);
-	set_bool_attribute(node, "standby", cib_node_flag(to->cib, name, "standby"));
-	set_bool_attribute(node, "maintenance", cib_node_flag(to->cib, name, "maintenance"));
-	saved_add_attributes(to, name, state);
+	set_bool_attribute(node, "standby", cib_node_flag_nvpair(to->cib, name, "standby"));
+	set_bool_attribute(node, "maintenance", cib_node_flag_nvpair(to->cib, name, "maintenance"));
+	crm_mon_add_attributes(to, name, state);
 	XML_EACH(history, online || unclean ? histories : NULL, "lrm_resource")
-		saved_add_history(to, name, history);
+		crm_mon_add_history(to, name, history);
 }
 
-static void saved_add_configuration(const struct crm_mon_document *to)
+static void crm_mon_add_configuration(const struct crm_mon_document *to)
 {
 	const struct cib *cib = to->cib;
-	const xmlNode *summary = xml_add(to->root, "summary", NULL, NULL);
-	const xmlNode *options = xml_add(summary, "cluster_options", "no-quorum-policy",
-					 cib_option(cib, "no-quorum-policy"));
-	const xmlNode *bans = xml_add(to->root, "bans", NULL, NULL);
+	const xmlNode *summary = xml_add_child(to->root, "summary", NULL, NULL);
+	const xmlNode *options = xml_add_child(summary, "cluster_options", "no-quorum-policy",
+					       cib_option(cib, "no-quorum-policy"));
+	const xmlNode *bans = xml_add_child(to->root, "bans", NULL, NULL);
 
 	set_bool_attribute(options, "stonith-enabled", to->fencing);
 	set_bool_attribute(options, "maintenance-mode",
@@ -230,17 +231,18 @@ static void saved_add_configuration(const struct crm_mon_document *to)
 	set_bool_attribute(options, "stop-all-resources",
 			   cib_parse_bool(cib_option(cib, "stop-all-resources"), false));
 	CIB_EACH_PRIMITIVE(primitive, cib)
-		(void)saved_add_instance(to, primitive);
+		(void)crm_mon_add_instance(to, primitive);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
-		const xmlNode *ban = cib_parse_score(xml_get(location, "score")) == -CIB_INFINITY ?
-					     xml_add(bans, "ban", "id", xml_get(location, "id")) :
-					     NULL;
+		const xmlNode *ban =
+			cib_parse_score(xml_get(location, "score")) == -CIB_INFINITY ?
+				xml_add_child(bans, "ban", "id", xml_get(location, "id")) :
+				NULL;
 
-		xml_set(ban, "resource", xml_get(location, "rsc"));
-		xml_set(ban, "node", xml_get(location, "node"));
-		xml_set(ban, "weight", "-INFINITY");
+		xml_set_attr(ban, "resource", xml_get(location, "rsc"));
+		xml_set_attr(ban, "node", xml_get(location, "node"));
+		xml_set_attr(ban, "weight", "-INFINITY");
 		set_bool_attribute(ban, "promoted-only",
-				   cib_is_promoted(xml_get(location, "role")));
+				   role_is_promoted(xml_get(location, "role")));
 	}
 }
 
@@ -258,12 +260,12 @@ int state_from_saved_cib(const struct cib *cib, struct fault *fault,
 
 	if (r)
 		return r;
-	saved_add_configuration(&to);
+	crm_mon_add_configuration(&to);
 	XML_EACH(state, cib->status, "node_state")
-		saved_add_node(&to, xml_attr(state, "uname"), state);
+		crm_mon_add_node(&to, xml_attr(state, "uname"), state);
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (!xml_find(xml_first(root, "nodes"), "node", "name", xml_attr(node, "uname")))
-			saved_add_node(&to, xml_attr(node, "uname"), NULL);
+			crm_mon_add_node(&to, xml_attr(node, "uname"), NULL);
 	xml_print(root, NULL, NULL, &text);
 	if (buf_error(&text))
 		return fault_no_memory(fault);

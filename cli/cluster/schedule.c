@@ -27,14 +27,14 @@ static size_t graph_action_id(const xmlNode *action)
 	return strtoul(xml_get_or(action, "id", "0"), NULL, 10);
 }
 
-static const xmlNode *graph_action_of(const xmlNode *synapse)
+static const xmlNode *action_of_synapse(const xmlNode *synapse)
 {
 	return xml_first(xml_first(synapse, "action_set"), NULL);
 }
 
 /* Simulates running every action whose inputs have run, as the controller would. */
-static void graph_execute(struct graph_action *actions, size_t count,
-			  const struct graph_edge *edges)
+static void graph_simulate(struct graph_action *actions, size_t count,
+			   const struct graph_edge *edges)
 {
 	AUTO_FREE size_t *queue = xcalloc(count, sizeof(*queue));
 	size_t queued = 0;
@@ -48,7 +48,7 @@ static void graph_execute(struct graph_action *actions, size_t count,
 				queue[queued++] = edges[e].to;
 }
 
-static void schedule_find_stuck(struct schedule *schedule)
+static void schedule_find_deadlocked(struct schedule *schedule)
 {
 	const xmlNode *graph = xmlDocGetRootElement(schedule->graph);
 	AUTO_FREE struct graph_action *actions = NULL;
@@ -56,14 +56,14 @@ static void schedule_find_stuck(struct schedule *schedule)
 	size_t count = 1, edge_count = xml_count(graph, "trigger") + 1;
 
 	XML_EACH(synapse, graph, "synapse")
-		if (graph_action_id(graph_action_of(synapse)) >= count)
-			count = graph_action_id(graph_action_of(synapse)) + 1;
+		if (graph_action_id(action_of_synapse(synapse)) >= count)
+			count = graph_action_id(action_of_synapse(synapse)) + 1;
 	actions = xcalloc(count, sizeof(*actions));
 	edges = xcalloc(edge_count, sizeof(*edges));
 	XML_EACH(synapse, graph, "synapse") {
-		const size_t to = graph_action_id(graph_action_of(synapse));
+		const size_t to = graph_action_id(action_of_synapse(synapse));
 
-		actions[to].element = graph_action_of(synapse);
+		actions[to].element = action_of_synapse(synapse);
 		XML_EACH(trigger, xml_first(synapse, "inputs"), "trigger") {
 			const size_t from = graph_action_id(xml_first(trigger, NULL));
 
@@ -74,7 +74,7 @@ static void schedule_find_stuck(struct schedule *schedule)
 			actions[to].pending_inputs++;
 		}
 	}
-	graph_execute(actions, count, edges);
+	graph_simulate(actions, count, edges);
 	for (size_t i = 0; i < count; i++) {
 		const xmlNode *action = actions[i].element;
 		const char *resource = xml_get(xml_first(action, "primitive"), "id");
@@ -91,8 +91,8 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf output = BUF_INIT, graph = BUF_INIT;
 	char cib_path[TEMP_FILE_PATH_MAX], graph_path[TEMP_FILE_PATH_MAX];
-	AUTO_CLOSE int cib_file = program_temp_file(cib, fault, cib_path);
-	AUTO_CLOSE int graph_file = program_temp_file(&graph, fault, graph_path);
+	AUTO_CLOSE int cib_file = temp_file_create(cib, fault, cib_path);
+	AUTO_CLOSE int graph_file = temp_file_create(&graph, fault, graph_path);
 	/* Without --save-output, crm_simulate writes a working copy into Pacemaker's directory. */
 	const char *const argv[] = {"crm_simulate",    "--run",	     "--show-scores",
 				    "--output-as=xml", "--xml-file", cib_path,
@@ -106,7 +106,7 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 	r = program_read_output(argv, deadline, fault, &output);
 	if (r)
 		return r;
-	r = program_temp_file_read(graph_file, &graph);
+	r = temp_file_read(graph_file, &graph);
 	if (r)
 		return fault_errno(fault, r, "cannot read the transition graph");
 	r = xml_parse("the output of crm_simulate", output.data, output.length, fault,
@@ -119,7 +119,7 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 	root = xmlDocGetRootElement(schedule.document);
 	xml_index_build(xml_first(root, "actions"), "rsc_action", "resource", &schedule.actions);
 	xml_index_build(xml_first(root, "allocations"), "node_weight", "id", &schedule.scores);
-	schedule_find_stuck(&schedule);
+	schedule_find_deadlocked(&schedule);
 	*ret_schedule = schedule;
 	schedule = SCHEDULE_INIT;
 	return 0;
@@ -143,8 +143,8 @@ const xmlNode *schedule_find_activation(const struct schedule *schedule, const c
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));) {
 		const char *role = xml_get_or(action, "next-role", xml_get(action, "role"));
 
-		if (!state_flag(action, "blocked") && !xml_attr_equals(action, "action", "stop") &&
-		    (!promoted || cib_is_promoted(role)))
+		if (!xml_is_true(action, "blocked") && !xml_attr_equals(action, "action", "stop") &&
+		    (!promoted || role_is_promoted(role)))
 			return action;
 	}
 	return NULL;
@@ -155,7 +155,7 @@ const xmlNode *schedule_find_blocked_action(const struct schedule *schedule, con
 	const xmlNode *action;
 
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));)
-		if (state_flag(action, "blocked"))
+		if (xml_is_true(action, "blocked"))
 			break;
 	return action;
 }
@@ -165,7 +165,7 @@ const char *schedule_action_node(const xmlNode *action)
 	return xml_get_or(action, "dest", xml_get_or(action, "node", xml_attr(action, "source")));
 }
 
-bool schedule_is_stuck(const struct schedule *schedule, const char *resource)
+bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource)
 {
 	for (size_t i = 0; i < schedule->stuck_count; i++)
 		if (is_instance_of(schedule->stuck[i], resource))

@@ -42,7 +42,7 @@ const char *schedule_action_node(const xmlNode *action);
  * Returns whether the resource's start or promotion waits for an ordering loop. The scheduler lists such
  * actions like any other; only the transition graph shows that they never run.
  */
-bool schedule_is_stuck(const struct schedule *schedule, const char *resource);
+bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource);
 
 /* Returns the highest final score of the resource's instances on the node; -INFINITY if there is none. */
 long schedule_score(const struct schedule *schedule, const char *resource, const char *node);

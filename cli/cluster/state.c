@@ -14,7 +14,7 @@
 
 #define STATE_QUERY_TIMEOUT_MS 5000
 
-bool state_flag(const xmlNode *element, const char *name)
+bool xml_is_true(const xmlNode *element, const char *name)
 {
 	return xml_attr_equals(element, name, "true");
 }
@@ -31,31 +31,31 @@ const xmlNode *state_node(const struct cluster_state *state, const char *name)
 
 const char *state_node_status(const xmlNode *node)
 {
-	if (state_flag(node, "unclean"))
+	if (xml_is_true(node, "unclean"))
 		return "unclean";
-	if (state_flag(node, "pending"))
+	if (xml_is_true(node, "pending"))
 		return "pending";
-	if (!state_flag(node, "online"))
+	if (!xml_is_true(node, "online"))
 		return "offline";
-	if (state_flag(node, "shutdown"))
+	if (xml_is_true(node, "shutdown"))
 		return "shutdown";
-	if (state_flag(node, "maintenance"))
+	if (xml_is_true(node, "maintenance"))
 		return "maintenance";
-	return state_flag(node, "standby") || state_flag(node, "standby_onfail") ? "standby" :
-										   "online";
+	return xml_is_true(node, "standby") || xml_is_true(node, "standby_onfail") ? "standby" :
+										     "online";
 }
 
-bool state_node_is_present(const struct cluster_state *state, const char *name)
+bool state_node_is_online(const struct cluster_state *state, const char *name)
 {
 	const xmlNode *node = state_node(state, name);
 
-	return state_flag(node, "online") && !state_flag(node, "unclean");
+	return xml_is_true(node, "online") && !xml_is_true(node, "unclean");
 }
 
 bool state_has_fencing(const struct cluster_state *state)
 {
-	return state_flag(state->options, "stonith-enabled") ||
-	       state_flag(state->options, "fencing-enabled");
+	return xml_is_true(state->options, "stonith-enabled") ||
+	       xml_is_true(state->options, "fencing-enabled");
 }
 
 const char *state_attribute(const struct cluster_state *state, const char *node, const char *name)
@@ -68,7 +68,7 @@ const char *state_attribute(const struct cluster_state *state, const char *node,
 
 const struct state_resource *state_resource(const struct cluster_state *state, const char *id)
 {
-	for (size_t i = hash_index_first(&state->by_id, instance_hash(id)); i < state->count;
+	for (size_t i = hash_index_first(&state->by_id, hash_resource_id(id)); i < state->count;
 	     i = hash_index_next(&state->by_id, i))
 		if (is_instance_of(id, state->resources[i].id))
 			return &state->resources[i];
@@ -95,7 +95,7 @@ bool state_is_multiply_active(const struct cluster_state *state, const struct ci
 	STATE_EACH_INSTANCE(instance, resource)
 		if (primitive->clone ? instance->promoted : !instance->pending)
 			XML_EACH(node, instance->element, "node")
-				count += state_node_is_present(state, xml_attr(node, "name"));
+				count += state_node_is_online(state, xml_attr(node, "name"));
 	return count > 1 && count > cib_parse_score(limit);
 }
 
@@ -122,8 +122,8 @@ bool state_failure_is_degraded(const xmlNode *failure)
 	       xml_attr_equals(failure, "exitcode", "191");
 }
 
-const xmlNode *state_failure(const struct cluster_state *state, const char *resource,
-			     const char *node)
+const xmlNode *state_last_failure(const struct cluster_state *state, const char *resource,
+				  const char *node)
 {
 	const size_t length = strlen(resource);
 	const xmlNode *latest = NULL;
@@ -171,7 +171,7 @@ static bool state_failure_is_promotable(const xmlNode *failure)
 
 		if (xml_is(element, "resource") && strlen(id) == length &&
 		    !strncmp(id, key, length))
-			return state_flag(xml_enclosing(element, "clone"), "multi_state");
+			return xml_is_true(xml_enclosing(element, "clone"), "multi_state");
 	}
 	return false;
 }
@@ -204,8 +204,8 @@ const char *state_failure_reason(const xmlNode *failure, struct buf *reason)
 	return reason->data;
 }
 
-static struct state_instance state_instance(const struct cluster_state *state,
-					    const xmlNode *element)
+static struct state_instance instance_from_xml(const struct cluster_state *state,
+					       const xmlNode *element)
 {
 	struct state_instance instance = {
 		.element = element,
@@ -214,22 +214,22 @@ static struct state_instance state_instance(const struct cluster_state *state,
 		.role = xml_get_or(element, "role", "Stopped"),
 		.node = xml_get(xml_first(element, "node"), "name"),
 		.pending = xml_get(element, "pending"),
-		.failed = state_flag(element, "failed"),
-		.managed = state_flag(element, "managed"),
-		.orphaned = state_flag(element, "orphaned") || state_flag(element, "removed"),
-		.promotable = state_flag(xml_enclosing(element, "clone"), "multi_state"),
+		.failed = xml_is_true(element, "failed"),
+		.managed = xml_is_true(element, "managed"),
+		.orphaned = xml_is_true(element, "orphaned") || xml_is_true(element, "removed"),
+		.promotable = xml_is_true(xml_enclosing(element, "clone"), "multi_state"),
 	};
 
 	XML_EACH(on, element, "node")
-		instance.running |= state_node_is_present(state, xml_attr(on, "name"));
+		instance.running |= state_node_is_online(state, xml_attr(on, "name"));
 	/* While an operation is pending, crm_mon prints its name ("Promoting") in place of the role. */
 	instance.running &=
 		!instance.failed &&
 		word_is_in(instance.role,
 			   "Started Promoted Unpromoted Master Slave Promoting Demoting");
-	instance.promoted = instance.running && cib_is_promoted(instance.role);
+	instance.promoted = instance.running && role_is_promoted(instance.role);
 	/* crm_mon does not mark a bundle as promotable. */
-	instance.promotable |= cib_is_promoted(instance.role) ||
+	instance.promotable |= role_is_promoted(instance.role) ||
 			       word_is_in(instance.role, "Unpromoted Slave");
 	return instance;
 }
@@ -249,13 +249,13 @@ static int state_build_index(struct cluster_state *state)
 
 		if (!xml_is(element, "resource"))
 			continue;
-		state->instances[state->instance_count++] = state_instance(state, element);
+		state->instances[state->instance_count++] = instance_from_xml(state, element);
 		if (state_resource(state, id))
 			continue;
 		state->resources[state->count].id = strndup(id, resource_name_length(id));
 		if (!state->resources[state->count].id)
 			return -ENOMEM;
-		hash_index_add(&state->by_id, instance_hash(id), state->count++);
+		hash_index_add(&state->by_id, hash_resource_id(id), state->count++);
 	}
 	for (size_t i = state->instance_count; i--;) {
 		struct state_instance *instance = &state->instances[i];
@@ -288,7 +288,7 @@ int state_parse(const char *text, size_t length, struct fault *fault,
 				 "crm_mon reported no cluster status");
 	dc = xml_first(summary, "current_dc");
 	state.dc = xml_get(dc, "name");
-	state.quorum = state_flag(dc, "with_quorum");
+	state.quorum = xml_is_true(dc, "with_quorum");
 	if (state_build_index(&state))
 		return fault_no_memory(fault);
 	*ret_state = state;
@@ -326,7 +326,7 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 
 	if (cib) {
 		xml_print(cib->root, NULL, NULL, &input);
-		file = program_temp_file(&input, fault, path);
+		file = temp_file_create(&input, fault, path);
 		if (file < 0)
 			return file;
 		call.cib_file = path;
@@ -337,7 +337,7 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 }
 
 /* Only a timeout counts: a remote node has no Corosync, and an ordinary user may not query it. */
-static bool state_query_hangs(const char *const argv[], const struct deadline *deadline)
+static bool query_times_out(const char *const argv[], const struct deadline *deadline)
 {
 	const struct deadline answer = deadline_within(deadline, STATE_QUERY_TIMEOUT_MS);
 
@@ -349,12 +349,12 @@ void state_check_stale(struct cluster_state *state, const struct deadline *deadl
 	static const char *const corosync[] = {"corosync-cmapctl", "-g", "totem.version", NULL};
 	const char *const controller[] = {"crmadmin", "--status", state->dc, NULL};
 
-	if (!state->dc || !connection_is_local())
+	if (!state->dc || !uses_local_cluster())
 		return;
-	if (state_query_hangs(corosync, deadline))
+	if (query_times_out(corosync, deadline))
 		state->stale =
 			"the cluster state may be out of date: Corosync is not responding on this node";
-	else if (state_query_hangs(controller, deadline))
+	else if (query_times_out(controller, deadline))
 		state->stale =
 			"the cluster state may be out of date: pacemaker-controld is not responding on this node or on the DC";
 }

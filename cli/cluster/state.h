@@ -72,10 +72,11 @@ const struct state_resource *state_resource(const struct cluster_state *state, c
 
 /* Iterates over the instances of a resource, which may be NULL. */
 #define STATE_EACH_INSTANCE(instance, resource)                                                    \
-	for (const struct state_instance *(instance) = state_instances(resource); instance;        \
+	for (const struct state_instance *(instance) = state_first_instance(resource); instance;   \
 	     (instance) = (instance)->next)
 
-static inline const struct state_instance *state_instances(const struct state_resource *resource)
+static inline const struct state_instance *state_first_instance(
+	const struct state_resource *resource)
 {
 	return resource ? resource->instances : NULL;
 }
@@ -103,12 +104,12 @@ const xmlNode *state_node(const struct cluster_state *state, const char *name);
 const char *state_node_status(const xmlNode *node);
 
 /* Returns whether the node is online and clean. What is recorded about any other node is out of date. */
-bool state_node_is_present(const struct cluster_state *state, const char *name);
+bool state_node_is_online(const struct cluster_state *state, const char *name);
 
 bool state_has_fencing(const struct cluster_state *state);
 
 /* Returns whether a boolean attribute of crm_mon's is true. */
-bool state_flag(const xmlNode *element, const char *name);
+bool xml_is_true(const xmlNode *element, const char *name);
 
 /* Returns a node attribute's value, or NULL. */
 const char *state_attribute(const struct cluster_state *state, const char *node, const char *name);
@@ -118,8 +119,8 @@ const char *state_failure_key(const xmlNode *failure);
 size_t state_failure_id_length(const xmlNode *failure);
 
 /* Returns the resource's latest <failure> on that node (NULL: on any node), or NULL. */
-const xmlNode *state_failure(const struct cluster_state *state, const char *resource,
-			     const char *node);
+const xmlNode *state_last_failure(const struct cluster_state *state, const char *resource,
+				  const char *node);
 
 /* Returns whether a <failure> is a "degraded" result, from which Pacemaker does not recover. */
 bool state_failure_is_degraded(const xmlNode *failure);

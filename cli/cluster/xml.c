@@ -75,7 +75,7 @@ bool xml_attr_equals(const xmlNode *node, const char *name, const char *value)
 	return got && !strcmp(got, value);
 }
 
-static const xmlNode *xml_skip_to(const xmlNode *node, const char *name)
+static const xmlNode *xml_skip_to_element(const xmlNode *node, const char *name)
 {
 	while (node && (node->type != XML_ELEMENT_NODE || (name && !xml_is(node, name))))
 		node = node->next;
@@ -84,12 +84,12 @@ static const xmlNode *xml_skip_to(const xmlNode *node, const char *name)
 
 const xmlNode *xml_first(const xmlNode *parent, const char *name)
 {
-	return parent ? xml_skip_to(parent->children, name) : NULL;
+	return parent ? xml_skip_to_element(parent->children, name) : NULL;
 }
 
 const xmlNode *xml_next(const xmlNode *node, const char *name)
 {
-	return xml_skip_to(node->next, name);
+	return xml_skip_to_element(node->next, name);
 }
 
 const xmlNode *xml_find(const xmlNode *parent, const char *name, const char *attribute,
@@ -101,7 +101,7 @@ const xmlNode *xml_find(const xmlNode *parent, const char *name, const char *att
 	return NULL;
 }
 
-const xmlNode *xml_walk(const xmlNode *top, const xmlNode *node)
+const xmlNode *xml_next_in_tree(const xmlNode *top, const xmlNode *node)
 {
 	const xmlNode *next = xml_first(node, NULL);
 
@@ -128,20 +128,20 @@ const xmlNode *xml_enclosing(const xmlNode *node, const char *name)
 	return node;
 }
 
-void xml_set(const xmlNode *node, const char *name, const char *value)
+void xml_set_attr(const xmlNode *node, const char *name, const char *value)
 {
 	if (node && value)
 		(void)xmlSetProp((xmlNode *)node, (const xmlChar *)name, (const xmlChar *)value);
 }
 
-const xmlNode *xml_add(const xmlNode *parent, const char *element, const char *name,
-		       const char *value)
+const xmlNode *xml_add_child(const xmlNode *parent, const char *element, const char *name,
+			     const char *value)
 {
 	const xmlNode *child =
 		parent ? xmlNewChild((xmlNode *)parent, NULL, (const xmlChar *)element, NULL) :
 			 NULL;
 
-	xml_set(child, name, value);
+	xml_set_attr(child, name, value);
 	return child;
 }
 
@@ -152,7 +152,7 @@ bool is_instance_of(const char *id, const char *resource)
 	return !strncmp(id, resource, length) && (!id[length] || id[length] == ':');
 }
 
-uint64_t instance_hash(const char *id)
+uint64_t hash_resource_id(const char *id)
 {
 	return hash_update(HASH_INIT, id, resource_name_length(id));
 }
@@ -168,7 +168,7 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 	hash_index_open(&index.by_name, index.count);
 	for (size_t i = index.count; i--;)
 		hash_index_add(&index.by_name,
-			       instance_hash(xml_attr(index.elements[i], attribute)), i);
+			       hash_resource_id(xml_attr(index.elements[i], attribute)), i);
 	*ret_index = index;
 }
 
@@ -182,7 +182,7 @@ void xml_index_release(struct xml_index *index)
 const xmlNode *xml_index_next(const struct xml_index *index, const char *resource, size_t *position)
 {
 	for (size_t i = *position ? hash_index_next(&index->by_name, *position - 1) :
-				    hash_index_first(&index->by_name, instance_hash(resource));
+				    hash_index_first(&index->by_name, hash_resource_id(resource));
 	     i < index->count; i = hash_index_next(&index->by_name, i)) {
 		*position = i + 1;
 		if (is_instance_of(xml_attr(index->elements[i], index->attribute), resource))
@@ -203,7 +203,7 @@ void xml_escape(struct buf *text, const char *value)
 	}
 }
 
-static void xml_print_start(const xmlNode *node, struct buf *text)
+static void xml_print_start_tag(const xmlNode *node, struct buf *text)
 {
 	buf_adds(text, "<");
 	buf_adds(text, (const char *)node->name);
@@ -223,7 +223,7 @@ void xml_print(const xmlNode *top, xml_filter *omit, const void *context, struct
 		const bool printed = !omit || !omit(node, context);
 
 		if (printed)
-			xml_print_start(node, text);
+			xml_print_start_tag(node, text);
 		if (printed && xml_first(node, NULL)) {
 			node = xml_first(node, NULL);
 			continue;

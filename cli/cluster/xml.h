@@ -49,10 +49,11 @@ const xmlNode *xml_next(const xmlNode *node, const char *name);
 	     (child) = xml_next(child, name))
 
 /* Returns the next descendant of top in document order. Pass top as the first node. */
-const xmlNode *xml_walk(const xmlNode *top, const xmlNode *node);
+const xmlNode *xml_next_in_tree(const xmlNode *top, const xmlNode *node);
 
 #define XML_EACH_IN_TREE(node, top)                                                                \
-	for (const xmlNode *(node) = xml_walk(top, top); node; (node) = xml_walk(top, node))
+	for (const xmlNode *(node) = xml_next_in_tree(top, top); node;                             \
+	     (node) = xml_next_in_tree(top, node))
 
 /* Returns the number of descendants with that name (NULL: any name). */
 size_t xml_count(const xmlNode *top, const char *name);
@@ -65,18 +66,18 @@ const xmlNode *xml_find(const xmlNode *parent, const char *name, const char *att
 const xmlNode *xml_enclosing(const xmlNode *node, const char *name);
 
 /*
- * xml_set() sets an attribute, and xml_add() returns a new child with one attribute. They do nothing if the
+ * xml_set_attr() sets an attribute, and xml_add_child() returns a new child with one attribute. They do nothing if the
  * node is NULL, and set no attribute if the value is.
  */
-void xml_set(const xmlNode *node, const char *name, const char *value);
-const xmlNode *xml_add(const xmlNode *parent, const char *element, const char *name,
-		       const char *value);
+void xml_set_attr(const xmlNode *node, const char *name, const char *value);
+const xmlNode *xml_add_child(const xmlNode *parent, const char *element, const char *name,
+			     const char *value);
 
 /* Returns whether the id names that resource or one of its instances ("db:1"). */
 bool is_instance_of(const char *id, const char *resource);
 
 /* Hashes an id without its instance number. */
-uint64_t instance_hash(const char *id);
+uint64_t hash_resource_id(const char *id);
 
 /* Finds elements by an attribute that names a resource. An instance number ("db:1") is ignored. */
 struct xml_index {

@@ -14,7 +14,7 @@
 #define SAME_ATTEMPT_WINDOW_MS 1000
 #define FENCING_ERRORS_MAX 8
 
-static bool fencing_is_unfencing(const xmlNode *attempt)
+static bool attempt_is_unfencing(const xmlNode *attempt)
 {
 	return xml_attr_equals(attempt, "action", "on");
 }
@@ -30,7 +30,7 @@ static long long fencing_completion_time(const xmlNode *attempt)
 }
 
 /* crm_mon lists the latest attempt first, which decides between times within the same second. */
-static bool fencing_is_later(const xmlNode *attempt, const xmlNode *listed_before)
+static bool attempt_is_later(const xmlNode *attempt, const xmlNode *listed_before)
 {
 	return !listed_before ||
 	       fencing_completion_time(attempt) > fencing_completion_time(listed_before);
@@ -46,16 +46,16 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 	for (int pass = 0; pass < 2; pass++)
 		XML_EACH(attempt, example->parent, "fence_event") {
 			if (!xml_attr_equals(attempt, "target", target) ||
-			    fencing_is_unfencing(attempt) != fencing_is_unfencing(example) ||
+			    attempt_is_unfencing(attempt) != attempt_is_unfencing(example) ||
 			    xml_attr_equals(attempt, "status", "pending"))
 				continue;
 			if (pass)
 				*ret_failures += xml_attr_equals(attempt, "status", "failed") &&
-						 fencing_is_later(attempt, success);
+						 attempt_is_later(attempt, success);
 			else if (xml_attr_equals(attempt, "status", "success") &&
-				 fencing_is_later(attempt, success))
+				 attempt_is_later(attempt, success))
 				success = attempt;
-			if (fencing_is_later(attempt, last))
+			if (attempt_is_later(attempt, last))
 				last = attempt;
 		}
 	return last;
@@ -68,7 +68,7 @@ struct fencing_log {
 	size_t count;
 };
 
-static void fencing_log_error(struct fencing_log *log, const struct event *error)
+static void fencing_log_add_error(struct fencing_log *log, const struct event *error)
 {
 	struct event merged = *error;
 	size_t i = 0;
@@ -95,7 +95,7 @@ static long long fencing_log_start_time(const struct events *events, const char 
 	for (size_t i = events->count; i-- && events->items[i].at > since;) {
 		const struct event *event = &events->items[i];
 
-		if (event->kind != EVENT_FENCE_FAILED || event_found_no_device(event) ||
+		if (event->kind != EVENT_FENCE_FAILED || event_lacks_fence_device(event) ||
 		    strcmp(event->subject, node) != 0)
 			continue;
 		if (!last)
@@ -119,11 +119,11 @@ static void fencing_log_read(struct fencing_log *log, const struct events *event
 		else if (event->kind == EVENT_FENCE_FAILED)
 			log->result = event->detail;
 		else if (event->kind == EVENT_FENCE_DEVICE_ERROR)
-			fencing_log_error(log, event);
+			fencing_log_add_error(log, event);
 	}
 }
 
-static json_t *fencing_failure(const struct cluster_state *state, const struct events *events,
+static json_t *failure_to_json(const struct cluster_state *state, const struct events *events,
 			       const xmlNode *last, int attempts)
 {
 	const char *node = xml_attr(last, "target");
@@ -131,16 +131,16 @@ static json_t *fencing_failure(const struct cluster_state *state, const struct e
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
 
-	if (!fencing_is_unfencing(last))
+	if (!attempt_is_unfencing(last))
 		fencing_log_read(&log, events, node,
 				 fencing_log_start_time(events, node,
 							fencing_completion_time(last) -
 								FENCING_ERROR_AGE_MAX_MS));
 	for (const struct event *error = log.errors; error < log.errors + log.count; error++)
 		json_append(errors, json_pack("{s:o, s:o, s:o}", "device",
-					      json_sanitized_string(event_device(error)), "node",
-					      json_sanitized_string(error->source.node), "error",
-					      json_sanitized_string(error->detail)));
+					      json_sanitized_string(event_fence_device(error)),
+					      "node", json_sanitized_string(error->source.node),
+					      "error", json_sanitized_string(error->detail)));
 	state_unescape(xml_attr(last, "exit-reason"), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
 	if (log.result && strncasecmp(log.result, "error", strlen("error")) != 0 &&
@@ -153,8 +153,8 @@ static json_t *fencing_failure(const struct cluster_state *state, const struct e
 			 xml_get_or(last, "completed", "an unknown time"), "reason",
 			 reason.length ? json_sanitized_string(reason.data) : NULL, "errors",
 			 errors, "blocking",
-			 !fencing_is_unfencing(last) &&
-				 state_flag(state_node(state, node), "unclean"));
+			 !attempt_is_unfencing(last) &&
+				 xml_is_true(state_node(state, node), "unclean"));
 }
 
 json_t *fencing_failures(const struct cluster_state *state, const struct events *events)
@@ -166,9 +166,9 @@ json_t *fencing_failures(const struct cluster_state *state, const struct events 
 
 		if (xml_attr_equals(attempt, "status", "failed") &&
 		    !fencing_find_failure(list, xml_attr(attempt, "target"),
-					  fencing_is_unfencing(attempt)) &&
+					  attempt_is_unfencing(attempt)) &&
 		    fencing_last_attempt(attempt, &attempts) == attempt)
-			json_append(list, fencing_failure(state, events, attempt, attempts));
+			json_append(list, failure_to_json(state, events, attempt, attempts));
 	}
 	return list;
 }

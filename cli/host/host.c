@@ -28,7 +28,7 @@
 #include "net/addr.h"
 #include "net/netlink.h"
 
-#define LINK_STATE_SIZE_MAX (1U << 20)
+#define NETWORKD_LINK_FILE_MAX (1U << 20)
 #define NETWORK_FILE_KEY "\nNETWORK_FILE="
 
 #define UPGRADE_INFO_SIZE_MAX 256
@@ -82,8 +82,8 @@ static void systemd_read_services(const struct deadline *deadline, struct record
 }
 
 /* Reads a setting from a file below /etc/systemd and its drop-ins, as the daemon would at its next start. */
-static bool systemd_setting(const char *file, const char *key, const struct deadline *deadline,
-			    char value[UNIT_FILE_VALUE_MAX])
+static bool systemd_read_setting(const char *file, const char *key, const struct deadline *deadline,
+				 char value[UNIT_FILE_VALUE_MAX])
 {
 	const char *const argv[] = {"/usr/bin/systemd-analyze", "cat-config", file, NULL};
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -101,7 +101,7 @@ static void systemd_read_link(const struct if_nameindex *link, const struct addr
 	char path[320], keep[UNIT_FILE_VALUE_MAX], text[INET_TEXT_MAX], *file;
 
 	(void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->if_index);
-	if (file_read(path, LINK_STATE_SIZE_MAX, &state) ||
+	if (file_read(path, NETWORKD_LINK_FILE_MAX, &state) ||
 	    strstr(state.data, "\nADMIN_STATE=unmanaged\n") ||
 	    !(file = strstr(state.data, NETWORK_FILE_KEY)))
 		return;
@@ -110,7 +110,7 @@ static void systemd_read_link(const struct if_nameindex *link, const struct addr
 	if (!file++)
 		return;
 	(void)snprintf(path, sizeof(path), "systemd/network/%s", file);
-	if (!systemd_setting(path, "KeepConfiguration", deadline, keep) ||
+	if (!systemd_read_setting(path, "KeepConfiguration", deadline, keep) ||
 	    !strcmp(keep, "static") || unit_file_bool_equals(keep, true))
 		return;
 	for (size_t i = 0; i < addresses->count; i++) {
@@ -141,8 +141,8 @@ static void systemd_read_networkd(const struct deadline *deadline, struct record
 		systemd_read_link(link, &addresses, deadline, facts);
 	if (links)
 		if_freenameindex(links);
-	if (systemd_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules", deadline,
-			    value) &&
+	if (systemd_read_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules",
+				 deadline, value) &&
 	    !unit_file_bool_equals(value, false))
 		fact_set(facts, "networkd-rules", "", "drops");
 }
@@ -161,7 +161,7 @@ static void systemd_read_needrestart(const struct deadline *deadline, struct rec
 }
 
 /* Returns the version number at the start of the text, which is truncated in place. */
-static const char *database_version(char *text)
+static const char *extract_version(char *text)
 {
 	if (*text)
 		text[strspn(text, "0123456789.")] = '\0';
@@ -195,9 +195,8 @@ static void database_read_versions(const struct cib *cib, const struct cib_resou
 	version = strstr(output.data, "Ver ");
 	if (!version || !strstr(version, "MariaDB"))
 		return;
-	fact_set(facts, "data-version.", database->id, database_version(info.data));
-	fact_set(facts, "server-version.", database->id,
-		 database_version(version + strlen("Ver ")));
+	fact_set(facts, "data-version.", database->id, extract_version(info.data));
+	fact_set(facts, "server-version.", database->id, extract_version(version + strlen("Ver ")));
 }
 
 /* Sets the parameters that locate the server's files in the environment, or with NULL removes them. */
@@ -216,8 +215,8 @@ static void export_mysql_parameters(const struct cib *cib, const struct cib_reso
 }
 
 /* Asks the agent's own code whether it could install a full copy on this host. */
-static void read_full_copy_error(const struct cib *cib, const struct cib_resource *database,
-				 const struct deadline *deadline, struct record *facts)
+static void probe_mysql_resync(const struct cib *cib, const struct cib_resource *database,
+			       const struct deadline *deadline, struct record *facts)
 {
 	const char *resync = cib_parameter(cib, database, "resync");
 	char program[DAEMON_PROGRAM_PATH_MAX], *text;
@@ -252,7 +251,7 @@ const char *const secret_file_parameters[] = {
 	NULL,
 };
 
-static void host_read_file(const char *path, struct record *facts)
+static void stat_secret_file(const char *path, struct record *facts)
 {
 	char name[32], value[512];
 	const char *other;
@@ -274,14 +273,14 @@ static void host_read_file(const char *path, struct record *facts)
 	fact_set(facts, name, "", value);
 }
 
-static void host_read_files(const struct cib *cib, struct record *facts)
+static void stat_secret_files(const struct cib *cib, struct record *facts)
 {
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		for (size_t j = 0; secret_file_parameters[j]; j++) {
 			const char *path = cib_parameter(cib, primitive, secret_file_parameters[j]);
 
 			if (path && *path == '/')
-				host_read_file(path, facts);
+				stat_secret_file(path, facts);
 		}
 }
 
@@ -333,7 +332,7 @@ static bool host_shares_namespace(pid_t pid)
 }
 
 /* Records a cluster daemon or database server whose executable was deleted or replaced. Returns 0. */
-static int host_read_process(pid_t pid, void *facts)
+static int record_replaced_daemon(pid_t pid, void *facts)
 {
 	static const char deleted[] = " (deleted)";
 	static const char *const prefixes[] = {"quorate-",  "ipvs-prober", "corosync",
@@ -362,7 +361,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	char text[24];
 
 	fact_set(facts, "name", "", node);
-	host_read_files(cib, facts);
+	stat_secret_files(cib, facts);
 	fact_set(facts, "module.", "ip_vs", host_has_module("ip_vs") ? "there" : "missing");
 	host_read_sysctl("net.ipv4.ip_forward", facts);
 	host_read_sysctl("net.ipv6.conf.all.forwarding", facts);
@@ -370,7 +369,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++)
 		fact_set(facts, "program.", programs[i],
 			 access(programs[i], X_OK) ? "missing" : "there");
-	(void)proc_each(host_read_process, facts);
+	(void)proc_each(record_replaced_daemon, facts);
 	if (systemd_scope_available()) {
 		systemd_read_services(&deadline, facts);
 		systemd_read_networkd(&deadline, facts);
@@ -380,7 +379,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 		if (!cib_has_agent(primitive, "ocf:quorate:mysql"))
 			continue;
 		database_read_versions(cib, primitive, &deadline, facts);
-		read_full_copy_error(cib, primitive, &deadline, facts);
+		probe_mysql_resync(cib, primitive, &deadline, facts);
 	}
 	fact_set(facts, "clock", "", num_text(clock_ms(CLOCK_REALTIME), text));
 	fact_set(facts, "synchronised", "", adjtimex(&state) == TIME_ERROR ? "no" : "yes");

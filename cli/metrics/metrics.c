@@ -89,7 +89,7 @@ static void metrics_collect_cluster(struct metrics *m)
  * Counts the files in the rsync resource's conflict store. The daemon's status is not used, because
  * the administrator may empty the store without the daemon's knowledge.
  */
-static void metrics_collect_conflicts(struct metrics *m, const char *resource)
+static void metrics_count_rsync_conflicts(struct metrics *m, const char *resource)
 {
 	const struct deadline deadline = deadline_in(COLLECT_TIMEOUT_MS);
 	char program[COMMAND_PATH_MAX];
@@ -123,14 +123,14 @@ static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, c
 	if (!r)
 		samples_add_daemon(m->out, agent, resource, status);
 	if (agent == DAEMON_RSYNC)
-		metrics_collect_conflicts(m, resource);
+		metrics_count_rsync_conflicts(m, resource);
 }
 
 /* Queries the daemons that exist, and those that should exist according to Pacemaker. */
 static void metrics_collect_agent(struct metrics *m, enum daemon_agent agent)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
-	const int r = daemon_status_list(agent, &daemons);
+	const int r = daemon_list_local(agent, &daemons);
 
 	if (r)
 		metrics_add_source_up(m, daemon_agent_type(agent), "", r, &FAULT_INIT);

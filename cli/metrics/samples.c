@@ -55,7 +55,7 @@ void exposition_print(json_t *exposition, struct buf *text)
 }
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
-struct samples {
+struct daemon_sampler {
 	json_t *out;
 	enum daemon_agent agent;
 	const char *resource;
@@ -67,7 +67,7 @@ static void add_instance_samples(json_t *out, const struct cluster_state *state,
 				 const struct state_instance *instance, const char *node)
 {
 	const char *const *labels = LABELS("resource", instance->id, "node", node);
-	const bool present = state_node_is_present(state, node);
+	const bool present = state_node_is_online(state, node);
 	char degraded[300];
 
 	(void)LINE_JOIN(degraded, state_resource(state, instance->id)->id, "-degraded");
@@ -140,14 +140,15 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 	}
 }
 
-static void samples_add(const struct samples *s, const char *name, double value, const char *help)
+static void samples_add(const struct daemon_sampler *s, const char *name, double value,
+			const char *help)
 {
 	exposition_add(s->out, name, LABELS("resource", s->resource), value, help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
-static void samples_add_from_json(const struct samples *s, const char *name, const json_t *object,
-				  const char *key, const char *help)
+static void samples_add_from_json(const struct daemon_sampler *s, const char *name,
+				  const json_t *object, const char *key, const char *help)
 {
 	const json_t *value = json_object_get(object, key);
 
@@ -156,18 +157,18 @@ static void samples_add_from_json(const struct samples *s, const char *name, con
 }
 
 /* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
-static bool samples_primary_is_stale(const struct samples *s)
+static bool samples_primary_is_stale(const struct daemon_sampler *s)
 {
 	return json_get_bool(daemon_status_primary(s->agent, s->status), "stale");
 }
 
-static bool node_is_in_sync(const struct samples *s, const json_t *node)
+static bool node_is_in_sync(const struct daemon_sampler *s, const json_t *node)
 {
 	return !samples_primary_is_stale(s) &&
 	       !daemon_status_replica_problem(s->agent, s->status, node);
 }
 
-static double samples_count_in_sync(const struct samples *s)
+static double samples_count_in_sync(const struct daemon_sampler *s)
 {
 	size_t count = 0;
 
@@ -176,7 +177,7 @@ static double samples_count_in_sync(const struct samples *s)
 	return (double)count;
 }
 
-static void add_mysql_server_samples(const struct samples *s, const json_t *local)
+static void add_mysql_server_samples(const struct daemon_sampler *s, const json_t *local)
 {
 	if (json_member_equals(local, "role", "writer")) {
 		samples_add_from_json(s, "mysql_waiting_commits", local, "waiting",
@@ -198,7 +199,7 @@ static void add_mysql_server_samples(const struct samples *s, const json_t *loca
 			      "Transactions on this server that the primary lacks.");
 }
 
-static void add_mysql_samples(const struct samples *s, const json_t *local)
+static void add_mysql_samples(const struct daemon_sampler *s, const json_t *local)
 {
 	const json_t *copy = json_object_get(s->status, "copy_progress");
 	const char *role = json_get_text(local, "role");
@@ -225,7 +226,7 @@ static void add_mysql_samples(const struct samples *s, const json_t *local)
 				      "Estimated size of the current phase of the full copy.");
 }
 
-static void add_rsync_samples(const struct samples *s, const json_t *local)
+static void add_rsync_samples(const struct daemon_sampler *s, const json_t *local)
 {
 	const json_t *pass = json_object_get(s->status, "pass");
 	const bool source = json_member_equals(s->status, "role", "source");
@@ -258,7 +259,7 @@ static void add_rsync_samples(const struct samples *s, const json_t *local)
 }
 
 /* Returns whether the server can receive new connections. */
-static bool add_ipvs_server_samples(const struct samples *s, const char *service,
+static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *service,
 				    const json_t *server)
 {
 	const json_t *connections = json_object_get(server, "connections");
@@ -270,16 +271,16 @@ static bool add_ipvs_server_samples(const struct samples *s, const char *service
 
 	exposition_add(s->out, "ipvs_server_up", labels, up,
 		       "Whether the real server passes its health checks.");
-	exposition_add(s->out, "ipvs_server_drained", labels, daemon_status_is_drained(server),
+	exposition_add(s->out, "ipvs_server_drained", labels, real_server_is_drained(server),
 		       "Whether the real server is drained or in maintenance.");
 	if (connections)
 		exposition_add(s->out, "ipvs_server_active_connections", labels,
 			       json_get_number(connections, "active"),
 			       "Active connections of the real server.");
-	return daemon_status_is_available(server);
+	return real_server_is_available(server);
 }
 
-static void add_ipvs_samples(const struct samples *s)
+static void add_ipvs_samples(const struct daemon_sampler *s)
 {
 	JSON_EACH(service, json_object_get(s->status, "services")) {
 		const char *name = json_get_text(service, "service");
@@ -297,7 +298,7 @@ static void add_ipvs_samples(const struct samples *s)
 void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resource,
 			const json_t *status)
 {
-	const struct samples s = {out, agent, resource, status};
+	const struct daemon_sampler s = {out, agent, resource, status};
 	const json_t *local = daemon_status_node(status, json_get_text(status, "node"));
 
 	if (agent == DAEMON_MYSQL)

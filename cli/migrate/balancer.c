@@ -36,11 +36,11 @@ struct plan_resource *balancer_add(struct plan *plan, const char *path)
 }
 
 /* Adds the position of the line and of all lines in its block to the set. */
-static void collect_positions(const json_t *line, json_t *positions)
+static void collect_line_positions(const json_t *line, json_t *positions)
 {
 	json_add_key(positions, block_position(line));
 	JSON_EACH(inner, block_lines(line))
-		collect_positions(inner, positions);
+		collect_line_positions(inner, positions);
 }
 
 /* A file name may itself contain a colon. */
@@ -115,7 +115,7 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 
 	JSON_EACH(line, lines) {
 		if (block_lines(line) && !is_balancer_block(line))
-			collect_positions(line, foreign);
+			collect_line_positions(line, foreign);
 		blocks = blocks || block_lines(line);
 		owned = owned || is_balancer_block(line);
 	}
@@ -199,7 +199,7 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 			own->name, first->name);
 }
 
-static void balancer_add_host(const char *word, json_t *hosts)
+static void add_host_address(const char *word, json_t *hosts)
 {
 	char text[INET_TEXT_MAX];
 	struct inet address;
@@ -209,16 +209,16 @@ static void balancer_add_host(const char *word, json_t *hosts)
 }
 
 /* Adds the addresses that keepalived.conf attributes to a host to the set. */
-static void balancer_add_named_hosts(const json_t *lines, json_t *hosts)
+static void add_configured_host_addresses(const json_t *lines, json_t *hosts)
 {
 	JSON_EACH(line, lines) {
 		if (block_keyword_is(line, "vrrp_instance"))
-			balancer_add_named_hosts(block_lines(line), hosts);
+			add_configured_host_addresses(block_lines(line), hosts);
 		if (block_keyword_is(line, "unicast_src_ip mcast_src_ip"))
-			balancer_add_host(block_word(line, 1), hosts);
+			add_host_address(block_word(line, 1), hosts);
 		if (block_keyword_is(line, "unicast_peer static_ipaddress"))
 			JSON_EACH(inner, block_lines(line))
-				balancer_add_host(block_word(inner, 0), hosts);
+				add_host_address(block_word(inner, 0), hosts);
 	}
 }
 
@@ -234,7 +234,7 @@ static bool is_primary_address(const struct addr_list *list, size_t i)
 }
 
 /* Adds this host's primary addresses, and those on lo, to the set. Any other may be an active virtual IP. */
-static void balancer_add_local_hosts(json_t *hosts)
+static void add_local_host_addresses(json_t *hosts)
 {
 	const struct deadline deadline = deadline_in(NETLINK_TIMEOUT_MS);
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
@@ -246,23 +246,24 @@ static void balancer_add_local_hosts(json_t *hosts)
 		return;
 	for (size_t i = 0; i < list.count; i++)
 		if (list.items[i].index == LOOPBACK_INDEX || is_primary_address(&list, i))
-			balancer_add_host(inet_text(&list.items[i].inet, text), hosts);
+			add_host_address(inet_text(&list.items[i].inet, text), hosts);
 }
 
 /* Maps each address of the resource to its top resource, unless an earlier resource manages it. */
 static void index_address_owners(const struct plan_resource *resource, json_t *owners)
 {
-	AUTO_INET_LIST struct inet_list list = plan_addresses(resource);
+	AUTO_INET_LIST struct inet_list list = plan_vip_addresses(resource);
 	char text[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < list.count; i++)
 		if (!json_object_get(owners, inet_host_text(&list.items[i], text)))
-			json_object_set_new(owners, text, json_string(plan_top_id(resource)));
+			json_object_set_new(owners, text,
+					    json_string(plan_top_resource_id(resource)));
 }
 
 /* Adds one resource for the service addresses that neither another resource nor a host holds. */
-static void balancer_add_addresses(struct plan *plan, const struct plan_service *first,
-				   const json_t *hosts, json_t *owners)
+static void add_vip_for_services(struct plan *plan, const struct plan_service *first,
+				 const json_t *hosts, json_t *owners)
 {
 	AUTO_BUF struct buf addresses = BUF_INIT;
 	const char *balancer = first->balancer;
@@ -300,7 +301,7 @@ static void balancer_add_addresses(struct plan *plan, const struct plan_service 
 /* Returns whether one of the resource's addresses is on the subnet of one of the servers. */
 static bool is_nat_gateway(const struct plan_resource *resource, json_t *servers)
 {
-	AUTO_INET_LIST struct inet_list list = plan_addresses(resource);
+	AUTO_INET_LIST struct inet_list list = plan_vip_addresses(resource);
 	struct inet server;
 
 	for (void *at = json_object_iter(servers); at; at = json_object_iter_next(servers, at)) {
@@ -314,7 +315,7 @@ static bool is_nat_gateway(const struct plan_resource *resource, json_t *servers
 	return false;
 }
 
-static bool follows_balancer(const struct plan *plan, const char *rsc)
+static bool runs_with_balancer(const struct plan *plan, const char *rsc)
 {
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
@@ -328,13 +329,13 @@ static bool follows_balancer(const struct plan *plan, const char *rsc)
 static void colocate_nat_gateways(struct plan *plan, const char *balancer, json_t *servers)
 {
 	for (size_t i = 0; i < plan->resource_count; i++) {
-		const char *rsc = plan_top_id(&plan->resources[i]);
+		const char *rsc = plan_top_resource_id(&plan->resources[i]);
 
-		if (!follows_balancer(plan, rsc) && is_nat_gateway(&plan->resources[i], servers))
+		if (!runs_with_balancer(plan, rsc) && is_nat_gateway(&plan->resources[i], servers))
 			colocate_with_balancer(plan, rsc, balancer);
 	}
 	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (!follows_balancer(plan, plan->top_resources[i].id))
+		if (!runs_with_balancer(plan, plan->top_resources[i].id))
 			plan_warn(
 				plan, plan->top_resources[i].position,
 				"%s may run on another node than the load balancer; if it is the gateway of NAT real servers, colocate it with the promoted instance of %s-clone",
@@ -346,7 +347,7 @@ void balancer_scale_scores(struct plan *plan, size_t first)
 	for (size_t i = 0; i < plan->top_resource_count; i++) {
 		const char *rsc = plan->top_resources[i].id;
 
-		if (!follows_balancer(plan, rsc))
+		if (!runs_with_balancer(plan, rsc))
 			continue;
 		for (size_t n = first; n < plan->constraint_count; n++)
 			if (!strcmp(plan->constraints[n].rsc, rsc))
@@ -354,7 +355,7 @@ void balancer_scale_scores(struct plan *plan, size_t first)
 	}
 }
 
-void balancer_finish(struct plan *plan)
+void balancer_colocate_addresses(struct plan *plan)
 {
 	AUTO_JSON json_t *hosts = json_object(), *owners = json_object();
 
@@ -362,12 +363,12 @@ void balancer_finish(struct plan *plan)
 		return;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		index_address_owners(&plan->resources[i], owners);
-	balancer_add_local_hosts(hosts);
+	add_local_host_addresses(hosts);
 	JSON_EACH(file, plan->files)
-		balancer_add_named_hosts(json_object_get(file, "blocks"), hosts);
+		add_configured_host_addresses(json_object_get(file, "blocks"), hosts);
 	for (size_t i = 0; i < plan->service_count; i++)
 		if (!i || strcmp(plan->services[i].balancer, plan->services[i - 1].balancer))
-			balancer_add_addresses(plan, &plan->services[i], hosts, owners);
+			add_vip_for_services(plan, &plan->services[i], hosts, owners);
 	for (size_t i = 0; i < plan->service_count; i++) {
 		const struct plan_service *service = &plan->services[i];
 		const char *rsc = json_get_string(owners, service->address ?: "");

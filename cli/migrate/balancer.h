@@ -26,7 +26,7 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
  * Colocates the addresses with their balancer, and adds a vip resource for service addresses that
  * no resource holds. Call it after the last file.
  */
-void balancer_finish(struct plan *plan);
+void balancer_colocate_addresses(struct plan *plan);
 
 /* Returns whether ocf:quorate:ipvs reads this top-level block of keepalived.conf. */
 bool is_balancer_block(const json_t *line);

@@ -15,21 +15,21 @@
 #include "cli/text.h"
 #include "text/json.h"
 
-#define DEFAULT_PRIORITY 100
+#define DEFAULT_VRRP_PRIORITY 100
 #define BLOCK_DEPTH_MAX 16 /* deeper blocks are flattened into their parent */
 
 /* json_sanitized_string() is used only for invalid UTF-8, because it also trims trailing spaces. */
-static json_t *block_text(const char *text)
+static json_t *json_from_text(const char *text)
 {
 	return json_string(text) ?: check_allocation(json_sanitized_string(text));
 }
 
-static json_t *block_words(const char *const *words)
+static json_t *json_from_words(const char *const *words)
 {
 	json_t *list = json_array();
 
 	for (; *words; words++)
-		json_array_append_new(list, block_text(*words));
+		json_array_append_new(list, json_from_text(*words));
 	return list;
 }
 
@@ -48,9 +48,10 @@ json_t *block_build_tree(struct lb_config *pool, const struct ka_lines *lines)
 			depth -= depth != 0;
 			continue;
 		}
-		json = json_pack("{s:o, s:o, s:o}", "place", block_text(position), "words",
-				 block_words(line->words), "arguments",
-				 block_words(check_allocation(ka_split_quoted(pool, line->text))));
+		json = json_pack(
+			"{s:o, s:o, s:o}", "place", json_from_text(position), "words",
+			json_from_words(line->words), "arguments",
+			json_from_words(check_allocation(ka_split_quoted(pool, line->text))));
 		json_array_append_new(blocks[MIN(depth, BLOCK_DEPTH_MAX - 1)], json);
 		if (line->opens_block && ++depth < BLOCK_DEPTH_MAX) {
 			blocks[depth] = json_array();
@@ -116,9 +117,9 @@ const json_t *block_global_setting(const json_t *lines, const char *keyword)
 	return found;
 }
 
-int block_priority(const json_t *instance)
+int block_vrrp_priority(const json_t *instance)
 {
-	long long priority = DEFAULT_PRIORITY;
+	long long priority = DEFAULT_VRRP_PRIORITY;
 
 	(void)num_parse(block_value(instance, "priority"), 1, 255, &priority);
 	return (int)priority;
@@ -223,7 +224,7 @@ void report_invalid_value(struct plan *plan, const json_t *line)
 		    block_word(line, 1));
 }
 
-bool line_is_handled(const json_t *line)
+bool line_is_marked(const json_t *line)
 {
 	return get_mark(line) != MARK_NONE;
 }
@@ -237,7 +238,7 @@ void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *orig
 			    block_position(original));
 }
 
-json_t *collect_lines(const json_t *parent, const char *keyword)
+json_t *collect_block_lines(const json_t *parent, const char *keyword)
 {
 	json_t *all = json_array();
 

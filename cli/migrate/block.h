@@ -51,7 +51,7 @@ const char *block_option(const json_t *line, const char *word);
 bool block_has_flag(const json_t *line, const char *flag);
 
 /* Returns the priority of a vrrp_instance, or keepalived's default if it is missing or invalid. */
-int block_priority(const json_t *instance);
+int block_vrrp_priority(const json_t *instance);
 
 /* Marks a line as carried over. The lines in its block need their own marks. Accepts NULL. */
 void mark_converted(const json_t *line);
@@ -66,7 +66,7 @@ void report_line(struct plan *plan, const json_t *line, const char *format, ...)
 void report_invalid_value(struct plan *plan, const json_t *line);
 
 /* Returns whether the line has been marked or reported. */
-bool line_is_handled(const json_t *line);
+bool line_is_marked(const json_t *line);
 
 /*
  * Gives `line` the same outcome as `original`, an identical line in another node's file: it is
@@ -78,7 +78,7 @@ void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *orig
  * Returns a new array of the lines in all blocks with that keyword, which keepalived concatenates, and
  * marks the opening lines.
  */
-json_t *collect_lines(const json_t *parent, const char *keyword);
+json_t *collect_block_lines(const json_t *parent, const char *keyword);
 
 /* Reports every line that is neither marked nor reported. Prints only keywords, never their values. */
 void report_unconverted(struct plan *plan, const json_t *lines);

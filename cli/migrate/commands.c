@@ -19,11 +19,12 @@ static void print_parameters(struct buf *text, const struct plan_resource *resou
 }
 
 /*
- * Appends the expression of a LOCATION_RULE rule and a line feed. `uname` is the attribute name "#uname",
+ * Appends the expression of a LOCATION_TRACK_RULE rule and a line feed. `uname` is the attribute name "#uname",
  * quoted as pcs or crm requires. "ne" also matches an undefined attribute, so a node is banned
  * until its check has run.
  */
-static void print_rule(struct buf *text, const struct constraint *constraint, const char *uname)
+static void print_location_rule(struct buf *text, const struct constraint *constraint,
+				const char *uname)
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
 		     !constraint->reverse);
@@ -69,17 +70,17 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 			 "pcs constraint order promote %2$s-clone then start %1$s\n",
 			 rsc, target);
 		break;
-	case ORDER_AFTER:
+	case ORDER_AFTER_CLONE:
 		buf_addf(text, "pcs constraint order start %s-clone then start %s kind=Optional\n",
 			 target, rsc);
 		break;
-	case LOCATION_RULE:
+	case LOCATION_TRACK_RULE:
 		buf_addf(text, "pcs constraint location %s rule score=", rsc);
 		if (constraint->score)
 			buf_addf(text, "%d ", constraint->score);
 		else
 			buf_adds(text, "-INFINITY ");
-		print_rule(text, constraint, "'#uname'");
+		print_location_rule(text, constraint, "'#uname'");
 		break;
 	case LOCATION_SCORE_ATTRIBUTE:
 		buf_addf(text, "pcs constraint location %s rule score-attribute=%s defined %s\n",
@@ -221,13 +222,13 @@ static void print_crm_location(const struct constraint *constraint, size_t numbe
 		buf_addf(text, "rule %s: defined %s\n", constraint->target, constraint->target);
 		return;
 	}
-	buf_adds(text, constraint->kind == LOCATION_RULE ? "rule " : "");
+	buf_adds(text, constraint->kind == LOCATION_TRACK_RULE ? "rule " : "");
 	if (constraint->score)
 		buf_addf(text, "%d: ", constraint->score);
 	else
 		buf_adds(text, "-inf: ");
-	if (constraint->kind == LOCATION_RULE)
-		print_rule(text, constraint, "#uname");
+	if (constraint->kind == LOCATION_TRACK_RULE)
+		print_location_rule(text, constraint, "#uname");
 	else
 		shell_format(text, "%s\n", constraint->target);
 }
@@ -242,7 +243,7 @@ static void print_crm_constraint(const struct constraint *constraint, size_t num
 			 "colocation %1$s-with-%2$s inf: %1$s %2$s-clone:Promoted\n"
 			 "order %2$s-before-%1$s Mandatory: %2$s-clone:promote %1$s:start\n",
 			 rsc, target);
-	else if (constraint->kind == ORDER_AFTER)
+	else if (constraint->kind == ORDER_AFTER_CLONE)
 		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
 			 rsc, target);
 	else if (constraint->kind == ORDER_NOTIFY_CLONE)
@@ -276,7 +277,7 @@ static void print_crm_commands(const struct plan *plan, const struct agent_catal
 
 /* The whole script ----------------------------------------------------------------------------- */
 
-static void print_list(struct buf *text, const char *before, json_t *set)
+static void print_quoted_keys(struct buf *text, const char *before, json_t *set)
 {
 	for (void *at = json_object_iter(set); at; at = json_object_iter_next(set, at)) {
 		buf_adds(text, before);
@@ -291,10 +292,10 @@ static void print_cluster_setup(const struct plan *plan, bool crm, struct buf *t
 	buf_adds(text, "# Create the cluster first: ");
 	if (!crm) {
 		buf_adds(text, "pcs host auth");
-		print_list(text, " ", plan->nodes);
+		print_quoted_keys(text, " ", plan->nodes);
 	}
 	buf_adds(text, crm ? "crm cluster init --name ha" : " && pcs cluster setup ha");
-	print_list(text, crm ? " --node " : " ", plan->nodes);
+	print_quoted_keys(text, crm ? " --node " : " ", plan->nodes);
 	if (plan->token)
 		buf_addf(text,
 			 crm ? "; then set `token: %d` in the totem section of corosync.conf" :
@@ -311,7 +312,7 @@ int commands_print(const struct plan *plan, const struct agent_catalog *catalog,
 	print_cluster_setup(plan, crm, text);
 	if (json_object_size(plan->units)) {
 		buf_adds(text, "# First, on every node: systemctl disable --now");
-		print_list(text, " ", plan->units);
+		print_quoted_keys(text, " ", plan->units);
 		buf_adds(text, "\n");
 	}
 	for (size_t i = 0; i < plan->resource_count; i++)

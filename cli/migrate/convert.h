@@ -31,13 +31,13 @@ void haresources_read(struct plan *plan, const char *name, const char *text);
 void ha_cf_read(struct plan *plan, const char *name, const char *text);
 
 /* Returns whether most lines list an address or a script with arguments after a node name. */
-bool haresources_matches(struct plan *plan, const char *text);
+bool looks_like_haresources(struct plan *plan, const char *text);
 
 /* Returns whether most lines start with a keyword of ha.cf. A node in haresources can be named like one. */
-bool ha_cf_matches(const char *text);
+bool looks_like_ha_cf(const char *text);
 
 /* Applies the settings of ha.cf to every group. Call it after the last file. */
-void ha_cf_finish(struct plan *plan);
+void ha_cf_apply_to_groups(struct plan *plan);
 
 /*
  * stock.c converts the stock agents in a CIB. It appends a shell script to text, unless nothing can be

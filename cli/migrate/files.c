@@ -19,7 +19,7 @@
 
 /* Limits for one file. A load balancer's blocks do not count, because its parser has its own limits. */
 #define BLOCK_LINES_MAX 2000 /* top-level lines, and lines within one top-level block */
-#define FILES_LINES_MAX 50000
+#define FILE_LINES_MAX 50000
 
 static bool is_number(const char *word)
 {
@@ -132,8 +132,7 @@ static int check_size_limits(const struct input_file *input, const json_t *lines
 			return reject_too_large(input, BLOCK_LINES_MAX, "lines in one block",
 						fault);
 	}
-	return total > FILES_LINES_MAX ? reject_too_large(input, FILES_LINES_MAX, "lines", fault) :
-					 0;
+	return total > FILE_LINES_MAX ? reject_too_large(input, FILE_LINES_MAX, "lines", fault) : 0;
 }
 
 static int files_read_balancer(struct plan *plan, const struct input_file *input,
@@ -185,11 +184,11 @@ int files_read(struct plan *plan, const struct input_file *input, struct fault *
 			input->name);
 		return plan->error;
 	}
-	if (!ha_cf_matches(input->text) && is_balancer_config(input->text))
+	if (!looks_like_ha_cf(input->text) && is_balancer_config(input->text))
 		return files_read_balancer(plan, input, fault);
-	if (ha_cf_matches(input->text) || strstr(basename(input->name), "ha.cf"))
+	if (looks_like_ha_cf(input->text) || strstr(basename(input->name), "ha.cf"))
 		reader = ha_cf_read;
-	else if (haresources_matches(plan, input->text) ||
+	else if (looks_like_haresources(plan, input->text) ||
 		 strstr(basename(input->name), "haresources"))
 		reader = haresources_read;
 	else
@@ -210,9 +209,9 @@ void files_finish_plan(struct plan *plan)
 	const size_t first_vrrp_constraint = plan->constraint_count;
 
 	vrrp_convert(plan);
-	balancer_finish(plan);
+	balancer_colocate_addresses(plan);
 	balancer_scale_scores(plan, first_vrrp_constraint);
-	ha_cf_finish(plan);
+	ha_cf_apply_to_groups(plan);
 	/* In keepalived a priority difference of 1 moves an address; stickiness would prevent that. */
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].score)
@@ -225,6 +224,6 @@ void files_finish_plan(struct plan *plan)
 		}
 	JSON_EACH(file, plan->files)
 		report_unconverted(plan, json_object_get(file, "blocks"));
-	plan_check_addresses(plan);
+	plan_report_duplicate_ips(plan);
 	plan_sort_messages(plan);
 }

@@ -101,11 +101,11 @@ static void convert_respawn(const struct ha_line *line)
 			  "respawn is not carried over: create a resource for %s", program);
 }
 
-static const struct ha_key {
+static const struct ha_keyword {
 	const char *names; /* separated by spaces */
 	void (*convert)(const struct ha_line *line);
 	const char *reason;
-} ha_keys[] = {
+} ha_keywords[] = {
 	{"node", convert_node, NULL},
 	{"deadtime", convert_deadtime, NULL},
 	{"auto_failback", convert_failback, NULL},
@@ -124,21 +124,23 @@ static const struct ha_key {
 	 "it only affects Heartbeat's processes"},
 };
 
-static const struct ha_key *ha_key(const char *name)
+static const struct ha_keyword *find_ha_keyword(const char *name)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(ha_keys); i++)
-		if (word_is_in(name, ha_keys[i].names))
-			return &ha_keys[i];
+	for (size_t i = 0; i < ARRAY_SIZE(ha_keywords); i++)
+		if (word_is_in(name, ha_keywords[i].names))
+			return &ha_keywords[i];
 	return NULL;
 }
 
-bool ha_cf_matches(const char *text)
+bool looks_like_ha_cf(const char *text)
 {
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
 	int score = 0;
 
 	while (text_lines_next(&lines))
-		score += ha_key(lines.words[0]) && !strstr(lines.words[1] ?: "", "::") ? 1 : -1;
+		score += find_ha_keyword(lines.words[0]) && !strstr(lines.words[1] ?: "", "::") ?
+				 1 :
+				 -1;
 	return score > 0;
 }
 
@@ -148,11 +150,11 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 
 	while (text_lines_next(&lines)) {
 		const char *position = plan_sprintf(plan, "%s:%d", name, lines.number);
-		const struct ha_key *key = ha_key(lines.words[0]);
+		const struct ha_keyword *key = find_ha_keyword(lines.words[0]);
 		const struct ha_line line = {plan, position, &lines, lines.words[1] ?: ""};
 
 		/*
-		 * "include" is not in ha_keys, because that table also serves to recognize ha.cf,
+		 * "include" is not in ha_keywords, because that table also serves to recognize ha.cf,
 		 * and keepalived.conf has the same keyword.
 		 */
 		if (!strcmp(lines.words[0], "include"))
@@ -168,7 +170,7 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 	}
 }
 
-void ha_cf_finish(struct plan *plan)
+void ha_cf_apply_to_groups(struct plan *plan)
 {
 	struct plan_resource *ping;
 
@@ -195,7 +197,7 @@ void ha_cf_finish(struct plan *plan)
 #define HA_CONFIG_DIRECTORY "/etc/ha.d"
 
 /* A word of the line: "Filesystem::/dev/drbd0::/data::ext3". */
-struct resource {
+struct haresource {
 	struct plan *plan;
 	const char *position;
 	const char *group;
@@ -203,7 +205,7 @@ struct resource {
 };
 
 /* The agents that replace Heartbeat's scripts, with their parameters in argument order. */
-static const struct script {
+static const struct ha_script {
 	const char *names, *agent; /* names are separated by spaces */
 	const char *parameters[RESOURCE_ARGUMENTS_MAX];
 } scripts[] = {
@@ -226,14 +228,14 @@ static const struct script {
 	{"Xinetd", "ocf:heartbeat:Xinetd", {"service"}},
 };
 
-static void resource_skip(const struct resource *resource, const char *reason)
+static void haresource_report_skipped(const struct haresource *resource, const char *reason)
 {
 	plan_warn(resource->plan, resource->position, "%s is not carried over: %s", resource->name,
 		  reason);
 }
 
-static struct plan_resource *resource_add(const struct resource *resource, const char *name,
-					  const char *agent)
+static struct plan_resource *haresource_add_to_plan(const struct haresource *resource,
+						    const char *name, const char *agent)
 {
 	struct plan_resource *added = plan_add_resource(
 		resource->plan, plan_unique_id(resource->plan, "%s", name), agent);
@@ -243,7 +245,7 @@ static struct plan_resource *resource_add(const struct resource *resource, const
 }
 
 /* "10.0.0.1/24/eth0:0/10.0.0.255": only the address is required. */
-static void convert_address(const struct resource *resource, char *text)
+static void convert_address(const struct haresource *resource, char *text)
 {
 	struct plan *plan = resource->plan;
 	char *address = strsep(&text, "/"), *part;
@@ -267,7 +269,7 @@ static void convert_address(const struct resource *resource, char *text)
 		else
 			interface = part;
 	}
-	vip = resource_add(resource, "ip", "ocf:quorate:vip");
+	vip = haresource_add_to_plan(resource, "ip", "ocf:quorate:vip");
 	plan_set_parameter(plan, vip, "ip", plan_sprintf(plan, "%s%s", address, length ?: ""));
 	plan_set_parameter(plan, vip, "nic", interface);
 	plan_set_parameter(plan, vip, "broadcast", broadcast);
@@ -292,16 +294,17 @@ static const char *find_or_add_drbd(struct plan *plan, const char *name)
 }
 
 /* The DRBD clone runs on both nodes; the group runs where it is promoted. */
-static void convert_drbddisk(const struct resource *resource)
+static void convert_drbddisk(const struct haresource *resource)
 {
 	if (resource->arguments[0])
 		plan_constrain(resource->plan, resource->group, COLOCATE_WITH_PROMOTED,
 			       find_or_add_drbd(resource->plan, resource->arguments[0]), 0);
 	else
-		resource_skip(resource, "ocf:linbit:drbd requires the DRBD resource name");
+		haresource_report_skipped(resource,
+					  "ocf:linbit:drbd requires the DRBD resource name");
 }
 
-static void convert_ldirectord(const struct resource *resource)
+static void convert_ldirectord(const struct haresource *resource)
 {
 	struct plan *plan = resource->plan;
 	const char *file = resource->arguments[0] ?: "ldirectord.cf";
@@ -322,18 +325,18 @@ static bool is_valid_name(const char *word)
 }
 
 /* Adds the script's OCF agent, or else the systemd unit that replaces an init script. */
-static void convert_script(const struct resource *resource)
+static void convert_script(const struct haresource *resource)
 {
 	struct plan *plan = resource->plan;
-	const struct script *script = NULL;
+	const struct ha_script *script = NULL;
 	struct plan_resource *added;
 
 	for (size_t i = 0; i < ARRAY_SIZE(scripts); i++)
 		if (word_is_in(resource->name, scripts[i].names))
 			script = &scripts[i];
-	added = resource_add(resource, resource->name,
-			     script ? script->agent :
-				      plan_sprintf(plan, "systemd:%s", resource->name));
+	added = haresource_add_to_plan(resource, resource->name,
+				       script ? script->agent :
+						plan_sprintf(plan, "systemd:%s", resource->name));
 	for (size_t i = 0; i < RESOURCE_ARGUMENTS_MAX && resource->arguments[i]; i++)
 		if (script && script->parameters[i])
 			plan_set_parameter(plan, added, script->parameters[i],
@@ -358,7 +361,7 @@ static bool resource_is_address(struct plan *plan, const char *word)
 }
 
 /* Arguments follow double colons, which also occur in IPv6 addresses. */
-static void resource_read(struct resource *resource, char *word)
+static void haresource_convert(struct haresource *resource, char *word)
 {
 	char *at = strstr(word, "::");
 
@@ -383,22 +386,23 @@ static void resource_read(struct resource *resource, char *word)
 		plan_warn(resource->plan, resource->position,
 			  "%s: the arguments from %s on are not carried over", word, at + 2);
 	if (!is_valid_name(word))
-		resource_skip(resource, "invalid script name");
+		haresource_report_skipped(resource, "invalid script name");
 	else if (word_is_in(word, "drbddisk datadisk"))
 		convert_drbddisk(resource);
 	else if (!strcmp(word, "ldirectord"))
 		convert_ldirectord(resource);
 	else if (!strcmp(word, "LVSSyncDaemonSwap"))
-		resource_skip(
+		haresource_report_skipped(
 			resource,
 			"set sync_interface on ocf:quorate:ipvs to keep connections across a failover");
 	else if (!strcmp(word, "SendArp"))
-		resource_skip(resource, "ocf:quorate:vip sends its own announcements");
+		haresource_report_skipped(resource, "ocf:quorate:vip sends its own announcements");
 	else
 		convert_script(resource);
 }
 
-static void group_read(struct plan *plan, const char *position, char **words, size_t count)
+static void convert_haresources_line(struct plan *plan, const char *position, char **words,
+				     size_t count)
 {
 	const size_t constraints = plan->constraint_count, first = plan->resource_count;
 	bool empty = true;
@@ -414,8 +418,8 @@ static void group_read(struct plan *plan, const char *position, char **words, si
 		plan_warn(plan, position, "only the first %d words of this line are carried over",
 			  TEXT_WORDS_MAX);
 	while (*++words)
-		resource_read(
-			&(struct resource){.plan = plan, .position = position, .group = group},
+		haresource_convert(
+			&(struct haresource){.plan = plan, .position = position, .group = group},
 			*words);
 	for (size_t i = first; i < plan->resource_count; i++)
 		empty = empty && plan->resources[i].group != group;
@@ -430,7 +434,7 @@ static void group_read(struct plan *plan, const char *position, char **words, si
 	plan_constrain(plan, group, LOCATION_PREFERS, node, PREFERRED_NODE_SCORE);
 }
 
-bool haresources_matches(struct plan *plan, const char *text)
+bool looks_like_haresources(struct plan *plan, const char *text)
 {
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
 	int score = 0;
@@ -453,6 +457,7 @@ void haresources_read(struct plan *plan, const char *name, const char *text)
 
 	while (text_lines_next(&lines))
 		if (!line_is_repeated(plan, lines.words))
-			group_read(plan, plan_sprintf(plan, "%s:%d", name, lines.number),
-				   lines.words, lines.count);
+			convert_haresources_line(plan,
+						 plan_sprintf(plan, "%s:%d", name, lines.number),
+						 lines.words, lines.count);
 }

@@ -152,12 +152,12 @@ bool plan_same_resource(const struct plan_resource *resource, const struct plan_
 	return true;
 }
 
-const char *plan_top_id(const struct plan_resource *resource)
+const char *plan_top_resource_id(const struct plan_resource *resource)
 {
 	return resource->group ? resource->group : resource->id;
 }
 
-struct inet_list plan_addresses(const struct plan_resource *resource)
+struct inet_list plan_vip_addresses(const struct plan_resource *resource)
 {
 	struct inet_list list = INET_LIST_INIT;
 	const char *at;
@@ -168,13 +168,13 @@ struct inet_list plan_addresses(const struct plan_resource *resource)
 	return list;
 }
 
-void plan_check_addresses(struct plan *plan)
+void plan_report_duplicate_ips(struct plan *plan)
 {
 	AUTO_JSON json_t *owners = json_object();
 
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const struct plan_resource *resource = &plan->resources[i];
-		AUTO_INET_LIST struct inet_list list = plan_addresses(resource);
+		AUTO_INET_LIST struct inet_list list = plan_vip_addresses(resource);
 		const char *nic = "";
 
 		for (size_t n = 0; n < resource->count; n++)

@@ -20,7 +20,7 @@
 #define STICKINESS_DEFAULT (-1)	     /* the cluster's default */
 #define STICKINESS_NO_FAILBACK 10000 /* above any sum of priority and weights, below a ban */
 
-enum plan_variant {
+enum plan_clone_kind {
 	PLAN_PRIMITIVE,
 	PLAN_CLONE,
 	PLAN_PROMOTABLE
@@ -29,7 +29,7 @@ enum plan_variant {
 struct plan_resource {
 	const char *id, *agent;
 	const char *group; /* or NULL */
-	enum plan_variant variant;
+	enum plan_clone_kind variant;
 	const char *options;		/* meta attributes of the clone, or NULL */
 	const char *interval, *timeout; /* monitor settings; NULL: as the agent advises */
 	bool starts_disabled;		/* must not start before its constraints exist */
@@ -50,8 +50,8 @@ struct plan_top_resource {
 /* What a constraint says about `rsc`. */
 enum constraint_kind {
 	COLOCATE_WITH_PROMOTED, /* runs where the clone `target` is promoted, and starts after that */
-	ORDER_AFTER,		/* starts after the clone `target` if both are starting */
-	LOCATION_RULE, /* requires (score 0) or prefers nodes whose attribute `target` is 1 */
+	ORDER_AFTER_CLONE,	/* starts after the clone `target` if both are starting */
+	LOCATION_TRACK_RULE, /* requires (score 0) or prefers nodes whose attribute `target` is 1 */
 	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
 	LOCATION_PREFERS,	  /* prefers the node `target` */
 	LOCATION_AVOIDS,	  /* is banned from the node `target` */
@@ -62,8 +62,8 @@ struct constraint {
 	enum constraint_kind kind;
 	const char *rsc, *target;
 	int score;
-	bool reverse;	  /* LOCATION_RULE: the attribute must be 0 */
-	const char *node; /* LOCATION_RULE: the only node that the rule applies to, or NULL */
+	bool reverse;	  /* LOCATION_TRACK_RULE: the attribute must be 0 */
+	const char *node; /* LOCATION_TRACK_RULE: the only node that the rule applies to, or NULL */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
@@ -123,9 +123,9 @@ void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const
 bool plan_same_resource(const struct plan_resource *resource, const struct plan_resource *other);
 
 /* Returns a new list with the addresses of an ocf:quorate:vip resource; empty for any other agent. */
-struct inet_list plan_addresses(const struct plan_resource *resource);
+struct inet_list plan_vip_addresses(const struct plan_resource *resource);
 
-const char *plan_top_id(const struct plan_resource *resource);
+const char *plan_top_resource_id(const struct plan_resource *resource);
 void plan_add_top_resource(struct plan *plan, const char *id, const char *name,
 			   const char *position);
 void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness); /* unless set */
@@ -138,5 +138,6 @@ bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kin
 /* These add a message, unless it is a duplicate. A non-NULL `position` becomes its prefix. */
 void plan_warn(struct plan *plan, const char *position, const char *format, ...) PRINTF_LIKE(3, 4);
 void plan_add_problem(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
-void plan_check_addresses(struct plan *plan); /* reports IP addresses that two resources manage */
-void plan_sort_messages(struct plan *plan);   /* sorts the messages by file and line */
+void plan_report_duplicate_ips(
+	struct plan *plan);		    /* reports IP addresses that two resources manage */
+void plan_sort_messages(struct plan *plan); /* sorts the messages by file and line */

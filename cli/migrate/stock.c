@@ -77,7 +77,7 @@ static xmlNode *find_or_add_child(xmlNode *parent, const char *name, const char 
 	return child;
 }
 
-static const char *unique_id(const struct agent_conversion *change, const char *suffix)
+static const char *unique_cib_id(const struct agent_conversion *change, const char *suffix)
 {
 	const char *id = plan_sprintf(change->plan, "%s-%s", change->resource->id, suffix);
 
@@ -126,9 +126,9 @@ static void set_parameter(struct agent_conversion *change, const char *name, con
 	if (!value || (current && !strcmp(current, value)))
 		return;
 	if (!set)
-		set = unique_id(change, "instance_attributes");
+		set = unique_cib_id(change, "instance_attributes");
 	id = old ? xml_get(old, "id") :
-		   unique_id(change, plan_sprintf(change->plan, "params-%s", name));
+		   unique_cib_id(change, plan_sprintf(change->plan, "params-%s", name));
 	pair = find_or_add_child(find_or_add_child(change->patch, "instance_attributes", set),
 				 "nvpair", id);
 	set_attribute(pair, "name", name);
@@ -177,7 +177,7 @@ static const char *unused_interval(const struct agent_conversion *change, const 
 	return plan_sprintf(change->plan, "%llds", seconds);
 }
 
-static xmlNode *patch_operation(struct agent_conversion *change, const char *id,
+static xmlNode *add_op_to_patch(struct agent_conversion *change, const char *id,
 				const char *timeout)
 {
 	xmlNode *op =
@@ -192,31 +192,31 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 	const xmlNode *action = agent_metadata_action(change->new_metadata, name, role);
 	const char *advised = xml_get(action, "timeout"), *interval = xml_get(action, "interval");
 	const char *fallback =
-		cib_value(change->cib, cib_section(change->cib, "op_defaults"), "meta_attributes", "timeout") ?:
+		cib_nvpair_value(change->cib, cib_section(change->cib, "op_defaults"), "meta_attributes", "timeout") ?:
 			DEFAULT_OP_TIMEOUT;
 	bool found = false, too_short;
 	xmlNode *added;
 
 	XML_EACH(op, xml_first(change->resource->node, "operations"), "op") {
-		const char *timeout = cib_value(change->cib, op, "meta_attributes", "timeout") ?:
-					      fallback;
+		const char *timeout =
+			cib_nvpair_value(change->cib, op, "meta_attributes", "timeout") ?: fallback;
 
 		if (!xml_attr_equals(op, "name", name) ||
-		    cib_is_promoted(xml_get(op, "role")) != !!role)
+		    role_is_promoted(xml_get(op, "role")) != !!role)
 			continue;
 		found = true;
 		if (!timeout_is_too_short(change, name, xml_get_or(op, "timeout", timeout),
 					  advised))
 			continue;
-		(void)patch_operation(change, xml_get(op, "id"), advised);
+		(void)add_op_to_patch(change, xml_get(op, "id"), advised);
 		stock_warn(change, "the timeout of %s is raised to %s", name, advised);
 	}
 	too_short = !found && timeout_is_too_short(change, name, fallback, advised);
 	if (found || (!interval && !too_short))
 		return;
 	interval = unused_interval(change, interval);
-	added = patch_operation(
-		change, unique_id(change, plan_sprintf(change->plan, "%s-%s", name, interval)),
+	added = add_op_to_patch(
+		change, unique_cib_id(change, plan_sprintf(change->plan, "%s-%s", name, interval)),
 		too_short ? advised : fallback);
 	set_attribute(added, "name", name);
 	set_attribute(added, "interval", interval);
@@ -247,13 +247,13 @@ static void adjust_operations(struct agent_conversion *change)
 
 #define REASON_NO_CLUSTERIP "load sharing with CLUSTERIP is not supported"
 
-static const char address_kept[] =
+static const char ipaddr2_kept_params[] =
 	"ip nic cidr_netmask netmask broadcast iflabel lvs_support lvs_ipv6_addrlabel "
 	"lvs_ipv6_addrlabel_value unique_clone_address arp_interval arp_count arp_count_refresh "
 	"arp_bg flush_routes run_arping nodad noprefixroute preferred_lft network_namespace "
 	"check_link_status proto table metric";
 
-static const struct stock_parameter address_dropped[] = {
+static const struct stock_parameter ipaddr2_dropped_params[] = {
 	{"mac clusterip_hash", REASON_NO_CLUSTERIP},
 	{"arp_sender send_arp_opts", "the agent sends its own announcements"},
 	{NULL, NULL},
@@ -287,7 +287,7 @@ static void adjust_vip_parameters(struct agent_conversion *change)
 			"outgoing connections may use the IPv6 address, as with the IPaddr2 on this host; if the nodes have a release in which lvs_ipv6_addrlabel defaults to true, set that parameter");
 }
 
-static const struct stock_parameter balancer_dropped[] = {
+static const struct stock_parameter ldirectord_dropped_params[] = {
 	{"configfile", NULL},
 	{"ldirectord", "the agent runs its own daemon"},
 	{NULL, NULL},
@@ -306,13 +306,13 @@ static void adjust_ipvs_parameters(struct agent_conversion *change)
 		      old_parameter(change, "configfile") ?: "/etc/ha.d/ldirectord.cf");
 }
 
-static const char database_kept[] =
+static const char mysql_kept_params[] =
 	"binary config datadir user log pid socket node_list test_table additional_parameters "
 	"replication_user replication_passwd replication_port replication_require_ssl "
 	"replication_master_ssl_ca replication_master_ssl_cert replication_master_ssl_key "
 	"max_slave_lag evict_outdated_slaves reader_attribute";
 
-static const struct stock_parameter database_dropped[] = {
+static const struct stock_parameter mysql_dropped_params[] = {
 	{"group", "the server runs with the groups of its user"},
 	{"client_binary", "the agent connects without a client program"},
 	{"test_user test_passwd",
@@ -321,7 +321,7 @@ static const struct stock_parameter database_dropped[] = {
 	{NULL, NULL},
 };
 
-static const char database_preparation[] =
+static const char mysql_manual_steps[] =
 	"#    - Back up the databases, and check that every replica is replicating without errors.\n"
 	"#    - On each database node, root must be able to log in over the socket without a password.\n"
 	"#    - For replication, each option file needs log_bin, log_slave_updates, binlog_format=ROW and a\n"
@@ -353,8 +353,8 @@ static bool may_run_on_node(const struct agent_conversion *change, const char *n
 		const long score = cib_parse_score(xml_get(location, "score"));
 
 		if (!xml_attr_equals(location, "node", node) ||
-		    cib_is_promoted(xml_get(location, "role")) ||
-		    !cib_is_within(change->resource->node, xml_attr(location, "rsc")) ||
+		    role_is_promoted(xml_get(location, "role")) ||
+		    !cib_is_in_resource(change->resource->node, xml_attr(location, "rsc")) ||
 		    starts_with(xml_attr(location, "id"), "cli-ban-"))
 			continue;
 		if (score <= -CIB_INFINITY)
@@ -365,14 +365,14 @@ static bool may_run_on_node(const struct agent_conversion *change, const char *n
 }
 
 /* The stock agents replicate from the address in the node attribute ID_mysql_master_IP, if it is set. */
-static const char *database_node(const struct agent_conversion *change, const char *name)
+static const char *format_node_list_entry(const struct agent_conversion *change, const char *name)
 {
 	const char *attribute =
 		plan_sprintf(change->plan, "%s_mysql_master_IP", change->resource->id);
 
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node") {
 		const char *address =
-			cib_value(change->cib, node, "instance_attributes", attribute);
+			cib_nvpair_value(change->cib, node, "instance_attributes", attribute);
 
 		if (address && xml_attr_equals(node, "uname", name))
 			return plan_sprintf(change->plan, "%s=%s", name, address);
@@ -380,7 +380,7 @@ static const char *database_node(const struct agent_conversion *change, const ch
 	return name;
 }
 
-static void database_set_nodes(struct agent_conversion *change)
+static void set_mysql_node_list(struct agent_conversion *change)
 {
 	struct plan *plan = change->plan;
 	const char *names = old_parameter(change, "node_list"), *list = "";
@@ -398,7 +398,7 @@ static void database_set_nodes(struct agent_conversion *change)
 	for (names += strspn(names, " \t\n"); *names; names += strspn(names, " \t\n")) {
 		const char *name = plan_sprintf(plan, "%.*s", (int)strcspn(names, " \t\n"), names);
 
-		list = plan_join_words(plan, list, database_node(change, name));
+		list = plan_join_words(plan, list, format_node_list_entry(change, name));
 		names += strcspn(names, " \t\n");
 	}
 	set_parameter(change, "node_list", list);
@@ -432,18 +432,18 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 	if (!change->resource->promotable)
 		return;
 	set_parameter(change, "replication_user", user ? user : "root");
-	database_set_nodes(change);
+	set_mysql_node_list(change);
 }
 
 static const struct stock_agent stock_agents[] = {
-	{"IPaddr2", "vip", address_kept, address_dropped, vip_conversion_blocker,
+	{"IPaddr2", "vip", ipaddr2_kept_params, ipaddr2_dropped_params, vip_conversion_blocker,
 	 adjust_vip_parameters, false, NULL},
-	{"ldirectord", "ipvs", "", balancer_dropped, ipvs_conversion_blocker,
+	{"ldirectord", "ipvs", "", ldirectord_dropped_params, ipvs_conversion_blocker,
 	 adjust_ipvs_parameters, true, NULL},
-	{"mysql", "mysql", database_kept, database_dropped, mysql_conversion_blocker,
-	 adjust_mysql_parameters, true, database_preparation},
-	{"mariadb", "mysql", database_kept, database_dropped, mysql_conversion_blocker,
-	 adjust_mysql_parameters, true, database_preparation},
+	{"mysql", "mysql", mysql_kept_params, mysql_dropped_params, mysql_conversion_blocker,
+	 adjust_mysql_parameters, true, mysql_manual_steps},
+	{"mariadb", "mysql", mysql_kept_params, mysql_dropped_params, mysql_conversion_blocker,
+	 adjust_mysql_parameters, true, mysql_manual_steps},
 };
 
 /* Returns the entry for the resource's agent, or NULL. */
@@ -507,8 +507,8 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node")
-		if (cib_parse_bool(cib_value(change->cib, node, "instance_attributes",
-					     "maintenance"),
+		if (cib_parse_bool(cib_nvpair_value(change->cib, node, "instance_attributes",
+						    "maintenance"),
 				   false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->node, NULL) {
@@ -598,7 +598,7 @@ static void print_validation(const struct agent_conversion *change, const struct
 	buf_adds(text, "\n");
 }
 
-static void print_modification(const struct agent_conversion *change, struct buf *text)
+static void print_cibadmin_changes(const struct agent_conversion *change, struct buf *text)
 {
 	xmlBuffer *xml = xmlBufferCreate();
 
@@ -667,7 +667,7 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 	if (agent->preparation && !strstr(procedure->prepare.data, agent->preparation))
 		buf_adds(&procedure->prepare, agent->preparation);
 	print_validation(change, agent, &procedure->validate);
-	print_modification(change, &procedure->change);
+	print_cibadmin_changes(change, &procedure->change);
 	if (agent->offline)
 		add_restart_commands(change, procedure);
 }

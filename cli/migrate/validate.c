@@ -34,8 +34,8 @@ static const char *agent_path(struct plan *plan, const char *type)
 }
 
 /* The parameters may contain passwords, so they are not passed as arguments. Returns 0 or -errno. */
-static int validate_run(struct plan *plan, json_t *values, const char *program, struct buf *output,
-			int *ret_status)
+static int run_validate_all(struct plan *plan, json_t *values, const char *program,
+			    struct buf *output, int *ret_status)
 {
 	AUTO_FREE const char **environment =
 		xcalloc(json_object_size(values) + 2, sizeof(*environment));
@@ -75,7 +75,7 @@ bool validate_parameters(struct plan *plan, const struct validation *validation)
 	const char *program = agent_path(plan, validation->type), *reason;
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0;
-	const int r = validate_run(plan, validation->values, program, &output, &status);
+	const int r = run_validate_all(plan, validation->values, program, &output, &status);
 
 	if (r) {
 		plan_add_problem(plan, "cannot validate parameters: cannot run %s: %s", program,
@@ -90,8 +90,8 @@ bool validate_parameters(struct plan *plan, const struct validation *validation)
 	return false;
 }
 
-static void validate_required(struct plan *plan, const struct plan_resource *resource,
-			      const json_t *values, const xmlNode *metadata)
+static void check_required_params(struct plan *plan, const struct plan_resource *resource,
+				  const json_t *values, const xmlNode *metadata)
 {
 	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
 		const char *name = xml_attr(parameter, "name");
@@ -118,7 +118,7 @@ void validate_plan(struct plan *plan, const struct agent_catalog *catalog)
 		if (validation.type)
 			(void)validate_parameters(plan, &validation);
 		else
-			validate_required(plan, resource, values,
-					  agent_catalog_find(catalog, resource->agent));
+			check_required_params(plan, resource, values,
+					      agent_catalog_find(catalog, resource->agent));
 	}
 }

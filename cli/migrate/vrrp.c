@@ -22,8 +22,8 @@ static void vrrp_index_add(struct plan *plan, json_t *index, const char *kind, c
 	json_array_append(json_object_get(index, key), (json_t *)line);
 }
 
-static const json_t *vrrp_lookup(struct plan *plan, const json_t *index, const char *kind,
-				 const char *name)
+static const json_t *vrrp_index_get(struct plan *plan, const json_t *index, const char *kind,
+				    const char *name)
 {
 	return json_object_get(index, plan_sprintf(plan, "%s %s", kind, name));
 }
@@ -57,13 +57,13 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 			vrrp_index_group(plan, index, line);
 		if (!block_keyword_is(line, "vrrp_instance"))
 			continue;
-		if (vrrp_lookup(plan, index, "name", name))
+		if (vrrp_index_get(plan, index, "name", name))
 			report_line(
 				plan, line,
 				"a second definition of vrrp_instance %s is not carried over: keepalived ignores it",
 				name);
 		vrrp_index_add(plan, index, "name", name, line);
-		addresses = vrrp_address_list(plan, line);
+		addresses = vrrp_address_keys(plan, line);
 		JSON_EACH(address, addresses)
 			vrrp_index_add(plan, index, "address", json_string_value(address), line);
 	}
@@ -73,25 +73,26 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 static const json_t *vrrp_group_of(struct plan *plan, const struct vrrp_peer *peer,
 				   const json_t *instance)
 {
-	return json_array_get(vrrp_lookup(plan, peer->index, "group", block_word(instance, 1)), 0);
+	return json_array_get(vrrp_index_get(plan, peer->index, "group", block_word(instance, 1)),
+			      0);
 }
 
 static bool is_unconverted_instance(const json_t *line)
 {
-	return block_keyword_is(line, "vrrp_instance") && !line_is_handled(line);
+	return block_keyword_is(line, "vrrp_instance") && !line_is_marked(line);
 }
 
 /* Finds another node's definition of an instance: by a common address, or by name and router ID. */
 static const json_t *find_peer_instance(struct plan *plan, const json_t *instance,
 					const struct vrrp_peer *peer)
 {
-	const json_t *named =
-		json_array_get(vrrp_lookup(plan, peer->index, "name", block_word(instance, 1)), 0);
-	AUTO_JSON json_t *addresses = vrrp_address_list(plan, instance);
+	const json_t *named = json_array_get(
+		vrrp_index_get(plan, peer->index, "name", block_word(instance, 1)), 0);
+	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
 		JSON_EACH(line,
-			  vrrp_lookup(plan, peer->index, "address", json_string_value(address)))
+			  vrrp_index_get(plan, peer->index, "address", json_string_value(address)))
 			if (is_unconverted_instance(line))
 				return line;
 	if (strcmp(block_value(named, "virtual_router_id"),
@@ -105,7 +106,7 @@ static struct vrrp_peer peer_of_file(struct plan *plan, const json_t *file)
 	const json_t *index = json_object_get(file, "index");
 
 	return (struct vrrp_peer){.node = json_get_string(file, "node"),
-				  .lines = vrrp_lookup(plan, index, "all", ""),
+				  .lines = vrrp_index_get(plan, index, "all", ""),
 				  .index = index};
 }
 
@@ -121,9 +122,9 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 
 		if ((line != instance &&
 		     (!peer->group || vrrp_group_of(unit->plan, peer, line) != peer->group)) ||
-		    !is_unconverted_instance(line) || unit->member_count == VRRP_MEMBERS_MAX)
+		    !is_unconverted_instance(line) || unit->member_count == VRRP_INSTANCES_MAX)
 			continue;
-		addresses = vrrp_address_list(unit->plan, line);
+		addresses = vrrp_address_keys(unit->plan, line);
 		if (!json_array_size(addresses)) {
 			report_line(
 				unit->plan, line,
@@ -137,7 +138,7 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 	unit->peer_count = 1;
 }
 
-static bool vrrp_can_merge(const struct vrrp_failover_unit *unit, const char *node)
+static bool can_add_peer(const struct vrrp_failover_unit *unit, const char *node)
 {
 	for (size_t i = 0; i < unit->peer_count; i++)
 		if (!node || !unit->peers[i].node || !strcmp(unit->peers[i].node, node))
@@ -154,7 +155,7 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 		const json_t *first = unit->peers[0].members[i];
 		const json_t *line = find_peer_instance(unit->plan, first, &peer);
 
-		if (line && !vrrp_can_merge(unit, peer.node)) {
+		if (line && !can_add_peer(unit, peer.node)) {
 			report_line(
 				unit->plan, line,
 				"vrrp_instance %s is not carried over: %s defines the same instance; to merge them, precede each file with --node and its node's name",
@@ -171,8 +172,8 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 		unit->peers[unit->peer_count++] = peer;
 }
 
-static bool vrrp_has_member(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer,
-			    const char *name)
+static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer,
+			      const char *name)
 {
 	for (size_t i = 0; i < unit->member_count; i++)
 		if (peer->members[i] && !strcmp(block_word(peer->members[i], 1), name))
@@ -189,7 +190,7 @@ static void mark_sync_group(const struct vrrp_failover_unit *unit, const struct 
 	JSON_EACH(line, block_lines(list)) {
 		mark_converted(line);
 		for (size_t i = 0; *block_word(line, i); i++)
-			if (!vrrp_has_member(unit, peer, block_word(line, i)))
+			if (!peer_has_instance(unit, peer, block_word(line, i)))
 				report_line(
 					unit->plan, line,
 					"group member %s is not carried over: it is not a converted vrrp_instance of this group in the first file",
@@ -253,7 +254,7 @@ static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrr
 		long long value;
 
 		if (peer->members[i] && !peer->priority)
-			peer->priority = block_priority(peer->members[i]);
+			peer->priority = block_vrrp_priority(peer->members[i]);
 		if (!line)
 			continue;
 		if (unit->peer_count == 1)
@@ -364,5 +365,5 @@ void vrrp_convert(struct plan *plan)
 		JSON_EACH(line, json_object_get(file, "blocks"))
 			if (!plan->error && is_unconverted_instance(line))
 				vrrp_convert_unit(plan, file, line);
-	vrrp_track_finish(plan);
+	vrrp_ban_unused_trackers(plan);
 }

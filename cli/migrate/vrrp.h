@@ -13,7 +13,7 @@
 #include "cli/migrate/plan.h"
 
 #define VRRP_PEERS_MAX 16
-#define VRRP_MEMBERS_MAX 64
+#define VRRP_INSTANCES_MAX 64
 #define VRRP_TRACKERS_MAX 32
 #define VRRP_PRIORITY_OWNER 255
 
@@ -31,7 +31,7 @@ struct vrrp_peer {
 	const json_t *index; /* of the file; private to vrrp.c */
 	const json_t *group; /* NULL without a sync group */
 	/* the vrrp_instance blocks, in the first node's order; NULL if this file lacks one */
-	const json_t *members[VRRP_MEMBERS_MAX];
+	const json_t *members[VRRP_INSTANCES_MAX];
 	struct vrrp_tracker trackers[VRRP_TRACKERS_MAX];
 	size_t tracker_count;
 	int priority;
@@ -65,10 +65,10 @@ const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const c
  * Returns a new array of keys for the instance's valid addresses, the most distinctive first. A link-local
  * address counts only with its interface, or with the router ID if the instance has no other kind.
  */
-json_t *vrrp_address_list(struct plan *plan, const json_t *instance);
+json_t *vrrp_address_keys(struct plan *plan, const json_t *instance);
 
 /* Adds the interfaces of the instance's addresses to the keys of `devices`. */
-void vrrp_address_devices(struct plan *plan, const json_t *instance, json_t *devices);
+void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *devices);
 
 /*
  * Adds one resource for each combination of interface, label and address options. The instance
@@ -94,7 +94,7 @@ void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, siz
 void vrrp_track_convert(struct vrrp_failover_unit *unit);
 
 /* Keeps each check off the nodes whose file does not use it. Call it after the last unit. */
-void vrrp_track_finish(struct plan *plan);
+void vrrp_ban_unused_trackers(struct plan *plan);
 
 /*
  * Adds one notify clone for each instance or sync group, or several if the nodes differ. Call

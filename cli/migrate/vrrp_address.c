@@ -32,7 +32,7 @@ struct address_settings {
 };
 
 /* keepalived treats an address without a prefix length as a host address. The family is 0 if it is invalid. */
-static struct inet address_of(const json_t *line)
+static struct inet address_of_line(const json_t *line)
 {
 	struct inet address;
 
@@ -46,7 +46,7 @@ static struct inet address_of(const json_t *line)
 /* keepalived deprecates an IPv6 host address by default, so that outgoing connections do not use it. */
 static const char *address_lifetime(const json_t *line)
 {
-	const struct inet address = address_of(line);
+	const struct inet address = address_of_line(line);
 
 	if (address.family != AF_INET6)
 		return NULL;
@@ -55,7 +55,7 @@ static const char *address_lifetime(const json_t *line)
 							       "forever";
 }
 
-static struct address_settings address_settings(const char *interface, const json_t *line)
+static struct address_settings settings_of_address(const char *interface, const json_t *line)
 {
 	const char *label = block_option(line, "label"), *device = block_option(line, "dev");
 	const char *broadcast = block_option(line, "brd") ?: block_option(line, "broadcast");
@@ -91,7 +91,7 @@ static const char *address_device(struct plan *plan, const json_t *instance, con
 				 block_option(line, "dev") ?: block_value(instance, "interface"));
 }
 
-json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
+json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 {
 	const char *router = block_value(instance, "virtual_router_id");
 	json_t *list = json_array();
@@ -116,11 +116,11 @@ json_t *vrrp_address_list(struct plan *plan, const json_t *instance)
 	return list;
 }
 
-void vrrp_address_devices(struct plan *plan, const json_t *instance, json_t *devices)
+void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *devices)
 {
 	JSON_EACH(block, block_lines(instance))
 		JSON_EACH(line, address_lines(block))
-			if (address_of(line).family)
+			if (address_of_line(line).family)
 				json_add_key(devices, address_device(plan, instance, line));
 }
 
@@ -143,17 +143,17 @@ static void address_check_options(struct plan *plan, const json_t *line)
 }
 
 /* Returns the valid address lines of the instance, and reports the others. */
-static json_t *address_collect(struct plan *plan, const json_t *instance)
+static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance)
 {
 	json_t *valid = json_array();
 
 	for (size_t i = 0; i < ADDRESS_BLOCK_COUNT; i++) {
-		AUTO_JSON json_t *lines = collect_lines(instance, address_blocks[i]);
+		AUTO_JSON json_t *lines = collect_block_lines(instance, address_blocks[i]);
 
 		JSON_EACH(line, lines) {
 			const char *label = block_option(line, "label");
 
-			if (address_of(line).family) {
+			if (address_of_line(line).family) {
 				address_check_options(plan, line);
 				json_array_append(valid, (json_t *)line);
 			} else {
@@ -186,7 +186,7 @@ static void address_check_label(struct plan *plan, const json_t *line, const cha
 
 static void address_check_scope(struct plan *plan, const json_t *line, const char *device)
 {
-	if (!strcmp(device, "lo") && address_of(line).family == AF_INET &&
+	if (!strcmp(device, "lo") && address_of_line(line).family == AF_INET &&
 	    strcmp(block_option(line, "scope") ?: "", "host"))
 		report_line(
 			plan, line,
@@ -216,7 +216,7 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 						  const char *interface, json_t *lines,
 						  json_t *pending)
 {
-	struct address_settings kind = address_settings(interface, json_array_get(lines, 0));
+	struct address_settings kind = settings_of_address(interface, json_array_get(lines, 0));
 	struct plan_resource *resource = plan_add_resource(
 		plan, plan_unique_id(plan, "%s-ip", block_word(instance, 1)), "ocf:quorate:vip");
 	const char *device = vrrp_resolve_vmac(plan, instance, kind.interface);
@@ -225,8 +225,8 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 
 	for (size_t i = 0; i < json_array_size(lines);) {
 		const json_t *line = json_array_get(lines, i);
-		const struct inet address = address_of(line);
-		const struct address_settings own = address_settings(interface, line);
+		const struct inet address = address_of_line(line);
+		const struct address_settings own = settings_of_address(interface, line);
 		const char *subnet = address_subnet(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
 		const bool joins = (!json_is_object(first) || first == line) &&
@@ -261,12 +261,12 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 const char *vrrp_address_convert(struct plan *plan, const json_t *instance, const char *interface,
 				 const char *group)
 {
-	AUTO_JSON json_t *lines = address_collect(plan, instance), *pending = json_object();
+	AUTO_JSON json_t *lines = collect_valid_addresses(plan, instance), *pending = json_object();
 	struct plan_resource *resource = &plan->overflow_resource;
 	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
-		ARRAY_PUSH(addresses.items, addresses.count, address_of(line));
+		ARRAY_PUSH(addresses.items, addresses.count, address_of_line(line));
 	while (json_array_size(lines) && !plan->error) {
 		resource = address_add_resource(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
@@ -277,10 +277,10 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 		return "";
 	/* Routes and rules belong to the last resource, because they may depend on any of the addresses. */
 	vrrp_routing_convert(plan, instance, &addresses, resource);
-	return plan_top_id(resource);
+	return plan_top_resource_id(resource);
 }
 
-static const char *address_key(struct plan *plan, const json_t *line)
+static const char *config_line_key(struct plan *plan, const json_t *line)
 {
 	AUTO_FREE char *words =
 		check_allocation(json_dumps(json_object_get(line, "words"), JSON_COMPACT));
@@ -288,13 +288,13 @@ static const char *address_key(struct plan *plan, const json_t *line)
 	return plan_intern(plan, words);
 }
 
-/* Returns a new object with the first line for each address_key(). */
-static json_t *address_index(struct plan *plan, const json_t *lines)
+/* Returns a new object with the first line for each config_line_key(). */
+static json_t *index_config_lines(struct plan *plan, const json_t *lines)
 {
 	json_t *index = json_object();
 
 	for (size_t i = json_array_size(lines); i--;)
-		json_object_set(index, address_key(plan, json_array_get(lines, i)),
+		json_object_set(index, config_line_key(plan, json_array_get(lines, i)),
 				json_array_get(lines, i));
 	return index;
 }
@@ -303,14 +303,14 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 			  const char *node)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(address_blocks); i++) {
-		AUTO_JSON json_t *ours = collect_lines(instance, address_blocks[i]);
-		AUTO_JSON json_t *theirs = collect_lines(other, address_blocks[i]);
-		AUTO_JSON json_t *our_index = address_index(plan, ours);
-		AUTO_JSON json_t *their_index = address_index(plan, theirs);
+		AUTO_JSON json_t *ours = collect_block_lines(instance, address_blocks[i]);
+		AUTO_JSON json_t *theirs = collect_block_lines(other, address_blocks[i]);
+		AUTO_JSON json_t *our_index = index_config_lines(plan, ours);
+		AUTO_JSON json_t *their_index = index_config_lines(plan, theirs);
 
 		JSON_EACH(line, theirs) {
 			const json_t *original =
-				json_object_get(our_index, address_key(plan, line));
+				json_object_get(our_index, config_line_key(plan, line));
 
 			if (original)
 				inherit_line_mark(plan, line, original);
@@ -322,7 +322,7 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 					block_position(instance));
 		}
 		JSON_EACH(line, ours) {
-			if (!json_object_get(their_index, address_key(plan, line)))
+			if (!json_object_get(their_index, config_line_key(plan, line)))
 				plan_warn(plan, block_position(line),
 					  "this line now also applies to node %s", node);
 		}

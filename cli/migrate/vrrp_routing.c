@@ -185,7 +185,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		r->options = plan_join_words(r->plan, r->options, value);
 }
 
-static const char *routing_refuse(const struct routing_parser *r, const char *reason)
+static const char *report_untranslatable(const struct routing_parser *r, const char *reason)
 {
 	plan_add_problem(r->plan, "%s: the %s is not carried over: %s", block_position(r->line),
 			 r->is_rule ? "rule" : "route", reason);
@@ -225,7 +225,7 @@ static const char *format_route(struct routing_parser *r)
 	const char *word;
 
 	if (!r->net)
-		return routing_refuse(r, "it has no destination");
+		return report_untranslatable(r, "it has no destination");
 	if (may_collide_with_host_route(r))
 		plan_warn(
 			r->plan, block_position(r->line),
@@ -264,7 +264,7 @@ static const char *routing_translate(struct routing_parser *r)
 			 !inet_parse(translate_network(r, word), &address))
 			r->net = translate_network(r, word);
 		else
-			return routing_refuse(
+			return report_untranslatable(
 				r, plan_sprintf(r->plan, "ocf:quorate:vip does not support '%s'",
 						word));
 	}
@@ -275,7 +275,7 @@ static const char *translate_block(struct plan *plan, const json_t *instance,
 				   const struct inet_list *addresses, bool rules)
 {
 	AUTO_JSON json_t *lines =
-		collect_lines(instance, rules ? "virtual_rules" : "virtual_routes");
+		collect_block_lines(instance, rules ? "virtual_rules" : "virtual_routes");
 	AUTO_BUF struct buf list = BUF_INIT;
 
 	JSON_EACH(line, lines) {

@@ -28,7 +28,7 @@ enum script_syntax {
 	SCRIPT_PLAIN,	      /* both produce the same words */
 	SCRIPT_NEEDS_QUOTING, /* the shell would expand characters that keepalived passes as text */
 	SCRIPT_NEEDS_SHELL,   /* written for a shell, which keepalived 1 used */
-	SCRIPT_BROKEN,	      /* keepalived rejects it */
+	SCRIPT_MALFORMED,     /* keepalived rejects it */
 	SCRIPT_UNPRINTABLE,   /* contains a control character */
 };
 
@@ -36,7 +36,7 @@ enum script_syntax {
 static enum script_syntax classify_character(const char *command, const char *c, char quote)
 {
 	if (*c == '\\' && !c[1])
-		return SCRIPT_BROKEN;
+		return SCRIPT_MALFORMED;
 	if (*c == '\\') /* keepalived's versions disagree on sequences such as \n */
 		return isalnum((unsigned char)c[1]) ? SCRIPT_NEEDS_SHELL : SCRIPT_NEEDS_QUOTING;
 	if (quote)
@@ -79,7 +79,7 @@ static enum script_syntax script_split(const char *command, struct buf *quoted)
 		buf_adds(quoted, quoted->length ? " " : "");
 		shell_quote(quoted, checked_text(&word));
 	}
-	return quote ? SCRIPT_BROKEN : syntax;
+	return quote ? SCRIPT_MALFORMED : syntax;
 }
 
 /*
@@ -93,7 +93,7 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 			"contains special characters, which are now quoted; keepalived 2 passes them to the program as text, but keepalived 1 let a shell expand them",
 		[SCRIPT_NEEDS_SHELL] =
 			"contains shell syntax, which /bin/sh now interprets; keepalived 2 passes it to the program as arguments",
-		[SCRIPT_BROKEN] =
+		[SCRIPT_MALFORMED] =
 			"is not carried over: the command has an unterminated quote or ends in a backslash, so keepalived does not run it",
 		[SCRIPT_UNPRINTABLE] =
 			"is not carried over: the command contains a control character; move it into a script file",
@@ -105,7 +105,7 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 
 	if (syntax != SCRIPT_PLAIN)
 		report_line(plan, line, "%s %s", block_word(line, 0), remarks[syntax]);
-	if (syntax >= SCRIPT_BROKEN || !*command)
+	if (syntax >= SCRIPT_MALFORMED || !*command)
 		return "";
 	mark_converted(line);
 	return syntax == SCRIPT_NEEDS_QUOTING ? plan_intern(plan, checked_text(&quoted)) : command;
@@ -171,7 +171,7 @@ static long long read_duration(const struct track_conversion *track, const char 
 	return (long long)(seconds * 1000 + 0.5);
 }
 
-static void convert_count(struct track_conversion *track, const char *keyword)
+static void convert_rise_or_fall(struct track_conversion *track, const char *keyword)
 {
 	const json_t *line = block_setting(track->definition, keyword);
 	long long count;
@@ -214,8 +214,8 @@ static const char *convert_track_script(struct track_conversion *track)
 			"the arguments of script are not carried over: keepalived ignores them unless the whole command is quoted");
 	interval = read_duration(track, "interval", TRACK_INTERVAL_MS);
 	track_set_command(track, command, interval, read_duration(track, "timeout", interval));
-	convert_count(track, "rise");
-	convert_count(track, "fall");
+	convert_rise_or_fall(track, "rise");
+	convert_rise_or_fall(track, "fall");
 	plan_set_parameter(plan, &track->check, "user",
 			   vrrp_script_user(plan, block_setting(track->definition, "user"), 1,
 					    track->peer->lines));
@@ -235,7 +235,7 @@ static void track_set_poll_command(struct track_conversion *track, const char *f
 	track_set_command(track, checked_text(&command), TRACK_INTERVAL_MS, 10 * TRACK_INTERVAL_MS);
 }
 
-static const char *track_device(struct track_conversion *track, const char *name)
+static const char *set_link_check(struct track_conversion *track, const char *name)
 {
 	track_set_poll_command(track, "grep -qx -e up -e unknown ",
 			       plan_sprintf(track->plan, "/sys/class/net/%s/operstate", name));
@@ -244,7 +244,7 @@ static const char *track_device(struct track_conversion *track, const char *name
 
 static const char *convert_track_interface(struct track_conversion *track)
 {
-	return track_device(track, block_word(track->line, 0));
+	return set_link_check(track, block_word(track->line, 0));
 }
 
 static const char *convert_track_process(struct track_conversion *track)
@@ -353,7 +353,7 @@ static bool has_tracker(const struct vrrp_peer *peer, const struct vrrp_tracker 
 	return false;
 }
 
-static void track_add(const struct track_conversion *track, const struct vrrp_tracker *tracker)
+static void add_tracker(const struct track_conversion *track, const struct vrrp_tracker *tracker)
 {
 	struct vrrp_peer *peer = track->peer;
 
@@ -404,13 +404,13 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 		report_line(track->plan, track->line,
 			    "%s has a reverse weight: its rule favors nodes where the check fails",
 			    name);
-	track_add(track, &tracker);
+	add_tracker(track, &tracker);
 }
 
 static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, const json_t *owner)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(track_kinds); i++) {
-		AUTO_JSON json_t *lines = collect_lines(owner, track_kinds[i].block);
+		AUTO_JSON json_t *lines = collect_block_lines(owner, track_kinds[i].block);
 
 		JSON_EACH(line, lines)
 			convert_track_line(
@@ -422,8 +422,8 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 }
 
 /* Requires the link that the line names after `option`, unless it is a key of `covered`. */
-static void require_interface(const struct track_conversion *instance, const json_t *line,
-			      const char *option, json_t *covered)
+static void track_link_of_line(const struct track_conversion *instance, const json_t *line,
+			       const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
 	const char *name = block_option(line, option);
@@ -438,9 +438,9 @@ static void require_interface(const struct track_conversion *instance, const jso
 			    "tracking of %s is not carried over: the limit is %d checks", name,
 			    VRRP_TRACKERS_MAX);
 	else
-		track_add(&track,
-			  &(struct vrrp_tracker){.id = find_or_add_track_resource(
-							 &track, track_device(&track, name))});
+		add_tracker(&track,
+			    &(struct vrrp_tracker){.id = find_or_add_track_resource(
+							   &track, set_link_check(&track, name))});
 }
 
 /*
@@ -453,25 +453,25 @@ static void track_implied_interfaces(const struct vrrp_failover_unit *unit, stru
 	struct plan *plan = unit->plan;
 
 	for (size_t i = 0; i < unit->member_count; i++)
-		vrrp_address_devices(plan, peer->members[i], covered);
+		vrrp_collect_interfaces(plan, peer->members[i], covered);
 	for (size_t i = 0; i < unit->member_count; i++) {
 		const json_t *owner = peer->members[i], *own = block_setting(owner, "interface");
 		const json_t *untracked = block_setting(owner, "dont_track_primary");
 		const struct track_conversion track = {
 			plan, peer, owner, .check = {.agent = TRACK_AGENT, .variant = PLAN_CLONE}};
-		AUTO_JSON json_t *routes = collect_lines(owner, "virtual_routes");
-		AUTO_JSON json_t *rules = collect_lines(owner, "virtual_rules");
+		AUTO_JSON json_t *routes = collect_block_lines(owner, "virtual_routes");
+		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
 
 		JSON_EACH(line, routes) {
-			require_interface(&track, line, "dev", covered);
-			require_interface(&track, line, "oif", covered);
+			track_link_of_line(&track, line, "dev", covered);
+			track_link_of_line(&track, line, "oif", covered);
 		}
 		JSON_EACH(line, rules) {
-			require_interface(&track, line, "dev", covered);
-			require_interface(&track, line, "iif", covered);
+			track_link_of_line(&track, line, "dev", covered);
+			track_link_of_line(&track, line, "iif", covered);
 		}
 		if (!untracked)
-			require_interface(&track, own, "interface", covered);
+			track_link_of_line(&track, own, "interface", covered);
 		else if (!json_object_get(covered, block_word(own, 1)))
 			mark_converted(untracked);
 	}
@@ -491,13 +491,13 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 	if (!everywhere && (tracker->weight < 0) != tracker->reverse)
 		peer->priority -= abs(tracker->weight);
 	plan_add_constraint(unit->plan,
-			    &(struct constraint){.kind = LOCATION_RULE,
+			    &(struct constraint){.kind = LOCATION_TRACK_RULE,
 						 .rsc = unit->rsc,
 						 .target = tracker->id,
 						 .score = abs(tracker->weight),
 						 .reverse = tracker->reverse,
 						 .node = everywhere ? NULL : peer->node});
-	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER, tracker->id, 0);
+	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
 void vrrp_track_convert(struct vrrp_failover_unit *unit)
@@ -515,7 +515,7 @@ void vrrp_track_convert(struct vrrp_failover_unit *unit)
 			add_tracker_constraints(unit, peer, &peer->trackers[i]);
 }
 
-void vrrp_track_finish(struct plan *plan)
+void vrrp_ban_unused_trackers(struct plan *plan)
 {
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
@@ -544,7 +544,8 @@ static const char *const notify_keywords[] = {"notify", "notify_master", "notify
  * Returns the block that may define notify scripts in one node's file: the VRRP instance with this
  * index, or the sync group if the index equals the number of instances.
  */
-static const json_t *notify_owner(const struct vrrp_failover_unit *unit, size_t peer, size_t index)
+static const json_t *find_notify_block(const struct vrrp_failover_unit *unit, size_t peer,
+				       size_t index)
 {
 	return index < unit->member_count ? unit->peers[peer].members[index] :
 					    unit->peers[peer].group;
@@ -579,8 +580,8 @@ static bool notify_needs_priority(const json_t *owner)
  * Returns the notify resource that one node needs for an instance or sync group (`owner`). It has
  * no parameters if that block defines no script.
  */
-static struct plan_resource notify_read(struct plan *plan, const struct vrrp_peer *peer,
-					const json_t *owner)
+static struct plan_resource build_notify_resource(struct plan *plan, const struct vrrp_peer *peer,
+						  const json_t *owner)
 {
 	struct plan_resource resource = {.agent = NOTIFY_AGENT,
 					 .variant = PLAN_PROMOTABLE,
@@ -621,7 +622,7 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 {
 	struct plan *plan = unit->plan;
 	struct plan_resource resource = wanted[first];
-	const json_t *owner = notify_owner(unit, first, index);
+	const json_t *owner = find_notify_block(unit, first, index);
 	const char *nodes = "", *priorities = "";
 	size_t count = 0, named = 0;
 
@@ -633,10 +634,10 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 		wanted[i].count = 0;
 		count++;
 		nodes = plan_join_words(plan, nodes, node ?: "");
-		priorities =
-			plan_join_words(plan, priorities,
-					plan_sprintf(plan, "%s%s%d", node ?: "", node ? "=" : "",
-						     block_priority(notify_owner(unit, i, index))));
+		priorities = plan_join_words(
+			plan, priorities,
+			plan_sprintf(plan, "%s%s%d", node ?: "", node ? "=" : "",
+				     block_vrrp_priority(find_notify_block(unit, i, index))));
 	}
 	JSON_EACH(file, plan->files)
 		named += json_object_get(file, "node") != NULL;
@@ -647,7 +648,7 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
 	plan_constrain(plan, unit->rsc, ORDER_NOTIFY_CLONE, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
-		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER,
+		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER_CLONE,
 			       unit->peers[first].trackers[i].id, 0);
 }
 
@@ -657,8 +658,8 @@ void vrrp_notify_convert(const struct vrrp_failover_unit *unit)
 		struct plan_resource wanted[VRRP_PEERS_MAX];
 
 		for (size_t i = 0; i < unit->peer_count; i++)
-			wanted[i] = notify_read(unit->plan, &unit->peers[i],
-						notify_owner(unit, i, index));
+			wanted[i] = build_notify_resource(unit->plan, &unit->peers[i],
+							  find_notify_block(unit, i, index));
 		for (size_t i = 0; i < unit->peer_count; i++)
 			if (wanted[i].count)
 				notify_add(unit, index, wanted, i);

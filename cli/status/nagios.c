@@ -13,20 +13,20 @@
 /* NRPE 2 truncates the line, with its performance data, at 1023 bytes */
 #define NAGIOS_TEXT_MAX 700
 
-struct nagios {
+struct nagios_report {
 	const struct status_input *input;
 	struct buf problems[NAGIOS_STATE_COUNT];
 	size_t online, resources, serving, down, disabled, failures;
 };
 
-static void nagios_add_problem(struct nagios *n, enum nagios_state state, const char *name,
+static void nagios_add_problem(struct nagios_report *n, enum nagios_state state, const char *name,
 			       const char *text)
 {
 	if (state != NAGIOS_OK)
 		buf_addf(&n->problems[state], "%s: %s. ", name, text);
 }
 
-static enum nagios_state nagios_state_of_balancer(struct nagios *n, const char *id,
+static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const char *id,
 						  const json_t *status)
 {
 	enum nagios_state state = NAGIOS_OK;
@@ -35,8 +35,8 @@ static enum nagios_state nagios_state_of_balancer(struct nagios *n, const char *
 		bool available = false;
 
 		JSON_EACH(server, json_object_get(service, "servers")) {
-			available |= daemon_status_is_available(server);
-			if (daemon_status_is_drained(server))
+			available |= real_server_is_available(server);
+			if (real_server_is_drained(server))
 				buf_addf(&n->problems[NAGIOS_WARNING], "%s: %s is drained. ", id,
 					 json_get_text(server, "server"));
 			else if (state == NAGIOS_OK && !json_get_bool(server, "fallback") &&
@@ -53,7 +53,7 @@ static enum nagios_state nagios_state_of_balancer(struct nagios *n, const char *
 }
 
 /* Pacemaker regards a hung or dead primary as serving until its monitor fails, and throughout maintenance. */
-static enum nagios_state nagios_state_of_database(struct nagios *n,
+static enum nagios_state nagios_state_of_database(struct nagios_report *n,
 						  const struct state_resource *resource,
 						  const json_t *status)
 {
@@ -87,7 +87,7 @@ static bool nagios_has_outdated_copy(const json_t *copies)
 	return false;
 }
 
-static enum nagios_state nagios_state_of_resource(struct nagios *n, const char *id,
+static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const char *id,
 						  const json_t *item)
 {
 	const struct state_resource *resource = state_resource(n->input->state, id);
@@ -116,11 +116,11 @@ static enum nagios_state nagios_state_of_resource(struct nagios *n, const char *
 	return state;
 }
 
-static void on_summary_row(const struct screen_item *row, void *data)
+static void nagios_add_summary_row(const struct screen_item *row, void *data)
 {
 	const bool healthy = json_get_bool(row->item, "healthy");
 	enum nagios_state state = NAGIOS_OK;
-	struct nagios *n = data;
+	struct nagios_report *n = data;
 
 	if (!strcmp(row->list, "nodes")) {
 		n->online += json_member_equals(row->item, "state", "online");
@@ -137,7 +137,7 @@ static void on_summary_row(const struct screen_item *row, void *data)
 }
 
 /* Appends text that can neither end the line nor start the performance data. */
-static void nagios_add_text(const char *text, struct buf *line)
+static void nagios_append_sanitized(const char *text, struct buf *line)
 {
 	const size_t length = line_truncated_length(text, NAGIOS_TEXT_MAX);
 	char clean[NAGIOS_TEXT_MAX + 1] = "";
@@ -153,13 +153,13 @@ enum nagios_state nagios_print_error(const char *reason, struct buf *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	nagios_add_text(reason, &text);
+	nagios_append_sanitized(reason, &text);
 	buf_addf(line, NAGIOS_UNKNOWN_LINE("%s"), text.data);
 	return NAGIOS_UNKNOWN;
 }
 
 /* Moves the problems to the text, worst first, and returns the worst state. An unknown state may hide an outage. */
-static enum nagios_state nagios_take_problems(struct nagios *n, struct buf *text)
+static enum nagios_state nagios_join_problems(struct nagios_report *n, struct buf *text)
 {
 	static const enum nagios_state order[] = {NAGIOS_CRITICAL, NAGIOS_UNKNOWN, NAGIOS_WARNING};
 	enum nagios_state worst = NAGIOS_OK;
@@ -180,7 +180,8 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 {
 	static const char *const names[NAGIOS_STATE_COUNT] = {"OK", "WARNING", "CRITICAL",
 							      "UNKNOWN"};
-	struct nagios n = {.input = input, .problems = {BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT}};
+	struct nagios_report n = {.input = input,
+				  .problems = {BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT}};
 	AUTO_BUF struct buf text = BUF_INIT;
 	enum nagios_state state;
 
@@ -191,10 +192,10 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 		return nagios_print_error("no DC has been elected", line);
 	if (!input->state->quorum)
 		nagios_add_problem(&n, NAGIOS_CRITICAL, "cluster", "no quorum");
-	screen_each_item(summary, on_summary_row, &n);
+	screen_each_item(summary, nagios_add_summary_row, &n);
 	if (!n.resources)
 		nagios_add_problem(&n, NAGIOS_WARNING, "cluster", "no service is configured");
-	state = nagios_take_problems(&n, &text);
+	state = nagios_join_problems(&n, &text);
 	if (state == NAGIOS_OK && !json_get_bool(summary, "healthy"))
 		return nagios_print_error("the status is incomplete; run quorate status", line);
 	if (state == NAGIOS_OK)
@@ -202,7 +203,7 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 			 n.online, n.serving, n.disabled,
 			 state_has_fencing(input->state) ? "" : ", fencing is off");
 	buf_addf(line, "QUORATE %s - ", names[state]);
-	nagios_add_text(text.data, line);
+	nagios_append_sanitized(text.data, line);
 	buf_addf(
 		line,
 		" | readable=1;;;0;1 nodes_online=%zu;;;0;%zu resources_serving=%zu;;;0 resources_down=%zu;;;0 resources_disabled=%zu;;;0 failures=%zu;;;0\n",

@@ -66,7 +66,7 @@ static const json_t *serving_nodes(const json_t *item)
 }
 
 /* Prints some of the item's nodes, or why there is none. */
-static void print_location(const json_t *item, const json_t *nodes, struct buf *text)
+static void print_nodes_or_reason(const json_t *item, const json_t *nodes, struct buf *text)
 {
 	if (json_array_size(nodes))
 		json_join(nodes, "", " ", text);
@@ -98,14 +98,14 @@ static void print_promoted(const json_t *item, struct buf *text)
 
 static void print_other_resource(const json_t *item, struct buf *text)
 {
-	print_location(item, json_object_get(item, "nodes"), text);
+	print_nodes_or_reason(item, json_object_get(item, "nodes"), text);
 	buf_addf(text, " %s", json_get_text(item, "agent"));
 	print_promoted(item, text);
 }
 
 static void print_address(const json_t *item, struct buf *text)
 {
-	print_location(item, serving_nodes(item), text);
+	print_nodes_or_reason(item, serving_nodes(item), text);
 	buf_addf(text, " %s", json_get_text(item, "ip"));
 	print_promoted(item, text);
 	print_standbys(item, NULL, text);
@@ -113,7 +113,7 @@ static void print_address(const json_t *item, struct buf *text)
 
 static void print_balancer(const json_t *item, struct buf *text)
 {
-	print_location(item, serving_nodes(item), text);
+	print_nodes_or_reason(item, serving_nodes(item), text);
 	JSON_EACH(service, json_object_get(item, "services")) {
 		buf_addf(text, "; %s: %lld of %lld servers up", json_get_text(service, "service"),
 			 json_get_integer(service, "alive"), json_get_integer(service, "count"));
@@ -147,7 +147,7 @@ static void print_replicas(const json_t *copies, struct buf *text)
 
 static void print_directory(const json_t *item, struct buf *text)
 {
-	print_location(item, serving_nodes(item), text);
+	print_nodes_or_reason(item, serving_nodes(item), text);
 	buf_addf(text, " %s", json_get_text(item, "directory"));
 	print_replicas(json_object_get(item, "copies"), text);
 	print_standbys(item, json_object_get(item, "copies"), text);
@@ -159,7 +159,7 @@ static void print_directory(const json_t *item, struct buf *text)
 static void print_database(const json_t *item, struct buf *text)
 {
 	buf_adds(text, *json_get_text(item, "node") ? "primary " : "");
-	print_location(item, serving_nodes(item), text);
+	print_nodes_or_reason(item, serving_nodes(item), text);
 	print_replicas(json_object_get(item, "replicas"), text);
 	print_standbys(item, json_object_get(item, "replicas"), text);
 }
@@ -186,8 +186,8 @@ static const struct screen_list {
 	{"Notices", "notices", "subject", .text_key = "text"},
 };
 
-static void screen_list(const json_t *summary, const struct screen_list *kind,
-			screen_visitor *visit, void *data)
+static void screen_visit_list(const json_t *summary, const struct screen_list *kind,
+			      screen_visitor *visit, void *data)
 {
 	const json_t *list = json_at(summary, kind->list);
 
@@ -213,7 +213,7 @@ static void screen_list(const json_t *summary, const struct screen_list *kind,
 void screen_each_item(const json_t *summary, screen_visitor *visit, void *data)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(screen_lists); i++)
-		screen_list(summary, &screen_lists[i], visit, data);
+		screen_visit_list(summary, &screen_lists[i], visit, data);
 }
 
 static void screen_print_item(const struct screen_item *row, void *screen)
@@ -228,7 +228,7 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 
 	print_row(&screen, quorum ? "yes" : "no", json_get_text(summary, "time"), !quorum);
 	screen.subject = screen_lists[0].subject;
-	screen_list(summary, &screen_lists[0], screen_print_item, &screen);
+	screen_visit_list(summary, &screen_lists[0], screen_print_item, &screen);
 	screen.subject = "Fencing";
 	if (!json_is_true(json_at(summary, "fencing.enabled")))
 		print_row(&screen, "off", "", true);
@@ -237,6 +237,6 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 	for (size_t i = 1; i < ARRAY_SIZE(screen_lists); i++) {
 		if (screen_lists[i].subject)
 			screen.subject = screen_lists[i].subject;
-		screen_list(summary, &screen_lists[i], screen_print_item, &screen);
+		screen_visit_list(summary, &screen_lists[i], screen_print_item, &screen);
 	}
 }

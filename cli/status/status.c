@@ -70,7 +70,7 @@ static int status_print(const struct command_line *line, const struct status_inp
 	return json_get_bool(summary, "healthy") ? OUTCOME_OK : OUTCOME_PROBLEM;
 }
 
-static int status_show(const struct command_line *line)
+static int status_query_and_print(const struct command_line *line)
 {
 	const struct deadline deadline = deadline_in(STATUS_TIMEOUT_MS);
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
@@ -113,13 +113,14 @@ static void status_on_exit(void)
 static int status_run(const struct command_line *line)
 {
 	if (!command_flag(line, "nagios"))
-		return command_watch(line, WATCH_INTERVAL_MS, OUTCOME_USAGE, status_show);
+		return command_watch(line, WATCH_INTERVAL_MS, OUTCOME_USAGE,
+				     status_query_and_print);
 	if (command_flag(line, "json") || command_flag(line, "watch"))
 		return status_fail_nagios("--nagios cannot be combined with --json or --watch");
 	(void)atexit(status_on_exit);
 	(void)signal(SIGALRM, on_nagios_timeout);
 	(void)alarm(NAGIOS_TIMEOUT_S);
-	return status_show(line);
+	return status_query_and_print(line);
 }
 
 /* Parsing has stopped at the error, which may precede the option. */

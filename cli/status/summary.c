@@ -74,7 +74,7 @@ static json_t *entry_nodes(const struct resource_entry *entry, bool (*test)(cons
 	json_t *list = json_array();
 
 	STATE_EACH_INSTANCE(instance, entry->resource)
-		if (!strcmp(instance->id, entry->id) && state_flag(instance->element, "active") &&
+		if (!strcmp(instance->id, entry->id) && xml_is_true(instance->element, "active") &&
 		    (!test || test(instance->role)))
 			XML_EACH(node, instance->element, "node")
 				json_append(list, json_string(xml_attr(node, "name")));
@@ -90,7 +90,7 @@ static bool entry_is_promotable(const struct resource_entry *entry)
 static json_t *entry_node(const struct resource_entry *entry)
 {
 	AUTO_JSON json_t *nodes =
-		entry_nodes(entry, entry_is_promotable(entry) ? cib_is_promoted : NULL);
+		entry_nodes(entry, entry_is_promotable(entry) ? role_is_promoted : NULL);
 
 	return json_incref(json_array_get(nodes, 0)) ?: json_null();
 }
@@ -103,8 +103,8 @@ static const char *entry_parameter(const struct resource_entry *entry, const cha
 }
 
 /* Returns a number that the resource's daemon publishes as a node attribute, or null. */
-static json_t *entry_attribute(const struct resource_entry *entry, const char *node,
-			       const char *suffix)
+static json_t *entry_attribute_number(const struct resource_entry *entry, const char *node,
+				      const char *suffix)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
 	const char *value;
@@ -112,7 +112,7 @@ static json_t *entry_attribute(const struct resource_entry *entry, const char *n
 
 	buf_addf(&name, "%s%s", entry->id, suffix);
 	value = state_attribute(entry->input->state, node, name.data);
-	if (!value || !state_node_is_present(entry->input->state, node) ||
+	if (!value || !state_node_is_online(entry->input->state, node) ||
 	    num_parse(value, 0, LLONG_MAX, &number))
 		return json_null();
 	return json_integer(number);
@@ -169,8 +169,8 @@ static json_t *summarize_rsync_target(const struct resource_entry *entry, const 
 
 	if (!entry->daemon)
 		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
-				 entry_attribute(entry, node, "-lag"), "pending",
-				 entry_attribute(entry, node, "-pending"), "in_sync");
+				 entry_attribute_number(entry, node, "-lag"), "pending",
+				 entry_attribute_number(entry, node, "-pending"), "in_sync");
 	return json_pack("{s:s, s:O?, s:O?, s:o}", "node", node, "lag",
 			 json_object_get(current, "lag"), "pending",
 			 json_object_get(current, "pending"), "in_sync",
@@ -267,7 +267,7 @@ static void add_instance_conditions(struct resource_entry *entry,
 		const char *name = xml_attr(on, "name");
 
 		buf_addf(&nodes, "%s%s", nodes.length ? " " : "", name);
-		if (!state_node_is_present(entry->input->state, name))
+		if (!state_node_is_online(entry->input->state, name))
 			entry_add_condition(
 				entry, false, "%s is %s", name,
 				state_node_status(state_node(entry->input->state, name)));
@@ -275,14 +275,14 @@ static void add_instance_conditions(struct resource_entry *entry,
 	node = nodes.length ? nodes.data : "no node";
 	if (instance->failed)
 		entry_add_condition(entry, false, "failed on %s", node);
-	if (state_flag(element, "failure_ignored"))
+	if (xml_is_true(element, "failure_ignored"))
 		entry_add_condition(entry, false, "failure ignored on %s", node);
-	if (state_flag(element, "blocked"))
+	if (xml_is_true(element, "blocked"))
 		entry_add_condition(entry, false, "blocked");
 	else if (!instance->managed)
 		entry_add_condition(entry, false, "%s",
-				    state_flag(element, "maintenance") ? "maintenance" :
-									 "unmanaged");
+				    xml_is_true(element, "maintenance") ? "maintenance" :
+									  "unmanaged");
 	if (instance->orphaned && instance->node)
 		entry_add_condition(entry, false, "orphaned on %s", node);
 	if (cib_parse_score(xml_get(element, "nodes_running_on")) > 1)
@@ -354,7 +354,7 @@ static void summary_add_entry(struct summary *summary, const struct state_instan
 	item = entry_kinds[kind].summarize(&entry);
 	json_put(item, "nodes", entry_nodes(&entry, NULL));
 	json_put(item, "promoted",
-		 entry_is_promotable(&entry) ? entry_nodes(&entry, cib_is_promoted) : json_null());
+		 entry_is_promotable(&entry) ? entry_nodes(&entry, role_is_promoted) : json_null());
 	json_put(item, "disabled", json_boolean(disabled));
 	json_put(item, "conditions", entry.conditions);
 	summary_add(summary, entry_kinds[kind].list, entry.healthy, item);
@@ -384,17 +384,17 @@ static void add_cluster_notices(const struct cluster_state *state, struct summar
 		add_notice(summary, "cluster", false, "%s", state->stale);
 	if (!state->dc)
 		add_notice(summary, "cluster", false, "no DC has been elected");
-	if (state_flag(dc, "mixed_version"))
+	if (xml_is_true(dc, "mixed_version"))
 		add_notice(summary, "cluster", true, "the nodes run different Pacemaker versions");
-	if (state_flag(state->options, "maintenance-mode"))
+	if (xml_is_true(state->options, "maintenance-mode"))
 		add_notice(summary, "cluster", false,
 			   "maintenance-mode: resources are not monitored or recovered");
-	if (state_flag(state->options, "stop-all-resources"))
+	if (xml_is_true(state->options, "stop-all-resources"))
 		add_notice(summary, "cluster", false, "stop-all-resources is enabled");
 	XML_EACH(ticket, state_section(state, "tickets"), "ticket")
-		if (!xml_attr_equals(ticket, "status", "granted") || state_flag(ticket, "standby"))
+		if (!xml_attr_equals(ticket, "status", "granted") || xml_is_true(ticket, "standby"))
 			add_notice(summary, xml_attr(ticket, "id"), true, "ticket is %s",
-				   state_flag(ticket, "standby") ? "in standby" : "not granted");
+				   xml_is_true(ticket, "standby") ? "in standby" : "not granted");
 	XML_EACH(ban, state_section(state, "bans"), "ban")
 		if (starts_with(xml_attr(ban, "id"), "cli-ban-"))
 			add_notice(summary, xml_attr(ban, "resource"), true, "banned from %s",
@@ -459,8 +459,8 @@ static void summary_add_nodes(const struct cluster_state *state, struct summary 
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *status = state_node_status(node);
 		/* A guest node is offline if its resource is stopped, which that resource's line covers. */
-		bool healthy = (state_flag(node, "online") || xml_get(node, "id_as_resource")) &&
-			       !state_flag(node, "unclean") && !state_flag(node, "pending");
+		bool healthy = (xml_is_true(node, "online") || xml_get(node, "id_as_resource")) &&
+			       !xml_is_true(node, "unclean") && !xml_is_true(node, "pending");
 		json_t *texts = json_array();
 
 		for (size_t i = 0; i < ARRAY_SIZE(conditions); i++) {

@@ -25,7 +25,7 @@
 enum candidate_result {
 	RESOURCE_STAYS_ON_CANDIDATE,
 	RESOURCE_NOT_MOVED,
-	RESOURCE_LEAVES_CANDIDATE,
+	RESOURCE_MOVES_AWAY_AGAIN,
 };
 
 /*
@@ -162,7 +162,7 @@ static int candidate_simulate(const struct move *move, const struct constraint *
 	if (r)
 		return r;
 	return move_has_arrived(move, &ret_end->state) ? RESOURCE_STAYS_ON_CANDIDATE :
-							 RESOURCE_LEAVES_CANDIDATE;
+							 RESOURCE_MOVES_AWAY_AGAIN;
 }
 
 static bool constraint_refers_to(const struct move *move, const xmlNode *constraint,
@@ -194,7 +194,7 @@ static const char *find_blocking_constraint(const struct move *move,
 			break;
 		r = candidate_simulate(move, constraint, xml_get(suspect, "id"), NULL, &end);
 		if (r == RESOURCE_STAYS_ON_CANDIDATE ||
-		    (r == RESOURCE_LEAVES_CANDIDATE && r != result))
+		    (r == RESOURCE_MOVES_AWAY_AGAIN && r != result))
 			return xml_get(suspect, "id");
 	}
 	return NULL;

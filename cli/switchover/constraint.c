@@ -181,7 +181,7 @@ static bool constraint_is_needed(const struct move *move, struct constraint *con
 	if (!constraint_exists(constraint, &now.cib))
 		return !deadline_passed(creation);
 	if (move_is_committed(move, &now.state))
-		return move_predict(move, &now, CONSTRAINT_ID, NULL) != 1;
+		return move_predict_arrival(move, &now, CONSTRAINT_ID, NULL) != 1;
 	if (!deadline_passed(renewal))
 		constraint_renew(constraint);
 	return move_has_failed(move, &now, watch, NULL) != 1;

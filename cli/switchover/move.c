@@ -75,7 +75,7 @@ static void placement_set_score(struct cib *cib, const char *primitive, const ch
 						      "instance_attributes", name);
 
 		if (xml_attr_equals(state, "uname", node))
-			xml_set(pair, "value", score);
+			xml_set_attr(pair, "value", score);
 	}
 }
 
@@ -142,14 +142,14 @@ int placement_simulate(const struct placement *from, const struct placement_chan
 
 	if (r)
 		return r;
-	input = program_temp_file(&text, fault, input_path);
+	input = temp_file_create(&text, fault, input_path);
 	if (input < 0)
 		return input;
-	output = program_temp_file(&result, fault, output_path);
+	output = temp_file_create(&result, fault, output_path);
 	r = output < 0 ? output : program_read_output(argv, &deadline, fault, NULL);
 	if (r)
 		return r;
-	r = program_temp_file_read(output, &result);
+	r = temp_file_read(output, &result);
 	if (r)
 		return fault_errno(fault, r, "cannot read the result of crm_simulate");
 	r = cib_parse(result.data, result.length, fault, &ret_placement->cib);
@@ -168,7 +168,7 @@ void placement_release(struct placement *placement)
 
 bool move_includes(const struct move *move, const struct cib_resource *primitive)
 {
-	return cib_is_within(primitive->node, move->resource) &&
+	return cib_is_in_resource(primitive->node, move->resource) &&
 	       placement_node(&move->start->state, primitive->id);
 }
 
@@ -221,8 +221,8 @@ bool move_is_committed(const struct move *move, const struct cluster_state *stat
 	return begun;
 }
 
-int move_predict(const struct move *move, const struct placement *now, const char *without,
-		 struct fault *fault)
+int move_predict_arrival(const struct move *move, const struct placement *now, const char *without,
+			 struct fault *fault)
 {
 	const struct placement_change change = {NULL, {without, NULL}};
 	AUTO_PLACEMENT struct placement next = PLACEMENT_INIT;
@@ -244,7 +244,7 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
 
 	if (!deadline_passed(&watch->next))
 		return 0;
-	r = move_predict(move, now, NULL, fault);
+	r = move_predict_arrival(move, now, NULL, fault);
 	if (r < 0)
 		return r;
 	watch->rejections = r ? 0 : watch->rejections + 1;
@@ -261,7 +261,7 @@ static int move_check_cluster(const struct cluster_state *state, struct fault *f
 	if (!state->quorum && !xml_attr_equals(state->options, "no-quorum-policy", "ignore"))
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this partition has no quorum");
 	XML_EACH(node, state_section(state, "nodes"), "node")
-		if (state_flag(node, "unclean"))
+		if (xml_is_true(node, "unclean"))
 			return fault_set(fault, FAULT_GENERIC, -EAGAIN,
 					 "node %s is unclean; wait until it has been fenced",
 					 xml_attr(node, "name"));
@@ -304,8 +304,8 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
  * Refuses to move clients from one of two database primaries to the other. No promotion would make
  * that one apply their last commits first, which could then overwrite later ones.
  */
-static int move_check_primaries(const struct move *move, const struct cib_resource *database,
-				struct fault *fault)
+static int refuse_dual_primary(const struct move *move, const struct cib_resource *database,
+			       struct fault *fault)
 {
 	const struct cib *cib = &move->start->cib;
 
@@ -326,7 +326,7 @@ static int move_check_primaries(const struct move *move, const struct cib_resour
 	return 0;
 }
 
-int move_resolve(struct move *move, const char *id, struct fault *fault)
+int move_resolve_resource(struct move *move, const char *id, struct fault *fault)
 {
 	const struct cib *cib = &move->start->cib;
 	const struct state_resource *instance = state_resource(&move->start->state, id);
@@ -340,10 +340,10 @@ int move_resolve(struct move *move, const char *id, struct fault *fault)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
 	r = move_check_cluster(&move->start->state, fault);
 	for (size_t i = 0; !r && i < cib->count; i++)
-		if (cib_is_within(cib->resources[i].node, move->resource))
+		if (cib_is_in_resource(cib->resources[i].node, move->resource))
 			r = move_check_primitive(move, &cib->resources[i], fault);
 		else
-			r = move_check_primaries(move, &cib->resources[i], fault);
+			r = refuse_dual_primary(move, &cib->resources[i], fault);
 	if (!r && !move->from)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "it is not %s on any node; run quorate why",

@@ -63,7 +63,7 @@ struct move {
  * contains this id. Returns 0, or -errno with the fault set if the resource cannot be moved to any
  * node.
  */
-int move_resolve(struct move *move, const char *id, struct fault *fault);
+int move_resolve_resource(struct move *move, const char *id, struct fault *fault);
 
 /*
  * Returns whether the primitive is part of the moved resource and was running (if promotable:
@@ -93,8 +93,8 @@ bool move_is_committed(const struct move *move, const struct cluster_state *stat
  * Returns 1 if Pacemaker, without the constraint of that id (may be NULL), would place the resource on the
  * destination; 0 if not; or -errno with the fault set.
  */
-int move_predict(const struct move *move, const struct placement *now, const char *without,
-		 struct fault *fault);
+int move_predict_arrival(const struct move *move, const struct placement *now, const char *without,
+			 struct fault *fault);
 
 struct move_watch {
 	struct deadline next; /* simulation */

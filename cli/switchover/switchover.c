@@ -184,11 +184,12 @@ static int explain_failed_move(struct switchover *s)
 
 	for (size_t i = 0; !reason.length && i < cib->count; i++) {
 		const xmlNode *failure =
-			state_failure(&s->seen.state, cib->resources[i].id, move->to);
+			state_last_failure(&s->seen.state, cib->resources[i].id, move->to);
 
 		/* A failed stop or demotion on the old node also blocks the move. */
 		if (!failure)
-			failure = state_failure(&s->seen.state, cib->resources[i].id, move->from);
+			failure = state_last_failure(&s->seen.state, cib->resources[i].id,
+						     move->from);
 		if (failure && move_includes(move, &cib->resources[i])) {
 			buf_addf(&reason, " (%s on %s: ", xml_attr(failure, "op_key"),
 				 xml_attr(failure, "node"));
@@ -230,7 +231,7 @@ static int await_stable(struct switchover *s)
 		int r = 0;
 
 		if (!stopped && move_has_arrived(&s->move, &s->seen.state))
-			r = move_predict(&s->move, &s->seen, CONSTRAINT_ID, &s->fault);
+			r = move_predict_arrival(&s->move, &s->seen, CONSTRAINT_ID, &s->fault);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
@@ -366,7 +367,7 @@ static int choose_destination(struct switchover *s)
 }
 
 /* Warns about long writes on every database whose primary moves, also through a colocation. */
-static void switchover_warn(struct switchover *s)
+static void warn_about_long_writes(struct switchover *s)
 {
 	const struct cluster_state *start = &s->start.state;
 
@@ -395,7 +396,7 @@ static void switchover_warn(struct switchover *s)
 static int switchover_perform(struct switchover *s, const struct command_line *line)
 {
 	struct move *move = &s->move;
-	int r = move_resolve(move, line->operands[0], &s->fault);
+	int r = move_resolve_resource(move, line->operands[0], &s->fault);
 
 	/*
 	 * Report another switchover first: it may be the reason why the resource is not active
@@ -415,7 +416,7 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	if (r)
 		return r;
 	report_plan(s);
-	switchover_warn(s);
+	warn_about_long_writes(s);
 	if (command_flag(line, "dry-run")) {
 		s->result = SWITCHOVER_DRY_RUN;
 		return 0;

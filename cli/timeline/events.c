@@ -134,7 +134,7 @@ const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_
  */
 
 static struct fence_output *fence_output_find(struct fence_outputs *outputs,
-					      const struct event_source *source)
+					      const struct fence_error_source *source)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++)
 		if (!strcmp(outputs->items[i].error.source.pid, source->pid) &&
@@ -202,7 +202,7 @@ static bool parse_error_attribute(struct fence_outputs *outputs, const char *lin
 {
 	const char *name = strstr(line, "Setting fencing-error["),
 		   *value = name ? strstr(name, " -> v1 ") : NULL;
-	struct event_source *source = &event->source;
+	struct fence_error_source *source = &event->source;
 	int start = 0;
 
 	if (!value || sscanf(name, "Setting fencing-error[%127[^]]", source->node) != 1 ||
@@ -224,7 +224,7 @@ static bool parse_agent_result(struct fence_outputs *outputs, const char *line, 
 {
 	static const char unfinished[] = "could not be executed: ";
 	const char *rest = strstr(line, "Operation '");
-	struct event_source *source = &event->source;
+	struct fence_error_source *source = &event->source;
 	struct fence_output *output;
 	char action[16], result[EVENT_DETAIL_MAX];
 	int start = 0;
@@ -300,8 +300,8 @@ static bool fence_output_read(struct fence_outputs *outputs, const char *line, s
  * Takes one recent error that belongs to no target, such as that of a failed `list`. It explains why
  * Pacemaker found no device for the attempt that failed. Returns false if there is none.
  */
-static bool fence_output_take(struct fence_outputs *outputs, const struct event *failure,
-			      struct event *ret_error)
+static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const struct event *failure,
+				       struct event *ret_error)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
 		struct fence_output *output = &outputs->items[i];
@@ -509,19 +509,19 @@ static void events_append(struct events *events, struct event *event)
 	ARRAY_PUSH(events->items, events->count, *event);
 }
 
-const char *event_device(const struct event *error)
+const char *event_fence_device(const struct event *error)
 {
 	return *error->source.device ? error->source.device : error->source.agent;
 }
 
-bool event_found_no_device(const struct event *event)
+bool event_lacks_fence_device(const struct event *event)
 {
 	return event->kind == EVENT_FENCE_FAILED && strcasestr(event->detail, "no fence device");
 }
 
 bool event_is_same_device(const struct event *one, const struct event *other)
 {
-	const struct event_source *a = &one->source, *b = &other->source;
+	const struct fence_error_source *a = &one->source, *b = &other->source;
 
 	return !strcmp(a->node, b->node) &&
 	       (*a->device && *b->device ? !strcmp(a->device, b->device) :
@@ -553,7 +553,8 @@ void events_read(struct events *events, const char *line, long long log_mtime)
 	    parse_op_request(line, &event) || parse_fail_count(line, &event) ||
 	    parse_local_message(line, &event))
 		events_append(events, &event);
-	while (event_found_no_device(&event) && fence_output_take(&events->outputs, &event, &error))
+	while (event_lacks_fence_device(&event) &&
+	       pop_untargeted_fence_error(&events->outputs, &event, &error))
 		events_append(events, &error);
 }
 

@@ -59,7 +59,7 @@ enum event_kind {
 };
 
 /* The fence agent that reported an error. Unknown members are empty. */
-struct event_source {
+struct fence_error_source {
 	char device[EVENT_NAME_MAX], node[EVENT_NAME_MAX], agent[64], pid[12];
 };
 
@@ -68,7 +68,7 @@ struct event {
 	struct timestamp stamp;
 	enum event_kind kind;
 	char subject[EVENT_NAME_MAX], detail[EVENT_DETAIL_MAX];
-	struct event_source source; /* only for EVENT_FENCE_DEVICE_ERROR */
+	struct fence_error_source source; /* only for EVENT_FENCE_DEVICE_ERROR */
 };
 
 /* The errors of the latest fence agents, until their results are logged. */
@@ -81,10 +81,10 @@ struct fence_outputs {
 };
 
 /* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */
-const char *event_device(const struct event *error);
+const char *event_fence_device(const struct event *error);
 
 /* Returns whether the event is an attempt to fence for which Pacemaker had no device. */
-bool event_found_no_device(const struct event *event);
+bool event_lacks_fence_device(const struct event *event);
 
 /* Returns whether two errors come from the same device on the same node, as far as that is known. */
 bool event_is_same_device(const struct event *one, const struct event *other);

@@ -20,7 +20,7 @@
 #define RELATED_FAILURE_WINDOW_MS 5000
 /* Retries with ever new messages may add this many steps, which leaves room for the recovery. */
 #define FAILOVER_RETRIES_MAX 16
-#define COMPARED_PREFIX_LENGTH 60 /* characters; later ones often contain an ID of the request */
+#define ERROR_TEXT_COMPARE_LENGTH 60 /* characters; later ones often contain an ID of the request */
 
 enum membership {
 	MEMBERSHIP_MEMBER,
@@ -30,7 +30,7 @@ enum membership {
 	MEMBERSHIP_FAILED,
 };
 
-struct member {
+struct cluster_member {
 	const char *name;
 	enum membership membership;
 	size_t failover; /* index of the node's failover, if `membership` is MEMBERSHIP_FAILED */
@@ -38,17 +38,17 @@ struct member {
 
 struct failover_search {
 	struct failovers *failovers;
-	struct member *members; /* owned */
+	struct cluster_member *members; /* owned */
 	size_t count;
 };
 
 /* Returns the node's entry, which is added on first use. */
-static struct member *find_or_add_member(struct failover_search *search, const char *name)
+static struct cluster_member *find_or_add_member(struct failover_search *search, const char *name)
 {
 	for (size_t i = 0; i < search->count; i++)
 		if (!strcmp(search->members[i].name, name))
 			return &search->members[i];
-	ARRAY_PUSH(search->members, search->count, (struct member){.name = name});
+	ARRAY_PUSH(search->members, search->count, (struct cluster_member){.name = name});
 	return &search->members[search->count - 1];
 }
 
@@ -70,9 +70,9 @@ static bool failover_has_recovered(const struct failover *failover, const char *
 }
 
 /* A node attribute contains double quotes in place of single ones. */
-static bool failover_is_same_text(const char *one, const char *other)
+static bool is_same_error_text(const char *one, const char *other)
 {
-	for (size_t i = 0; i < COMPARED_PREFIX_LENGTH && (one[i] || other[i]); i++)
+	for (size_t i = 0; i < ERROR_TEXT_COMPARE_LENGTH && (one[i] || other[i]); i++)
 		if (one[i] != other[i] &&
 		    !(one[i] && other[i] && strchr("'\"", one[i]) && strchr("'\"", other[i])))
 			return false;
@@ -95,7 +95,7 @@ static bool failover_merge_step(struct failover *failover, const struct event *e
 		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
 		    failover->count >= FAILOVER_RETRIES_MAX)
 			return true;
-		if (!failover_is_same_text(step->detail, event->detail) &&
+		if (!is_same_error_text(step->detail, event->detail) &&
 		    (!*event->source.pid || strcmp(step->source.pid, event->source.pid) != 0))
 			continue;
 		if (error && !*step->source.device) {
@@ -162,8 +162,8 @@ static bool failover_has_ended(const struct failover *failover, const struct eve
 }
 
 /* Returns whether a resource event or a loss of quorum is part of the response to this failure. */
-static bool failover_includes(const struct failover *failover, const struct events *events,
-			      const struct event *event)
+static bool failover_includes_event(const struct failover *failover, const struct events *events,
+				    const struct event *event)
 {
 	const long long pause = event->at - failover->last;
 
@@ -181,7 +181,7 @@ static bool failover_includes(const struct failover *failover, const struct even
 		event->kind == EVENT_PROMOTE_FAILED);
 }
 
-static void start_failover(struct failover_search *search, struct member *member,
+static void start_failover(struct failover_search *search, struct cluster_member *member,
 			   const struct event *event)
 {
 	/* A node that is fenced after a seemingly planned departure crashed during its shutdown. */
@@ -197,7 +197,7 @@ static void start_failover(struct failover_search *search, struct member *member
 
 /* Returns the node's latest failover, or NULL if it has none or has since shut down as planned. */
 static struct failover *member_failover(const struct failover_search *search,
-					const struct member *member)
+					const struct cluster_member *member)
 {
 	return member->membership == MEMBERSHIP_FAILED ?
 		       &search->failovers->items[member->failover] :
@@ -217,8 +217,8 @@ static bool failover_continues(const struct failover *failover, const struct eve
 }
 
 /* Handles a loss or a fencing event. Several daemons on several nodes log each one. */
-static void handle_node_failure(struct failover_search *search, struct member *member,
-				const struct event *event)
+static void track_node_failure(struct failover_search *search, struct cluster_member *member,
+			       const struct event *event)
 {
 	struct failover *failover = member_failover(search, member);
 
@@ -243,17 +243,17 @@ static void handle_node_failure(struct failover_search *search, struct member *m
 }
 
 /* Handles an event of a node. Starting a resource, like joining, shows that it is a member. */
-static void handle_node_event(struct failover_search *search, const char *name,
-			      const struct event *event)
+static void track_node_membership(struct failover_search *search, const char *name,
+				  const struct event *event)
 {
-	struct member *member = find_or_add_member(search, name);
+	struct cluster_member *member = find_or_add_member(search, name);
 	struct failover *failover = member_failover(search, member);
 
 	if (event->kind == EVENT_SHUTDOWN) {
 		if (member->membership == MEMBERSHIP_MEMBER || (failover && failover->rejoined))
 			member->membership = MEMBERSHIP_LEAVING;
 	} else if (event->kind != EVENT_NODE_JOINED && event->kind != EVENT_STARTED) {
-		handle_node_failure(search, member, event);
+		track_node_failure(search, member, event);
 	} else if (failover && failover->node_lost) {
 		failover->rejoined = true;
 		failover->awaits_fencing &= event->kind == EVENT_NODE_JOINED;
@@ -285,15 +285,15 @@ void failovers_find(const struct events *events, struct failovers *ret_failovers
 		struct failover *current = current_failover(&search);
 
 		if (event->kind <= EVENT_NODE_JOINED && event->kind != EVENT_NO_QUORUM)
-			handle_node_event(&search, event->subject, event);
+			track_node_membership(&search, event->subject, event);
 		else if (current &&
 			 (event->kind >= EVENT_TRANSITION || event->kind == EVENT_MONITOR_FAILED ||
 			  event->kind == EVENT_OP_REQUESTED))
 			failover_track_recovery(current, event);
-		else if (current && failover_includes(current, events, event))
+		else if (current && failover_includes_event(current, events, event))
 			failover_add_step(current, event);
 		if (event->kind == EVENT_STARTED)
-			handle_node_event(&search, event->detail, event);
+			track_node_membership(&search, event->detail, event);
 	}
 	free(search.members);
 }
@@ -328,7 +328,7 @@ void failover_describe(const struct event *step, struct buf *text)
 	const bool detailed = step->kind != EVENT_NO_QUORUM && step->kind != EVENT_MONITOR_OK;
 
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
-		buf_addf(text, "%s on %s failed to fence %s: %s", event_device(step),
+		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
 			 step->source.node, step->subject, step->detail);
 	else
 		buf_addf(text, "%s%s%s", step->subject, phrases[step->kind],
@@ -346,7 +346,7 @@ static bool failover_lacks_fence_error(const struct failover *failover)
 	return false;
 }
 
-const char *failover_remark(const struct failover *failover)
+const char *failover_closing_remark(const struct failover *failover)
 {
 	if (failover->awaits_fencing && failover_lacks_fence_error(failover))
 		return "These logs show no successful fencing. The node's resources are not recovered without it. For the device's error, add the log of the node that ran it.";

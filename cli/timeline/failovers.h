@@ -48,4 +48,4 @@ void failover_title(const struct failover *failover, struct buf *text);
 void failover_describe(const struct event *step, struct buf *text);
 
 /* Returns a remark if the steps do not show a complete recovery, otherwise NULL. */
-const char *failover_remark(const struct failover *failover);
+const char *failover_closing_remark(const struct failover *failover);

@@ -27,7 +27,7 @@
 
 static const struct {
 	const char *magic, *format, *filter;
-} logs_unsupported[] = {
+} unsupported_formats[] = {
 	{"\xfd"
 	 "7zXZ",
 	 "compressed with xz", "xzcat"},
@@ -40,12 +40,12 @@ static const struct {
 
 static int logs_check_format(const char *name, const char *start, struct fault *fault)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(logs_unsupported); i++)
-		if (starts_with(start, logs_unsupported[i].magic))
+	for (size_t i = 0; i < ARRAY_SIZE(unsupported_formats); i++)
+		if (starts_with(start, unsupported_formats[i].magic))
 			return fault_set(
 				fault, FAULT_ARGS, -EILSEQ,
 				"cannot read %s: it is %s; use `%s FILE | quorate timeline -`",
-				name, logs_unsupported[i].format, logs_unsupported[i].filter);
+				name, unsupported_formats[i].format, unsupported_formats[i].filter);
 	return 0;
 }
 

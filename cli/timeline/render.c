@@ -45,7 +45,7 @@ static json_t *step_to_json(const struct event *step, long long start)
 	if (detail)
 		json_put(json, detail, json_sanitized_string(step->detail));
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR) {
-		json_put(json, "device", json_sanitized_string(event_device(step)));
+		json_put(json, "device", json_sanitized_string(event_fence_device(step)));
 		json_put(json, "by", json_sanitized_string(step->source.node));
 	}
 	return json;
@@ -61,7 +61,7 @@ static json_t *failover_to_json(const struct failover *failover)
 			 json_sanitized_string(failover->start.subject), "time_ms",
 			 (json_int_t)failover->start.at, "lost", failover->node_lost, "unfenced",
 			 failover->awaits_fencing, "truncated", failover->truncated, "remark",
-			 failover_remark(failover), "steps", steps);
+			 failover_closing_remark(failover), "steps", steps);
 }
 
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,
@@ -88,7 +88,7 @@ static void chart_set_attribute(xmlNode *node, const char *name, long long value
 	char text[24];
 
 	(void)snprintf(text, sizeof(text), "%lld", value);
-	xml_set(node, name, text);
+	xml_set_attr(node, name, text);
 }
 
 static void chart_draw_text(const struct chart *chart, long long x, const char *text)
@@ -115,7 +115,7 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 	chart_set_attribute(bar, "y", chart->row * CHART_ROW_HEIGHT + 4);
 	chart_set_attribute(bar, "width", right > left ? right - left : 1);
 	chart_set_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
-	xml_set(bar, "fill", step_formats[step->kind].colour ?: "black");
+	xml_set_attr(bar, "fill", step_formats[step->kind].colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
 	chart_draw_text(chart, CHART_BARS_X + right + 6, time);
 }
@@ -125,7 +125,7 @@ static void chart_draw_failover(struct chart *chart, const struct failover *fail
 	const long long start = failover->start.at;
 	const long long last = failover->count ? failover->steps[failover->count - 1].at - start :
 						 0;
-	const char *remark = failover_remark(failover);
+	const char *remark = failover_closing_remark(failover);
 	AUTO_BUF struct buf title = BUF_INIT;
 	long long before = 0;
 
@@ -156,8 +156,8 @@ int chart_draw(const struct failovers *failovers, size_t max_count, struct buf *
 
 	if (document && chart.top) {
 		(void)xmlDocSetRootElement(document, chart.top);
-		xml_set(chart.top, "xmlns", "http://www.w3.org/2000/svg");
-		xml_set(chart.top, "font-family", "sans-serif");
+		xml_set_attr(chart.top, "xmlns", "http://www.w3.org/2000/svg");
+		xml_set_attr(chart.top, "font-family", "sans-serif");
 		chart_set_attribute(chart.top, "font-size", 13);
 		for (size_t i = first; i < failovers->count; i++)
 			chart_draw_failover(&chart, &failovers->items[i]);

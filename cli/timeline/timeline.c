@@ -50,7 +50,7 @@ static int timeline_read(const struct command_line *line, struct events *events,
 
 static void timeline_print_failover(const struct failover *failover, struct buf *text)
 {
-	const char *remark = failover_remark(failover);
+	const char *remark = failover_closing_remark(failover);
 
 	failover_title(failover, text);
 	buf_adds(text, "\n");

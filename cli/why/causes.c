@@ -21,8 +21,9 @@ static void append_failed_devices(const struct evidence *evidence, struct findin
 {
 	CIB_EACH_PRIMITIVE(primitive, evidence->cib) {
 		const char *id = primitive->id;
-		const xmlNode *failure =
-			primitive->fence_device ? state_failure(&evidence->state, id, NULL) : NULL;
+		const xmlNode *failure = primitive->fence_device ?
+						 state_last_failure(&evidence->state, id, NULL) :
+						 NULL;
 		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (!failure)
@@ -40,7 +41,7 @@ static void append_failed_devices(const struct evidence *evidence, struct findin
 static void suggest_manual_confirmation(const struct evidence *evidence, const char *node,
 					struct findings *findings)
 {
-	if (state_flag(state_node(&evidence->state, node), "online")) {
+	if (xml_is_true(state_node(&evidence->state, node), "online")) {
 		findings_append(findings, "; %s is still running as a member of the cluster", node);
 	} else if (evidence_lacks_quorum(evidence)) {
 		findings_append(
@@ -48,17 +49,18 @@ static void suggest_manual_confirmation(const struct evidence *evidence, const c
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
 			node);
 		findings_suggest(
-			findings, FIX_TEMPORARY_STATE,
+			findings, FIX_RETURN_TO_SERVICE,
 			"corosync-quorumtool -s   # start more nodes or restore the network between them");
 	} else {
 		findings_suggest(
-			findings, FIX_FENCING,
+			findings, FIX_CONFIRM_FENCED,
 			"stonith_admin --confirm %s   # only if you are certain that it is powered off",
 			node);
 	}
 }
 
-void cause_add_fencing(const struct evidence *evidence, const char *node, struct findings *findings)
+void append_fencing_advice(const struct evidence *evidence, const char *node,
+			   struct findings *findings)
 {
 	const json_t *failure = fencing_find_failure(evidence->fencing, node, false);
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -90,14 +92,14 @@ static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 {
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		if (!instance->node ||
-		    !state_flag(state_node(diagnosis->state, instance->node), "unclean") ||
-		    (diagnosis->promotion && !cib_is_promoted(instance->role)))
+		    !xml_is_true(state_node(diagnosis->state, instance->node), "unclean") ||
+		    (diagnosis->promotion && !role_is_promoted(instance->role)))
 			continue;
 		findings_add(
 			diagnosis->findings,
 			"%s was active on %s, which is unclean: it cannot be recovered until %s is fenced",
 			diagnosis->id, instance->node, instance->node);
-		cause_add_fencing(diagnosis->evidence, instance->node, diagnosis->findings);
+		append_fencing_advice(diagnosis->evidence, instance->node, diagnosis->findings);
 		return true;
 	}
 	return false;
@@ -109,14 +111,14 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
 
-		if (!state_flag(node, "unclean") || !xml_attr_equals(node, "type", "member"))
+		if (!xml_is_true(node, "unclean") || !xml_attr_equals(node, "type", "member"))
 			continue;
 		diagnosis->findings->rule = "fencing-pending";
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s until %s is fenced: that node is unclean and may still be running it",
 			diagnosis->id, diagnosis->goal, name);
-		cause_add_fencing(diagnosis->evidence, name, diagnosis->findings);
+		append_fencing_advice(diagnosis->evidence, name, diagnosis->findings);
 		return true;
 	}
 	return false;
@@ -136,7 +138,7 @@ static bool diagnose_pending_fencing(const struct diagnosis *diagnosis)
 
 static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
 {
-	if (!schedule_is_stuck(diagnosis->schedule, diagnosis->id))
+	if (!schedule_is_deadlocked(diagnosis->schedule, diagnosis->id))
 		return false;
 	if (diagnose_by_simulation(diagnosis))
 		return true;
@@ -156,14 +158,14 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (!instance->failed || !instance->node ||
-		    (diagnosis->promotion && !cib_is_promoted(instance->role)))
+		    (diagnosis->promotion && !role_is_promoted(instance->role)))
 			continue;
-		failure = state_failure(diagnosis->state, diagnosis->id, instance->node);
+		failure = state_last_failure(diagnosis->state, diagnosis->id, instance->node);
 		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->id, instance->node);
 		if (failure)
 			findings_append(diagnosis->findings, " (%s: %s)", xml_attr(failure, "task"),
 					state_failure_reason(failure, &reason));
-		if (state_flag(instance->element, "blocked") || !instance->managed)
+		if (xml_is_true(instance->element, "blocked") || !instance->managed)
 			findings_append(diagnosis->findings,
 					"; recovery is blocked until the failure is cleaned up");
 		else if (action)
@@ -248,12 +250,12 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 	const char *option = diagnosis->findings->rule;
 	const xmlNode *pair = cib_option_nvpair(diagnosis->cib, option);
 
-	if (!pair || !state_flag(diagnosis->state->options, option))
+	if (!pair || !xml_is_true(diagnosis->state->options, option))
 		return false;
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
 		     diagnosis->id, diagnosis->goal, option);
 	findings_suggest_update(diagnosis->findings, pair, "false");
-	settings_add(diagnosis->settings, pair);
+	blocking_settings_add(diagnosis->settings, pair);
 	return true;
 }
 
@@ -291,13 +293,13 @@ static bool diagnose_unfenceable_node(const struct diagnosis *diagnosis)
 }
 
 /* Returns true, because the cause applies. */
-static bool cause_report_option(const struct diagnosis *diagnosis, const char *effect,
-				const xmlNode *pair)
+static bool report_blocking_option(const struct diagnosis *diagnosis, const char *effect,
+				   const xmlNode *pair)
 {
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->id, effect,
 		     xml_attr(pair, "name"), xml_attr(pair, "value"), cib_nvpair_owner(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
-	settings_add(diagnosis->settings, pair);
+	blocking_settings_add(diagnosis->settings, pair);
 	return true;
 }
 
@@ -307,9 +309,9 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 	const char *role = xml_attr(pair, "value");
 
 	if (!strcasecmp(role, "Stopped"))
-		return cause_report_option(diagnosis, "is disabled", pair);
+		return report_blocking_option(diagnosis, "is disabled", pair);
 	return diagnosis->promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
-	       cause_report_option(diagnosis, "cannot be promoted", pair);
+	       report_blocking_option(diagnosis, "cannot be promoted", pair);
 }
 
 static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
@@ -319,13 +321,13 @@ static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (instance->managed)
 			return false;
-	return pair && cause_report_option(diagnosis, "is unmanaged", pair);
+	return pair && report_blocking_option(diagnosis, "is unmanaged", pair);
 }
 
 static const struct {
 	const char *rule;
 	bool (*explains)(const struct diagnosis *diagnosis);
-} own_causes[] = {
+} direct_causes[] = {
 	{"fencing-pending", diagnose_on_unclean_node},
 	{"fencing-pending", diagnose_pending_fencing},
 	{"ordering-loop", diagnose_ordering_loop},
@@ -346,9 +348,9 @@ static const struct {
 /* Tries the causes that do not involve other resources. Returns whether one applies. */
 static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(own_causes); i++) {
-		diagnosis->findings->rule = own_causes[i].rule;
-		if (own_causes[i].explains(diagnosis))
+	for (size_t i = 0; i < ARRAY_SIZE(direct_causes); i++) {
+		diagnosis->findings->rule = direct_causes[i].rule;
+		if (direct_causes[i].explains(diagnosis))
 			return true;
 	}
 	return false;
@@ -374,8 +376,8 @@ struct dependency_search {
 	bool *seen; /* by resource */
 };
 
-static const struct dependency_result *dependency_state(const struct evidence *evidence,
-							const struct state_resource *resource)
+static const struct dependency_result *examine_dependency(const struct evidence *evidence,
+							  const struct state_resource *resource)
 {
 	struct dependency_result *result =
 		&evidence->dependency_cache[resource - evidence->state.resources];
@@ -402,7 +404,7 @@ static bool queue_dependency(struct dependency_search *search, const struct depe
 {
 	const struct state_resource *resource = state_resource(&search->evidence->state, id);
 	const struct dependency_result *result =
-		resource ? dependency_state(search->evidence, resource) : NULL;
+		resource ? examine_dependency(search->evidence, resource) : NULL;
 	struct dependency_step step = *from;
 
 	if (!result || (link && link->primary_promoted && resource->promotable ? result->promotes :
@@ -449,7 +451,8 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 
 			if (!link->mandatory || link->dependent_promoted != diagnosis.promotion)
 				continue;
-			for (const xmlNode *node = primary; node; node = xml_walk(primary, node))
+			for (const xmlNode *node = primary; node;
+			     node = xml_next_in_tree(primary, node))
 				if (xml_is(node, "primitive"))
 					waits |= queue_dependency(search, from,
 								  xml_attr(node, "id"), link);
@@ -458,8 +461,7 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 	return waits;
 }
 
-static void cause_report_dependency(const struct diagnosis *diagnosis,
-				    const struct dependency_step *root)
+static void report_dependency(const struct diagnosis *diagnosis, const struct dependency_step *root)
 {
 	const xmlNode *source = root->link ? root->link->source : NULL;
 	const bool colocation = xml_is(source, "rsc_colocation");
@@ -479,7 +481,7 @@ static void cause_report_dependency(const struct diagnosis *diagnosis,
 	if (root->resource != root->direct_dependency)
 		findings_append(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
-	    dependency_state(diagnosis->evidence, root->resource)->starts)
+	    examine_dependency(diagnosis->evidence, root->resource)->starts)
 		findings_append(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
@@ -498,10 +500,10 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 	(void)queue_dependencies(&search,
 				 &(const struct dependency_step){.resource = diagnosis->resource});
 	for (size_t i = 0; i < search.count; i++) {
-		if (!dependency_state(search.evidence, steps[i].resource)->has_direct_cause &&
+		if (!examine_dependency(search.evidence, steps[i].resource)->has_direct_cause &&
 		    queue_dependencies(&search, &steps[i]))
 			continue;
-		cause_report_dependency(diagnosis, &steps[i]);
+		report_dependency(diagnosis, &steps[i]);
 		return true;
 	}
 	return false;
@@ -537,7 +539,7 @@ void diagnosis_explain(const struct diagnosis *diagnosis)
 									 "");
 	}
 	findings_add_fix(findings, "crm_simulate --live-check --show-scores");
-	cause_add_excluded_nodes(diagnosis);
+	append_excluded_nodes(diagnosis);
 }
 
 /*
@@ -553,12 +555,12 @@ static int simulate_fix(const struct diagnosis *diagnosis, struct fault *fault,
 
 	*evidence =
 		(struct evidence){.cib = &outcome->cib, .deadline = diagnosis->evidence->deadline};
-	print_fixed_cib(diagnosis, &text);
+	print_cib_after_fix(diagnosis, &text);
 	r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
 	if (r)
 		return r;
 	if (schedule_find_activation(&evidence->schedule, diagnosis->id, diagnosis->promotion) &&
-	    !schedule_is_stuck(&evidence->schedule, diagnosis->id))
+	    !schedule_is_deadlocked(&evidence->schedule, diagnosis->id))
 		return 0;
 	r = cib_parse(text.data, text.length, fault, &outcome->cib);
 	if (!r)

@@ -17,8 +17,8 @@ void diagnosis_explain(const struct diagnosis *diagnosis);
 void verify_fix(const struct diagnosis *diagnosis);
 
 /* Adds to the last finding why the node has not been fenced, and what to do about it. */
-void cause_add_fencing(const struct evidence *evidence, const char *node,
-		       struct findings *findings);
+void append_fencing_advice(const struct evidence *evidence, const char *node,
+			   struct findings *findings);
 
 /* Applies if an instance has failed or is on an unclean node. */
 bool diagnose_lost_instance(const struct diagnosis *diagnosis);

@@ -71,7 +71,7 @@ bool evidence_lacks_quorum(const struct evidence *evidence)
 	       !xml_attr_equals(evidence->state.options, "no-quorum-policy", "ignore");
 }
 
-void settings_add(struct blocking_settings *settings, const xmlNode *element)
+void blocking_settings_add(struct blocking_settings *settings, const xmlNode *element)
 {
 	if (settings && element && settings->count < ARRAY_SIZE(settings->items))
 		settings->items[settings->count++] = element;
@@ -98,13 +98,13 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 	};
 }
 
-void reason_release(struct reason *reason)
+void reason_release(struct inactive_reason *reason)
 {
 	buf_release(&reason->text);
 	fixes_release(&reason->fixes);
 }
 
-void cause_add_degraded(const struct diagnosis *diagnosis, struct buf *reasons)
+void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reasons)
 {
 	const size_t length = strlen(diagnosis->id);
 

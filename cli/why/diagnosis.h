@@ -19,7 +19,7 @@ struct evidence {
 	const struct cib *cib;
 	struct cluster_state state;
 	struct schedule schedule;
-	struct links links;
+	struct resource_links links;
 	struct xml_index bans, fail_counts;	       /* crm_mon's <ban> and <resource_history> */
 	struct xml_index histories;		       /* the CIB's <lrm_resource> */
 	const struct deadline *deadline;	       /* for further simulations */
@@ -46,10 +46,10 @@ struct blocking_settings {
 };
 
 /* Either argument may be NULL. */
-void settings_add(struct blocking_settings *settings, const xmlNode *element);
+void blocking_settings_add(struct blocking_settings *settings, const xmlNode *element);
 
 /* One reason why a resource is inactive, or why a node is excluded. */
-struct reason {
+struct inactive_reason {
 	const char *rule; /* for a node: NULL, or a more specific rule than no-node */
 	struct buf text;
 	struct fixes fixes;
@@ -57,7 +57,7 @@ struct reason {
 	const xmlNode *setting; /* the CIB element that the fix removes, or NULL */
 };
 
-void reason_release(struct reason *reason);
+void reason_release(struct inactive_reason *reason);
 
 /* What the search through dependencies has learned about a resource. */
 struct dependency_result {
@@ -91,10 +91,10 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 bool diagnose_by_simulation(const struct diagnosis *diagnosis);
 
 /* Prints the CIB without diagnosis->settings, and without the parts that cannot affect the resource. */
-void print_fixed_cib(const struct diagnosis *diagnosis, struct buf *text);
+void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text);
 
 /* Appends " NODE: REASON; ..." for each node with the attribute RESOURCE-degraded. */
-void cause_add_degraded(const struct diagnosis *diagnosis, struct buf *reasons);
+void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reasons);
 
 /* Suggests the status command of the resource's agent, if it has one. Returns whether it does. */
 bool suggest_status_command(const struct diagnosis *diagnosis);

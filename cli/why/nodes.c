@@ -8,27 +8,27 @@
 #include "ocf/exit.h"
 
 static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *node,
-			      struct reason *exclusion)
+			      struct inactive_reason *exclusion)
 {
 	const char *status = state_node_status(node), *name = exclusion->node;
 
 	if (!strcmp(status, "online"))
 		return false;
-	if (state_flag(node, "standby_onfail")) {
+	if (xml_is_true(node, "standby_onfail")) {
 		buf_adds(&exclusion->text, "in standby after a failure (on-fail=standby)");
 		fixes_add(&exclusion->fixes, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
 	} else if (!strcmp(status, "standby") || !strcmp(status, "maintenance")) {
 		buf_addf(&exclusion->text, "in %s", status);
-		exclusion->setting = cib_node_flag(diagnosis->cib, name, status);
+		exclusion->setting = cib_node_flag_nvpair(diagnosis->cib, name, status);
 		fixes_add_deletion(&exclusion->fixes, exclusion->setting);
 	} else if (!strcmp(status, "offline") && xml_attr_equals(node, "type", "member")) {
 		buf_adds(&exclusion->text, status);
-		fixes_add(&exclusion->fixes, FIX_TEMPORARY_STATE, "%s cluster start %s",
+		fixes_add(&exclusion->fixes, FIX_RETURN_TO_SERVICE, "%s cluster start %s",
 			  diagnosis->findings->crm ? "crm" : "pcs", name);
 	} else {
 		buf_adds(&exclusion->text, !strcmp(status, "shutdown") ? "shutting down" : status);
-		if (state_flag(node, "unclean"))
-			fixes_add(&exclusion->fixes, FIX_TEMPORARY_STATE,
+		if (xml_is_true(node, "unclean"))
+			fixes_add(&exclusion->fixes, FIX_RETURN_TO_SERVICE,
 				  "stonith_admin --history %s", name);
 	}
 	return true;
@@ -36,7 +36,7 @@ static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *
 
 /* crm_mon has evaluated the rules. A ban that results from a rule carries the id of that rule. */
 static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlNode *ban,
-				   struct reason *exclusion)
+				   struct inactive_reason *exclusion)
 {
 	const xmlNode *element = cib_element(diagnosis->cib, xml_get(ban, "id"));
 	const xmlNode *location = xml_enclosing(element, "rsc_location");
@@ -58,14 +58,14 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 	fixes_add_deletion(&exclusion->fixes, location);
 }
 
-static bool excluded_by_ban_of(const struct diagnosis *diagnosis, const char *resource,
-			       struct reason *exclusion)
+static bool excluded_by_resource_ban(const struct diagnosis *diagnosis, const char *resource,
+				     struct inactive_reason *exclusion)
 {
 	const xmlNode *ban;
 
 	for (size_t at = 0; (ban = xml_index_next(&diagnosis->evidence->bans, resource, &at));) {
 		if (!xml_attr_equals(ban, "node", exclusion->node) ||
-		    (state_flag(ban, "promoted-only") && !diagnosis->promotion))
+		    (xml_is_true(ban, "promoted-only") && !diagnosis->promotion))
 			continue;
 		/* Other scores may outweigh a finite one. */
 		if (cib_parse_score(xml_get(ban, "weight")) > -CIB_INFINITY &&
@@ -77,14 +77,14 @@ static bool excluded_by_ban_of(const struct diagnosis *diagnosis, const char *re
 	return false;
 }
 
-static bool excluded_by_ban(const struct diagnosis *diagnosis, struct reason *exclusion)
+static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_reason *exclusion)
 {
 	for (const xmlNode *up = diagnosis->element; cib_is_resource(up); up = up->parent)
-		if (excluded_by_ban_of(diagnosis, xml_attr(up, "id"), exclusion))
+		if (excluded_by_resource_ban(diagnosis, xml_attr(up, "id"), exclusion))
 			return true;
 	/* The resources that a bundle creates have no element of their own. */
 	return xml_is(diagnosis->element, "bundle") &&
-	       excluded_by_ban_of(diagnosis, diagnosis->id, exclusion);
+	       excluded_by_resource_ban(diagnosis, diagnosis->id, exclusion);
 }
 
 static const xmlNode *find_fail_count(const struct diagnosis *diagnosis, const char *node)
@@ -99,9 +99,11 @@ static const xmlNode *find_fail_count(const struct diagnosis *diagnosis, const c
 }
 
 /* After OCF exit codes 2 to 5 Pacemaker does not retry on the same node, and after 6 on any node. */
-static bool excluded_by_failure(const struct diagnosis *diagnosis, struct reason *exclusion)
+static bool excluded_by_failure(const struct diagnosis *diagnosis,
+				struct inactive_reason *exclusion)
 {
-	const xmlNode *failure = state_failure(diagnosis->state, diagnosis->id, exclusion->node);
+	const xmlNode *failure =
+		state_last_failure(diagnosis->state, diagnosis->id, exclusion->node);
 	const xmlNode *history = find_fail_count(diagnosis, exclusion->node);
 	const long code = cib_parse_score(xml_get(failure, "exitcode"));
 	const long count = cib_parse_score(xml_get(history, "fail-count"));
@@ -130,7 +132,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis, struct reason
  * Pacemaker bans the node after a probe that returns "not installed" or "invalid parameter", but
  * crm_mon does not list it as a failure.
  */
-const xmlNode *find_rejected_probe(const xmlNode *history)
+const xmlNode *find_hard_probe_failure(const xmlNode *history)
 {
 	XML_EACH(operation, history, "lrm_rsc_op") {
 		const long code = cib_parse_score(xml_get(operation, "rc-code"));
@@ -152,7 +154,7 @@ const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
 		       "invalid parameter";
 }
 
-static bool excluded_by_probe(const struct diagnosis *diagnosis, struct reason *exclusion)
+static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive_reason *exclusion)
 {
 	const xmlNode *probe = NULL, *history;
 	AUTO_BUF struct buf reason = BUF_INIT;
@@ -160,7 +162,7 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct reason *
 	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->histories,
 								diagnosis->id, &at));)
 		if (xml_attr_equals(xml_enclosing(history, "node_state"), "uname", exclusion->node))
-			probe = find_rejected_probe(history);
+			probe = find_hard_probe_failure(history);
 	if (!probe || schedule_score(diagnosis->schedule, diagnosis->id, exclusion->node) >= 0)
 		return false;
 	exclusion->rule = "failed";
@@ -181,7 +183,7 @@ static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *
 
 	if (xml_is(diagnosis->element, "primitive") && xml_is(diagnosis->element->parent, "bundle"))
 		return bundle == xml_enclosing(instance->element, "bundle") &&
-		       state_flag(node, "online");
+		       xml_is_true(node, "online");
 	if (starts_with(instance->agent, "stonith:") ||
 	    !strcmp(instance->agent, "ocf:pacemaker:remote"))
 		return xml_attr_equals(node, "type", "member");
@@ -189,14 +191,14 @@ static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *
 }
 
 /* Collects the reasons of all excluded nodes. Returns whether there are candidates, and all are excluded. */
-static bool exclusions_find(const struct diagnosis *diagnosis, struct reason *all,
+static bool exclusions_find(const struct diagnosis *diagnosis, struct inactive_reason *all,
 			    struct blocking_settings *settings)
 {
 	size_t candidates = 0, excluded = 0;
 
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		CLEANUP(reason_release)
-		struct reason reason = {.node = xml_attr(node, "name"), .text = BUF_INIT};
+		struct inactive_reason reason = {.node = xml_attr(node, "name"), .text = BUF_INIT};
 
 		if (!is_candidate_node(diagnosis, node))
 			continue;
@@ -209,15 +211,15 @@ static bool exclusions_find(const struct diagnosis *diagnosis, struct reason *al
 		all->rule = reason.rule ? reason.rule : all->rule;
 		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.node,
 			 reason.text.data);
-		settings_add(settings, reason.setting);
+		blocking_settings_add(settings, reason.setting);
 		fixes_merge(&all->fixes, &reason.fixes);
 	}
 	return candidates && excluded == candidates;
 }
 
-void cause_add_excluded_nodes(const struct diagnosis *diagnosis)
+void append_excluded_nodes(const struct diagnosis *diagnosis)
 {
-	CLEANUP(reason_release) struct reason all = {.text = BUF_INIT};
+	CLEANUP(reason_release) struct inactive_reason all = {.text = BUF_INIT};
 
 	(void)exclusions_find(diagnosis, &all, NULL);
 	if (!all.text.length)
@@ -228,7 +230,7 @@ void cause_add_excluded_nodes(const struct diagnosis *diagnosis)
 
 /* Returns whether the node has no instance for a known reason, which it stores in the exclusion. */
 static bool find_instance_exclusion(const struct diagnosis *diagnosis, const xmlNode *node,
-				    struct reason *exclusion)
+				    struct inactive_reason *exclusion)
 {
 	const struct schedule *schedule = diagnosis->schedule;
 	const xmlNode *action;
@@ -238,11 +240,11 @@ static bool find_instance_exclusion(const struct diagnosis *diagnosis, const xml
 			return false;
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->id, &at));)
 		if (!strcmp(schedule_action_node(action), exclusion->node) &&
-		    !state_flag(action, "blocked")) {
+		    !xml_is_true(action, "blocked")) {
 			buf_adds(&exclusion->text, "it is scheduled to start");
 			return true;
 		}
-	if (state_flag(node, "standby_onfail"))
+	if (xml_is_true(node, "standby_onfail"))
 		exclusion->rule = "failed";
 	/* Failures come first: they persist when a standby or a ban ends. */
 	return excluded_by_failure(diagnosis, exclusion) ||
@@ -261,7 +263,7 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 			   xml_enclosing(instance->element, "clone");
 	XML_EACH(node, stopped ? state_section(diagnosis->state, "nodes") : NULL, "node") {
 		CLEANUP(reason_release)
-		struct reason reason = {.node = xml_attr(node, "name"), .text = BUF_INIT};
+		struct inactive_reason reason = {.node = xml_attr(node, "name"), .text = BUF_INIT};
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (!is_candidate_node(diagnosis, node) ||
@@ -289,7 +291,7 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 
 bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 {
-	CLEANUP(reason_release) struct reason all = {.rule = "no-node", .text = BUF_INIT};
+	CLEANUP(reason_release) struct inactive_reason all = {.rule = "no-node", .text = BUF_INIT};
 	struct blocking_settings settings = {.count = 0};
 
 	if (!xml_first(state_section(diagnosis->state, "nodes"), "node"))
@@ -309,7 +311,7 @@ bool diagnose_not_configured(const struct diagnosis *diagnosis)
 {
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
-		const xmlNode *failure = state_failure(diagnosis->state, diagnosis->id, name);
+		const xmlNode *failure = state_last_failure(diagnosis->state, diagnosis->id, name);
 		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (cib_parse_score(xml_get(failure, "exitcode")) != OCF_ERR_CONFIGURED)
@@ -345,7 +347,7 @@ static void append_latest_failures(const struct diagnosis *diagnosis, struct buf
 
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
-		const xmlNode *failure = state_failure(state, diagnosis->id, name);
+		const xmlNode *failure = state_last_failure(state, diagnosis->id, name);
 		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (failure)
@@ -373,7 +375,7 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 			    cib_parse_score(xml_get(attribute, "value")) >= 0)
 				return false;
 	}
-	cause_add_degraded(diagnosis, &reasons);
+	append_degraded_reasons(diagnosis, &reasons);
 	append_latest_failures(diagnosis, &reasons);
 	findings_add(
 		diagnosis->findings,

@@ -19,11 +19,11 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 				struct buf *notes);
 
 /* Appends to the last finding why individual nodes are excluded, if any are. */
-void cause_add_excluded_nodes(const struct diagnosis *diagnosis);
+void append_excluded_nodes(const struct diagnosis *diagnosis);
 
 /*
- * find_rejected_probe() returns the probe in an <lrm_resource> that reported "not installed" or
+ * find_hard_probe_failure() returns the probe in an <lrm_resource> that reported "not installed" or
  * "invalid parameter", or NULL. describe_probe_failure() returns that probe's reason, for which it may use the empty buffer.
  */
-const xmlNode *find_rejected_probe(const xmlNode *history);
+const xmlNode *find_hard_probe_failure(const xmlNode *history);
 const char *describe_probe_failure(const xmlNode *probe, struct buf *reason);

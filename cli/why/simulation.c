@@ -64,7 +64,7 @@ static bool scope_is_always_included(const xmlNode *element)
 	       xml_attr_equals(element, "name", "remote-node") || xml_get(element, "rsc-pattern");
 }
 
-static struct simulation_scope scope_of(const struct cib *cib, const xmlNode *resource)
+static struct simulation_scope scope_of_resource(const struct cib *cib, const xmlNode *resource)
 {
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
@@ -162,9 +162,10 @@ static bool constraint_names_resource(const struct simulation_trial *trial,
 	const xmlNode *resource = trial->diagnosis->element;
 
 	XML_EACH_IN_TREE(reference, constraint)
-		if (cib_is_within(resource, xml_attr(reference, "id")))
+		if (cib_is_in_resource(resource, xml_attr(reference, "id")))
 			return true;
-	return cib_is_within(resource, xml_get_or(constraint, "rsc", xml_attr(constraint, "then")));
+	return cib_is_in_resource(resource,
+				  xml_get_or(constraint, "rsc", xml_attr(constraint, "then")));
 }
 
 static int rank_nvpair(const xmlNode *pair)
@@ -176,9 +177,9 @@ static int rank_nvpair(const xmlNode *pair)
 		return FIX_CLEANUP;
 	if (word_is_in(name, "placement-strategy symmetric-cluster node-health-strategy"))
 		return FIX_OTHER;
-	return kind == FIX_TEMPORARY_STATE ? FIX_TEMPORARY_STATE :
-	       kind == FIX_LIMIT	   ? RANK_LIMIT :
-					     RANK_NONE;
+	return kind == FIX_RETURN_TO_SERVICE ? FIX_RETURN_TO_SERVICE :
+	       kind == FIX_REMOVE_LIMIT	     ? RANK_LIMIT :
+					       RANK_NONE;
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
@@ -188,7 +189,7 @@ static bool history_records_failure(const struct simulation_trial *trial, const 
 	const char *node = xml_get(xml_enclosing(history, "node_state"), "uname");
 	const char *id = xml_attr(history, "id");
 
-	if (!node || (!find_rejected_probe(history) && !state_failure(state, id, node)))
+	if (!node || (!find_hard_probe_failure(history) && !state_last_failure(state, id, node)))
 		return false;
 	STATE_EACH_INSTANCE(instance, state_resource(state, id))
 		if (instance->running && !strcmp(instance->node, node))
@@ -259,10 +260,11 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 	return scope_excludes(&trial->scope, element);
 }
 
-void print_fixed_cib(const struct diagnosis *diagnosis, struct buf *text)
+void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 {
 	struct simulation_trial trial = {.diagnosis = diagnosis,
-					 .scope = scope_of(diagnosis->cib, diagnosis->element),
+					 .scope = scope_of_resource(diagnosis->cib,
+								    diagnosis->element),
 					 .found = *diagnosis->settings};
 
 	/* Without a scope, everything is printed. */
@@ -278,10 +280,11 @@ static bool trial_succeeded(const struct simulation_trial *trial, const struct s
 
 	return schedule_find_activation(schedule, diagnosis->id, diagnosis->promotion) &&
 	       !(trial->has_ordering_loop ? schedule->stuck_count :
-					    schedule_is_stuck(schedule, diagnosis->id));
+					    schedule_is_deadlocked(schedule, diagnosis->id));
 }
 
-static bool trial_run(struct simulation_trial *trial, size_t omitted, struct schedule *schedule)
+static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
+			   struct schedule *schedule)
 {
 	const struct evidence *evidence = trial->diagnosis->evidence;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -298,7 +301,7 @@ static bool trial_activates_resource(struct simulation_trial *trial, size_t omit
 {
 	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
 
-	return trial_run(trial, omitted, &schedule);
+	return trial_simulate(trial, omitted, &schedule);
 }
 
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
@@ -313,7 +316,7 @@ static bool trial_lacks_capacity(struct simulation_trial *trial)
 	if (trial_succeeded(trial, last_schedule))
 		return true;
 	schedule_release(last_schedule);
-	if (trial_run(trial, 0, last_schedule))
+	if (trial_simulate(trial, 0, last_schedule))
 		return true;
 	trial->found.count = 0;
 	return false;
@@ -323,7 +326,7 @@ static bool trial_lacks_capacity(struct simulation_trial *trial)
  * Returns the shortest prefix of the candidates, from 1 to limit, whose omission activates the resource,
  * or 0. Short prefixes are the likeliest, so the length doubles before it is bisected.
  */
-static size_t shortest_sufficient_prefix(struct simulation_trial *trial, size_t limit)
+static size_t count_candidates_to_omit(struct simulation_trial *trial, size_t limit)
 {
 	size_t failing = 0, working = 1;
 
@@ -362,8 +365,8 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 	if (diagnosis->cib->support == CIB_NO_TOOLS ||
 	    deadline_passed(diagnosis->evidence->deadline))
 		return false;
-	trial->has_ordering_loop = schedule_is_stuck(diagnosis->schedule, diagnosis->id);
-	trial->scope = scope_of(diagnosis->cib, diagnosis->element);
+	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->id);
+	trial->scope = scope_of_resource(diagnosis->cib, diagnosis->element);
 	if (trial_lacks_capacity(trial))
 		return true;
 	/*
@@ -378,26 +381,26 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 	 * obstacles are among the candidates before it.
 	 */
 	for (size_t limit = trial->count; trial->found.count < OBSTACLES_MAX;) {
-		limit = shortest_sufficient_prefix(trial, limit);
+		limit = count_candidates_to_omit(trial, limit);
 		if (!limit)
 			return false;
-		settings_add(&trial->found, trial->candidates[--limit]);
+		blocking_settings_add(&trial->found, trial->candidates[--limit]);
 		if (trial_activates_resource(trial, 0))
 			return !deadline_passed(diagnosis->evidence->deadline);
 	}
 	return false;
 }
 
-static void describe_link(const struct diagnosis *diagnosis, const xmlNode *constraint,
-			  struct reason *to)
+static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode *constraint,
+				struct inactive_reason *to)
 {
-	const struct links *links = &diagnosis->evidence->links;
+	const struct resource_links *links = &diagnosis->evidence->links;
 	const bool order = xml_is(constraint, "rsc_order");
 	const struct resource_link *best = NULL;
 
 	for (size_t i = 0; i < links->count; i++)
 		if (links->items[i].source == constraint &&
-		    (!best || cib_is_within(diagnosis->element, links->items[i].dependent)))
+		    (!best || cib_is_in_resource(diagnosis->element, links->items[i].dependent)))
 			best = &links->items[i];
 	to->rule = order ? "order" : "colocation";
 	buf_addf(&to->text, "%s constraint %s", order ? "ordering" : "colocation",
@@ -408,7 +411,7 @@ static void describe_link(const struct diagnosis *diagnosis, const xmlNode *cons
 			 best->score < 0 ? "apart from" :
 					   "with",
 			 best->primary);
-	if (order && schedule_is_stuck(diagnosis->schedule, diagnosis->id)) {
+	if (order && schedule_is_deadlocked(diagnosis->schedule, diagnosis->id)) {
 		to->rule = "ordering-loop";
 		buf_adds(&to->text, " is part of an ordering loop");
 	} else {
@@ -419,17 +422,17 @@ static void describe_link(const struct diagnosis *diagnosis, const xmlNode *cons
 
 /* The element is a resource's operation history on one node, or its fail count there. */
 static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *element,
-			     struct reason *to)
+			     struct inactive_reason *to)
 {
 	const char *node = xml_attr(xml_enclosing(element, "node_state"), "uname");
 	const char *name = xml_is(element, "nvpair") ?
 				   xml_attr(element, "name") + strlen("fail-count-") :
 				   xml_attr(element, "id");
 	AUTO_BUF struct buf id = BUF_INIT, reason = BUF_INIT;
-	const xmlNode *failure, *probe = find_rejected_probe(element);
+	const xmlNode *failure, *probe = find_hard_probe_failure(element);
 
 	buf_add(&id, name, strcspn(name, ":#"));
-	failure = state_failure(diagnosis->state, id.data, node);
+	failure = state_last_failure(diagnosis->state, id.data, node);
 	to->rule = "failed";
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
 	if (failure)
@@ -443,7 +446,7 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 }
 
 static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pair,
-			    struct reason *to)
+			    struct inactive_reason *to)
 {
 	const char *name = xml_attr(pair, "name"), *value = xml_attr(pair, "value");
 	const char *node = xml_get_or(xml_enclosing(pair, "node"), "uname",
@@ -481,7 +484,7 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 }
 
 static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *element,
-			      struct reason *to)
+			      struct inactive_reason *to)
 {
 	if (xml_is(element, "rsc_ticket")) {
 		const char *ticket = xml_attr(element, "ticket");
@@ -501,7 +504,7 @@ static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *
 			xml_attr(element, "id"));
 		fixes_add_deletion(&to->fixes, element);
 	} else if (xml_is(element->parent, "constraints")) {
-		describe_link(diagnosis, element, to);
+		describe_constraint(diagnosis, element, to);
 	} else if (xml_is(element, "lrm_resource") ||
 		   starts_with(xml_attr(element, "name"), "fail-count-")) {
 		describe_failure(diagnosis, element, to);
@@ -538,7 +541,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 	if (!trial_find_obstacles(&trial))
 		return false;
 	for (size_t i = trial.found.count; i--;) {
-		CLEANUP(reason_release) struct reason reason = {.text = BUF_INIT};
+		CLEANUP(reason_release) struct inactive_reason reason = {.text = BUF_INIT};
 
 		describe_obstacle(diagnosis, trial.found.items[i], &reason);
 		if (strstr(described.data, reason.text.data))
@@ -555,6 +558,6 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 	}
 	if (word_is_in(diagnosis->findings->rule, "failed no-node"))
 		describe_colocations(diagnosis);
-	cause_add_excluded_nodes(diagnosis);
+	append_excluded_nodes(diagnosis);
 	return true;
 }

@@ -23,7 +23,7 @@
 #define WHY_TIMEOUT_MS 60000
 
 /* Returns an action that takes the last serving instance out of service, or NULL. */
-static const xmlNode *find_last_stop(const struct diagnosis *diagnosis)
+static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnosis)
 {
 	const struct schedule *schedule = diagnosis->schedule;
 	const bool promotable = diagnosis->resource->promotable;
@@ -40,7 +40,7 @@ static const xmlNode *find_last_stop(const struct diagnosis *diagnosis)
 			stop = xml_index_next(&schedule->actions, diagnosis->id, &at);
 		while (stop && strcmp(xml_get_or(stop, "source", schedule_action_node(stop)),
 				      instance->node) != 0);
-		if (!stop || state_flag(stop, "blocked"))
+		if (!stop || xml_is_true(stop, "blocked"))
 			return NULL;
 	}
 	return stop;
@@ -49,7 +49,7 @@ static const xmlNode *find_last_stop(const struct diagnosis *diagnosis)
 static void explain_active(const struct diagnosis *diagnosis, struct explanation *explanation)
 {
 	const bool promotable = diagnosis->resource->promotable;
-	const xmlNode *stop = find_last_stop(diagnosis);
+	const xmlNode *stop = find_stop_of_last_instance(diagnosis);
 	AUTO_BUF struct buf where = BUF_INIT;
 	size_t count = 0;
 
@@ -120,7 +120,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	else
 		explain_inactive(*diagnosis, explanation);
 	explain_instances(*diagnosis, explanation);
-	cause_add_degraded(diagnosis, &reasons);
+	append_degraded_reasons(diagnosis, &reasons);
 	if (!reasons.length)
 		return;
 	diagnosis->findings->rule = "degraded";
@@ -177,7 +177,7 @@ static size_t explain_ignored_resources(const struct evidence *evidence, const c
 
 	CIB_EACH_PRIMITIVE(resource, evidence->cib) {
 		if (state_resource(&evidence->state, resource->id) ||
-		    (name && !cib_is_within(resource->node, name)))
+		    (name && !cib_is_in_resource(resource->node, name)))
 			continue;
 		count++;
 		findings->resource = resource->id;
@@ -214,7 +214,7 @@ static void explain_unclean(const struct evidence *evidence, const char *node,
 	findings->rule = "fencing-pending";
 	findings_add(findings,
 		     "%s is unclean, and resources cannot be recovered until it is fenced", node);
-	cause_add_fencing(evidence, node, findings);
+	append_fencing_advice(evidence, node, findings);
 }
 
 /* Failed fencing blocks the next recovery even if no resource waits for it yet. */
@@ -233,10 +233,10 @@ static void explain_fencing(const struct evidence *evidence, struct explanation 
 }
 
 /* All resources may be running in a cluster that could not recover any of them. */
-static void explain_cluster(const struct evidence *evidence, struct findings *findings)
+static void explain_blocked_recovery(const struct evidence *evidence, struct findings *findings)
 {
 	XML_EACH(node, state_section(&evidence->state, "nodes"), "node")
-		if (state_flag(node, "unclean") && xml_attr_equals(node, "type", "member"))
+		if (xml_is_true(node, "unclean") && xml_attr_equals(node, "type", "member"))
 			explain_unclean(evidence, xml_attr(node, "name"), findings);
 	if (findings->count || !evidence->state.dc || !evidence_lacks_quorum(evidence))
 		return;
@@ -256,8 +256,9 @@ static void explain_stale_state(struct evidence *evidence, struct findings *find
 	findings_add_fix(findings, "quorate status   # on another node");
 }
 
-int explain(const struct cib *cib, const char *name, struct daemon_reports *daemons,
-	    const struct deadline *deadline, struct fault *fault, struct explanation *explanation)
+int explain_resources(const struct cib *cib, const char *name, struct daemon_reports *daemons,
+		      const struct deadline *deadline, struct fault *fault,
+		      struct explanation *explanation)
 {
 	static const char *const not_examined[] = {
 		[CIB_SUPPORTED] = NULL,
@@ -285,7 +286,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
 
 		if (!diagnosis.element || (name && !is_instance_of(name, diagnosis.id) &&
-					   !cib_is_within(diagnosis.element, name)))
+					   !cib_is_in_resource(diagnosis.element, name)))
 			continue;
 		count++;
 		explain_resource(&diagnosis, explanation);
@@ -296,7 +297,7 @@ int explain(const struct cib *cib, const char *name, struct daemon_reports *daem
 	findings->resource = explanation->stopping.resource = NULL;
 	explain_fencing(&evidence, explanation);
 	if (!name && count && !findings->count && !explanation->instances.count)
-		explain_cluster(&evidence, findings);
+		explain_blocked_recovery(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
 	return buf_error(&explanation->active) ? fault_no_memory(fault) : 0;
@@ -330,7 +331,7 @@ static int why_print(const struct command_line *line, const struct explanation *
 		report_findings(&explanation->findings, &text);
 		report_findings(&explanation->stopping, &text);
 		report_findings(&explanation->instances, &text);
-		report_total(count, explanation->findings.not_examined, &text);
+		report_finding_count(count, explanation->findings.not_examined, &text);
 	}
 	if (command_print(line, &text))
 		return OUTCOME_CLUSTER_UNREADABLE;
@@ -351,9 +352,9 @@ static int why_run(const struct command_line *line)
 		saved_cib_adapt(&cib, &deadline);
 	if (!r)
 		skip_probes_if_too_many(&cib);
-	explanation.findings.crm = findings_prefer_crm(command_value(line, "tool"));
-	if (r || explain(&cib, line->operands[0], file ? NULL : &daemons, &deadline, &fault,
-			 &explanation))
+	explanation.findings.crm = prefers_crm_shell(command_value(line, "tool"));
+	if (r || explain_resources(&cib, line->operands[0], file ? NULL : &daemons, &deadline,
+				   &fault, &explanation))
 		return fail_unreadable("quorate", fault.reason);
 	return why_print(line, &explanation);
 }

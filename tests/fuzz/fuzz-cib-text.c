@@ -17,7 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = strndup((const char *)data, size);
 	struct fault fault = FAULT_INIT;
-	const int r = text ? limits_check_text(text, &fault) : 0;
+	const int r = text ? check_xml_limits(text, &fault) : 0;
 
 	if (r && (r != -E2BIG || !strstr(fault.reason, "exceeds the limit")))
 		abort();

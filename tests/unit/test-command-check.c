@@ -63,7 +63,7 @@ static void check(const struct planted *mistake, struct findings *findings)
 	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync), 0);
 	assert_int_equal(record_parse(&input.host, texts[2].data, texts[2].length), 0);
 	read_metadata(&input.catalog);
-	check_input_complete(&input);
+	check_input_run_tools(&input);
 	rules_run(&input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
 		buf_release(&texts[i]);
@@ -244,7 +244,7 @@ static void test_prints_findings_as_json(void **state)
 
 	findings.rule = "some-rule";
 	findings_add(&findings, "\"it\" is %d", 1);
-	findings_suggest(&findings, FIX_BAN, "three");
+	findings_suggest(&findings, FIX_REMOVE_BAN, "three");
 	findings_add_fix(&findings, "one");
 	findings_add_fix(&findings, "two");
 	assert_int_equal(record_set(&corosync, "nodelist.node.0.ring0_addr", "n1"), 0);

@@ -133,7 +133,7 @@ static void test_parses_failed_list_action_of_fence_device(void **state)
 	events_sort(&events);
 	assert_int_equal(events.count, 2);
 	assert_string_equal(events.items[0].subject, "n3");
-	assert_string_equal(event_device(&events.items[0]), "fence_pve");
+	assert_string_equal(event_fence_device(&events.items[0]), "fence_pve");
 	assert_string_equal(events.items[0].detail, "Unable to login");
 }
 
@@ -194,10 +194,10 @@ static void test_status_metrics_and_why_show_failed_fencing(void **state)
 	       "fencing_error{node=\"n3\",device=\"fence_digitalocean\",error=\"" REJECTED);
 
 	findings_add(&findings, "n3 is unclean");
-	cause_add_fencing(&(const struct evidence){.cib = &cib,
-						   .state = stage.state,
-						   .fencing = stage.failures},
-			  "n3", &findings);
+	append_fencing_advice(&(const struct evidence){.cib = &cib,
+						       .state = stage.state,
+						       .fencing = stage.failures},
+			      "n3", &findings);
 	expect(findings.items[0].text.data, REJECTED);
 	fixes = &findings.items[0].remedy;
 	expect(fixes->items[fixes->count - 2].command, "stonith_admin --reboot n3");
@@ -216,9 +216,9 @@ static void test_minority_does_not_fence(void **state)
 
 	planted_read("sound.xml", NULL, &xml);
 	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &cib), 0);
-	xml_set(xmlDocGetRootElement(cib.document), "have-quorum", "0");
+	xml_set_attr(xmlDocGetRootElement(cib.document), "have-quorum", "0");
 	findings_add(&findings, "n3 is unclean");
-	cause_add_fencing(&evidence, "n3", &findings);
+	append_fencing_advice(&evidence, "n3", &findings);
 	expect(findings.items[0].text.data, "does not have quorum");
 	for (size_t i = 0; i < findings.items[0].remedy.count; i++) {
 		assert_null(strstr(findings.items[0].remedy.items[i].command, "--reboot"));

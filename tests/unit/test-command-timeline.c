@@ -259,7 +259,7 @@ static void summarize(const struct failovers *failovers, struct buf *text)
 			failover_describe(&failover->steps[n], text);
 			buf_adds(text, "]");
 		}
-		buf_adds(text, failover_remark(failover) ? " !" : "");
+		buf_adds(text, failover_closing_remark(failover) ? " !" : "");
 	}
 	for (size_t i = 0; i < failovers->shutdowns; i++)
 		buf_adds(text, " planned");

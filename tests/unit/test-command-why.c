@@ -31,7 +31,7 @@ static int run(const struct planted *planted, const char *name, struct fault *fa
 
 	planted_read("sound.xml", planted, &text);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	return explain(&cib, name, NULL, &deadline, fault, explanation);
+	return explain_resources(&cib, name, NULL, &deadline, fault, explanation);
 }
 
 static void test_healthy_cluster_has_no_findings(void **state)
@@ -133,7 +133,8 @@ static void expect_of_daemon(const struct planted *planted)
 	planted_read("status.json", planted, &reports);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(json_read(reports.data, reports.length, NULL, &daemons.by_id), 0);
-	assert_int_equal(explain(&cib, planted->subject, &daemons, &deadline, NULL, &explanation),
+	assert_int_equal(explain_resources(&cib, planted->subject, &daemons, &deadline, NULL,
+					   &explanation),
 			 0);
 	assert_int_equal(findings->count, strcmp(planted->rule, "none") != 0);
 	if (!findings->count) {
